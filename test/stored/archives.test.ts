@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest'
 import { hasPostgres, Postgres } from '../../bench/feed/postgres.js'
 import { GatewayProcess } from '../../bench/gateway/processes.js'
 import { releasesSince } from '../../scripts/releases.mjs'
+import { eventually } from '../support/processes.js'
 import { resume } from './resume.js'
 import { etalon, fixtureCopies, jsonOf, textOf } from './support.js'
 
@@ -100,6 +101,7 @@ describe.each(releasesSince('f2da1a4'))('the archives of %s', (release) => {
           code: 'gateway/held',
         })
 
+        await eventually(() => textOf(at('replicas.log')).includes('indexed the closings'), 'the new index')
         await outcomeOf(sixth)
         await gateway.drained()
         expect(await (await send('POST', '/v1/closings')).json()).toMatchObject({ archive: 1, closing: 3, records: 2 })

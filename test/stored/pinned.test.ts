@@ -15,16 +15,19 @@ const PINNED: Readonly<Record<string, string>> = {
   '33160e8': '65d3f7588be3788f016d592c5211eee634f9ccf850b23dd275a089cbc5a7adae',
   f2da1a4: '37d47ecdf959a35ef70557449dc605c5f276503ecadd8daf8fb5157c1f1c59f3',
   '26fc2e1': '4d769f234fd6e73f86bb82aa1737588a4aa99f00291c4a043ff6be43ab439c45',
+  upgrades: 'd91bc8171a10c9a07481ea459c3810f50daca4555bf3c01591e6bed009d523d1',
 }
 
-describe.each(RELEASES)('the fixture of %s', (release) => {
+describe.each([...RELEASES, 'upgrades'])('the fixture of %s', (release) => {
   it('is exactly what the release wrote', () => {
     const folder = join('test/fixtures', release)
     const files = pathsIn(folder).filter((path) => statSync(path).isFile())
     const lines = files.map((path) => `${sha256Of(readFileSync(path))}  ${relative(folder, path)}\n`)
     expect(sha256Of(lines.join(''))).toBe(PINNED[release])
   })
+})
 
+describe.each(RELEASES)('the fixture of %s', (release) => {
   it('is not recorded again', () => {
     const { status, stderr } = spawnSync(process.execPath, ['scripts/record-fixtures.mjs', release], {
       encoding: 'utf8',

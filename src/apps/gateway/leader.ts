@@ -51,7 +51,11 @@ export class Leader implements Leadership, LeaderRequests {
   }
 
   run(): Promise<unknown> {
-    return Promise.all([this.#pipeline.run(this.#signal), this.#archiver.run(this.#pipeline, this.#passMs)])
+    return Promise.all([
+      this.#pipeline.run(this.#signal),
+      this.#archiver.run(this.#pipeline, this.#passMs),
+      this.#archiver.reindex(this.#passMs),
+    ])
   }
 
   readonly ask: AskLeader = (name, ...args) => Reflect.apply(this[name], this, args)

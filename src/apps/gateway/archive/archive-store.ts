@@ -39,7 +39,7 @@ export interface Run {
   readonly entries: readonly (ArchivedRecord | Erased)[]
 }
 
-/** Describes a run. A record without a signed time counts at the time of its arrival. */
+/** Describes a run. A record without a plausible signed time counts both at its date and at its arrival. */
 export interface RunSummary extends Pick<Run, 'sequence' | 'part'> {
   readonly firstMs: TimeMs
   readonly lastMs: TimeMs
@@ -156,6 +156,8 @@ export interface ArchiveStore {
   erasures(afterInstrument: string, instruments: number): Promise<readonly Selection[]>
   /** Completes the changes of rows that a crash has interrupted. */
   finishInterrupted(): Promise<void>
+  /** Completes the index of the runs of earlier releases, which makes `summaries` fast. It may run beside the writer. */
+  reindex(signal: AbortSignal): Promise<void>
   /** Removes from the files what an interrupted erasure, or a second delivery of an erased record, has left there. */
   purge(): Promise<void>
 

@@ -122,6 +122,25 @@ export class Archiver {
     }
   }
 
+  /** Indexes the closings of earlier releases again. Nothing else waits for it, so a failure is only a warning. */
+  async reindex(passMs: number): Promise<void> {
+    const { store, logger } = this.#modules
+    const signal = this.#signal
+    const { indexed, books } = store.counts
+    if (indexed >= books.closed) return
+    logger.info({ closings: books.closed - indexed }, 'began to index the closings of an earlier release')
+    while (!signal.aborted) {
+      try {
+        await this.#store.reindex(signal)
+        logger.info({}, 'indexed the closings of an earlier release')
+        return
+      } catch (error) {
+        if (!signal.aborted) logger.warn({ problem: (error as Error).message }, 'indexing failed, and is tried again')
+        await pause(CHECK_PASSES * passMs, signal)
+      }
+    }
+  }
+
   /** Removes erased records from the files. Their rows are deleted already, so a failure is only a warning. */
   async #purge(): Promise<void> {
     const { store, health } = this.#modules

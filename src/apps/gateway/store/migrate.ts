@@ -1,11 +1,13 @@
+import { setImmediate as yieldToEventLoop } from 'node:timers/promises'
 import { chainTimeOf } from '../../../client/series/chain.js'
-import { signedOf } from '../archive/archive-store.js'
+import { hasContent, hasPlausibleTime, type Run, signedOf } from '../archive/archive-store.js'
 import { FindingTracker, trackedFactsOf } from '../findings.js'
-import { type Accepted, isSingle, type Key, RANGES, rangeAfter } from './rows.js'
+import { type Accepted, isSingle, type Key, RANGES, rangeAfter, runOfKey } from './rows.js'
+import { decodeRun, spanOf, type TimeSpan, widenIndex } from './runs.js'
 import type { Store } from './store.js'
 
-/** Pages, and rows of the index, that are converted in one write. */
-const AT_ONCE = { pages: 4, records: 1_024 }
+/** Pages, rows of the index, and runs that are converted in one write. */
+const AT_ONCE = { pages: 4, records: 1_024, runs: 64 }
 
 /**
  * Converts a store of the format `etalon-gateway-1`: each record gets its signed time, and its counter is noted as if it had
@@ -39,4 +41,34 @@ export async function migrate(store: Store): Promise<void> {
   await store.update(({ counts }) => {
     counts.migrated = null
   })
+}
+
+/**
+ * Completes the index of the runs that an earlier release wrote. It only widens spans, so other changes may come between
+ * its steps. A crash repeats one closing.
+ */
+export async function reindex(store: Store, signal: AbortSignal): Promise<void> {
+  for (;;) {
+    const { indexed, books } = await store.currentCounts()
+    if (indexed >= books.closed) return
+    signal.throwIfAborted()
+    const sequence = Math.min(Math.max(indexed, books.dropped) + 1, books.closed)
+    for await (const keys of store.keys(RANGES.runs(sequence), AT_ONCE.runs)) {
+      const stored = await store.read((rows) => keys.map((key) => [runOfKey(key), rows.get(key)] as const), keys)
+      const due: (readonly [Omit<Run, 'entries'>, TimeSpan])[] = []
+      for (const [run, bytes] of stored) {
+        await yieldToEventLoop()
+        signal.throwIfAborted()
+        const entries = bytes === undefined ? [] : decodeRun(run.instrument, bytes).filter(hasContent)
+        if (!entries.every(hasPlausibleTime)) due.push([run, spanOf({ ...run, entries })])
+      }
+      if (due.length === 0) continue
+      await store.update((change) => {
+        for (const [run, span] of due) widenIndex(change, run, span)
+      })
+    }
+    await store.update(({ counts }) => {
+      counts.indexed = sequence
+    })
+  }
 }

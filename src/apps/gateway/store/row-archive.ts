@@ -15,7 +15,7 @@ import {
 } from '../archive/archive-store.js'
 import { anchorKeys, anchorsOf, isTrimmedByCounter, recordsIn, trimBatch, trimRecord, unclosedOf } from './anchored.js'
 import { erase, finishErasure, purgeErased, withoutContent } from './erase.js'
-import { migrate } from './migrate.js'
+import { migrate, reindex } from './migrate.js'
 import {
   type AnchoredGroup,
   KEYS,
@@ -27,7 +27,7 @@ import {
   type Span,
   streamName,
 } from './rows.js'
-import { decodeRun, encodeRun, isListed, putRun, readRun, summariesOf, unlistRun } from './runs.js'
+import { decodeRun, encodeRun, isListed, joinSpans, putRun, readRun, spanOf, summariesOf, unlistRun } from './runs.js'
 import { Spill } from './spill.js'
 import { need, type Store } from './store.js'
 
@@ -142,14 +142,25 @@ export class RowArchive implements ArchiveStore {
       const { sequence } = closing
       counts.closedDone = counts.cut?.rows.next ?? counts.closedDone
       counts.cut = null
+      if (counts.indexed === sequence - 1) counts.indexed = sequence
       counts.books = { ...counts.books, closed: sequence }
       change.put(KEYS.closing(sequence), closing)
       change.put(KEYS.closedDone(sequence), counts.closedDone)
     })
   }
 
-  summaries(instrument: string): Promise<readonly RunSummary[]> {
-    return this.#store.read((rows) => summariesOf(rows, instrument))
+  async summaries(instrument: string): Promise<readonly RunSummary[]> {
+    const { listed, indexed } = await this.#store.read((rows) => ({
+      listed: summariesOf(rows, instrument),
+      indexed: rows.counts.indexed,
+    }))
+    const summaries: RunSummary[] = []
+    for (const summary of listed) {
+      // Series and holds must be right before `reindex` has reached a run, so its records are read instead.
+      const run = summary.sequence > indexed ? await this.run(instrument, summary) : undefined
+      summaries.push(run === undefined ? summary : { ...summary, ...joinSpans(summary, spanOf(run)) })
+    }
+    return summaries
   }
 
   run(instrument: string, summary: RunSummary): Promise<Run | undefined> {
@@ -182,6 +193,10 @@ export class RowArchive implements ArchiveStore {
     await migrate(store)
     await this.#deletePages()
     await finishErasure(store)
+  }
+
+  reindex(signal: AbortSignal): Promise<void> {
+    return reindex(this.#store, signal)
   }
 
   async purge(): Promise<void> {

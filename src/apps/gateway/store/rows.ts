@@ -280,6 +280,11 @@ export interface Counts {
   isPurgeDue: boolean
   /** Key up to which a store of the first format is converted. `null`: nothing is left to convert. */
   migrated: string | null
+  /**
+   * Up to this closing, the index of runs has every time by which a record can be found. 0.3.0 noted only one time of
+   * each record, and nothing tells its runs from those of 0.4.0.
+   */
+  indexed: number
   sharing: Sharing
 }
 
@@ -312,6 +317,7 @@ export const initialCounts = (): Counts => ({
   purgesAsked: 0,
   isPurgeDue: false,
   migrated: null,
+  indexed: 0,
   sharing: {
     version: 0,
     members: {},

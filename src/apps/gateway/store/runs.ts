@@ -73,22 +73,46 @@ export function encodeRun(entries: Run['entries']): Uint8Array {
 const isEntryOf = ([sequence, part]: RunIndex[number], run: Pick<Run, 'sequence' | 'part'>): boolean =>
   sequence === run.sequence && part === run.part
 
+export type TimeSpan = Pick<RunSummary, 'firstMs' | 'lastMs'>
+
+/** Returns the span of all times by which a record of a run can be found. It is empty if all are erased. */
+export function spanOf({ entries }: Run): TimeSpan {
+  const times = entries
+    .filter(hasContent)
+    .flatMap((it) => (hasPlausibleTime(it) ? it.timeMs : [dateOf(it) || it.receivedMs, it.receivedMs]))
+  return { firstMs: Math.min(...times), lastMs: Math.max(...times) }
+}
+
+/** Returns a span that includes both. The span of a run never shrinks, because a series names its erased entries too. */
+export const joinSpans = (a: TimeSpan, b: TimeSpan): TimeSpan => ({
+  firstMs: Math.min(a.firstMs, b.firstMs),
+  lastMs: Math.max(a.lastMs, b.lastMs),
+})
+
 /** Adds a new run, or the same one again. */
 export function putRun(change: Change, run: Run, encoded: Uint8Array): void {
   const { instrument, sequence, part } = run
-  const archived = run.entries.filter(hasContent)
-  const times = archived.flatMap((it) =>
-    hasPlausibleTime(it) ? it.timeMs : [dateOf(it) || it.receivedMs, it.receivedMs],
-  )
-  const counters = archived.flatMap(({ counter }) => counter ?? [])
+  const { firstMs, lastMs } = spanOf(run)
+  const counters = run.entries.filter(hasContent).flatMap(({ counter }) => counter ?? [])
   const low = counters.length === 0 ? null : Math.min(...counters)
   const high = counters.length === 0 ? null : Math.max(...counters)
   const key = KEYS.runIndex(instrument, sequence)
   const index = change.get(key) ?? []
-  if (!index.some((it) => isEntryOf(it, run))) {
-    change.put(key, [...index, [sequence, part, Math.min(...times), Math.max(...times), low, high]])
-  }
+  if (index.some((it) => isEntryOf(it, run))) widenIndex(change, run, { firstMs, lastMs })
+  else change.put(key, [...index, [sequence, part, firstMs, lastMs, low, high]])
   change.put(KEYS.run(sequence, instrument, part), encoded)
+}
+
+/** Makes the index of a run include a span. A run that is not listed stays so. */
+export function widenIndex(change: Change, run: Omit<Run, 'entries'>, span: TimeSpan): void {
+  const key = KEYS.runIndex(run.instrument, run.sequence)
+  const index = change.get(key) ?? []
+  const entry = index.find((it) => isEntryOf(it, run))
+  if (entry === undefined) return
+  const [sequence, part, listedFirstMs, listedLastMs, low, high] = entry
+  const { firstMs, lastMs } = joinSpans(summaryOf(entry), span)
+  if (firstMs === listedFirstMs && lastMs === listedLastMs) return
+  change.put(key, index.with(index.indexOf(entry), [sequence, part, firstMs, lastMs, low, high]))
 }
 
 export const isListed = (rows: Rows, run: Omit<Run, 'entries'>): boolean =>
