@@ -29,6 +29,9 @@ export async function addToTables(
     if (from !== undefined && from !== before.from) {
       throw usage(`${out} begins at block ${before.from}, not ${from}`, 'Omit --from, or choose a new folder.')
     }
+    if (before.fillingFrom !== undefined)
+      say(`filling the new tables for the blocks ${before.fillingFrom} to ${before.to}`)
+    await folder.fill((height) => onProgress(`  filling block ${height} of ${before.to}`))
     if (doubt !== undefined && from === undefined && next === before.from) throw doubt
     if (next < oldest && next <= to) {
       const message = `the export needs block ${next}, but the blocks below ${oldest} are pruned`

@@ -44,8 +44,9 @@ export const feed = reading('feed')
     if (json === true) printJson({ kind: 'started', metrics, pid: process.pid })
     else say(`feeding the schema ${schema}${metrics === null ? '' : `, metrics at ${metrics}`}`)
     setInterval(() => {
-      const { position, finalized } = progress
+      const { position, finalized, unfilled } = progress
       if (finalized - position.height > USUAL_LAG) say(`block ${position.height} of ${finalized}`)
+      if (unfilled > 0) say(`filling the new tables, with ${unfilled} blocks to go`)
     }, REPORT_MS).unref()
     const once = options.once === true
     const isCutShort = await Promise.race([stopped.then(() => once), running.run(once).then(() => false)])

@@ -3,7 +3,8 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { CELL_OF } from '../../../src/apps/export/tables/cells.js'
 import { TableFolder } from '../../../src/apps/export/tables/folder.js'
-import { rowsOf } from '../../../src/apps/export/tables/rows.js'
+import { Parts } from '../../../src/apps/export/tables/parts.js'
+import { rowsOf, rowsOfStored } from '../../../src/apps/export/tables/rows.js'
 import { TABLE_NAMES, TABLES } from '../../../src/apps/export/tables/schema.js'
 import { BUILT_IN_CONTRACTS } from '../../../src/contracts/index.js'
 import type { ProvenBlockDocument } from '../../../src/protocol/codec/proven-block.js'
@@ -111,6 +112,20 @@ describe('files', () => {
     const database = await openExport(at(format))
     expect(await database.tables().finally(database.close)).toEqual(rowsOf(block))
   })
+
+  it.each(['parquet', 'csv'] as const)(
+    'of %s give every table of events its rows again without the block',
+    async (format) => {
+      const folder = folderAt(`stored-${format}`, format)
+      folder.add(block)
+      folder.close()
+      const parts = new Parts(at(`stored-${format}`), format)
+      const events = await parts.storedEvents(BLOCK.height, EVENTS)
+      const expected = rowsOf(block)
+      for (const name of TABLE_NAMES.filter((it) => TABLES[it].events !== undefined))
+        expect(rowsOfStored(name, events), name).toEqual(expected[name])
+    },
+  )
 
   it('of csv mark formulas and numbers in texts, but no negative number', () => {
     const folder = folderAt('marks', 'csv')

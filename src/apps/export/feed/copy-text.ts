@@ -1,7 +1,7 @@
 import type { ProvenBlockDocument } from '../../../protocol/codec/proven-block.js'
 import type { Digest, Height, TimeMs } from '../../../protocol/types/index.js'
 import type { Cell, ColumnType } from '../tables/cells.js'
-import { rowsOf } from '../tables/rows.js'
+import { type Row, rowsOf } from '../tables/rows.js'
 import { TABLE_NAMES, TABLES, type TableName } from '../tables/schema.js'
 
 const ESCAPES: Readonly<Record<string, string>> = { '\\': '\\\\', '\n': '\\n', '\r': '\\r', '\t': '\\t' }
@@ -11,6 +11,13 @@ function fieldOf(type: ColumnType | undefined, cell: Cell): string {
   if (cell === null) return '\\N'
   if (typeof cell === 'string') return cell.replace(/[\\\n\r\t]/g, (it) => ESCAPES[it] as string)
   return type === 'time' ? new Date(cell as number).toISOString() : String(cell)
+}
+
+/** Returns rows in the text format of COPY. */
+export function copyText(table: TableName, rows: readonly Row[]): Buffer {
+  const { columns } = TABLES[table]
+  const lines = rows.map((row) => row.map((cell, i) => fieldOf(columns[i]?.type, cell)).join('\t'))
+  return Buffer.from(`${lines.join('\n')}\n`)
 }
 
 /** The last block of a feed or of a run. */
@@ -41,9 +48,7 @@ export class Run {
     for (const name of TABLE_NAMES) {
       const rows = all[name]
       if (rows.length === 0) continue
-      const { columns } = TABLES[name]
-      const lines = rows.map((row) => row.map((cell, i) => fieldOf(columns[i]?.type, cell)).join('\t'))
-      const chunk = Buffer.from(`${lines.join('\n')}\n`)
+      const chunk = copyText(name, rows)
       const table = this.tables.get(name) ?? { rows: 0, chunks: [] }
       this.tables.set(name, table)
       table.rows += rows.length

@@ -5,8 +5,17 @@ import { EtalonError } from '../../../base/errors.js'
 import type { Height } from '../../../protocol/types/index.js'
 import { isLasting, Pool } from '../../postgres/pool.js'
 import { SQL_TYPES } from '../tables/cells.js'
-import { SCHEMA_VERSION, TABLE_NAMES, TABLES, type TableName, tablesAfter } from '../tables/schema.js'
-import type { Position, Run } from './copy-text.js'
+import { rowsOfStored, type StoredEvent } from '../tables/rows.js'
+import {
+  LATER_EVENTS,
+  LATER_TABLES,
+  SCHEMA_VERSION,
+  TABLE_NAMES,
+  TABLES,
+  type TableName,
+  tablesAfter,
+} from '../tables/schema.js'
+import { copyText, type Position, type Run } from './copy-text.js'
 
 /**
  * Time for one transaction of a feed.
@@ -23,6 +32,10 @@ const LOOK_MS_MAX = 15_000
  * @limit ms: The feed reports it, and repeats the transaction.
  */
 const LOCK_MS_MAX = 5_000
+/** Events from which one transaction fills the later tables. A block is never divided. */
+const FILL_EVENTS = 4_096
+/** The later tables have all rows up to this height. It is an expression on the cursor. */
+const FILLED = 'greatest(filled_height, first_height - 1)'
 /** Makes two feeds that start together take turns. Any number would do. */
 const SET_UP_LOCK = 0x6574616c
 
@@ -43,7 +56,14 @@ interface Cursor {
   readonly height: string
   readonly hash: string | null
   readonly block_time: Date | null
+  /** Absent in the tables of earlier releases. Their feeds move `height` without it. */
+  readonly filled_height?: string
   readonly read_only: boolean
+}
+
+/** The last block in the tables, and the number of blocks whose rows the later tables may still lack. */
+export interface Stored extends Position {
+  readonly unfilled: number
 }
 
 const quoted = (names: readonly string[]): string => names.map(pg.escapeIdentifier).join(', ')
@@ -66,7 +86,7 @@ export class Database {
    * lacked.
    * @throws EtalonError `feed/other-network`, `feed/other-tables`, `feed/refused`; any other error may pass
    */
-  position(): Promise<Position> {
+  position(): Promise<Stored> {
     return this.#inTransaction(LOOK_MS_MAX, async (client) => {
       if (client !== this.#prepared) await this.#prepare(client)
       this.#prepared = client
@@ -74,11 +94,11 @@ export class Database {
       const [cursor] = (await client.query<Cursor>(select)).rows
       const position = this.#checked(cursor)
       if (cursor?.read_only) throw new Error('the database takes no writes')
-      const lacking = tablesAfter(cursor?.schema_version ?? SCHEMA_VERSION)
-      if (lacking.length === 0) return position
-      await this.#createTables(client, lacking)
-      await client.query(`UPDATE ${this.#named('etalon_feed')} SET schema_version = $1`, [SCHEMA_VERSION])
-      return position
+      const { schema_version: version, first_height: first, filled_height: stored } = cursor as Cursor
+      const isCurrent = version === SCHEMA_VERSION && stored !== undefined
+      if (!isCurrent) await this.#upgrade(client, version)
+      const filled = Math.max(isCurrent ? Number(stored) : 0, Number(first) - 1)
+      return { ...position, unfilled: Math.max(0, position.height - filled) }
     })
   }
 
@@ -96,6 +116,13 @@ export class Database {
     await client.query(move, [from, from - 1, network])
   }
 
+  async #upgrade(client: pg.Client, version: number): Promise<void> {
+    const cursor = this.#named('etalon_feed')
+    await client.query(`ALTER TABLE ${cursor} ADD IF NOT EXISTS filled_height bigint NOT NULL DEFAULT 0`)
+    await this.#createTables(client, tablesAfter(version))
+    await client.query(`UPDATE ${cursor} SET schema_version = $1, filled_height = 0`, [SCHEMA_VERSION])
+  }
+
   #named(table: string): string {
     return `${quoted([this.#target.schema])}.${table}`
   }
@@ -107,7 +134,8 @@ export class Database {
       await client.query(`CREATE SCHEMA ${quoted([schema])}`)
     await this.#createTables(client, TABLE_NAMES)
     await client.query(`CREATE TABLE ${this.#named('etalon_feed')} (network text PRIMARY KEY, schema_version integer NOT NULL,
-      first_height bigint NOT NULL, height bigint NOT NULL, hash text, block_time timestamptz)`)
+      first_height bigint NOT NULL, height bigint NOT NULL, hash text, block_time timestamptz,
+      filled_height bigint NOT NULL DEFAULT 0)`)
     await client.query(`INSERT INTO ${this.#named('etalon_feed')} VALUES ($1, $2, 1, 0)`, [network, SCHEMA_VERSION])
   }
 
@@ -144,15 +172,59 @@ export class Database {
   commit({ after, last, tables }: Run): Promise<void> {
     return this.#inTransaction(COMMIT_MS_MAX, async (client) => {
       const { rowCount } = await client.query(
-        `UPDATE ${this.#named('etalon_feed')} SET height = $1, hash = $2, block_time = $3 WHERE height = $4`,
+        `UPDATE ${this.#named('etalon_feed')} SET height = $1, hash = $2, block_time = $3,
+          filled_height = CASE WHEN ${FILLED} >= height THEN $1 ELSE filled_height END WHERE height = $4`,
         [last.height, last.hash, new Date(last.timeMs ?? 0).toISOString(), after.height],
       )
       if (rowCount !== 1) throw new Error('another feed or a restore has moved the cursor')
-      for (const [name, { chunks }] of tables) {
-        const copy = copyFrom(`COPY ${this.#named(name)} (${columnsOf(name)}) FROM STDIN`)
-        await pipeline([Buffer.concat(chunks)], client.query(copy))
-      }
+      for (const [name, { chunks }] of tables) await this.#copy(client, name, Buffer.concat(chunks))
     })
+  }
+
+  /**
+   * Gives the later tables the rows that an earlier release left out, for the next few blocks.
+   * @returns the number of blocks that remain, and the rows that each table got
+   */
+  fill(): Promise<{ readonly unfilled: number; readonly rows: ReadonlyMap<TableName, number> }> {
+    const cursor = this.#named('etalon_feed')
+    return this.#inTransaction(COMMIT_MS_MAX, async (client) => {
+      const [at] = (await client.query(`SELECT ${FILLED} AS filled, height FROM ${cursor} FOR UPDATE`)).rows
+      const selectEnd = `SELECT height FROM ${this.#named('events')} WHERE height > $1 ORDER BY height OFFSET $2 LIMIT 1`
+      const [end = at] = (await client.query(selectEnd, [at.filled, FILL_EVENTS])).rows
+      const rows = await this.#fillBetween(client, Number(at.filled), Number(end.height))
+      await client.query(`UPDATE ${cursor} SET filled_height = $1`, [end.height])
+      return { unfilled: Number(at.height) - Number(end.height), rows }
+    })
+  }
+
+  async #fillBetween(client: pg.Client, after: Height, to: Height): Promise<ReadonlyMap<TableName, number>> {
+    const between = 'height > $1 AND height <= $2'
+    const selectEvents = `SELECT height, e.block_time, transaction_index, e.transaction_id, e.event_index, e.name,
+        e.data::text, t.result::text
+      FROM ${this.#named('events')} e
+      LEFT JOIN (SELECT * FROM ${this.#named('transactions')} WHERE ${between}) t USING (height, transaction_index)
+      WHERE ${between} AND e.name = ANY($3) ORDER BY height, transaction_index, e.event_index`
+    const events = (await client.query<StoredEvent>(selectEvents, [after, to, LATER_EVENTS])).rows
+    const added = new Map<TableName, number>()
+    for (const name of LATER_TABLES) {
+      const rows = rowsOfStored(name, events)
+      if (rows.length === 0) continue
+      // A table has either all rows of a block or none.
+      const present = await client.query(`SELECT DISTINCT height FROM ${this.#named(name)} WHERE ${between}`, [
+        after,
+        to,
+      ])
+      const heights = new Set(present.rows.map(({ height }) => Number(height)))
+      const lacking = rows.filter(([height]) => !heights.has(Number(height)))
+      if (lacking.length === 0) continue
+      await this.#copy(client, name, copyText(name, lacking))
+      added.set(name, lacking.length)
+    }
+    return added
+  }
+
+  #copy(client: pg.Client, table: TableName, text: Buffer): Promise<void> {
+    return pipeline([text], client.query(copyFrom(`COPY ${this.#named(table)} (${columnsOf(table)}) FROM STDIN`)))
   }
 
   #inTransaction<T>(timeoutMs: number, task: (client: pg.Client) => Promise<T>): Promise<T> {

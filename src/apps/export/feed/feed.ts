@@ -11,6 +11,8 @@ import { Database, type Target } from './database.js'
 const RUN_BYTES = 4 * 1024 * 1024
 /** Time between looks for new blocks, and between attempts, ms. */
 const PAUSE_MS = 1_000
+/** Time for which a feed fills the later tables before it looks for new blocks again, ms. */
+const FILL_MS = 3_000
 
 /** Errors of replicas that waiting does not cure. */
 const FINAL = /^(feed\/|release\/|api\/unauthorized$|block\/pruned$)/
@@ -24,13 +26,15 @@ export interface Chain {
 
 type Side = 'network' | 'database'
 /** A side can name its height and still fail to deliver or take blocks. */
-type Step = 'look' | 'copy'
+type Step = 'look' | 'copy' | 'fill'
 
 export interface Progress {
   /** The last block in the database. */
   position: Position
   /** The newest final height that a replica has proven. */
   finalized: Height
+  /** Blocks of an earlier release whose rows the later tables may still lack. */
+  unfilled: number
   /** Since the start. */
   readonly rows: Partial<Record<TableName, number>>
   readonly failing: Record<Side, boolean>
@@ -44,6 +48,7 @@ export class Feed {
   readonly progress: Progress = {
     position: { height: 0, hash: null, timeMs: null },
     finalized: 0,
+    unfilled: 0,
     rows: {},
     failing: { network: false, database: false },
   }
@@ -71,7 +76,8 @@ export class Feed {
         try {
           await this.#look(database)
           await this.#catchUp(database)
-          if (once) return
+          await this.#fill(database)
+          if (once && this.progress.unfilled === 0) return
         } catch (error) {
           if (!(error instanceof Away)) throw error
         }
@@ -94,8 +100,10 @@ export class Feed {
       }),
       this.#on('database', 'look', async () => {
         const before = progress.position.height
-        progress.position = await database.position()
-        const { height } = progress.position
+        const { unfilled, ...position } = await database.position()
+        progress.position = position
+        this.#noteUnfilled(unfilled)
+        const { height } = position
         if (height < before)
           this.#logger.warn({ before, height }, 'the database lost blocks, and the feed copies them again')
       }),
@@ -121,6 +129,26 @@ export class Feed {
     // Another feed may have copied what this one could not.
     this.#succeeded('network', 'copy')
     this.#succeeded('database', 'copy')
+  }
+
+  /** Fills the later tables for a short time, so that new blocks do not wait for a long history. */
+  async #fill(database: Database): Promise<void> {
+    const { progress } = this
+    const endMs = performance.now() + FILL_MS
+    while (progress.unfilled > 0 && performance.now() < endMs) {
+      const { unfilled, rows } = await this.#on('database', 'fill', () => database.fill())
+      for (const [name, count] of rows) progress.rows[name] = (progress.rows[name] ?? 0) + count
+      this.#noteUnfilled(unfilled)
+    }
+    // Another feed may have filled what this one could not.
+    this.#succeeded('database', 'fill')
+  }
+
+  #noteUnfilled(blocks: number): void {
+    const before = this.progress.unfilled
+    this.progress.unfilled = blocks
+    if (before === 0 && blocks > 0) this.#logger.info({ blocks }, 'began to fill the new tables for earlier blocks')
+    if (before > 0 && blocks === 0) this.#logger.info({}, 'filled the new tables')
   }
 
   async #read(after: Position): Promise<Run> {

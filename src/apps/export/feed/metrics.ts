@@ -16,6 +16,11 @@ export const FEED_METRICS: readonly MetricFamily<Progress>[] = [
     help: 'Age of the last block in the database while there are newer ones, otherwise 0.',
     read: (it) => (lagOf(it) === 0 ? 0 : Math.max(0, Date.now() - (it.position.timeMs ?? Date.now())) / 1_000),
   },
+  {
+    name: 'etalon_feed_unfilled_blocks',
+    help: 'Blocks that an earlier release copied, and whose rows the newer tables may still lack.',
+    read: (it) => it.unfilled,
+  },
   { name: 'etalon_feed_rows_total', help: 'Rows committed.', label: 'table', read: ({ rows }) => rows },
   {
     name: 'etalon_feed_failing',

@@ -48,6 +48,10 @@ function jsonCell(value: unknown): string {
   )
 }
 
+/** Returns the value of a JSON cell. It gives the same cells as the original, but lacks its lone surrogates. */
+export const parseJsonCell = (cell: string): unknown =>
+  JSON.parse(cell.replace(/␛(.)|␀/g, (_, escaped?: string) => escaped ?? '\\u0000'))
+
 /** Returns a number without exponent and without trailing zeros after the point. */
 function decimalCell(text: string): string | null {
   const decimal = parseDecimal(text)

@@ -19,7 +19,7 @@ export interface Table {
   readonly key: readonly string[]
   /** The names of the events that give rows. Absent in the tables of all blocks, transactions and events. */
   readonly events?: readonly string[]
-  /** The schema version that added it, if not the first. Its events do not occur in networks of earlier releases. */
+  /** The schema version that added it, if not the first. Its paths may name only what `StoredEvent` of rows.ts has. */
   readonly added?: number
   /** The path of a list. If present, each of its items gives a row. */
   readonly items?: string

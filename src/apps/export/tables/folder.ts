@@ -1,20 +1,17 @@
 import { existsSync, mkdirSync, readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { EtalonError } from '../../../base/errors.js'
-import { replaceFile } from '../../../node/files/replace-file.js'
 import type { ProvenBlockDocument } from '../../../protocol/codec/proven-block.js'
 import type { Height } from '../../../protocol/types/index.js'
-import { csvFile } from './csv.js'
 import { lock } from './lock.js'
 import { cannotContinue, emptyManifest, type FileFormat, type Manifest, readManifest } from './manifest.js'
-import { parquetFile } from './parquet.js'
+import { PART_NAME, Parts, UNFINISHED, writeWhole } from './parts.js'
 import { type Row, rowsOf } from './rows.js'
-import { SCHEMA_VERSION, TABLE_NAMES, TABLES, type TableName, tablesAfter } from './schema.js'
+import { LATER_TABLES, SCHEMA_VERSION, TABLE_NAMES, TABLES, type TableName, tablesAfter } from './schema.js'
 import { duckdbViews } from './views.js'
 
 const MANIFEST = 'tables.json'
 const LOCK = 'export.lock'
-const UNFINISHED = '.unfinished'
 
 /** Estimated size of the rows in memory at which they are written, as one part. */
 const PART_BYTES = 48 * 1024 * 1024
@@ -22,10 +19,6 @@ const PART_BYTES = 48 * 1024 * 1024
 const CELL_BYTES = 16
 /** Time after which rows are written even if they are few, so that an interrupted run loses little. */
 const PART_MS = 60_000
-
-/** A part is named by the first height that it covers. */
-const HEIGHT_DIGITS = 12
-const PART_NAME = /^\d{12,}\.(parquet|csv)(\.unfinished)?$/
 
 const PREVIOUS_HASH = TABLES.blocks.columns.findIndex(({ name }) => name === 'previous_hash')
 
@@ -43,6 +36,7 @@ export interface FolderOptions {
  */
 export class TableFolder {
   readonly #path: string
+  readonly #parts: Parts
   readonly #unlock: () => void
   #manifest: Manifest
   #waiting: Readonly<Record<TableName, readonly Row[]>>[] = []
@@ -53,6 +47,7 @@ export class TableFolder {
   /** @throws EtalonError `cli/exists`, `export/busy`, `export/other-network`, `export/cannot-continue`, `release/newer` */
   constructor(path: string, options: FolderOptions) {
     this.#path = path
+    this.#parts = new Parts(path, options.fileFormat)
     mkdirSync(path, { recursive: true })
     const names = readdirSync(path).filter((name) => ![LOCK, MANIFEST + UNFINISHED, 'lost+found'].includes(name))
     if (names.length > 0 && !names.includes(MANIFEST)) {
@@ -63,7 +58,7 @@ export class TableFolder {
     try {
       this.#manifest = continued(path, options) ?? emptyManifest(options.network, options.fileFormat, options.from)
       this.#hash = this.#manifest.hash
-      this.#commit(withNewTables(path, this.#manifest))
+      this.#commit(withNewTables(path, this.#parts, this.#manifest))
       for (const name of TABLE_NAMES) this.#tidy(name)
       writeWhole(join(path, 'duckdb.sql'), duckdbViews(options.fileFormat))
     } catch (error) {
@@ -75,6 +70,27 @@ export class TableFolder {
   /** What is on disk. */
   get manifest(): Manifest {
     return this.#manifest
+  }
+
+  /** Gives the later tables the rows that an earlier release left out. It must precede `add`. */
+  async fill(onProgress: (height: Height) => void): Promise<void> {
+    const { fillingFrom } = this.#manifest
+    if (fillingFrom === undefined) return
+    const parts = this.#parts
+    for (const from of parts.heights('events').filter((it) => it >= fillingFrom)) {
+      if (Date.now() - this.#writtenMs >= PART_MS) this.#commit({ ...this.#manifest, fillingFrom: from })
+      onProgress(from)
+      await parts.fill(from)
+    }
+    // The files are counted, because an interrupted run may have written some of them.
+    const tables = { ...this.#manifest.tables }
+    for (const name of LATER_TABLES) {
+      const heights = parts.heights(name)
+      let rows = 0
+      for (const from of heights) rows += (await parts.read(name, from)).length
+      tables[name] = { rows, files: heights.length }
+    }
+    this.#commit({ ...this.#manifest, fillingFrom: undefined, tables })
   }
 
   /** Takes the next verified block. @throws EtalonError `export/cannot-continue` if it is of another chain */
@@ -95,17 +111,16 @@ export class TableFolder {
     this.#waiting = []
     this.#waitingBytes = 0
     if (blocks.length === 0) return
-    const { to, fileFormat } = this.#manifest
+    const { to } = this.#manifest
     const tables = { ...this.#manifest.tables }
     for (const name of TABLE_NAMES) {
       const rows = blocks.flatMap((block) => block[name])
       // Readers need one file to learn the columns of an empty table.
       if (rows.length === 0 && tables[name].files > 0) continue
-      writePart(this.#path, name, to + 1, fileFormat, rows)
+      this.#parts.write(name, to + 1, rows)
       tables[name] = { rows: tables[name].rows + rows.length, files: tables[name].files + 1 }
     }
     this.#commit({ ...this.#manifest, to: to + blocks.length, hash: this.#hash, tables })
-    this.#writtenMs = Date.now()
   }
 
   /** Writes the remaining blocks, and lets other processes continue. */
@@ -120,19 +135,22 @@ export class TableFolder {
   #commit(manifest: Manifest): void {
     writeWhole(join(this.#path, MANIFEST), `${JSON.stringify(manifest, undefined, 2)}\n`)
     this.#manifest = manifest
+    this.#writtenMs = Date.now()
   }
 
   /** Removes what an interrupted run left of a table, and checks that no file is lost. */
   #tidy(table: TableName): void {
-    const { from, to, tables } = this.#manifest
+    const { from, to, fillingFrom, tables } = this.#manifest
     const folder = join(this.#path, table)
     mkdirSync(folder, { recursive: true })
     const parts = readdirSync(folder).filter((name) => PART_NAME.test(name))
     const counts = (name: string): boolean =>
       !name.endsWith(UNFINISHED) && Number.parseInt(name, 10) >= from && Number.parseInt(name, 10) <= to
     const { length } = parts.filter(counts)
-    if (length !== tables[table].files)
-      throw cannotContinue(`${folder} has ${length} of its ${tables[table].files} files`)
+    const { files } = tables[table]
+    const mayHaveMore = fillingFrom !== undefined && LATER_TABLES.includes(table)
+    if (length < files || (length > files && !mayHaveMore))
+      throw cannotContinue(`${folder} has ${length} of its ${files} files`)
     for (const name of parts) if (!counts(name)) rmSync(join(folder, name))
   }
 }
@@ -151,22 +169,16 @@ function continued(folder: string, { network, fileFormat }: FolderOptions): Mani
 }
 
 /** Gives the folder of an earlier release the tables that it lacks, each with an empty part. A crash only repeats this. */
-function withNewTables(folder: string, manifest: Manifest): Manifest {
+function withNewTables(folder: string, parts: Parts, manifest: Manifest): Manifest {
+  if (manifest.schemaVersion === SCHEMA_VERSION) return manifest
   const tables = { ...manifest.tables }
   for (const name of tablesAfter(manifest.schemaVersion)) {
     mkdirSync(join(folder, name), { recursive: true })
-    writePart(folder, name, manifest.from, manifest.fileFormat, [])
+    parts.write(name, manifest.from, [])
     tables[name] = { rows: 0, files: 1 }
   }
-  return { ...manifest, schemaVersion: SCHEMA_VERSION, tables }
-}
-
-function writePart(folder: string, table: TableName, from: Height, format: FileFormat, rows: readonly Row[]): void {
-  const path = join(folder, table, `${String(from).padStart(HEIGHT_DIGITS, '0')}.${format}`)
-  writeWhole(path, (format === 'csv' ? csvFile : parquetFile)(TABLES[table], rows))
+  return { ...manifest, schemaVersion: SCHEMA_VERSION, fillingFrom: manifest.from, tables }
 }
 
 const bytesOf = (row: Row): number =>
   row.reduce<number>((sum, cell) => sum + CELL_BYTES + (typeof cell === 'string' ? cell.length : 0), 0)
-
-const writeWhole = (path: string, content: string | Uint8Array): void => replaceFile(path, content, 0o666, UNFINISHED)

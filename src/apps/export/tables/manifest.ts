@@ -20,6 +20,8 @@ export interface Manifest {
   readonly to: Height
   /** Hash of the block at `to`. Empty while there is none. */
   readonly hash: string
+  /** While present, the later tables may lack rows from this height on, and their numbers in `tables` may be too low. */
+  readonly fillingFrom?: Height | undefined
   readonly tables: Readonly<Record<TableName, { readonly rows: number; readonly files: number }>>
 }
 
@@ -55,13 +57,13 @@ function parsed(text: string): Partial<Manifest> | undefined {
 }
 
 function isWhole(manifest: Partial<Manifest>, lacking: readonly TableName[]): manifest is Manifest {
-  const { network, fileFormat, hash, from, to, tables } = manifest
+  const { network, fileFormat, hash, from, to, fillingFrom = 0, tables } = manifest
   const counts = TABLE_NAMES.filter((name) => !lacking.includes(name)).flatMap((name) => [
     tables?.[name]?.rows,
     tables?.[name]?.files,
   ])
   return (
     [network, fileFormat, hash].every((text) => typeof text === 'string') &&
-    [from, to, ...counts].every(Number.isSafeInteger)
+    [from, to, fillingFrom, ...counts].every(Number.isSafeInteger)
   )
 }

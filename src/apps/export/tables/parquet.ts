@@ -1,3 +1,4 @@
+import { parquetReadObjects } from 'hyparquet'
 import { type ParquetWriteOptions, parquetWriteBuffer } from 'hyparquet-writer'
 import { type Cell, type ColumnType, DECIMAL } from './cells.js'
 import type { Row } from './rows.js'
@@ -32,6 +33,10 @@ export function parquetFile({ columns }: Table, rows: readonly Row[]): Uint8Arra
   }))
   return new Uint8Array(parquetWriteBuffer({ schema, columnData, rowGroupSize: Math.max(1, rows.length) }))
 }
+
+/** Returns the rows of such a file by the names of their columns. */
+export const readParquet = (file: Uint8Array): Promise<readonly object[]> =>
+  parquetReadObjects({ file: new Uint8Array(file).buffer })
 
 function storedAs(type: ColumnType, cell: Cell): Cell | bigint {
   if (cell === null) return null

@@ -4,7 +4,7 @@ import { nativeSuite } from '../../../base/crypto/native.js'
 import { decodeHeader } from '../../../protocol/codec/block.js'
 import type { ProvenBlockDocument } from '../../../protocol/codec/proven-block.js'
 import type { BlockHeader } from '../../../protocol/types/index.js'
-import { CELL_OF, type Cell } from './cells.js'
+import { CELL_OF, type Cell, parseJsonCell } from './cells.js'
 import { TABLE_NAMES, TABLES, type Table, type TableName } from './schema.js'
 
 /** Cells in the order of the columns. */
@@ -66,11 +66,42 @@ for (const name of TABLE_NAMES) {
     TABLES_OF_EVENT.set(event, [...(TABLES_OF_EVENT.get(event) ?? []), name])
 }
 
-/** Returns the rows that a table would get from an event that is not on the ledger. @param event has members of `Source` */
+const shortNameOf = (event: string): string => event.slice(event.indexOf('/') + 1)
+
+/** Returns the rows that a table gets from an event without its block. @param event has members of `Source` */
 export function rowsOfEvent(table: TableName, event: object): readonly Row[] {
   const rows: Row[] = []
   PROJECTIONS[table](event as Source, rows)
   return rows
+}
+
+/** A row of `events` with the `result` of its transaction, in the types that PostgreSQL, Parquet or CSV return. */
+export interface StoredEvent {
+  readonly height: string | bigint
+  readonly block_time: string | Date
+  readonly transaction_index: string | bigint
+  readonly transaction_id: string
+  readonly event_index: string | bigint
+  readonly name: string
+  readonly data: string | null
+  readonly result: string | null
+}
+
+/** Returns the rows that `rowsOf` gives a table for these events. It needs no block, which may be pruned by now. */
+export function rowsOfStored(table: TableName, events: readonly StoredEvent[]): readonly Row[] {
+  const own = events.filter(({ name }) => TABLES[table].events?.includes(name))
+  return own.flatMap((it) =>
+    rowsOfEvent(table, {
+      header: { height: Number(it.height), timeMs: new Date(it.block_time).getTime() },
+      transactionIndex: Number(it.transaction_index),
+      transaction: { id: it.transaction_id },
+      result: parseJsonCell(it.result || 'null'),
+      eventIndex: Number(it.event_index),
+      name: it.name,
+      shortName: shortNameOf(it.name),
+      data: parseJsonCell(it.data || 'null'),
+    }),
+  )
 }
 
 /**
@@ -91,7 +122,7 @@ export function rowsOf(block: ProvenBlockDocument): Readonly<Record<TableName, r
     for (const [eventIndex, { name, data }] of transaction.events.entries()) {
       source.eventIndex = eventIndex
       source.name = name
-      source.shortName = name.slice(name.indexOf('/') + 1)
+      source.shortName = shortNameOf(name)
       source.data = data
       PROJECTIONS.events(source, rows.events)
       for (const table of TABLES_OF_EVENT.get(name) ?? []) PROJECTIONS[table](source, rows[table])

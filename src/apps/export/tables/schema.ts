@@ -344,3 +344,9 @@ export const TABLE_NAMES = Object.keys(ALL) as readonly TableName[]
 /** Returns the tables that a folder or a database of this schema version lacks. */
 export const tablesAfter = (version: number): readonly TableName[] =>
   TABLE_NAMES.filter((name) => (TABLES[name].added ?? 1) > version)
+
+/** The tables for which an earlier release may have left out rows. They are filled from `events` and `transactions`. */
+export const LATER_TABLES: readonly TableName[] = tablesAfter(1)
+
+/** The events that give rows in those tables. */
+export const LATER_EVENTS: readonly string[] = LATER_TABLES.flatMap((name) => TABLES[name].events ?? [])

@@ -1,0 +1,77 @@
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { replaceFile } from '../../../node/files/replace-file.js'
+import type { Height } from '../../../protocol/types/index.js'
+import { csvFile, readCsv } from './csv.js'
+import { cannotContinue, type FileFormat } from './manifest.js'
+import { parquetFile, readParquet } from './parquet.js'
+import { type Row, rowsOfStored, type StoredEvent } from './rows.js'
+import { LATER_EVENTS, LATER_TABLES, TABLES, type TableName } from './schema.js'
+
+export const UNFINISHED = '.unfinished'
+
+/** A part is named by the first height that it covers. */
+const HEIGHT_DIGITS = 12
+export const PART_NAME = /^\d{12,}\.(parquet|csv)(\.unfinished)?$/
+
+export const writeWhole = (path: string, content: string | Uint8Array): void =>
+  replaceFile(path, content, 0o666, UNFINISHED)
+
+/** The files with the rows of a folder of tables. */
+export class Parts {
+  readonly #folder: string
+  readonly #format: FileFormat
+
+  constructor(folder: string, format: FileFormat) {
+    this.#folder = folder
+    this.#format = format
+  }
+
+  #pathOf(table: TableName, from: Height): string {
+    return join(this.#folder, table, `${String(from).padStart(HEIGHT_DIGITS, '0')}.${this.#format}`)
+  }
+
+  /** Returns the heights at which the parts of a table begin, in ascending order. */
+  heights(table: TableName): readonly Height[] {
+    const names = readdirSync(join(this.#folder, table)).filter((name) => PART_NAME.test(name))
+    return names.map((name) => Number.parseInt(name, 10)).sort((a, b) => a - b)
+  }
+
+  write(table: TableName, from: Height, rows: readonly Row[]): void {
+    writeWhole(this.#pathOf(table, from), (this.#format === 'csv' ? csvFile : parquetFile)(TABLES[table], rows))
+  }
+
+  /** A part that does not exist has no rows. @throws EtalonError `export/cannot-continue` */
+  async read<T>(table: TableName, from: Height): Promise<readonly T[]> {
+    const path = this.#pathOf(table, from)
+    if (!existsSync(path)) return []
+    try {
+      return (await (this.#format === 'csv' ? readCsv : readParquet)(readFileSync(path))) as readonly T[]
+    } catch (error) {
+      throw cannotContinue(`cannot read ${path}: ${(error as Error).message}`)
+    }
+  }
+
+  /** Gives the later tables the rows that they lack for one part of `events`. Repeating it changes nothing. */
+  async fill(from: Height): Promise<void> {
+    const events = await this.storedEvents(from, LATER_EVENTS)
+    for (const table of LATER_TABLES) {
+      const rows = rowsOfStored(table, events)
+      if (rows[0] === undefined) continue
+      // The new part is named by its first row, so that it replaces no finished part unless that is empty and of the same block.
+      const first = Number(rows[0][0])
+      const stored = [...(await this.read(table, from)), ...(await this.read(table, first))]
+      if (stored.length === 0) this.write(table, first, rows)
+    }
+  }
+
+  /** Returns the events of one part that have one of these names. */
+  async storedEvents(from: Height, names: readonly string[]): Promise<readonly StoredEvent[]> {
+    const events = (await this.read<StoredEvent>('events', from)).filter(({ name }) => names.includes(name))
+    if (events.length === 0) return []
+    const placeOf = (it: StoredEvent): string => `${it.height} ${it.transaction_index}`
+    const transactions = await this.read<StoredEvent>('transactions', from)
+    const results = new Map(transactions.map((it) => [placeOf(it), it.result]))
+    return events.map((it) => ({ ...it, result: results.get(placeOf(it)) ?? null }))
+  }
+}
