@@ -519,7 +519,7 @@ export const ERROR_GROUPS = {
         remedy: 'Switch governance first: `etalon org propose contract governance 2.4.0`.',
       },
       'org/would-stop': {
-        title: 'On the way to the height, a version starts that too few replicas have',
+        title: 'On the way to the height, or just above it, a version starts that too few replicas have',
         remedy: 'Install the version on the replicas that lack it, or cancel its switch.',
       },
       'org/no-initial-state': {

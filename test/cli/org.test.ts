@@ -286,7 +286,7 @@ describe('votes', () => {
     const { stdout } = await inProcess('status')
     expect(stdout).toMatch(/^pending: proposal \d+ runs privacy 9.0.0 from height 99999999 on, in \d+ blocks$/m)
     expect(stdout).toContain(stop)
-    expectRefused(await by('nmi', 'advance', '99999999'), 1, stop)
+    expectRefused(await by('nmi', 'advance', '99999990'), 1, stop)
     const { stderr } = await by('maker', 'propose', 'contract', 'privacy', '1.0.0')
     expect(stderr).toContain('an approval replaces the switch to privacy 9.0.0 at height 99999999\n')
     await decided('cancel-switch', 'privacy')

@@ -21,7 +21,7 @@ it.each([
     [5, 6],
     [expect.stringContaining('tolerate')],
   ],
-  ['no replica changes', 4, [{ kind: 'roles' }], [2, 3], []],
+  ['the last one goes, which the contract refuses', 1, [remove(0)], [], []],
 ])('warns rightly if %s', (_, n, changes, silent, expected) => {
   const states = [{ silentMembers: [] }, { silentMembers: silent.map((replica) => ({ replica })) }]
   expect(toleranceWarnings(viewOf(n), changes, states)).toEqual(expected)

@@ -415,6 +415,29 @@ test.skipIf(!isInstalled)(
   },
 )
 
+test.skipIf(!isInstalled)(
+  'the overview shows pending switches and takeovers, and a version that no quorum has',
+  async () => {
+    const page = await open('blocks')
+    const fuel = { name: 'fuel', version: '9.0.0', from: 100_000, proposal: 7, approved: true }
+    const lacking = [{ replica: 1, organization: 'maker', release: '0.4.0' }]
+    const takeovers = [{ organization: 'utility', proposal: 8, dueMs: 1_790_000_000_000 }]
+    await page.route('**/v1/status', async (route) => {
+      const response = await route.fetch()
+      const network = { finalized: 1_000, voting: 4, votesNeeded: 3, silentMembers: [] }
+      const pending = { pendingSwitches: [fuel], missingVersions: [{ ...fuel, lacking }], takeovers }
+      await route.fulfill({ response, json: { ...(await response.json()), ...network, ...pending } })
+    })
+    await page.goto(`${processes.url(0)}/#/overview`)
+    await page.getByText('Proposal 7 switches to fuel 9.0.0 at height 100,000, in 99,000 blocks.').waitFor()
+    const alert = page.getByRole('alert').filter({ hasText: 'Proposal 8 gives utility a new admin' })
+    expect(await alert.textContent()).toMatch(/missing at maker \(0.4.0\)\. .* at height 100,000\.$/)
+    lacking.push({ replica: 2, organization: 'notified', release: '0.4.0' })
+    await alert.getByText('the whole network stops').waitFor()
+    await close(page)
+  },
+)
+
 test.skipIf(!isInstalled)('the overview shows the figures of its replica, and why the leader changed', async () => {
   const page = await open('blocks')
   let leaderChanges: readonly object[] = []

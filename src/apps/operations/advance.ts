@@ -10,9 +10,12 @@ const PACE_MS = 10
 /** No network has this proposal, so its withdrawal is refused and changes nothing. */
 const NO_PROPOSAL = 99_999_999
 
-/** @throws EtalonError `org/would-stop` if no quorum is known to have a version that starts on the way to a height */
-export function refuseStop(states: readonly ReplicaState[], height: Height): void {
-  const missing = missingIn(states).find((it) => it.approved && it.stopsNetwork && it.from <= height)
+/**
+ * @param window a switch just above the height counts too, because the votes to cancel it would come too late
+ * @throws EtalonError `org/would-stop` if no quorum is known to have a version that starts on the way to a height
+ */
+export function refuseStop(states: readonly ReplicaState[], height: Height, window: number): void {
+  const missing = missingIn(states).find((it) => it.approved && it.stopsNetwork && it.from <= height + 2 * window)
   if (missing !== undefined) throw new EtalonError('org/would-stop', missingText(missing))
 }
 

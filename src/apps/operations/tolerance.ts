@@ -4,6 +4,7 @@ import { quorumOf } from '../../protocol/types/quorum.js'
 import type { Say } from '../progress.js'
 import type { ProposedChange } from './founding/admission.js'
 import type { ReplicaState } from './replica-states.js'
+import { reportedReleases } from './versions.js'
 
 const faults = (count: number): string => (count === 1 ? '1 faulty replica' : `${count} faulty replicas`)
 
@@ -20,8 +21,9 @@ export function toleranceWarnings(
   const idsOf = (kind: 'remove' | 'rotate') => changes.flatMap((it) => (it.kind === kind ? [it.replica] : []))
   const staying = replicas.filter(({ id }) => !idsOf('remove').includes(id))
   const count = staying.length + changes.filter(({ kind }) => kind === 'add').length
-  if (staying.length === replicas.length && count === replicas.length) return []
-  const [before, after] = [quorumOf(replicas.length), quorumOf(Math.max(1, count))]
+  // The contract refuses a view without replicas.
+  if (count === 0) return []
+  const [before, after] = [quorumOf(replicas.length), quorumOf(count)]
   const warnings: string[] = []
   if (after.f < before.f)
     warnings.push(
@@ -41,9 +43,11 @@ export function toleranceWarnings(
 export async function sayTolerance(
   client: EtalonClient,
   changes: readonly (Change | ProposedChange)[],
-  states: readonly ReplicaState[],
+  urls: readonly string[],
   say: Say,
 ): Promise<void> {
+  if (!changes.some(({ kind }) => kind === 'add' || kind === 'remove')) return
+  const states = await reportedReleases(urls)
   const { replicas } = await client.query('governance', 'view', {})
   for (const warning of toleranceWarnings(replicas, changes, states)) say(warning)
 }

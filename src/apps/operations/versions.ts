@@ -26,7 +26,7 @@ export function missingText({ name, version, from, proposal, approved, lacking, 
 }
 
 export const MISSING_REMEDY =
-  'A replica without the version stops at that height. Install the release or the module that has it, before the switch.'
+  'A replica without the version stops at that height. Install the release or the module that has it before then, or cancel the switch.'
 
 /** Returns the states of the replicas that answer. Release 0.1.0 reports nothing about versions. */
 export async function reportedReleases(urls: readonly string[]): Promise<readonly ReplicaState[]> {
@@ -118,13 +118,15 @@ export function builtInCode(name: string, version: string): string | undefined {
  * Warns of members that lack a proposed version. Refuses a version that neither this release nor the contacted replicas
  * have: if no replica has it, all of them stop, and no vote can revert the change.
  */
-export function checkVersions(
+export async function checkVersions(
   { id, changes }: ProposalRecord,
-  reports: readonly ReplicaState[],
+  urls: readonly string[],
   unseen: boolean,
   say: Say,
-): void {
+): Promise<void> {
   const versions = changes.filter((change) => change.kind === 'contract')
+  if (versions.length === 0) return
+  const reports = await reportedReleases(urls)
   const warnings = missingWarnings(reports, id)
   for (const warning of warnings) say(warning)
   if (warnings.length > 0) say(MISSING_REMEDY)

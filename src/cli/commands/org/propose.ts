@@ -43,8 +43,7 @@ type ProposalOptions = OptionsOf<ReturnType<typeof proposing>> & OwnFields
 async function submitProposal(changes: readonly ProposedChange[], options: ProposalOptions): Promise<void> {
   const title = options.title ?? changes.map(changeText).join('; ').slice(0, TITLE_LENGTH_MAX).toWellFormed()
   const expiresMs = Date.now() + readDuration(options.expires)
-  if (changes.some(({ kind }) => kind === 'add' || kind === 'remove'))
-    await sayTolerance(readerOf(options), changes, await reportedReleases(urlsOf(options)), say)
+  await sayTolerance(readerOf(options), changes, urlsOf(options), say)
   await submitCall('governance', 'propose', { title, changes, expiresMs }, options, ({ result }) => {
     const { proposal, replicas } = result as { readonly proposal: number; readonly replicas: readonly number[] }
     const numbers = replicas.map((id) => `\nset in the config of the new replica: "replica": ${id}`).join('')

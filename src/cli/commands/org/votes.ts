@@ -2,7 +2,7 @@ import type { CodeFile } from '../../../apps/code/proven-code.js'
 import { costWarnings, proposedCode } from '../../../apps/operations/deployment.js'
 import { allPages } from '../../../apps/operations/governance.js'
 import { sayTolerance } from '../../../apps/operations/tolerance.js'
-import { checkVersions, reportedReleases } from '../../../apps/operations/versions.js'
+import { checkVersions } from '../../../apps/operations/versions.js'
 import { timeText } from '../../../base/time-text.js'
 import type { EtalonClient } from '../../../client/index.js'
 import type { Change, ProposalRecord } from '../../../contracts/governance/records.js'
@@ -30,9 +30,8 @@ export const vote = submitting('vote')
     if (approve) {
       const client = readerOf(options)
       const record = (await client.query('governance', 'proposal', { id: proposal })) as ProposalRecord
-      const states = await reportedReleases(urlsOf(options))
-      checkVersions(record, states, unseen, say)
-      await sayTolerance(client, record.changes, states, say)
+      await checkVersions(record, urlsOf(options), unseen, say)
+      await sayTolerance(client, record.changes, urlsOf(options), say)
       for (const change of record.changes.filter(({ kind }) => kind === 'replace-admin'))
         say(`warning: you vote to ${changeDetail(change)}. Confirm this key with the organization by another channel`)
       await sayCode(client, record)
