@@ -158,6 +158,7 @@ export {
   type CandidatesRecord,
   type Change,
   governanceKeys,
+  type NewAdmin,
   type ParametersRecord,
   type ProposalRecord,
   type ProposalStatus,
