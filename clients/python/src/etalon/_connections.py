@@ -8,6 +8,7 @@ from typing import Generic, TypeVar
 
 import httpx
 
+from ._names import AsyncBackend, Backend
 from .errors import EtalonError
 
 Http = TypeVar("Http", httpx.Client, httpx.AsyncClient)
@@ -67,17 +68,24 @@ class Connections(Generic[Http]):
             raise EtalonError("client/bad-arguments", f"connections is {size}, and must be at least 1")
         self.shares = {url: Share(size) for url in urls}
         self.proxies = {url: _proxy_variable(url) if http is None or http.trust_env else "" for url in urls}
-        self.owned: list[Http] = [] if http else _pools(kind, len(urls))
+        self.owned: list[Http] = [] if http else _pools(kind, urls)
         self.pools: dict[str, Http] = {url: http or self.owned[at] for at, url in enumerate(urls)}
 
 
-def _pools(kind: type[Http], count: int) -> list[Http]:
+def _pools(kind: type[Http], urls: Sequence[str]) -> list[Http]:
     # One pool for each address, because a pool with many busy connections keeps no idle one.
     context, limits = httpx.create_ssl_context(), httpx.Limits(max_connections=None, max_keepalive_connections=20)
     try:
-        return [kind(verify=context, limits=limits) for _ in range(count)]
+        pools = [kind(verify=context, limits=limits) for _ in urls]
     except (ImportError, ValueError, httpx.InvalidURL):
         names = ", ".join(sorted(it for it in os.environ if it.lower().endswith("_proxy")))
         error = EtalonError("client/unreachable", f"the proxy settings of the environment cannot be used ({names})")
         error.remedy = "Correct or unset them. A proxy with socks5:// needs `pip install 'httpx[socks]'`."
         raise error from None
+    hosts = [httpx.URL(url).raw_host.decode() for url in urls if not _proxy_variable(url)]
+    for pool in pools:
+        # httpx has no option for the backend of httpcore. Requests through a proxy use other transports.
+        connections = getattr(getattr(pool, "_transport", None), "_pool", None)
+        if connections is not None:
+            connections._network_backend = Backend(hosts) if isinstance(pool, httpx.Client) else AsyncBackend(hosts)
+    return pools

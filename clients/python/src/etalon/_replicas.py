@@ -6,6 +6,7 @@ from collections.abc import Callable, Sequence
 
 import httpx
 
+from ._names import is_unresolved
 from ._steps import Answer, Ask, Request, Sleep, Steps, T
 from .errors import EtalonError
 from .identity import MemberKey, Token
@@ -67,6 +68,7 @@ class Replicas:
         self._urls = list(dict.fromkeys(self.token_urls + _addresses(urls)))
         if not self._urls or (isinstance(identity, Token) and not self.token_urls):
             raise EtalonError("client/unreachable", "the list of addresses is empty")
+        self._hosts = {url: httpx.URL(url).raw_host.decode() for url in self._urls}
         parameters = genesis.document["parameters"]
         self.dedup_window_ms: int = parameters["dedupWindowMs"]
         self._drift_ms: int = parameters["clockDriftMsMax"]
@@ -81,7 +83,8 @@ class Replicas:
         """The addresses in the order in which to try them."""
         forgiven = time.monotonic() - FAILED_SECONDS
         faults = (self._failed_at, self._behind_at)
-        return sorted(self._urls, key=lambda url: [max(at.get(url, forgiven), forgiven) for at in faults])
+        ranked = sorted(self._urls, key=lambda url: [max(at.get(url, forgiven), forgiven) for at in faults])
+        return sorted(ranked, key=lambda url: is_unresolved(self._hosts[url]))
 
     @property
     def witnesses(self) -> int:
