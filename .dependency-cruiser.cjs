@@ -1,7 +1,7 @@
 // The layers of docs/architecture.md. Imports go down only; rooms on one floor do not know each other.
 const FLOORS = [
   ['base', 'sealed'],
-  ['base/crypto'],
+  ['base/crypto', 'net'],
   ['protocol/types', 'protocol/codec', 'metrology/formats'],
   ['protocol/ports.ts'],
   ['protocol/chain'],
@@ -111,7 +111,7 @@ module.exports = {
     {
       name: 'clients-run-in-browsers',
       severity: 'error',
-      from: { path: '^src/(client|protocol|metrology|base/crypto/(?!native))', pathNot: '^src/client/node' },
+      from: { path: '^src/(client|net|protocol|metrology|base/crypto/(?!native))', pathNot: '^src/client/node' },
       to: { dependencyTypes: ['core'] },
     },
     {

@@ -19,6 +19,7 @@ const SECTIONS = [
   ['Transactions and networks', /^protocol\/types\//],
   ['API and SDK', /^(node\/api|client)\/|^protocol\/codec\/(channel|receipt-code)/],
   ['Replica', /^(replica|node(?!\/files)|ledger|p2p)\/|^protocol\/codec\/recovery/],
+  ['Names and addresses', /^net\//],
   ['Gateway', /^apps\/gateway\//],
   ['PostgreSQL', /^apps\/postgres\//],
   ['Benchmark', /^apps\/benchmark\/|^cli\/commands\/bench\//],

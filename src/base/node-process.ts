@@ -1,9 +1,25 @@
 type PromiseHook = (promise: Promise<unknown>) => void
 
+export interface ChildProcess {
+  readonly pid: number | undefined
+  readonly stdout: { on(event: 'data', listener: (chunk: unknown) => void): void; unref(): void }
+  on(event: 'error', listener: (error: Error) => void): void
+  on(event: 'close', listener: (status: number | null) => void): void
+  kill(signal: string): void
+  unref(): void
+}
+
 /** The parts of Node's modules that code needs which also runs in browsers, and so cannot import them. */
 interface NodeModules {
+  readonly 'node:child_process': { spawn(program: string, args: readonly string[], options: object): ChildProcess }
+  readonly 'node:dns': {
+    readonly ADDRCONFIG: number
+    readonly promises: { lookup(name: string, options: object): Promise<readonly { readonly address: string }[]> }
+    getDefaultResultOrder(): string
+  }
   readonly 'node:fs': { readFileSync(path: string): Uint8Array }
   readonly 'node:module': { createRequire(url: string): { resolve(name: string): string } }
+  readonly 'node:util': { isDeepStrictEqual(a: unknown, b: unknown): boolean }
   readonly 'node:v8': {
     readonly promiseHooks: { createHook(hooks: Readonly<Record<'init' | 'before' | 'after', PromiseHook>>): () => void }
   }
@@ -12,6 +28,8 @@ interface NodeModules {
 interface NodeProcess {
   readonly env: object
   readonly hrtime: { bigint(): bigint }
+  readonly versions: { readonly undici?: string }
+  once(event: 'exit', listener: () => void): void
   uptime(): number
   getBuiltinModule<Name extends keyof NodeModules>(name: Name): NodeModules[Name]
 }

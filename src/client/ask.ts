@@ -1,5 +1,6 @@
 import { EtalonError } from '../base/errors.js'
 import { argumentsText } from '../protocol/codec/nesting.js'
+import { fetchReplica, resolvedFirst, shownAddress } from './connections.js'
 
 const TIMEOUT_MS = 8_000
 
@@ -25,7 +26,7 @@ export async function askReplica(url: string, path: string, init: RequestInit = 
 /** Tries the addresses in turn until a replica can be reached. */
 export async function askFirst<T>(urls: readonly string[], ask: (url: string) => Promise<T>) {
   let last: unknown
-  for (const url of urls) {
+  for (const url of await resolvedFirst(urls)) {
     try {
       return { url, answer: await ask(url) }
     } catch (error) {
@@ -38,10 +39,10 @@ export async function askFirst<T>(urls: readonly string[], ask: (url: string) =>
 
 async function answerOf(url: string, path: string, init: RequestInit) {
   try {
-    const response = await fetch(`${url}${path}`, { signal: AbortSignal.timeout(TIMEOUT_MS), ...init })
+    const response = await fetchReplica(`${url}${path}`, { signal: AbortSignal.timeout(TIMEOUT_MS), ...init })
     return { ok: response.ok, status: response.status, text: await response.text() }
   } catch (cause) {
-    throw new EtalonError('client/unreachable', `${url} does not answer`, { cause })
+    throw new EtalonError('client/unreachable', `${shownAddress(url)} does not answer`, { cause })
   }
 }
 

@@ -1,4 +1,5 @@
 import { EtalonError } from '../base/errors.js'
+import { shownAddress } from './connections.js'
 
 /** A replica that returned no usable answer. */
 export interface FailedAttempt {
@@ -60,7 +61,7 @@ export const wasAnswered = ({ error }: FailedAttempt): boolean => error.code !==
 export function errorOf(attempts: readonly FailedAttempt[]): EtalonError {
   const answered = attempts.findLast(wasAnswered)
   if (answered !== undefined) return answered.error
-  const urls = attempts.map(({ url }) => url)
+  const urls = attempts.map(({ url }) => shownAddress(url))
   if (urls.length === 0) {
     return new EtalonError('client/unreachable', 'no address was given', { remedy: 'Name at least one replica.' })
   }

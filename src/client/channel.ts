@@ -13,6 +13,7 @@ import { type ProvenReceipt, withCertificate } from '../protocol/codec/proven-re
 import { digestBytes } from '../protocol/codec/statements.js'
 import { oversized } from '../protocol/codec/transaction.js'
 import type { Digest } from '../protocol/types/index.js'
+import { shownAddress } from './connections.js'
 import { type ClientClock, DEFAULT_TIMEOUT_MS, machineClock } from './environment.js'
 import type { LightClient } from './light-client.js'
 import type { EncodedTransaction } from './transaction.js'
@@ -135,7 +136,9 @@ export class Channel {
       const fail = (): void => {
         cancel()
         reject(
-          new EtalonError('client/unreachable', `no channel to ${url}`, { remedy: 'check the address, and the token' }),
+          new EtalonError('client/unreachable', `no channel to ${shownAddress(url)}`, {
+            remedy: 'check the address, and the token',
+          }),
         )
       }
       const cancel = timing.clock.after(timing.timeoutMs, () => {

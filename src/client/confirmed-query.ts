@@ -40,7 +40,8 @@ export async function confirmQuery(
   question: Question,
   minHeight: Height,
 ): Promise<ConfirmedQuery> {
-  const { urls, witnesses } = requests
+  const { witnesses } = requests
+  const urls = await requests.ordered()
   const ask = async (url: string, least: Height, signal: AbortSignal | null): Promise<Word> => ({
     url,
     ...(await requests.askOne(url, `${path}?minHeight=${least}`, { ...question, signal }, readQueryAnswer)),
@@ -60,7 +61,9 @@ export async function confirmQuery(
       (words) => agreement([first, ...words], witnesses) !== undefined,
     )
     const agreed = agreement([first, ...others], witnesses)
-    if (agreed !== undefined) return agreed
+    if (agreed === undefined) continue
+    requests.prefer(lead, failed)
+    return agreed
   }
   const text = `fewer than ${witnesses} of ${urls.length} addresses gave the same answer`
   throw confirmedRefusal(failed, witnesses) ?? new EtalonError('client/no-quorum', text, { cause: failed[0]?.error })

@@ -1,4 +1,5 @@
 import type { TimeMs } from '../protocol/types/index.js'
+import { fetchReplica } from './connections.js'
 
 /** The clocks and timers of a client. */
 export interface ClientClock {
@@ -38,7 +39,7 @@ export const pause = (clock: ClientClock, ms: number): Promise<void> =>
 
 /** Sends a request and reads its whole answer. Rejects after the timeout, or when the signal of `init` aborts. */
 export async function fetchText(
-  { clock = machineClock, fetch: send = fetch }: Environment,
+  { clock = machineClock, fetch: send = fetchReplica }: Environment,
   url: string,
   init: RequestInit,
   timeoutMs: number,

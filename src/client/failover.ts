@@ -1,4 +1,5 @@
 import { type CryptoSuite, nobleSuite } from '../base/crypto/index.js'
+import { names } from '../net/names.js'
 import { refuseFormat2 } from '../protocol/codec/format-2.js'
 import { errorOf } from './attempts.js'
 import { Channel, type WebSocketLike } from './channel.js'
@@ -23,7 +24,12 @@ export function dialersOf(
   const { sha256 } = options.suite ?? nobleSuite
   const requests = known ?? new Requests(options, light, sha256)
   const { clock, timeoutMs, urls, tokenUrls } = requests
-  return (options.token === undefined ? urls : tokenUrls).map((base) => async () => {
+  const bases = options.token === undefined ? urls : tokenUrls
+  const keepsOrder = options.token !== undefined || options.webSocket !== undefined
+  let ordered: Promise<readonly string[]> | undefined
+  return bases.map((preferred, i) => async () => {
+    if (!keepsOrder) ordered ??= requests.ordered()
+    const base = (await ordered)?.[i] ?? preferred
     const url = `${base.replace(/^http/, 'ws')}/v1/channel`
     const socket = await socketOf(options, url, requests.authorization(base))
     return await Channel.connect(socket, url, light, sha256, { clock, timeoutMs })
@@ -59,5 +65,6 @@ async function socketOf(
   const { default: WebSocket } = await import('#web-socket')
   // Masks protect proxies from scripts in browsers. Zeros save both sides a pass over the bytes.
   const generateMask = (mask: Uint8Array): unknown => mask.fill(0)
-  return new WebSocket(url, { headers, perMessageDeflate: false, generateMask }) as unknown as WebSocketLike
+  const settings = { headers, perMessageDeflate: false, generateMask, ...names.socketOptions() }
+  return new WebSocket(url, settings) as unknown as WebSocketLike
 }

@@ -4,6 +4,7 @@ import { formatSignedRead, readStatement } from '../protocol/codec/signed-read.j
 import { readViewLink, type ViewLinkDocument } from '../protocol/codec/view-links.js'
 import { quorumOf } from '../protocol/types/quorum.js'
 import { confirmedRefusal, errorOf, type FailedAttempt } from './attempts.js'
+import { resolvedFirst, shownAddress } from './connections.js'
 import { type ClientClock, DEFAULT_TIMEOUT_MS, type Environment, fetchText, machineClock } from './environment.js'
 import type { LightClient } from './light-client.js'
 import { NetworkClock } from './network-clock.js'
@@ -80,6 +81,11 @@ export class Requests {
     return [...this.#urls].sort((a, b) => rank(a) - rank(b))
   }
 
+  /** The same, with those at the very end whose names do not resolve. Another `fetch` may resolve them in its own way. */
+  async ordered(): Promise<readonly string[]> {
+    return this.#options.fetch === undefined ? resolvedFirst(this.urls) : this.urls
+  }
+
   /** The addresses that may see the token with a submission. Their order never changes. */
   get tokenUrls(): readonly string[] {
     return this.#tokenUrls ?? this.#urls
@@ -123,18 +129,23 @@ export class Requests {
     read: (text: string) => T,
   ): Promise<{ readonly value: T } | { readonly attempts: readonly FailedAttempt[] }> {
     const attempts: FailedAttempt[] = []
-    for (const url of question.as === 'token' ? this.tokenUrls : this.urls) {
+    for (const url of question.as === 'token' ? this.tokenUrls : await this.ordered()) {
       const answer = await this.askOne(url, path, question, read)
       if ('value' in answer) {
-        const failed = attempts.filter(({ error }) => !PASSING.has(error.code))
-        for (const { url } of failed) this.#avoided.set(url, this.clock.monotonicMs() + AVOIDED_MS)
-        this.#avoided.delete(url)
+        this.prefer(url, attempts)
         return answer
       }
       attempts.push(answer)
       if (confirmedRefusal(attempts, question.as === 'token' ? 1 : this.witnesses) !== undefined) break
     }
     return { attempts }
+  }
+
+  /** Notes that an address has answered where others failed, so that these are tried last for a while. */
+  prefer(url: string, attempts: readonly FailedAttempt[]): void {
+    const failed = attempts.filter(({ error }) => !PASSING.has(error.code))
+    for (const { url } of failed) this.#avoided.set(url, this.clock.monotonicMs() + AVOIDED_MS)
+    this.#avoided.delete(url)
   }
 
   /** Asks one replica. @throws EtalonError */
@@ -173,7 +184,7 @@ export class Requests {
 
   async #send<T>(url: string, path: string, init: RequestInit, read: (text: string) => T): Promise<Answer<T>> {
     const answer = await fetchText(this.#options, `${url}${path}`, init, this.timeoutMs).catch(
-      (cause: unknown) => new EtalonError('client/unreachable', `${url} does not answer`, { cause }),
+      (cause: unknown) => new EtalonError('client/unreachable', `${shownAddress(url)} does not answer`, { cause }),
     )
     if (answer instanceof EtalonError) return { url, error: answer, elsewhere: true }
     const { status, text } = answer

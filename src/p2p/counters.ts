@@ -21,6 +21,7 @@ const PLAIN_COUNTERS = [
   'connectionsPaused', // a peer sent too many small chunks, or bytes that no stream reads
   'dials',
   'dialFailures',
+  'lookupFailures', // the name of a peer did not resolve at its regular lookup
   'refused.unknownPeer', // proved a key that is not in the view
   'refused.barred', // a peer reconnected too early after a framing error or a ban
   'refused.otherNetwork', // a peer does not speak the protocol of this network

@@ -1,9 +1,10 @@
 import { multiaddr } from '@multiformats/multiaddr'
+import { inForeground } from '../net/names.js'
 import type { Logger } from '../protocol/ports.js'
 import type { ReplicaId, ReplicaInfo } from '../protocol/types/index.js'
 import { TransportCounters } from './counters.js'
 import type { TransportKey } from './keys.js'
-import { createHost, type Security } from './libp2p-host.js'
+import { createHost, resolvable, type Security } from './libp2p-host.js'
 import { DEFAULT_LIMITS } from './limits.js'
 import { PendingGate } from './pending-gate.js'
 import { protocolIds } from './protocol-ids.js'
@@ -43,8 +44,9 @@ export async function findStrangers(options: StrangerOptions): Promise<readonly 
   const signal = AbortSignal.timeout(SEARCH_MS_MAX)
   const isStranger = async ({ addresses, peerId }: ReplicaInfo): Promise<boolean> => {
     try {
+      const targets = await resolvable(addresses.map((address) => multiaddr(address)))
       const connection = await host.dial(
-        addresses.map((address) => multiaddr(address).encapsulate(`/p2p/${peerId}`)),
+        targets.map((address) => address.encapsulate(`/p2p/${peerId}`)),
         { signal },
       )
       await connection.newStream(ping, { signal })
@@ -55,7 +57,7 @@ export async function findStrangers(options: StrangerOptions): Promise<readonly 
   }
   await host.start()
   try {
-    const found = await Promise.all(peers.map(isStranger))
+    const found = await inForeground(Promise.all(peers.map(isStranger)))
     return peers.filter((_, i) => found[i]).map(({ id }) => id)
   } finally {
     await host.stop()

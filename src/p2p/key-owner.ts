@@ -1,4 +1,5 @@
 import { multiaddr } from '@multiformats/multiaddr'
+import { inForeground } from '../net/names.js'
 import type { Logger } from '../protocol/ports.js'
 import { TransportCounters } from './counters.js'
 import { generateTransportKey, peerIdOf, type TransportKey } from './keys.js'
@@ -22,9 +23,13 @@ export interface KeyOwnerOptions {
  * The search uses a key of its own, so the other process only refuses a stranger.
  */
 export async function findKeyOwner(options: KeyOwnerOptions): Promise<string | undefined> {
-  const { addresses, logger, security } = options
-  if (addresses.length === 0) return undefined
-  const own = peerIdOf(options.privateKey)
+  // All at once, so that a silent address does not use up the time of the others.
+  const found = await inForeground(Promise.all(options.addresses.map((address) => isOwnerAt(address, options))))
+  return options.addresses.find((_, i) => found[i])
+}
+
+async function isOwnerAt(address: string, { privateKey, logger, security }: KeyOwnerOptions): Promise<boolean> {
+  const own = peerIdOf(privateKey)
   let proven = false
   const counters = new TransportCounters()
   const host = await createHost({
@@ -44,11 +49,8 @@ export async function findKeyOwner(options: KeyOwnerOptions): Promise<string | u
   await host.start()
   try {
     const signal = AbortSignal.timeout(SEARCH_MS_MAX)
-    for (const address of addresses) {
-      await host.dial(multiaddr(address), { signal }).catch(() => undefined)
-      if (proven) return address
-    }
-    return undefined
+    await host.dial(multiaddr(address), { signal }).catch(() => undefined)
+    return proven
   } finally {
     await host.stop()
   }

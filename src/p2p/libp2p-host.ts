@@ -1,3 +1,4 @@
+import { isIP } from 'node:net'
 import type {
   ComponentLogger,
   Connection,
@@ -6,12 +7,14 @@ import type {
   Logger as Libp2pLogger,
   MultiaddrConnection,
   Startable,
+  Transport,
 } from '@libp2p/interface'
 import { noise } from '@libp2p/noise'
-import { tcp } from '@libp2p/tcp'
+import { type TCPComponents, tcp } from '@libp2p/tcp'
 import type { Multiaddr } from '@multiformats/multiaddr'
 import { createLibp2p } from 'libp2p'
 import { EtalonError } from '../base/errors.js'
+import { type Names, ofFamily, names as processNames, unresolved } from '../net/names.js'
 import type { Logger } from '../protocol/ports.js'
 import type { TransportCounters } from './counters.js'
 import type { TransportKey } from './keys.js'
@@ -34,6 +37,7 @@ export interface HostOptions {
   readonly gate: PendingGate
   readonly counters: TransportCounters
   readonly logger: Logger
+  readonly names?: Names
 }
 
 /**
@@ -48,7 +52,7 @@ export function createHost(options: HostOptions): Promise<Libp2p> {
     start: false,
     privateKey: options.privateKey,
     addresses: { listen: [...options.listen] },
-    transports: [tcp()],
+    transports: [tcpWith(options.names ?? processNames)],
     connectionEncrypters: encrypters[security],
     streamMuxers: [
       muxer({ windowBytes: limits.streamWindowBytesMax, inboundStreamsMax: INBOUND_STREAMS_MAX, onPause }),
@@ -66,12 +70,46 @@ export function createHost(options: HostOptions): Promise<Libp2p> {
       addressDialTimeout: limits.dialMsMax,
       dialTimeout: limits.dialMsMax * limits.dialAddressesMax,
       maxPeerAddrsToDial: limits.dialAddressesMax,
+      // Each peer has one dial at a time, so those that hang must not make the others queue.
+      maxParallelDials: Number.MAX_SAFE_INTEGER,
       reconnectRetries: 0,
       resolvers: {},
     },
     logger: silentExceptErrors(options.logger),
     services: { addressTimer },
   })
+}
+
+/** libp2p passes the options of a dial to the socket. By itself, it treats `/dns4` and `/dns6` like `/dns`. */
+function tcpWith(names: Names): (components: TCPComponents) => Transport {
+  return (components) => {
+    const transport = tcp()(components)
+    const dial = transport.dial.bind(transport)
+    transport.dial = (address, options) => {
+      const socketOptions = { ...names.socketOptions(), family: ipVersionOf(address) }
+      return dial(address, { ...options, ...socketOptions })
+    }
+    return transport
+  }
+}
+
+/**
+ * Leaves out the names that do not resolve. libp2p tries one address after the other, so they would delay the rest.
+ * Rejects if no address remains.
+ */
+export async function resolvable(addresses: readonly Multiaddr[], names = processNames): Promise<readonly Multiaddr[]> {
+  const resolves = async (address: Multiaddr): Promise<boolean> => {
+    const host = hostOf(address)
+    return isIP(host) !== 0 || ofFamily(await names.find(host), ipVersionOf(address)).length > 0
+  }
+  const found = await Promise.all(addresses.map(resolves))
+  if (!found.includes(true)) throw unresolved(addresses.map(hostOf).join(' or '))
+  return addresses.filter((_, i) => found[i])
+}
+
+/** Returns the IP version to which a multiaddr restricts its name, or else 0. */
+function ipVersionOf(address: Multiaddr): number {
+  return { dns4: 4, dns6: 6 }[address.getComponents()[0]?.name ?? ''] ?? 0
 }
 
 interface AddressComponents {

@@ -3,12 +3,13 @@ import { CODE_P2P, type Multiaddr, multiaddr } from '@multiformats/multiaddr'
 import { assert } from '../base/assert.js'
 import { memoize } from '../base/memoize.js'
 import { TokenBucket } from '../base/token-bucket.js'
+import { type Names, names } from '../net/names.js'
 import type { Clock, FrameHandler, Logger, TrafficClass, Transport } from '../protocol/ports.js'
 import type { ReplicaId, ReplicaInfo } from '../protocol/types/index.js'
 import { TransportCounters } from './counters.js'
 import { FrameReader } from './frame-reader.js'
 import { peerIdOf, type TransportKey } from './keys.js'
-import { createHost, cutConnection, hostOf, listenError, type Security } from './libp2p-host.js'
+import { createHost, cutConnection, hostOf, listenError, resolvable, type Security } from './libp2p-host.js'
 import { libp2pReceiveEnd } from './libp2p-stream-ends.js'
 import {
   CHURN_MS_MAX,
@@ -21,7 +22,7 @@ import {
 import { NegotiationFlood } from './muxer/negotiation-budget.js'
 import { oneAtATime } from './one-at-a-time.js'
 import { type ConnectorModules, PeerConnector } from './peer-connector.js'
-import { PeerHosts, systemResolve } from './peer-hosts.js'
+import { PeerHosts } from './peer-hosts.js'
 import { PeerSet } from './peer-set.js'
 import { PendingGate } from './pending-gate.js'
 import { type ProtocolIds, protocolIds } from './protocol-ids.js'
@@ -41,6 +42,8 @@ export interface Libp2pTransportOptions {
   readonly logger: Logger
   /** Real timers by default. */
   readonly clock?: Pick<Clock, 'after' | 'soon'>
+  /** Those of the process by default. */
+  readonly names?: Names
   /** Overrides of DEFAULT_LIMITS. */
   readonly limits?: Partial<TransportLimits>
 }
@@ -71,6 +74,7 @@ class Libp2pTransport implements Transport {
   readonly #protocols: ProtocolIds
   readonly #peers: PeerSet
   readonly #gate: PendingGate
+  readonly #names: Names
   readonly #peerHosts: PeerHosts
   readonly #counters = new TransportCounters()
   readonly #connectors = new Map<ReplicaId, PeerConnector>()
@@ -95,9 +99,12 @@ class Libp2pTransport implements Transport {
     this.#protocols = protocolIds(options.networkId)
     this.#peers = new PeerSet(options.self, peerIdOf(options.privateKey), options.peers)
     this.#gate = new PendingGate(this.#limits, this.#counters, () => performance.now())
+    this.#names = options.names ?? names
     this.#peerHosts = new PeerHosts({
       onChange: (addresses) => this.#gate.setPeerHosts(addresses),
-      resolve: systemResolve,
+      resolve: (name) => this.#names.current(name),
+      counters: this.#counters,
+      logger: options.logger,
       limits: this.#limits,
       clock: this.#clock,
     })
@@ -175,6 +182,7 @@ class Libp2pTransport implements Transport {
       limits: this.#limits,
       refusal: (peerId) => this.#refusal(peerId),
       gate: this.#gate,
+      names: this.#names,
       counters: this.#counters,
     })
     host.addEventListener('connection:open', ({ detail }) => this.#onConnection(detail))
@@ -326,8 +334,10 @@ class Libp2pTransport implements Transport {
 
   async #dial(peer: ReplicaInfo, signal: AbortSignal): Promise<Connection> {
     assert(this.#host !== undefined, 'the transport must be started before it dials')
-    const targets = addressesOf(peer).slice(0, this.#limits.dialAddressesMax)
-    if (targets.length === 0) throw new Error('the view has no valid address of this peer')
+    const addresses = addressesOf(peer).slice(0, this.#limits.dialAddressesMax)
+    if (addresses.length === 0) throw new Error('the view has no valid address of this peer')
+    const targets = await resolvable(addresses, this.#names)
+    signal.throwIfAborted()
     // forced: an inbound connection of the peer does not replace this one
     return await this.#host.dial(
       targets.map((address) => address.encapsulate(`/p2p/${peer.peerId}`)),

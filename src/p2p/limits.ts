@@ -37,7 +37,7 @@ export interface TransportLimits {
   readonly pingMsMax: number
   /** How long a peer is banned after a framing error. */
   readonly barMs: number
-  /** Interval between lookups of the DNS names of peers, whose IP addresses have handshake slots of their own. */
+  /** Longest interval between lookups of the DNS names of peers, whose IP addresses have handshake slots of their own. */
   readonly resolveIntervalMs: number
   /** Sockets in handshake from all hosts that are not a peer's address. The oldest makes room for the next. */
   readonly pendingStrangersMax: number

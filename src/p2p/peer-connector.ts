@@ -46,6 +46,8 @@ export class PeerConnector {
   #cut: AbortController | undefined
   #reachedMs = Number.NEGATIVE_INFINITY
   #reported: Outcome | undefined
+  /** Why the last dial failed. */
+  #dialError: string | undefined
   /** When this replica began to look for the peer. */
   #soughtMs = performance.now()
 
@@ -112,12 +114,14 @@ export class PeerConnector {
     this.#cut = cut
     let dialled: Connection | undefined
     counters.add('dials')
+    this.#dialError = undefined
     try {
       dialled = await dial(this.#peer, cut.signal)
     } catch (error) {
       if (cut.signal.aborted) return 'lost'
       counters.add('dialFailures')
-      this.#modules.logger.debug({ peer: this.#peer.id, error: String(error) }, 'dial failed')
+      this.#dialError = String(error)
+      this.#modules.logger.debug({ peer: this.#peer.id, error: this.#dialError }, 'dial failed')
     }
     const connection = dialled ?? inbound(this.#peer)
     if (connection === undefined) return 'unreachable'
@@ -200,6 +204,7 @@ export class PeerConnector {
     if (this.#reported === outcome || (outcome === 'unreachable' && this.#peer.addresses.length === 0)) return
     if (outcome === 'unreachable' && performance.now() - this.#soughtMs < this.#modules.limits.unreachableMsMax) return
     this.#reported = outcome
-    this.#modules.logger.warn({ peer: this.#peer.id, addresses: this.#peer.addresses.join(' ') }, PROBLEMS[outcome])
+    const { id, addresses } = this.#peer
+    this.#modules.logger.warn({ peer: id, addresses: addresses.join(' '), error: this.#dialError }, PROBLEMS[outcome])
   }
 }

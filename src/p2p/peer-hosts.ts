@@ -1,21 +1,26 @@
-import { lookup } from 'node:dns/promises'
 import { isIP, isIPv6, SocketAddress } from 'node:net'
-import type { Clock } from '../protocol/ports.js'
+import type { Clock, Logger } from '../protocol/ports.js'
+import type { TransportCounters } from './counters.js'
 import type { TransportLimits } from './limits.js'
 
-/** Returns the IP addresses of a DNS name. Rejects if there are none. */
+/** Returns the IP addresses of a DNS name, or none. */
 export type Resolve = (name: string) => Promise<readonly string[]>
 
 export interface PeerHostsModules {
   /** Receives the IP addresses of all peers whenever they may have changed. */
   readonly onChange: (addresses: ReadonlySet<string>) => void
   readonly resolve: Resolve
+  readonly counters: TransportCounters
+  readonly logger: Logger
   readonly limits: Pick<TransportLimits, 'dialAddressesMax' | 'resolveIntervalMs'>
   readonly clock: Pick<Clock, 'after'>
 }
 
-/** Resolves as the dialler does, so the hosts file applies too. */
-export const systemResolve: Resolve = async (name) => (await lookup(name, { all: true })).map(({ address }) => address)
+interface Watch {
+  addresses: readonly string[]
+  isFailing: boolean
+  cancelTimer?: () => void
+}
 
 /**
  * Tracks the IP addresses of peers, because an incoming socket has an address and no name. A name that cannot be resolved
@@ -25,9 +30,8 @@ export class PeerHosts {
   readonly #modules: PeerHostsModules
   /** IP addresses and names of each peer. */
   #peers: readonly (readonly string[])[] = []
-  readonly #resolved = new Map<string, readonly string[]>()
-  #state: 'new' | 'waiting' | 'resolving' | 'stopped' = 'new'
-  #cancelTimer: (() => void) | undefined
+  readonly #watches = new Map<string, Watch>()
+  #state: 'new' | 'running' | 'stopped' = 'new'
 
   constructor(modules: PeerHostsModules) {
     this.#modules = modules
@@ -36,52 +40,59 @@ export class PeerHosts {
   /** @param peers the IP addresses and names of each peer */
   replace(peers: readonly (readonly string[])[]): void {
     this.#peers = peers.map((hosts) => hosts.slice(0, this.#modules.limits.dialAddressesMax))
-    const names = this.#names()
-    for (const name of this.#resolved.keys()) if (!names.includes(name)) this.#resolved.delete(name)
-    this.#publish()
-    if (this.#state === 'waiting') void this.#refresh()
+    this.#update()
   }
 
   start(): void {
-    if (this.#state === 'new') void this.#refresh()
+    if (this.#state === 'new') this.#state = 'running'
+    this.#update()
   }
 
   stop(): void {
     this.#state = 'stopped'
-    this.#cancelTimer?.()
+    this.#update()
   }
 
-  #names(): readonly string[] {
-    return this.#peers.flat().filter((host) => isIP(host) === 0)
-  }
-
-  /** Resolves one name at a time, because lookups occupy threads that also write to the disk. */
-  async #refresh(): Promise<void> {
-    const { resolve, limits, clock } = this.#modules
-    this.#cancelTimer?.()
-    this.#state = 'resolving'
-    const asked = new Set<string>()
-    while (this.#state === 'resolving') {
-      const name = this.#names().find((candidate) => !asked.has(candidate))
-      if (name === undefined) {
-        this.#state = 'waiting'
-        if (asked.size > 0) this.#cancelTimer = clock.after(limits.resolveIntervalMs, () => void this.#refresh())
-        return
-      }
-      asked.add(name)
-      // The connector of the peer reports that it cannot be reached.
-      const addresses = await resolve(name).catch(() => undefined)
-      if (addresses === undefined || !this.#names().includes(name)) continue
-      this.#resolved.set(name, addresses)
-      this.#publish()
+  /** Watches exactly the names of the peers, each by itself, so that a silent one delays no other. */
+  #update(): void {
+    const names = this.#state === 'running' ? this.#peers.flat().filter((host) => isIP(host) === 0) : []
+    for (const [name, { cancelTimer }] of this.#watches) {
+      if (names.includes(name)) continue
+      cancelTimer?.()
+      this.#watches.delete(name)
     }
+    for (const name of names) {
+      if (this.#watches.has(name)) continue
+      const watch: Watch = { addresses: [], isFailing: false }
+      this.#watches.set(name, watch)
+      void this.#refresh(name, watch)
+    }
+    this.#publish()
+  }
+
+  async #refresh(name: string, watch: Watch): Promise<void> {
+    const { resolve, limits, clock, counters, logger } = this.#modules
+    const addresses = await resolve(name)
+    if (this.#watches.get(name) !== watch) return
+    const isFailing = addresses.length === 0
+    if (isFailing) counters.add('lookupFailures')
+    else watch.addresses = addresses
+    const fields = { host: name, addresses: watch.addresses.join(' ') }
+    if (isFailing && !watch.isFailing)
+      logger.warn(fields, 'the name of a peer did not resolve; its last addresses stay')
+    if (!isFailing && watch.isFailing) logger.info(fields, 'the name of a peer resolved again')
+    watch.isFailing = isFailing
+    this.#publish()
+    // A lookup starts a process, which takes some milliseconds, so the names do not take their turns together.
+    const waitMs = (limits.resolveIntervalMs / 2) * (1 + Math.random())
+    watch.cancelTimer = clock.after(waitMs, () => void this.#refresh(name, watch))
   }
 
   #publish(): void {
     const { limits, onChange } = this.#modules
     const addresses = this.#peers.flatMap((hosts) =>
       hosts
-        .flatMap((host) => (isIP(host) === 0 ? (this.#resolved.get(host) ?? []) : [host]))
+        .flatMap((host) => (isIP(host) === 0 ? (this.#watches.get(host)?.addresses ?? []) : [host]))
         .slice(0, limits.dialAddressesMax),
     )
     onChange(new Set(addresses.map(canonicalHost)))

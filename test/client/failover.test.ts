@@ -1,5 +1,7 @@
+import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
 import { inTurn } from '../../src/client/failover.js'
+import { EtalonClient, parseGenesis } from '../../src/client/index.js'
 
 const up = (name: string) => async () => name
 const down = (name: string) => () => Promise.reject(new Error(name))
@@ -13,4 +15,22 @@ it('gives up after each replica was tried, or after a stop', async () => {
   await expect(inTurn([down('a'), down('b')])()).rejects.toThrow(/^b$/)
   await expect(inTurn([down('a'), up('b')], AbortSignal.abort())()).rejects.toThrow(/^a$/)
   await expect(inTurn([])()).rejects.toMatchObject({ code: 'client/unreachable' })
+})
+
+it('a confirmed query does not begin again with the replica that failed', async () => {
+  const genesis = parseGenesis(
+    readFileSync(new URL('../fixtures/f2da1a4/network/genesis.json', import.meta.url), 'utf8'),
+  )
+  const asked: string[] = []
+  const fetch = async (url: string): Promise<Response> => {
+    const { hostname } = new URL(url)
+    asked.push(hostname)
+    if (hostname === 'a') throw new Error('no answer')
+    return Response.json({ height: 1, value: 7 })
+  }
+  const client = new EtalonClient({ genesis, urls: ['http://a', 'http://b', 'http://c'], fetch })
+  await client.confirmedQuery('any', 'query', {})
+  asked.length = 0
+  await client.confirmedQuery('any', 'query', {})
+  expect(asked[0]).toBe('b')
 })

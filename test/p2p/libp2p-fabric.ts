@@ -1,3 +1,4 @@
+import { type Names, names as processNames } from '../../src/net/names.js'
 import { generateTransportKey, peerIdOf, type TransportKey } from '../../src/p2p/keys.js'
 import type { Security } from '../../src/p2p/libp2p-host.js'
 import { createLibp2pTransport } from '../../src/p2p/libp2p-transport.js'
@@ -14,11 +15,13 @@ interface Identity {
 export class Libp2pFabric implements Fabric {
   readonly #security: Security
   readonly #limits: Partial<TransportLimits>
+  readonly #names: Names
   readonly #nodes: TestNode[] = []
   readonly #identities = new Map<string, Identity>()
   readonly #addresses = new Map<string, string>()
 
-  constructor(security: Security, limits: Partial<TransportLimits> = {}) {
+  constructor(security: Security, limits: Partial<TransportLimits> = {}, names = processNames) {
+    this.#names = names
     this.#security = security
     this.#limits = limits
   }
@@ -48,6 +51,7 @@ export class Libp2pFabric implements Fabric {
       security: this.#security,
       logger: silentLogger,
       limits: this.#limits,
+      names: this.#names,
     })
     const node = new TestNode(id, peerIdOf(identity.privateKey), transport)
     this.#nodes.push(node)

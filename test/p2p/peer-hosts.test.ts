@@ -1,18 +1,23 @@
 import { connect } from 'node:net'
 import { setImmediate } from 'node:timers/promises'
 import { describe, expect, it, onTestFinished } from 'vitest'
+import { TransportCounters } from '../../src/p2p/counters.js'
 import { PeerHosts } from '../../src/p2p/peer-hosts.js'
-import { until } from './harness.js'
+import { silentLogger, until } from './harness.js'
 import { Libp2pFabric } from './libp2p-fabric.js'
 
 function setup(records: Map<string, readonly string[]>) {
   const timers = new Set<() => void>()
   const seen = { addresses: [] as string[] }
+  const counters = new TransportCounters()
+  const warned: unknown[] = []
   const hosts = new PeerHosts({
     onChange(addresses) {
       seen.addresses = [...addresses]
     },
-    resolve: async (name) => records.get(name) ?? Promise.reject(new Error('ENOTFOUND')),
+    resolve: async (name) => (name === 'silent.example' ? new Promise(() => {}) : (records.get(name) ?? [])),
+    counters,
+    logger: { ...silentLogger, warn: (fields) => warned.push(fields) },
     limits: { dialAddressesMax: 3, resolveIntervalMs: 1 },
     clock: {
       after(_, callback) {
@@ -23,11 +28,14 @@ function setup(records: Map<string, readonly string[]>) {
   })
   /** Lets the interval pass, and returns the addresses. */
   const later = async (): Promise<string[]> => {
-    for (const timer of [...timers]) timer()
+    for (const timer of [...timers]) {
+      timers.delete(timer)
+      timer()
+    }
     await setImmediate()
     return seen.addresses
   }
-  return { hosts, timers, later }
+  return { hosts, timers, later, counters, warned }
 }
 
 describe('PeerHosts', () => {
@@ -43,6 +51,19 @@ describe('PeerHosts', () => {
     expect(await later()).toEqual(['192.0.2.2', '192.0.2.9'])
     hosts.replace([['192.0.2.9']])
     expect(await later()).toEqual(['192.0.2.9'])
+  })
+
+  it('warns once of a name that fails, and counts each failure, while another name is silent', async () => {
+    const records = new Map([['a.example', ['192.0.2.1']]])
+    const { hosts, later, counters, warned } = setup(records)
+    hosts.replace([['silent.example'], ['a.example']])
+    hosts.start()
+    expect(await later()).toEqual(['192.0.2.1'])
+    records.clear()
+    await later()
+    await later()
+    expect(warned).toEqual([{ host: 'a.example', addresses: '192.0.2.1' }])
+    expect(counters.snapshot().lookupFailures).toBe(2)
   })
 
   it('bounds the addresses of one peer', async () => {

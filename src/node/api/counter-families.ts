@@ -26,6 +26,7 @@ export const COUNTER_FAMILIES: Readonly<Record<string, string>> = {
   'ledger-sync-seconds': 'Time spent on writing blocks to the ledger, synced',
   'ledger-syncs': 'Synced writes to the ledger',
   'log-lines-dropped': 'Lines that could not be written to standard error or standard output',
+  lookupFailures: 'Regular lookups of the name of a peer that failed',
   misbehaviour: 'Proofs that a replica broke the protocol',
   pausesIn: 'Times at which reading from a peer was paused',
   peers: 'Use of the budgets of peers, and bans',

@@ -1,0 +1,148 @@
+import { familyOf, inBackground, LOOKUP_MS_MAX, systemLookup } from './system-lookup.js'
+
+/** Time for which the result of a lookup is used without a new one, ms. */
+const FRESH_MS = 1_000
+/** The same for a name that is avoided, because it does not resolve, ms. */
+const AVOIDED_MS = 10_000
+/**
+ * Wait for a lookup while there is another way: the last addresses of the name, or another replica.
+ * @limit ms: The other way is taken, and the lookup continues.
+ */
+export const DETOUR_MS_MAX = 500
+/**
+ * Wait of a connection to a replica for a name without known addresses. It is shorter than the default timeout of the
+ * SDK, which thus knows that it has sent nothing.
+ * @limit ms: Connections to the name fail at once until the lookup ends.
+ */
+const UNKNOWN_NAME_MS_MAX = 7_000
+/**
+ * Time for which a name that does not resolve keeps its last addresses.
+ * @limit ms: They are not dialled any more.
+ */
+export const LAST_ADDRESSES_MS_MAX = 3 * 86_400_000
+/**
+ * Time for which one address of a name may take to accept a connection, if the name has further ones. Node's 250 ms are
+ * less than a round trip between continents.
+ * @limit ms: The next address is tried.
+ */
+export const ADDRESS_MS_MAX = 1_500
+
+interface Entry {
+  /** Result of the last lookup that succeeded. */
+  addresses: readonly string[]
+  foundMs: number
+  /** The last lookup, which says whether it succeeded. */
+  lookup: Promise<boolean>
+  isFirst: boolean
+  startedMs: number
+  /** Absent while the lookup runs. */
+  endedMs: number | undefined
+}
+
+/** The option `lookup` of Node's sockets. */
+export type Lookup = (
+  name: string,
+  options: { readonly all?: boolean | undefined; readonly family?: number | string | undefined },
+  callback: (error: Error | null, address: string | { address: string; family: number }[], family?: number) => void,
+) => void
+
+/**
+ * The addresses of DNS names. Each name has at most one lookup under way, and no name waits for another. Waits count from
+ * the start of that lookup, so a silent name delays its first callers only. They do not keep the process running.
+ */
+export class Names {
+  readonly #entries = new Map<string, Entry>()
+  readonly #lookUp: typeof systemLookup
+  readonly #nowMs: () => number
+
+  constructor(lookUp = systemLookup, nowMs = (): number => performance.now()) {
+    this.#lookUp = lookUp
+    this.#nowMs = nowMs
+  }
+
+  /** Returns the addresses that a name had last, without a lookup. Returns nothing if it was never looked up. */
+  known(name: string): readonly string[] | undefined {
+    const entry = this.#entries.get(name)
+    if (entry === undefined) return undefined
+    return this.#nowMs() - entry.foundMs > LAST_ADDRESSES_MS_MAX ? [] : entry.addresses
+  }
+
+  /** Returns the addresses to dial: the current ones, or else the last ones, or else none. */
+  async find(name: string, waitMs = DETOUR_MS_MAX): Promise<readonly string[]> {
+    const { lookup, startedMs } = this.#started(name)
+    const leftMs = startedMs + (this.known(name)?.length ? DETOUR_MS_MAX : waitMs) - this.#nowMs()
+    if (leftMs > 0) {
+      await new Promise<void>((resolve) => {
+        const cancel = inBackground(leftMs, resolve)
+        void lookup.then(cancel).then(resolve)
+      })
+    }
+    return this.known(name) ?? []
+  }
+
+  /** Returns whether a name has addresses. It waits only for its first lookup, and keeps trying a name without any. */
+  async hasAddresses(name: string): Promise<boolean> {
+    if (this.known(name)?.length) return true
+    const { isFirst, endedMs } = this.#started(name, AVOIDED_MS)
+    return isFirst && endedMs === undefined && (await this.find(name)).length > 0
+  }
+
+  /** Returns the current addresses, or none. Waits until the lookup ends. */
+  async current(name: string): Promise<readonly string[]> {
+    const entry = this.#started(name)
+    return (await entry.lookup) ? entry.addresses : []
+  }
+
+  /** Returns the options with which a socket of Node connects to a name. */
+  socketOptions(waitMs = UNKNOWN_NAME_MS_MAX): { lookup: Lookup; autoSelectFamilyAttemptTimeout: number } {
+    const lookup: Lookup = (name, { all, family }, callback) => {
+      void this.find(name, waitMs).then((addresses) => {
+        const usable = ofFamily(addresses, family)
+        const [first] = usable
+        if (first === undefined) callback(unresolved(name), '')
+        else if (all)
+          callback(
+            null,
+            usable.map((address) => ({ address, family: familyOf(address) })),
+          )
+        else callback(null, first, familyOf(first))
+      })
+    }
+    return { lookup, autoSelectFamilyAttemptTimeout: ADDRESS_MS_MAX }
+  }
+
+  /** Starts a lookup, unless one is under way or has just ended. */
+  #started(name: string, freshMs = FRESH_MS): Entry {
+    const last = this.#entries.get(name)
+    const startedMs = this.#nowMs()
+    if (last !== undefined && (last.endedMs === undefined || startedMs - last.endedMs < freshMs)) return last
+    const lookup = this.#lookUp(name).then((addresses) => {
+      entry.endedMs = this.#nowMs()
+      if (addresses.length === 0) return false
+      entry.addresses = addresses
+      entry.foundMs = entry.endedMs
+      return true
+    })
+    const isFirst = last === undefined
+    const entry: Entry = { addresses: [], foundMs: startedMs, ...last, lookup, isFirst, startedMs, endedMs: undefined }
+    this.#entries.set(name, entry)
+    return entry
+  }
+}
+
+/** The names of this process. */
+export const names = new Names()
+
+/** @param family 4 or 6. Any other value allows both. */
+export const ofFamily = (addresses: readonly string[], family: unknown): readonly string[] =>
+  family === 4 || family === 6 ? addresses.filter((address) => familyOf(address) === family) : addresses
+
+/** The code is the one with which Node says the same. */
+export const unresolved = (name: string): Error =>
+  Object.assign(new Error(`the name ${name} does not resolve`), { code: 'ENOTFOUND', hostname: name })
+
+/** Keeps the process running until a promise settles, which may depend on nothing but a lookup. */
+export function inForeground<T>(promise: Promise<T>): Promise<T> {
+  const timer = setTimeout(() => undefined, LOOKUP_MS_MAX)
+  return promise.finally(() => clearTimeout(timer))
+}
