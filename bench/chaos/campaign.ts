@@ -7,14 +7,18 @@ import { createSigner } from '../../src/node/keys/signer.js'
 import { type LinkRelay, startLinkRelay } from '../../src/node/link-relay.js'
 import { LocalCluster } from '../../src/node/local-cluster.js'
 import { Load, type LoadTarget, type Seen } from './clients.js'
-import { canMount, dataMiBOf, FAULTS, type Fault, mountSmall } from './faults.js'
+import { canMount, dataMiBOf, FAULTS, type Fault, mountSmall, NAME_FAULTS } from './faults.js'
 import { LogPipe } from './log-pipe.js'
+import { nameOf, Zone } from './names.js'
 import { Programs, type Verdict } from './programs.js'
 
 export interface ChaosOptions {
   readonly minutes: number
   /** Determines the order of the faults, their targets and their durations. */
   readonly seed: number
+  readonly replicas: number
+  /** Replicas and clients use names, and the faults hit these. It needs the namespaces of names.ts. */
+  readonly names?: boolean
   /** Only the fault with this name. */
   readonly only?: string
   /** Ends the campaign early. */
@@ -37,7 +41,6 @@ export interface ChaosResult extends Omit<Verdict, 'lost'> {
   readonly longestGap: { readonly ms: number; readonly fault: string }
 }
 
-const REPLICAS = 4
 const CLIENTS_EACH = 1
 const REST_MS = 1_000
 const FAULT_MS_MIN = 500
@@ -56,7 +59,7 @@ export async function runChaos(options: ChaosOptions, say: (text: string) => voi
   const log = new LogPipe(folder)
   const cluster = await LocalCluster.prepare({
     folder,
-    replicas: REPLICAS,
+    replicas: options.replicas,
     linkDelayMs: 0,
     logTo: log.descriptor,
     program: () => ({ path: new URL('replica.js', import.meta.url), args: ['start'] }),
@@ -66,9 +69,10 @@ export async function runChaos(options: ChaosOptions, say: (text: string) => voi
   const dataMiB = dataMiBOf(options.minutes)
   const unmounts = canMount() ? cluster.genesis.replicas.map(({ id }) => mountSmall(dataOf(id), dataMiB)) : []
   try {
+    const zone = options.names ? await Zone.of(cluster) : undefined
     const started = await cluster.start()
     const doors = await Promise.all(started.map(({ url }) => startLinkRelay(Number(new URL(url).port), 0)))
-    return await new Campaign({ cluster, dataOf, dataMiB, doors, log }, options, say).run()
+    return await new Campaign({ cluster, dataOf, dataMiB, doors, log, zone }, options, say).run()
   } finally {
     for (const { id } of cluster.running()) cluster.signal(id, 'SIGCONT')
     await cluster.stop('SIGKILL')
@@ -86,6 +90,7 @@ interface Setting {
   /** For each replica, the relay through which its clients connect. */
   readonly doors: readonly LinkRelay[]
   readonly log: LogPipe
+  readonly zone: Zone | undefined
 }
 
 class Campaign {
@@ -113,8 +118,8 @@ class Campaign {
   }
 
   async run(): Promise<ChaosResult> {
-    const { minutes, only } = this.#options
-    const chosen = FAULTS.filter(({ name }) => only === undefined || name === only)
+    const { minutes, only, names, replicas } = this.#options
+    const chosen = (names ? NAME_FAULTS : FAULTS).filter(({ name }) => only === undefined || name === only)
     const missing = Object.fromEntries(
       chosen.flatMap((fault) => {
         const reason = fault.missing()
@@ -125,6 +130,8 @@ class Campaign {
     const faults = chosen.filter(({ name }) => !(name in missing))
     const endMs = performance.now() + minutes * 60_000
     await this.#recovered('start')
+    // There are few faults of names, so even the shortest campaign has each of them.
+    for (const fault of names ? faults : []) if (!this.#options.signal.aborted) await this.#hit(fault)
     while (faults.length > 0 && performance.now() < endMs && !this.#options.signal.aborted)
       await this.#hit(this.#random.pick(faults))
     this.#load.stop()
@@ -139,7 +146,7 @@ class Campaign {
       transactions: seen.length,
       ...verdict,
       ackedLost: lost + this.#lost(seen, ledgers),
-      divergent: divergent + REPLICAS - this.#cluster.running().length,
+      divergent: divergent + replicas - this.#cluster.running().length,
       stuck: this.#stuck,
       longestGap: this.#longestGap,
     }
@@ -147,12 +154,12 @@ class Campaign {
 
   /** Causes one fault for a random time, and waits until the network has recovered. */
   async #hit(fault: Fault): Promise<void> {
-    const replica = this.#random.below(REPLICAS)
+    const replica = this.#random.below(this.#options.replicas)
     const forMs = FAULT_MS_MIN + this.#random.below(FAULT_MS_SPREAD)
     this.#say(`${fault.name}, replica ${replica}, ${forMs} ms; ${this.#load.seen.size} transactions so far`)
     const beganMs = performance.now()
-    const { dataOf, doors, ...setting } = this.#setting
-    const own = { replica, data: dataOf(replica), door: doors[replica] as LinkRelay }
+    const { dataOf, ...setting } = this.#setting
+    const own = { replica, data: dataOf(replica), door: setting.doors[replica] as LinkRelay }
     const end = await fault.begin({ ...setting, ...own, programs: this.#programs, random: this.#random })
     await sleep(forMs)
     if (fault.isMasked && !(await this.#progress())) {
@@ -187,7 +194,7 @@ class Campaign {
     for (;;) {
       const heights = await Promise.all(this.#cluster.running().map(({ url }) => finalizedHeight(url)))
       const haveIt = heights.filter((one) => one !== undefined && one >= height).length
-      if (this.#load.since(sinceMs) > 0 && haveIt === REPLICAS) return
+      if (this.#load.since(sinceMs) > 0 && haveIt === this.#options.replicas) return
       if (signal.aborted) return
       if (performance.now() > endMs) break
       await sleep(POLL_MS)
@@ -226,9 +233,9 @@ interface BlockDocument {
 }
 
 /** One administrator per organization, who signs, so that any replica can take the transactions. */
-function targetsOf({ cluster, doors }: Setting): readonly LoadTarget[] {
+function targetsOf({ cluster, doors, zone }: Setting): readonly LoadTarget[] {
   return cluster.running().map(({ id, organization }) => {
-    const url = `http://127.0.0.1:${doors[id]?.port}`
+    const url = `http://${zone === undefined ? '127.0.0.1' : nameOf(id, 'api')}:${doors[id]?.port}`
     const file = JSON.parse(readFileSync(cluster.adminKeyFile(organization), 'utf8')) as {
       readonly seed: string
       readonly publicKey: string

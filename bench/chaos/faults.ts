@@ -9,6 +9,7 @@ import type { LinkRelay } from '../../src/node/link-relay.js'
 import type { LocalCluster } from '../../src/node/local-cluster.js'
 import { clockFileOf } from './clock-file.js'
 import type { LogPipe } from './log-pipe.js'
+import type { Zone } from './names.js'
 import type { Programs } from './programs.js'
 
 /** The network under test, as faults see it. */
@@ -22,6 +23,10 @@ export interface Target {
   readonly dataMiB: number
   /** Relays the connections of clients to the replica. */
   readonly door: LinkRelay
+  /** The relays of all replicas. */
+  readonly doors: readonly LinkRelay[]
+  /** Present if replicas and clients use names. */
+  readonly zone: Zone | undefined
   readonly log: LogPipe
   readonly programs: Programs
   readonly random: Random
@@ -210,6 +215,80 @@ export const FAULTS: readonly Fault[] = [
   ...[killOne, killAll, pause, partition, fullDisk, slowDisk, garbage],
   ...[lagging, silent, wrongClock, wrongClientClock, blockedLog],
 ]
+
+/** Time in which redials fill whatever they can fill, ms. */
+const REDIAL_MS = 8_000
+
+/** Returns the replica and those after it: as many as may fail. */
+function faultyFrom({ cluster, replica }: Target): readonly number[] {
+  const { length } = cluster.genesis.replicas
+  return Array.from({ length: Math.floor((length - 1) / 3) }, (_, i) => (replica + i) % length)
+}
+
+/** Silences the names of these replicas, and returns a function that ends it. */
+function silence({ zone }: Target, replicas: readonly number[]): () => Promise<void> {
+  for (const id of replicas) zone?.silent.add(id)
+  return async () => zone?.silent.clear()
+}
+
+async function resetAll({ cluster, doors }: Target): Promise<void> {
+  await sleep(REDIAL_MS)
+  cluster.resetLinks()
+  for (const door of doors) door.reset()
+}
+
+/** Kills replicas whose names are silent, and resets the connections of the rest, who are then a bare quorum. */
+async function takeOffline(target: Target, replicas: readonly number[]): Promise<() => Promise<unknown>> {
+  const { cluster } = target
+  const endSilence = silence(target, replicas)
+  await Promise.all(replicas.map((id) => cluster.stopReplica(id, 'SIGKILL')))
+  await resetAll(target)
+  return async () => {
+    await endSilence()
+    await Promise.all(replicas.map((id) => cluster.startReplica(id)))
+  }
+}
+
+/** Organizations are offline, and so are the servers of their names. */
+const deadNames: Fault = {
+  name: 'dead-names',
+  isMasked: true,
+  missing: nothingMissing,
+  begin: (target) => takeOffline(target, faultyFrom(target)),
+}
+
+/** A replica starts while names are dead, so it has never known their addresses. Then the quorum needs it. */
+const deadNamesAtStart: Fault = {
+  name: 'dead-names-at-start',
+  isMasked: true,
+  missing: nothingMissing,
+  async begin(target) {
+    const { cluster, replica } = target
+    const faulty = faultyFrom(target)
+    const fresh = (replica + faulty.length) % cluster.genesis.replicas.length
+    silence(target, faulty)
+    await cluster.stopReplica(fresh, 'SIGKILL')
+    await cluster.startReplica(fresh)
+    await sleep(REDIAL_MS)
+    return takeOffline(target, faulty)
+  },
+}
+
+/** No name resolves, so only the last addresses join the replicas and their clients. */
+const allNamesDead: Fault = {
+  name: 'all-names-dead',
+  isMasked: true,
+  missing: nothingMissing,
+  async begin(target) {
+    const all = target.cluster.genesis.replicas.map(({ id }) => id)
+    const endSilence = silence(target, all)
+    await resetAll(target)
+    return endSilence
+  },
+}
+
+/** The faults of a campaign with names. */
+export const NAME_FAULTS: readonly Fault[] = [deadNames, deadNamesAtStart, allNamesDead]
 
 /** Size of a data folder on its own file system, MiB. The ledger of a campaign fits in. */
 export const dataMiBOf = (minutes: number): number => 256 + Math.ceil(4 * minutes)

@@ -1,10 +1,14 @@
 import '../../src/base/polyfill.js'
 import { Command, InvalidArgumentError, Option } from 'commander'
 import { printJson, say, sayError } from '../../src/cli/output.js'
-import { runChaos } from './campaign.js'
-import { FAULTS } from './faults.js'
+import { type ChaosOptions, runChaos } from './campaign.js'
+import { FAULTS, NAME_FAULTS } from './faults.js'
+import { isInNamespaces, rerunInNamespaces } from './names.js'
 import { runStorage, type StorageOptions } from './storage/campaign.js'
 import { EPISODES } from './storage/history.js'
+
+/** Longest time for which dead names may stall the healthy quorum, ms. */
+const STALL_MS_MAX = 10_000
 
 const positive = (text: string): number => {
   const value = Number(text)
@@ -22,18 +26,28 @@ const abort = new AbortController()
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => abort.abort())
 
 const program = new Command('npm run chaos --')
-  .description('four replica processes under load, while faults hit them')
+  .description('replica processes under load, while faults hit them')
   .option('--minutes <m>', 'duration', positive, 5)
   .option('--seed <n>', 'determines the order of the faults', positive, 1)
-  .addOption(new Option('--only <fault>', 'only this fault').choices(FAULTS.map(({ name }) => name)))
+  .option('--replicas <n>', 'size of the network', positive, 4)
+  .option('--names', 'use DNS names, and let them die; needs unshare and ip')
+  .addOption(
+    new Option('--only <fault>', 'only this fault').choices([...FAULTS, ...NAME_FAULTS].map(({ name }) => name)),
+  )
   .option('--json', 'the result as one line of JSON')
   .exitOverride()
   .showHelpAfterError()
-  .action(async ({ json, ...options }: { minutes: number; seed: number; only?: string; json?: boolean }) => {
-    const result = await runChaos({ ...options, signal: abort.signal }, say)
+  .action(async ({ json, ...options }: Omit<ChaosOptions, 'signal'> & { json?: boolean }) => {
+    const names = options.names === true || NAME_FAULTS.some(({ name }) => name === options.only)
+    if (names && !isInNamespaces()) {
+      process.exitCode = await rerunInNamespaces(abort.signal)
+      return
+    }
+    const result = await runChaos({ ...options, names, signal: abort.signal }, say)
     print(result, json)
     const { ackedLost, divergent, stuck, executedTwice, falseNotExecuted, transactions } = result
     if (ackedLost + divergent + stuck + executedTwice + falseNotExecuted > 0 || transactions === 0) process.exitCode = 1
+    if (names && result.longestGap.ms > STALL_MS_MAX) process.exitCode = 1
   })
 
 program

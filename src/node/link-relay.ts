@@ -7,6 +7,8 @@ export interface LinkRelay {
   cut(): void
   /** Delivers everything that was held back, and continues. */
   mend(): void
+  /** Closes all connections, as a firewall does when it restarts. */
+  reset(): void
 }
 
 /** Bytes in flight per direction after which the relay stops reading. */
@@ -51,6 +53,9 @@ export async function startLinkRelay(toPort: number, delayMs: number, toHost = '
     mend() {
       isCut = false
       for (const socket of sockets) socket.resume()
+    },
+    reset() {
+      for (const socket of sockets) socket.destroy()
     },
   }
 }

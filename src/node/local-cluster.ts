@@ -263,6 +263,11 @@ export class LocalCluster {
     }
   }
 
+  /** Closes all connections between replicas that pass through relays. @internal */
+  resetLinks(): void {
+    for (const link of this.#relays.flat()) link.reset()
+  }
+
   /** Stops all replicas. Resolves when their processes have exited. */
   async stop(signal: 'SIGTERM' | 'SIGKILL' = 'SIGTERM'): Promise<void> {
     await Promise.all(this.#slots.map(({ id }) => this.stopReplica(id, signal)))
