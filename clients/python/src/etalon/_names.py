@@ -41,9 +41,6 @@ class _Name:
     def known(self) -> list[str]:
         return self._addresses if time.monotonic() - self._found <= LAST_ADDRESSES_SECONDS_MAX else []
 
-    def is_unresolved(self) -> bool:
-        return not self.known() and (self._ended > float("-inf") or self.seconds_left(DETOUR_SECONDS_MAX) == 0)
-
     def seconds_left(self, timeout: float) -> float:
         patience = min(timeout, DETOUR_SECONDS_MAX) if self.known() else timeout
         return max(self._started + patience - time.monotonic(), 0)
@@ -83,9 +80,9 @@ if hasattr(os, "register_at_fork"):
 
 
 def is_unresolved(host: str) -> bool:
-    """Returns whether a name was looked up in vain. It keeps trying such a name."""
+    """Returns whether a name has no addresses, although a lookup has begun. It keeps trying such a name."""
     name = _names.get(host)
-    if name is None or not name.is_unresolved():
+    if name is None or name.known():
         return False
     name.look_up(AVOIDED_SECONDS)
     return True
