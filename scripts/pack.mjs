@@ -57,10 +57,22 @@ const withoutRpc = {
   load: (id) => (id.endsWith('/protobufjs/src/rpc.js') ? 'module.exports = {}' : undefined),
 }
 
+const BROWSER_CONNECTIONS = `
+export const fetchReplica = (url, init) => fetch(url, init)
+export const resolvedFirst = async (urls) => urls
+export const shownAddress = (url) => url
+export const socketOptions = () => ({})`
+
+/** Browsers look names up themselves. */
+const withoutLookups = {
+  name: 'without-lookups',
+  load: (id) => (id === join(compiled, 'client/connections.js') ? BROWSER_CONNECTIONS : undefined),
+}
+
 async function client() {
   const output = await bundle('index.js', 'index.js', { external: ['#web-socket'] })
   const draft = await bundle('browser/index.js', 'browser.js')
-  const plugins = [withoutRpc, await onlyErrorsOf(draft), onlyMessagesOf(draft)]
+  const plugins = [withoutRpc, withoutLookups, await onlyErrorsOf(draft), onlyMessagesOf(draft)]
   await bundle('browser/index.js', 'browser.js', { minify: true, plugins })
   cpSync(join(compiled, 'client/browser/web-socket.js'), join(out, 'web-socket.js'))
   return {

@@ -11,6 +11,8 @@ interface Dispatcher {
 /** For each global dispatcher of `fetch`, the one to use instead. */
 const replacements = new WeakMap<Dispatcher, Dispatcher | undefined>()
 
+export const socketOptions = (): object => names.socketOptions()
+
 /** Returns the DNS name in an address, or nothing if it names this machine or an IP address. */
 function nameOf(url: string): string | undefined {
   if (nodeProcess === undefined || !URL.canParse(url)) return undefined
@@ -26,7 +28,7 @@ function dispatcher(): Dispatcher | undefined {
   const global: Dispatcher | undefined = Reflect.get(globalThis, Symbol.for(`undici.globalDispatcher.${version}`))
   if (global?.constructor.name !== 'Agent') return undefined
   if (!replacements.has(global))
-    replacements.set(global, isDefault(global) ? new global.constructor({ connect: names.socketOptions() }) : undefined)
+    replacements.set(global, isDefault(global) ? new global.constructor({ connect: socketOptions() }) : undefined)
   return replacements.get(global)
 }
 

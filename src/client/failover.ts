@@ -1,8 +1,8 @@
 import { type CryptoSuite, nobleSuite } from '../base/crypto/index.js'
-import { names } from '../net/names.js'
 import { refuseFormat2 } from '../protocol/codec/format-2.js'
 import { errorOf } from './attempts.js'
 import { Channel, type WebSocketLike } from './channel.js'
+import { socketOptions } from './connections.js'
 import type { LightClient } from './light-client.js'
 import { type RequestOptions, Requests } from './requests.js'
 
@@ -65,6 +65,6 @@ async function socketOf(
   const { default: WebSocket } = await import('#web-socket')
   // Masks protect proxies from scripts in browsers. Zeros save both sides a pass over the bytes.
   const generateMask = (mask: Uint8Array): unknown => mask.fill(0)
-  const settings = { headers, perMessageDeflate: false, generateMask, ...names.socketOptions() }
+  const settings = { headers, perMessageDeflate: false, generateMask, ...socketOptions() }
   return new WebSocket(url, settings) as unknown as WebSocketLike
 }
