@@ -5,6 +5,7 @@ import { fileURLToPath } from 'node:url'
 import { build } from 'vite'
 import { ERRORS } from '../dist/src/base/error-catalogue.js'
 import { licensesOf } from './licenses.mjs'
+import { withoutLookups } from './without-lookups.mjs'
 
 const root = fileURLToPath(new URL('../dashboard', import.meta.url))
 const out = fileURLToPath(new URL('../dist/dashboard', import.meta.url))
@@ -37,7 +38,7 @@ const common = {
   root,
   configFile: false,
   logLevel: 'warn',
-  plugins: [withoutLong, pureTypebox, usedRemedies()],
+  plugins: [withoutLong, withoutLookups, pureTypebox, usedRemedies()],
   oxc: { jsx: { runtime: 'automatic', importSource: 'preact' } },
 }
 const settings = { emptyOutDir: true, reportCompressedSize: false, chunkSizeWarningLimit: 800, modulePreload: false }

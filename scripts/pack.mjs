@@ -7,6 +7,7 @@ import { fileURLToPath } from 'node:url'
 import { rolldown } from 'rolldown'
 import ts from 'typescript'
 import { licensesOf } from './licenses.mjs'
+import { withoutLookups } from './without-lookups.mjs'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
 const compiled = join(root, 'dist/src')
@@ -55,18 +56,6 @@ function onlyMessagesOf(output) {
 const withoutRpc = {
   name: 'without-rpc',
   load: (id) => (id.endsWith('/protobufjs/src/rpc.js') ? 'module.exports = {}' : undefined),
-}
-
-const BROWSER_CONNECTIONS = `
-export const fetchReplica = (url, init) => fetch(url, init)
-export const resolvedFirst = async (urls) => urls
-export const shownAddress = (url) => url
-export const socketOptions = () => ({})`
-
-/** Browsers look names up themselves. */
-const withoutLookups = {
-  name: 'without-lookups',
-  load: (id) => (id === join(compiled, 'client/connections.js') ? BROWSER_CONNECTIONS : undefined),
 }
 
 async function client() {
