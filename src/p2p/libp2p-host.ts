@@ -86,7 +86,7 @@ function tcpWith(names: Names): (components: TCPComponents) => Transport {
     const transport = tcp()(components)
     const dial = transport.dial.bind(transport)
     transport.dial = (address, options) => {
-      const socketOptions = { ...names.socketOptions(), family: ipVersionOf(address) }
+      const socketOptions = { ...names.socketOptions(), family: ipVersionOf(address, names) }
       return dial(address, { ...options, ...socketOptions })
     }
     return transport
@@ -100,16 +100,20 @@ function tcpWith(names: Names): (components: TCPComponents) => Transport {
 export async function resolvable(addresses: readonly Multiaddr[], names = processNames): Promise<readonly Multiaddr[]> {
   const resolves = async (address: Multiaddr): Promise<boolean> => {
     const host = hostOf(address)
-    return isIP(host) !== 0 || ofFamily(await names.find(host), ipVersionOf(address)).length > 0
+    return isIP(host) !== 0 || (await names.find(host)).length > 0
   }
   const found = await Promise.all(addresses.map(resolves))
   if (!found.includes(true)) throw unresolved(addresses.map(hostOf).join(' or '))
   return addresses.filter((_, i) => found[i])
 }
 
-/** Returns the IP version to which a multiaddr restricts its name, or else 0. */
-function ipVersionOf(address: Multiaddr): number {
-  return { dns4: 4, dns6: 6 }[address.getComponents()[0]?.name ?? ''] ?? 0
+/**
+ * Returns the IP version to which a multiaddr restricts its name, or else 0. Releases up to 0.4.0 ignored it, and a genesis
+ * never changes, so a name without an address of that version is not restricted.
+ */
+function ipVersionOf(address: Multiaddr, names: Names): number {
+  const version = { dns4: 4, dns6: 6 }[address.getComponents()[0]?.name ?? ''] ?? 0
+  return ofFamily(names.known(hostOf(address)) ?? [], version).length > 0 ? version : 0
 }
 
 interface AddressComponents {

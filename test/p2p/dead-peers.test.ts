@@ -36,8 +36,15 @@ it('dials past the silent names of a peer, and then the last address of a name t
   await connected()
 })
 
-it('uses only the IP version that an address names', async () => {
+it('dials the other IP version if a name has no other, as earlier releases did', async () => {
   const { a, b, port, connected } = await pair(new Names(async () => ['127.0.0.1']))
+  a.transport.setPeers([{ ...b.info(), addresses: [`/dns6/localhost/tcp/${port}`] }])
+  await connected()
+  expect(a.count('dialFailures')).toBe(0)
+})
+
+it('uses only the IP version that an address names', async () => {
+  const { a, b, port, connected } = await pair(new Names(async () => ['127.0.0.1', '::1']))
   a.transport.setPeers([{ ...b.info(), addresses: [`/dns6/localhost/tcp/${port}`] }])
   await until('the dial fails', () => a.count('dialFailures') > 0)
   expect(a.transport.connected()).toEqual([])

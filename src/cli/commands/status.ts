@@ -14,6 +14,7 @@ import {
 import { MISSING_REMEDY, missingWarnings, pendingTexts } from '../../apps/operations/versions.js'
 import { FIRST_RELEASE } from '../../base/release.js'
 import { timeText } from '../../base/time-text.js'
+import { shownAddress } from '../../client/connections.js'
 import { archiveLines, archivesOf } from '../archive-status.js'
 import { boundsText } from '../bounds-text.js'
 import { reading } from '../command.js'
@@ -111,7 +112,7 @@ function reasons(rows: readonly Row[]): readonly string[] {
   const all = rows
     .filter((row) => !isHealthy(row))
     .map((row) => {
-      if ('error' in row) return `${row.url} does not answer`
+      if ('error' in row) return `${shownAddress(row.url)} does not answer`
       const { organization, quorum, voting, votesNeeded } = row.status
       const health = healthOf(row.status)
       if (health !== 'running')
@@ -144,7 +145,22 @@ const HEADINGS = [
 function cells(row: Row, unanswered: Member | undefined): readonly string[] {
   if ('error' in row) {
     const { replica = '-', organization = '-' } = unanswered ?? {}
-    return [String(replica), organization, row.error, '-', '-', '-', '-', '-', '-', '-', '-', '-', row.url, '-']
+    return [
+      String(replica),
+      organization,
+      row.error,
+      '-',
+      '-',
+      '-',
+      '-',
+      '-',
+      '-',
+      '-',
+      '-',
+      '-',
+      shownAddress(row.url),
+      '-',
+    ]
   }
   const { replica, organization, problem, finalized, executed, oldest, view, regency, leader, connected, waiting } =
     row.status
