@@ -110,6 +110,12 @@ export class Postgres {
     return (await client.query({ text, rowMode: 'array' }).finally(() => client.end())).rows
   }
 
+  /** Gives the later sessions of a database each timeout for work that this version of PostgreSQL has. */
+  async limitWorkToOneSecond(database: string): Promise<void> {
+    const known = "SELECT name FROM pg_settings WHERE name IN ('statement_timeout', 'transaction_timeout')"
+    for (const [name] of await this.query(known)) await this.query(`ALTER DATABASE ${database} SET ${name} = '1s'`)
+  }
+
   /** Ends the server as a crash does: without a checkpoint, so that it recovers from its log. */
   async crash(): Promise<void> {
     const child = this.#child

@@ -214,6 +214,20 @@ describe.skipIf(!hasPostgres)('a feed into PostgreSQL', () => {
     expect(log.slice(1)).toEqual(['a side is back'])
   })
 
+  it('commits although that outlasts the timeouts of the database', async () => {
+    await postgres.query('CREATE DATABASE limited')
+    const target = { url: postgres.url('limited') }
+    await run('public', chainOf(5), target)
+    await postgres.query(
+      `CREATE FUNCTION slow() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM pg_sleep(1.2); RETURN NULL; END';
+      CREATE TRIGGER slow AFTER INSERT ON blocks EXECUTE FUNCTION slow()`,
+      'limited',
+    )
+    await postgres.limitWorkToOneSecond('limited')
+    await run('public', chainOf(10), target)
+    expect(await postgres.query('SELECT max(height) FROM blocks', 'limited')).toEqual([[10]])
+  })
+
   it('tells a recovery to a lower height from a replica that is behind', async () => {
     await run('recovered', chainOf(10))
     await run('recovered', chainOf(8))

@@ -13,6 +13,7 @@ import { checkOwner, lockOfWriters, MIGRATIONS, namesIn } from '../../../src/app
 import { Statements } from '../../../src/apps/gateway/store/postgres/statements.js'
 import { KEYS, RANGES } from '../../../src/apps/gateway/store/rows.js'
 import { Store } from '../../../src/apps/gateway/store/store.js'
+import { queryWithoutTimeouts } from '../../../src/apps/postgres/timeouts.js'
 import { eventually } from '../../support/processes.js'
 
 const OWNER = { network: 'aa' }
@@ -33,6 +34,12 @@ async function newDatabase(...settings: readonly string[]): Promise<{ name: stri
   await postgres.query(`CREATE DATABASE ${name}`)
   for (const it of settings) await postgres.query(`ALTER DATABASE ${name} SET ${it}`)
   return { name, url: postgres.url(name) }
+}
+
+async function pooled(name: string): Promise<string> {
+  const pooler = await PgBouncer.start(postgres)
+  onTestFinished(() => pooler.remove())
+  return pooler.url(name)
 }
 
 async function open(url: string, owner = OWNER): Promise<Store> {
@@ -86,6 +93,16 @@ describe.skipIf(!hasPostgres)('a transaction of a gateway', () => {
     const { url } = await newDatabase(`synchronous_commit = ${given}`)
     const { rows } = await connections(url).transaction('write', (client) => client.query('SHOW synchronous_commit'))
     expect(rows).toEqual([{ synchronous_commit: used }])
+  })
+
+  it.for([false, true])('outlasts the timeouts of the database; behind PgBouncer: %s', async (isPooled, { skip }) => {
+    skip(isPooled && !hasPgBouncer, 'PgBouncer is not installed')
+    const { name, url } = await newDatabase()
+    await postgres.limitWorkToOneSecond(name)
+    const database = connections(isPooled ? await pooled(name) : url)
+    const slow = async (client: pg.Client) => (await client.query('SELECT pg_sleep(1.2)')).rowCount
+    const kinds = ['read', 'write', 'copy'] as const
+    expect(await Promise.all(kinds.map((access) => database.transaction(access, slow)))).toEqual([1, 1, 1])
   })
 
   it('reads the rows that belong to its counts, whatever is written meanwhile', async () => {
@@ -173,6 +190,17 @@ describe.skipIf(!hasPostgres)('a copy of an archive', () => {
     expect((await copied(url, keys)).texts.filter((it) => it === '{}')).toHaveLength(keys.length)
   })
 
+  it('takes its snapshot only when it has locked the closings', async () => {
+    const { name, url } = await newDatabase()
+    await open(url)
+    const client = await connected(url)
+    await client.query("BEGIN; LOCK etalon_gateway_runs; UPDATE etalon_gateway SET id = 'later'")
+    const copy = connections(url).transaction('copy', async (_, header) => header.id)
+    await someoneWaits(name)
+    await client.query('COMMIT')
+    expect(await copy).toBe('later')
+  })
+
   it('keeps the closings of its snapshot from being dropped', async () => {
     const { url } = await newDatabase()
     const store = await open(url)
@@ -226,13 +254,14 @@ describe.skipIf(!hasPostgres)('the tables of 0.3.0', () => {
 
   it('are migrated however long that takes', async () => {
     const { name, url, client, owner, content } = await restored()
+    await postgres.limitWorkToOneSecond(name)
     await client.query('BEGIN; LOCK etalon_gateway_counters')
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'], shouldAdvanceTime: true })
     onTestFinished(() => void vi.useRealTimers())
     const opening = open(url, owner)
     await someoneWaits(name)
     vi.advanceTimersByTime(3_600_000)
-    await client.query('COMMIT')
+    await client.query('SELECT pg_sleep(1.2); COMMIT')
     expect((await opening).counts).toMatchObject(content.counts)
   })
 
@@ -250,9 +279,9 @@ describe.skipIf(!hasPostgres)('the tables of 0.3.0', () => {
   })
 })
 
-describe.skipIf(!hasPostgres)('a purge that outlasts statement_timeout', () => {
+describe.skipIf(!hasPostgres)('a VACUUM that outlasts the timeouts of the database', () => {
   const ranges = [RANGES.records('')]
-  const timeout = /VACUUM etalon_gateway_records: .*statement timeout/
+  const timeout = /VACUUM etalon_gateway_records: .*(statement|transaction) timeout/
 
   /** A cost delay stands in for a large table. Each of its pages takes at least 100 ms. */
   async function withDeletedRows() {
@@ -262,37 +291,36 @@ describe.skipIf(!hasPostgres)('a purge that outlasts statement_timeout', () => {
       `ALTER TABLE etalon_gateway_records SET (autovacuum_enabled = off);
       INSERT INTO etalon_gateway_records SELECT n, repeat('x', 1000) FROM generate_series(1, 70) n;
       DELETE FROM etalon_gateway_records;
-      ALTER DATABASE ${name} SET statement_timeout = '1s';
       ALTER DATABASE ${name} SET vacuum_cost_delay = 100;
       ALTER DATABASE ${name} SET vacuum_cost_limit = 1`,
       name,
     )
+    await postgres.limitWorkToOneSecond(name)
     return { name, url }
   }
 
-  it('names its cause, and is completed by the next attempt, which leaves the timeout in force', async () => {
+  it.each(['purge', 'compact'] as const)('is completed by %s', async (method) => {
     const { name, url } = await withDeletedRows()
     const { engine } = await open(url)
-    await expect(engine.purge(ranges)).rejects.toThrow(timeout)
-    await engine.purge(ranges)
+    await engine[method](ranges)
     const vacuums = "SELECT pg_stat_get_vacuum_count('etalon_gateway_records'::regclass)"
     expect(await postgres.query(vacuums, name)).toEqual([[1]])
-    const database = connections(url)
-    await database.vacuum('pages', { liftsTimeout: true })
-    const { rows } = await database.transaction('read', (client) => client.query('SHOW statement_timeout'))
-    expect(rows).toEqual([{ statement_timeout: '1s' }])
   })
 
-  it('does not fail the closing that frees space', async () => {
-    const { engine } = await open((await withDeletedRows()).url)
+  it('leaves the timeouts of its session in force', async () => {
+    const client = await connected((await withDeletedRows()).url)
+    const before = await client.query('SHOW ALL')
+    await queryWithoutTimeouts(client, 'VACUUM etalon_gateway_pages')
+    expect((await client.query('SHOW ALL')).rows).toEqual(before.rows)
+  })
+
+  it.skipIf(!hasPgBouncer)('does not fail the closing that frees space behind PgBouncer', async () => {
+    const { engine } = await open(await pooled((await withDeletedRows()).name))
     await expect(engine.compact(ranges)).resolves.toBeUndefined()
   })
 
   it.skipIf(!hasPgBouncer)('changes no session behind PgBouncer, which other clients would inherit', async () => {
-    const { name } = await withDeletedRows()
-    const pooler = await PgBouncer.start(postgres, ['feed'])
-    onTestFinished(() => pooler.remove())
-    const { engine } = await open(pooler.url(name, 'feed'))
+    const { engine } = await open(await pooled((await withDeletedRows()).name))
     const query = vi.spyOn(pg.Client.prototype, 'query')
     onTestFinished(() => query.mockRestore())
     for (let attempt = 0; attempt < 2; attempt++) await expect(engine.purge(ranges)).rejects.toThrow(timeout)

@@ -4,6 +4,7 @@ import { from as copyFrom } from 'pg-copy-streams'
 import { EtalonError } from '../../../base/errors.js'
 import type { Height } from '../../../protocol/types/index.js'
 import { isLasting, Pool } from '../../postgres/pool.js'
+import { ownTimeouts } from '../../postgres/timeouts.js'
 import { SQL_TYPES } from '../tables/cells.js'
 import { rowsOfStored, type StoredEvent } from '../tables/rows.js'
 import {
@@ -230,9 +231,8 @@ export class Database {
   #inTransaction<T>(timeoutMs: number, task: (client: pg.Client) => Promise<T>): Promise<T> {
     const run = async (client: pg.Client): Promise<T> => {
       // The backend of a feed that has given up must neither keep the cursor locked, nor go on waiting for a lock.
-      await client.query(
-        `BEGIN; SET LOCAL idle_in_transaction_session_timeout = ${timeoutMs}; SET LOCAL lock_timeout = ${LOCK_MS_MAX}`,
-      )
+      const timeouts = await ownTimeouts(client, { lockMs: LOCK_MS_MAX, idleMs: timeoutMs })
+      await client.query(`BEGIN; ${timeouts}`)
       const result = await task(client)
       await client.query('COMMIT')
       return result

@@ -1,6 +1,7 @@
 import pg from 'pg'
 import { EtalonError } from '../../../../base/errors.js'
 import { isLasting, Pool } from '../../../postgres/pool.js'
+import { ownTimeouts, queryWithoutTimeouts } from '../../../postgres/timeouts.js'
 import { KEYS } from '../rows.js'
 import {
   checkOwner,
@@ -78,7 +79,6 @@ export class Database {
     // A copy also reads the tables of version 1, so it looks for the counts itself.
     const counts = access === 'copy' ? 'counts' : `(${selectCurrent(this.named, 'value', `'${KEYS.counts}'`)})`
     const begin = [
-      beginning(access),
       ...(access === 'write' ? [lockOfWriters(this.named)] : []),
       // A snapshot does not bring back a partition that is dropped.
       ...(access === 'copy' ? [`LOCK ${this.named('runs')}, ${this.named('trees')} IN ACCESS SHARE MODE`] : []),
@@ -86,7 +86,8 @@ export class Database {
         concat(pg_postmaster_start_time(), tableoid) AS epoch FROM ${this.named()}`,
     ]
     const run = async (client: pg.Client): Promise<{ readonly result: T } | { readonly error: unknown }> => {
-      const results = (await client.query(begin.join(';'))) as unknown as pg.QueryResult[]
+      const statements = [await beginning(client, access), ...begin]
+      const results = (await client.query(statements.join(';'))) as unknown as pg.QueryResult[]
       const startMs = performance.now()
       try {
         const result = await task(client, checkOwner(results.at(-1)?.rows[0], this.#owner))
@@ -115,7 +116,7 @@ export class Database {
   #setUp(): Promise<void> {
     this.#ready ??= this.#writer
       .use(async (client, liftTimeout) => {
-        await client.query(beginning('write'))
+        await client.query(await beginning(client, 'write'))
         // A migration takes as long as the archive is large, and another attempt would be no faster.
         await setUp(client, this.#schema, this.#owner, MIGRATIONS, liftTimeout)
         await client.query('COMMIT')
@@ -138,18 +139,10 @@ export class Database {
     await this.#readers.use((client) => client.query(end), LOCK_MS_MAX).catch(() => undefined)
   }
 
-  /**
-   * Vacuums a table, unless autovacuum is working on it.
-   * @param liftsTimeout lifts `statement_timeout`, except behind a pooler
-   */
-  async vacuum(table: string, { liftsTimeout = false } = {}): Promise<void> {
-    const vacuum = async (client: pg.Client): Promise<void> => {
-      // VACUUM runs in no transaction, so only a setting of the session reaches it. A failure ends that session.
-      const isLifted = liftsTimeout && (await hasOwnSession(client))
-      if (isLifted) await client.query('SET statement_timeout = 0')
-      await client.query(`VACUUM (SKIP_LOCKED, INDEX_CLEANUP ON) ${this.named(table)}`)
-      if (isLifted) await client.query('RESET statement_timeout')
-    }
+  /** Vacuums a table, unless autovacuum is working on it. */
+  async vacuum(table: string): Promise<void> {
+    const vacuum = (client: pg.Client): Promise<void> =>
+      queryWithoutTimeouts(client, `VACUUM (SKIP_LOCKED, INDEX_CLEANUP ON) ${this.named(table)}`)
     await this.#readers.use(vacuum, UNBOUNDED_MS).catch((error) => explain(error, `VACUUM ${this.named(table)}: `))
   }
 
@@ -168,23 +161,16 @@ export class Database {
   }
 }
 
-function beginning(access: Access): string {
+async function beginning(client: pg.Client, access: Access): Promise<string> {
   const begin = `BEGIN ISOLATION LEVEL ${access === 'write' ? 'READ COMMITTED' : 'REPEATABLE READ READ ONLY'}`
-  const settings = [
-    `lock_timeout = ${LOCK_MS_MAX}`,
-    `idle_in_transaction_session_timeout = ${access === 'copy' ? 0 : LOCK_MS_MAX}`,
-    // The tables fill and empty faster than their statistics follow, and every statement names its keys.
-    ...['enable_seqscan', 'enable_bitmapscan', 'jit'].map((name) => `${name} = off`),
-  ]
+  const timeouts = await ownTimeouts(client, { lockMs: LOCK_MS_MAX, idleMs: access === 'copy' ? 0 : LOCK_MS_MAX })
+  // The tables fill and empty faster than their statistics follow, and every statement names its keys.
+  const settings = ['enable_seqscan', 'enable_bitmapscan', 'jit'].map((name) => `${name} = off`)
   const durable =
     "SELECT set_config('synchronous_commit', 'on', true) WHERE current_setting('synchronous_commit') = 'off'"
-  return [begin, ...settings.map((it) => `SET LOCAL ${it}`), ...(access === 'write' ? [durable] : [])].join(';')
-}
-
-/** Returns whether no pooler stands between. A pooler gives its client a process id that differs from that of the backend. */
-async function hasOwnSession(client: pg.Client): Promise<boolean> {
-  const { processID } = client as pg.Client & { readonly processID: number }
-  return (await client.query('SELECT WHERE pg_backend_pid() = $1', [processID])).rowCount === 1
+  return [begin, timeouts, ...settings.map((it) => `SET LOCAL ${it}`), ...(access === 'write' ? [durable] : [])].join(
+    ';',
+  )
 }
 
 function explain(cause: unknown, context = ''): never {

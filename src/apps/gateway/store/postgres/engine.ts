@@ -30,7 +30,6 @@ export class PostgresEngine implements Engine {
   readonly #writeLock = new Turns()
   /** Version of the last commit of this process. */
   #committed = 0
-  #hasPurgeFailed = false
 
   /** Succeeds also while the database is away. @throws EtalonError as `Database.transaction` */
   static async open(address: Address, owner: Owner): Promise<PostgresEngine> {
@@ -103,21 +102,13 @@ export class PostgresEngine implements Engine {
         await this.#database.shrinkIndexes(table)
       }
     } catch (error) {
-      // A backup may hold the tables, or a timeout may end VACUUM. Autovacuum then makes the space usable again.
+      // A backup may hold the tables, or a timeout may end VACUUM behind a pooler. Autovacuum then makes the space usable again.
       if ((error as EtalonError).code !== 'gateway/database-away') throw error
     }
   }
 
-  /** The first attempt keeps to `statement_timeout`, because a request waits for it. The attempt after a failure does not. */
   async purge(ranges: readonly Range<unknown>[]): Promise<void> {
-    const liftsTimeout = this.#hasPurgeFailed
-    this.#hasPurgeFailed = false
-    try {
-      for (const table of relationsOf(ranges)) await this.#database.vacuum(table, { liftsTimeout })
-    } catch (error) {
-      this.#hasPurgeFailed = true
-      throw error
-    }
+    for (const table of relationsOf(ranges)) await this.#database.vacuum(table)
   }
 
   async close(): Promise<void> {

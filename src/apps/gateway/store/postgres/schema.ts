@@ -138,7 +138,6 @@ export async function setUp(
     await client.query(lockOfWriters(named))
     onMigration?.()
   }
-  await client.query('SET LOCAL statement_timeout = 0')
   for (const migration of due) await client.query(migration(named))
   if (!exists) {
     const insert = `INSERT INTO ${named()} (id, schema_version, network, counts) VALUES ('etalon' || right(gen_random_uuid()::text, 12), 0, $1, '')`
