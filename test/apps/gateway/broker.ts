@@ -20,6 +20,8 @@ export class Broker {
   givesReason = true
   /** As in EMQX up to 5.3, an UNSUBSCRIBE ends a filter whatever its prefix `$share/GROUP/` is. */
   ignoresPrefix = false
+  /** Filters whose UNSUBSCRIBE is not authorized, each with the way in which the broker says so. */
+  readonly forbidden = new Map<string, 'reason code' | 'disconnect'>()
   /** The filters of each UNSUBSCRIBE. */
   readonly unsubscribed: (readonly string[])[] = []
 
@@ -46,6 +48,14 @@ export class Broker {
     for (const socket of this.connections.values()) socket.write(packet)
   }
 
+  /** @returns the reason code for each filter of the request */
+  #unsubscribe(filters: Set<string>, request: readonly string[]): number[] {
+    this.unsubscribed.push(request)
+    const ended = this.ignoresPrefix ? request.map(withoutPrefix) : []
+    for (const filter of filters) if (ended.includes(withoutPrefix(filter))) filters.delete(filter)
+    return request.map((it) => (this.forbidden.has(it) ? 0x87 : filters.delete(it) ? 0 : 0x11))
+  }
+
   #serve(socket: Socket): void {
     const send = (packet: Packet): unknown => socket.write(generate(packet, V5))
     let filters = new Set<string>()
@@ -69,14 +79,9 @@ export class Broker {
         })
         send({ cmd: 'suback', messageId, granted })
       } else if (packet.cmd === 'unsubscribe') {
-        this.unsubscribed.push(packet.unsubscriptions)
-        const ended = this.ignoresPrefix ? packet.unsubscriptions.map(withoutPrefix) : []
-        for (const filter of filters) if (ended.includes(withoutPrefix(filter))) filters.delete(filter)
-        send({
-          cmd: 'unsuback',
-          messageId,
-          granted: packet.unsubscriptions.map((it) => (filters.delete(it) ? 0 : 0x11)),
-        })
+        const granted = this.#unsubscribe(filters, packet.unsubscriptions)
+        if (packet.unsubscriptions.some((it) => this.forbidden.get(it) === 'disconnect')) socket.destroy()
+        else send({ cmd: 'unsuback', messageId, granted })
       } else if (packet.cmd === 'puback') this.acknowledged.push(messageId)
     })
     socket.on('data', (data: Buffer) => packets.parse(data)).on('error', () => undefined)

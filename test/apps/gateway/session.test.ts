@@ -76,22 +76,22 @@ describe('the session at the broker', () => {
     expect(broker.filters).toEqual(['both', 'new/#'])
   })
 
-  it('of 0.2.0 is kept, and loses the subscriptions that the folder does not know', async () => {
+  it('of 0.2.0 is kept with its unknown subscriptions, of which the gateway warns until the operator ends them', async () => {
     const [broker, { data, id }] = [await Broker.start(), await releasedFolder()]
-    broker.sessions.set(id, new Set(['meters/#', '+/1', 'site/+/records']))
-    const gateway = await start(broker, { data, topics: ['$share/all/meters/#'] })
+    broker.sessions.set(id, new Set(['site/+/records']))
+    const gateway = await start(broker, { data })
     await gateway.healthy()
-    await eventually(() => !broker.filters.includes('meters/#'), 'the end of the same filter without its prefix')
-    broker.publish('meters/1', 'wanted')
-    await eventually(() => !broker.filters.includes('+/1'), 'the end of the overlapping filter')
     expect((await gateway.health()).warnings).toEqual({})
-    await eventually(() => {
-      broker.publish('site/7/records', 'not wanted')
-      return broker.filters.length === 1
-    }, 'the end of the other topic')
-    expect(await gateway.warning('old-topic')).toContain('site/7/records')
+    for (const site of [7, 8]) broker.publish(`site/${site}/records`, `not wanted ${site}`, site)
     await eventually(async () => (await gateway.aside()).length === 2, 'both messages')
-    expect(broker.sessions).toEqual(new Map([[id, new Set(['$share/all/meters/#'])]]))
+    expect(await gateway.warning('old-topic')).toMatch(/site\/7\/records.*--topic/)
+    expect(gateway.log.filter(({ warning }) => warning === 'old-topic')).toHaveLength(1)
+    await gateway.healthy()
+    await gateway.stop()
+    expect(broker.unsubscribed).toEqual([])
+    await visit(broker, { data, topics: ['meters/#', 'site/+/records'] })
+    expect(await visit(broker, { data })).toEqual({})
+    expect(broker.sessions).toEqual(new Map([[id, new Set(['meters/#'])]]))
   })
 })
 
@@ -144,12 +144,12 @@ describe('an UNSUBSCRIBE', () => {
     expect([broker.unsubscribed, broker.filters]).toEqual([[], [SHARED]])
   })
 
-  it('names only the noted filters, 8 at a time, although their messages still arrive', async () => {
+  it('names only the noted filters, one at a time, although their messages still arrive', async () => {
     const [broker, data] = [await Broker.start(), world.newFolder()]
     const old = Array.from({ length: 9 }, (_, i) => `old/${i}/#`)
     await visit(broker, { data, topics: old })
     await take(broker, { data }, 'old/1/records')
-    expect([broker.unsubscribed, broker.filters]).toEqual([[old.slice(0, 8), old.slice(8)], ['meters/#']])
+    expect([broker.unsubscribed, broker.filters]).toEqual([old.map((it) => [it]), ['meters/#']])
   })
 
   it.each([
@@ -164,17 +164,29 @@ describe('an UNSUBSCRIBE', () => {
     expect(broker.filters).toEqual([wanted])
   })
 
-  it('in an inherited session leaves the shared subscription at such a broker, and has at most 8 filters', async () => {
+  it('is not sent in an inherited session, but a shared topic causes a warning at the first start', async () => {
     const broker = await Broker.start()
-    broker.ignoresPrefix = true
     broker.sessions.set('one', new Set(['meters/#', '+/+/+']))
-    await (await start(broker, { topics: [SHARED], clientId: 'one' })).healthy()
-    broker.publish('meters/1/records', 'wanted')
-    await eventually(() => !broker.filters.includes('+/+/+'), 'the end of the overlapping filter')
-    expect(broker.filters).toEqual([SHARED])
-    expect(broker.unsubscribed.flat().filter((it) => it === 'meters/#')).toHaveLength(1)
-    expect(Math.max(...broker.unsubscribed.map((it) => it.length))).toBe(8)
+    const options = { data: world.newFolder(), topics: [SHARED], clientId: 'one' }
+    expect(await visit(broker, options)).toEqual({ 'old-topic': expect.stringMatching(/such as meters\/#.*--topic/) })
+    await take(broker, options, 'meters/1/records')
+    expect(await visit(broker, options)).toEqual({})
+    expect([broker.unsubscribed, broker.filters]).toEqual([[], ['meters/#', '+/+/+', SHARED]])
   })
+
+  it.each(['reason code', 'disconnect'] as const)(
+    'that is refused by a %s causes a warning, delays no other, and is repeated at the next start',
+    async (refusal) => {
+      const [broker, data] = [await Broker.start(), world.newFolder()]
+      await visit(broker, { data, topics: ['refused/#', 'old/#'] })
+      broker.forbidden.set('refused/#', refusal)
+      expect(await visit(broker, { data })).toEqual({ 'old-topic': expect.stringContaining('to refused/# (') })
+      expect(broker.unsubscribed).toEqual([['refused/#'], ['old/#']])
+      broker.forbidden.clear()
+      expect(await visit(broker, { data })).toEqual({})
+      expect(broker.filters).toEqual(['meters/#'])
+    },
+  )
 })
 
 describe('the client id', () => {

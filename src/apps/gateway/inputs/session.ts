@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { pause } from '../pause.js'
 import type { ClientId } from './client-id.js'
 import type { InputModules } from './input.js'
-import { bare, filtersMatching, type Topics } from './topics.js'
+import type { Topics } from './topics.js'
 
 export const SESSION_NEVER_EXPIRES = 0xffff_ffff
 /** Reason code of a DISCONNECT in MQTT 5. */
@@ -11,14 +11,15 @@ const SESSION_TAKEN_OVER = 0x8e
 const SHORT_CONNECTIONS = 3
 /** A connection is short if it ends within so many pauses. The other client reconnects after one. */
 const SHORT_PAUSES = 5
-/** Filters in one UNSUBSCRIBE. AWS IoT Core takes no more. */
-const FILTERS_PER_REQUEST = 8
+/** Time between two warnings of messages on an old topic, ms. */
+const WARNING_PAUSE_MS = 600_000
+const HOW_TO_END = 'to end it, start once with its filter as --topic, and then without it'
 
 /** What a session needs of the client of MQTT. */
 interface Subscriber {
   readonly options: { clientId?: string }
   subscribeAsync(filter: string, options: { readonly qos: 1 }): Promise<readonly { readonly qos: number }[]>
-  unsubscribeAsync(filters: string[]): Promise<unknown>
+  unsubscribeAsync(filter: string): Promise<unknown>
 }
 
 /** What the broker says when it accepts a connection. */
@@ -34,7 +35,7 @@ export interface SessionOptions {
   readonly pauseMs: number
 }
 
-/** Keeps the session at the broker subscribed to the topics and to no others, and reports what endangers its queue. */
+/** Keeps the session at the broker subscribed to the topics, ends earlier subscriptions, and reports what endangers its queue. */
 export class Session {
   readonly #client: Subscriber
   readonly #options: SessionOptions
@@ -45,12 +46,10 @@ export class Session {
   /** A broker may refuse a subscription by closing the connection, which another id would not change. */
   #wasSubscribed = false
   #shortConnections = 0
-  /** Monotonic time of the last search for unknown subscriptions. */
-  #searchedMs: number | undefined
-  /** The gateway has resumed a session that it had not noted, and has not searched its subscriptions yet. */
-  #isInherited = false
-  /** Noted filters that were unsubscribed, without their prefix. The queue may still have their messages. */
-  readonly #ended = new Set<string>()
+  /** Monotonic time before which no message causes a warning. */
+  #quietUntilMs = 0
+  /** Old filters that the broker has not ended, with its reason. It may refuse by disconnecting, so they wait for a restart. */
+  readonly #refused = new Map<string, string>()
 
   constructor(client: Subscriber, options: SessionOptions, modules: InputModules) {
     this.#client = client
@@ -125,32 +124,36 @@ export class Session {
   }
 
   /**
-   * Subscribes first and only then ends old subscriptions, so that no message is lost between. The store lists every
-   * filter that the session may have.
+   * Subscribes first and only then ends old subscriptions, so that no message is lost between. It ends only those that the
+   * store lists, because MQTT cannot list the subscriptions of a session.
    * @param missing loses each filter that the broker grants
    */
   async #adjust({ sessionPresent }: Connack, missing: Set<string>, signal: AbortSignal): Promise<void> {
-    const { store, logger } = this.#modules
+    const { store, health } = this.#modules
     const { topics, clientId } = this.#options
     const note = async (filters: readonly string[]): Promise<void> => {
       await store.update((change) => change.put(clientId.noteKey, { clientId: clientId.value, filters }))
       signal.throwIfAborted()
     }
     const known = await store.get(clientId.noteKey)
-    const earlier = sessionPresent ? [...(known?.filters ?? [])] : []
-    if (sessionPresent && known?.clientId !== clientId.value) {
-      this.#isInherited = true
-      // The unknown session may subscribe to the same topics without the prefix of a shared subscription.
-      earlier.push(...topics.unshared)
+    // An id that this start has derived from the topics belongs to a session with these topics.
+    const isInherited = sessionPresent && known?.clientId !== clientId.value && !clientId.isProvisional
+    if (isInherited && topics.unshared.length > 0) {
+      const doubt = `the session ${clientId.value} may have an earlier subscription such as ${topics.unshared[0]}`
+      health.warn('old-topic', `${doubt}, which would bring the messages of other gateways too; ${HOW_TO_END}`)
     }
-    const old = [...new Set(earlier)].filter((filter) => !topics.filters.includes(filter))
+    const earlier = sessionPresent ? (known?.filters ?? []) : []
+    const old = earlier.filter((filter) => !topics.filters.includes(filter))
     await note([...topics.filters, ...old])
     await this.#subscribe(missing, signal)
     if (old.length === 0) return
-    await this.#unsubscribe(old, missing, signal)
-    for (const filter of old) this.#ended.add(bare(filter))
-    await note(topics.filters)
-    logger.info({ filters: old.join(' ') }, 'ended the subscriptions of an earlier start')
+    for (const filter of old) if (!this.#refused.has(filter)) await this.#unsubscribe(filter, missing, signal)
+    const staying = old.filter((filter) => this.#refused.has(filter))
+    await note([...topics.filters, ...staying])
+    if (staying.length === 0) return
+    const refusals = staying.map((filter) => `${filter} (${this.#refused.get(filter)})`).join(', ')
+    const remedy = 'let it allow that, and restart the gateway'
+    health.warn('old-topic', `the broker has not ended the subscription to ${refusals}; ${remedy}`)
   }
 
   async #subscribe(missing: Set<string>, signal: AbortSignal): Promise<void> {
@@ -168,40 +171,28 @@ export class Session {
   }
 
   /**
-   * Ends subscriptions. EMQX up to 5.3 ignores the prefix of a shared subscription, and so also ends the equivalent
+   * Ends a subscription. EMQX up to 5.3 ignores the prefix of a shared subscription, and so also ends the equivalent
    * filters of this gateway. These are therefore subscribed again.
    */
-  async #unsubscribe(filters: readonly string[], missing: Set<string>, signal: AbortSignal): Promise<void> {
-    for (let at = 0; at < filters.length; at += FILTERS_PER_REQUEST) {
-      const request = filters.slice(at, at + FILTERS_PER_REQUEST)
-      await this.#client.unsubscribeAsync(request)
-      signal.throwIfAborted()
-      for (const filter of this.#options.topics.equivalentsOf(request)) missing.add(filter)
-      await this.#subscribe(missing, signal)
+  async #unsubscribe(filter: string, missing: Set<string>, signal: AbortSignal): Promise<void> {
+    try {
+      await this.#client.unsubscribeAsync(filter)
+      this.#modules.logger.info({ filters: filter }, 'ended the subscriptions of an earlier start')
+    } catch (error) {
+      this.#refused.set(filter, (error as Error).message)
     }
+    signal.throwIfAborted()
+    for (const equivalent of this.#options.topics.equivalentsOf(filter)) missing.add(equivalent)
+    await this.#subscribe(missing, signal)
   }
 
-  /**
-   * Ends unknown subscriptions that may have brought a message. MQTT cannot list the subscriptions of a session, so the
-   * gateway unsubscribes from every filter that matches the topic. It does so if no known filter explains the message. In an
-   * inherited session it also does so once for a wanted topic, because an old filter would duplicate a shared subscription.
-   */
+  /** Warns of a message that none of the topics explains. */
   received(topic: string): void {
-    const { topics, clientId, pauseMs } = this.#options
-    const signal = this.#connection?.end.signal
-    if (signal === undefined || !this.#isSubscribed || clientId.isProvisional) return
-    const isWanted = topics.matches(topic)
-    if (isWanted && !(this.#isInherited && topics.unshared.length > 0)) return
+    if (!this.#isSubscribed || this.#options.topics.matches(topic)) return
     const nowMs = performance.now()
-    if (nowMs - (this.#searchedMs ?? -pauseMs) < pauseMs) return
-    this.#searchedMs = nowMs
-    const matching = filtersMatching(topic)
-    if (isWanted) this.#isInherited = false
-    else this.#modules.health.warn('old-topic', `an earlier subscription brought a message on ${topic}`)
-    if (!isWanted && matching.some((filter) => this.#ended.has(filter))) return
-    // A guess must never cost a subscription that is wanted.
-    const guesses = matching.filter((filter) => topics.equivalentsOf([filter]).length === 0)
-    this.#unsubscribe(guesses, new Set(), signal).catch(() => undefined)
+    if (nowMs < this.#quietUntilMs) return
+    this.#quietUntilMs = nowMs + WARNING_PAUSE_MS
+    this.#modules.health.warn('old-topic', `an earlier subscription brought a message on ${topic}; ${HOW_TO_END}`)
   }
 
   /** Reports a connection that has ended or failed. @param reasonCode of the broker's DISCONNECT, if it sent one */

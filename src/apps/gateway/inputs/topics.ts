@@ -5,14 +5,8 @@ const INSTRUMENT = '{instrument}'
 /** Prefix of a shared subscription, which the topic of a message lacks. EMQX also has the second form. */
 const SHARED = /^(?:\$share\/[^/]*|\$queue)\//
 
-/**
- * Levels of a topic up to which a gateway searches for subscriptions that it has not noted.
- * @limit levels: Of deeper filters, only the topic itself is unsubscribed.
- */
-const SEARCHED_LEVELS_MAX = 6
-
 /** Returns a filter without the prefix of a shared subscription. */
-export const bare = (filter: string): string => filter.replace(SHARED, '')
+const bare = (filter: string): string => filter.replace(SHARED, '')
 
 /** The topic filters of a gateway. */
 export class Topics {
@@ -41,9 +35,9 @@ export class Topics {
     return this.#levels.some((levels) => matches(levels, parts))
   }
 
-  /** Returns the own filters that differ from one of the given ones at most by the prefix of a shared subscription. */
-  equivalentsOf(others: readonly string[]): readonly string[] {
-    return this.filters.filter((filter) => others.map(bare).includes(bare(filter)))
+  /** Returns the own filters that differ from another one at most by the prefix of a shared subscription. */
+  equivalentsOf(other: string): readonly string[] {
+    return this.filters.filter((filter) => bare(filter) === bare(other))
   }
 
   /** Returns the id of the instrument in a topic, if a filter says where it is. */
@@ -52,19 +46,6 @@ export class Topics {
     const levels = this.#levels.find((it) => it.includes(INSTRUMENT) && matches(it, parts))
     return levels && parts[levels.indexOf(INSTRUMENT)]
   }
-}
-
-/** Returns the filters that match a topic. */
-export function filtersMatching(topic: string): readonly string[] {
-  const parts = topic.split('/')
-  const found = [topic, '#']
-  let prefixes = ['']
-  for (const [at, part] of parts.slice(0, SEARCHED_LEVELS_MAX).entries()) {
-    const filters = prefixes.flatMap((prefix) => [prefix + part, `${prefix}+`])
-    prefixes = filters.map((filter) => `${filter}/`)
-    found.push(...prefixes.map((prefix) => `${prefix}#`), ...(at === parts.length - 1 ? filters : []))
-  }
-  return [...new Set(found)]
 }
 
 function isFilter(levels: readonly string[]): boolean {
