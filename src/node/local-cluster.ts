@@ -35,6 +35,11 @@ export interface ClusterOptions {
   readonly replicas: number
   /** By default, as many as there are replicas. Further organizations may start replicas that join. */
   readonly organizations?: number
+  /**
+   * Keeps the further organizations out of `peers` until their replicas have run, because `doctor` warns of unknown ones.
+   * @internal
+   */
+  readonly listsOnlyStarted?: boolean
   /** First API port; free ports by default. */
   readonly apiPort?: number
   readonly members?: DevelopmentOptions['members']
@@ -162,15 +167,22 @@ export class LocalCluster {
       cluster.#relays = await Promise.all(p2p.map(relaysOf))
     }
     const contracts = options.modules?.map((path) => absolute(path))
-    cluster.#setPorts(p2p, api, { ...(contracts === undefined ? {} : { contracts }), ...options.config })
+    const hasRun = ({ organization }: Slot): boolean => existsSync(join(options.folder, organization, 'data'))
+    const listed = cluster.#slots.filter((slot) => !options.listsOnlyStarted || slot.id < count || hasRun(slot))
+    cluster.#setPorts(p2p, api, listed, { ...(contracts === undefined ? {} : { contracts }), ...options.config })
     return cluster
   }
 
-  #setPorts(p2p: readonly number[], api: readonly number[], changes: ClusterOptions['config']): void {
+  #setPorts(
+    p2p: readonly number[],
+    api: readonly number[],
+    listed: readonly Slot[],
+    changes: ClusterOptions['config'],
+  ): void {
     const address = (port: number | undefined): string => `/ip4/127.0.0.1/tcp/${port}`
     for (const [i, { configPath }] of this.#slots.entries()) {
       const reachedAt = this.#relays[i]?.map(({ port }) => port) ?? p2p
-      const peers = Object.fromEntries(this.#slots.map(({ id }, peer) => [String(id), [address(reachedAt[peer])]]))
+      const peers = Object.fromEntries(listed.map(({ id }) => [String(id), [address(reachedAt[id])]]))
       const config = JSON.parse(readFileSync(configPath, 'utf8')) as NodeConfigFile
       const listen = [address(p2p[i])]
       const changed = {

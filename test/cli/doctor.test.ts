@@ -1,4 +1,4 @@
-import { readFileSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { createServer, type Server } from 'node:net'
 import { networkInterfaces } from 'node:os'
 import { join } from 'node:path'
@@ -16,7 +16,7 @@ import { silent } from '../support/in-process.js'
 import { RealNetwork } from '../support/real-network.js'
 import { RealNode } from '../support/real-node.js'
 import { writeCertificate } from '../support/tls-files.js'
-import { inProcess, lastJson, temporaryFolder } from './support.js'
+import { inProcess, lastJson, spawned, temporaryFolder } from './support.js'
 
 const at = temporaryFolder()
 const servers: Server[] = []
@@ -43,6 +43,23 @@ async function examine(
   const bad = result.findings.flatMap(({ what, isGood, text }) => (isGood ? [] : [`${what}: ${text}`]))
   return { exit: outcome.exit, bad, result }
 }
+
+it('does not warn of the configs that `up` writes, which list only the replicas that have run', async () => {
+  const configOf = (organization: string): string => at('up', organization, 'config.json')
+  const up = async (): Promise<readonly string[]> => {
+    const { exit } = await spawned(['up', '--replicas', '1', '--no-demo', '--for', '1s', '--data', at('up')])
+    expect(exit).toBe(0)
+    return Object.keys(JSON.parse(readFileSync(configOf('nmi'), 'utf8')).peers)
+  }
+  expect(await up()).toEqual(['0'])
+  for (const organization of ['nmi', 'maker']) {
+    const { findings } = (await examine(configOf(organization))).result
+    expect(findings.filter(({ what }) => what === 'config')).toEqual([])
+  }
+  // A replica that has joined gets a new port at each start, so the others need its address.
+  mkdirSync(at('up', 'maker', 'data'))
+  expect(await up()).toEqual(['0', '2'])
+})
 
 it('finds what is missing on the machine of a replica that does not run', async () => {
   const ports = await freePorts(8)

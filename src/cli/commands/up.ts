@@ -55,6 +55,7 @@ export const up = declared.action(async (options) => {
     folder: options.data,
     replicas,
     organizations,
+    listsOnlyStarted: true,
     logTo: openSync(logIn(options.data), 'a'),
     ...(port === undefined ? {} : { apiPort: port }),
     ...(modules === undefined ? {} : { modules }),
