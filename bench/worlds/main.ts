@@ -1,9 +1,9 @@
 import '../../src/base/polyfill.js'
 import { spawnSync } from 'node:child_process'
-import { availableParallelism } from 'node:os'
 import { Command, InvalidArgumentError } from 'commander'
 import { printJson, say, sayError } from '../../src/cli/output.js'
 import { columns } from '../../src/cli/table.js'
+import { usableCores } from '../../src/node/machine/cgroup.js'
 import { WorkerPool } from '../../src/sim/worker-pool.js'
 import { reportOf, type WorldReport } from './report.js'
 import type { Outcome } from './run-world.js'
@@ -120,7 +120,7 @@ const worldsCommand = (name: string, seeds: number): Command =>
     .command(name)
     .option('--seeds <n>', 'worlds of each', integer(1, 100_000), seeds)
     .option('--first-seed <s>', 'seed of the first', integer(0, 0xffff_ffff), 1)
-    .option('--workers <n>', 'threads', integer(1, 64), Math.min(WORKERS_MAX, availableParallelism()))
+    .option('--workers <n>', 'threads', integer(1, 64), Math.min(WORKERS_MAX, usableCores()))
     .option('--json', 'the result as one line of JSON')
 
 worldsCommand('fuel', 20)

@@ -1,7 +1,7 @@
 import type { ChildProcess } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdirSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { availableParallelism, cpus, release, tmpdir, totalmem, type } from 'node:os'
+import { cpus, release, tmpdir, totalmem, type } from 'node:os'
 import { dirname, join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { nativeSuite } from '../../base/crypto/native.js'
@@ -14,6 +14,7 @@ import { verifyWorkersDefault } from '../../node/config/config-defaults.js'
 import { forkReplica } from '../../node/fork-replica.js'
 import { startLinkRelay } from '../../node/link-relay.js'
 import { freePorts } from '../../node/local-cluster.js'
+import { usableCores } from '../../node/machine/cgroup.js'
 import { type Comparison, compare } from '../operations/compare-replicas.js'
 import { Load, USUAL_CLIENTS, type Workload } from './load.js'
 import type { LoadResult } from './measurement.js'
@@ -92,7 +93,7 @@ export class Agent {
       node: process.versions.node,
       system: `${type()} ${release()}`,
       processor: cpus()[0]?.model ?? 'unknown',
-      cores: availableParallelism(),
+      cores: usableCores(),
       memoryGiB: Math.round(totalmem() / 2 ** 30),
     }
     return { machine, address: process.env.SSH_CONNECTION?.split(' ')[2], nowMs: Date.now() }

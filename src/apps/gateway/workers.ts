@@ -1,4 +1,4 @@
-import { availableParallelism } from 'node:os'
+import { usableCores } from '../../node/machine/cgroup.js'
 import { memoryLimitBytes } from '../../node/machine/memory.js'
 
 const MIB = 1024 * 1024
@@ -11,7 +11,7 @@ const MAIN_MEMORY_BYTES = 512 * MIB
 const WORKER_MEMORY_BYTES = 192 * MIB
 
 /** Returns the number of threads that check records if the operator names none. With 0, the main thread checks them. */
-export function usualWorkers(cores = availableParallelism(), memoryBytes = memoryLimitBytes()): number {
+export function usualWorkers(cores = usableCores(), memoryBytes = memoryLimitBytes()): number {
   if (cores === 1) return 0
   const fitting = Math.floor((memoryBytes - MAIN_MEMORY_BYTES) / WORKER_MEMORY_BYTES)
   return Math.max(0, Math.min(cores, fitting, USUAL_WORKERS))

@@ -1,7 +1,7 @@
-import { availableParallelism } from 'node:os'
 import { dirname } from 'node:path'
 import { FREE_BYTES_MIN, SNAPSHOT_EVERY_BLOCKS } from '../../replica/index.js'
 import { REQUESTS_PER_SECOND_MAX } from '../api/index.js'
+import { usableCores } from '../machine/cgroup.js'
 import { memoryLimitBytes, workersWithin } from '../machine/memory.js'
 import type { NodeConfig, NodeConfigFile } from './config.js'
 
@@ -22,11 +22,8 @@ export const DEFAULTS = {
  * One worker for each core beside that of the main thread, at most four, and as many as the memory allows.
  * @param replicas number of replicas that share the cores and the memory
  */
-export const verifyWorkersDefault = (
-  replicas = 1,
-  cores = availableParallelism(),
-  memoryBytes = memoryLimitBytes(),
-): number => Math.max(0, Math.min(4, Math.floor(cores / replicas) - 1, workersWithin(memoryBytes / replicas)))
+export const verifyWorkersDefault = (replicas = 1, cores = usableCores(), memoryBytes = memoryLimitBytes()): number =>
+  Math.max(0, Math.min(4, Math.floor(cores / replicas) - 1, workersWithin(memoryBytes / replicas)))
 
 /** Returns a config with the default of every option. `null` means none, or no limit. */
 export function withDefaults({ genesisDocument, ...config }: NodeConfig) {

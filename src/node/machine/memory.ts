@@ -1,4 +1,5 @@
 import { totalmem } from 'node:os'
+import { cgroupMemoryBytes } from './cgroup.js'
 
 const MIB = 1024 * 1024
 
@@ -12,11 +13,10 @@ const WORKER_MEMORY_BYTES = 96 * MIB
 
 /**
  * Returns the memory that this process may use, bytes: the limit of its container or service, or else that of the machine.
- * Node derives the limit of its heap from the same number.
- * @param constrained without a limit, versions of Node report `undefined`, 0 or about 2^64
+ * Without a limit, versions of Node report `undefined`, 0 or about 2^64 as the constrained memory.
  */
 export const memoryLimitBytes = (
-  constrained: number | undefined = process.constrainedMemory(),
+  constrained = Math.min(process.constrainedMemory() || Number.POSITIVE_INFINITY, cgroupMemoryBytes()),
   total = totalmem(),
 ): number => Math.min(constrained || total, total)
 

@@ -1,0 +1,61 @@
+import { readFileSync } from 'node:fs'
+import { availableParallelism } from 'node:os'
+import { join, relative } from 'node:path'
+
+/**
+ * The limits of a container or service, in cgroups v1 and v2. The limit of every parent holds too, but Node reads only
+ * that of the process's own group, and Node 20 reads no quota of CPU time.
+ */
+
+/** Returns an empty text if the file cannot be read, as on other systems than Linux. */
+function read(...path: readonly string[]): string {
+  try {
+    return readFileSync(join(...path), 'utf8')
+  } catch {
+    return ''
+  }
+}
+
+/** The table of mounts writes spaces and backslashes in octal. */
+const unescaped = (path: string): string =>
+  path.replace(/\\([0-7]{3})/g, (_, code: string) => String.fromCharCode(Number.parseInt(code, 8)))
+
+/** Returns the folders of this process's group and of all its parents that are visible. */
+function foldersOf(controller: 'cpu' | 'memory', root: string): readonly string[] {
+  const groups = [...read(root, 'proc/self/cgroup').matchAll(/^\d+:(.*?):(.*)$/gm)]
+  const named = (controllers: string): boolean => controllers.split(',').includes(controller)
+  const pathOfV1 = groups.find(([, controllers = '']) => named(controllers))?.[2]
+  const path = pathOfV1 ?? groups.find(([, controllers]) => controllers === '')?.[2]
+  if (path === undefined) return []
+  const mounts = [...read(root, 'proc/self/mountinfo').matchAll(/^(?:\S+ ){3}(\S+) (\S+) .* - (cgroup2?) \S* (\S+)$/gm)]
+  return mounts.flatMap(([, top = '', point = '', type, options = '']) => {
+    const hasController = pathOfV1 === undefined ? type === 'cgroup2' : named(options)
+    const names = relative(unescaped(top), path).split('/')
+    if (!hasController || names[0] === '..') return []
+    const base = join(root, unescaped(point))
+    return [base, ...names.map((_, i) => join(base, ...names.slice(0, i + 1)))]
+  })
+}
+
+/** The files say `max` or -1 if there is no limit. */
+const least = (limits: readonly number[]): number => Math.min(...limits.filter((limit) => limit > 0))
+
+/** Returns the number of cores that this process can keep busy. @param root of the file system */
+export function usableCores(root = '/', cores = availableParallelism()): number {
+  const quotas = foldersOf('cpu', root).flatMap((folder) => [
+    read(folder, 'cpu.max').split(' '),
+    [read(folder, 'cpu.cfs_quota_us'), read(folder, 'cpu.cfs_period_us')],
+  ])
+  const limit = least(quotas.map(([quota, period]) => Number(quota) / Number(period)))
+  return Math.max(1, Math.min(cores, Math.floor(limit)))
+}
+
+/** Returns the lowest limit of memory, or infinity, bytes. @param root of the file system */
+export function cgroupMemoryBytes(root = '/'): number {
+  const limits = foldersOf('memory', root).flatMap((folder) => [
+    ...['memory.max', 'memory.high', 'memory.limit_in_bytes'].map((name) => read(folder, name)),
+    // In v1, this includes the parents that a container cannot see.
+    /^hierarchical_memory_limit (\d+)$/m.exec(read(folder, 'memory.stat'))?.[1],
+  ])
+  return least(limits.map(Number))
+}
