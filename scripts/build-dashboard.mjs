@@ -14,6 +14,12 @@ const withoutLong = {
   name: 'without-long',
   load: (id) => (id.includes('/node_modules/long/') ? 'module.exports = null' : undefined),
 }
+/** The pages sign only with key files, whose signatures need no conversion. */
+const withoutDevices = {
+  name: 'without-devices',
+  load: (id) =>
+    id.endsWith('/client/sign-with.ts') ? 'export const signWith = (it, text) => it.sign(text)' : undefined,
+}
 /** Modules of the contracts import typebox, which the pages never call. Its tables would stay as side effects. */
 const pureTypebox = {
   name: 'pure-typebox',
@@ -38,7 +44,7 @@ const common = {
   root,
   configFile: false,
   logLevel: 'warn',
-  plugins: [withoutLong, withoutLookups, pureTypebox, usedRemedies()],
+  plugins: [withoutLong, withoutLookups, withoutDevices, pureTypebox, usedRemedies()],
   oxc: { jsx: { runtime: 'automatic', importSource: 'preact' } },
 }
 const settings = { emptyOutDir: true, reportCompressedSize: false, chunkSizeWarningLimit: 800, modulePreload: false }

@@ -190,6 +190,11 @@ export const ERROR_GROUPS = {
         title: 'The passphrase is wrong for this key file',
         remedy: 'Check the passphrase. Without it, the keys are lost: restore a backup, or create new ones.',
       },
+      'keys/signer-failed': {
+        title: 'The command of ETALON_SIGNER made no valid signature',
+        remedy:
+          'Check the device, its PIN and the id of the key. The command must print only the bytes of the signature.',
+      },
       'keys/encrypted': { title: 'The key file is encrypted already', remedy: 'Use it as it is.' },
       'keys/read-only': {
         title: 'The replica cannot write to the folder of its key file',

@@ -1,12 +1,15 @@
+import { readAnyMemberPart } from '../apps/operations/founding/member-part.js'
 import { toHex } from '../base/bytes.js'
 import { ed25519PublicKey } from '../base/crypto/native-keys.js'
 import { EtalonError } from '../base/errors.js'
 import { type ClientSigner, type Identity, type MemberKey, p256Signer, readMemberKey } from '../client/index.js'
+import { readTextFile } from '../node/files/whole-file.js'
 import { readSecretFile, readSecretText } from '../node/keys/keystore.js'
 import { createSigner } from '../node/keys/signer.js'
 import type { KeyType } from '../protocol/types/index.js'
 import type { SubmitOptions } from './command.js'
 import { currentContext } from './contexts.js'
+import { externalSigner } from './external-signer.js'
 import { usage } from './output.js'
 
 /** Identity that submits: a member with a key, or a client with a bearer token for the replica of its organization. */
@@ -100,14 +103,21 @@ const nativeSigner = (keyType: KeyType, secret: Uint8Array): ClientSigner =>
     ? { keyType, publicKey: toHex(ed25519PublicKey(secret)), sign: createSigner(secret).sign }
     : p256Signer(secret)
 
+/** Opens a key file. With `ETALON_SIGNER`, it may be the public part of a key, which unlike the others names no format. */
 export function memberIdentity(path: string): MemberKey {
+  const command = process.env.ETALON_SIGNER
+  if (command && !readTextFile(path).includes('"format"')) {
+    const { organization, keyType, publicKey } = readAnyMemberPart(path)
+    return { organization, signer: externalSigner(command, keyType, publicKey) }
+  }
   const document = readSecretFile(path)
   const member = readMemberKey(JSON.stringify(document), nativeSigner)
   if (member !== undefined) return member
   const { format } = (document ?? {}) as { readonly format?: unknown }
   const what = format === 'etalon-keys-1' ? "is a replica's key file, not a member's" : 'is not a key file of a member'
   throw new EtalonError('keys/invalid', `${path} ${what}`, {
-    remedy: 'Create one with `etalon keys member`, and have an admin enroll it.',
+    remedy:
+      'Create one with `etalon keys member`, and have an admin enroll it. For a key in a device, set ETALON_SIGNER.',
   })
 }
 

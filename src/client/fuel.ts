@@ -7,6 +7,7 @@ import {
   readingStatement,
 } from '../metrology/rules/fuel/statements.js'
 import type { ClientSigner } from './keys.js'
+import { signWith } from './sign-with.js'
 
 export { declarationStatement, type FuelReading }
 
@@ -71,7 +72,7 @@ export function commitReading(suite: Pick<CryptoSuite, 'sha256'>, reading: FuelR
  */
 export async function commitArguments({ reading, commitment }: RefuelOpening, signer: ClientSigner) {
   const { vehicle, dispenser, sequence } = reading
-  const signature = toHex(await signer.sign(utf8(commitStatement(vehicle, dispenser, sequence, commitment))))
+  const signature = toHex(await signWith(signer, utf8(commitStatement(vehicle, dispenser, sequence, commitment))))
   return { vehicle, dispenser, sequence, commitment, signature }
 }
 

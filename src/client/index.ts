@@ -155,6 +155,7 @@ export { makesIncomplete, SERIES_FINDINGS, type SeriesFinding, type SeriesFindin
 export type { SignatureCheck } from './series/records.js'
 export { type SeriesSum, sumSeries } from './series/sum.js'
 export { readSeries, type SeriesOptions, type SeriesVerdict } from './series/verdict.js'
+export { signWith } from './sign-with.js'
 export { type SignedTime, signedTimeOfReceipt, signedTimeOfRecord } from './signed-time.js'
 export type { VerifiedState } from './state-answer.js'
 export { type ProvenState, readStateFile, type StateFile } from './state-file.js'

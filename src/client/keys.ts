@@ -10,7 +10,7 @@ export interface ClientSigner {
   readonly keyType: KeyType
   /** Hexadecimal: 32 bytes (Ed25519) or a compressed point of 33 bytes (P-256). */
   readonly publicKey: string
-  /** Returns 64 bytes; for P-256 r || s with low s. */
+  /** Returns 64 bytes. For P-256 with SHA-256, these are r || s with any s, and DER is accepted too. */
   sign(statement: Uint8Array): Uint8Array | Promise<Uint8Array>
 }
 

@@ -8,6 +8,7 @@ import { resolvedFirst, shownAddress } from './connections.js'
 import { type ClientClock, DEFAULT_TIMEOUT_MS, type Environment, fetchText, machineClock } from './environment.js'
 import type { LightClient } from './light-client.js'
 import { NetworkClock } from './network-clock.js'
+import { signWith } from './sign-with.js'
 import { UnknownView, unproven } from './state-answer.js'
 import type { Identity } from './transaction.js'
 
@@ -178,7 +179,7 @@ export class Requests {
     }
     const { keyType, publicKey } = identity.signer
     const validUntilMs = (await this.networkClock.nowMs()) + SIGNED_READ_MS
-    const signature = await identity.signer.sign(readStatement(this.#light.networkId, path, validUntilMs))
+    const signature = await signWith(identity.signer, readStatement(this.#light.networkId, path, validUntilMs))
     return { authorization: formatSignedRead({ keyType, publicKey, validUntilMs, signature }) }
   }
 

@@ -7,6 +7,7 @@ import { transactionId, transactionStatement } from '../protocol/codec/statement
 import { encodeTransaction, encodeTransactionBody } from '../protocol/codec/transaction.js'
 import type { Authentication, Digest, TimeMs } from '../protocol/types/index.js'
 import type { ClientSigner } from './keys.js'
+import { signWith } from './sign-with.js'
 
 /** Identity of the client: a member with its own key, or a client that its organization's replica vouches for. */
 export type Identity =
@@ -98,6 +99,6 @@ export function encodeCall(
     validUntilMs: call.validUntilMs,
   })
   if (!('signer' in identity)) return sealed(NO_SIGNATURE)
-  const signature = identity.signer.sign(transactionStatement(id))
+  const signature = signWith(identity.signer, transactionStatement(id))
   return signature instanceof Promise ? signature.then(sealed) : sealed(signature)
 }

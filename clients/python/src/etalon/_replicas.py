@@ -9,7 +9,7 @@ import httpx
 from ._names import is_unresolved
 from ._steps import Answer, Ask, Request, Sleep, Steps, T
 from .errors import EtalonError
-from .identity import MemberKey, Token
+from .identity import MemberKey, Token, _sign_with
 from .verify import Genesis, UnknownView, Verifier
 
 FAILED_SECONDS = 60
@@ -121,7 +121,7 @@ class Replicas:
         requests = [self.request(url, path, body, "" if body is None else "application/json") for url in urls]
         if isinstance(key := self.identity, MemberKey):
             until = (yield from self.now_ms()) + READ_VALID_MS
-            signature = key.sign(b"etalon/read/1\0" + self.genesis.network_id + f"{until} {path}".encode())
+            signature = _sign_with(key, b"etalon/read/1\0" + self.genesis.network_id + f"{until} {path}".encode())
             value = (
                 f"Etalon key={key.public_key.hex()}, type={key.key_type}, until={until}, signature={signature.hex()}"
             )

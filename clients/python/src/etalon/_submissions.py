@@ -8,7 +8,7 @@ from ._reads import Reads, encode_arguments
 from ._replicas import TRANSIENT, Replicas, most_telling
 from ._steps import Answer, Ask, Sleep, Steps
 from .errors import EtalonError, OutcomeUnknownError, RefusedError
-from .identity import MemberKey, Token
+from .identity import MemberKey, Token, _sign_with
 from .transaction import Transaction
 from .verify import Block, Receipt
 from .verify.transaction import (
@@ -59,7 +59,7 @@ class Submissions:
         )
         digest = transaction_id(network_id, body)
         return Transaction(
-            digest.hex(), until, encode_transaction(body, key.sign(signing_bytes(digest)) if key else b"")
+            digest.hex(), until, encode_transaction(body, _sign_with(key, signing_bytes(digest)) if key else b"")
         )
 
     def submit(self, contract: str, method: str, args: Mapping[str, object] | None) -> Steps[Receipt]:

@@ -3,7 +3,7 @@
 import json
 import os
 import re
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Literal
@@ -98,12 +98,54 @@ class MemberKey:
             raise EtalonError("keys/invalid", f"{path} is not a private key in PEM") from None
         return cls(organization, key)
 
+    @staticmethod
+    def external(
+        organization: str, key_type: Literal["ed25519", "p256"], public_key: bytes, sign: Callable[[bytes], bytes]
+    ) -> "MemberKey":
+        """Returns a key that stays in a device. For P-256, `sign` hashes with SHA-256, and returns r || s or DER."""
+        if {"ed25519": 32, "p256": 33}.get(key_type) != len(public_key):
+            raise EtalonError("keys/invalid", "a public key has 32 bytes for ed25519, or 33 for p256 (compressed)")
+        return _ExternalKey(organization, key_type, public_key, sign)
+
     def sign(self, message: bytes) -> bytes:
         """Returns a signature of 64 bytes. Replicas accept one of P-256 only with the lower of its two values of s."""
         if isinstance(self._key, ed25519.Ed25519PrivateKey):
             return self._key.sign(message)
-        r, s = utils.decode_dss_signature(self._key.sign(message, ec.ECDSA(hashes.SHA256())))
-        return r.to_bytes(32, "big") + min(s, _P256_ORDER - s).to_bytes(32, "big")
+        return _with_low_s(self.key_type, self._key.sign(message, ec.ECDSA(hashes.SHA256())))
+
+
+class _ExternalKey(MemberKey):
+    def __init__(
+        self, organization: str, key_type: Literal["ed25519", "p256"], public_key: bytes, sign: Callable[[bytes], bytes]
+    ) -> None:
+        self.organization = organization
+        self.key_type = key_type
+        self.public_key = public_key
+        self._sign = sign
+
+    def sign(self, message: bytes) -> bytes:
+        return _with_low_s(self.key_type, self._sign(message))
+
+
+def _with_low_s(key_type: str, signature: bytes) -> bytes:
+    """Turns a signature of P-256 into r || s with low s. A malformed one stays as it is, and replicas refuse it."""
+    if key_type != "p256":
+        return signature
+    if len(signature) == 64:
+        r, s = int.from_bytes(signature[:32], "big"), int.from_bytes(signature[32:], "big")
+    else:
+        try:
+            r, s = utils.decode_dss_signature(signature)
+        except ValueError:
+            return signature
+    if not (0 < r < _P256_ORDER and 0 < s < _P256_ORDER):
+        return signature
+    return r.to_bytes(32, "big") + min(s, _P256_ORDER - s).to_bytes(32, "big")
+
+
+def _sign_with(key: MemberKey, statement: bytes) -> bytes:
+    """Signs what a client sends. A subclass may have replaced `sign` by the call of a device."""
+    return _with_low_s(key.key_type, key.sign(statement))
 
 
 @dataclass(frozen=True)

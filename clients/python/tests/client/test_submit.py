@@ -7,9 +7,12 @@ from decimal import Decimal
 import httpx
 import pytest
 from client_support import forward, is_submission, note, problem, raises
-from cryptography.hazmat.primitives.asymmetric import ec
+from cryptography.hazmat.primitives import hashes
+from cryptography.hazmat.primitives.asymmetric import ec, ed25519, utils
 
 from etalon import MemberKey, OutcomeUnknownError, RefusedError, Verifier, result_of
+from etalon._drivers import Driver
+from etalon._replicas import Replicas
 
 
 def unreachable(_replica, request):
@@ -56,6 +59,43 @@ def test_a_p256_member_signs(network):
     )
     client = network.client(identity=key, urls=network.urls[:1])
     assert client.logbook.append(**note()).events[0].data["member"] == "p"
+
+
+@pytest.mark.parametrize("form", ["compact", "der", "subclass"])
+def test_a_device_signs_with_a_high_s(network, form):
+    secret = ec.generate_private_key(ec.SECP256R1())
+
+    def sign(statement):
+        while True:
+            der = secret.sign(statement, ec.ECDSA(hashes.SHA256()))
+            r, s = utils.decode_dss_signature(der)
+            if s >= 2**255:
+                return der if form == "der" else r.to_bytes(32, "big") + s.to_bytes(32, "big")
+
+    class Device(MemberKey):
+        def sign(self, message):
+            return sign(message)
+
+    public_key = MemberKey("nmi", secret).public_key
+    key = Device("nmi", secret) if form == "subclass" else MemberKey.external("nmi", "p256", public_key, sign)
+    result_of(network.client().identity.enroll(name=form, key_type="p256", public_key=public_key.hex(), kind="client"))
+    urls = network.urls[:1]
+    receipt = network.client(identity=key, urls=urls).logbook.append(**note())
+    assert receipt.events[0].data["member"] == form
+    read = Replicas(network.genesis, urls, key, 30).ask(urls, f"/v1/transactions/{receipt.transaction}/content")
+    with httpx.Client() as http:
+        assert [it.status for it in Driver(urls, http, None).run(read)] == [200]
+
+
+def test_only_a_well_formed_signature_of_p256_is_converted():
+    secret = ed25519.Ed25519PrivateKey.generate()
+    key = MemberKey.external("nmi", "ed25519", secret.public_key().public_bytes_raw(), secret.sign)
+    assert key.sign(b"text") == secret.sign(b"text")
+    echo = MemberKey.external("nmi", "p256", bytes(33), lambda statement: statement)
+    for malformed in (b"", b"text", bytes(64), b"\xff" * 64):
+        assert echo.sign(malformed) == malformed
+    with raises("keys/invalid"):
+        MemberKey.external("nmi", "p256", bytes(65), secret.sign)
 
 
 def test_a_token_goes_only_to_its_own_replica(network):

@@ -1,8 +1,12 @@
+import { fromHex, toHex } from '../../../base/bytes.js'
 import { usage } from '../../../base/errors.js'
+import { withLowS } from '../../../client/sign-with.js'
 import type { Static } from '../../../contracts/engine/type.js'
 import type { DeployingChangeArgument } from '../../../contracts/governance/change-arguments.js'
 import { readTextFile } from '../../../node/files/whole-file.js'
+import type { KeyType } from '../../../protocol/types/index.js'
 import { ADDRESS_EXAMPLE, type Founder, portOfAddress, readFounder } from './founder.js'
+import { readAdminPart } from './member-part.js'
 import { badPublic, type ReplicaPart, readReplicaPart } from './public-part.js'
 
 export type ProposedChange = Static<typeof DeployingChangeArgument>
@@ -29,9 +33,22 @@ export function admission(
     name,
     roles,
     admin: { name: adminName, keyType, publicKey },
-    ...(founder.possession !== undefined ? { possession: founder.possession } : {}),
+    ...(founder.possession !== undefined ? { possession: sentSignature(keyType, founder.possession) } : {}),
   }
   return withReplica ? [admit, addition(path, founder, [])] : [admit]
+}
+
+/** Creates the replacement of an organization's admins from the file of `etalon keys admin`. */
+export function adminReplacement(path: string, organization: string, delayMs: number): ProposedChange {
+  const { organization: owner, possession, ...admin } = readAdminPart(path)
+  if (owner !== organization) throw badPublic(path, `it belongs to ${owner}, not to ${organization}`)
+  return { kind: 'replace-admin', organization, admin, possession: sentSignature(admin.keyType, possession), delayMs }
+}
+
+/** Returns a signature in hexadecimal, which a device may have made, as replicas accept it. */
+function sentSignature(keyType: KeyType, signature: string): string {
+  const bytes = fromHex(signature)
+  return keyType === 'p256' && bytes !== undefined ? toHex(withLowS(bytes)) : signature
 }
 
 /** Creates the addition of a replica from a file of `etalon init organization` or `etalon keys replica --public`. */

@@ -7,25 +7,13 @@ import { keyProblem } from '../../../contracts/identity/keys.js'
 import { readDocument } from '../../../node/files/json-document.js'
 import { type ReplicaKeys, readReplicaKeys, readSecretFile } from '../../../node/keys/keystore.js'
 import { decodeTransportKey, isTransportPeerId, peerIdOf } from '../../../p2p/keys.js'
+import { badPublic, readAnyMemberPart } from './member-part.js'
+
+export { badPublic }
 
 /** Public parts of keys, as written by `etalon keys --public`. */
 
 const Closed = { additionalProperties: false } as const
-
-const MemberPart = Type.Object(
-  {
-    organization: Type.String(),
-    name: Type.Optional(Type.String()),
-    keyType: Type.Union([Type.Literal('ed25519'), Type.Literal('p256')]),
-    publicKey: Type.String(),
-  },
-  Closed,
-)
-
-const AdminPart = Type.Object(
-  { ...MemberPart.properties, name: Type.String(), possession: Type.String({ pattern: '^[0-9a-f]{128}$' }) },
-  Closed,
-)
 
 const ReplicaPart = Type.Object(
   { organization: Type.String(), consensusKey: Type.String(), peerId: Type.String() },
@@ -41,24 +29,12 @@ export type ReplicaPart = Static<typeof ReplicaPart>
  * @throws EtalonError `cli/unreadable`, `org/bad-public`
  */
 export function readMemberPart(path: string, organization: string, name: string) {
-  const part = readDocument(path, MemberPart, badPublic)
+  const part = readAnyMemberPart(path)
   if (part.organization !== organization)
     throw badPublic(path, `it belongs to ${part.organization}, not to ${organization}`)
   if (part.name !== undefined && part.name !== name)
     throw badPublic(path, `it belongs to member ${part.name}, not to ${name}`)
-  const { keyType, publicKey } = part
-  const problem = keyProblem(keyType, publicKey)
-  if (problem !== undefined) throw badPublic(path, problem)
-  return { keyType, publicKey }
-}
-
-/** Reads the file of `etalon keys admin`. @throws EtalonError `cli/unreadable`, `org/bad-public` */
-export function readAdminPart(path: string, organization: string) {
-  const misfit = (file: string, detail: string): EtalonError =>
-    badPublic(file, `${detail}; expected a file that \`etalon keys admin --public\` wrote`)
-  const { organization: owner, possession, ...admin } = readDocument(path, AdminPart, misfit)
-  if (owner !== organization) throw badPublic(path, `it belongs to ${owner}, not to ${organization}`)
-  return { admin, possession }
+  return { keyType: part.keyType, publicKey: part.publicKey }
 }
 
 /** Reads the public keys of a replica. @throws EtalonError `cli/unreadable`, `org/bad-public` */
@@ -68,10 +44,6 @@ export function readReplicaPart(path: string): ReplicaPart {
   if (problem !== undefined) throw badPublic(path, problem)
   if (!isTransportPeerId(part.peerId)) throw badPublic(path, `${part.peerId} is not the peer id of an Ed25519 key`)
   return part
-}
-
-export function badPublic(path: string, detail: string): EtalonError {
-  return new EtalonError('org/bad-public', `${path}: ${detail}`)
 }
 
 /** Returns the public part of a replica's keys in the form of the genesis, with the newest consensus key. */

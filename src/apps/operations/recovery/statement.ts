@@ -1,7 +1,7 @@
 import { fromBase64, toBase64, toHex } from '../../../base/bytes.js'
 import { nativeSuite } from '../../../base/crypto/native.js'
 import { EtalonError } from '../../../base/errors.js'
-import { type ClientSigner, LightClient } from '../../../client/index.js'
+import { type ClientSigner, LightClient, signWith } from '../../../client/index.js'
 import { quorumOf } from '../../../consensus/index.js'
 import type { RecoveryLink } from '../../../protocol/chain/index.js'
 import { recoveryBytes, recoveryDigest } from '../../../protocol/codec/recovery.js'
@@ -122,16 +122,16 @@ export const notProven = (path: string, problem: string): EtalonError =>
 /** Adds the signature of an administrator. @throws EtalonError `recovery/not-admin` */
 export async function signStatement(
   { document, unsigned, light }: Statement,
-  { publicKey, sign }: ClientSigner,
+  signer: ClientSigner,
   keyPath: string,
 ): Promise<{ readonly document: StatementDocument; readonly own: AdministratorDocument }> {
-  const own = document.administrators.find((administrator) => administrator.publicKey === publicKey)
+  const own = document.administrators.find((administrator) => administrator.publicKey === signer.publicKey)
   if (own === undefined) {
     const message = `the key in ${keyPath} did not belong to an administrator of a member organization at the base`
     throw new EtalonError('recovery/not-admin', message)
   }
   const digest = recoveryDigest(sha256, light.networkId, unsigned)
-  const signature = toBase64(await sign(recoveryBytes(digest)))
+  const signature = toBase64(await signWith(signer, recoveryBytes(digest)))
   const administrators = document.administrators.map((each) => (each === own ? { ...own, signature } : each))
   return { document: { ...document, administrators }, own }
 }

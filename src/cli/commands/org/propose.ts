@@ -1,7 +1,12 @@
 import { readBuiltFile } from '../../../apps/code/built-file.js'
 import { lastDeployment, uploadContract } from '../../../apps/operations/deployment.js'
-import { admission, type ProposedChange, replicaAddition } from '../../../apps/operations/founding/admission.js'
-import { badPublic, readAdminPart, readReplicaPart } from '../../../apps/operations/founding/public-part.js'
+import {
+  adminReplacement,
+  admission,
+  type ProposedChange,
+  replicaAddition,
+} from '../../../apps/operations/founding/admission.js'
+import { badPublic, readReplicaPart } from '../../../apps/operations/founding/public-part.js'
 import { runsGovernance } from '../../../apps/operations/governance.js'
 import { sayTolerance } from '../../../apps/operations/tolerance.js'
 import {
@@ -156,10 +161,7 @@ const replaceAdmin = proposing('replace-admin')
     const delayMs = readDuration(options.delay)
     if (delayMs < TAKEOVER_DELAY_MS_MIN || delayMs > TAKEOVER_DELAY_MS_MAX)
       throw usage(`--delay cannot be ${options.delay}`, 'Use a duration from 10s to 90d.')
-    return proposeUndoing(
-      { kind: 'replace-admin', organization, ...readAdminPart(path, organization), delayMs },
-      options,
-    )
+    return proposeUndoing(adminReplacement(path, organization, delayMs), options)
   })
 
 const keepAdmins = proposing('keep-admins')

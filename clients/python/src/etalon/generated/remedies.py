@@ -184,6 +184,7 @@ REMEDIES: dict[str, str] = {
     "keys/invalid": "Pass the right file, or restore it from its backup.",
     "keys/no-passphrase": "Set ETALON_PASSPHRASE_FILE to a file that contains it, or pass the systemd credential `etalon-passphrase`.",
     "keys/read-only": "Set `stateDir` in the config to a folder that it can write to, and set `firstStartBefore`.",
+    "keys/signer-failed": "Check the device, its PIN and the id of the key. The command must print only the bytes of the signature.",
     "keys/too-open": "Run `chmod 600` on it. If others may have read it, create a new key.",
     "keys/unreadable": "Check path and permissions.",
     "keys/wrong-passphrase": "Check the passphrase. Without it, the keys are lost: restore a backup, or create new ones.",

@@ -1,0 +1,39 @@
+import Type, { type Static } from 'typebox'
+import { EtalonError } from '../../../base/errors.js'
+import { keyProblem } from '../../../contracts/identity/keys.js'
+import { readDocument } from '../../../node/files/json-document.js'
+
+/** The public part of a member's key. Every command that signs loads this file, so it imports nothing of libp2p. */
+
+const MemberPart = Type.Object(
+  {
+    organization: Type.String(),
+    name: Type.Optional(Type.String()),
+    keyType: Type.Union([Type.Literal('ed25519'), Type.Literal('p256')]),
+    publicKey: Type.String(),
+  },
+  { additionalProperties: false },
+)
+
+const AdminPart = Type.Object(
+  { ...MemberPart.properties, name: Type.String(), possession: Type.String() },
+  { additionalProperties: false },
+)
+
+/** Reads the file of `etalon keys admin`. @throws EtalonError `cli/unreadable`, `org/bad-public` */
+export const readAdminPart = (path: string): Static<typeof AdminPart> =>
+  readDocument(path, AdminPart, (file, detail) =>
+    badPublic(file, `${detail}; expected a file that \`etalon keys admin --public\` wrote`),
+  )
+
+/** Reads the public key of a member of any organization. @throws EtalonError `cli/unreadable`, `org/bad-public` */
+export function readAnyMemberPart(path: string): Static<typeof MemberPart> {
+  const part = readDocument(path, MemberPart, badPublic)
+  const problem = keyProblem(part.keyType, part.publicKey)
+  if (problem !== undefined) throw badPublic(path, problem)
+  return part
+}
+
+export function badPublic(path: string, detail: string): EtalonError {
+  return new EtalonError('org/bad-public', `${path}: ${detail}`)
+}

@@ -1,0 +1,47 @@
+import { exec } from 'node:child_process'
+import { fromHex } from '../base/bytes.js'
+import { nativeSuite } from '../base/crypto/native.js'
+import { EtalonError } from '../base/errors.js'
+import type { ClientSigner } from '../client/index.js'
+import { withLowS } from '../client/sign-with.js'
+import type { KeyType } from '../protocol/types/index.js'
+
+/**
+ * Time for the command of `ETALON_SIGNER` to make one signature.
+ * @limit ms: `keys/signer-failed`
+ */
+const SIGNER_MS_MAX = 120_000
+
+/** Returns a signer that runs a shell command, with the statement as its input and the signature as its output. */
+export function externalSigner(command: string, keyType: KeyType, publicKey: string): ClientSigner {
+  const key = fromHex(publicKey) as Uint8Array
+  const sign = async (statement: Uint8Array): Promise<Uint8Array> => {
+    const output = await outputOf(command, statement)
+    // A replica could not say that the command is at fault.
+    const isGood =
+      keyType === 'p256'
+        ? nativeSuite.verifyP256(key, statement, withLowS(output))
+        : nativeSuite.verifyEd25519(key, statement, output)
+    if (isGood) return output
+    throw failed(`printed ${output.length} bytes that are no signature by the key ${publicKey}`)
+  }
+  return { keyType, publicKey, sign }
+}
+
+const failed = (what: string): EtalonError =>
+  new EtalonError('keys/signer-failed', `the command of ETALON_SIGNER ${what}`)
+
+function outputOf(command: string, input: Uint8Array): Promise<Uint8Array> {
+  return new Promise((resolve, reject) => {
+    const child = exec(command, { encoding: 'buffer', timeout: SIGNER_MS_MAX }, (error, stdout, stderr) => {
+      if (error === null) return resolve(stdout)
+      // The message of the error has the command, which may contain a PIN.
+      const how = error.killed
+        ? `gave no signature within ${SIGNER_MS_MAX / 1_000} s`
+        : `ended with ${error.signal ?? error.code}`
+      reject(failed(stderr.length === 0 ? how : `${how}: ${stderr.toString().trim()}`))
+    })
+    // A command that ends without reading is judged by its status and its output.
+    child.stdin?.on('error', () => undefined).end(input)
+  })
+}
