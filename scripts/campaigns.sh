@@ -54,6 +54,13 @@ expect 'ackedLost === 0 && stuck === 0 && longestGap.ms <= 10000 && Object.keys(
 step 'faults of storage at every point'
 expect 'violations.length === 0 && shadowed === 0 && ran >= 0.9 * points' dist/bench/chaos/main.js storage --json
 
+step 'all tests that use PostgreSQL, on its newest version'
+# Tests run the server as the user `nobody`.
+chmod go+x "$work"
+micromamba create --yes --quiet --prefix "$work/postgres18" --channel conda-forge postgresql=18 >&2
+mapfile -t with_postgres < <(grep -rl --include='*.test.ts' hasPostgres test)
+POSTGRES_BIN="$work/postgres18/bin" npm test -- "${with_postgres[@]}"
+
 step 'gateways that share PostgreSQL'
 node dist/bench/main.js gateway --failover --minutes 2 --meters 100 --json
 node dist/bench/main.js gateway --inbox --postgres --gateways 2 --json
