@@ -17,6 +17,7 @@ const STUCK_PERIODS = 4
 export function onStatus(state: CoreState, input: Extract<Input, { kind: 'status' }>, out: Effect[]): void {
   const { from, status } = input
   state.peers.hear(from, status)
+  if (state.members.has(from)) state.watch.hear(from)
   if (state.members.has(from) && status.view === state.options.view.id) {
     helpAlong(state, input, out)
     if (from === leader(state)) beginDuties(state)

@@ -6,7 +6,7 @@ import { eligibleDigest, windowTop } from './instances.js'
 import type { RequestCause } from './interface.js'
 import { isLate, isTooSlow } from './pace.js'
 import { headsAreWaiting } from './propose.js'
-import { baseOf, type CoreState, leads } from './state/index.js'
+import { baseOf, type CoreState, leader, leads } from './state/index.js'
 
 /**
  * The clocks that judge a leader (rule L4). They use the patience clock, which stops while this process is paused, so a
@@ -23,6 +23,15 @@ const turnTimeoutMs = (state: CoreState): number =>
 /** T_finish: time in which the lowest open height must become final, ms. */
 export const finishTimeoutMs = (state: CoreState): number =>
   scaled(state, Math.max(state.options.timings.finishMs, 8 * state.peers.roundTripMs + 4 * state.peers.proposalMs))
+
+/**
+ * Time in which a new leader must send its SYNC, ms. More time would not help one that is offline, so a leader gets all
+ * of T_finish only once it has been heard. However slow a correct leader is, that happens before a later turn of it.
+ */
+function syncTimeoutMs(state: CoreState): number {
+  if (leads(state) || state.watch.heard.has(leader(state))) return finishTimeoutMs(state)
+  return Math.max(state.options.timings.finishMs, 8 * state.peers.roundTripMs)
+}
 
 /** Time without news after which messages are sent again, ms (rule L6). */
 export const resendAfterMs = (state: CoreState): number =>
@@ -70,7 +79,7 @@ export function causeToStop(state: CoreState): Exclude<RequestCause, 'join'> | u
   if (state.regency.leaderAtFault !== undefined) return state.regency.leaderAtFault
   const { patienceMs } = state.time
   const { phaseSinceMs } = state.regency
-  if (state.regency.phase === 'syncing') return patienceMs - phaseSinceMs >= finishTimeoutMs(state) ? 'sync' : undefined
+  if (state.regency.phase === 'syncing') return patienceMs - phaseSinceMs >= syncTimeoutMs(state) ? 'sync' : undefined
   const cause = clockThatRanOut(state)
   // If headers differ, no leader can make the height final or serve anything above it (rule N8).
   return cause !== undefined && cause !== 'turn' && doHeadersDiffer(state) ? undefined : cause

@@ -124,6 +124,20 @@ describe('L4: doubled timeouts', () => {
     expect(timeoutMsMax).toBe(30_000)
   })
 
+  it('apply to the wait for a SYNC only once the leader has been heard, so that offline leaders cost little', () => {
+    const one = new OneReplica(2)
+    one.step({ kind: 'measured', roundTripMs: 0, proposalMs: 750 })
+    one.hear(3, {})
+    const waitIn = (regency: number): number => {
+      one.stops(one.others, regency)
+      return Math.floor(one.waitFor('stop', 60_000) / 1_000)
+    }
+    // Replica 3 leads the regencies 3, 7 and 11, and replica 0 leads 4 and 12.
+    expect([3, 4, 7].map(waitIn)).toEqual([2, 2, 2])
+    one.hear(3, {})
+    expect([11, 12].map(waitIn)).toEqual([24, 2])
+  })
+
   it('are halved with every final height', () => {
     // The pace has its own test.
     const one = new OneReplica(2, { timings: { ...DEFAULT_TIMINGS, lateMsMax: Number.POSITIVE_INFINITY } })

@@ -37,6 +37,8 @@ export class LeaderWatch {
   timeoutScale = 1
   /** Whether a height became final in the current regency. */
   hasServed = true
+  /** Members whose status has arrived since the last regency with a final height ended. */
+  readonly heard = new Set<ReplicaId>()
   #judgedMs = 0
   #lastLateMs = 0
 
@@ -45,7 +47,8 @@ export class LeaderWatch {
    * next one has twice the time, because the machines may be slow.
    */
   beginRegency(wasTooSlow: boolean): void {
-    if (!this.hasServed) this.timeoutScale = Math.min(this.timeoutScale * 2, SCALE_MAX)
+    if (this.hasServed) this.heard.clear()
+    else this.timeoutScale = Math.min(this.timeoutScale * 2, SCALE_MAX)
     if (wasTooSlow) this.paceScale = Math.min(this.paceScale * 2, SCALE_MAX)
     this.hasServed = false
     this.lateMs = 0
@@ -53,6 +56,10 @@ export class LeaderWatch {
     this.finish = undefined
     this.duties.clear()
     this.unshown.clear()
+  }
+
+  hear(member: ReplicaId): void {
+    this.heard.add(member)
   }
 
   /** Restarts the turn clock after a proposal or a new final height. */
