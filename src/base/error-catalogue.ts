@@ -468,8 +468,10 @@ export const ERROR_GROUPS = {
         remedy: 'Check that `ssh HOST etalon --version` prints the version of this etalon, and asks for no password.',
       },
       'cluster/load-failed': {
-        title: 'The network of a benchmark did not accept the transactions that prepare its load',
-        remedy: 'Use fewer replicas on each machine, and check that the machines reach each other.',
+        title:
+          'The network of a benchmark did not accept the transactions that prepare its load, or its workload failed',
+        remedy:
+          'Correct the workload if it is your own. Otherwise use fewer replicas on each machine, and check that the machines reach each other.',
       },
       'cluster/no-port': { title: 'This machine has too few free ports', remedy: 'Stop the processes that use them.' },
       'cluster/no-relays': {

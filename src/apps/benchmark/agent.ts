@@ -1,6 +1,8 @@
 import type { ChildProcess } from 'node:child_process'
+import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
-import { mkdirSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, openSync, readFileSync, rmSync, statfsSync, writeFileSync } from 'node:fs'
+import { isIPv6 } from 'node:net'
 import { cpus, release, tmpdir, totalmem, type } from 'node:os'
 import { dirname, join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
@@ -12,22 +14,17 @@ import { EtalonClient, parseGenesis } from '../../client/index.js'
 import type { NodeConfigFile } from '../../node/config/config.js'
 import { verifyWorkersDefault } from '../../node/config/config-defaults.js'
 import { forkReplica } from '../../node/fork-replica.js'
-import { startLinkRelay } from '../../node/link-relay.js'
+import { type LinkRelay, startLinkRelay } from '../../node/link-relay.js'
 import { freePorts } from '../../node/local-cluster.js'
 import { usableCores } from '../../node/machine/cgroup.js'
 import { type Comparison, compare } from '../operations/compare-replicas.js'
-import { Load, USUAL_CLIENTS, type Workload } from './load.js'
+import { Load, type Workload } from './load.js'
 import type { LoadResult } from './measurement.js'
+import { ownWorkload, readWorkload } from './own-workload.js'
 import { processUsage } from './process-usage.js'
+import type { Settings } from './results.js'
 import { VerifyProbe } from './verify-probe.js'
-import {
-  fleetWorkload,
-  ORDERING_CONTRACT,
-  randomText,
-  type Senders,
-  textWorkload,
-  type WORKLOADS,
-} from './workloads.js'
+import { fleetWorkload, ORDERING_CONTRACT, randomText, type Senders, textWorkload } from './workloads.js'
 
 export interface Machine {
   readonly etalon: string
@@ -48,21 +45,27 @@ export interface ReplicasOrder {
   readonly replicas: readonly { readonly config: NodeConfigFile; readonly keys: string }[]
   /** Where each replica of the network listens for the others. */
   readonly peers: readonly Endpoint[]
-  readonly delayMs: number
+  /** One-way delays between sites, ms. Replica i is at site i, modulo their number. */
+  readonly delays: readonly (readonly number[])[]
+  readonly modulePath: string | undefined
 }
 
 export interface LoadOrder {
   readonly genesis: string
   readonly replicas: readonly { readonly organization: string; readonly url: string; readonly token: string }[]
   readonly auth: Senders['auth']
-  readonly workload: (typeof WORKLOADS)[number]
+  readonly workload: Settings['workload']
+  readonly modulePath: string | undefined
+  /** Number of this generator, and of its first client in a closed loop. */
+  readonly generator: number
+  readonly firstClient: number
   readonly payloadBytes: number
   /** This generator's part of the fleet. */
-  readonly meters: { readonly first: number; readonly meters: number }
+  readonly meters: { readonly first: number; readonly count: number }
 }
 
 /** A closed loop of clients, or an open loop with a rate. */
-export type Demand = { readonly clients: number } | { readonly rate: number }
+export type Demand = { readonly clients: number } | Readonly<Record<'rate' | 'turn' | 'turns', number>>
 
 export interface Usage {
   /** CPU time of the replicas of one machine, and of an Ed25519 verification on it. */
@@ -70,20 +73,27 @@ export interface Usage {
   readonly verifyMicros: number
   /** Peak memory of the largest replica. */
   readonly rssMiB: number
+  /** The ledgers were on a file system in memory, where a sync costs nothing. */
+  readonly inMemory: boolean
 }
+
+type Progress = Readonly<Record<'leader' | 'regency' | 'finalized', number>>
 
 const START_TIMEOUT_MS = 180_000
 const LOG_TAIL_CHARACTERS = 1_000
-/** The last part of a warm-up already has the measured load, ms. */
-const SETTLE_MS = 2_000
+/** Types of tmpfs and ramfs, as `statfs` reports them. */
+const IN_MEMORY = [0x01021994, 0x858458f6]
+/** Time for which a slow replica runs between two pauses, ms. */
+const AWAKE_MS = 50
 
 /** Runs the replicas or a load generator of one run on one machine. The command calls its methods through `Host`. */
 export class Agent {
   readonly #folder = mkdtempSync(join(tmpdir(), 'etalon-bench-'))
   readonly #replicas = new Map<number, ChildProcess>()
   #load: Load | undefined
-  /** CPU time of the measured time that the running replicas do not report: negative at first. */
-  #cpuOffsetMicros = 0
+  /** CPU time of the replicas that were killed, and of all replicas before the measured time. */
+  #killedMicros = 0
+  #beganMicros = 0
   #probe: VerifyProbe | undefined
 
   /** Describes this machine. The address is the one at which ssh reached it. */
@@ -99,23 +109,47 @@ export class Agent {
     return { machine, address: process.env.SSH_CONNECTION?.split(' ')[2], nowMs: Date.now() }
   }
 
+  /** Returns the address from which this machine would reach another. Connecting a UDP socket sends nothing. */
+  async addressTowards(other: string): Promise<string> {
+    const socket = createSocket(isIPv6(other) ? 'udp6' : 'udp4')
+    try {
+      socket.connect(9, other)
+      await once(socket, 'connect')
+      return socket.address().address
+    } catch {
+      throw new EtalonError(
+        'cluster/host-failed',
+        `there is no route to ${other}; name its address, as in localhost=10.0.0.1`,
+      )
+    } finally {
+      socket.close()
+    }
+  }
+
   ports(count: number): Promise<readonly number[]> {
     return freePorts(count)
   }
 
-  async startReplicas({ genesis, replicas, peers, delayMs }: ReplicasOrder): Promise<void> {
+  async startReplicas({ genesis, replicas, peers, delays, modulePath }: ReplicasOrder): Promise<void> {
     writeFileSync(join(this.#folder, 'genesis.json'), genesis)
-    const delayed = async ({ address, port }: Endpoint): Promise<Endpoint> => {
-      const relay = await startLinkRelay(port, delayMs, address)
-      return { address: '127.0.0.1', port: relay.port }
+    const relays = new Map<string, Promise<LinkRelay>>()
+    // A replica sends on the connections that it dials, so the two directions of a link may have different delays.
+    const addressOf = async (from: number, peer: Endpoint, to: number): Promise<readonly [number, string[]]> => {
+      const delayMs = delays[from % delays.length]?.[to % delays.length] ?? 0
+      if (delayMs === 0) return [to, [multiaddrOf(peer)]]
+      const relay = relays.get(`${to} ${delayMs}`) ?? startLinkRelay(peer.port, delayMs, peer.address)
+      relays.set(`${to} ${delayMs}`, relay)
+      return [to, [multiaddrOf({ address: '127.0.0.1', port: (await relay).port })]]
     }
-    const reached = delayMs === 0 ? peers : await Promise.all(peers.map(delayed))
     const local = {
-      peers: Object.fromEntries(reached.map((peer, id) => [id, [multiaddrOf(peer)]])),
-      contracts: [ORDERING_CONTRACT],
+      contracts: modulePath === undefined ? [ORDERING_CONTRACT] : [ORDERING_CONTRACT, modulePath],
       verifyWorkers: verifyWorkersDefault(replicas.length),
     }
-    await Promise.all(replicas.map(({ config, keys }) => this.#start({ ...config, ...local }, keys)))
+    const start = async ({ config, keys }: ReplicasOrder['replicas'][number]): Promise<void> => {
+      const addresses = await Promise.all(peers.map((peer, to) => addressOf(config.replica, peer, to)))
+      await this.#start({ ...config, ...local, peers: Object.fromEntries(addresses) }, keys)
+    }
+    await Promise.all(replicas.map(start))
   }
 
   async #start(config: NodeConfigFile, keys: string): Promise<void> {
@@ -145,12 +179,13 @@ export class Agent {
     return processUsage(pid as number)
   }
 
-  #cpuMicros(): number {
-    return [...this.#replicas.keys()].reduce((sum, id) => sum + this.#usageOf(id).cpuMicros, 0)
+  /** Returns the CPU time of all replicas so far. */
+  cpuMicros(): number {
+    return [...this.#replicas.keys()].reduce((sum, id) => sum + this.#usageOf(id).cpuMicros, this.#killedMicros)
   }
 
   beginUsage(): void {
-    this.#cpuOffsetMicros = -this.#cpuMicros()
+    this.#beganMicros = this.cpuMicros()
     this.#probe = new VerifyProbe()
   }
 
@@ -158,19 +193,31 @@ export class Agent {
     const probe = this.#probe as VerifyProbe
     probe.stop()
     const rssMiB = Math.max(0, ...[...this.#replicas.keys()].map((id) => this.#usageOf(id).rssPeakMiB))
-    return { cpuMicros: this.#cpuOffsetMicros + this.#cpuMicros(), verifyMicros: probe.microsPerVerify, rssMiB }
+    const inMemory = IN_MEMORY.includes(statfsSync(this.#folder).type)
+    return { cpuMicros: this.cpuMicros() - this.#beganMicros, verifyMicros: probe.microsPerVerify, rssMiB, inMemory }
   }
 
   kill(id: number): void {
-    this.#cpuOffsetMicros += this.#usageOf(id).cpuMicros
+    this.#killedMicros += this.#usageOf(id).cpuMicros
     this.#replicas.get(id)?.kill('SIGKILL')
     this.#replicas.delete(id)
   }
 
-  async status(url: string): Promise<{ readonly leader: number; readonly finalized: number }> {
+  /** Stops a replica's process again and again, as an overloaded machine would. It runs again at the end. */
+  async slow({ id, pauseMs, forMs }: Readonly<Record<'id' | 'pauseMs' | 'forMs', number>>): Promise<void> {
+    const endMs = performance.now() + forMs
+    while (performance.now() < endMs) {
+      this.#replicas.get(id)?.kill('SIGSTOP')
+      await pause(Math.min(pauseMs, endMs - performance.now()))
+      this.#replicas.get(id)?.kill('SIGCONT')
+      await pause(AWAKE_MS)
+    }
+  }
+
+  async status(url: string): Promise<Progress> {
     const status = await askReplica(url, '/v1/status', { signal: AbortSignal.timeout(START_TIMEOUT_MS) })
-    const { leader, finalized } = status as { readonly leader: number; readonly finalized: number }
-    return { leader, finalized }
+    const { leader, regency, finalized } = status as Progress
+    return { leader, regency, finalized }
   }
 
   compare(urls: readonly string[]): Promise<Comparison> {
@@ -178,33 +225,33 @@ export class Agent {
   }
 
   /** Connects a load generator, and resolves when the network has made a first transaction final. */
-  async prepareLoad({ replicas, auth, workload: name, payloadBytes, meters, ...order }: LoadOrder): Promise<void> {
+  async prepareLoad(order: LoadOrder): Promise<void> {
+    const { replicas, auth } = order
     const genesis = parseGenesis(order.genesis)
     const clients = replicas.map(
       ({ url, token }) => new EtalonClient({ genesis, urls: [url], token, suite: nativeSuite }),
     )
     const { networkId } = (clients[0] as EtalonClient).light
     const senders = { networkId, organizations: replicas.map(({ organization }) => organization), auth }
-    const workload: Workload =
-      name === 'readings'
-        ? fleetWorkload(senders, { ...meters, curve: 'p256', format: 'ocmf' })
-        : textWorkload(senders, name, () => randomText(payloadBytes))
-    this.#load = await Load.connect(clients, workload)
+    const workload = await workloadOf(senders, order)
+    this.#load = await Load.connect(clients, workload, order.firstClient)
     const first = textWorkload(senders, 'order', () => '')
     await this.#load.prepare({ count: replicas.length, at: (client) => first.next(client) })
     for (const step of workload.preparation ?? []) await this.#load.prepare(step)
   }
 
-  /** Saturates the replicas first, so that V8 compiles as much at a low rate as at a high one. */
-  async warmUp({ demand, forMs }: { readonly demand: Demand; readonly forMs: number }): Promise<void> {
+  demand(demand: Demand): void {
     const load = this.#load as Load
-    if (forMs > SETTLE_MS) {
-      load.setClients(USUAL_CLIENTS)
-      await pause(forMs - SETTLE_MS)
-    }
-    if ('rate' in demand) load.setRate(demand.rate)
+    if ('rate' in demand) load.setRate(demand.rate, demand.turn, demand.turns)
     else load.setClients(demand.clients)
-    await pause(Math.min(forMs, SETTLE_MS))
+  }
+
+  drain(): Promise<void> {
+    return (this.#load as Load).drain()
+  }
+
+  finalized(): number {
+    return (this.#load as Load).finalized
   }
 
   async measure(forMs: number): Promise<LoadResult> {
@@ -224,6 +271,13 @@ export class Agent {
     await Promise.all(exits)
     rmSync(this.#folder, { recursive: true, force: true })
   }
+}
+
+async function workloadOf(senders: Senders, order: LoadOrder): Promise<Workload> {
+  const { workload: name, modulePath = '', generator, meters, payloadBytes } = order
+  if (name === 'module') return ownWorkload(senders, await readWorkload(modulePath), generator)
+  if (name !== 'readings') return textWorkload(senders, name, () => randomText(payloadBytes))
+  return fleetWorkload(senders, { first: meters.first, meters: meters.count, curve: 'p256', format: 'ocmf' })
 }
 
 export const multiaddrOf = ({ address, port }: Endpoint): string =>

@@ -66,8 +66,9 @@ function listen<Message>(input: Readable, output: Writable, onMessage: (message:
     const lines = createInterface({ input }).on('close', end)
     lines.on('line', (line) => {
       silentBeats = 0
-      // A login shell may print a greeting.
-      if (line.startsWith('{"id":')) onMessage(JSON.parse(line) as Message)
+      // A login shell may print a greeting, which need not end with a line break.
+      const start = line.indexOf('{"id":')
+      if (start >= 0) onMessage(JSON.parse(line.slice(start)) as Message)
     })
   })
 }

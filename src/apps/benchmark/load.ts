@@ -38,6 +38,11 @@ export const USUAL_CLIENTS = 100
 const PENDING_MAX = 200_000
 /** How long the load waits for the last answers, ms. */
 const DRAIN_MS = 5_000
+/**
+ * Wait for the last answers of a warm-up. It is longer than the validity of its transactions.
+ * @limit ms: `cluster/load-failed`
+ */
+const WARM_UP_DRAIN_MS_MAX = 120_000
 const RECONNECT_MS = 200
 /** An open loop that is behind reads answers after so many transactions. */
 const SENT_AT_ONCE = 256
@@ -59,7 +64,9 @@ export class Load {
   readonly #workload: Workload
   readonly #channels = new Map<number, Channel>()
   readonly #pending = new Set<Pending>()
-  /** Clients of the closed loop with a higher number stop after their transaction. */
+  /** Number of this generator's first client in a closed loop. It decides at which replica the clients begin. */
+  readonly #firstClient: number
+  /** Clients of the closed loop beyond this count stop after their transaction. */
   #clients = 0
   #open: { readonly stepMs: number; dueMs: number; client: number } | undefined
   #measurement: Measurement | undefined
@@ -67,15 +74,20 @@ export class Load {
   #isClosed = false
   /** All transactions that were answered so far. */
   answered = 0
+  /** Those of them that were done. */
+  finalized = 0
+  /** The first error of the workload. */
+  #failure: Error | undefined
 
-  private constructor(replicas: readonly EtalonClient[], workload: Workload) {
+  private constructor(replicas: readonly EtalonClient[], workload: Workload, firstClient: number) {
+    this.#firstClient = firstClient
     this.#replicas = replicas
     this.#workload = workload
   }
 
   /** @param replicas a client for each replica that takes load @throws EtalonError `client/unreachable` */
-  static async connect(replicas: readonly EtalonClient[], workload: Workload): Promise<Load> {
-    const load = new Load(replicas, workload)
+  static async connect(replicas: readonly EtalonClient[], workload: Workload, firstClient = 0): Promise<Load> {
+    const load = new Load(replicas, workload, firstClient)
     await Promise.all(replicas.map((_, replica) => load.#connect(replica)))
     return load
   }
@@ -93,25 +105,49 @@ export class Load {
   setClients(clients: number): void {
     const before = this.#clients
     this.#clients = clients
-    for (let client = before; client < clients; client++) void this.#send(client, performance.now(), true)
+    for (let client = before; client < clients; client++)
+      void this.#send(this.#firstClient + client, performance.now(), true)
   }
 
-  /** Replaces the closed loop by an open one. @param rate transactions per second */
-  setRate(rate: number): void {
+  /** Ends the closed loop, and waits for all its answers. @throws EtalonError `cluster/load-failed` */
+  async drain(): Promise<void> {
     this.#clients = 0
-    this.#open = { stepMs: 1_000 / rate, dueMs: performance.now(), client: 0 }
+    const endMs = performance.now() + WARM_UP_DRAIN_MS_MAX
+    while (this.#pending.size > 0 && performance.now() < endMs) await pause(10)
+    if (this.#failure !== undefined) throw this.#failure
+    if (this.#pending.size === 0) return
+    const message = `${this.#pending.size} transactions of the warm-up had no answer after ${WARM_UP_DRAIN_MS_MAX / 1_000} s`
+    throw new EtalonError('cluster/load-failed', message)
+  }
+
+  /**
+   * Replaces the closed loop by an open one.
+   * @param rate transactions per second
+   * @param turn of this generator among `turns`, so that they do not send at the same moment to the same replica
+   */
+  setRate(rate: number, turn = 0, turns = 1): void {
+    const stepMs = 1_000 / rate
+    this.#clients = 0
+    this.#open = { stepMs, dueMs: performance.now() + (stepMs * turn) / turns, client: turn }
     this.#sendDue()
   }
 
   /** Begins the measured time. */
   begin(): void {
-    this.#measurement = new Measurement()
+    this.#measurement = new Measurement(this.#backlog())
+  }
+
+  /** Returns the number of transactions that are due and have no answer. */
+  #backlog(): number {
+    const open = this.#open
+    const unsent = open === undefined ? 0 : Math.ceil((performance.now() - open.dueMs) / open.stepMs)
+    return this.#pending.size + Math.max(0, unsent)
   }
 
   /** Ends the measured time and the load, waits for the last answers, and disconnects. */
   async end(): Promise<LoadResult> {
-    const measurement = this.#measurement ?? new Measurement()
-    measurement.end()
+    const measurement = this.#measurement ?? new Measurement(0)
+    measurement.end(this.#backlog())
     this.#endMs = performance.now()
     this.#clients = 0
     const open = this.#open
@@ -123,6 +159,7 @@ export class Load {
       measurement.count('unanswered', open.dueMs)
     }
     this.close()
+    if (this.#failure !== undefined) throw this.#failure
     return measurement.result
   }
 
@@ -185,9 +222,15 @@ export class Load {
   async #send(client: number, dueMs: number, isOfClosedLoop: boolean): Promise<void> {
     const pending = { client, dueMs, isOfClosedLoop }
     this.#pending.add(pending)
-    const next = await this.#workload.next(client)
-    this.#measurement?.sent(dueMs)
-    this.#submit(pending, next, 0)
+    try {
+      const next = await this.#workload.next(client)
+      this.#measurement?.sent(dueMs)
+      this.#submit(pending, next, 0)
+    } catch (error) {
+      this.#pending.delete(pending)
+      this.#failure ??=
+        error instanceof EtalonError ? error : new EtalonError('cluster/load-failed', `the workload failed: ${error}`)
+    }
   }
 
   #submit(pending: Pending, next: Next, tries: number): void {
@@ -215,9 +258,11 @@ export class Load {
     const { client, dueMs, isOfClosedLoop } = pending
     this.#pending.delete(pending)
     this.answered += 1
-    if (isDone(submitted)) this.#measurement?.done(dueMs, sentMs)
-    else this.#measurement?.count('refused', dueMs)
-    if (isOfClosedLoop && client < this.#clients) void this.#send(client, performance.now(), true)
+    if (isDone(submitted)) {
+      this.finalized += 1
+      this.#measurement?.done(dueMs, sentMs)
+    } else this.#measurement?.refused(dueMs, failureOf(submitted))
+    if (isOfClosedLoop && client < this.#firstClient + this.#clients) void this.#send(client, performance.now(), true)
   }
 }
 

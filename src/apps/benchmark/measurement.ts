@@ -1,4 +1,4 @@
-import { performance } from 'node:perf_hooks'
+import { performance as hooks } from 'node:perf_hooks'
 import { Latencies } from './latencies.js'
 
 /** Length of an interval of the timeline, ms. */
@@ -16,6 +16,10 @@ export interface LoadResult {
   readonly done: number
   readonly refused: number
   readonly unanswered: number
+  /** Why the first of the refused transactions was refused. */
+  readonly refusal?: string | undefined
+  /** By how many transactions the number of those that are due and unanswered grew in the measured time. */
+  readonly backlogGrowth: number
   /** Number of times that a busy replica asked a client of a closed loop to try again. */
   readonly retries: number
   /** Encoded histograms. From the due time to the receipt, or for an unanswered transaction to the end of the wait. */
@@ -41,7 +45,15 @@ export class Measurement {
   #lastReceiptMs = this.#beginMs
   #gapMs = 0
   #cpu = process.cpuUsage()
-  #loop = performance.eventLoopUtilization()
+  #loop = hooks.eventLoopUtilization()
+
+  #backlogGrowth: number
+  #refusal: string | undefined
+
+  /** @param backlog transactions that are due and unanswered */
+  constructor(backlog: number) {
+    this.#backlogGrowth = -backlog
+  }
 
   /** Returns whether a transaction with this due time counts. */
   covers(dueMs: number): boolean {
@@ -67,18 +79,25 @@ export class Measurement {
     this.#accepted.record(nowMs - acceptedMs)
   }
 
-  count(what: 'refused' | 'unanswered' | 'retries', dueMs: number): void {
+  refused(dueMs: number, why: string): void {
+    if (!this.covers(dueMs)) return
+    this.#counts.refused += 1
+    this.#refusal ??= why
+  }
+
+  count(what: 'unanswered' | 'retries', dueMs: number): void {
     if (!this.covers(dueMs)) return
     this.#counts[what] += 1
     if (what === 'unanswered') this.#latencies.record(performance.now() - dueMs)
   }
 
   /** Ends the measured time. Transactions that were due in it still count when they are answered. */
-  end(): void {
+  end(backlog: number): void {
+    this.#backlogGrowth += backlog
     this.#endMs = performance.now()
     this.#gapMs = Math.max(this.#gapMs, this.#endMs - this.#lastReceiptMs)
     this.#cpu = process.cpuUsage(this.#cpu)
-    this.#loop = performance.eventLoopUtilization(this.#loop)
+    this.#loop = hooks.eventLoopUtilization(this.#loop)
   }
 
   get result(): LoadResult {
@@ -88,6 +107,8 @@ export class Measurement {
       ...this.#counts,
       timeline: Array.from({ length: Math.floor(lengthMs / INTERVAL_MS) }, (_, i) => this.#timeline[i] ?? 0),
       gapMs: this.#gapMs,
+      refusal: this.#refusal,
+      backlogGrowth: this.#backlogGrowth,
       latencies: this.#latencies.encode(),
       accepted: this.#accepted.encode(),
       lags: this.#lags.encode(),

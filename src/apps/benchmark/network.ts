@@ -8,14 +8,9 @@ import { LIMITS, type NetworkParameters } from '../../protocol/types/index.js'
 import { multiaddrOf, type ReplicasOrder } from './agent.js'
 import type { Host } from './host.js'
 import { USUAL_CLIENTS } from './load.js'
-import type { Settings } from './results.js'
+import { delaysOf, type Settings } from './results.js'
+import type { Site } from './sites.js'
 import { FLEET_MAKER, membersOf } from './workloads.js'
-
-/** The agent that runs the replicas of a machine, and the address of that machine. */
-export interface Site {
-  readonly host: Host
-  readonly address: string
-}
 
 export interface RunningReplica {
   readonly id: number
@@ -34,7 +29,7 @@ export interface Network {
 const ORGANIZATIONS_MIN = 4
 
 /** Founds a throwaway network, and starts its replicas on the machines in turn. The dead ones are the last. */
-export async function startNetwork(settings: Settings, sites: readonly Site[]): Promise<Network> {
+export async function startNetwork(settings: Settings, sites: readonly Site[], modulePath?: string): Promise<Network> {
   const placed = []
   for (let id = 0; id < settings.replicas; id++) {
     const site = sites[id % sites.length] as Site
@@ -52,7 +47,7 @@ export async function startNetwork(settings: Settings, sites: readonly Site[]): 
   })
   const orderFor = (host: Host): ReplicasOrder => {
     const replicas = living.filter((it) => it.host === host).map(({ order }) => order)
-    return { genesis, replicas, peers, delayMs: settings.delayMs }
+    return { genesis, replicas, peers, delays: delaysOf(settings), modulePath }
   }
   await Promise.all(sites.map(({ host }) => host.call('startReplicas', orderFor(host))))
   return { genesis, replicas: living }
@@ -60,7 +55,7 @@ export async function startNetwork(settings: Settings, sites: readonly Site[]): 
 
 async function found(settings: Settings, ports: readonly { readonly p2p: number; readonly api: number }[]) {
   const { replicas, dead, auth, clients } = settings
-  const signing = auth === 'signed' ? Math.max(clients ?? 0, USUAL_CLIENTS) : 0
+  const signing = auth === 'signed' ? (clients ?? 0) + USUAL_CLIENTS : 0
   const keys = Array.from(
     { length: signing },
     (_, i) => [developmentOrganization(i % (replicas - dead)).id, i] as const,

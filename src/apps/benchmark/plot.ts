@@ -1,4 +1,5 @@
 type Point = readonly [x: number, y: number]
+type Range = readonly [low: number, high: number]
 
 /** A line of a plot. */
 export interface Line {
@@ -6,8 +7,10 @@ export interface Line {
   readonly points: readonly Point[]
   /** A second line in the same colour. */
   readonly dashed?: readonly Point[]
-  /** Whether each point is drawn as a ring. */
-  readonly hollow?: readonly boolean[]
+  /** The lowest and highest values behind each point, which are drawn as bars. */
+  readonly ranges?: readonly { readonly x: Range; readonly y: Range }[]
+  /** Letters beside each point, which the notes explain. A point with letters is drawn as a ring. */
+  readonly letters?: readonly string[]
 }
 
 export interface Plot {
@@ -19,7 +22,8 @@ export interface Plot {
   readonly lines: readonly Line[]
   /** Values of x that get a vertical line. */
   readonly marks?: readonly number[]
-  readonly note?: string
+  /** Paragraphs below the plot. */
+  readonly notes?: readonly string[]
 }
 
 /** The edges of the area of the lines. The legend is to its right. */
@@ -41,6 +45,9 @@ const COLOURS = [
   '#a0a800',
 ]
 const TICKS = 6
+const NOTE_ROW = 14
+/** Splits a note into rows that fit below the plot. */
+const NOTE_ROWS = /\S.{0,84}(?=\s|$)|\S{85}/g
 /** A line with more points has no dots. */
 const DOTS_MAX = 24
 
@@ -73,8 +80,9 @@ const text = (x: number, y: number, content: string, rest = ''): string =>
   `<text x="${x}" y="${y}" ${rest}>${escaped(content)}</text>`
 
 /** Draws lines with points as an SVG image that needs nothing else. */
-export function drawPlot({ title, x, y, logY = false, lines, marks = [], note }: Plot): string {
-  const points = lines.flatMap((line) => [...line.points, ...(line.dashed ?? [])])
+export function drawPlot({ title, x, y, logY = false, lines, marks = [], notes = [] }: Plot): string {
+  const points = lines.flatMap((line) => [...line.points, ...(line.dashed ?? []), ...barsOf(line).flat()])
+  const rows = notes.flatMap((note) => note.match(NOTE_ROWS) ?? [])
   const highest = (axis: 0 | 1): number => points.reduce((max, point) => Math.max(max, point[axis]), 0) || 1
   const xTicks = linearTicks(highest(0))
   const yTicks = logY ? logTicks(points.map(([, value]) => value)) : linearTicks(highest(1))
@@ -91,22 +99,32 @@ export function drawPlot({ title, x, y, logY = false, lines, marks = [], note }:
     ...marks.map((value) => `<path d="M${atX(value)} ${TOP}V${BOTTOM}" stroke="#222" stroke-dasharray="2 3"/>`),
     text((LEFT + RIGHT) / 2, BOTTOM + 38, x, 'text-anchor="middle"'),
     text(0, 0, y, `text-anchor="middle" transform="translate(14 ${(TOP + BOTTOM) / 2}) rotate(-90)"`),
-    ...(note === undefined ? [] : [text(LEFT, BOTTOM + 58, note, 'font-size="11" fill="#555"')]),
+    ...rows.map((row, i) => text(LEFT, BOTTOM + 60 + i * NOTE_ROW, row, 'font-size="11" fill="#555"')),
     ...lines.flatMap((line, index) => drawLine(line, index, ([a, b]) => [atX(a), atY(b)])),
   ]
   const width = Math.ceil(LEGEND_X + 30 + CHARACTER_WIDTH * Math.max(8, ...lines.map(({ name }) => name.length)))
-  const height = Math.max(BOTTOM + (note === undefined ? 48 : 68), TOP + LEGEND_ROW * lines.length)
+  const height = Math.max(
+    BOTTOM + 48 + (rows.length === 0 ? 0 : 8 + rows.length * NOTE_ROW),
+    TOP + LEGEND_ROW * lines.length,
+  )
   const size = `width="${width}" height="${height}" viewBox="0 0 ${width} ${height}"`
   const style = 'font-family="sans-serif" font-size="12" fill="#222"'
   const background = `<rect width="${width}" height="${height}" fill="#fff"/>`
   return `<svg xmlns="http://www.w3.org/2000/svg" ${size} ${style}>\n${[background, ...parts].join('\n')}\n</svg>\n`
 }
 
-function drawLine(
-  { name, points, dashed, hollow }: Line,
-  index: number,
-  place: (point: Point) => Point,
-): readonly string[] {
+/** Returns the ends of the bars through the points of a line. */
+function barsOf({ points, ranges = [] }: Line): readonly (readonly Point[])[] {
+  return ranges.flatMap((range, i) => {
+    const [x, y] = points[i] as Point
+    const across = range.x.map((end): Point => [end, y])
+    const upright = range.y.map((end): Point => [x, end])
+    return [...(range.x[0] < range.x[1] ? [across] : []), ...(range.y[0] < range.y[1] ? [upright] : [])]
+  })
+}
+
+function drawLine(line: Line, index: number, place: (point: Point) => Point): readonly string[] {
+  const { name, points, dashed, letters = [] } = line
   const colour = COLOURS[index % COLOURS.length] as string
   const stroke = `stroke="${colour}" stroke-width="2"`
   const through = (all: readonly Point[], style: string): string =>
@@ -116,7 +134,11 @@ function drawLine(
   return [
     through(points, stroke),
     ...(dashed === undefined ? [] : [through(dashed, `stroke="${colour}" stroke-dasharray="4 3"`)]),
-    ...dots.map(([x, y], i) => `<circle cx="${x}" cy="${y}" r="3" fill="${hollow?.[i] ? '#fff' : colour}" ${stroke}/>`),
+    ...barsOf(line).map((ends) => through(ends, `stroke="${colour}"`)),
+    ...points
+      .map(place)
+      .flatMap(([x, y], i) => (letters[i] ? text(x + 5, y + 13, letters[i], `fill="${colour}"`) : [])),
+    ...dots.map(([x, y], i) => `<circle cx="${x}" cy="${y}" r="3" fill="${letters[i] ? '#fff' : colour}" ${stroke}/>`),
     `<path d="M${LEGEND_X} ${legendY}h14" ${stroke}/>`,
     text(LEGEND_X + 20, legendY + 4, name),
   ]

@@ -75,9 +75,16 @@ function parse(text: string): { readonly format?: unknown; readonly setup?: unkn
   }
 }
 
-/** Every cell is a number or a word of ours, so none needs quotes. */
+/** Later releases append their columns, so that those of earlier ones keep their positions. */
+const COLUMNS =
+  `replicas rate clients workload auth payloadBytes meters batch window delayMs dead killLeaderAtMs forMs warmUpMs
+  repetition tps p50Ms p90Ms p99Ms maxMs done refused unanswered retries gapMs txPerBlock cpuMicrosPerTxReplica verifyMicros
+  rssMiBMax generatorBusy generatorLagP99Ms generatorLimited divergent
+  leaderChanges backlog costFalling inMemory warmedUpMs untilSteady delays slowLeaderAtMs pauseMs module`.split(/\s+/)
+
+/** No cell has a comma, a quote or a formula, so none needs quotes. */
 function csvOf(runs: readonly Run[]): string {
-  const rows = runs.map(({ settings, figures }) => ({ ...settings, ...figures }))
-  const lines = [Object.keys(rows[0] ?? {}), ...rows.map((row) => Object.values(row))]
+  const rows = runs.map(({ settings, figures }): Readonly<Record<string, unknown>> => ({ ...settings, ...figures }))
+  const lines = [COLUMNS, ...rows.map((row) => COLUMNS.map((name) => row[name]))]
   return `${lines.map((cells) => cells.join(',')).join('\n')}\n`
 }

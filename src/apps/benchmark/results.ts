@@ -1,15 +1,16 @@
 import type { Machine, Usage } from './agent.js'
+import { type CostSample, costFall } from './cost.js'
 import { Latencies } from './latencies.js'
 import type { LoadResult } from './measurement.js'
 import type { Senders, WORKLOADS } from './workloads.js'
 
-/** What one run measures. docs/how-to/benchmark.md explains the fields, which are the first columns of results.csv. */
+/** What one run measures. docs/how-to/benchmark.md explains the fields, which are columns of results.csv. */
 export interface Settings {
   readonly replicas: number
   /** An open loop has a rate, and a closed loop has clients. */
   readonly rate: number | null
   readonly clients: number | null
-  readonly workload: (typeof WORKLOADS)[number]
+  readonly workload: (typeof WORKLOADS)[number] | 'module'
   readonly auth: Senders['auth']
   /** Readings have meters instead of a payload. */
   readonly payloadBytes: number | null
@@ -23,7 +24,19 @@ export interface Settings {
   readonly forMs: number
   readonly warmUpMs: number
   readonly repetition: number
+  /** The warm-up ends as soon as the cost is steady, and lasts `warmUpMs` at most. */
+  readonly untilSteady?: true | undefined
+  /** One-way delays between sites in ms, in place of `delayMs`. Spaces separate the columns, and slashes the rows. */
+  readonly delays?: string | undefined
+  /** From then on, the leader is stopped again and again for `pauseMs`. */
+  readonly slowLeaderAtMs?: number | undefined
+  readonly pauseMs?: number | undefined
+  /** Name and hash of the file with the user's workload. */
+  readonly module?: string | undefined
 }
+
+export const delaysOf = ({ delays, delayMs }: Pick<Settings, 'delays' | 'delayMs'>): readonly (readonly number[])[] =>
+  delays?.split('/').map((row) => row.split(' ').map(Number)) ?? [[delayMs]]
 
 export interface Figures {
   readonly tps: number
@@ -45,6 +58,13 @@ export interface Figures {
   readonly generatorLagP99Ms: number
   readonly generatorLimited: boolean
   readonly divergent: number
+  // Results of 0.4.0 lack the rest.
+  readonly leaderChanges?: number
+  readonly backlog?: 'level' | 'grew' | 'shrank'
+  readonly costFalling?: boolean
+  readonly inMemory?: boolean
+  /** Length of the warm-up, including the wait for its last answers. */
+  readonly warmedUpMs?: number
 }
 
 export interface Run {
@@ -54,6 +74,8 @@ export interface Run {
   readonly timeline: readonly number[]
   /** The latencies in µs, as a compressed HdrHistogram. */
   readonly histogram: string
+  /** Why a transaction was refused, if any was. */
+  readonly refusal?: string | undefined
   readonly ended: string
   readonly machines: Readonly<Record<string, Machine>>
 }
@@ -64,24 +86,46 @@ export interface Observed {
   readonly usages: readonly Usage[]
   readonly blocks: number
   readonly divergent: number
+  readonly leaderChanges: number
+  readonly costs: readonly CostSample[]
+  readonly warmUp: { readonly ms: number; readonly costs: readonly CostSample[] }
 }
 
 /** A generator that is busy for this share of the time is the bottleneck. */
 const BUSY_MAX = 0.9
 /** So is one whose own lag is more than half of the latency, unless it is as short as that of any timer, ms. */
 const TIMER_LAG_MS = 10
+/** Fall of the cost within a warm-up or a measured time, above which a run is marked. */
+const COST_FALL_MAX = 0.1
+/** A backlog is level within the largest of these: a count, a share of all transactions, and those of a short time. */
+const LEVEL = { count: 10, share: 0.03, seconds: 0.25 }
 
 const round = (value: number, digits = 1): number => Number(value.toFixed(digits))
 const sumOf = (values: readonly number[]): number => values.reduce((sum, it) => sum + it, 0)
 const ratio = (a: number, b: number): number | null => (b === 0 ? null : round(a / b))
 
+function backlogOf({ rate, forMs }: Settings, growth: number): NonNullable<Figures['backlog']> {
+  // A closed loop always has one transaction for each client.
+  if (rate === null) return 'level'
+  const level = Math.max(LEVEL.count, rate * Math.max((LEVEL.share * forMs) / 1_000, LEVEL.seconds))
+  if (Math.abs(growth) <= level) return 'level'
+  return growth > 0 ? 'grew' : 'shrank'
+}
+
+/** A fault of the leader changes the cost too, so then only the warm-up is judged. */
+function isCostFalling({ killLeaderAtMs, slowLeaderAtMs }: Settings, { warmUp, costs }: Observed): boolean {
+  const judged = killLeaderAtMs === null && slowLeaderAtMs === undefined ? [warmUp.costs, costs] : [warmUp.costs]
+  return judged.some((samples) => (costFall(samples) ?? 0) > COST_FALL_MAX)
+}
+
 export function runOf(settings: Settings, observed: Observed, machines: Run['machines']): Run {
   const { loads, usages, blocks, divergent } = observed
-  const total = (name: 'finalized' | 'done' | 'refused' | 'unanswered' | 'retries'): number =>
+  const total = (name: 'finalized' | 'done' | 'refused' | 'unanswered' | 'retries' | 'backlogGrowth'): number =>
     sumOf(loads.map((it) => it[name]))
   const latencies = Latencies.of(loads.map((it) => it.latencies))
   const { p50, p90, p99, max } = latencies.percentiles
-  const latency = (ms: number): number | null => (total('done') + total('unanswered') === 0 ? null : round(ms))
+  const hasLatencies = total('done') + total('unanswered') > 0
+  const latency = (ms: number): number | null => (hasLatencies ? round(ms) : null)
   const lagMs = Latencies.of(loads.map(({ lags }) => lags)).percentiles.p99
   const busy = Math.max(...loads.map((it) => it.busy))
   const cpuMicros = sumOf(usages.map((it) => it.cpuMicros))
@@ -102,10 +146,24 @@ export function runOf(settings: Settings, observed: Observed, machines: Run['mac
     rssMiBMax: round(Math.max(...usages.map(({ rssMiB }) => rssMiB))),
     generatorBusy: round(busy, 2),
     generatorLagP99Ms: round(lagMs),
-    generatorLimited: busy > BUSY_MAX || lagMs > Math.max(TIMER_LAG_MS, p99 / 2),
+    generatorLimited: hasLatencies && (busy > BUSY_MAX || lagMs > Math.max(TIMER_LAG_MS, p99 / 2)),
     divergent,
+    leaderChanges: observed.leaderChanges,
+    backlog: backlogOf(settings, total('backlogGrowth')),
+    costFalling: isCostFalling(settings, observed),
+    inMemory: usages.some(({ inMemory }) => inMemory),
+    warmedUpMs: round(observed.warmUp.ms, 0),
   }
   const intervals = Math.min(...loads.map(({ timeline }) => timeline.length))
   const timeline = Array.from({ length: intervals }, (_, i) => sumOf(loads.map((it) => it.timeline[i] ?? 0)))
-  return { settings, figures, timeline, histogram: latencies.encode(), ended: new Date().toISOString(), machines }
+  const refusal = loads.find((it) => it.refusal !== undefined)?.refusal
+  return {
+    settings,
+    figures,
+    timeline,
+    histogram: latencies.encode(),
+    refusal,
+    ended: new Date().toISOString(),
+    machines,
+  }
 }

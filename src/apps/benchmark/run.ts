@@ -1,18 +1,39 @@
 import { setTimeout as pause } from 'node:timers/promises'
-import { EtalonError } from '../../base/errors.js'
-import { RELEASE } from '../../base/release.js'
-import { DEFAULT_PARAMETERS } from '../../protocol/codec/genesis.js'
-import type { Demand, Machine } from './agent.js'
+import type { Demand } from './agent.js'
+import { type CostSample, costFall } from './cost.js'
 import { Host, type Place, type SshOptions } from './host.js'
-import { type Network, type RunningReplica, type Site, startNetwork } from './network.js'
+import { USUAL_CLIENTS } from './load.js'
+import { type Network, type RunningReplica, startNetwork } from './network.js'
 import { type Observed, type Run, runOf, type Settings } from './results.js'
+import { sitesAt } from './sites.js'
 
 /** Where the processes of a benchmark run. */
 export interface Placement extends SshOptions {
   readonly replicas: readonly Place[]
   /** One for each load generator. */
   readonly load: readonly Place[]
+  /** Path of the user's contract and workload, which is the same on all machines. */
+  readonly modulePath?: string | undefined
 }
+
+/** The last part of a warm-up already has the measured load, ms. */
+const SETTLE_MS = 2_000
+/** Interval at which the cost of a transaction is sampled, ms. */
+const SAMPLE_MS = 500
+/** Shortest warm-up after which the cost can count as steady, ms. */
+const STEADY_MS_MIN = 20_000
+/** Fall of the cost below which it counts as steady. */
+const STEADY_FALL_MAX = 0.03
+
+/** The network of a run, with its load generators. */
+interface Running extends Network {
+  readonly settings: Settings
+  readonly generators: readonly Host[]
+}
+
+const sumOf = (values: readonly number[]): number => values.reduce((sum, it) => sum + it, 0)
+const hostsOf = ({ replicas }: Network): readonly Host[] => [...new Set(replicas.map(({ host }) => host))]
+const wait = (ms: number): Promise<void> => pause(ms, undefined, { ref: false })
 
 /**
  * Measures one combination of settings on a network of its own. Leaves no process and no file behind.
@@ -21,102 +42,146 @@ export interface Placement extends SshOptions {
 export async function runOnce(settings: Settings, placement: Placement, signal: AbortSignal): Promise<Run> {
   signal.throwIfAborted()
   const hosts: Host[] = []
-  const machines: Record<string, Machine> = {}
-  const connect = async (place: Place): Promise<Site> => {
+  const done = new AbortController()
+  let fail: (reason: unknown) => void = () => undefined
+  const failed = new Promise<never>((_, reject) => {
+    fail = reject
+  })
+  signal.addEventListener('abort', () => fail(signal.reason), { signal: done.signal })
+  const open = (place: Place): Host => {
+    done.signal.throwIfAborted()
     const host = new Host(place, placement)
     hosts.push(host)
-    const { machine, address } = await greet(host)
-    machines[host.name] = machine
-    const reachedAt = place.destination === undefined ? undefined : address
-    return { host, address: place.address ?? reachedAt ?? '127.0.0.1' }
+    host.lost.catch(fail)
+    return host
   }
   const run = async (): Promise<Run> => {
-    const [sites, loadSites] = await Promise.all([
-      Promise.all(placement.replicas.slice(0, settings.replicas).map(connect)),
-      Promise.all(placement.load.map(connect)),
-    ])
-    const network = await startNetwork(settings, sites)
-    const generators = loadSites.map(({ host }) => host)
-    await warmUp(settings, network, generators)
-    return runOf(settings, await measure(settings, network, generators), machines)
+    const places = placement.replicas.slice(0, settings.replicas)
+    const sites = await sitesAt([...places, ...placement.load], open)
+    const network = await startNetwork(settings, sites.slice(0, places.length), placement.modulePath)
+    const running = { ...network, settings, generators: sites.slice(places.length).map(({ host }) => host) }
+    await prepare(running, placement.modulePath)
+    const warmedUp = await warmUp(running)
+    const machines = Object.fromEntries(sites.map(({ host, machine }) => [host.name, machine]))
+    return runOf(settings, { ...(await measure(running)), warmUp: warmedUp }, machines)
   }
-  const done = new AbortController()
-  const aborted = new Promise<never>((_, reject) => {
-    signal.addEventListener('abort', () => reject(signal.reason), { signal: done.signal })
-  })
   try {
-    const running = run()
-    return await Promise.race([running, aborted, ...hosts.map(({ lost }) => lost)])
+    return await Promise.race([run(), failed])
   } finally {
     done.abort()
     await Promise.all(hosts.map((host) => host.close()))
   }
 }
 
-/** Replicas refuse a block whose time differs too much from their clock. */
-const CLOCK_APART_MS_MAX = DEFAULT_PARAMETERS.clockDriftMsMax / 2
-
-async function greet(host: Host): Promise<{ readonly machine: Machine; readonly address: string | undefined }> {
-  const { machine, address } = await host.call('hello')
-  if (machine.etalon !== RELEASE) {
-    throw new EtalonError('cluster/host-failed', `${host.name} has etalon ${machine.etalon}, and this is ${RELEASE}`)
-  }
-  const askedMs = Date.now()
-  const { nowMs } = await host.call('hello')
-  const apartMs = Math.max(askedMs - nowMs, nowMs - Date.now())
-  if (apartMs > CLOCK_APART_MS_MAX) {
-    const message = `the clock of ${host.name} differs from this one by ${Math.round(apartMs / 1_000)} s`
-    throw new EtalonError('cluster/host-failed', message, { remedy: 'Synchronize the clocks of all machines.' })
-  }
-  return { machine, address }
+/** Divides a number among the generators. */
+function partOf({ generators }: Running, total: number | null, index: number): { first: number; count: number } {
+  const upTo = (i: number): number => Math.floor(((total ?? 0) * i) / generators.length)
+  return { first: upTo(index), count: upTo(index + 1) - upTo(index) }
 }
 
-async function warmUp(settings: Settings, { genesis, replicas }: Network, generators: readonly Host[]): Promise<void> {
-  const { auth, workload, rate, clients } = settings
-  /** Divides a number among the generators. @returns the sum of the parts of the first ones */
-  const upTo = (total: number | null, index: number): number => Math.floor(((total ?? 0) * index) / generators.length)
-  const partOf = (total: number | null, index: number): number => upTo(total, index + 1) - upTo(total, index)
+async function prepare(running: Running, modulePath: string | undefined): Promise<void> {
+  const { settings, genesis, replicas, generators } = running
+  const { auth, workload, clients, meters } = settings
   const order = {
     genesis,
     replicas: replicas.map(({ organization, url, token }) => ({ organization, url, token })),
     auth,
     workload,
+    modulePath,
     payloadBytes: settings.payloadBytes ?? 0,
   }
-  const metersOf = (index: number) => ({ first: upTo(settings.meters, index), meters: partOf(settings.meters, index) })
-  await Promise.all(generators.map((host, i) => host.call('prepareLoad', { ...order, meters: metersOf(i) })))
-  const demandOf = (index: number): Demand =>
-    rate === null ? { clients: partOf(clients, index) } : { rate: rate / generators.length }
-  await Promise.all(generators.map((host, i) => host.call('warmUp', { demand: demandOf(i), forMs: settings.warmUpMs })))
+  const ownOrder = (generator: number) => ({
+    ...order,
+    generator,
+    meters: partOf(running, meters, generator),
+    firstClient: partOf(running, clients, generator).first,
+  })
+  await Promise.all(generators.map((host, i) => host.call('prepareLoad', ownOrder(i))))
 }
 
-async function measure(settings: Settings, { replicas }: Network, generators: readonly Host[]): Promise<Observed> {
-  const { forMs, killLeaderAtMs } = settings
-  const hosts = [...new Set(replicas.map(({ host }) => host))]
-  let living = replicas
+/** Samples the cost of a transaction for a time, or until the samples are enough. */
+async function sampleCost(
+  running: Running,
+  forMs: number,
+  isEnough: (samples: readonly CostSample[], passedMs: number) => boolean = () => false,
+): Promise<readonly CostSample[]> {
+  const beganMs = performance.now()
+  const samples: CostSample[] = []
+  for (;;) {
+    const [cpu, finalized] = await Promise.all([
+      Promise.all(hostsOf(running).map((host) => host.call('cpuMicros'))),
+      Promise.all(running.generators.map((host) => host.call('finalized'))),
+    ])
+    samples.push({ cpuMicros: sumOf(cpu), finalized: sumOf(finalized) })
+    const passedMs = performance.now() - beganMs
+    if (passedMs >= forMs || isEnough(samples, passedMs)) return samples
+    await wait(Math.min(SAMPLE_MS, forMs - passedMs))
+  }
+}
+
+/**
+ * Saturates the replicas first, so that V8 compiles as much at a low rate as at a high one. Every transaction of that load
+ * is answered before the measured load begins, so that none of them counts in it, or delays it.
+ */
+async function warmUp(running: Running): Promise<Observed['warmUp']> {
+  const { generators, settings } = running
+  const { rate, clients, warmUpMs, untilSteady } = settings
+  const beganMs = performance.now()
+  const isSteady = (samples: readonly CostSample[], passedMs: number): boolean =>
+    untilSteady === true && passedMs >= STEADY_MS_MIN && (costFall(samples) ?? 1) < STEADY_FALL_MAX
+  let costs: readonly CostSample[] = []
+  if (warmUpMs > SETTLE_MS) {
+    await Promise.all(generators.map((host) => host.call('demand', { clients: USUAL_CLIENTS })))
+    costs = await sampleCost(running, warmUpMs - SETTLE_MS, isSteady)
+    await Promise.all(generators.map((host) => host.call('drain')))
+  }
+  const demandOf = (index: number): Demand =>
+    rate === null
+      ? { clients: partOf(running, clients, index).count }
+      : { rate: rate / generators.length, turn: index, turns: generators.length }
+  await Promise.all(generators.map((host, i) => host.call('demand', demandOf(i))))
+  await wait(Math.min(warmUpMs, SETTLE_MS))
+  return { ms: performance.now() - beganMs, costs }
+}
+
+async function measure(running: Running): Promise<Omit<Observed, 'warmUp'>> {
+  const { generators, settings } = running
+  const { forMs, killLeaderAtMs, slowLeaderAtMs, pauseMs = 0 } = settings
+  const hosts = hostsOf(running)
+  let living = running.replicas
   const status = () => {
     const { host, url } = living[0] as RunningReplica
     return host.call('status', url)
   }
-  const killLeader = async (atMs: number): Promise<void> => {
-    await pause(atMs, undefined, { ref: false })
+  const leaderAt = async (atMs: number): Promise<RunningReplica | undefined> => {
+    await wait(atMs)
     const { leader } = await status()
-    await living.find(({ id }) => id === leader)?.host.call('kill', leader)
-    living = living.filter(({ id }) => id !== leader)
+    return living.find(({ id }) => id === leader)
+  }
+  const killLeader = async (atMs: number): Promise<void> => {
+    const leader = await leaderAt(atMs)
+    await leader?.host.call('kill', leader.id)
+    living = living.filter((it) => it !== leader)
+  }
+  const slowLeader = async (atMs: number): Promise<void> => {
+    const leader = await leaderAt(atMs)
+    await leader?.host.call('slow', { id: leader.id, pauseMs, forMs: forMs - atMs })
   }
   const atTheEnd = async () => {
-    await pause(forMs, undefined, { ref: false })
+    const costs = await sampleCost(running, forMs)
     const usages = await Promise.all(hosts.map((host) => host.call('endUsage')))
-    return { usages, finalized: (await status()).finalized }
+    return { costs, usages, after: await status() }
   }
   const before = await status()
   await Promise.all(hosts.map((host) => host.call('beginUsage')))
-  const [loads, { usages, finalized }] = await Promise.all([
+  const [loads, { costs, usages, after }] = await Promise.all([
     Promise.all(generators.map((host) => host.call('measure', forMs))),
     atTheEnd(),
     killLeaderAtMs === null ? undefined : killLeader(killLeaderAtMs),
+    slowLeaderAtMs === undefined ? undefined : slowLeader(slowLeaderAtMs),
   ])
   const urls = living.map(({ url }) => url)
   const { divergent } = await (generators[0] as Host).call('compare', urls)
-  return { loads, usages, blocks: finalized - before.finalized, divergent }
+  const blocks = after.finalized - before.finalized
+  return { loads, usages, costs, blocks, divergent, leaderChanges: after.regency - before.regency }
 }

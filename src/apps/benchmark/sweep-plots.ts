@@ -1,10 +1,11 @@
+import { marksOf } from './marks.js'
 import { INTERVAL_MS } from './measurement.js'
 import type { Line, Plot } from './plot.js'
-import type { Run, Settings } from './results.js'
+import type { Figures, Run, Settings } from './results.js'
 
 /** The plots of a sweep. Each has a line for every combination of the settings that are not on its axes. */
 
-const LABELS: { readonly [Name in keyof Settings]: (value: NonNullable<Settings[Name]>) => string } = {
+const LABELS: { readonly [Name in keyof Settings]-?: (value: NonNullable<Settings[Name]>) => string } = {
   replicas: (it) => (it === 1 ? '1 replica' : `${it} replicas`),
   rate: (it) => `${it}/s offered`,
   clients: (it) => (it === 1 ? '1 client' : `${it} clients`),
@@ -19,7 +20,12 @@ const LABELS: { readonly [Name in keyof Settings]: (value: NonNullable<Settings[
   killLeaderAtMs: (it) => `leader killed at ${it / 1_000} s`,
   forMs: (it) => `for ${it / 1_000} s`,
   warmUpMs: (it) => `warm-up ${it / 1_000} s`,
+  untilSteady: () => 'shorter if the cost is steady',
   repetition: (it) => `repetition ${it}`,
+  delays: (it) => `delays ${it} ms`,
+  slowLeaderAtMs: (it) => `leader slow from ${it / 1_000} s on`,
+  pauseMs: (it) => `pauses of ${it} ms`,
+  module: (it) => it,
 }
 
 type Name = keyof Settings
@@ -29,7 +35,7 @@ export const varyingIn = (all: readonly Settings[]): readonly Name[] =>
   (Object.keys(LABELS) as Name[]).filter((name) => new Set(all.map((it) => it[name])).size > 1)
 
 export const labelOf = (settings: Settings, names: readonly Name[]): string =>
-  names.flatMap((name) => (settings[name] === null ? [] : LABELS[name](settings[name] as never))).join(', ')
+  names.flatMap((name) => ((settings[name] ?? null) === null ? [] : LABELS[name](settings[name] as never))).join(', ')
 
 function groupsOf(runs: readonly Run[], keyOf: (settings: Settings) => string): readonly (readonly [string, Run[]])[] {
   const groups = new Map<string, Run[]>()
@@ -57,81 +63,116 @@ function medianOf(values: readonly number[]): number {
 
 const loadOf = ({ rate, clients }: Settings): number => rate ?? clients ?? 0
 
-/** Share of refused and unanswered transactions above which a point is hollow. */
-const FAILED_SHARE_MAX = 0.01
-const HOLLOW = 'A hollow point: over 1 % refused or unanswered, or the load generator was the bottleneck.'
-
-const isDoubtful = ({ figures: { done, refused, unanswered, generatorLimited } }: Run): boolean =>
-  generatorLimited || refused + unanswered > FAILED_SHARE_MAX * (done + refused + unanswered)
-
-/** Returns the medians of the repetitions at each load, in ascending order of the load. */
-function byLoad(runs: readonly Run[]) {
+/** Returns the repetitions at each load, in ascending order of the load. */
+function byLoad(runs: readonly Run[]): readonly (readonly Figures[])[] {
   const ascending = runs.toSorted((a, b) => loadOf(a.settings) - loadOf(b.settings))
-  return groupsOf(ascending, (settings) => `${loadOf(settings)}`).map(([, repeated]) => {
-    const median = (name: 'tps' | 'p50Ms' | 'p99Ms'): number => medianOf(repeated.map((it) => it.figures[name] ?? 0))
-    return { tps: median('tps'), p50Ms: median('p50Ms'), p99Ms: median('p99Ms'), isHollow: repeated.some(isDoubtful) }
-  })
+  const groups = groupsOf(ascending, (settings) => `${loadOf(settings)}`)
+  return groups.map(([, repeated]) => repeated.map(({ figures }) => figures))
 }
 
+type Plotted = 'tps' | 'p50Ms' | 'p99Ms'
+
+const valuesOf = (repeated: readonly Figures[], name: Plotted): readonly number[] => repeated.map((it) => it[name] ?? 0)
+const median = (repeated: readonly Figures[], name: Plotted): number => medianOf(valuesOf(repeated, name))
+
+function rangeOf(repeated: readonly Figures[], name: Plotted): readonly [number, number] {
+  const values = valuesOf(repeated, name)
+  return [Math.min(...values), Math.max(...values)]
+}
+
+const lettersOf = (repeated: readonly Figures[]): string =>
+  marksOf(repeated)
+    .map(({ letter }) => letter)
+    .join('')
+
 function latencyLines(runs: readonly Run[]): readonly Line[] {
-  const answered = runs.filter(({ figures }) => figures.p50Ms !== null && figures.p50Ms > 0)
-  return linesOf(answered, ['rate', 'clients', 'repetition']).map(([name, own]) => {
+  return linesOf(runs, ['rate', 'clients', 'repetition']).map(([name, own]) => {
     const loads = byLoad(own)
     return {
       name,
-      points: loads.map(({ tps, p50Ms }) => [tps, p50Ms]),
-      dashed: loads.map(({ tps, p99Ms }) => [tps, p99Ms]),
-      hollow: loads.map(({ isHollow }) => isHollow),
+      points: loads.map((it) => [median(it, 'tps'), median(it, 'p50Ms')]),
+      dashed: loads.map((it) => [median(it, 'tps'), median(it, 'p99Ms')]),
+      ranges: loads.map((it) => ({ x: rangeOf(it, 'tps'), y: rangeOf(it, 'p50Ms') })),
+      letters: loads.map(lettersOf),
     }
   })
 }
 
 function replicaLines(runs: readonly Run[]): readonly Line[] {
   return linesOf(runs, ['replicas', 'rate', 'clients', 'repetition']).map(([name, own]) => {
-    const sizes = groupsOf(own, ({ replicas }) => `${replicas}`)
-    const best = sizes.map(
-      ([replicas, it]) => [Number(replicas), Math.max(...byLoad(it).map(({ tps }) => tps))] as const,
-    )
-    return { name, points: best.toSorted(([a], [b]) => a - b) }
+    const ascending = own.toSorted((a, b) => a.settings.replicas - b.settings.replicas)
+    const sizes = groupsOf(ascending, ({ replicas }) => `${replicas}`).map(([replicas, it]) => {
+      const [best = []] = byLoad(it).toSorted((a, b) => median(b, 'tps') - median(a, 'tps'))
+      return { replicas: Number(replicas), best }
+    })
+    return {
+      name,
+      points: sizes.map(({ replicas, best }) => [replicas, median(best, 'tps')]),
+      ranges: sizes.map(({ replicas, best }) => ({ x: [replicas, replicas], y: rangeOf(best, 'tps') })),
+      letters: sizes.map(({ best }) => lettersOf(best)),
+    }
   })
+}
+
+/** Says what the runs of a plot have in common, and what its bars and letters mean. */
+function notesOn(runs: readonly Run[], lines: readonly Line[]): readonly string[] {
+  const all = runs.map(({ settings }) => settings)
+  const varying = varyingIn(all)
+  const common = (Object.keys(LABELS) as Name[]).filter((name) => name !== 'repetition' && !varying.includes(name))
+  const shown = lines.flatMap(({ letters = [] }) => letters).join('')
+  const marks = marksOf(runs.map(({ figures }) => figures)).filter(({ letter }) => shown.includes(letter))
+  const repetitions = Math.max(...all.map(({ repetition }) => repetition))
+  const [settings] = all
+  if (settings === undefined) return []
+  return [
+    `All runs: ${labelOf(settings, settings.delays === undefined ? common : common.filter((name) => name !== 'delayMs'))}.`,
+    ...(repetitions > 1 ? [`A point is the median of up to ${repetitions} runs, and its bars span all of them.`] : []),
+    ...marks.map(({ letter, text }) => `${letter}: ${text}`),
+  ]
 }
 
 function timelines(runs: readonly Run[]): readonly Line[] {
   const perSecond = 1_000 / INTERVAL_MS
-  return linesOf(runs, []).map(([name, [run]]) => ({
-    name,
-    points: (run as Run).timeline.map((receipts, i) => [(i + 0.5) / perSecond, receipts * perSecond]),
-  }))
+  return linesOf(runs, []).map(([name, [run]]) => {
+    const { timeline, figures } = run as Run
+    const points = timeline.map((receipts, i) => [(i + 0.5) / perSecond, receipts * perSecond] as const)
+    return { name, points, letters: points.map((_, i) => (i === points.length - 1 ? lettersOf([figures]) : '')) }
+  })
 }
+
+const faultAtMs = ({ killLeaderAtMs, slowLeaderAtMs }: Settings): number | undefined => killLeaderAtMs ?? slowLeaderAtMs
 
 /** Returns the plots that have a point, with the names of their files. */
 export function plotsOf(runs: readonly Run[]): readonly (readonly [file: string, plot: Plot])[] {
-  const killed = runs.filter(({ settings }) => settings.killLeaderAtMs !== null && settings.repetition === 1)
-  const calm = runs.filter(({ settings }) => settings.killLeaderAtMs === null)
+  const faulty = runs.filter(({ settings }) => faultAtMs(settings) !== undefined && settings.repetition === 1)
+  const calm = runs.filter(({ settings }) => faultAtMs(settings) === undefined)
+  const answered = calm.filter(({ figures }) => figures.p50Ms !== null && figures.p50Ms > 0)
   const throughput = 'transactions per second'
-  const latency = latencyLines(calm)
-  const hasHollow = latency.some(({ hollow }) => hollow?.includes(true))
+  const drawn = (own: readonly Run[], draw: (runs: readonly Run[]) => readonly Line[]) => {
+    const lines = draw(own)
+    return { lines, notes: notesOn(own, lines) }
+  }
+  const faults = new Set(faulty.map(({ settings }) => (settings.killLeaderAtMs === null ? 'slow' : 'killed')))
   const plots: Readonly<Record<string, Plot>> = {
     'latency.svg': {
       title: 'Latency against throughput',
       x: throughput,
       y: 'ms: median, and 99th percentile (dashed)',
       logY: true,
-      lines: latency,
-      ...(hasHollow && { note: HOLLOW }),
+      ...drawn(answered, latencyLines),
     },
     'replicas.svg': {
       title: 'Highest measured throughput against the number of replicas',
       x: 'replicas',
       y: throughput,
-      lines: replicaLines(calm),
+      ...drawn(calm, replicaLines),
     },
     'timeline.svg': {
-      title: 'Throughput while the leader is killed',
+      title: `Throughput while the leader is ${[...faults].join(' or ')}`,
       x: 'seconds',
       y: throughput,
-      lines: timelines(killed),
-      marks: [...new Set(killed.map(({ settings }) => (settings.killLeaderAtMs ?? 0) / 1_000))],
+      ...drawn(faulty, timelines),
+      marks: [...new Set(faulty.map(({ settings }) => (faultAtMs(settings) ?? 0) / 1_000))],
     },
   }
   return Object.entries(plots).filter(([, { lines }]) => lines.some(({ points }) => points.length > 0))

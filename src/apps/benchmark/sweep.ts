@@ -3,8 +3,8 @@ import type { ResultFolder } from './result-folder.js'
 import type { Run, Settings } from './results.js'
 import { type Placement, runOnce } from './run.js'
 
-/** The values of each setting. */
-export type Sweep = { readonly [Name in keyof Settings]: readonly Settings[Name][] }
+/** The values of each setting. One without values is absent from the runs. */
+export type Sweep = { readonly [Name in keyof Settings]: readonly Settings[Name][] | undefined }
 
 export interface Progress {
   /** @param leftMs estimated time for this run and all later ones */
@@ -14,11 +14,14 @@ export interface Progress {
 
 /** Estimated time of a run besides warm-up and measurement, until one has shown it, ms. */
 const OVERHEAD_MS = 5_000
+/** Estimated time until the cost is steady, ms. */
+const STEADY_GUESS_MS = 60_000
 
 /** Returns every combination. Repetitions come last, so that a slow minute of the machine does not hit all of one. */
 export function combinationsOf(sweep: Sweep): readonly Settings[] {
   let all: readonly object[] = [{}]
   for (const [name, values] of Object.entries(sweep)) {
+    if (values === undefined) continue
     all = all.flatMap((settings) => values.map((value) => ({ ...settings, [name]: value })))
   }
   return (all as readonly Settings[]).toSorted((a, b) => a.repetition - b.repetition)
@@ -40,7 +43,9 @@ export async function runSweep(
   const beganMs = performance.now()
   for (const [index, settings] of missing.entries()) {
     const eachMs =
-      index === 0 ? settings.warmUpMs + settings.forMs + OVERHEAD_MS : (performance.now() - beganMs) / index
+      index === 0
+        ? (settings.untilSteady ? STEADY_GUESS_MS : settings.warmUpMs) + settings.forMs + OVERHEAD_MS
+        : (performance.now() - beganMs) / index
     const left = missing.length - index
     progress.begins(settings, combinations.length - left + 1, left * eachMs)
     const run = await runOnce(settings, placement, signal)

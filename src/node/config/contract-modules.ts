@@ -25,12 +25,13 @@ const unusable = (path: string, detail: string, cause?: unknown): EtalonError =>
  */
 export async function loadContracts(modules: readonly string[] = []): Promise<readonly Contract[]> {
   const contracts = [...BUILT_IN_CONTRACTS]
-  for (const path of modules) contracts.push(...contractsIn(path, await imported(resolve(path))))
+  for (const path of modules) contracts.push(...contractsIn(path, await importModule(resolve(path))))
   if (modules.length > 0) checkDefinitions(modules, contracts)
   return contracts
 }
 
-async function imported(path: string): Promise<Readonly<Record<string, unknown>>> {
+/** Imports a user's module by its absolute path. @throws EtalonError `config/contract-module` */
+export async function importModule(path: string): Promise<Readonly<Record<string, unknown>>> {
   if (!existsSync(path)) throw unusable(path, 'does not exist')
   // Imported, a stranger's code would run outside the sandbox.
   if (statSync(path).isFile() && isCodeFile(withoutMark(readFileSync(path, 'utf8'))))

@@ -1,4 +1,4 @@
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it } from 'vitest'
@@ -90,7 +90,47 @@ it('draws a timeline across a killed leader', async () => {
   ).ended
   expect(exit, stderr).toBe(0)
   expect(Number(rowsOf(out)[0].gapMs)).toBeGreaterThan(250)
+  expect(Number(rowsOf(out)[0].leaderChanges)).toBeGreaterThan(0)
   expect(readFileSync(join(out, 'timeline.svg'), 'utf8')).toContain('<polyline')
+})
+
+it('replaces a leader that is slow', async () => {
+  const slow = ['--slow-leader-at', '0s', '--pause', '5000', '--for', '12s', '--warm-up', '0s']
+  const { exit, stdout, stderr } = await bench('--rate', '20', ...slow).ended
+  expect(exit, stderr).toBe(0)
+  expect(stdout).toMatch(/\d changes? of the leader/)
+  expect(rowsOf(out)).toMatchObject([{ slowLeaderAtMs: '0', pauseMs: '5000', divergent: '0' }])
+  expect(readFileSync(join(out, 'timeline.svg'), 'utf8')).toContain('the leader is slow')
+  expect(processesIn(folder)).toEqual([])
+})
+
+it("runs the manual's own workload, with a matrix of delays, over a shell that greets without a line break", async () => {
+  const [module, ssh] = [join(folder, '=my, bench.mjs'), join(folder, 'ssh')]
+  writeFileSync(module, /```js\n(.*?)```/s.exec(readFileSync('docs/how-to/benchmark.md', 'utf8'))[1])
+  writeFileSync(ssh, '#!/bin/sh\nfor command; do :; done\nprintf Welcome\nexec sh -c "$command"\n', { mode: 0o755 })
+  const hosts = ['--hosts', 'here', '--ssh', ssh, '--remote-etalon', ETALON.join(' '), '--generators', '2']
+  const settings = ['--module', module, '--delays', '0, 100;\r\n150, 0\r\n', '--clients', '4', '--signed']
+  const { exit, stderr } = await bench(...hosts, ...settings, ...SHORT).ended
+  expect(exit, stderr).toBe(0)
+  const [row] = rowsOf(out)
+  expect(row).toMatchObject({ workload: 'module', delays: '0 100/150 0', refused: '0', divergent: '0' })
+  expect(row.module).toMatch(/^_my__bench\.mjs#[0-9a-f]{8}$/)
+  // Every quorum has replicas at both sites, and needs their WRITEs and then their ACCEPTs.
+  expect(Number(row.p50Ms)).toBeGreaterThan(250)
+})
+
+it.each([
+  ['export const other = 1', 'exports no `workload`'],
+  ["export const workload = { next() { throw new Error('my bug') } }", 'the workload failed: Error: my bug'],
+  ['export const workload = { next: async () => ({}) }', 'must return { contract, method, args }'],
+])('names the mistake in a module with %s', async (text, cause) => {
+  const module = join(folder, 'wrong.mjs')
+  const contract =
+    "import { defineContract } from 'etalon/contracts'\nexport default defineContract({ name: 'own', methods: {} })"
+  writeFileSync(module, `${contract}\n${text}`)
+  const { exit, stderr } = await bench('--module', module, '--replicas', '1', '--for', '500ms', '--warm-up', '0s').ended
+  expect([exit > 0, stderr]).toEqual([true, expect.stringContaining(cause)])
+  expect([processesIn(folder), filesIn(folder)]).toEqual([[], []])
 })
 
 it.each([
@@ -99,6 +139,9 @@ it.each([
   [['--dead', '2'], '3f + 1'],
   [['--kill-leader-at', '1m'], '--kill-leader-at cannot be 1m'],
   [['--workload', 'log', '--payload', '5000'], 'from 1 to 4096'],
+  [['--delays', '0,5;5'], 'no square matrix'],
+  [['--delays', '0,5;5,0.5'], 'cannot be 0.5'],
+  [['--pause', '100'], 'needs --slow-leader-at'],
   [['--hosts=-oProxyCommand=x'], 'names no machine'],
   [['--load-hosts', 'a'], 'needs --hosts'],
   [['--repeat', '1000', '--window', '1,2,3,4', '--delay', '0,1,2'], 'has 12000 runs'],

@@ -35,14 +35,16 @@ function histogram(ms: number, count: number): string {
 /** One second of a generator whose transactions all took the same time. */
 function load(count: number, ms: number, more = {}) {
   const latencies = histogram(ms, count)
-  const counts = { finalized: count, done: count, refused: 0, unanswered: 0, retries: 0 }
+  const counts = { finalized: count, done: count, refused: 0, unanswered: 0, retries: 0, backlogGrowth: 0 }
   const rest = { seconds: 1, timeline: [count, 0], gapMs: 7, busy: 0.1, cpuMicros: 0 }
   return { ...counts, ...rest, latencies, accepted: latencies, lags: histogram(1, count), ...more }
 }
 
+const CALM = { leaderChanges: 0, costs: [], warmUp: { ms: 0, costs: [] } }
+
 function run(settings, ...loads) {
   const usages = [{ cpuMicros: 40_000, verifyMicros: 50, rssMiB: 100 }]
-  return runOf({ ...SETTINGS, ...settings }, { loads, usages, blocks: 10, divergent: 0 }, {})
+  return runOf({ ...SETTINGS, ...settings }, { loads, usages, blocks: 10, divergent: 0, ...CALM }, {})
 }
 
 describe('the figures of a run', () => {
@@ -61,8 +63,24 @@ describe('the figures of a run', () => {
     expect(isLimited(6, { lags: histogram(5, 100) })).toBe(false)
   })
 
+  it('are marked in every plot if the cost fell, or the ledgers were in memory', () => {
+    const falling = [0, 90, 170, 220].map((cpuMicros, finalized) => ({ cpuMicros, finalized }))
+    const lettersOf = (settings, more, inMemory = false) => {
+      const usages = [{ cpuMicros: 1, verifyMicros: 1, rssMiB: 1, inMemory }]
+      const observed = { loads: [load(100, 2)], usages, blocks: 1, divergent: 0, ...CALM, ...more }
+      return plotsOf([runOf({ ...SETTINGS, ...settings }, observed, {})]).map(([, { lines }]) =>
+        lines[0].letters.join(''),
+      )
+    }
+    expect(lettersOf({}, {})).toEqual(['', ''])
+    expect(lettersOf({}, { costs: falling }, true)).toEqual(['cm', 'cm'])
+    expect(lettersOf({ killLeaderAtMs: 0 }, { costs: falling })).toEqual([''])
+    expect(lettersOf({ slowLeaderAtMs: 0 }, { warmUp: { ms: 1, costs: falling } })).toEqual(['c'])
+  })
+
   it('state no latency if everything was refused', () => {
-    const refused = run({}, load(0, 0, { refused: 100 }))
+    const refused = run({}, load(0, 0, { refused: 100, lags: histogram(30, 100) }))
+    expect(refused.figures.generatorLimited).toBe(false)
     expect(refused.figures).toMatchObject({ tps: 0, p50Ms: null, p99Ms: null, cpuMicrosPerTxReplica: null })
     expect(plotsOf([refused]).map(([file]) => file)).toEqual(['replicas.svg'])
   })
@@ -91,9 +109,15 @@ describe('a sweep', () => {
       ]),
     )
     const [four, seven] = plots['latency.svg'].lines
-    expect([four.name, `${four.points.join(' ')}`, four.hollow]).toEqual(['4 replicas', '100,2 500,40', [false, true]])
+    expect([four.name, `${four.points.join(' ')}`, four.letters]).toEqual(['4 replicas', '100,2 500,40', ['', 'r']])
     expect(seven.name).toBe('7 replicas')
     expect(plots['replicas.svg'].lines.map(({ points }) => points.join(' '))).toEqual(['4,500 7,99'])
+    expect(four.ranges[0]).toEqual({ x: [100, 100], y: [1, 9] })
+    expect(plots['latency.svg'].notes).toEqual([
+      'All runs: order, vouched, 256 B, window 8, delay 0 ms, 0 dead, for 1 s, warm-up 0 s.',
+      'A point is the median of up to 3 runs, and its bars span all of them.',
+      'r: over 1 % refused or unanswered',
+    ])
   })
 })
 

@@ -1,7 +1,11 @@
+import { createHash } from 'node:crypto'
 import { isIP } from 'node:net'
+import { basename, resolve } from 'node:path'
 import { Option } from '@commander-js/extra-typings'
 import type { Place } from '../../../apps/benchmark/host.js'
 import { USUAL_CLIENTS } from '../../../apps/benchmark/load.js'
+import { marksOf } from '../../../apps/benchmark/marks.js'
+import { readWorkload } from '../../../apps/benchmark/own-workload.js'
 import { ResultFolder } from '../../../apps/benchmark/result-folder.js'
 import type { Figures, Run, Settings } from '../../../apps/benchmark/results.js'
 import type { Placement } from '../../../apps/benchmark/run.js'
@@ -9,6 +13,8 @@ import { canFinish, combinationsOf, type Progress, runSweep, type Sweep } from '
 import { labelOf, varyingIn } from '../../../apps/benchmark/sweep-plots.js'
 import { WORKLOADS } from '../../../apps/benchmark/workloads.js'
 import { PAYLOAD_LENGTH_MAX } from '../../../contracts/logbook/methods/entries.js'
+import { loadContracts } from '../../../node/config/contract-modules.js'
+import { readTextFile } from '../../../node/files/whole-file.js'
 import { LIMITS } from '../../../protocol/types/index.js'
 import { command, type OptionsOf } from '../../command.js'
 import { CheckFailed, failUnless, printResult, readDuration, readInteger, say, usage } from '../../output.js'
@@ -22,6 +28,11 @@ import { columns } from '../../table.js'
 const RUNS_MAX = 10_000
 /** Longest warm-up, and longest measured time of a run, ms. */
 const DURATION_MS_MAX = 86_400_000
+/**
+ * Warm-up of `etalon bench run --warm-up steady`.
+ * @limit ms: The measurement begins, and is marked if the cost is still falling.
+ */
+const STEADY_WARM_UP_MS_MAX = 900_000
 /** Largest payloads, bytes. The arguments of a transaction must also hold the other fields. */
 const PAYLOAD_BYTES_MAX = { order: 48_000, log: PAYLOAD_LENGTH_MAX } as const
 /** Exit status after Ctrl-C. */
@@ -40,18 +51,37 @@ const declared = command('run')
   .option('--window <n>', 'blocks that are in progress at once', '8')
   .option('--delay <ms>', 'added one-way delay between replicas', '0')
   .option('--dead <n>', 'replicas that never start', '0')
+  .option('--pause <ms>', 'length of each pause of a slow leader (default: 200)')
   .optionsGroup('Settings of all runs:')
   .addOption(
     new Option('--workload <name>', 'a contract that does nothing, entries of the logbook, or signed readings')
       .choices(WORKLOADS)
       .default('order' as const),
   )
+  .addOption(
+    new Option('--module <file>', 'JavaScript module that exports your contracts and their `workload`').conflicts([
+      'workload',
+      'payload',
+    ]),
+  )
+  .addOption(
+    new Option(
+      '--delays <matrix>',
+      'one-way delays in ms between sites, which get the replicas in turn, e.g. "0,45;45,0"',
+    ).conflicts('delay'),
+  )
   .option('--meters <n>', 'meters that send the readings', '2000')
   .option('--signed', 'clients sign their transactions; by default, their replica vouches for them')
   .option('--for <duration>', 'measured time of a run', '10s')
-  .option('--warm-up <duration>', 'load before the measured time', '10s')
+  .option('--warm-up <duration>', 'load before the measured time; `steady` waits until the cost stops falling', '10s')
   .option('--repeat <n>', 'runs of each combination', '1')
   .option('--kill-leader-at <duration>', 'kill the leader at this point of the measured time, and plot a timeline')
+  .addOption(
+    new Option(
+      '--slow-leader-at <duration>',
+      'from then on, pause the leader again and again, and plot a timeline',
+    ).conflicts('killLeaderAt'),
+  )
   .option('--out <dir>', 'folder for the results; a sweep continues after the runs that it has', 'bench-results')
   .optionsGroup('Machines:')
   .option('--hosts <list>', 'machines for the replicas, each as for ssh, or as DESTINATION=IP (default: this one)')
@@ -74,12 +104,13 @@ type Options = OptionsOf<typeof declared>
 export const run = declared.action(async (options) => {
   const placement = placementOf(options)
   const combinations = runnable(sweepOf(options, placement.load.length))
+  if (placement.modulePath !== undefined) await checkModule(placement.modulePath)
   const folder = new ResultFolder(options.out, placement)
   const names = [...new Set(['replicas', 'rate', 'clients', ...varyingIn(combinations)] as const)]
   const progress: Progress = {
     begins: (settings, number, leftMs) =>
       say(`run ${number} of ${combinations.length}, ${timeLeft(leftMs)} left: ${labelOf(settings, names)}`),
-    ended: ({ figures }) => say(`  ${[summaryOf(figures), ...remarksOn(figures)].join('; ')}`),
+    ended: (it) => say(`  ${[summaryOf(it.figures), ...remarksOn(it)].join('; ')}`),
   }
   const interrupt = new AbortController()
   const stopListening = onceStopped(() => {
@@ -89,9 +120,9 @@ export const run = declared.action(async (options) => {
   await runSweep(combinations, placement, folder, progress, interrupt.signal).finally(stopListening)
   const runs = combinations.map((settings) => folder.find(settings) as Run)
   const files = folder.write()
-  const rows = runs.map(({ settings, figures: it }) => [
-    labelOf(settings, names),
-    ...[it.tps, it.p50Ms, it.p99Ms].map((value) => `${value ?? '-'}`),
+  const rows = runs.map((it) => [
+    labelOf(it.settings, names),
+    ...[it.figures.tps, it.figures.p50Ms, it.figures.p99Ms].map((value) => `${value ?? '-'}`),
     remarksOn(it).join('; '),
   ])
   const table = columns([['run', 'per second', 'median, ms', '99 %, ms', ''], ...rows])
@@ -108,20 +139,52 @@ const summaryOf = ({ tps, p50Ms, p99Ms }: Figures): string =>
 
 const isIdle = ({ tps, done }: Figures): boolean => tps === 0 && done === 0
 
-function remarksOn(figures: Figures): readonly string[] {
-  const { refused, unanswered, generatorLimited, divergent } = figures
+function remarksOn({ figures, refusal }: Run): readonly string[] {
+  const { refused, unanswered, leaderChanges = 0, divergent } = figures
   const remarks = [
     [divergent > 0, `the ledgers of ${divergent} replicas DIFFER or could not be read`],
     [isIdle(figures), 'nothing became final'],
-    [refused > 0, `${refused} refused`],
+    [refused > 0, `${refused} refused (${refusal})`],
     [unanswered > 0, `${unanswered} unanswered`],
-    [generatorLimited, 'the load generator was the bottleneck'],
+    [leaderChanges > 0, leaderChanges === 1 ? '1 change of the leader' : `${leaderChanges} changes of the leader`],
   ] as const
-  return remarks.filter(([applies]) => applies).map(([, text]) => text)
+  // The counts already say what the mark of refusals would.
+  const marks = marksOf([figures]).filter(({ letter }) => letter !== 'r')
+  return [...remarks.filter(([applies]) => applies).map(([, text]) => text), ...marks.map(({ text }) => text)]
+}
+
+/** A mistake in the module must show before a network starts. */
+async function checkModule(path: string): Promise<void> {
+  await loadContracts([path])
+  await readWorkload(path)
+}
+
+/** Names a module by its file and content, in characters that are harmless in a spreadsheet. */
+function moduleName(path: string): string {
+  const hash = createHash('sha256').update(readTextFile(path)).digest('hex').slice(0, 8)
+  return `${basename(path).replace(/[^\w.]/g, '_')}#${hash}`
+}
+
+/** Reads a square matrix, whose rows end with a semicolon, a slash or a line break. */
+function readDelays(text: string): string {
+  const lines = text.split(/[;/\n]/).filter((line) => line.trim() !== '')
+  const rows = lines.map((line) =>
+    line
+      .trim()
+      .split(/[\s,]+/)
+      .map((cell) => readInteger('a delay of --delays', cell, 0, 1_000)),
+  )
+  if (rows.length > 0 && rows.every(({ length }) => length === rows.length))
+    return rows.map((row) => row.join(' ')).join('/')
+  throw usage('--delays is no square matrix', 'Give each site a row with the delay to every site, such as "0,45;45,0".')
 }
 
 function sweepOf(options: Options, generators: number): Sweep {
-  const { workload, rate, clients = '200', batch, killLeaderAt } = options
+  const { rate, clients = '200', batch, killLeaderAt, slowLeaderAt, delays, module } = options
+  const workload = module === undefined ? options.workload : 'module'
+  if (options.pause !== undefined && slowLeaderAt === undefined)
+    throw usage('--pause needs --slow-leader-at', 'Say when the leader becomes slow.')
+  const untilSteady = options.warmUp === 'steady'
   const list = (option: string, text: string, min: number, max: number): readonly number[] => [
     ...new Set(text.split(',').map((value) => readInteger(option, value.trim(), min, max))),
   ]
@@ -135,7 +198,10 @@ function sweepOf(options: Options, generators: number): Sweep {
     clients: rate === undefined ? closed : [null],
     workload: [workload],
     auth: [options.signed === true ? 'signed' : 'vouched'],
-    payloadBytes: workload === 'readings' ? [null] : list('--payload', options.payload, 1, PAYLOAD_BYTES_MAX[workload]),
+    payloadBytes:
+      workload === 'readings' || workload === 'module'
+        ? [null]
+        : list('--payload', options.payload, 1, PAYLOAD_BYTES_MAX[workload]),
     meters: [workload === 'readings' ? readInteger('--meters', options.meters, metersMin, 10_000_000) : null],
     batch: batch === undefined ? [null] : list('--batch', batch, 1, 32_768),
     window: list('--window', options.window, 1, LIMITS.windowMax),
@@ -143,8 +209,14 @@ function sweepOf(options: Options, generators: number): Sweep {
     dead: list('--dead', options.dead, 0, LIMITS.replicasMax),
     killLeaderAtMs: [killLeaderAt === undefined ? null : durationOf('--kill-leader-at', killLeaderAt, 0, forMs - 500)],
     forMs: [forMs],
-    warmUpMs: [durationOf('--warm-up', options.warmUp, 0, DURATION_MS_MAX)],
+    warmUpMs: [untilSteady ? STEADY_WARM_UP_MS_MAX : durationOf('--warm-up', options.warmUp, 0, DURATION_MS_MAX)],
     repetition: Array.from({ length: readInteger('--repeat', options.repeat, 1, 1_000) }, (_, i) => i + 1),
+    untilSteady: untilSteady ? [true] : undefined,
+    delays: delays === undefined ? undefined : [readDelays(delays)],
+    slowLeaderAtMs:
+      slowLeaderAt === undefined ? undefined : [durationOf('--slow-leader-at', slowLeaderAt, 0, forMs - 500)],
+    pauseMs: slowLeaderAt === undefined ? undefined : list('--pause', options.pause ?? '200', 1, 5_000),
+    module: module === undefined ? undefined : [moduleName(module)],
   }
 }
 
@@ -156,7 +228,7 @@ function durationOf(option: string, text: string, minMs: number, maxMs: number):
 
 /** Returns the combinations in which a quorum stays alive. */
 function runnable(sweep: Sweep): readonly Settings[] {
-  const count = Object.values(sweep).reduce((product, values) => product * values.length, 1)
+  const count = Object.values(sweep).reduce((product, values) => product * (values?.length ?? 1), 1)
   if (count > RUNS_MAX) throw usage(`this sweep has ${count} runs`, `Give fewer values, for at most ${RUNS_MAX} runs.`)
   const all = combinationsOf(sweep)
   const kept = all.filter(canFinish)
@@ -166,14 +238,14 @@ function runnable(sweep: Sweep): readonly Settings[] {
   return kept
 }
 
-function placementOf({ hosts, loadHosts, generators, ssh, remoteEtalon }: Options): Placement {
+function placementOf({ hosts, loadHosts, generators, ssh, remoteEtalon, module }: Options): Placement {
   if (hosts === undefined && loadHosts !== undefined)
     throw usage('--load-hosts needs --hosts', 'Name the machines of the replicas too.')
   const replicas = hosts === undefined ? [{}] : placesOf(hosts)
   const each = readInteger('--generators', generators, 1, 64)
   const machines = loadHosts === undefined ? replicas : placesOf(loadHosts)
   const load = machines.flatMap((place) => Array.from({ length: each }, () => place))
-  return { replicas, load, ssh: ssh.trim().split(/\s+/), remoteEtalon }
+  return { replicas, load, ssh: ssh.trim().split(/\s+/), remoteEtalon, modulePath: module && resolve(module) }
 }
 
 function placesOf(list: string): readonly Place[] {

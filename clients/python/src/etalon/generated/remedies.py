@@ -32,7 +32,7 @@ REMEDIES: dict[str, str] = {
     "client/unproven": "Do not rely on it. Use another replica, and tell the operator of this one.",
     "client/unreachable": "Check the addresses, and that the replicas run. Pass the addresses of several replicas.",
     "cluster/host-failed": "Check that `ssh HOST etalon --version` prints the version of this etalon, and asks for no password.",
-    "cluster/load-failed": "Use fewer replicas on each machine, and check that the machines reach each other.",
+    "cluster/load-failed": "Correct the workload if it is your own. Otherwise use fewer replicas on each machine, and check that the machines reach each other.",
     "cluster/no-port": "Stop the processes that use them.",
     "cluster/no-relays": "Prepare the cluster with `linkDelayMs`; 0 adds no delay.",
     "cluster/no-replica": "Choose a replica of the genesis.",

@@ -1,0 +1,27 @@
+import type { Figures } from './results.js'
+
+/** A reason to distrust the figures of a run. Tables say it in words, and plots by its letter. */
+interface Mark {
+  readonly letter: string
+  readonly text: string
+  applies(figures: Figures): boolean | undefined
+}
+
+/** Share of refused and unanswered transactions above which a run is marked. */
+const FAILED_SHARE_MAX = 0.01
+
+const MARKS: readonly Mark[] = [
+  {
+    letter: 'r',
+    text: 'over 1 % refused or unanswered',
+    applies: ({ done, refused, unanswered }) => refused + unanswered > FAILED_SHARE_MAX * (done + refused + unanswered),
+  },
+  { letter: 'b', text: 'the backlog grew', applies: (it) => it.backlog === 'grew' },
+  { letter: 's', text: 'the backlog shrank, which raised the throughput', applies: (it) => it.backlog === 'shrank' },
+  { letter: 'g', text: 'the load generator was the bottleneck', applies: (it) => it.generatorLimited },
+  { letter: 'c', text: 'the cost was still falling', applies: (it) => it.costFalling },
+  { letter: 'm', text: 'the ledgers were in memory (tmpfs)', applies: (it) => it.inMemory },
+]
+
+/** Returns the marks of any of these runs. */
+export const marksOf = (all: readonly Figures[]): readonly Mark[] => MARKS.filter(({ applies }) => all.some(applies))

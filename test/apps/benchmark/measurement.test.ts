@@ -1,0 +1,123 @@
+import { afterEach, beforeEach, expect, it, vi } from 'vitest'
+import { costFall } from '../../../src/apps/benchmark/cost.js'
+import { Load } from '../../../src/apps/benchmark/load.js'
+import { runOf } from '../../../src/apps/benchmark/results.js'
+
+/** The real generator and measurement, on a simulated clock, against replicas whose answers follow a known history. */
+
+const DONE = { kind: 'final', proven: { receipt: { status: 'done' } } }
+const SETTINGS = { replicas: 1, dead: 0, killLeaderAtMs: null, forMs: 10_000 }
+
+beforeEach(() => vi.useFakeTimers({ toFake: ['setTimeout', 'performance'] }))
+afterEach(() => vi.useRealTimers())
+
+/** @param answerAt returns when a transaction that arrives now gets its answer */
+async function connect(answerAt, { replicas = 1, firstClient = 0, answer = DONE } = {}) {
+  const arrivals = Array(replicas).fill(0)
+  const clients = arrivals.map((_, replica) => ({
+    channel: async () => ({
+      closed: new Promise(() => undefined),
+      close: () => undefined,
+      submitThen(_transaction, then) {
+        arrivals[replica] += 1
+        setTimeout(() => then(answer), answerAt(performance.now()) - performance.now())
+      },
+    }),
+  }))
+  const workload = { next: (client) => ({ home: client % replicas, isSigned: false }) }
+  return { load: await Load.connect(clients, workload, firstClient), arrivals }
+}
+
+async function settled(promise) {
+  await vi.advanceTimersByTimeAsync(200_000)
+  return await promise
+}
+
+async function measured(load, settings) {
+  load.begin()
+  await vi.advanceTimersByTimeAsync(SETTINGS.forMs)
+  const loads = [{ ...(await settled(load.end())), busy: 0 }]
+  const usages = [{ cpuMicros: 1, verifyMicros: 1, rssMiB: 1 }]
+  const observed = { loads, usages, blocks: 1, divergent: 0, costs: [], warmUp: { ms: 0, costs: [] } }
+  return runOf({ ...SETTINGS, ...settings }, observed, {})
+}
+
+/** Answers one transaction after the other. */
+function queue(eachMs) {
+  let freeMs = 0
+  return (nowMs) => {
+    freeMs = Math.max(freeMs, nowMs) + eachMs
+    return freeMs
+  }
+}
+
+it('gives the known figures of a history with a stall of two seconds', async () => {
+  const beganMs = performance.now() + 1_005
+  const isStalled = (ms) => ms >= beganMs + 4_000 && ms < beganMs + 6_000
+  const { load } = await connect((nowMs) => (isStalled(nowMs + 20) ? beganMs + 6_000 : nowMs + 20))
+  load.setRate(100)
+  await vi.advanceTimersByTimeAsync(1_005)
+  const { figures, timeline } = await measured(load, { rate: 100 })
+  // 200 transactions end with the stall. They have waited 25, 35, … and 2,015 ms. The other 800 take 20 ms.
+  expect(figures).toMatchObject({ tps: 100, done: 1_000, refused: 0, unanswered: 0, p50Ms: 20, gapMs: 2_005 })
+  for (const [name, ms] of Object.entries({ p90Ms: 1_015, p99Ms: 1_915, maxMs: 2_015 }))
+    expect(Math.abs(figures[name] - ms), name).toBeLessThan(ms / 1_000)
+  expect(timeline.slice(15, 26)).toEqual([25, ...Array(8).fill(0), 225, 25])
+  expect(figures).toMatchObject({ backlog: 'level', generatorLimited: false })
+})
+
+it('lets no transaction of a drained warm-up count in the measurement, or delay it', async () => {
+  const { load } = await connect(queue(130))
+  load.setClients(100)
+  await vi.advanceTimersByTimeAsync(1_000)
+  await settled(load.drain())
+  load.setRate(1)
+  await vi.advanceTimersByTimeAsync(1_500)
+  expect((await measured(load, { rate: 1 })).figures).toMatchObject({ tps: 1, done: 10, p50Ms: 130, backlog: 'level' })
+})
+
+it('fails a warm-up whose transactions get no answer', async () => {
+  const { load } = await connect((nowMs) => nowMs + 1e9)
+  load.setClients(3)
+  const failure = load.drain().catch(({ message }) => message)
+  expect(await settled(failure)).toContain('3 transactions of the warm-up had no answer')
+})
+
+it('marks a backlog that grows, and one that shrinks', async () => {
+  const growing = (await connect(queue(12.5))).load
+  growing.setRate(100)
+  expect((await measured(growing, { rate: 100 })).figures).toMatchObject({ backlog: 'grew' })
+  const shrinking = (await connect(queue(5))).load
+  shrinking.setClients(500)
+  shrinking.setRate(100)
+  expect((await measured(shrinking, { rate: 100 })).figures).toMatchObject({ backlog: 'shrank' })
+})
+
+it('says why everything was refused, and does not blame the generator', async () => {
+  const answer = { kind: 'refused', code: 'runtime/invalid-arguments', detail: 'too long', retryAfterMs: 0 }
+  const { load } = await connect((nowMs) => nowMs + 1, { answer })
+  load.setRate(10)
+  const run = await measured(load, { rate: 10 })
+  expect(run).toMatchObject({ refusal: 'runtime/invalid-arguments: too long', figures: { done: 0, p50Ms: null } })
+})
+
+it('begins at the replica of its first client, and of its turn', async () => {
+  const closed = await connect((nowMs) => nowMs + 1_000, { replicas: 4, firstClient: 5 })
+  closed.load.setClients(2)
+  const open = await connect((nowMs) => nowMs + 1, { replicas: 4 })
+  open.load.setRate(0.1, 1, 2)
+  await vi.advanceTimersByTimeAsync(4_500)
+  expect([closed.arrivals, open.arrivals]).toEqual([
+    [0, 5, 5, 0],
+    [0, 0, 0, 0],
+  ])
+  await vi.advanceTimersByTimeAsync(1_000)
+  expect(open.arrivals).toEqual([0, 0, 1, 0])
+})
+
+it('sees a cost that falls, however long the samples run', () => {
+  const samples = (count, cpuAt) => Array.from({ length: count + 1 }, (_, i) => ({ cpuMicros: cpuAt(i), finalized: i }))
+  for (const count of [9, 900]) expect(costFall(samples(count, Math.sqrt))).toBeCloseTo(0.233, 2)
+  expect(costFall(samples(9, (i) => (i === 0 ? 0 : 1_000 + i)))).toBe(0)
+  expect([[], samples(1, (i) => i), samples(9, () => 5)].map(costFall)).toEqual([undefined, undefined, undefined])
+})

@@ -1,0 +1,45 @@
+import { setImmediate } from 'node:timers/promises'
+import { expect, it } from 'vitest'
+import { Agent } from '../../../src/apps/benchmark/agent.js'
+import { sitesAt } from '../../../src/apps/benchmark/sites.js'
+import { RELEASE } from '../../../src/base/release.js'
+
+const REACHED = { localhost: '127.0.0.1', tunnel: '::1', node2: '192.0.2.2' }
+
+function machines() {
+  const logins = { now: 0, most: 0 }
+  const open = ({ destination }) => {
+    let isIn = false
+    logins.now += 1
+    logins.most = Math.max(logins.most, logins.now)
+    const call = async (method, other) => {
+      if (method === 'addressTowards') return `towards ${other}`
+      await setImmediate()
+      if (!isIn) logins.now -= 1
+      isIn = true
+      return { machine: { etalon: RELEASE }, address: REACHED[destination], nowMs: Date.now() }
+    }
+    return { call }
+  }
+  return { logins, open }
+}
+
+const addressesOf = async (...places) => (await sitesAt(places, machines().open)).map(({ address }) => address)
+
+it('logs in to fewer machines at once than sshd allows by default', async () => {
+  const { logins, open } = machines()
+  expect(await sitesAt(Array(33).fill({ destination: 'node2' }), open)).toHaveLength(33)
+  expect(logins.most).toBeLessThan(10)
+})
+
+it('gives other machines no loopback address, unless the user has named it', async () => {
+  const [localhost, node2] = [{ destination: 'localhost' }, { destination: 'node2' }]
+  expect(await addressesOf(localhost, node2)).toEqual(['towards 192.0.2.2', '192.0.2.2'])
+  expect(await addressesOf(localhost, { destination: 'tunnel' }, {})).toEqual(['127.0.0.1', '::1', '127.0.0.1'])
+  expect(await addressesOf({ ...localhost, address: '127.0.0.2' }, node2)).toEqual(['127.0.0.2', '192.0.2.2'])
+})
+
+it('asks the system from which address it reaches another', async () => {
+  const agent = new Agent()
+  expect(await agent.addressTowards('127.0.0.5').finally(() => agent.stop())).toBe('127.0.0.1')
+})
