@@ -97,8 +97,8 @@ const BUSY_MAX = 0.9
 const TIMER_LAG_MS = 10
 /** Fall of the cost within a warm-up or a measured time, above which a run is marked. */
 const COST_FALL_MAX = 0.1
-/** A backlog is level within the largest of these: a count, a share of all transactions, and those of a short time. */
-const LEVEL = { count: 10, share: 0.03, seconds: 0.25 }
+/** A backlog is level within the larger of these: a count, and a share of all transactions. */
+const LEVEL = { count: 10, share: 0.03 }
 
 const round = (value: number, digits = 1): number => Number(value.toFixed(digits))
 const sumOf = (values: readonly number[]): number => values.reduce((sum, it) => sum + it, 0)
@@ -107,7 +107,7 @@ const ratio = (a: number, b: number): number | null => (b === 0 ? null : round(a
 function backlogOf({ rate, forMs }: Settings, growth: number): NonNullable<Figures['backlog']> {
   // A closed loop always has one transaction for each client.
   if (rate === null) return 'level'
-  const level = Math.max(LEVEL.count, rate * Math.max((LEVEL.share * forMs) / 1_000, LEVEL.seconds))
+  const level = Math.max(LEVEL.count, (LEVEL.share * rate * forMs) / 1_000)
   if (Math.abs(growth) <= level) return 'level'
   return growth > 0 ? 'grew' : 'shrank'
 }
