@@ -46,8 +46,8 @@ const COLOURS = [
 ]
 const TICKS = 6
 const NOTE_ROW = 14
-/** Splits a note into rows that fit below the plot. */
-const NOTE_ROWS = /\S.{0,84}(?=\s|$)|\S{85}/g
+/** Splits a note into rows that fit below the plot, after a comma if it can. */
+const NOTE_ROWS = /\S.{0,84}(?:,(?=\s)|$)|\S.{0,84}(?=\s)|\S{85}/g
 /** A line with more points has no dots. */
 const DOTS_MAX = 24
 

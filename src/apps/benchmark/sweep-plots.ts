@@ -20,7 +20,7 @@ const LABELS: { readonly [Name in keyof Settings]-?: (value: NonNullable<Setting
   killLeaderAtMs: (it) => `leader killed at ${it / 1_000} s`,
   forMs: (it) => `for ${it / 1_000} s`,
   warmUpMs: (it) => `warm-up ${it / 1_000} s`,
-  untilSteady: () => 'shorter if the cost is steady',
+  untilSteady: () => 'warm-up until steady',
   repetition: (it) => `repetition ${it}`,
   delays: (it) => `delays ${it} ms`,
   slowLeaderAtMs: (it) => `leader slow from ${it / 1_000} s on`,
@@ -34,8 +34,15 @@ type Name = keyof Settings
 export const varyingIn = (all: readonly Settings[]): readonly Name[] =>
   (Object.keys(LABELS) as Name[]).filter((name) => new Set(all.map((it) => it[name])).size > 1)
 
+/** Returns whether a setting has a value, and no other one takes its place. */
+function isStated(settings: Settings, name: Name): boolean {
+  if (name === 'delayMs') return settings.delays === undefined
+  if (name === 'warmUpMs') return settings.untilSteady === undefined
+  return settings[name] !== null && settings[name] !== undefined
+}
+
 export const labelOf = (settings: Settings, names: readonly Name[]): string =>
-  names.flatMap((name) => ((settings[name] ?? null) === null ? [] : LABELS[name](settings[name] as never))).join(', ')
+  names.flatMap((name) => (isStated(settings, name) ? LABELS[name](settings[name] as never) : [])).join(', ')
 
 function groupsOf(runs: readonly Run[], keyOf: (settings: Settings) => string): readonly (readonly [string, Run[]])[] {
   const groups = new Map<string, Run[]>()
@@ -125,7 +132,7 @@ function notesOn(runs: readonly Run[], lines: readonly Line[]): readonly string[
   const [settings] = all
   if (settings === undefined) return []
   return [
-    `All runs: ${labelOf(settings, settings.delays === undefined ? common : common.filter((name) => name !== 'delayMs'))}.`,
+    `All runs: ${labelOf(settings, common)}.`,
     ...(repetitions > 1 ? [`A point is the median of up to ${repetitions} runs, and its bars span all of them.`] : []),
     ...marks.map(({ letter, text }) => `${letter}: ${text}`),
   ]
