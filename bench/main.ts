@@ -13,6 +13,8 @@ import type { LedgerBenchOptions } from './ledger.js'
 import { restrictToCores } from './process-family.js'
 import { BenchError } from './report/bench-error.js'
 import type { Scenario } from './report/scenarios.js'
+import { LOADS, PAIRS, ROUNDS, readingsOf } from './steady/loads.js'
+import type { SteadyOptions } from './steady/steady.js'
 
 function number(min: number, max: number) {
   return (text: string): number => {
@@ -364,10 +366,39 @@ program
     },
   )
 
+interface SteadyFlags extends SteadyOptions, Pick<WorkloadFlags, 'meters'> {
+  readonly load: keyof typeof LOADS
+  readonly json?: boolean
+}
+
+program
+  .command('steady [version]')
+  .description(
+    'CPU time of one replica for a fixed stream of work, against another version; by default, against itself',
+  )
+  .addOption(new Option('--load <name>', 'what the blocks hold').choices(Object.keys(LOADS)).default('log'))
+  .addOption(
+    new Option('--meters <n>', 'instead: readings of so many meters')
+      .argParser(number(200, 50_000_000))
+      .conflicts('load'),
+  )
+  .option('--rounds <n>', 'measured rounds, each with about 0.2 s of work', number(1, 10_000), ROUNDS)
+  .option('--pairs <n>', 'pairs of runs', number(1, 100), PAIRS)
+  .option('--keep <folder>', 'keep the recorded stream in this folder, for later runs')
+  .option('--profile <folder>', 'write a CPU profile of each version there; this distorts the figures')
+  .option('--json', 'the result as one line of JSON')
+  .action(async (version: string | undefined, flags: SteadyFlags) => {
+    const { steadyAgainst, steadyText } = await import('./steady/steady.js')
+    const load = flags.meters === undefined ? LOADS[flags.load] : readingsOf(flags.meters)
+    const result = await steadyAgainst(version, load, flags, say)
+    if (flags.json === true) printJson(result)
+    else process.stdout.write(`${steadyText(result)}\n`)
+  })
+
 program
   .command('check [version]')
   .description(
-    'fails if this version needs over 10 % more CPU time than another; by default, that of the newest report, and the last release',
+    'fails if a replica of this version needs over 2 % more CPU time than another; by default, that of the newest report, and the last release',
   )
   .action(async (version: string | undefined) => {
     const { checkAgainst } = await import('./report/check.js')

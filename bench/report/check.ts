@@ -1,44 +1,37 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import type { ClusterBenchResult } from '../cluster.js'
+import { LOADS, PAIRS, ROUNDS } from '../steady/loads.js'
+import { measureSteady, steadyText } from '../steady/steady.js'
 import { BenchError } from './bench-error.js'
 import { lastRelease, otherCheckout, ownCheckout, reportedCommit } from './checkout.js'
 import { runScenario } from './run.js'
-import { type Scenario, scenario } from './scenarios.js'
+import { scenario } from './scenarios.js'
 
-type Cost = 'cpuMicrosPerTxReplica' | 'cpuMicrosPerTxClient' | 'cpuMicrosPerBlockReplica'
-type Costs = Pick<ClusterBenchResult, Cost>
-
-const CHECKS: readonly (readonly [Scenario, readonly Cost[]])[] = [
-  [scenario('readings of 2,000 meters', { workload: 2_000, replicas: 1 }), ['cpuMicrosPerTxReplica']],
-  [scenario('refuels', { workload: 'refuel' }), ['cpuMicrosPerTxReplica']],
-  [scenario('one client', { clients: 1 }), ['cpuMicrosPerBlockReplica']],
-  [scenario('200 clients'), ['cpuMicrosPerTxReplica']],
-  [scenario('200 clients, signed', { auth: 'signed' }), ['cpuMicrosPerTxReplica', 'cpuMicrosPerTxClient']],
-]
-
-const RATIO_MAX = 1.1
-/** Noise can exceed the ratio in one pair of runs, but hardly in so many in a row. */
-const PAIRS_MAX = 6
+/** The median of the steady measure is within 1 % of the truth, so a rise of 3 % exceeds this ratio. */
+const REPLICA_RATIO_MAX = 1.02
+/** The steady measure has no clients, so their cost is measured with real processes, which is less exact. */
+const CLIENT_RATIO_MAX = 1.1
+/** Noise can exceed that ratio in one pair of runs, but hardly in so many in a row. */
+const CLIENT_PAIRS_MAX = 6
+const CLIENTS = scenario('200 clients, signed', { auth: 'signed' })
 const SHORT_RUN = { seconds: 8, warmUpSeconds: 3 }
 
 /**
  * Compares the CPU time of this version with that of others. Two versions run at the same time, so a slow or busy machine
  * slows them alike.
  * @param from commit, or the folder of a checkout; by default, the commit of the newest report and the last release
- * @throws BenchError if a cost is more than 10 % higher in every pair of runs, or if a build or a run fails
+ * @throws BenchError if a cost is too high, or if a build or a run fails
  */
 export async function checkAgainst(from: string | undefined, say: (text: string) => void): Promise<void> {
   const newReport = 'commit a new report'
-  if (from !== undefined) return await check(from, CHECKS, newReport, say)
+  if (from !== undefined) return await check(from, () => true, newReport, say)
   const reported = reportedCommit()
   if (reported === undefined) say('not checked: this checkout lacks the commit of the newest report')
-  else await check(reported, CHECKS, newReport, say)
+  else await check(reported, () => true, newReport, say)
   const changelog = readFileSync(join(ownCheckout().root, 'CHANGELOG.md'), 'utf8')
-  const unannounced = CHECKS.filter(([{ name }]) => !isAnnounced(name, changelog))
   const newLine = `add a line to the changelog that begins with "${SLOWER}" and has this scenario in quotes`
-  await check(await lastRelease(), unannounced, newLine, say)
+  await check(await lastRelease(), (name) => !isAnnounced(name, changelog), newLine, say)
 }
 
 const SLOWER = '- **Slower.**'
@@ -51,39 +44,41 @@ export function isAnnounced(scenario: string, changelog: string): boolean {
 
 async function check(
   version: string,
-  checks: typeof CHECKS,
+  isChecked: (scenario: string) => boolean,
   remedy: string,
   say: (text: string) => void,
 ): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), 'etalon-check-'))
   try {
     const [other, own] = [otherCheckout(version, folder, say), ownCheckout()]
-    for (const [load, costs] of checks) {
-      const runPair = () => Promise.all([runScenario(other, load, SHORT_RUN), runScenario(own, load, SHORT_RUN)])
-      const worse = await regressions(costs, runPair, (text) => say(`${load.name}: ${text} of ${other.name}`))
-      if (worse.length === 0) continue
-      const rise = `${load.name}: ${worse.join(' and ')} rose by more than 10 % since ${other.name}`
-      throw new BenchError(`${rise}. If this is intended, ${remedy}.`)
+    const rise = (name: string, cost: string): BenchError =>
+      new BenchError(`${name}: the CPU time of ${cost} since ${other.name}. If this is intended, ${remedy}.`)
+    for (const load of Object.values(LOADS).filter(({ name }) => isChecked(name))) {
+      const result = await measureSteady([other, own], load, { rounds: ROUNDS, pairs: PAIRS }, say)
+      say(steadyText(result))
+      if (result.ratio.median > REPLICA_RATIO_MAX) throw rise(load.name, 'a replica rose by more than 2 %')
     }
+    const clientRatio = async (): Promise<number> => {
+      const [before, after] = await Promise.all([
+        runScenario(other, CLIENTS, SHORT_RUN),
+        runScenario(own, CLIENTS, SHORT_RUN),
+      ])
+      const ratio = after.cpuMicrosPerTxClient / before.cpuMicrosPerTxClient
+      say(`${CLIENTS.name}: a client needs ${ratio.toFixed(2)} times the CPU time of ${other.name}`)
+      return ratio
+    }
+    if (isChecked(CLIENTS.name) && (await isClientSlower(clientRatio)))
+      throw rise(CLIENTS.name, 'a client rose by more than 10 %')
   } finally {
     rmSync(folder, { recursive: true, force: true })
   }
 }
 
-/** Returns the costs that are too high in every pair of runs. Stops as soon as each was within the limit once. */
-export async function regressions(
-  costs: readonly Cost[],
-  runPair: () => Promise<readonly [before: Costs, after: Costs]>,
-  say: (text: string) => void,
-): Promise<readonly Cost[]> {
-  const suspects = new Set(costs)
-  for (let pair = 0; pair < PAIRS_MAX && suspects.size > 0; pair++) {
-    const [before, after] = await runPair()
-    for (const cost of suspects) {
-      const ratio = after[cost] / before[cost]
-      say(`${cost} is ${ratio.toFixed(2)} times that`)
-      if (ratio > 0 && ratio <= RATIO_MAX) suspects.delete(cost)
-    }
+/** Returns whether the ratio is too high in every pair of runs. Stops as soon as it was within the limit once. */
+export async function isClientSlower(ratioOfPair: () => Promise<number>): Promise<boolean> {
+  for (let pair = 0; pair < CLIENT_PAIRS_MAX; pair++) {
+    const ratio = await ratioOfPair()
+    if (ratio > 0 && ratio <= CLIENT_RATIO_MAX) return false
   }
-  return [...suspects]
+  return true
 }

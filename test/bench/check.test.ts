@@ -1,17 +1,14 @@
 import { expect, it } from 'vitest'
-import { isAnnounced, regressions } from '../../bench/report/check.js'
-
-const BEFORE = { cpuMicrosPerTxReplica: 100, cpuMicrosPerTxClient: 100, cpuMicrosPerBlockReplica: 100 }
+import { isAnnounced, isClientSlower } from '../../bench/report/check.js'
 
 it.each([
-  ['accepts 10 % more after one pair', [110], []],
-  ['repeats a pair that noise may have spoiled', [150, 120, 101], []],
-  ['reports a cost that is too high in six pairs', [111, 150, 120, 130, 700, 112], ['cpuMicrosPerTxClient']],
-  ['does not accept a cost that was not measured', [0, 0, 0, Number.NaN, 0, 0], ['cpuMicrosPerTxClient']],
+  ['accepts 10 % more after one pair', [110], false],
+  ['repeats a pair that noise may have spoiled', [150, 120, 101], false],
+  ['reports a cost that is too high in six pairs', [111, 150, 120, 130, 700, 112], true],
+  ['does not accept a cost that was not measured', [0, 0, 0, Number.NaN, 0, 0], true],
 ])('%s', async (_, client, expected) => {
   let pairs = 0
-  const runPair = async () => [BEFORE, { ...BEFORE, cpuMicrosPerTxClient: client[pairs++] ?? 100 }] as const
-  expect(await regressions(['cpuMicrosPerTxReplica', 'cpuMicrosPerTxClient'], runPair, () => {})).toEqual(expected)
+  expect(await isClientSlower(async () => (client[pairs++] ?? 100) / 100)).toBe(expected)
   expect(pairs).toBe(client.length)
 })
 

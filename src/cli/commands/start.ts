@@ -13,7 +13,7 @@ import { handleSignals } from '../signals.js'
 /** Removes all rights of others from new files. */
 const OWNER_ONLY = 0o077
 /** Only the program sets these, because an embedded replica does not own its process. See docs/performance.md. */
-const V8_FLAGS = [
+export const V8_FLAGS = [
   // By default, the heap grows to four times its live objects, and dead objects keep their buffers until then.
   '--heap-growing-percent=100',
   // Under load, V8 mistakes waiting transactions for long-lived objects, and allocates them in the old generation.

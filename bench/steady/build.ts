@@ -1,0 +1,38 @@
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import { pathToFileURL } from 'node:url'
+
+/** The modules that the measure takes from a build, by their path. */
+interface Modules {
+  'apps/benchmark/ordering-contract': typeof import('../../src/apps/benchmark/ordering-contract.js')
+  'base/crypto/native': typeof import('../../src/base/crypto/native.js')
+  'consensus/index': typeof import('../../src/consensus/index.js')
+  'contracts/index': typeof import('../../src/contracts/index.js')
+  'ledger/index': typeof import('../../src/ledger/index.js')
+  'node/keys/signer': typeof import('../../src/node/keys/signer.js')
+  'node/monitoring/counters': typeof import('../../src/node/monitoring/counters.js')
+  'node/storage/configured-ledger': typeof import('../../src/node/storage/configured-ledger.js')
+  'node/workers/inline-verifier': typeof import('../../src/node/workers/inline-verifier.js')
+  'protocol/codec/consensus': typeof import('../../src/protocol/codec/consensus.js')
+  'protocol/codec/frame': typeof import('../../src/protocol/codec/frame.js')
+  'replica/index': typeof import('../../src/replica/index.js')
+}
+
+/** Where these modules are in the oldest commit that `check` compares with. */
+const EARLIER_PATHS: Partial<Record<keyof Modules, string>> = {
+  'apps/benchmark/ordering-contract': 'benchmark/ordering-contract',
+  'base/crypto/native': 'crypto/native',
+  'node/keys/signer': 'node/signer',
+  'node/monitoring/counters': 'node/counters',
+  'node/storage/configured-ledger': 'node/configured-ledger',
+  'node/workers/inline-verifier': 'node/inline-verifier',
+  'protocol/codec/consensus': 'codec/consensus',
+  'protocol/codec/frame': 'codec/frame',
+}
+
+/** Loads a module of a built checkout. */
+export function moduleOf<Path extends keyof Modules>(root: string, path: Path): Promise<Modules[Path]> {
+  const fileOf = (name: string): string => join(root, 'dist/src', `${name}.js`)
+  const name = existsSync(fileOf(path)) ? path : (EARLIER_PATHS[path] ?? path)
+  return import(pathToFileURL(fileOf(name)).href)
+}

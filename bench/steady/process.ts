@@ -1,0 +1,25 @@
+// The process of one build. It records or replays a stream, and loads only what that needs.
+import '../../src/base/polyfill.js'
+import { once } from 'node:events'
+import type { StreamOrder } from './record.js'
+import type { ReplayOrder } from './replay.js'
+
+export type Job = { readonly root: string; readonly stream: string } & (
+  | { readonly record: StreamOrder }
+  | { readonly replay: ReplayOrder }
+)
+
+async function meet(): Promise<void> {
+  process.send?.('ready')
+  await once(process, 'message')
+}
+
+const job = JSON.parse(process.argv[2] ?? '') as Job
+if ('record' in job) {
+  const { record } = await import('./record.js')
+  await record(job.root, job.stream, job.record)
+} else {
+  const { replay } = await import('./replay.js')
+  const cost = await replay(job.root, job.stream, job.replay, meet)
+  process.stdout.write(JSON.stringify(cost))
+}

@@ -1,0 +1,177 @@
+import { spawn } from 'node:child_process'
+import { hash } from 'node:crypto'
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { text } from 'node:stream/consumers'
+import { fileURLToPath } from 'node:url'
+import { VerifyProbe } from '../../src/apps/benchmark/verify-probe.js'
+import { V8_FLAGS } from '../../src/cli/commands/start.js'
+import { BenchError } from '../report/bench-error.js'
+import { type Checkout, otherCheckout, ownCheckout } from '../report/checkout.js'
+import { type Spread, spreadOf } from '../report/figures.js'
+import { moduleOf } from './build.js'
+import { type Load, ROUNDS } from './loads.js'
+import type { Job } from './process.js'
+import type { Cost } from './replay.js'
+
+export interface SteadyOptions {
+  /** Measured rounds. */
+  readonly rounds: number
+  /** Pairs of processes, one after the other. */
+  readonly pairs: number
+  /** Folder that keeps recorded streams for later runs. */
+  readonly keep?: string
+  /** Folder for the CPU profiles of the last pair. */
+  readonly profile?: string
+}
+
+/** The medians of one build. */
+interface BuildCost {
+  readonly name: string
+  /** CPU time of a transaction, in Ed25519 verifications. */
+  readonly v: number
+  readonly rssMiB: number
+}
+
+export interface SteadyResult {
+  readonly load: string
+  /** CPU time of the second build divided by that of the first, over the pairs. */
+  readonly ratio: Spread
+  readonly builds: readonly BuildCost[]
+  readonly verifyMicros: number
+}
+
+type Say = (text: string) => void
+
+const PROCESS = fileURLToPath(new URL('../../../dist/bench/steady/process.js', import.meta.url))
+const CALLED_CONTRACTS = ['fuel', 'logbook', 'pki']
+
+/** Returns the last core that this process may use. */
+function lastCore(): string {
+  return /^Cpus_allowed_list:.*?(\d+)$/m.exec(readFileSync('/proc/self/status', 'utf8'))?.[1] ?? '0'
+}
+
+/** Runs processes at once on one core, with the settings of a replica. Each continues when all are ready. Returns their output. */
+async function runTogether(jobs: readonly Job[]): Promise<readonly string[]> {
+  const command = ['--cpu-list', lastCore(), process.execPath, ...V8_FLAGS, PROCESS]
+  const env = { MALLOC_ARENA_MAX: '1', ...process.env }
+  const children = jobs.map((job) =>
+    spawn('taskset', [...command, JSON.stringify(job)], { env, stdio: ['ignore', 'pipe', 'pipe', 'ipc'] }),
+  )
+  let arrivals = 0
+  const onReady = (): void => {
+    arrivals += 1
+    if (arrivals % children.length !== 0) return
+    // Neither build is always the first to continue.
+    const order = arrivals % (2 * children.length) === 0 ? children : children.toReversed()
+    for (const child of order) child.send('continue')
+  }
+  const ends = children.map(async (child, index) => {
+    child.on('message', onReady)
+    const closed = new Promise((resolve, reject) => child.on('close', resolve).on('error', reject))
+    const [status, output, errors] = await Promise.all([
+      closed,
+      ...[child.stdout, child.stderr].map((it) => it && text(it)),
+    ])
+    if (status !== 0) throw new BenchError(`the replica of ${jobs[index]?.root} failed:\n${errors}`)
+    return output as string
+  })
+  try {
+    return await Promise.all(ends)
+  } finally {
+    for (const child of children) child.kill()
+    await Promise.allSettled(ends)
+  }
+}
+
+/** Returns the folder of a stream in `keep`. Records it with this build, unless an earlier run has. */
+async function streamOf({ root }: Checkout, load: Load, rounds: number, keep: string, say: Say): Promise<string> {
+  const { foundingVersions } = await moduleOf(root, 'contracts/index')
+  const versions = Object.entries(foundingVersions()).filter(([name]) => CALLED_CONTRACTS.includes(name))
+  const record = { ...load, rounds, contracts: Object.fromEntries(versions) }
+  const stream = join(keep, `${load.workload}-${hash('sha256', JSON.stringify(record)).slice(0, 8)}`)
+  // The origin is written last.
+  if (existsSync(join(stream, 'origin'))) return stream
+  say(`${load.name}: recording the stream`)
+  rmSync(stream, { recursive: true, force: true })
+  await runTogether([{ root, stream, record }])
+  return stream
+}
+
+/** Replays a stream with each build, in a folder that is removed afterwards. */
+async function runPair(builds: readonly Checkout[], stream: string, folder: string, rounds: number, profiles?: string) {
+  const warmUpRounds = warmUpOf(rounds)
+  const jobs = builds.map(({ root }, index): Job => {
+    const name = index === 0 ? 'before' : 'after'
+    const profile = profiles && join(profiles, `${name}.cpuprofile`)
+    return { root, stream, replay: { data: join(folder, name), warmUpRounds, rounds: warmUpRounds + rounds, profile } }
+  })
+  const probe = new VerifyProbe()
+  const outputs = await runTogether(jobs).finally(() => probe.stop())
+  rmSync(folder, { recursive: true })
+  const [before, after] = outputs.map((output) => JSON.parse(output)) as [Cost, Cost]
+  return { costs: [before, after], ratio: after.cpuMicros / before.cpuMicros, verifyMicros: probe.microsPerVerify }
+}
+
+const warmUpOf = (rounds: number): number => Math.min(rounds, ROUNDS)
+const median = (values: readonly number[]): number => spreadOf(values).median
+
+/**
+ * Compares the CPU time that two builds need for one stream of work.
+ * @param builds the older one first. It records the stream, so that both can read the ledger and have the contracts.
+ * @throws BenchError unless both finalize and write every block with the recorded header
+ */
+export async function measureSteady(
+  builds: readonly [before: Checkout, after: Checkout],
+  load: Load,
+  { rounds, pairs, keep, profile }: SteadyOptions,
+  say: Say,
+): Promise<SteadyResult> {
+  const folder = mkdtempSync(join(tmpdir(), 'etalon-steady-'))
+  try {
+    const stream = await streamOf(builds[0], load, warmUpOf(rounds) + rounds, keep ?? folder, say)
+    if (profile !== undefined) mkdirSync(profile, { recursive: true })
+    const runs: Awaited<ReturnType<typeof runPair>>[] = []
+    while (runs.length < pairs) {
+      const run = await runPair(builds, stream, join(folder, 'pair'), rounds, profile)
+      runs.push(run)
+      say(`${load.name}: pair ${runs.length} of ${pairs}: ${run.ratio.toFixed(3)}`)
+    }
+    const transactions = rounds * load.roundBlocks * load.blockTransactions
+    const costOf = ({ name }: Checkout, index: number): BuildCost => {
+      const own = runs.map(({ costs, verifyMicros }) => ({ ...(costs[index] as Cost), verifyMicros }))
+      const v = median(own.map(({ cpuMicros, verifyMicros }) => cpuMicros / transactions / verifyMicros))
+      return { name, v, rssMiB: median(own.map(({ rssMiB }) => rssMiB)) }
+    }
+    const ratio = spreadOf(runs.map((run) => run.ratio))
+    const verifyMicros = median(runs.map((run) => run.verifyMicros))
+    return { load: load.name, ratio, builds: builds.map(costOf), verifyMicros }
+  } finally {
+    rmSync(folder, { recursive: true, force: true })
+  }
+}
+
+/** Like `measureSteady`, for this checkout. @param from commit, or the folder of a checkout; by default this one */
+export async function steadyAgainst(
+  from: string | undefined,
+  load: Load,
+  options: SteadyOptions,
+  say: Say,
+): Promise<SteadyResult> {
+  const folder = mkdtempSync(join(tmpdir(), 'etalon-steady-'))
+  try {
+    const other = from === undefined ? ownCheckout() : otherCheckout(from, folder, say)
+    return await measureSteady([other, ownCheckout()], load, options, say)
+  } finally {
+    rmSync(folder, { recursive: true, force: true })
+  }
+}
+
+export function steadyText({ load, ratio, builds }: SteadyResult): string {
+  const [middle, min, max] = [ratio.median, ratio.min, ratio.max].map((it) => it.toFixed(3))
+  const costs = builds.map(
+    ({ name, v, rssMiB }) => `  ${name}: ${v.toFixed(3)} v per transaction, ${rssMiB.toFixed(0)} MiB`,
+  )
+  return [`${load}: ${middle} times the CPU time (${min} to ${max})`, ...costs].join('\n')
+}
