@@ -398,7 +398,7 @@ program
 program
   .command('check [version]')
   .description(
-    'fails if a replica of this version needs over 2 % more CPU time than another; by default, that of the newest report, and the last release',
+    'fails if a replica of this version needs over 1.5 % more CPU time than another; by default, that of the newest report, and the last release',
   )
   .action(async (version: string | undefined) => {
     const { checkAgainst } = await import('./report/check.js')

@@ -8,8 +8,8 @@ import { lastRelease, otherCheckout, ownCheckout, reportedCommit } from './check
 import { runScenario } from './run.js'
 import { scenario } from './scenarios.js'
 
-/** The median of the steady measure is within 1 % of the truth, so a rise of 3 % exceeds this ratio. */
-const REPLICA_RATIO_MAX = 1.02
+/** It lies halfway to the loss of 3 % that must show, and above the noise of the steady measure. */
+const REPLICA_RATIO_MAX = 1.015
 /** The steady measure has no clients, so their cost is measured with real processes, which is less exact. */
 const CLIENT_RATIO_MAX = 1.1
 /** Noise can exceed that ratio in one pair of runs, but hardly in so many in a row. */
@@ -56,7 +56,7 @@ async function check(
     for (const load of Object.values(LOADS).filter(({ name }) => isChecked(name))) {
       const result = await measureSteady([other, own], load, { rounds: ROUNDS, pairs: PAIRS }, say)
       say(steadyText(result))
-      if (result.ratio.median > REPLICA_RATIO_MAX) throw rise(load.name, 'a replica rose by more than 2 %')
+      if (result.ratio.median > REPLICA_RATIO_MAX) throw rise(load.name, 'a replica rose by more than 1.5 %')
     }
     const clientRatio = async (): Promise<number> => {
       const [before, after] = await Promise.all([
