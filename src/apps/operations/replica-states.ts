@@ -1,6 +1,6 @@
 import type { EtalonError } from '../../base/errors.js'
 import { askReplica } from '../../client/ask.js'
-import type { AddedBytes } from '../../node/monitoring/ledger-growth.js'
+import type { AddedBytes } from '../../node/api/index.js'
 import type { ReplicaStatus } from '../../replica/interface.js'
 import type { Releases } from '../../replica/status/releases.js'
 

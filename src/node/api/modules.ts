@@ -4,7 +4,6 @@ import type { Runtime } from '../../contracts/index.js'
 import type { Ledger, Logger } from '../../protocol/ports.js'
 import { REPLICA_CLIENT } from '../../protocol/types/index.js'
 import type { Replica, ReplicaContext } from '../../replica/index.js'
-import type { AddedBytes } from '../monitoring/ledger-growth.js'
 import type { HeightGate } from './height-gate.js'
 import { ProblemError } from './problems.js'
 import type { TlsFiles } from './tls-certificate.js'
@@ -29,6 +28,15 @@ export interface ApiModules {
   readonly added?: () => AddedBytes
   /** Calls back for every block that this replica has written, with the times of its phases. */
   readonly onWritten?: (listener: (times: BlockTimes) => void) => void
+}
+
+/** What each organization has added to the ledger: transactions, receipts and growth of the state. */
+export interface AddedBytes {
+  /** Height of the last block that was counted. */
+  readonly height: number
+  /** Blocks that were counted. Those of a snapshot or of an earlier release are not among them. */
+  readonly blocks: number
+  readonly bytes: Readonly<Record<string, number>>
 }
 
 /** When a block reached each phase in this replica, by a monotonic clock, ms. */

@@ -1,24 +1,20 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import Type, { type Static } from 'typebox'
+import Type from 'typebox'
 import { Value } from 'typebox/value'
 import type { Logger } from '../../protocol/ports.js'
 import type { ReplicaEvent } from '../../replica/index.js'
+import type { AddedBytes } from '../api/index.js'
 import { replaceFile } from '../files/replace-file.js'
 
 /** Interval at which the sums are saved while blocks are written, ms. A crash loses the blocks since then. */
 const SAVE_MS = 60_000
 
 const Sums = Type.Object({
-  /** Height of the last block that was counted. */
   height: Type.Integer(),
-  /** Blocks that were counted. Those of a snapshot or of an earlier release are not among them. */
   blocks: Type.Integer(),
   bytes: Type.Record(Type.String(), Type.Integer()),
 })
-
-/** The bytes that each organization has added to the ledger: transactions, receipts and growth of the state. */
-export type AddedBytes = Static<typeof Sums>
 
 /** Sums what organizations add, and keeps the sums in a note in the data folder. Nothing but reports depends on it. */
 export class LedgerGrowth {
