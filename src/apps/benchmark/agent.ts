@@ -22,9 +22,15 @@ import { Load, type Workload } from './load.js'
 import type { LoadResult } from './measurement.js'
 import { ownWorkload, readWorkload } from './own-workload.js'
 import { processUsage } from './process-usage.js'
-import type { Settings } from './results.js'
 import { VerifyProbe } from './verify-probe.js'
-import { fleetWorkload, ORDERING_CONTRACT, randomText, type Senders, textWorkload } from './workloads.js'
+import {
+  fleetWorkload,
+  ORDERING_CONTRACT,
+  randomText,
+  type Senders,
+  textWorkload,
+  type WorkloadName,
+} from './workloads.js'
 
 export interface Machine {
   readonly etalon: string
@@ -54,7 +60,7 @@ export interface LoadOrder {
   readonly genesis: string
   readonly replicas: readonly { readonly organization: string; readonly url: string; readonly token: string }[]
   readonly auth: Senders['auth']
-  readonly workload: Settings['workload']
+  readonly workload: WorkloadName
   readonly modulePath: string | undefined
   /** Number of this generator, and of its first client in a closed loop. */
   readonly generator: number

@@ -2,7 +2,7 @@ import type { Machine, Usage } from './agent.js'
 import { type CostSample, costFall } from './cost.js'
 import { Latencies } from './latencies.js'
 import type { LoadResult } from './measurement.js'
-import type { Senders, WORKLOADS } from './workloads.js'
+import type { Senders, WorkloadName } from './workloads.js'
 
 /** What one run measures. docs/how-to/benchmark.md explains the fields, which are columns of results.csv. */
 export interface Settings {
@@ -10,7 +10,7 @@ export interface Settings {
   /** An open loop has a rate, and a closed loop has clients. */
   readonly rate: number | null
   readonly clients: number | null
-  readonly workload: (typeof WORKLOADS)[number] | 'module'
+  readonly workload: WorkloadName
   readonly auth: Senders['auth']
   /** Readings have meters instead of a payload. */
   readonly payloadBytes: number | null

@@ -14,6 +14,9 @@ import type { Next, Step, Workload } from './load.js'
 
 export const WORKLOADS = ['order', 'log', 'readings'] as const
 
+/** One of those, or the user's own. */
+export type WorkloadName = (typeof WORKLOADS)[number] | 'module'
+
 /** The module of the contract that the workload `order` calls. The path is the same from the bundle. */
 export const ORDERING_CONTRACT = fileURLToPath(compiledFile('src/apps/benchmark/ordering-contract.js'))
 
