@@ -45,6 +45,10 @@ it('retires more members than one call can name, also while a replica is away, a
   })
   expect((await Promise.all(enrolments)).filter(({ code }) => code !== '')).toEqual([])
   await network.stop(3)
+  // The first listing of each replica fails, which must only delay the takeover.
+  const listings = [0, 1, 2].map((id) =>
+    vi.spyOn(network.get(id).ledger, 'list').mockRejectedValueOnce(new Error('replaced')),
+  )
 
   const signer = testSigner('new admin')
   const admin = { name: 'new-admin', keyType: signer.keyType, publicKey: signer.publicKey }
@@ -56,6 +60,7 @@ it('retires more members than one call can name, also while a replica is away, a
   await network.written([0, 1, 2])
   await until(() => releases().takeovers.length === 0, 'the new admin takes over')
 
+  for (const listing of listings) listing.mockRestore()
   await network.written([0, 1, 2])
   const { ledger } = network.get(1)
   const members = (await ledger.list('identity/members/org3/', 1_000)).map(({ value }) =>

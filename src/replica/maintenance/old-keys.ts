@@ -53,7 +53,10 @@ export class OldKeys {
     )
     if (due === undefined || this.#isRetiring || cores.signer === undefined) return
     this.#isRetiring = true
-    await this.#retire(due)
+    // A listing can fail while the ledger is replaced by a snapshot, or closed. The next check begins again.
+    await this.#retire(due).catch((error: unknown) =>
+      logger.warn({ organization: due.organization, problem: String(error) }, 'the old keys could not be listed'),
+    )
     this.#isRetiring = false
   }
 
