@@ -254,7 +254,7 @@ const org = (id: number, ...args: string[]) => asAdmin(id, 'org', ...args)
 async function proposeVersion(): Promise<string> {
   const proposed = await org(1, 'propose', 'contract', 'logbook', '99.0.0', '--from', '0')
   const [, proposal = ''] = /^proposal (\d+):/.exec(proposed.stdout) ?? []
-  const warning = `logbook 99.0.0, which proposal ${proposal} would run from height 0 on, is missing at utility (${old})`
+  const warning = `logbook 99.0.0, which proposal ${proposal} would run as soon as possible, is missing at utility (${old})`
   await until(async () => (await status(1)).missingVersions?.length === 1, 'the warning')
   const shown = await spawned(['status', '--url', processes.url(1), '--url', processes.url(3)])
   expect(shown.stdout).toContain(warning)

@@ -57,7 +57,8 @@ it('reaches a far switch of governance, cancels a switch, and replaces a lost ad
   expect(await run('etalon org propose contract governance 2.4.0 --key nmi/admin.key.json')).toContain(
     '`etalon org advance 100` reaches that height',
   )
-  await follow([advance, ...steps, ...stepsUnder('rotate-keys.md', 'Lost or stolen admin keys')])
+  const keySteps = ['Member keys', 'Lost or stolen admin keys'].flatMap((it) => stepsUnder('rotate-keys.md', it))
+  await follow([advance, ...steps, ...keySteps])
   await run('etalon keys member --organization utility --name clerk --out clerk.key.json --public clerk.json')
   const enrolment = 'etalon org enroll clerk --public clerk.json --kind operator --key utility/new-admin.key.json'
   expect(await run(enrolment)).toMatch(/outcome +done/)
