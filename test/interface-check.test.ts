@@ -208,9 +208,9 @@ const CHANGES_OF_0_4: Readonly<Record<string, Plant>> = {
     'answers etalon fuel survey: has lost .detectable=object',
   ],
   'a lost column of a benchmark': [
-    'apps/benchmark/results.js',
-    'tps: round(',
-    'perSecond: round(',
+    'apps/benchmark/result-folder.js',
+    'repetition tps ',
+    'repetition perSecond ',
     'answers results.csv of etalon bench run: has lost column16=tps',
   ],
   "a lost operation in the gateway's OpenAPI": [
