@@ -6,7 +6,7 @@ import threading
 
 import pytest
 from client_support import raises
-from test_connections import server  # noqa: F401
+from test_connections import server  # noqa: F401 (a fixture, so the tests' arguments repeat its name: F811)
 
 from etalon import AsyncClient, Client, _names
 

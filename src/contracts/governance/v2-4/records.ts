@@ -39,5 +39,8 @@ export type Takeover = {
 
 export const takeovers = cell<readonly Takeover[]>('takeovers', [])
 
-/** Members that one call of `retireKeys` names. */
+/**
+ * Members that one call of `governance.retireKeys` retires.
+ * @limit members: The replicas make further calls.
+ */
 export const RETIRED_PER_CALL_MAX = 100
