@@ -1,3 +1,6 @@
+import { fromUtf8 } from '../../base/bytes.js'
+import { LIMITS } from '../types/index.js'
+
 /** Types of fields by their encoding. Strings are bytes here. */
 type FieldType = 'uint32' | 'uint64' | 'fixed32' | 'bytes'
 
@@ -12,50 +15,135 @@ const VALUE_BITS = 0x7f
 const UINT64_LENGTH = 8
 const SIZE_LENGTH = 4
 
-/**
- * Returns whether a message is in the only encoding that `encodeWire` returns: its fields are known and ascend, none of
- * them is a default, and its numbers are minimal. To encode the decoded message again and to compare the bytes gives
- * the same answer, but costs five times as much.
- */
-export function isExact(layout: Layout, bytes: Uint8Array): boolean {
-  let field = 0
-  let at = 0
-  while (at < bytes.length) {
-    const tag = bytes[at] as number
-    const type = layout[(tag >> 3) - 1]
-    if (type === undefined || tag >> 3 <= field || (tag & 7) !== WIRE_TYPES[type]) return false
-    field = tag >> 3
-    const end = fieldEnd(type, bytes, at + 1)
-    if (end === undefined) return false
-    at = end
-  }
-  return at === bytes.length
-}
+const EMPTY = new Uint8Array(0)
 
-/** Returns the end of the value of a field, or `undefined` if it has another encoding. */
-function fieldEnd(type: FieldType, bytes: Uint8Array, at: number): number | undefined {
-  if (type === 'fixed32') return isZero32(bytes, at) ? undefined : at + 4
-  const end = numberEnd(bytes, at)
-  if (end === undefined) return undefined
-  const length = end - at
-  if (type === 'bytes') return length <= SIZE_LENGTH ? end + numberAt(bytes, at, end) : undefined
-  const fits =
-    type === 'uint64' ? length <= UINT64_LENGTH : length < 5 || (length === 5 && (bytes[end - 1] as number) < 16)
-  return fits ? end : undefined
+/**
+ * Reads messages that have only one encoding, so that nobody can change the bytes of a message that somebody else signed.
+ * It notes the offsets of the fields, and builds only the values that are asked for. One reader serves many messages in turn.
+ */
+export class ExactReader {
+  readonly #layout: Layout
+  readonly #wireTypes: readonly number[]
+  /** Where the value of each field starts and ends, by its number. Both are equal if the field is absent. */
+  readonly #starts: number[]
+  readonly #ends: number[]
+  #bytes: Uint8Array = EMPTY
+
+  constructor(layout: Layout) {
+    this.#layout = layout
+    this.#wireTypes = layout.map((type) => WIRE_TYPES[type])
+    this.#starts = [0, ...layout.map(() => 0)]
+    this.#ends = [...this.#starts]
+  }
+
+  /**
+   * Turns to a message. Returns whether it is in the encoding that `encodeWire` returns: its fields are known and ascend,
+   * none of them is a default, and its numbers are minimal.
+   */
+  read(bytes: Uint8Array): boolean {
+    this.#bytes = bytes
+    const { length } = bytes
+    let at = 0
+    for (let field = 1; field <= this.#layout.length; field++) {
+      const tag = (field << 3) | (this.#wireTypes[field - 1] as number)
+      if (at < length && bytes[at] === tag) {
+        const isExact = this.#locate(field, at + 1)
+        if (!isExact) return false
+        at = this.#ends[field] as number
+      } else this.#note(field, 0, 0)
+    }
+    return at === length
+  }
+
+  /** Notes the value of a field that begins at a position. Returns false if it has another encoding. */
+  #locate(field: number, at: number): boolean {
+    const bytes = this.#bytes
+    const type = this.#layout[field - 1]
+    if (type === 'fixed32') {
+      this.#note(field, at, at + 4)
+      return this.fixed32(field) !== 0
+    }
+    const end = numberEnd(bytes, at)
+    if (end === undefined) return false
+    const length = end - at
+    if (type === 'bytes') {
+      if (length > SIZE_LENGTH) return false
+      this.#note(field, end, end + numberAt(bytes, at, end))
+      return true
+    }
+    this.#note(field, at, end)
+    return type === 'uint64' ? length <= UINT64_LENGTH : length < 5 || (length === 5 && (bytes[end - 1] as number) < 16)
+  }
+
+  #note(field: number, start: number, end: number): void {
+    this.#starts[field] = start
+    this.#ends[field] = end
+  }
+
+  /** Returns the number of bytes of a field. */
+  length(field: number): number {
+    return (this.#ends[field] as number) - (this.#starts[field] as number)
+  }
+
+  /** Returns a varint. One above 2^53 is rounded. */
+  number(field: number): number {
+    return numberAt(this.#bytes, this.#starts[field] as number, this.#ends[field] as number)
+  }
+
+  fixed32(field: number): number {
+    const start = this.#starts[field] as number
+    let value = 0
+    for (let at = (this.#ends[field] as number) - 1; at >= start; at--) value = (value << 8) | (this.#bytes[at] ?? 0)
+    return value >>> 0
+  }
+
+  /** Returns a view of the message. */
+  bytes(field: number): Uint8Array {
+    return this.length(field) === 0 ? EMPTY : this.#bytes.subarray(this.#starts[field], this.#ends[field])
+  }
+
+  /** Returns a string, or `undefined` if it is not UTF-8. */
+  text(field: number): string | undefined {
+    return textAt(this.#bytes, this.#starts[field] as number, this.#ends[field] as number)
+  }
 }
 
 /** Returns the end of a minimal varint other than zero. An overlong one ends with a zero byte, as zero itself does. */
 function numberEnd(bytes: Uint8Array, start: number): number | undefined {
   let at = start
-  while ((bytes[at] as number) > VALUE_BITS) at += 1
+  while (at < bytes.length && (bytes[at] as number) > VALUE_BITS) at += 1
   return at >= bytes.length || bytes[at] === 0 ? undefined : at + 1
 }
 
 function numberAt(bytes: Uint8Array, start: number, end: number): number {
   let value = 0
-  for (let at = end - 1; at >= start; at--) value = (value << 7) | ((bytes[at] as number) & VALUE_BITS)
+  for (let at = end - 1; at >= start; at--) value = value * (VALUE_BITS + 1) + ((bytes[at] as number) & VALUE_BITS)
   return value
 }
 
-const isZero32 = (bytes: Uint8Array, at: number): boolean =>
-  bytes[at] === 0 && bytes[at + 1] === 0 && bytes[at + 2] === 0 && bytes[at + 3] === 0
+/** Recently read names, by a hash of their bytes. A collision only replaces a name. */
+const names = new Array<string>(1_024).fill('')
+
+/**
+ * Returns the same string for a name that was read before. Transactions repeat a few organizations, contracts and
+ * methods, and a new string must be built, hashed for its first lookup, and collected.
+ */
+function textAt(bytes: Uint8Array, start: number, end: number): string | undefined {
+  if (end - start > LIMITS.nameLengthMax) return fromUtf8(bytes.subarray(start, end))
+  let slot = 0
+  for (let at = start; at < end; at++) slot = (slot * 31 + (bytes[at] as number)) & (names.length - 1)
+  const known = names[slot] as string
+  if (isAsciiOf(known, bytes, start, end)) return known
+  const name = fromUtf8(bytes.subarray(start, end))
+  if (name !== undefined) names[slot] = name
+  return name
+}
+
+function isAsciiOf(name: string, bytes: Uint8Array, start: number, end: number): boolean {
+  if (name.length !== end - start) return false
+  for (let i = 0; i < name.length; i++) {
+    const code = name.charCodeAt(i)
+    if (code > 0x7f || code !== bytes[start + i]) return false
+  }
+  return true
+}

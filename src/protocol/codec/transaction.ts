@@ -7,9 +7,9 @@ import {
   LIMITS,
   type Transaction,
 } from '../types/index.js'
-import type { Layout } from './exact.js'
+import { ExactReader, type Layout } from './exact.js'
 import { batchDigest, isCount, type Sha256, transactionId } from './statements.js'
-import { decodeExact, decodeWire, encodeWire, unpinned, wire } from './wire.js'
+import { decodeWire, encodeWire, unpinned, wire } from './wire.js'
 
 /** The properties of the network that decoding needs. */
 export interface CodecContext {
@@ -43,18 +43,37 @@ export interface TransactionFields {
 
 const KEY_TYPES: Readonly<Record<KeyType, number>> = { ed25519: 1, p256: 2 }
 const KEY_LENGTHS: Readonly<Record<KeyType, number>> = { ed25519: 32, p256: 33 }
-/** Fields of the messages in etalon.proto, in order. */
-const BATCH: Layout = ['bytes', 'uint32', 'bytes']
-const TRANSACTION: Layout = ['bytes', 'bytes']
+/** The fields of the messages in etalon.proto: their types in order, and their numbers. */
 export const TRANSACTION_BODY: Layout = [
   ...(['fixed32', 'bytes', 'bytes', 'uint32', 'bytes'] as const),
   ...(['bytes', 'bytes', 'bytes', 'uint64', 'bytes'] as const),
 ]
+const BODY = {
+  network: 1,
+  organization: 2,
+  client: 3,
+  keyType: 4,
+  publicKey: 5,
+  contract: 6,
+  method: 7,
+  args: 8,
+  validUntilMs: 9,
+  nonce: 10,
+} as const
+const TRANSACTION = { body: 1, signature: 2 } as const
+const BATCH = { body: 1, view: 2, signature: 3 } as const
+
+const bodyReader = new ExactReader(TRANSACTION_BODY)
+const transactionReader = new ExactReader(['bytes', 'bytes'])
+const batchReader = new ExactReader(['bytes', 'uint32', 'bytes'])
+
 const NAME = /^[a-z0-9][a-z0-9._-]*$/
 
 /** First four bytes of the network id, which every transaction carries. */
 export function networkPrefix(networkId: Uint8Array): number {
-  return new DataView(networkId.buffer, networkId.byteOffset).getUint32(0)
+  let prefix = 0
+  for (let i = 0; i < 4; i++) prefix = (prefix << 8) | (networkId[i] as number)
+  return prefix >>> 0
 }
 
 export function encodeTransactionBody(networkId: Uint8Array, fields: TransactionFields): Uint8Array {
@@ -93,49 +112,59 @@ export function oversized({ length }: Uint8Array): Refused<'transaction/too-larg
 export function decodeTransaction(context: CodecContext, bytes: Uint8Array): Transaction | Refused<TransactionCode> {
   const oversize = oversized(bytes)
   if (oversize !== undefined) return oversize
-  const envelope = decodeExact(wire.Transaction, TRANSACTION, bytes)
-  const body = envelope === undefined ? undefined : decodeExact(wire.TransactionBody, TRANSACTION_BODY, envelope.body)
-  if (envelope === undefined || body === undefined)
-    return refuse('transaction/malformed', 'not a protobuf message in its only encoding; encode it with the SDK')
-  if (body.network !== networkPrefix(context.networkId)) {
+  if (!transactionReader.read(bytes)) return inexact()
+  const body = transactionReader.bytes(TRANSACTION.body)
+  if (!bodyReader.read(body)) return inexact()
+  const organization = bodyReader.text(BODY.organization)
+  const client = bodyReader.text(BODY.client)
+  const contract = bodyReader.text(BODY.contract)
+  const method = bodyReader.text(BODY.method)
+  if (organization === undefined || client === undefined || contract === undefined || method === undefined)
+    return inexact()
+  if (bodyReader.fixed32(BODY.network) !== networkPrefix(context.networkId)) {
     return refuse('transaction/wrong-network', 'made for another network: check the genesis file of the client')
   }
-  const authentication = readAuthentication(body, envelope.signature)
+  const signature = transactionReader.bytes(TRANSACTION.signature)
+  const authentication = authenticationOf(
+    bodyReader.number(BODY.keyType),
+    bodyReader.bytes(BODY.publicKey),
+    client,
+    signature,
+  )
   if ('refused' in authentication) return authentication
-  const problem = fieldProblem(body)
-  if (problem !== undefined) return refuse('transaction/malformed', problem)
-  return {
-    id: toHex(transactionId(context.sha256, context.networkId, envelope.body)),
-    organization: body.organization,
-    authentication,
-    contract: body.contract,
-    method: body.method,
-    args: body.args,
-    validUntilMs: body.validUntilMs,
-    bytes,
-    signature: envelope.signature,
-  }
+  const args = bodyReader.bytes(BODY.args)
+  const validUntilMs = bodyReader.number(BODY.validUntilMs)
+  const nonceLength = bodyReader.length(BODY.nonce)
+  const id = toHex(transactionId(context.sha256, context.networkId, body))
+  const transaction = { id, organization, authentication, contract, method, args, validUntilMs, bytes, signature }
+  const problem = fieldProblem(transaction, nonceLength)
+  return problem === undefined ? transaction : refuse('transaction/malformed', problem)
 }
 
-function readAuthentication(
-  body: wire.TransactionBody,
+const inexact = (): Refused<TransactionCode> =>
+  refuse('transaction/malformed', 'not a protobuf message in its only encoding; encode it with the SDK')
+
+function authenticationOf(
+  keyNumber: number,
+  publicKey: Uint8Array,
+  client: string,
   signature: Uint8Array,
 ): Authentication | Refused<TransactionCode> {
-  if (body.keyType === 0) {
-    if (signature.length !== 0 || body.publicKey.length !== 0) {
+  if (keyNumber === 0) {
+    if (signature.length !== 0 || publicKey.length !== 0) {
       return refuse('transaction/malformed', 'a vouched transaction carries neither key nor signature')
     }
-    if (!isName(body.client)) return refuse('transaction/malformed', nameProblem('client', body.client))
-    return { mode: 'vouched', client: body.client }
+    if (!isName(client)) return refuse('transaction/malformed', nameProblem('client', client))
+    return { mode: 'vouched', client }
   }
-  const keyType = body.keyType === 1 ? 'ed25519' : body.keyType === 2 ? 'p256' : undefined
-  if (keyType === undefined) return refuse('transaction/malformed', `key type ${body.keyType} is not known`)
-  if (body.publicKey.length !== KEY_LENGTHS[keyType]) {
+  const keyType = keyNumber === 1 ? 'ed25519' : keyNumber === 2 ? 'p256' : undefined
+  if (keyType === undefined) return refuse('transaction/malformed', `key type ${keyNumber} is not known`)
+  if (publicKey.length !== KEY_LENGTHS[keyType]) {
     return refuse('transaction/malformed', `a public key of type ${keyType} has ${KEY_LENGTHS[keyType]} bytes`)
   }
   if (signature.length !== 64) return refuse('transaction/bad-signature', 'a signature has 64 bytes')
-  if (body.client !== '') return refuse('transaction/malformed', 'a signed transaction names no client')
-  return { mode: 'signed', keyType, publicKey: toHex(body.publicKey) }
+  if (client !== '') return refuse('transaction/malformed', 'a signed transaction names no client')
+  return { mode: 'signed', keyType, publicKey: toHex(publicKey) }
 }
 
 /** Names are short and plain, so that they can be part of state keys and addresses. */
@@ -146,13 +175,14 @@ function nameProblem(field: string, { length }: string): string {
   return `${field}: the name has ${length} characters, and the limit is ${LIMITS.nameLengthMax}`
 }
 
-function fieldProblem(body: wire.TransactionBody): string | undefined {
-  if (!isName(body.organization)) return nameProblem('organization', body.organization)
-  if (!isName(body.contract)) return nameProblem('contract', body.contract)
-  if (body.method.length === 0 || body.method.length > LIMITS.nameLengthMax) return nameProblem('method', body.method)
-  if (body.args.length > LIMITS.argsBytesMax) return excess('the arguments have', body.args.length, LIMITS.argsBytesMax)
-  if (!isCount(body.validUntilMs)) return 'validUntilMs: not a time in ms'
-  if (body.nonce.length < LIMITS.nonceBytesMin || body.nonce.length > LIMITS.nonceBytesMax) {
+function fieldProblem(transaction: Transaction, nonceLength: number): string | undefined {
+  const { organization, contract, method, args, validUntilMs } = transaction
+  if (!isName(organization)) return nameProblem('organization', organization)
+  if (!isName(contract)) return nameProblem('contract', contract)
+  if (method.length === 0 || method.length > LIMITS.nameLengthMax) return nameProblem('method', method)
+  if (args.length > LIMITS.argsBytesMax) return excess('the arguments have', args.length, LIMITS.argsBytesMax)
+  if (!isCount(validUntilMs)) return 'validUntilMs: not a time in ms'
+  if (nonceLength < LIMITS.nonceBytesMin || nonceLength > LIMITS.nonceBytesMax) {
     return `nonce: ${LIMITS.nonceBytesMin} to ${LIMITS.nonceBytesMax} bytes`
   }
   return undefined
@@ -182,12 +212,14 @@ export function decodeBatch(context: CodecContext, encoded: Uint8Array): Carried
   if (encoded.length > LIMITS.batchBytesMax) return refuse('batch/too-large', `${encoded.length} bytes`)
   const bytes = unpinned(encoded)
   // The digest covers only the body. Voters must still agree on the size of the batch (rule N1).
-  const envelope = decodeExact(wire.Batch, BATCH, bytes)
-  const body = envelope === undefined ? undefined : decodeWire(wire.BatchBody, envelope.body)
-  if (envelope === undefined || body === undefined) return refuse('batch/malformed', 'not a valid protobuf message')
+  const signed = batchReader.read(bytes) ? batchReader.bytes(BATCH.body) : undefined
+  const body = signed && decodeWire(wire.BatchBody, signed)
+  if (signed === undefined || body === undefined) return refuse('batch/malformed', 'not a valid protobuf message')
+  const view = batchReader.number(BATCH.view)
+  const signature = batchReader.bytes(BATCH.signature)
   const { lane, incarnation, number } = body
   if (!isCount(incarnation) || !isCount(number) || number === 0) return refuse('batch/malformed', 'place in the lane')
-  if (envelope.signature.length !== 64) return refuse('batch/malformed', 'signature')
+  if (signature.length !== 64) return refuse('batch/malformed', 'signature')
   const { length } = body.transactions
   if (length === 0 || length > LIMITS.batchTransactionsMax) {
     return refuse('batch/malformed', `${length} transactions; 1 to ${LIMITS.batchTransactionsMax}`)
@@ -198,10 +230,6 @@ export function decodeBatch(context: CodecContext, encoded: Uint8Array): Carried
     if ('refused' in transaction) return transaction
     transactions.push(transaction)
   }
-  const digest = batchDigest(context.sha256, context.networkId, envelope.body)
-  return {
-    batch: { digest, lane, incarnation, number, transactions, bytes },
-    view: envelope.view,
-    signature: envelope.signature,
-  }
+  const digest = batchDigest(context.sha256, context.networkId, signed)
+  return { batch: { digest, lane, incarnation, number, transactions, bytes }, view, signature }
 }

@@ -1,8 +1,6 @@
 import './protobuf.js'
 import protobuf from 'protobufjs/minimal.js'
-import { isExact, type Layout } from './exact.js'
 import { etalon } from './generated/wire.js'
-import { NameReader } from './name-reader.js'
 
 export { etalon as wire }
 
@@ -49,19 +47,6 @@ export function decodeWire<T>(
     reader.fieldsLeft = fieldsMax
     reader.tag = countedTag
     return type.decode(reader)
-  } catch {
-    return undefined
-  }
-}
-
-/**
- * Decodes a message that has only one encoding. Returns `undefined` if it has unknown or repeated fields, explicit
- * defaults, another order or overlong numbers. So nobody can change the bytes of a message that somebody else signed.
- */
-export const decodeExact = <T>(type: Decoder<T>, layout: Layout, bytes: Uint8Array): T | undefined => {
-  try {
-    // The layout bounds the number of fields, so the reader need not count them.
-    return isExact(layout, bytes) ? type.decode(new NameReader(bytes)) : undefined
   } catch {
     return undefined
   }

@@ -1,8 +1,9 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { concatBytes, equalBytes } from '../../../src/base/bytes.js'
+import { ExactReader } from '../../../src/protocol/codec/exact.js'
 import { decodeTransaction, TRANSACTION_BODY } from '../../../src/protocol/codec/transaction.js'
-import { decodeExact, decodeWire, encodeWire, wire } from '../../../src/protocol/codec/wire.js'
+import { decodeWire, encodeWire, wire } from '../../../src/protocol/codec/wire.js'
 import { cases } from '../../support/search.js'
 import { CONTEXT, encodedTransaction } from './samples.js'
 
@@ -66,8 +67,24 @@ function isReproduced(candidate: Uint8Array): boolean {
   return body !== undefined && equalBytes(encodeWire(wire.TransactionBody, body), candidate)
 }
 
-describe('decodeExact', () => {
-  it('accepts exactly the messages that encoding reproduces', () => {
+const reader = new ExactReader(TRANSACTION_BODY)
+const plain = (value) => (value instanceof Uint8Array ? [...value] : value)
+
+function readExactly(candidate: Uint8Array) {
+  if (!reader.read(candidate)) return undefined
+  const kinds = ['fixed32', 'text', 'text', 'number', 'bytes', 'text', 'text', 'bytes', 'number', 'bytes'] as const
+  const values = kinds.map((kind, i) => plain(reader[kind](i + 1)))
+  return values.includes(undefined) ? undefined : values
+}
+
+function readByProtobuf(candidate: Uint8Array) {
+  const body = decodeWire(wire.TransactionBody, candidate)
+  const names = 'network organization client keyType publicKey contract method args validUntilMs nonce'.split(' ')
+  return names.map((name) => plain(body[name]))
+}
+
+describe('ExactReader', () => {
+  it('accepts exactly the messages that encoding reproduces, and reads the same values', () => {
     const property = fc.property(bodies, mutations, (body, changes) => {
       let changed = body
       for (const { at, removed, inserted } of changes) {
@@ -77,7 +94,7 @@ describe('decodeExact', () => {
       const { validUntilMs = 0 } = decodeWire(wire.TransactionBody, changed) ?? {}
       // No time is so large, and a number may not hold it exactly. Such transactions are refused in any case.
       if (!Number.isSafeInteger(validUntilMs)) return
-      expect(decodeExact(wire.TransactionBody, TRANSACTION_BODY, changed) !== undefined).toBe(isReproduced(changed))
+      expect(readExactly(changed)).toEqual(isReproduced(changed) ? readByProtobuf(changed) : undefined)
     })
     fc.assert(property, cases(20_000))
   })

@@ -2,28 +2,31 @@ import fc from 'fast-check'
 import protobuf from 'protobufjs/minimal.js'
 import { describe, expect, it } from 'vitest'
 import { utf8 } from '../../../src/base/bytes.js'
-import { NameReader } from '../../../src/protocol/codec/name-reader.js'
+import { ExactReader } from '../../../src/protocol/codec/exact.js'
 import { cases } from '../../support/search.js'
 
-function read(reader: protobuf.Reader, end: number): string {
-  reader.len = end
+const reader = new ExactReader(['bytes'])
+
+function readByProtobuf(message: Uint8Array): string | undefined {
   try {
-    return `${reader.stringVerify()} up to ${reader.pos}`
+    return message.length === 0 ? '' : new protobuf.Reader(message).skip(1).stringVerify()
   } catch {
-    return 'malformed'
+    return undefined
   }
 }
 
 /** Replicas have read different names before, and must still decode the same. */
 function expectSame(text: Uint8Array, missing = 0): void {
-  const field = protobuf.Writer.create().bytes(text).finish()
-  const end = field.length - missing
-  expect(read(new NameReader(field), end)).toBe(read(new protobuf.Reader(field), end))
+  const whole = text.length === 0 ? text : protobuf.Writer.create().uint32(10).bytes(text).finish()
+  const message = whole.subarray(0, whole.length - missing)
+  expect(reader.read(message) ? reader.text(1) : undefined).toBe(readByProtobuf(message))
 }
 
-describe('NameReader', () => {
+describe('the strings of ExactReader', () => {
   it('agrees with the plain reader on new, repeated and truncated strings', () => {
-    const texts = fc.oneof(fc.string({ maxLength: 140, size: 'max' }), fc.string({ unit: 'binary' })).map(utf8)
+    const texts = fc
+      .oneof(fc.string({ maxLength: 140, size: 'max' }), fc.string({ unit: 'binary' }), fc.constant('\ufeffname'))
+      .map(utf8)
     const property = fc.property(fc.oneof(texts, fc.uint8Array()), (text) => {
       for (const missing of [0, 0, 1]) expectSame(text, missing)
     })
