@@ -75,6 +75,11 @@ export function concatBytes(...parts: readonly Uint8Array[]): Uint8Array {
   return out
 }
 
+/** Copies a few bytes. For them, a loop is faster than a view of the source. */
+export function copyFew(source: Uint8Array, from: number, length: number, target: Uint8Array, at: number): void {
+  for (let i = 0; i < length; i++) target[at + i] = source[from + i] as number
+}
+
 export function equalBytes(a: Uint8Array, b: Uint8Array): boolean {
   if (a.length !== b.length) return false
   for (let i = 0; i < a.length; i++) if (a[i] !== b[i]) return false

@@ -1,20 +1,50 @@
+import { toHex } from '../bytes.js'
 import type { CryptoSuite } from './suite.js'
+
+/** A hash function may also offer its result as text, which is cheaper than a new array. */
+export type Sha256 = CryptoSuite['sha256'] & {
+  readonly asText?: (data: Uint8Array, encoding: 'hex' | 'binary') => string
+}
+
+export const HASH_LENGTH = 32
 
 /** Enough for a transaction or a receipt. Longer input gets memory of its own. */
 const SHARED_LENGTH = 68 * 1024
 
 /** Shared by all calls, because an allocation outside the heap costs more than the hash of a small input. */
 const shared = new Uint8Array(SHARED_LENGTH)
+/** The beginnings of `shared` by their length, for inputs so short that a new view is a part of their cost. */
+const views = new Array<Uint8Array | undefined>(2_048).fill(undefined)
 
-/** Returns the hash of the concatenation of the parts. */
-export function hashParts(sha256: CryptoSuite['sha256'], ...parts: readonly Uint8Array[]): Uint8Array {
+function inputOf(length: number): Uint8Array {
+  if (length > SHARED_LENGTH) return new Uint8Array(length)
+  if (length >= views.length) return shared.subarray(0, length)
+  views[length] ??= shared.subarray(0, length)
+  return views[length]
+}
+
+/** Returns the concatenation of the parts. The next call overwrites it. */
+export function joined(...parts: readonly Uint8Array[]): Uint8Array {
   let length = 0
   for (const part of parts) length += part.length
-  const input = length <= SHARED_LENGTH ? shared : new Uint8Array(length)
+  const input = inputOf(length)
   let at = 0
   for (const part of parts) {
     input.set(part, at)
     at += part.length
   }
-  return sha256(input.subarray(0, length))
+  return input
+}
+
+/** Returns the hash of the concatenation of the parts. */
+export const hashParts = (sha256: Sha256, ...parts: readonly Uint8Array[]): Uint8Array => sha256(joined(...parts))
+
+/** Returns a hash in hexadecimal. */
+export const hashHex = (sha256: Sha256, data: Uint8Array): string => sha256.asText?.(data, 'hex') ?? toHex(sha256(data))
+
+/** Writes a hash at a position of the target. */
+export function hashInto(sha256: Sha256, data: Uint8Array, target: Uint8Array, at: number): void {
+  const text = sha256.asText?.(data, 'binary')
+  if (text === undefined) target.set(sha256(data), at)
+  else for (let i = 0; i < HASH_LENGTH; i++) target[at + i] = text.charCodeAt(i)
 }

@@ -1,10 +1,9 @@
-import { hashParts } from './hash-parts.js'
-import type { CryptoSuite } from './suite.js'
-
-type Sha256 = CryptoSuite['sha256']
+import { copyFew } from '../bytes.js'
+import { HASH_LENGTH, hashInto, hashParts, joined, type Sha256 } from './hash-parts.js'
 
 const EMPTY = new Uint8Array(0)
 const LEAF = Uint8Array.of(0)
+const NODE_TAG = 1
 /** Positions are shifted as 32-bit integers, which bounds the size. */
 const LEAVES_MAX = 0x7fff_ffff
 
@@ -15,58 +14,82 @@ export function leafHash(sha256: Sha256, data: Uint8Array): Uint8Array {
 
 /** RFC 6962 section 2.1: node hash, SHA-256(0x01 || left || right). */
 function nodeHash(sha256: Sha256, scratch: Uint8Array, left: Uint8Array, right: Uint8Array): Uint8Array {
-  scratch[0] = 1
+  scratch[0] = NODE_TAG
   scratch.set(left, 1)
   scratch.set(right, 33)
   return sha256(scratch)
 }
 
+/** The input of the hash of an inner node. */
+const pair = new Uint8Array(1 + 2 * HASH_LENGTH).fill(NODE_TAG)
+
+const widthAbove = (width: number): number => (width + 1) >> 1
+const nodeCount = (width: number): number => (width <= 1 ? width : width + nodeCount(widthAbove(width)))
+
 /**
- * A Merkle tree of RFC 6962 over leaf hashes, stored by level so that audit paths are look-ups. The last node of an odd
- * level moves up unchanged, which yields the same tree as the recursive definition in the RFC.
+ * A Merkle tree of RFC 6962 over leaf hashes, stored level after level so that audit paths are look-ups. The last node of
+ * an odd level moves up unchanged, which yields the same tree as the recursive definition in the RFC.
  * @example
  * const tree = MerkleTree.ofData(sha256, receipts)
  * const path = tree.path(3)
  */
 export class MerkleTree {
-  readonly #levels: readonly (readonly Uint8Array[])[]
+  readonly #leafCount: number
+  readonly #nodes: Uint8Array
+  /** Views of the nodes that paths have named. Neighbouring leaves share most of them. */
+  #views: (Uint8Array | undefined)[] | undefined
   /** 32 bytes. The root of an empty tree is SHA-256 of the empty string. */
   readonly root: Uint8Array
 
-  constructor(sha256: Sha256, leafHashes: readonly Uint8Array[]) {
-    const scratch = new Uint8Array(65)
-    const levels: (readonly Uint8Array[])[] = [leafHashes]
-    let level = leafHashes
-    while (level.length > 1) {
-      const above: Uint8Array[] = []
-      for (let i = 0; i + 1 < level.length; i += 2) {
-        above.push(nodeHash(sha256, scratch, level[i] as Uint8Array, level[i + 1] as Uint8Array))
+  /** @param putLeaf writes the hash of an item. By default, the items are the hashes, with 32 bytes each. */
+  constructor(
+    sha256: Sha256,
+    leafHashes: readonly Uint8Array[],
+    putLeaf = (item: Uint8Array, nodes: Uint8Array, at: number): void => nodes.set(item, at),
+  ) {
+    const { length } = leafHashes
+    const nodes = new Uint8Array(nodeCount(length) * HASH_LENGTH)
+    for (let i = 0; i < length; i++) putLeaf(leafHashes[i] as Uint8Array, nodes, i * HASH_LENGTH)
+    let read = 0
+    let write = length * HASH_LENGTH
+    for (let width = length; width > 1; width = widthAbove(width)) {
+      for (let left = width; left > 0; left -= 2) {
+        if (left === 1) copyFew(nodes, read, HASH_LENGTH, nodes, write)
+        else {
+          copyFew(nodes, read, 2 * HASH_LENGTH, pair, 1)
+          hashInto(sha256, pair, nodes, write)
+        }
+        read += Math.min(left, 2) * HASH_LENGTH
+        write += HASH_LENGTH
       }
-      if (level.length % 2 === 1) above.push(level[level.length - 1] as Uint8Array)
-      levels.push(above)
-      level = above
     }
-    this.#levels = levels
-    this.root = level[0] ?? sha256(EMPTY)
+    this.#leafCount = length
+    this.#nodes = nodes
+    this.root = length === 0 ? sha256(EMPTY) : nodes.slice(-HASH_LENGTH)
   }
 
   static ofData(sha256: Sha256, data: readonly Uint8Array[]): MerkleTree {
-    return new MerkleTree(
-      sha256,
-      data.map((item) => leafHash(sha256, item)),
-    )
+    return new MerkleTree(sha256, data, (item, nodes, at) => hashInto(sha256, joined(LEAF, item), nodes, at))
   }
 
   /** Returns the audit path of a leaf, starting with its sibling. */
   path(index: number): Uint8Array[] {
     const path: Uint8Array[] = []
+    let levelStart = 0
     let at = index
-    for (const level of this.#levels) {
-      const sibling = level[at ^ 1]
-      if (sibling !== undefined) path.push(sibling)
+    for (let width = this.#leafCount; width > 1; width = widthAbove(width)) {
+      const sibling = at ^ 1
+      if (sibling < width) path.push(this.#node(levelStart + sibling))
+      levelStart += width
       at >>= 1
     }
     return path
+  }
+
+  #node(number: number): Uint8Array {
+    this.#views ??= new Array(this.#nodes.length / HASH_LENGTH)
+    this.#views[number] ??= this.#nodes.subarray(number * HASH_LENGTH, (number + 1) * HASH_LENGTH)
+    return this.#views[number]
   }
 }
 

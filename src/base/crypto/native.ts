@@ -1,10 +1,11 @@
-import { createHash, createPublicKey, hash, type KeyObject, verify } from 'node:crypto'
+import { createPublicKey, hash, type KeyObject, verify } from 'node:crypto'
 import { createRequire } from 'node:module'
 import type sodiumNative from 'sodium-native'
 import type { EcdsaCurve } from './curve-names.js'
 import { CURVES } from './curves.js'
 import { compactSignature, type EcdsaScheme, isPointForm } from './ecdsa.js'
 import { passesGate } from './ed25519-gate.js'
+import { HASH_LENGTH, hashInto } from './hash-parts.js'
 import { KeyCache } from './key-cache.js'
 import { type GoodSignature, goodSignature } from './known-answers.js'
 import { nobleSuite } from './noble.js'
@@ -13,8 +14,6 @@ import type { CryptoSuite } from './suite.js'
 
 type SodiumNative = typeof sodiumNative
 
-/** Longest input that is hashed in one call, without a `Hash` object. */
-const SMALL_HASH_BYTES_MAX = 1_024
 /** Memory for imported keys in each thread, about 24,000. */
 const KEY_CACHE_BYTES_MAX = 64 * 1024 * 1024
 /** Memory of an imported key with its name, most of it in OpenSSL. */
@@ -96,17 +95,13 @@ export function verifyEd25519OpenSsl(publicKey: Uint8Array, message: Uint8Array,
   return key !== undefined && verify(null, message, key, signature)
 }
 
-/**
- * A Latin-1 string is the cheapest input to OpenSSL's hash for small data: it needs no object and no memory outside the
- * heap (0.4 µs for 64 bytes, against 1.1 µs for a buffer). Large inputs are passed without a copy.
- */
+/** For small data, a string is the cheapest result of OpenSSL's hash: it needs no memory outside the heap. */
 function sha256(data: Uint8Array): Uint8Array {
-  if (data.length > SMALL_HASH_BYTES_MAX) return createHash('sha256').update(data).digest()
-  const text = hash('sha256', data, 'binary')
-  const out = new Uint8Array(32)
-  for (let i = 0; i < 32; i++) out[i] = text.charCodeAt(i)
+  const out = new Uint8Array(HASH_LENGTH)
+  hashInto(sha256, data, out, 0)
   return out
 }
+sha256.asText = (data: Uint8Array, encoding: 'hex' | 'binary'): string => hash('sha256', data, encoding)
 
 function loadSodium(): SodiumNative | undefined {
   try {

@@ -1,4 +1,4 @@
-import { leafHash, MerkleTree } from '../../base/crypto/index.js'
+import { MerkleTree } from '../../base/crypto/index.js'
 import { decodeBlockBody, decodeValue, encodeBlockBody } from '../codec/block.js'
 import type { Sha256 } from '../codec/statements.js'
 import { type CarriedBatch, type CodecContext, decodeBatch, isRefused, type Refused } from '../codec/transaction.js'
@@ -74,7 +74,7 @@ function open<B extends { readonly batch: Batch }>(
 
 /** Builds the tree of a block's transactions: RFC 6962 over the encoded envelopes, signatures included. */
 export const transactionTree = (sha256: Sha256, transactions: readonly Pick<Transaction, 'bytes'>[]): MerkleTree =>
-  new MerkleTree(
+  MerkleTree.ofData(
     sha256,
-    transactions.map(({ bytes }) => leafHash(sha256, bytes)),
+    transactions.map(({ bytes }) => bytes),
   )

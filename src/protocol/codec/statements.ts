@@ -1,5 +1,5 @@
 import { concatBytes, fromHex, toHex, utf8 } from '../../base/bytes.js'
-import { hashParts } from '../../base/crypto/hash-parts.js'
+import { hashHex, hashParts, joined } from '../../base/crypto/hash-parts.js'
 import type { CryptoSuite } from '../../base/crypto/suite.js'
 import { memoize } from '../../base/memoize.js'
 import { NodeBuffer } from '../../base/node-buffer.js'
@@ -83,7 +83,7 @@ export function taggedHash(sha256: Sha256, tag: string, ...parts: readonly Uint8
 }
 
 function taggedDigest(sha256: Sha256, tag: string, ...parts: readonly Uint8Array[]): Digest {
-  return toHex(taggedHash(sha256, tag, ...parts))
+  return hashHex(sha256, joined(tagBytes(tag), ...parts))
 }
 
 export const valueDigest = (sha256: Sha256, bytes: Uint8Array): Digest => taggedDigest(sha256, 'etalon/value/1', bytes)
@@ -101,6 +101,11 @@ const SIGNATURE_TAG = utf8('etalon/transaction-signature/1\0')
 /** Id of a transaction: SHA-256(tag || network id || body). */
 export function transactionId(sha256: Sha256, networkId: Uint8Array, body: Uint8Array): Uint8Array {
   return hashParts(sha256, TRANSACTION_TAG, networkId, body)
+}
+
+/** The same id in hexadecimal. */
+export function transactionDigest(sha256: Sha256, networkId: Uint8Array, body: Uint8Array): Digest {
+  return hashHex(sha256, joined(TRANSACTION_TAG, networkId, body))
 }
 
 /** The bytes that a client signs: tag || transaction id. */

@@ -8,7 +8,7 @@ import {
   type Transaction,
 } from '../types/index.js'
 import { ExactReader, type Layout } from './exact.js'
-import { batchDigest, isCount, type Sha256, transactionId } from './statements.js'
+import { batchDigest, isCount, type Sha256, transactionDigest } from './statements.js'
 import { decodeWire, encodeWire, unpinned, wire } from './wire.js'
 
 /** The properties of the network that decoding needs. */
@@ -135,7 +135,7 @@ export function decodeTransaction(context: CodecContext, bytes: Uint8Array): Tra
   const args = bodyReader.bytes(BODY.args)
   const validUntilMs = bodyReader.number(BODY.validUntilMs)
   const nonceLength = bodyReader.length(BODY.nonce)
-  const id = toHex(transactionId(context.sha256, context.networkId, body))
+  const id = transactionDigest(context.sha256, context.networkId, body)
   const transaction = { id, organization, authentication, contract, method, args, validUntilMs, bytes, signature }
   const problem = fieldProblem(transaction, nonceLength)
   return problem === undefined ? transaction : refuse('transaction/malformed', problem)
