@@ -17,15 +17,20 @@ const DIGITS = Int8Array.from({ length: 128 }, (_, code) => '0123456789abcdef'.i
 export function fromHex(text: string, length: number = text.length / 2): Uint8Array | undefined {
   if (text.length !== length * 2) return undefined
   const bytes = new Uint8Array(length)
+  return writeHex(text, bytes, 0) ? bytes : undefined
+}
+
+/** Writes the bytes of a text at a position of the target. Returns whether the text is lower-case hexadecimal. */
+export function writeHex(text: string, target: Uint8Array, at: number): boolean {
   // Stays negative once a character is no digit.
   let all = 0
-  for (let i = 0; i < length; i++) {
-    const high = DIGITS[text.charCodeAt(2 * i)] ?? -1
-    const low = DIGITS[text.charCodeAt(2 * i + 1)] ?? -1
+  for (let i = 0; i < text.length; i += 2) {
+    const high = DIGITS[text.charCodeAt(i)] ?? -1
+    const low = DIGITS[text.charCodeAt(i + 1)] ?? -1
     all |= high | low
-    bytes[i] = (high << 4) | low
+    target[at + (i >> 1)] = (high << 4) | low
   }
-  return all < 0 ? undefined : bytes
+  return all >= 0
 }
 
 /** Encodes as standard base64 with padding. */
@@ -55,6 +60,12 @@ const encoder = new TextEncoder()
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
 
 export const utf8 = (text: string): Uint8Array => encoder.encode(text)
+
+/** Writes a text at a position of a target that has room for it. Returns the number of bytes. */
+export function writeUtf8(text: string, target: Uint8Array, at: number): number {
+  if (NodeBuffer !== undefined) return NodeBuffer.prototype.utf8Write.call(target, text, at, target.length - at)
+  return encoder.encodeInto(text, target.subarray(at)).written
+}
 
 /** Decodes UTF-8 strictly. Returns `undefined` when the bytes are not well-formed. */
 export function fromUtf8(bytes: Uint8Array): string | undefined {

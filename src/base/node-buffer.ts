@@ -1,7 +1,10 @@
 interface BufferConstructor {
-  readonly prototype: { readonly hexSlice: (this: Uint8Array, start: number, end: number) => string }
+  readonly prototype: {
+    readonly hexSlice: (this: Uint8Array, start: number, end: number) => string
+    readonly utf8Write: (this: Uint8Array, text: string, at: number, length: number) => number
+  }
   from(text: string, encoding: 'hex' | 'utf8'): Uint8Array
 }
 
-/** Node's `Buffer`, which converts hexadecimal several times faster than JavaScript. Absent in browsers. */
+/** Node's `Buffer`, which converts texts several times faster than JavaScript. Absent in browsers. */
 export const NodeBuffer = (globalThis as { readonly Buffer?: BufferConstructor }).Buffer

@@ -1,12 +1,13 @@
-import { toHex, utf8 } from '../../base/bytes.js'
+import { toHex, utf8, writeUtf8 } from '../../base/bytes.js'
 import type { CryptoSuite } from '../../base/crypto/suite.js'
 import type { Digest } from '../../protocol/types/index.js'
 
-/** `TextEncoder.encode` takes ten times as long as writing into existing memory, and a block has many short texts. */
-const encoder = new TextEncoder()
 const CHUNK_BYTES = 65_536
 
-/** Encodes texts into shared chunks of memory. A chunk is freed with the last of its texts. */
+/**
+ * Encodes texts into shared chunks of memory, because `TextEncoder.encode` takes ten times as long for a short text. A chunk
+ * is freed with the last of its texts.
+ */
 export class TextSink {
   #chunk = new Uint8Array(0)
   #at = 0
@@ -19,7 +20,7 @@ export class TextSink {
       this.#chunk = new Uint8Array(CHUNK_BYTES)
       this.#at = 0
     }
-    const { written } = encoder.encodeInto(text, this.#chunk.subarray(this.#at))
+    const written = writeUtf8(text, this.#chunk, this.#at)
     const bytes = this.#chunk.subarray(this.#at, this.#at + written)
     this.#at += written
     return bytes
@@ -31,6 +32,6 @@ const scratch = new Uint8Array(16_384)
 /** Returns the SHA-256 of the UTF-8 bytes of a text, in hexadecimal. */
 export function hashText(crypto: CryptoSuite, text: string): Digest {
   if (text.length * 3 > scratch.length) return toHex(crypto.sha256(utf8(text)))
-  const { written } = encoder.encodeInto(text, scratch)
+  const written = writeUtf8(text, scratch, 0)
   return toHex(crypto.sha256(scratch.subarray(0, written)))
 }

@@ -1,4 +1,4 @@
-import { equalBytes, utf8 } from '../../base/bytes.js'
+import { equalBytes, utf8, writeHex } from '../../base/bytes.js'
 import type {
   BlockHeader,
   BlockRecord,
@@ -24,7 +24,7 @@ import {
   toDigest,
   valueDigest,
 } from './statements.js'
-import { decodeWire, encodeWire, unpinned, wire } from './wire.js'
+import { decodeWire, encodeEach, encodeWire, unpinned, wire } from './wire.js'
 
 /** Encodes a header and hashes the encoding. */
 export function sealHeader(sha256: Sha256, header: BlockHeader): SealedHeader {
@@ -130,14 +130,24 @@ export function decodeFinality(bytes: Uint8Array): FinalityCertificate | undefin
   return finalityFromWire(decodeWire(wire.Certificate, bytes))
 }
 
-export function encodeReceipt(receipt: Receipt): Uint8Array {
-  return encodeWire(wire.Receipt, {
-    transaction: digestBytes(receipt.transaction),
-    status: receipt.status === 'done' ? 0 : 1,
-    code: receipt.code,
-    detail: receipt.detail,
-    result: receipt.result,
-    events: receipt.events as { name: string; data: Uint8Array }[],
+export const encodeReceipt = (receipt: Receipt): Uint8Array => encodeReceipts([receipt])[0] as Uint8Array
+
+/** Holds the id of the receipt that is being encoded. */
+const idBytes = new Uint8Array(32)
+
+/** The results share one buffer. */
+export function encodeReceipts(receipts: readonly Receipt[]): Uint8Array[] {
+  return encodeEach(receipts, ({ transaction, status, code, detail, result, events }, writer) => {
+    const isId = transaction.length === 2 * idBytes.length && writeHex(transaction, idBytes, 0)
+    const message = {
+      transaction: isId ? idBytes : digestBytes(transaction),
+      status: status === 'done' ? 0 : 1,
+      code,
+      detail,
+      result,
+      events: events as { name: string; data: Uint8Array }[],
+    }
+    wire.Receipt.encode(message, writer)
   })
 }
 

@@ -69,10 +69,27 @@ const KEPT_LENGTH = 1024 * 1024
 let shared: protobuf.Writer | undefined
 
 export function encodeWire<P>(type: Encoder<P>, message: P): Uint8Array {
+  return encodeWith((writer) => type.encode(message, writer))
+}
+
+/** Encodes many messages into one buffer, and returns a view of each. */
+export function encodeEach<T>(items: readonly T[], encode: (item: T, writer: protobuf.Writer) => void): Uint8Array[] {
+  const ends: number[] = []
+  const all = encodeWith((writer) => {
+    for (const item of items) {
+      encode(item, writer)
+      ends.push(writer.pos)
+    }
+  })
+  return ends.map((end, i) => all.subarray(i === 0 ? 0 : ends[i - 1], end))
+}
+
+function encodeWith(write: (writer: protobuf.Writer) => void): Uint8Array {
   const writer = shared ?? protobuf.Writer.create()
   // After an error the writer is in the middle of a message.
   shared = undefined
-  const bytes = type.encode(message, writer).finish()
+  write(writer)
+  const bytes = writer.finish()
   if (writer.buf.length <= KEPT_LENGTH) shared = writer.reset()
   return bytes
 }

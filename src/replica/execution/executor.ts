@@ -2,7 +2,7 @@ import { toHex } from '../../base/bytes.js'
 import { MerkleTree } from '../../base/crypto/index.js'
 import { EtalonError } from '../../base/errors.js'
 import { selectTransactions, takeInOrder, transactionTree } from '../../protocol/chain/index.js'
-import { decodeReceipt, encodeBlockBody, encodeReceipt, sealHeader } from '../../protocol/codec/block.js'
+import { decodeReceipt, encodeBlockBody, encodeReceipts, sealHeader } from '../../protocol/codec/block.js'
 import type { StagedState, StateReader, TransactionLocation } from '../../protocol/ports.js'
 import type {
   Batch,
@@ -122,7 +122,7 @@ export class Executor {
       },
     )
     const { receipts, changes, contractSet, stateGrowth = [] } = await this.#run(height, timeMs, transactions, state)
-    const encoded = receipts.map(encodeReceipt)
+    const encoded = encodeReceipts(receipts)
     const all = mergeChanges(begun, changes, heads.map(headChange))
     const staged = ledger.stage(all, below.staged)
     const receiptTree = MerkleTree.ofData(sha256, encoded)
