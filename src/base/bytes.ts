@@ -13,6 +13,9 @@ export function toHex(bytes: Uint8Array): string {
 /** Values of the characters 0 to 9 and a to f, by character code; -1 for all others. */
 const DIGITS = Int8Array.from({ length: 128 }, (_, code) => '0123456789abcdef'.indexOf(String.fromCharCode(code)))
 
+/** Returns the value of a lower-case hexadecimal digit, or -1 for any other character. */
+export const hexDigitAt = (text: string, at: number): number => DIGITS[text.charCodeAt(at)] ?? -1
+
 /** Parses lower-case hexadecimal of an exact length in bytes. Returns `undefined` for anything else. */
 export function fromHex(text: string, length: number = text.length / 2): Uint8Array | undefined {
   if (text.length !== length * 2) return undefined
@@ -25,8 +28,8 @@ export function writeHex(text: string, target: Uint8Array, at: number): boolean 
   // Stays negative once a character is no digit.
   let all = 0
   for (let i = 0; i < text.length; i += 2) {
-    const high = DIGITS[text.charCodeAt(i)] ?? -1
-    const low = DIGITS[text.charCodeAt(i + 1)] ?? -1
+    const high = hexDigitAt(text, i)
+    const low = hexDigitAt(text, i + 1)
     all |= high | low
     target[at + (i >> 1)] = (high << 4) | low
   }

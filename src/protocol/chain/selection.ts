@@ -8,6 +8,8 @@ export interface Skipped {
 
 export interface Selected {
   readonly transactions: readonly Transaction[]
+  /** The position of each of them, by its id. */
+  readonly positions: ReadonlyMap<Digest, number>
   readonly skipped: readonly Skipped[]
 }
 
@@ -31,13 +33,13 @@ export function selectTransactions(candidates: readonly Transaction[], rules: Se
   const { timeMs, dedupWindowMs, costMax, costOf, isExecuted } = rules
   const transactions: Transaction[] = []
   const skipped: Skipped[] = []
-  const ids = new Set<Digest>()
+  const positions = new Map<Digest, number>()
   let cost = 0
   const reasonToSkip = (transaction: Transaction): Skipped['reason'] | undefined => {
     const { id, validUntilMs } = transaction
     if (validUntilMs < timeMs) return 'expired'
     if (validUntilMs > timeMs + dedupWindowMs) return 'valid-too-long'
-    if (ids.has(id) || isExecuted(id)) return 'duplicate'
+    if (positions.has(id) || isExecuted(id)) return 'duplicate'
     cost += costOf(transaction)
     return cost > costMax ? 'over-cost' : undefined
   }
@@ -48,8 +50,8 @@ export function selectTransactions(candidates: readonly Transaction[], rules: Se
       skipped.push({ id, reason })
       continue
     }
-    ids.add(id)
+    positions.set(id, transactions.length)
     transactions.push(transaction)
   }
-  return { transactions, skipped }
+  return { transactions, positions, skipped }
 }

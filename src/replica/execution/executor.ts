@@ -66,6 +66,10 @@ export interface ExecutorModules extends Pick<ReplicaModules, 'clock' | 'counter
   readonly measures: Measures
 }
 
+/** `flatMap` takes many times as long for each element. */
+const transactionsOf = (batches: readonly Batch[]): readonly Transaction[] =>
+  ([] as readonly Transaction[]).concat(...batches.map((batch) => batch.transactions))
+
 /** Turns values into blocks: contracts, state, receipts, header. Writes nothing. */
 export class Executor {
   readonly #context: ReplicaContext
@@ -111,16 +115,13 @@ export class Executor {
     const state = withChanges(below.state, begun)
     // The final blocks are not enough: a certificate may decide a block more than a window above them.
     const { bounds, view } = views.inState(height, state)
-    const { transactions, skipped } = selectTransactions(
-      taken.flatMap((batch) => batch.transactions),
-      {
-        timeMs,
-        dedupWindowMs: this.#context.genesis.parameters.dedupWindowMs,
-        costMax: bounds.costMax,
-        costOf: this.#modules.runtime.inForce(height, state).costOf,
-        isExecuted: (id) => below.locate(id) !== undefined,
-      },
-    )
+    const { transactions, positions, skipped } = selectTransactions(transactionsOf(taken), {
+      timeMs,
+      dedupWindowMs: this.#context.genesis.parameters.dedupWindowMs,
+      costMax: bounds.costMax,
+      costOf: this.#modules.runtime.inForce(height, state).costOf,
+      isExecuted: (id) => below.locate(id) !== undefined,
+    })
     const { receipts, changes, contractSet, stateGrowth = [] } = await this.#run(height, timeMs, transactions, state)
     const encoded = encodeReceipts(receipts)
     const all = mergeChanges(begun, changes, heads.map(headChange))
@@ -148,6 +149,7 @@ export class Executor {
         batches.map(({ bytes }) => bytes),
       ),
       transactions: ids,
+      positions,
       receipts: encoded,
       receiptTree,
       skipped,

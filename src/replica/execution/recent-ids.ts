@@ -1,3 +1,4 @@
+import { hexDigitAt } from '../../base/bytes.js'
 import type { Digest, TimeMs } from '../../protocol/types/index.js'
 
 /** Initial size of the table, in slots of 8 bytes. It doubles when it fills. */
@@ -12,7 +13,9 @@ class PrefixSet {
 
   /** Adds one to each prefix, because zero marks an empty slot. */
   static of(id: Digest): number {
-    return Number.parseInt(id.slice(0, PREFIX_DIGITS), 16) + 1
+    let prefix = 0
+    for (let i = 0; i < PREFIX_DIGITS; i++) prefix = prefix * 16 + hexDigitAt(id, i)
+    return prefix + 1
   }
 
   has(prefix: number): boolean {
@@ -21,10 +24,10 @@ class PrefixSet {
   }
 
   add(prefix: number): void {
-    if (this.has(prefix)) return
     if (this.#size * 2 >= this.#slots.length) this.#grow()
-    this.#slots[slotOf(this.#slots, prefix)] = prefix
-    this.#size += 1
+    const slot = slotOf(this.#slots, prefix)
+    if (this.#slots[slot] === 0) this.#size += 1
+    this.#slots[slot] = prefix
   }
 
   #grow(): void {

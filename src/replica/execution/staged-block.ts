@@ -11,6 +11,8 @@ export interface StagedBlock {
   readonly body: Uint8Array
   /** Ids of its transactions, in order. */
   readonly transactions: readonly Digest[]
+  /** The position of each of them, by its id. */
+  readonly positions: ReadonlyMap<Digest, number>
   /** Encoded receipts, in the same order. */
   readonly receipts: readonly Uint8Array[]
   /** Tree over the receipts. */

@@ -2,7 +2,6 @@ import { assert } from '../../base/assert.js'
 import type { StateChange, TransactionLocation } from '../../protocol/ports.js'
 import type { BlockRecord, Digest, FinalityCertificate, Height, SealedHeader } from '../../protocol/types/index.js'
 import type { ReplicaContext, ReplicaModules } from '../context.js'
-import { renewed } from '../renewed.js'
 import type { ExecutedBlock } from './block-difference.js'
 import { type FinalBlock, loadFinalBlock } from './final-block.js'
 import { bytesOf, type StagedBlock } from './staged-block.js'
@@ -20,7 +19,6 @@ export class StagedBlocks {
   readonly #modules: Modules
   /** Ascending. The first one follows the tip of the ledger. */
   #staged: StagedBlock[] = []
-  #located = new Map<Digest, TransactionLocation>()
   /** Certificates of staged heights. Not every height has its own. */
   readonly #certificates = new Map<Height, FinalityCertificate>()
   /** State changes of the newest written blocks, ascending by height. */
@@ -36,7 +34,6 @@ export class StagedBlocks {
   /** Starts over from the ledger as it is. */
   clear(): void {
     this.#staged = []
-    this.#located.clear()
     this.#certificates.clear()
     this.#changes.clear()
     this.#final = this.#modules.ledger.tip().header.height
@@ -53,9 +50,7 @@ export class StagedBlocks {
   }
 
   add(block: StagedBlock): void {
-    const { height } = block.sealed.header
     this.#staged.push(block)
-    for (const [index, id] of block.transactions.entries()) this.#located.set(id, { height, index })
   }
 
   /** Marks a block above the final height as final, and all below it. */
@@ -70,11 +65,9 @@ export class StagedBlocks {
   takeWritten(count: number): readonly StagedBlock[] {
     const written = this.#staged.splice(0, count)
     for (const block of written) {
-      for (const id of block.transactions) this.#located.delete(id)
       this.#certificates.delete(block.sealed.header.height)
       this.#keepChanges(block)
     }
-    this.#located = renewed(this.#located)
     return written
   }
 
@@ -89,10 +82,8 @@ export class StagedBlocks {
     const first = this.#staged.findIndex(({ sealed }) => sealed.header.height >= from)
     if (first < 0) return
     assert(from > this.#final, `expected to roll back speculative blocks only, got the final height ${from}`)
-    for (const block of this.#staged.splice(first)) {
-      for (const id of block.transactions) this.#located.delete(id)
-      this.#modules.counters.add('rollbacks')
-    }
+    const removed = this.#staged.splice(first)
+    this.#modules.counters.add('rollbacks', removed.length)
   }
 
   at(height: Height): StagedBlock | undefined {
@@ -110,7 +101,11 @@ export class StagedBlocks {
 
   /** Returns where a staged block has a transaction. */
   locate(id: Digest): TransactionLocation | undefined {
-    return this.#located.get(id)
+    for (const { positions, sealed } of this.#staged) {
+      const index = positions.get(id)
+      if (index !== undefined) return { height: sealed.header.height, index }
+    }
+    return undefined
   }
 
   /** Returns the certificate of a staged height, if it has its own. */
