@@ -1,3 +1,4 @@
+import { copyFew, writeHex } from '../base/bytes.js'
 import type { TransactionLocation } from '../protocol/ports.js'
 import type { Digest, Height } from '../protocol/types/index.js'
 
@@ -25,7 +26,7 @@ export class GrowingPage {
   add(id: Digest, height: Height, index: number): void {
     const at = this.size * ENTRY_LENGTH
     if (at === this.#buffer.length) this.#buffer = Buffer.concat([this.#buffer], 2 * at + ENTRY_LENGTH)
-    this.#buffer.write(id, at, HEIGHT_AT, 'hex')
+    writeHex(id, this.#buffer, at)
     this.#buffer.writeUIntBE(height, at + HEIGHT_AT, 5)
     this.#buffer.writeUIntBE(index, at + INDEX_AT, 3)
     this.size += 1
@@ -63,12 +64,17 @@ export function countEntries(page: Buffer, from: Height): number {
  * @param skipped leading bits of the ids that do not count, because they are equal in all entries
  */
 export function splitEntries(sources: readonly Buffer[], skipped: number, bits: number): readonly Buffer[] {
-  const pages = Array.from({ length: 2 ** bits }, (): Buffer[] => [])
-  for (const source of sources) {
-    for (let at = 0; at < source.length; at += ENTRY_LENGTH) {
-      const page = (source.readUInt32BE(at) << skipped) >>> (32 - bits)
-      pages[page]?.push(source.subarray(at, at + ENTRY_LENGTH))
-    }
+  const entries = Buffer.concat(sources)
+  const pageAt = (at: number): number => (entries.readUInt32BE(at) << skipped) >>> (32 - bits)
+  const lengths = new Uint32Array(2 ** bits)
+  for (let at = 0; at < entries.length; at += ENTRY_LENGTH) (lengths[pageAt(at)] as number) += ENTRY_LENGTH
+  const pages = Array.from(lengths, (length) => Buffer.allocUnsafe(length))
+  // Each page is filled from its end, so the entries keep their order.
+  for (let at = entries.length - ENTRY_LENGTH; at >= 0; at -= ENTRY_LENGTH) {
+    const page = pageAt(at)
+    const start = (lengths[page] as number) - ENTRY_LENGTH
+    copyFew(entries, at, ENTRY_LENGTH, pages[page] as Buffer, start)
+    lengths[page] = start
   }
-  return pages.map((entries) => Buffer.concat(entries))
+  return pages
 }
