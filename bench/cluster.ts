@@ -1,34 +1,29 @@
-import { fork } from 'node:child_process'
-import { mkdirSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join, resolve } from 'node:path'
-import { pathToFileURL } from 'node:url'
+import { resolve } from 'node:path'
+import { fileURLToPath, pathToFileURL } from 'node:url'
 import type { FleetOrder } from '../src/apps/benchmark/fleet.js'
 import { Latencies } from '../src/apps/benchmark/latencies.js'
 import { USUAL_CLIENTS } from '../src/apps/benchmark/load.js'
-import { INTERVAL_MS } from '../src/apps/benchmark/measurement.js'
-import { processUsage } from '../src/apps/benchmark/process-usage.js'
-import { FLEET_MAKER, membersOf, ORDERING_CONTRACT } from '../src/apps/benchmark/workloads.js'
-import { compare } from '../src/apps/operations/compare-replicas.js'
+import { marksOf } from '../src/apps/benchmark/marks.js'
+import { INTERVAL_MS, type LoadResult } from '../src/apps/benchmark/measurement.js'
+import type { Founder } from '../src/apps/benchmark/network.js'
+import { type Observed, round, runOf, type Settings } from '../src/apps/benchmark/results.js'
+import { observe } from '../src/apps/benchmark/run.js'
+import { FLEET_MAKER, membersOf } from '../src/apps/benchmark/workloads.js'
 import { developmentOrganization } from '../src/node/config/network-files.js'
-import { type ClusterReplica, LocalCluster } from '../src/node/local-cluster.js'
-import { floodCost } from './flood-cost.js'
-import { isFlood } from './flood-names.js'
-import type { LoadMessage, LoadOrder, ProbedResult } from './load-process.js'
-import { restrictToCores } from './process-family.js'
+import type { LocalCluster } from '../src/node/local-cluster.js'
 import { REFUEL_PARTIES } from './refuels.js'
-import { cpuOf, NOTHING, Tally, type Totals } from './totals.js'
-import { WarmUp } from './warm-up.js'
+import type { Totals } from './totals.js'
+import { type Watched, watcher } from './watcher.js'
 
 export interface ClusterBenchOptions {
   readonly auth: 'signed' | 'vouched'
-  readonly workload: LoadOrder['workload']
+  readonly workload: 'append' | 'order' | 'refuel' | 'fleet'
   readonly clients: number
   readonly payload: number
   readonly randomPayload: boolean
   readonly replicas: number
   readonly seconds: number
-  /** Longest warm-up. It ends earlier once a transaction costs the same CPU time from one interval to the next. */
+  /** Longest warm-up. It ends earlier once the CPU time of a transaction has stopped falling. */
   readonly warmUpSecondsMax: number
   readonly delayMs: number
   readonly window: number
@@ -79,71 +74,69 @@ export interface ClusterBenchResult {
   readonly divergent: number
   /** With `--kill-leader-at`: the longest time without a final transaction. */
   readonly gapMs?: number
+  /** Reasons to distrust the figures. Results of older versions lack them. */
+  readonly marks?: readonly { readonly letter: string; readonly text: string }[]
   readonly [detail: string]: unknown
 }
 
 /** Leader of the first regency. */
 const ATTACKER = 1
-const LOG_TAIL_CHARACTERS = 4_000
-const MINUTE_MS = 60_000
+const AGENT = fileURLToPath(new URL('./agent.js', import.meta.url))
 
-const round = (value: number, digits = 1): number => Number(value.toFixed(digits))
-
-/** Benchmarks real replica processes under the load of one process with closed-loop clients. */
+/** Runs the options with the runner of `etalon bench run`, and adds the figures that only local processes can give. */
 export async function benchCluster(
   options: ClusterBenchOptions,
   say: (text: string) => void,
 ): Promise<ClusterBenchResult> {
-  const folder = options.keep ?? mkdtempSync(join(tmpdir(), 'etalon-bench-'))
-  mkdirSync(folder, { recursive: true })
-  const log = join(folder, 'replicas.log')
-  const cluster = await (await clusterOf(options.checkout)).prepare({
-    folder,
-    replicas: options.replicas,
-    ...(options.fleet && { organizations: 4 }),
-    members: membersOf(keysOf(options)),
-    parameters: { window: options.window, ...(options.fleet && { endorsements: 0 }) },
-    ...(options.delayMs > 0 ? { linkDelayMs: options.delayMs } : {}),
-    program: (id) =>
-      options.attack === undefined || options.attack === 'none' || id !== ATTACKER
-        ? undefined
-        : { path: new URL('./byzantine-node.js', import.meta.url), args: [options.attack] },
-    logTo: openSync(log, 'a'),
-    config: {
-      logLevel: 'warn',
-      sync: options.sync,
-      ...(options.workload === 'order' && { contracts: [ORDERING_CONTRACT] }),
-      ...(options.workers === undefined ? {} : { verifyWorkers: options.workers }),
-    },
-  })
-  try {
-    say(`starting ${options.replicas} replicas`)
-    const replicas = await cluster.start()
-    if (options.cores !== undefined) for (const { pid } of replicas) restrictToCores(pid, options.cores)
-    return await measure(cluster, replicas, options, say)
-  } catch (error) {
-    say('the replicas said last:')
-    for (const line of readFileSync(log, 'utf8').slice(-LOG_TAIL_CHARACTERS).split('\n')) say(line)
-    throw error
-  } finally {
-    await cluster.stop()
-    if (options.keep === undefined) rmSync(folder, { recursive: true, force: true })
+  const attacker = options.attack === undefined ? undefined : ATTACKER
+  const placeOf = (role: string) => [{ agent: [AGENT, role, JSON.stringify(options), `${attacker}`] }]
+  const placement = { replicas: placeOf('replicas'), load: placeOf('load'), ssh: [], remoteEtalon: '' }
+  const { hooks, watched } = watcher(options, say)
+  const variation = { ...hooks, attacker, founder: founderOf(options), warmUpClients: warmUpClientsOf(options) }
+  say(`starting ${options.replicas} replicas`)
+  const observed = await observe(settingsOf(options), placement, new AbortController().signal, variation)
+  return resultOf(options, observed, watched)
+}
+
+/** The agent of this folder chooses the workload and its payload from the options. */
+function settingsOf(options: ClusterBenchOptions): Settings {
+  const { replicas, rate, clients, auth, window, delayMs, seconds, killLeaderAtSeconds: killAt = seconds } = options
+  return {
+    ...{ replicas, auth, window, delayMs, rate: rate ?? null, clients: rate === undefined ? clients : null },
+    ...{ workload: 'module', payloadBytes: null, meters: null, batch: null, dead: 0, repetition: 1 },
+    killLeaderAtMs: killAt < seconds ? killAt * 1_000 : null,
+    forMs: seconds * 1_000,
+    warmUpMs: options.attack === undefined ? options.warmUpSecondsMax * 1_000 : 0,
+    untilSteady: true,
   }
 }
 
-async function clusterOf(checkout: string | undefined): Promise<typeof LocalCluster> {
-  if (checkout === undefined) return LocalCluster
-  const url = pathToFileURL(resolve(checkout, 'dist/src/node/local-cluster.js'))
-  return ((await import(url.href)) as { LocalCluster: typeof LocalCluster }).LocalCluster
+/** Each client of the workload `refuel` is a registered vehicle, so the warm-up cannot add any. */
+const warmUpClientsOf = ({ workload, clients }: ClusterBenchOptions): number =>
+  workload === 'refuel' ? clients : Math.max(clients, USUAL_CLIENTS)
+
+/** The version that runs the replicas writes their files, unless a kept folder has them already. */
+function founderOf(options: ClusterBenchOptions): Founder {
+  const { checkout, keep } = options
+  const module =
+    checkout === undefined
+      ? '../src/node/local-cluster.js'
+      : pathToFileURL(resolve(checkout, 'dist/src/node/local-cluster.js')).href
+  return async (network) => {
+    const version = (await import(module)) as { LocalCluster: typeof LocalCluster }
+    const folder = keep ?? network.folder
+    await version.LocalCluster.prepare({ ...network, folder, members: membersOf(keysOf(options)) })
+    return folder
+  }
 }
 
 /** Returns the organization and the number of each signing client. */
-function keysOf({ attack, auth, workload, clients, replicas }: ClusterBenchOptions): (readonly [string, number])[] {
+function keysOf(options: ClusterBenchOptions): (readonly [string, number])[] {
+  const { attack, auth, workload, replicas } = options
   const keys: (readonly [string, number])[] = workload === 'fleet' ? [[FLEET_MAKER, 0]] : []
   if (auth === 'vouched') return keys
   const used = Array.from({ length: replicas }, (_, id) => id).filter((id) => attack === undefined || id !== ATTACKER)
-  const needed = workload === 'refuel' ? clients : Math.max(clients, USUAL_CLIENTS)
-  for (let index = 0; index < needed; index++) {
+  for (let index = 0; index < warmUpClientsOf(options); index++) {
     // A refuel needs a signature of the organization that enrolled the vehicle and one of the owner of the dispenser.
     const own =
       workload === 'refuel'
@@ -154,78 +147,13 @@ function keysOf({ attack, auth, workload, clients, replicas }: ClusterBenchOptio
   return keys
 }
 
-async function measure(
-  cluster: LocalCluster,
-  replicas: readonly ClusterReplica[],
-  options: ClusterBenchOptions,
-  say: (text: string) => void,
-): Promise<ClusterBenchResult> {
-  const correct = () => cluster.running().filter(({ id }) => options.attack === undefined || id !== ATTACKER)
-  const pids = correct().map(({ pid }) => pid)
-  const flood = isFlood(options.attack) ? await floodCost(pids, options.seconds) : undefined
-  const tally = new Tally()
-  const order: LoadOrder = {
-    genesis: join(cluster.folder, 'genesis.json'),
-    replicas: correct().map(({ organization, url }) => ({ organization, url, token: cluster.token(organization) })),
-    auth: options.auth,
-    workload: options.workload,
-    fleet: options.fleet && { ...options.fleet, file: join(cluster.folder, 'fleet.json') },
-    rate: options.rate,
-    clients: options.clients,
-    payloadBytes: options.payload,
-    randomPayload: options.randomPayload,
-    measureMs: options.seconds * 1_000,
-    // The latency in the first moments of an attack is part of the result.
-    atOnce: options.attack !== undefined,
-  }
-  say(`${options.clients} clients, ${options.auth}, ${describe(options)}, for ${options.seconds} s`)
-  const before = { ...NOTHING }
-  const after = { ...NOTHING }
-  let rssMiB = 0
-  const rssMiBEachMinute: number[] = []
-  const privateMiBEachMinute: number[] = []
-  const largest = (name: 'rssMiB' | 'privateMiB' | 'rssPeakMiB'): number =>
-    round(Math.max(...correct().map(({ pid }) => processUsage(pid)[name])))
-  let leaderAtHalfTime: number | undefined
-  let minutes: NodeJS.Timeout | undefined
-  const warmUp = new WarmUp(options.warmUpSecondsMax, () => cpuOf(replicas))
-  const preparation: Record<string, { readonly cpuMicrosPerTxReplica: number; readonly verifyMicros: number }> = {}
-  let stepBegan = 0
-  const result = await runLoad(order, {
-    preparing: ({ name, count }) => {
-      say(`preparing: ${name} of ${count} meters`)
-      stepBegan = cpuOf(replicas)
-    },
-    prepared: ({ name, count, verifyMicros }) => {
-      const cpuMicrosPerTxReplica = round((cpuOf(replicas) - stepBegan) / count / options.replicas)
-      preparation[name] = { cpuMicrosPerTxReplica, verifyMicros: round(verifyMicros) }
-    },
-    isWarm: (finalized) => warmUp.isOver(finalized),
-    begin: async () => {
-      minutes = setInterval(() => {
-        rssMiBEachMinute.push(largest('rssMiB'))
-        privateMiBEachMinute.push(largest('privateMiB'))
-      }, MINUTE_MS).unref()
-      Object.assign(before, await tally.read(correct()))
-    },
-    half: async () => {
-      if (options.attack !== undefined) leaderAtHalfTime = await leaderOf(cluster)
-    },
-    end: async () => {
-      clearInterval(minutes)
-      Object.assign(after, await tally.read(correct()))
-      rssMiB = largest('rssPeakMiB')
-    },
-    ...(options.killLeaderAtSeconds === undefined
-      ? {}
-      : {
-          at: {
-            seconds: options.killLeaderAtSeconds,
-            run: () => killLeader(cluster, say, () => tally.read(correct())),
-          },
-        }),
-  })
-  const { divergent } = await compare(correct())
+function resultOf(options: ClusterBenchOptions, observed: Observed, watched: Watched): ClusterBenchResult {
+  const { before, after, memory, details } = watched
+  const { figures } = runOf(settingsOf(options), observed, {})
+  const { ms, isSteady = false } = observed.warmUp
+  const costFalling = options.attack === undefined && (figures.costFalling === true || !isSteady)
+  const correct = options.replicas - (options.attack === undefined ? 0 : 1)
+  const result = observed.loads[0] as LoadResult
   const { finalized, timeline } = result
   const latenciesMs = Latencies.of([result.latencies]).percentiles
   const secondHalf = timeline.slice(timeline.length / 2)
@@ -233,27 +161,25 @@ async function measure(
   const blocks = Math.max(1, after.blocks - before.blocks)
   const perBlock = (name: keyof Totals): number => round((after[name] - before[name]) / blocks)
   return {
-    tps: round(finalized / result.seconds),
+    tps: figures.tps,
     p50Ms: round(latenciesMs.p50),
     p99Ms: round(latenciesMs.p99),
-    cpuMicrosPerTxReplica: round((after.cpu - before.cpu) / finalized / pids.length),
-    mainMicrosPerTxReplica: round((after.main - before.main) / finalized / pids.length),
+    cpuMicrosPerTxReplica: round((after.cpu - before.cpu) / finalized / correct),
+    mainMicrosPerTxReplica: round((after.main - before.main) / finalized / correct),
     cpuMicrosPerTxClient: round(result.cpuMicros / finalized),
-    cpuMicrosPerBlockReplica: round((after.cpu - before.cpu) / blocks / pids.length),
-    verifyMicros: round(result.verifyMicros),
+    cpuMicrosPerBlockReplica: round((after.cpu - before.cpu) / blocks / correct),
+    verifyMicros: figures.verifyMicros,
     fsyncs: after.fsyncs - before.fsyncs,
-    rssMiBMax: rssMiB,
-    rssMiBEachMinute,
-    privateMiBEachMinute,
-    writtenBytesPerTxReplica: round((after.written - before.written) / finalized / pids.length),
+    ...memory,
+    writtenBytesPerTxReplica: round((after.written - before.written) / finalized / correct),
     finalizedTransactions: finalized,
-    divergent,
+    divergent: figures.divergent,
+    marks: marksOf([{ ...figures, costFalling }]).map(({ letter, text }) => ({ letter, text })),
     ...(options.killLeaderAtSeconds === undefined ? {} : { gapMs: round(result.gapMs) }),
-    ...(options.attack === undefined ? {} : { leaderAtHalfTime, tpsSecondHalf: round(tpsSecondHalf) }),
-    ...(flood && { flood }),
+    ...(options.attack === undefined ? {} : { tpsSecondHalf: round(tpsSecondHalf) }),
     throttled: after.throttled - before.throttled,
-    ...preparation,
-    warmUp: { seconds: round(warmUp.seconds), steady: warmUp.isSteady },
+    ...details,
+    warmUp: { seconds: round(ms / 1_000), steady: isSteady },
     mainThreadShare: round((after.main - before.main) / (after.cpu - before.cpu), 2),
     refused: result.refused,
     unanswered: result.unanswered,
@@ -273,62 +199,4 @@ async function measure(
     ...options,
     node: process.versions.node,
   }
-}
-
-function describe({ workload, payload, fleet }: ClusterBenchOptions): string {
-  if (fleet !== undefined) return `${fleet.format} readings of ${fleet.meters} meters on ${fleet.curve}`
-  return workload === 'refuel' ? 'refuels' : `payload ${payload} B`
-}
-
-interface LoadHooks {
-  readonly preparing: (step: Extract<LoadMessage, { kind: 'preparing' }>) => void
-  readonly prepared: (step: Extract<LoadMessage, { kind: 'prepared' }>) => void
-  /** Called every second with the number of finalized transactions. `true` starts the measurement. */
-  readonly isWarm: (finalized: number) => boolean
-  readonly begin: () => Promise<unknown>
-  readonly half: () => Promise<unknown>
-  readonly end: () => Promise<unknown>
-  readonly at?: { readonly seconds: number; readonly run: () => Promise<void> }
-}
-
-function runLoad(order: LoadOrder, hooks: LoadHooks): Promise<ProbedResult> {
-  const child = fork(new URL('./load-process.js', import.meta.url), ['load'], { stdio: ['ignore', 2, 2, 'ipc'] })
-  return new Promise((resolve, reject) => {
-    let ended: Promise<unknown> = Promise.resolve()
-    child.on('message', (message: LoadMessage) => {
-      if (message.kind === 'preparing') hooks.preparing(message)
-      if (message.kind === 'prepared') hooks.prepared(message)
-      if (message.kind === 'progress' && hooks.isWarm(message.finalized)) child.send('measure')
-      if (message.kind === 'begin') {
-        ended = hooks.begin()
-        if (hooks.at !== undefined) setTimeout(() => void hooks.at?.run(), hooks.at.seconds * 1_000)
-      }
-      if (message.kind === 'half') ended = ended.then(hooks.half)
-      if (message.kind === 'end') ended = ended.then(hooks.end)
-      if (message.kind === 'result') ended.then(() => resolve(message.result), reject)
-    })
-    child.on('exit', (code) => {
-      if (code !== 0) reject(new Error(`the clients ended with status ${code}`))
-    })
-    child.send(order)
-  })
-}
-
-async function leaderOf(cluster: LocalCluster): Promise<number | undefined> {
-  const [first] = cluster.running()
-  if (first === undefined) return undefined
-  const { leader } = (await (await fetch(`${first.url}/v1/status`)).json()) as { leader: number }
-  return leader
-}
-
-async function killLeader(
-  cluster: LocalCluster,
-  say: (text: string) => void,
-  before: () => Promise<unknown>,
-): Promise<void> {
-  const leader = await leaderOf(cluster)
-  if (leader === undefined) return
-  await before()
-  say(`kill -9 of the leader, replica ${leader}`)
-  await cluster.stopReplica(leader, 'SIGKILL')
 }

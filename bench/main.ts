@@ -70,7 +70,7 @@ program
   .option('--random-payload', 'payloads that cannot be compressed')
   .option('--replicas <n>', 'replica processes', number(1, 31), 4)
   .option('--seconds <s>', 'measured time', number(0.5, 86_400), 15)
-  .option('--warm-up <s>', 'longest warm-up; it ends when a transaction costs the same as before', number(0, 600), 30)
+  .option('--warm-up <s>', 'longest warm-up; it ends when the cost of a transaction is steady', number(0, 600), 30)
   .option('--delay <ms>', 'one-way delay between replicas', number(0, 1_000), 0)
   .option('--window <w>', 'open consensus instances', number(1, 64), 8)
   .addOption(new Option('--sync <mode>', 'off gives up durability').choices(['on', 'off']).default('on'))
@@ -415,7 +415,12 @@ program
   .option('--no-peers', 'leave out other systems')
   .addOption(rounds.default(1))
   .addOption(measured.default(10))
-  .addOption(warmUp)
+  .option(
+    '--warm-up <s>',
+    'longest warm-up of a run; a row whose cost is not steady by then is marked',
+    number(0, 600),
+    120,
+  )
   .action(async (flags: SeriesFlags & { out: string; against?: string; only?: string; readonly peers: boolean }) => {
     const { writeReport } = await import('./report/report.js')
     const page = await writeReport({ ...flags, warmUpSeconds: flags.warmUp }, say)

@@ -30,7 +30,7 @@ export async function benchProfile(
     preload.search = `${new URLSearchParams({ folder, after: `${after}`, seconds: `${seconds}` })}`
     say(`profiling ${checkout.name} for ${seconds} s, after ${after} s of load`)
     // The warm-up may end early, so the measured time alone must cover the profiles.
-    const run = { seconds: after + seconds + MARGIN_SECONDS, warmUpSeconds, preload }
+    const run = { seconds: after + seconds + MARGIN_SECONDS, warmUpSeconds, preload, withItsClients: true }
     const { tps, cpuMicrosPerTxReplica, cpuMicrosPerTxClient, verifyMicros } = await runScenario(
       checkout,
       scenario,

@@ -15,7 +15,7 @@ const CLIENT_RATIO_MAX = 1.1
 /** Noise can exceed that ratio in one pair of runs, but hardly in so many in a row. */
 const CLIENT_PAIRS_MAX = 6
 const CLIENTS = scenario('200 clients, signed', { auth: 'signed' })
-const SHORT_RUN = { seconds: 8, warmUpSeconds: 3 }
+const SHORT_RUN = { seconds: 8, warmUpSeconds: 3, withItsClients: true }
 
 /**
  * Compares the CPU time of this version with that of others. Two versions run at the same time, so a slow or busy machine

@@ -2,12 +2,12 @@ import { runCommand } from './run.js'
 
 /** The benchmarks of a report besides its scenarios. `FLEET` stands for a temporary folder. */
 const JOBS = [
-  'fleet --replicas 1 --workers 1 --clients 600 --warm-up 10 --keep FLEET',
+  'fleet --replicas 1 --workers 1 --clients 600 --warm-up 120 --keep FLEET',
   'feed --replicas 1 --keep FLEET',
   'gateway --meters 1100 --readings 96',
   'gateway --meters 1100 --readings 96 --postgres',
   'gateway --month --meters 20',
-  'cluster --auth vouched --clients 10000 --payload 300 --warm-up 15 --seconds 20',
+  'cluster --auth vouched --clients 10000 --payload 300 --warm-up 120 --seconds 20',
   'cluster --clients 5 --seconds 40 --attack costly-input',
   'cluster --clients 5 --seconds 40 --attack pin-within-bounds',
   'micro',

@@ -10,6 +10,8 @@ export interface RunOptions {
   readonly seconds: number
   /** Longest warm-up. Versions without this option warm up for a fixed time. */
   readonly warmUpSeconds: number
+  /** Runs the clients of the checkout too, to measure them. By default, every checkout gets the load of this one. */
+  readonly withItsClients?: boolean
   /** A module that every process of the run loads first. */
   readonly preload?: URL
 }
@@ -26,26 +28,23 @@ export function canWarmUp(checkout: Checkout): boolean {
 export const canRun = (checkout: Checkout, { workload }: Scenario): boolean =>
   workload === undefined || workload === 'refuel' || canWarmUp(checkout)
 
-/** A fleet and the workload `order` are always those of this version, because earlier ones lack them. */
-function commandOf(checkout: Checkout, scenario: Scenario, { seconds, warmUpSeconds }: RunOptions): readonly string[] {
+/** A fleet and the workload `order` are always those of this version. The format-2 release always needs its own clients. */
+function commandOf(checkout: Checkout, scenario: Scenario, options: RunOptions): readonly string[] {
+  const { seconds, warmUpSeconds, withItsClients = false } = options
   const { auth, clients, replicas, delayMs, workload } = scenario
-  const flags = (options: object): readonly string[] =>
-    Object.entries({ auth, clients, replicas, seconds, ...options }).flatMap(([name, value]) => [
-      `--${name}`,
-      `${value}`,
-    ])
+  const flags = (more: object): readonly string[] =>
+    Object.entries({ auth, clients, replicas, seconds, ...more }).flatMap(([name, value]) => [`--${name}`, `${value}`])
   const warmUp = { 'warm-up': warmUpSeconds }
   if (typeof workload === 'number')
     return [program(ownCheckout()), 'fleet', ...flags({ meters: workload, checkout: checkout.root, ...warmUp })]
-  const usual = { delay: delayMs, payload: PAYLOAD_BYTES }
-  if (workload === 'order')
-    return [program(ownCheckout()), 'cluster', ...flags({ ...usual, workload, checkout: checkout.root, ...warmUp })]
-  const more = { ...(workload && { workload }), ...(canWarmUp(checkout) && warmUp) }
-  return [program(checkout), 'cluster', ...flags({ ...usual, ...more })]
+  const usual = { delay: delayMs, payload: PAYLOAD_BYTES, ...(workload && { workload }) }
+  if (!canWarmUp(checkout)) return [program(checkout), 'cluster', ...flags(usual)]
+  if (withItsClients && workload !== 'order') return [program(checkout), 'cluster', ...flags({ ...usual, ...warmUp })]
+  return [program(ownCheckout()), 'cluster', ...flags({ ...usual, checkout: checkout.root, ...warmUp })]
 }
 
 /**
- * Runs a scenario with the benchmark of a checkout.
+ * Runs a scenario with the replicas of a checkout.
  * @throws BenchError if it fails, or replicas diverge
  */
 export async function runScenario(

@@ -60,14 +60,22 @@ export function comparison(before: Series, after: Series): string {
     spreadText(spread(after.figures, name)),
     spreadText(change(before.figures, after.figures, name)),
   ])
-  return markdown(['', before.checkout, after.checkout, 'ratio'], rows)
+  return markdown(
+    ['', before.checkout, after.checkout, 'ratio'],
+    [...rows, ['marks', marksText(before), marksText(after), '']],
+  )
 }
+
+/** Returns the marks of any run of a series in words. */
+const marksText = ({ results }: Series): string =>
+  [...new Set(results.flatMap(({ marks = [] }) => marks.map(({ text }) => text)))].join('; ')
 
 /** Markdown table of many series: one per row. */
 export function overview(series: readonly Series[]): string {
-  const rows = series.map(({ scenario, figures }) => [
-    scenario.name,
-    ...COLUMNS.map(([name]) => spreadText(spread(figures, name))),
+  const rows = series.map((one) => [
+    one.scenario.name,
+    ...COLUMNS.map(([name]) => spreadText(spread(one.figures, name))),
+    marksText(one),
   ])
-  return markdown(['', ...COLUMNS.map(([, title]) => title)], rows)
+  return markdown(['', ...COLUMNS.map(([, title]) => title), 'marks'], rows)
 }

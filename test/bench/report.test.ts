@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import type { ClusterBenchResult } from '../../bench/cluster.js'
 import { change, figuresOf, spreadOf } from '../../bench/report/figures.js'
 import type { Series } from '../../bench/report/series.js'
-import { comparison, numberText } from '../../bench/report/table.js'
+import { comparison, numberText, overview } from '../../bench/report/table.js'
 import { drawPlot } from '../../src/apps/benchmark/plot.js'
 
 const RESULT = {
@@ -44,6 +44,15 @@ it('writes a table with both versions and the ratio', () => {
   const table = comparison(series('abc', 100), series('def', 50))
   expect(table).toContain('|  | abc | def | ratio |')
   expect(table).toContain('| CPU per transaction and replica, v | 2.00 | 1.00 | 0.50 |')
+})
+
+it('shows each mark of any run of a row once', () => {
+  const scenario = { name: 'one', auth: 'vouched', clients: 1, replicas: 4, delayMs: 0 } as const
+  const marked = { ...RESULT, marks: [{ letter: 'c', text: 'the cost was still falling' }] }
+  const results = [RESULT, marked, marked]
+  const series = { scenario, checkout: 'abc', results, figures: results.map(figuresOf) }
+  expect(overview([series])).toMatch(/\| marks \|\n.*\n.*\| 50\.0 \| the cost was still falling \|$/)
+  expect(comparison({ ...series, results: [RESULT] }, series)).toContain('| marks |  | the cost was still falling |')
 })
 
 it('writes numbers with the digits that matter', () => {

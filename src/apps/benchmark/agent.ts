@@ -4,7 +4,7 @@ import { once } from 'node:events'
 import { mkdirSync, mkdtempSync, openSync, readFileSync, rmSync, statfsSync, writeFileSync } from 'node:fs'
 import { isIPv6 } from 'node:net'
 import { cpus, release, tmpdir, totalmem, type } from 'node:os'
-import { dirname, join } from 'node:path'
+import { dirname, join, resolve } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { nativeSuite } from '../../base/crypto/native.js'
 import { EtalonError } from '../../base/errors.js'
@@ -18,7 +18,7 @@ import { type LinkRelay, startLinkRelay } from '../../node/link-relay.js'
 import { freePorts } from '../../node/local-cluster.js'
 import { usableCores } from '../../node/machine/cgroup.js'
 import { type Comparison, compare } from '../operations/compare-replicas.js'
-import { Load, type Workload } from './load.js'
+import { Load, type Step, type Workload } from './load.js'
 import type { LoadResult } from './measurement.js'
 import { ownWorkload, readWorkload } from './own-workload.js'
 import { processUsage } from './process-usage.js'
@@ -96,7 +96,9 @@ const AWAKE_MS = 50
 export class Agent {
   readonly #folder = mkdtempSync(join(tmpdir(), 'etalon-bench-'))
   readonly #replicas = new Map<number, ChildProcess>()
+  #ledgers = this.#folder
   #load: Load | undefined
+  #steps: readonly Step[] = []
   /** CPU time of the replicas that were killed, and of all replicas before the measured time. */
   #killedMicros = 0
   #beganMicros = 0
@@ -136,7 +138,14 @@ export class Agent {
     return freePorts(count)
   }
 
-  async startReplicas({ genesis, replicas, peers, delays, modulePath }: ReplicasOrder): Promise<void> {
+  /** Returns the process id of each replica, by its number. */
+  async startReplicas({
+    genesis,
+    replicas,
+    peers,
+    delays,
+    modulePath,
+  }: ReplicasOrder): Promise<Record<number, number>> {
     writeFileSync(join(this.#folder, 'genesis.json'), genesis)
     const relays = new Map<string, Promise<LinkRelay>>()
     // A replica sends on the connections that it dials, so the two directions of a link may have different delays.
@@ -153,9 +162,18 @@ export class Agent {
     }
     const start = async ({ config, keys }: ReplicasOrder['replicas'][number]): Promise<void> => {
       const addresses = await Promise.all(peers.map((peer, to) => addressOf(config.replica, peer, to)))
-      await this.#start({ ...config, ...local, peers: Object.fromEntries(addresses) }, keys)
+      await this.#start(this.configOf({ ...config, ...local, peers: Object.fromEntries(addresses) }), keys)
     }
     await Promise.all(replicas.map(start))
+    return Object.fromEntries([...this.#replicas].map(([id, { pid }]) => [id, pid as number]))
+  }
+
+  protected configOf(config: NodeConfigFile): NodeConfigFile {
+    return config
+  }
+
+  protected fork(_id: number, configPath: string, log: number): ChildProcess {
+    return forkReplica(configPath, log)
   }
 
   async #start(config: NodeConfigFile, keys: string): Promise<void> {
@@ -164,7 +182,8 @@ export class Agent {
     writeFileSync(join(dirname(path), config.keys), keys, { mode: 0o600 })
     writeFileSync(path, JSON.stringify(config))
     const log = openSync(join(dirname(path), 'log'), 'a')
-    const child = forkReplica(path, log)
+    this.#ledgers = resolve(dirname(path), config.data)
+    const child = this.fork(config.replica, path, log)
     this.#replicas.set(config.replica, child)
     const hasStarted = await Promise.race([
       once(child, 'message').then(() => true),
@@ -199,7 +218,7 @@ export class Agent {
     const probe = this.#probe as VerifyProbe
     probe.stop()
     const rssMiB = Math.max(0, ...[...this.#replicas.keys()].map((id) => this.#usageOf(id).rssPeakMiB))
-    const inMemory = IN_MEMORY.includes(statfsSync(this.#folder).type)
+    const inMemory = IN_MEMORY.includes(statfsSync(this.#ledgers).type)
     return { cpuMicros: this.cpuMicros() - this.#beganMicros, verifyMicros: probe.microsPerVerify, rssMiB, inMemory }
   }
 
@@ -230,8 +249,8 @@ export class Agent {
     return compare(urls.map((url) => ({ url })))
   }
 
-  /** Connects a load generator, and resolves when the network has made a first transaction final. */
-  async prepareLoad(order: LoadOrder): Promise<void> {
+  /** Connects a load generator. Returns the steps that must be final before the load. */
+  async connectLoad(order: LoadOrder): Promise<readonly Omit<Step, 'at'>[]> {
     const { replicas, auth } = order
     const genesis = parseGenesis(order.genesis)
     const clients = replicas.map(
@@ -239,11 +258,21 @@ export class Agent {
     )
     const { networkId } = (clients[0] as EtalonClient).light
     const senders = { networkId, organizations: replicas.map(({ organization }) => organization), auth }
-    const workload = await workloadOf(senders, order)
+    const workload = await this.workloadOf(senders, order)
     this.#load = await Load.connect(clients, workload, order.firstClient)
-    const first = textWorkload(senders, 'order', () => '')
-    await this.#load.prepare({ count: replicas.length, at: (client) => first.next(client) })
-    for (const step of workload.preparation ?? []) await this.#load.prepare(step)
+    this.#steps = workload.preparation ?? []
+    return this.#steps.map(({ at: _, ...step }) => step)
+  }
+
+  /** The first step shows that the network makes transactions final. */
+  protected async workloadOf(senders: Senders, order: LoadOrder): Promise<Workload> {
+    const workload = await namedWorkload(senders, order)
+    const first = { count: order.replicas.length, at: textWorkload(senders, 'order', () => '').next }
+    return { ...workload, preparation: [first, ...(workload.preparation ?? [])] }
+  }
+
+  prepareLoad(step: number): Promise<void> {
+    return (this.#load as Load).prepare(this.#steps[step] as Step)
   }
 
   demand(demand: Demand): void {
@@ -279,7 +308,7 @@ export class Agent {
   }
 }
 
-async function workloadOf(senders: Senders, order: LoadOrder): Promise<Workload> {
+async function namedWorkload(senders: Senders, order: LoadOrder): Promise<Workload> {
   const { workload: name, modulePath = '', generator, meters, payloadBytes } = order
   if (name === 'module') return ownWorkload(senders, await readWorkload(modulePath), generator)
   if (name !== 'readings') return textWorkload(senders, name, () => randomText(payloadBytes))

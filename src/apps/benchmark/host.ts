@@ -17,6 +17,8 @@ export interface Place {
   readonly destination?: string
   /** The IP address at which the others reach it, if that differs from the one that ssh uses. */
   readonly address?: string
+  /** A module and its arguments, which this machine runs instead of `etalon bench agent`. */
+  readonly agent?: readonly string[]
 }
 
 export interface SshOptions {
@@ -74,8 +76,7 @@ function listen<Message>(input: Readable, output: Writable, onMessage: (message:
 }
 
 /** Serves as an agent until the link ends or a signal arrives, and then cleans up. */
-export async function serveAgent(): Promise<void> {
-  const agent = new Agent()
+export async function serveAgent(agent: Agent = new Agent()): Promise<void> {
   const answer = async ({ id, method, argument }: Request): Promise<void> => {
     let reply: Reply
     try {
@@ -106,11 +107,14 @@ export class Host {
   /** Rejects when the link has ended. */
   readonly lost: Promise<never>
 
-  constructor({ destination }: Place, { ssh, remoteEtalon }: SshOptions) {
+  constructor(
+    { destination, agent = [fileURLToPath(PROGRAM), 'bench', 'agent'] }: Place,
+    { ssh, remoteEtalon }: SshOptions,
+  ) {
     this.name = destination ?? 'this machine'
     const [program, ...args] =
       destination === undefined
-        ? [process.execPath, fileURLToPath(PROGRAM), 'bench', 'agent']
+        ? [process.execPath, ...agent]
         : [...ssh, '-T', '-o', 'BatchMode=yes', '--', destination, `${remoteEtalon} bench agent`]
     // In a process group of its own, so that Ctrl-C reaches only the command, which then closes the link.
     const child = spawn(program as string, args, { detached: true })

@@ -3,7 +3,11 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { BUILT_IN_CONTRACTS } from '../../contracts/index.js'
 import type { NodeConfigFile } from '../../node/config/config.js'
-import { createDevelopmentNetwork, developmentOrganization } from '../../node/config/network-files.js'
+import {
+  createDevelopmentNetwork,
+  type DevelopmentOptions,
+  developmentOrganization,
+} from '../../node/config/network-files.js'
 import { LIMITS, type NetworkParameters } from '../../protocol/types/index.js'
 import { multiaddrOf, type ReplicasOrder } from './agent.js'
 import type { Host } from './host.js'
@@ -15,6 +19,7 @@ import { FLEET_MAKER, membersOf } from './workloads.js'
 export interface RunningReplica {
   readonly id: number
   readonly host: Host
+  readonly pid: number
   readonly organization: string
   readonly url: string
   readonly token: string
@@ -25,18 +30,28 @@ export interface Network {
   readonly replicas: readonly RunningReplica[]
 }
 
+/** Writes the files of a development network, and returns their folder. */
+export type Founder = (options: DevelopmentOptions) => Promise<string>
+
+const inItsFolder: Founder = (options) => createDevelopmentNetwork(options).then(() => options.folder)
+
 /** The manufacturer of the meters is among the first four organizations. */
 const ORGANIZATIONS_MIN = 4
 
 /** Founds a throwaway network, and starts its replicas on the machines in turn. The dead ones are the last. */
-export async function startNetwork(settings: Settings, sites: readonly Site[], modulePath?: string): Promise<Network> {
+export async function startNetwork(
+  settings: Settings,
+  sites: readonly Site[],
+  modulePath?: string,
+  founder: Founder = inItsFolder,
+): Promise<Network> {
   const placed = []
   for (let id = 0; id < settings.replicas; id++) {
     const site = sites[id % sites.length] as Site
     const [p2p = 0, api = 0] = await site.host.call('ports', 2)
     placed.push({ id, ...site, p2p, api })
   }
-  const { genesis, files } = await found(settings, placed)
+  const { genesis, files } = await found(settings, placed, founder)
   const peers = placed.map(({ address, p2p }) => ({ address, port: p2p }))
   const living = placed.slice(0, settings.replicas - settings.dead).map(({ id, host, address, p2p, api }) => {
     const { config: usual, keys, organization, token } = files[id] as (typeof files)[number]
@@ -49,11 +64,16 @@ export async function startNetwork(settings: Settings, sites: readonly Site[], m
     const replicas = living.filter((it) => it.host === host).map(({ order }) => order)
     return { genesis, replicas, peers, delays: delaysOf(settings), modulePath }
   }
-  await Promise.all(sites.map(({ host }) => host.call('startReplicas', orderFor(host))))
-  return { genesis, replicas: living }
+  const started = await Promise.all(sites.map(({ host }) => host.call('startReplicas', orderFor(host))))
+  const pids: Record<number, number> = Object.assign({}, ...started)
+  return { genesis, replicas: living.map((it) => ({ ...it, pid: pids[it.id] as number })) }
 }
 
-async function found(settings: Settings, ports: readonly { readonly p2p: number; readonly api: number }[]) {
+async function found(
+  settings: Settings,
+  ports: readonly { readonly p2p: number; readonly api: number }[],
+  founder: Founder,
+) {
   const { replicas, dead, auth, clients } = settings
   const signing = auth === 'signed' ? (clients ?? 0) + USUAL_CLIENTS : 0
   const keys = Array.from(
@@ -62,7 +82,7 @@ async function found(settings: Settings, ports: readonly { readonly p2p: number;
   )
   const folder = mkdtempSync(join(tmpdir(), 'etalon-bench-'))
   try {
-    const network = await createDevelopmentNetwork({
+    const root = await founder({
       folder,
       replicas,
       organizations: ORGANIZATIONS_MIN,
@@ -71,14 +91,18 @@ async function found(settings: Settings, ports: readonly { readonly p2p: number;
       parameters: parametersOf(settings),
       createdMs: Date.now(),
     })
-    const read = (path: string): string => readFileSync(path, 'utf8')
-    const files = network.replicas.map((it) => ({
-      organization: it.organization,
-      config: JSON.parse(read(it.config)) as NodeConfigFile,
-      keys: read(join(it.folder, 'keys.json')),
-      token: read(it.tokenFile).trim(),
-    }))
-    return { genesis: read(network.genesis), files }
+    const read = (...path: string[]): string => readFileSync(join(root, ...path), 'utf8')
+    const files = ports.map((_, id) => {
+      const organization = developmentOrganization(id).id
+      const config = JSON.parse(read(organization, 'config.json')) as NodeConfigFile
+      return {
+        organization,
+        config,
+        keys: read(organization, 'keys.json'),
+        token: read(organization, 'client.token').trim(),
+      }
+    })
+    return { genesis: read('genesis.json'), files }
   } finally {
     rmSync(folder, { recursive: true })
   }

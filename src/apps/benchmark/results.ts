@@ -88,7 +88,7 @@ export interface Observed {
   readonly divergent: number
   readonly leaderChanges: number
   readonly costs: readonly CostSample[]
-  readonly warmUp: { readonly ms: number; readonly costs: readonly CostSample[] }
+  readonly warmUp: { readonly ms: number; readonly costs: readonly CostSample[]; readonly isSteady?: boolean }
 }
 
 /** A generator that is busy for this share of the time is the bottleneck. */
@@ -100,7 +100,7 @@ const COST_FALL_MAX = 0.1
 /** A backlog is level within the larger of these: a count, and a share of all transactions. */
 const LEVEL = { count: 10, share: 0.03 }
 
-const round = (value: number, digits = 1): number => Number(value.toFixed(digits))
+export const round = (value: number, digits = 1): number => Number(value.toFixed(digits))
 const sumOf = (values: readonly number[]): number => values.reduce((sum, it) => sum + it, 0)
 const ratio = (a: number, b: number): number | null => (b === 0 ? null : round(a / b))
 

@@ -2,8 +2,8 @@ import { setTimeout as pause } from 'node:timers/promises'
 import type { Demand } from './agent.js'
 import { type CostSample, costFall } from './cost.js'
 import { Host, type Place, type SshOptions } from './host.js'
-import { USUAL_CLIENTS } from './load.js'
-import { type Network, type RunningReplica, startNetwork } from './network.js'
+import { type Step, USUAL_CLIENTS } from './load.js'
+import { type Founder, type Network, type RunningReplica, startNetwork } from './network.js'
 import { type Observed, type Run, runOf, type Settings } from './results.js'
 import { sitesAt } from './sites.js'
 
@@ -14,6 +14,22 @@ export interface Placement extends SshOptions {
   readonly load: readonly Place[]
   /** Path of the user's contract and workload, which is the same on all machines. */
   readonly modulePath?: string | undefined
+}
+
+/** What the benchmarks of a clone change in a run, and how they take further figures. */
+export interface Variation {
+  readonly founder?: Founder
+  /** A replica that gets no load, and is not compared with the others. */
+  readonly attacker?: number | undefined
+  readonly warmUpClients?: number
+  /** Runs a step of the preparation by calling `run`. */
+  prepare?(step: Omit<Step, 'at'>, run: () => Promise<void>): Promise<void>
+  /**
+   * The run waits for this call when the replicas have started, before it kills the leader, and at the beginning, the middle
+   * and the end of the measured time.
+   * @param living returns the correct replicas that still run
+   */
+  watch?(moment: 'started' | 'begin' | 'half' | 'kill' | 'end', living: () => readonly RunningReplica[]): Promise<void>
 }
 
 /** The last part of a warm-up already has the measured load, ms. */
@@ -29,10 +45,13 @@ const STEADY_FALL_MAX = 0.03
 interface Running extends Network {
   readonly settings: Settings
   readonly generators: readonly Host[]
+  readonly variation: Variation
 }
 
 const sumOf = (values: readonly number[]): number => values.reduce((sum, it) => sum + it, 0)
 const hostsOf = ({ replicas }: Network): readonly Host[] => [...new Set(replicas.map(({ host }) => host))]
+const correctOf = ({ replicas, variation }: Running): readonly RunningReplica[] =>
+  replicas.filter(({ id }) => id !== variation.attacker)
 const wait = (ms: number): Promise<void> => pause(ms, undefined, { ref: false })
 
 /**
@@ -40,6 +59,19 @@ const wait = (ms: number): Promise<void> => pause(ms, undefined, { ref: false })
  * @throws EtalonError `cluster/host-failed`, `cluster/start-failed`, `cluster/load-failed`; the reason of the signal
  */
 export async function runOnce(settings: Settings, placement: Placement, signal: AbortSignal): Promise<Run> {
+  const { machines, ...observed } = await observe(settings, placement, signal)
+  return runOf(settings, observed, machines)
+}
+
+type Observation = Observed & Pick<Run, 'machines'>
+
+/** Does the work of `runOnce`, and returns what the agents have reported. */
+export async function observe(
+  settings: Settings,
+  placement: Placement,
+  signal: AbortSignal,
+  variation: Variation = {},
+): Promise<Observation> {
   signal.throwIfAborted()
   const hosts: Host[] = []
   const done = new AbortController()
@@ -55,15 +87,16 @@ export async function runOnce(settings: Settings, placement: Placement, signal: 
     host.lost.catch(fail)
     return host
   }
-  const run = async (): Promise<Run> => {
+  const run = async (): Promise<Observation> => {
     const places = placement.replicas.slice(0, settings.replicas)
     const sites = await sitesAt([...places, ...placement.load], open)
-    const network = await startNetwork(settings, sites.slice(0, places.length), placement.modulePath)
-    const running = { ...network, settings, generators: sites.slice(places.length).map(({ host }) => host) }
+    const network = await startNetwork(settings, sites.slice(0, places.length), placement.modulePath, variation.founder)
+    const running = { ...network, settings, variation, generators: sites.slice(places.length).map(({ host }) => host) }
+    await variation.watch?.('started', () => correctOf(running))
     await prepare(running, placement.modulePath)
     const warmedUp = await warmUp(running)
     const machines = Object.fromEntries(sites.map(({ host, machine }) => [host.name, machine]))
-    return runOf(settings, { ...(await measure(running)), warmUp: warmedUp }, machines)
+    return { ...(await measure(running)), warmUp: warmedUp, machines }
   }
   try {
     return await Promise.race([run(), failed])
@@ -80,11 +113,11 @@ function partOf({ generators }: Running, total: number | null, index: number): {
 }
 
 async function prepare(running: Running, modulePath: string | undefined): Promise<void> {
-  const { settings, genesis, replicas, generators } = running
+  const { settings, genesis, generators, variation } = running
   const { auth, workload, clients, meters } = settings
   const order = {
     genesis,
-    replicas: replicas.map(({ organization, url, token }) => ({ organization, url, token })),
+    replicas: correctOf(running).map(({ organization, url, token }) => ({ organization, url, token })),
     auth,
     workload,
     modulePath,
@@ -96,7 +129,13 @@ async function prepare(running: Running, modulePath: string | undefined): Promis
     meters: partOf(running, meters, generator),
     firstClient: partOf(running, clients, generator).first,
   })
-  await Promise.all(generators.map((host, i) => host.call('prepareLoad', ownOrder(i))))
+  const prepareOne = async (host: Host, generator: number): Promise<void> => {
+    for (const [index, step] of (await host.call('connectLoad', ownOrder(generator))).entries()) {
+      const run = (): Promise<void> => host.call('prepareLoad', index)
+      await (variation.prepare?.(step, run) ?? run())
+    }
+  }
+  await Promise.all(generators.map(prepareOne))
 }
 
 /** Samples the cost of a transaction for a time, or until the samples are enough. */
@@ -124,15 +163,20 @@ async function sampleCost(
  * is answered before the measured load begins, so that none of them counts in it, or delays it.
  */
 async function warmUp(running: Running): Promise<Observed['warmUp']> {
-  const { generators, settings } = running
+  const { generators, settings, variation } = running
   const { rate, clients, warmUpMs, untilSteady } = settings
   const beganMs = performance.now()
-  const isSteady = (samples: readonly CostSample[], passedMs: number): boolean =>
-    untilSteady === true && passedMs >= STEADY_MS_MIN && (costFall(samples) ?? 1) < STEADY_FALL_MAX
+  let isSteady = false
+  const isEnough = (samples: readonly CostSample[], passedMs: number): boolean => {
+    isSteady = passedMs >= STEADY_MS_MIN && (costFall(samples) ?? 1) < STEADY_FALL_MAX
+    return untilSteady === true && isSteady
+  }
   let costs: readonly CostSample[] = []
   if (warmUpMs > SETTLE_MS) {
-    await Promise.all(generators.map((host) => host.call('demand', { clients: USUAL_CLIENTS })))
-    costs = await sampleCost(running, warmUpMs - SETTLE_MS, isSteady)
+    await Promise.all(
+      generators.map((host) => host.call('demand', { clients: variation.warmUpClients ?? USUAL_CLIENTS })),
+    )
+    costs = await sampleCost(running, warmUpMs - SETTLE_MS, isEnough)
     await Promise.all(generators.map((host) => host.call('drain')))
   }
   const demandOf = (index: number): Demand =>
@@ -141,14 +185,14 @@ async function warmUp(running: Running): Promise<Observed['warmUp']> {
       : { rate: rate / generators.length, turn: index, turns: generators.length }
   await Promise.all(generators.map((host, i) => host.call('demand', demandOf(i))))
   await wait(Math.min(warmUpMs, SETTLE_MS))
-  return { ms: performance.now() - beganMs, costs }
+  return { ms: performance.now() - beganMs, costs, isSteady }
 }
 
 async function measure(running: Running): Promise<Omit<Observed, 'warmUp'>> {
-  const { generators, settings } = running
+  const { generators, settings, variation } = running
   const { forMs, killLeaderAtMs, slowLeaderAtMs, pauseMs = 0 } = settings
   const hosts = hostsOf(running)
-  let living = running.replicas
+  let living = correctOf(running)
   const status = () => {
     const { host, url } = living[0] as RunningReplica
     return host.call('status', url)
@@ -156,12 +200,13 @@ async function measure(running: Running): Promise<Omit<Observed, 'warmUp'>> {
   const leaderAt = async (atMs: number): Promise<RunningReplica | undefined> => {
     await wait(atMs)
     const { leader } = await status()
-    return living.find(({ id }) => id === leader)
+    return running.replicas.find(({ id }) => id === leader)
   }
   const killLeader = async (atMs: number): Promise<void> => {
     const leader = await leaderAt(atMs)
-    await leader?.host.call('kill', leader.id)
+    await variation.watch?.('kill', () => living)
     living = living.filter((it) => it !== leader)
+    await leader?.host.call('kill', leader.id)
   }
   const slowLeader = async (atMs: number): Promise<void> => {
     const leader = await leaderAt(atMs)
@@ -169,14 +214,17 @@ async function measure(running: Running): Promise<Omit<Observed, 'warmUp'>> {
   }
   const atTheEnd = async () => {
     const costs = await sampleCost(running, forMs)
+    await variation.watch?.('end', () => living)
     const usages = await Promise.all(hosts.map((host) => host.call('endUsage')))
     return { costs, usages, after: await status() }
   }
   const before = await status()
   await Promise.all(hosts.map((host) => host.call('beginUsage')))
+  await variation.watch?.('begin', () => living)
   const [loads, { costs, usages, after }] = await Promise.all([
     Promise.all(generators.map((host) => host.call('measure', forMs))),
     atTheEnd(),
+    wait(forMs / 2).then(() => variation.watch?.('half', () => living)),
     killLeaderAtMs === null ? undefined : killLeader(killLeaderAtMs),
     slowLeaderAtMs === undefined ? undefined : slowLeader(slowLeaderAtMs),
   ])

@@ -1,0 +1,62 @@
+import '../src/base/polyfill.js'
+import type { ChildProcess } from 'node:child_process'
+import { resolve } from 'node:path'
+import { Agent, type Demand } from '../src/apps/benchmark/agent.js'
+import { serveAgent } from '../src/apps/benchmark/host.js'
+import type { Workload } from '../src/apps/benchmark/load.js'
+import type { LoadResult } from '../src/apps/benchmark/measurement.js'
+import { fleetWorkload, randomText, type Senders, textWorkload } from '../src/apps/benchmark/workloads.js'
+import type { NodeConfigFile } from '../src/node/config/config.js'
+import { developmentOrganization } from '../src/node/config/network-files.js'
+import { forkReplica } from '../src/node/fork-replica.js'
+import type { ClusterBenchOptions } from './cluster.js'
+import { restrictToCores } from './process-family.js'
+import { refuelWorkload } from './refuels.js'
+
+/** The arguments of this program are its role, which a profile needs, the options as JSON, and the number of the attacker. */
+const options = JSON.parse(process.argv[3] as string) as ClusterBenchOptions
+const attacker = Number(process.argv[4])
+
+/** The agent of `etalon bench run`, with the replicas and workloads that only `cluster` and `fleet` have. */
+class ClusterAgent extends Agent {
+  protected override configOf(config: NodeConfigFile): NodeConfigFile {
+    const { sync, workers, keep } = options
+    const data = keep === undefined ? config.data : resolve(keep, developmentOrganization(config.replica).id, 'data')
+    return { ...config, sync, data, ...(workers !== undefined && { verifyWorkers: workers }) }
+  }
+
+  protected override fork(id: number, configPath: string, log: number): ChildProcess {
+    const { attack = 'none', checkout, cores } = options
+    const byzantine = { path: new URL('./byzantine-node.js', import.meta.url), args: [attack] }
+    const usual =
+      checkout === undefined ? undefined : { path: resolve(checkout, 'dist/bundle/cli/main.js'), args: ['start'] }
+    const child = forkReplica(configPath, log, id === attacker && attack !== 'none' ? byzantine : usual)
+    if (cores !== undefined) child.once('message', () => restrictToCores(child.pid as number, cores))
+    return child
+  }
+
+  protected override async workloadOf(senders: Senders): Promise<Workload> {
+    const { fleet, keep, workload, clients, payload, randomPayload } = options
+    if (fleet !== undefined)
+      return fleetWorkload(senders, { ...fleet, ...(keep && { file: resolve(keep, 'fleet.json') }) })
+    if (workload === 'refuel') return refuelWorkload(senders, clients)
+    const same = 'm'.repeat(payload)
+    return textWorkload(senders, workload === 'order' ? 'order' : 'log', () =>
+      randomPayload ? randomText(payload) : same,
+    )
+  }
+
+  /** The first moments of an attack are part of the result, so its clients wait for the measured time. */
+  override demand(demand: Demand): void {
+    if (options.attack === undefined) super.demand(demand)
+  }
+
+  override measure(forMs: number): Promise<LoadResult> {
+    const result = super.measure(forMs)
+    if (options.attack !== undefined) super.demand({ clients: options.clients })
+    return result
+  }
+}
+
+await serveAgent(new ClusterAgent())
+process.exit()
