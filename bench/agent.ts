@@ -5,7 +5,13 @@ import { Agent, type Demand } from '../src/apps/benchmark/agent.js'
 import { serveAgent } from '../src/apps/benchmark/host.js'
 import type { Workload } from '../src/apps/benchmark/load.js'
 import type { LoadResult } from '../src/apps/benchmark/measurement.js'
-import { fleetWorkload, randomText, type Senders, textWorkload } from '../src/apps/benchmark/workloads.js'
+import {
+  fleetWorkload,
+  ORDERING_CONTRACT,
+  randomText,
+  type Senders,
+  textWorkload,
+} from '../src/apps/benchmark/workloads.js'
 import type { NodeConfigFile } from '../src/node/config/config.js'
 import { developmentOrganization } from '../src/node/config/network-files.js'
 import { forkReplica } from '../src/node/fork-replica.js'
@@ -20,9 +26,11 @@ const attacker = Number(process.argv[4])
 /** The agent of `etalon bench run`, with the replicas and workloads that only `cluster` and `fleet` have. */
 class ClusterAgent extends Agent {
   protected override configOf(config: NodeConfigFile): NodeConfigFile {
-    const { sync, workers, keep } = options
+    const { sync, workers, keep, workload } = options
     const data = keep === undefined ? config.data : resolve(keep, developmentOrganization(config.replica).id, 'data')
-    return { ...config, sync, data, ...(workers !== undefined && { verifyWorkers: workers }) }
+    // A ledger opens only with the contracts that it was started with, and `feed` opens a kept one without a module.
+    const contracts = workload === 'order' ? [ORDERING_CONTRACT] : []
+    return { ...config, sync, data, contracts, ...(workers !== undefined && { verifyWorkers: workers }) }
   }
 
   protected override fork(id: number, configPath: string, log: number): ChildProcess {

@@ -5,11 +5,10 @@ import { Latencies } from '../src/apps/benchmark/latencies.js'
 import { USUAL_CLIENTS } from '../src/apps/benchmark/load.js'
 import { marksOf } from '../src/apps/benchmark/marks.js'
 import { INTERVAL_MS, type LoadResult } from '../src/apps/benchmark/measurement.js'
-import type { Founder } from '../src/apps/benchmark/network.js'
 import { type Observed, round, runOf, type Settings } from '../src/apps/benchmark/results.js'
-import { observe } from '../src/apps/benchmark/run.js'
-import { FLEET_MAKER, membersOf } from '../src/apps/benchmark/workloads.js'
-import { developmentOrganization } from '../src/node/config/network-files.js'
+import { observe, type Variation } from '../src/apps/benchmark/run.js'
+import { membersOf } from '../src/apps/benchmark/workloads.js'
+import type { DevelopmentOptions } from '../src/node/config/network-files.js'
 import type { LocalCluster } from '../src/node/local-cluster.js'
 import { REFUEL_PARTIES } from './refuels.js'
 import type { Totals } from './totals.js'
@@ -81,6 +80,7 @@ export interface ClusterBenchResult {
 
 /** Leader of the first regency. */
 const ATTACKER = 1
+const OWN_CHECKOUT = fileURLToPath(new URL('../..', import.meta.url))
 const AGENT = fileURLToPath(new URL('./agent.js', import.meta.url))
 
 /** Runs the options with the runner of `etalon bench run`, and adds the figures that only local processes can give. */
@@ -92,7 +92,9 @@ export async function benchCluster(
   const placeOf = (role: string) => [{ agent: [AGENT, role, JSON.stringify(options), `${attacker}`] }]
   const placement = { replicas: placeOf('replicas'), load: placeOf('load'), ssh: [], remoteEtalon: '' }
   const { hooks, watched } = watcher(options, say)
-  const variation = { ...hooks, attacker, founder: founderOf(options), warmUpClients: warmUpClientsOf(options) }
+  // Each client of the workload `refuel` is a registered vehicle, so the warm-up cannot add any.
+  const warmUpClients = options.workload === 'refuel' ? options.clients : Math.max(options.clients, USUAL_CLIENTS)
+  const variation: Variation = { ...hooks, attacker, warmUpClients, found: (network) => found(options, network) }
   say(`starting ${options.replicas} replicas`)
   const observed = await observe(settingsOf(options), placement, new AbortController().signal, variation)
   return resultOf(options, observed, watched)
@@ -102,7 +104,7 @@ export async function benchCluster(
 function settingsOf(options: ClusterBenchOptions): Settings {
   const { replicas, rate, clients, auth, window, delayMs, seconds, killLeaderAtSeconds: killAt = seconds } = options
   return {
-    ...{ replicas, auth, window, delayMs, rate: rate ?? null, clients: rate === undefined ? clients : null },
+    ...{ replicas, auth, window, delayMs, rate: rate ?? null, clients },
     ...{ workload: 'module', payloadBytes: null, meters: null, batch: null, dead: 0, repetition: 1 },
     killLeaderAtMs: killAt < seconds ? killAt * 1_000 : null,
     forMs: seconds * 1_000,
@@ -111,40 +113,17 @@ function settingsOf(options: ClusterBenchOptions): Settings {
   }
 }
 
-/** Each client of the workload `refuel` is a registered vehicle, so the warm-up cannot add any. */
-const warmUpClientsOf = ({ workload, clients }: ClusterBenchOptions): number =>
-  workload === 'refuel' ? clients : Math.max(clients, USUAL_CLIENTS)
-
 /** The version that runs the replicas writes their files, unless a kept folder has them already. */
-function founderOf(options: ClusterBenchOptions): Founder {
-  const { checkout, keep } = options
-  const module =
-    checkout === undefined
-      ? '../src/node/local-cluster.js'
-      : pathToFileURL(resolve(checkout, 'dist/src/node/local-cluster.js')).href
-  return async (network) => {
-    const version = (await import(module)) as { LocalCluster: typeof LocalCluster }
-    const folder = keep ?? network.folder
-    await version.LocalCluster.prepare({ ...network, folder, members: membersOf(keysOf(options)) })
-    return folder
-  }
-}
-
-/** Returns the organization and the number of each signing client. */
-function keysOf(options: ClusterBenchOptions): (readonly [string, number])[] {
-  const { attack, auth, workload, replicas } = options
-  const keys: (readonly [string, number])[] = workload === 'fleet' ? [[FLEET_MAKER, 0]] : []
-  if (auth === 'vouched') return keys
-  const used = Array.from({ length: replicas }, (_, id) => id).filter((id) => attack === undefined || id !== ATTACKER)
-  for (let index = 0; index < warmUpClientsOf(options); index++) {
-    // A refuel needs a signature of the organization that enrolled the vehicle and one of the owner of the dispenser.
-    const own =
-      workload === 'refuel'
-        ? Object.values(REFUEL_PARTIES)
-        : [developmentOrganization(used[index % used.length] ?? 0).id]
-    for (const id of own) keys.push([id, index])
-  }
-  return keys
+async function found(options: ClusterBenchOptions, network: DevelopmentOptions): Promise<string> {
+  const { checkout = OWN_CHECKOUT, keep: folder = network.folder, workload, auth, clients } = options
+  const module = pathToFileURL(resolve(checkout, 'dist/src/node/local-cluster.js'))
+  const version = (await import(module.href)) as { LocalCluster: typeof LocalCluster }
+  // A refuel needs a signature of the organization that enrolled the vehicle and one of the owner of the dispenser.
+  const keysOf = (id: string) => Array.from({ length: clients }, (_, client) => [id, client] as const)
+  const signers = workload === 'refuel' &&
+    auth === 'signed' && { members: membersOf(Object.values(REFUEL_PARTIES).flatMap(keysOf)) }
+  await version.LocalCluster.prepare({ ...network, folder, ...signers })
+  return folder
 }
 
 function resultOf(options: ClusterBenchOptions, observed: Observed, watched: Watched): ClusterBenchResult {
@@ -155,15 +134,14 @@ function resultOf(options: ClusterBenchOptions, observed: Observed, watched: Wat
   const correct = options.replicas - (options.attack === undefined ? 0 : 1)
   const result = observed.loads[0] as LoadResult
   const { finalized, timeline } = result
-  const latenciesMs = Latencies.of([result.latencies]).percentiles
   const secondHalf = timeline.slice(timeline.length / 2)
   const tpsSecondHalf = (secondHalf.reduce((sum, it) => sum + it, 0) * 1_000) / (secondHalf.length * INTERVAL_MS)
   const blocks = Math.max(1, after.blocks - before.blocks)
   const perBlock = (name: keyof Totals): number => round((after[name] - before[name]) / blocks)
   return {
     tps: figures.tps,
-    p50Ms: round(latenciesMs.p50),
-    p99Ms: round(latenciesMs.p99),
+    p50Ms: figures.p50Ms ?? 0,
+    p99Ms: figures.p99Ms ?? 0,
     cpuMicrosPerTxReplica: round((after.cpu - before.cpu) / finalized / correct),
     mainMicrosPerTxReplica: round((after.main - before.main) / finalized / correct),
     cpuMicrosPerTxClient: round(result.cpuMicros / finalized),
@@ -195,7 +173,7 @@ function resultOf(options: ClusterBenchOptions, observed: Observed, watched: Wat
       logSyncs: perBlock('logSyncs'),
       ledgerSyncs: perBlock('ledgerSyncs'),
     },
-    maxMs: round(latenciesMs.max),
+    maxMs: figures.maxMs ?? 0,
     ...options,
     node: process.versions.node,
   }

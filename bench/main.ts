@@ -4,7 +4,7 @@ import { Command, InvalidArgumentError, Option } from 'commander'
 import { FLEET_CURVES, FLEET_FORMATS, type FleetOrder } from '../src/apps/benchmark/fleet.js'
 import { printJson, say, sayError } from '../src/cli/output.js'
 import { STRATEGIES } from '../src/sim/adversary/strategies.js'
-import type { ClusterBenchResult } from './cluster.js'
+import type { ClusterBenchOptions } from './cluster.js'
 import type { DiskOptions } from './disk.js'
 import type { BackfillOptions } from './feed/backfill.js'
 import { FLOODS } from './flood-names.js'
@@ -26,23 +26,11 @@ function number(min: number, max: number) {
   }
 }
 
-interface ClusterFlags {
-  readonly auth: 'signed' | 'vouched'
-  readonly workload: 'append' | 'order' | 'refuel'
-  readonly clients: number
-  readonly payload: number
-  readonly replicas: number
-  readonly seconds: number
+interface ClusterFlags extends Omit<ClusterBenchOptions, 'sync' | 'delayMs' | 'warmUpSecondsMax'> {
   readonly warmUp: number
   readonly delay: number
-  readonly window: number
   readonly sync: 'on' | 'off'
-  readonly randomPayload?: boolean
-  readonly cores?: number
-  readonly workers?: number
   readonly killLeaderAt?: number
-  readonly attack?: string
-  readonly checkout?: string
   readonly json?: boolean
 }
 
@@ -86,38 +74,24 @@ program
   )
   .option('--checkout <folder>', 'run the replicas of another built checkout')
   .option('--json', 'the result as one line of JSON')
-  .action(async (flags: ClusterFlags) => {
-    const { benchCluster } = await import('./cluster.js')
-    const { auth, workload, clients, payload, replicas, seconds, window, delay, sync, workers, killLeaderAt } = flags
-    const result = await benchCluster(
-      {
-        ...{ auth, workload, clients, payload, replicas, seconds, window, workers },
-        randomPayload: flags.randomPayload === true,
-        cores: flags.cores,
-        checkout: flags.checkout,
-        warmUpSecondsMax: flags.warmUp,
-        delayMs: delay,
-        sync: sync === 'on',
-        killLeaderAtSeconds: killLeaderAt,
-        ...(flags.attack === undefined ? {} : { attack: flags.attack }),
-      },
-      say,
-    )
-    printRun(result, flags.json)
-  })
+  .action(runCluster)
 
-function printRun(result: ClusterBenchResult, json: boolean | undefined): void {
+async function runCluster({
+  warmUp,
+  delay,
+  sync,
+  killLeaderAt,
+  randomPayload = false,
+  json,
+  ...flags
+}: ClusterFlags): Promise<void> {
+  const { benchCluster } = await import('./cluster.js')
+  const renamed = { warmUpSecondsMax: warmUp, delayMs: delay, killLeaderAtSeconds: killLeaderAt }
+  const result = await benchCluster({ ...flags, ...renamed, randomPayload, sync: sync === 'on' }, say)
   if (json === true) printJson(result)
   else process.stdout.write(`${JSON.stringify(result, undefined, 2)}\n`)
   if (result.divergent > 0 || result.finalizedTransactions === 0) process.exitCode = 1
 }
-
-type FleetFlags = Omit<FleetOrder, 'file'> &
-  Pick<ClusterFlags, 'auth' | 'clients' | 'replicas' | 'seconds' | 'warmUp' | 'workers' | 'cores' | 'json'> & {
-    readonly rate?: number
-    readonly keep?: string
-    readonly checkout?: string
-  }
 
 program
   .command('fleet')
@@ -136,20 +110,10 @@ program
   .option('--keep <folder>', 'keep the network in this folder; a later run continues with its fleet')
   .option('--checkout <folder>', 'run the replicas of another built checkout')
   .option('--json', 'the result as one line of JSON')
-  .action(async ({ meters, curve, format, warmUp, json, workers, cores, ...flags }: FleetFlags) => {
+  .action(async ({ meters, curve, format, ...flags }: FleetOrder & ClusterFlags) => {
     if (meters < 2 * flags.clients) throw new BenchError('--meters must be at least twice --clients')
-    const { benchCluster } = await import('./cluster.js')
-    const fixed = {
-      payload: 0,
-      randomPayload: false,
-      delayMs: 0,
-      window: 8,
-      sync: true,
-      killLeaderAtSeconds: undefined,
-    }
-    const fleet = { meters, curve, format }
-    const options = { ...fixed, ...flags, workers, cores, fleet, warmUpSecondsMax: warmUp }
-    printRun(await benchCluster({ ...options, workload: 'fleet' }, say), json)
+    const fixed = { workload: 'fleet', payload: 0, delay: 0, window: 8, sync: 'on' } as const
+    await runCluster({ ...flags, ...fixed, fleet: { meters, curve, format } })
   })
 
 interface GatewayFlags

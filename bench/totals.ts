@@ -27,7 +27,7 @@ export class Tally {
 
   /** Reads those that still run. Call it just before one is killed, too. `blocks` counts those of one replica. */
   async read(running: readonly Measured[]): Promise<Totals> {
-    await Promise.all(running.map(async (replica) => this.#last.set(replica.id, await totals([replica]))))
+    await Promise.all(running.map(async (replica) => this.#last.set(replica.id, await totalsOf(replica))))
     const all = [...this.#last.values()]
     const sum = { ...NOTHING }
     for (const one of all) for (const name of Object.keys(sum) as (keyof Totals)[]) sum[name] += one[name]
@@ -39,19 +39,18 @@ export class Tally {
 export const cpuOf = (replicas: readonly Measured[]): number =>
   replicas.reduce((total, { pid }) => total + processUsage(pid).cpuMicros, 0)
 
-/** CPU time from the operating system and counters from the replicas, as totals of all replicas. */
-async function totals(replicas: readonly Measured[]): Promise<Totals> {
-  const main = replicas.reduce((total, { pid }) => total + processUsage(pid).mainMicros, 0)
-  const written = replicas.reduce((total, { pid }) => total + processUsage(pid).writtenBytes, 0)
-  const counted = await Promise.all(replicas.map(({ url }) => counters(url)))
-  const sum = (name: string): number => counted.reduce((total, counts) => total + (counts.get(name) ?? 0), 0)
+/** Returns the usage that the operating system reports for a replica, and its own counters. */
+async function totalsOf({ pid, url }: Measured): Promise<Totals> {
+  const { cpuMicros, mainMicros, writtenBytes } = processUsage(pid)
+  const counts = await counters(url)
+  const sum = (name: string): number => counts.get(name) ?? 0
   const votes = ['envelope', 'certificate', 'installation', 'batch', 'fetch', 'reply']
   const logSyncs = sum('wal_syncs')
   const ledgerSyncs = sum('ledger_syncs')
   return {
-    cpu: cpuOf(replicas),
-    main,
-    written,
+    cpu: cpuMicros,
+    main: mainMicros,
+    written: writtenBytes,
     fsyncs: logSyncs + ledgerSyncs,
     blocks: sum('blocks'),
     frames: votes.reduce((total, kind) => total + sum(`frames.${kind}`), 0),

@@ -30,10 +30,13 @@ export interface Network {
   readonly replicas: readonly RunningReplica[]
 }
 
-/** Writes the files of a development network, and returns their folder. */
-export type Founder = (options: DevelopmentOptions) => Promise<string>
-
-const inItsFolder: Founder = (options) => createDevelopmentNetwork(options).then(() => options.folder)
+/** What the benchmarks of a clone change in a network. */
+export interface Founding {
+  /** A replica that gets no load, and is not compared with the others. */
+  readonly attacker?: number | undefined
+  /** Writes the files of the network, and returns their folder. */
+  found?(options: DevelopmentOptions): Promise<string>
+}
 
 /** The manufacturer of the meters is among the first four organizations. */
 const ORGANIZATIONS_MIN = 4
@@ -43,7 +46,7 @@ export async function startNetwork(
   settings: Settings,
   sites: readonly Site[],
   modulePath?: string,
-  founder: Founder = inItsFolder,
+  founding: Founding = {},
 ): Promise<Network> {
   const placed = []
   for (let id = 0; id < settings.replicas; id++) {
@@ -51,7 +54,7 @@ export async function startNetwork(
     const [p2p = 0, api = 0] = await site.host.call('ports', 2)
     placed.push({ id, ...site, p2p, api })
   }
-  const { genesis, files } = await found(settings, placed, founder)
+  const { genesis, files } = await found(settings, placed, founding)
   const peers = placed.map(({ address, p2p }) => ({ address, port: p2p }))
   const living = placed.slice(0, settings.replicas - settings.dead).map(({ id, host, address, p2p, api }) => {
     const { config: usual, keys, organization, token } = files[id] as (typeof files)[number]
@@ -72,17 +75,18 @@ export async function startNetwork(
 async function found(
   settings: Settings,
   ports: readonly { readonly p2p: number; readonly api: number }[],
-  founder: Founder,
+  founding: Founding,
 ) {
   const { replicas, dead, auth, clients } = settings
   const signing = auth === 'signed' ? (clients ?? 0) + USUAL_CLIENTS : 0
+  const used = Array.from({ length: replicas - dead }, (_, id) => id).filter((id) => id !== founding.attacker)
   const keys = Array.from(
     { length: signing },
-    (_, i) => [developmentOrganization(i % (replicas - dead)).id, i] as const,
+    (_, i) => [developmentOrganization(used[i % used.length] ?? 0).id, i] as const,
   )
   const folder = mkdtempSync(join(tmpdir(), 'etalon-bench-'))
   try {
-    const root = await founder({
+    const options = {
       folder,
       replicas,
       organizations: ORGANIZATIONS_MIN,
@@ -90,7 +94,8 @@ async function found(
       members: membersOf([[FLEET_MAKER, 0], ...keys]),
       parameters: parametersOf(settings),
       createdMs: Date.now(),
-    })
+    }
+    const root = await (founding.found?.(options) ?? createDevelopmentNetwork(options).then(() => folder))
     const read = (...path: string[]): string => readFileSync(join(root, ...path), 'utf8')
     const files = ports.map((_, id) => {
       const organization = developmentOrganization(id).id

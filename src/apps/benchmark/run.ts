@@ -3,7 +3,7 @@ import type { Demand } from './agent.js'
 import { type CostSample, costFall } from './cost.js'
 import { Host, type Place, type SshOptions } from './host.js'
 import { type Step, USUAL_CLIENTS } from './load.js'
-import { type Founder, type Network, type RunningReplica, startNetwork } from './network.js'
+import { type Founding, type Network, type RunningReplica, startNetwork } from './network.js'
 import { type Observed, type Run, runOf, type Settings } from './results.js'
 import { sitesAt } from './sites.js'
 
@@ -17,10 +17,7 @@ export interface Placement extends SshOptions {
 }
 
 /** What the benchmarks of a clone change in a run, and how they take further figures. */
-export interface Variation {
-  readonly founder?: Founder
-  /** A replica that gets no load, and is not compared with the others. */
-  readonly attacker?: number | undefined
+export interface Variation extends Founding {
   readonly warmUpClients?: number
   /** Runs a step of the preparation by calling `run`. */
   prepare?(step: Omit<Step, 'at'>, run: () => Promise<void>): Promise<void>
@@ -90,7 +87,7 @@ export async function observe(
   const run = async (): Promise<Observation> => {
     const places = placement.replicas.slice(0, settings.replicas)
     const sites = await sitesAt([...places, ...placement.load], open)
-    const network = await startNetwork(settings, sites.slice(0, places.length), placement.modulePath, variation.founder)
+    const network = await startNetwork(settings, sites.slice(0, places.length), placement.modulePath, variation)
     const running = { ...network, settings, variation, generators: sites.slice(places.length).map(({ host }) => host) }
     await variation.watch?.('started', () => correctOf(running))
     await prepare(running, placement.modulePath)
