@@ -64,6 +64,8 @@ const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
 
 export const utf8 = (text: string): Uint8Array => encoder.encode(text)
 
+export const utf8Length = (text: string): number => NodeBuffer?.byteLength(text) ?? utf8(text).length
+
 /** Writes a text at a position of a target that has room for it. Returns the number of bytes. */
 export function writeUtf8(text: string, target: Uint8Array, at: number): number {
   if (NodeBuffer !== undefined) return NodeBuffer.prototype.utf8Write.call(target, text, at, target.length - at)

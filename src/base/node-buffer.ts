@@ -3,6 +3,7 @@ interface BufferConstructor {
     readonly hexSlice: (this: Uint8Array, start: number, end: number) => string
     readonly utf8Write: (this: Uint8Array, text: string, at: number, length: number) => number
   }
+  byteLength(text: string): number
   from(text: string, encoding: 'hex' | 'utf8'): Uint8Array
 }
 

@@ -60,6 +60,10 @@ export class StagedTree implements StagedState, StateRows {
     return this.#held().moved
   }
 
+  addedKeys(): ReadonlySet<string> {
+    return new Set(this.moved.filter(({ present }) => present).map(({ key }) => key))
+  }
+
   #held(): StateRows {
     assert(this.#rows !== undefined, 'the rows of a staged state are asked for after they were written')
     return this.#rows

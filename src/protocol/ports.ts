@@ -192,6 +192,8 @@ export interface StateProof {
 /** State changes applied to the tree in memory, on top of the written state or of another staged one. */
 export interface StagedState {
   readonly root: Digest
+  /** Returns the keys that the state below lacks. @internal */
+  addedKeys?(): ReadonlySet<string>
 }
 
 export interface TransactionLocation {

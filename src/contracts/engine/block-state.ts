@@ -1,4 +1,4 @@
-import { compareUtf8, fromUtf8, utf8 } from '../../base/bytes.js'
+import { compareUtf8, fromUtf8, utf8, utf8Length } from '../../base/bytes.js'
 import type { StateChange, StateReader } from '../../protocol/ports.js'
 import { encodeCanonical } from './canonical.js'
 import type { Json, StateView } from './contract.js'
@@ -33,8 +33,6 @@ export class StateUnreadable extends Error {
 /** Canonical JSON of a value, or `undefined` if the key is absent. */
 type Text = string | undefined
 
-const NOT_ASCII = /[\u0080-\uffff]/
-const utf8Length = (text: string): number => (NOT_ASCII.test(text) ? utf8(text).length : text.length)
 const sizeOf = (key: string, text: Text): number => (text === undefined ? 0 : utf8Length(key) + utf8Length(text))
 
 /**
@@ -58,11 +56,23 @@ export class BlockState {
     return this.#fromLedger(key)
   }
 
-  /** Returns the bytes by which changes would grow the state. The result is negative if they shrink it. */
-  growthBy(changes: ReadonlyMap<string, Text>): number {
+  /**
+   * Returns the bytes by which changes would grow the state. The result is negative if they shrink it. It reads nothing.
+   * @param onUnread receives each key whose old value is not known, and counts as absent
+   */
+  growthBy(changes: ReadonlyMap<string, Text>, onUnread: (key: string) => void): number {
     let growth = 0
-    for (const [key, text] of changes) growth += sizeOf(key, text) - sizeOf(key, this.text(key))
+    for (const [key, text] of changes) {
+      const known = this.#changed.has(key) ? this.#changed : this.#read
+      if (!known.has(key)) onUnread(key)
+      growth += sizeOf(key, text) - sizeOf(key, known.get(key))
+    }
     return growth
+  }
+
+  /** Returns the bytes of a key and its value before the block. */
+  sizeBefore(key: string): number {
+    return sizeOf(key, this.#fromLedger(key))
   }
 
   /** Applies the changes of a successful transaction. */

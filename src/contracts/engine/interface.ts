@@ -31,8 +31,8 @@ export interface Execution {
   readonly changes: StateChange[]
   /** Hash of the contract set that executed the block. The header contains it. */
   readonly contractSet: Digest
-  /** Bytes by which each transaction has grown the state. Absent for one that did not run for an identified caller. @internal */
-  readonly stateGrowth?: readonly (number | undefined)[]
+  /** Bytes by which each transaction has grown the state. @internal */
+  readonly stateGrowth?: { settle(added: ReadonlySet<string>): readonly (number | undefined)[] }
 }
 
 /** Answer to a query: a value, or the refusal. A `remedy` is more specific than that of the code. */

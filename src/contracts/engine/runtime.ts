@@ -18,6 +18,7 @@ import { runCall } from './run-call.js'
 import { runQuery } from './run-query.js'
 import { explain, shown } from './schema.js'
 import { Settings } from './settings.js'
+import { StateGrowth } from './state-growth.js'
 import { Supervisor } from './supervisor.js'
 import type { ReadText, SystemContracts } from './system-contracts.js'
 import { aheadOf, type PreparedCall, type TransactionAhead } from './task.js'
@@ -72,11 +73,12 @@ interface Judged {
 
 type Prepared = RuntimeRefusal | PreparedCall
 
-/** What one transaction has left behind. */
-interface Ran {
-  readonly receipt: Receipt
-  /** See `Execution.stateGrowth`. */
-  readonly growth: number | undefined
+/** What the transactions of one block share. */
+interface Running {
+  readonly block: BlockContext
+  readonly set: ContractSet
+  readonly callers: Callers
+  readonly growth: StateGrowth
 }
 
 const EMPTY = new Uint8Array(0)
@@ -147,17 +149,15 @@ class ContractRuntime implements Runtime {
     const state = new BlockState(reader)
     const set = this.#setAt(block.height, (key) => state.text(key))
     this.#startAddedContracts(block.height, state, set)
-    const context = this.#contextOf(block, state, set)
+    const growth = new StateGrowth(state, transactions.length)
     const callers = this.#callersFor(block, reader, state)
+    const running = { block: this.#contextOf(block, state, set), set, callers, growth }
     const receipts: Receipt[] = []
-    const stateGrowth: (number | undefined)[] = []
     for (const transaction of transactions) {
-      const { receipt, growth } = this.#run(transaction, context, set, callers)
-      receipts.push(receipt)
-      stateGrowth.push(growth)
+      receipts.push(this.#run(transaction, receipts.length, running))
       yield
     }
-    return { receipts, changes: state.changes(), contractSet: set.hash, stateGrowth }
+    return { receipts, changes: state.changes(), contractSet: set.hash, stateGrowth: growth }
   }
 
   #startAddedContracts(height: Height, state: BlockState, { byName }: ContractSet): void {
@@ -308,23 +308,23 @@ class ContractRuntime implements Runtime {
     return judged !== undefined && judged.by === by ? judged.prepared : examine(transaction, by)
   }
 
-  #run(transaction: Transaction, block: BlockContext, { byName }: ContractSet, callers: Callers): Ran {
-    const prepared = this.#prepare(transaction, byName.get(transaction.contract))
-    if ('code' in prepared) return { receipt: refusedReceipt(transaction, prepared), growth: undefined }
+  #run(transaction: Transaction, position: number, { block, set, callers, growth }: Running): Receipt {
+    const prepared = this.#prepare(transaction, set.byName.get(transaction.contract))
+    if ('code' in prepared) return refusedReceipt(transaction, prepared)
     const { entry } = prepared
     const caller = authorized(entry.definition, callers.of(transaction))
-    if ('code' in caller) return { receipt: refusedReceipt(transaction, caller), growth: undefined }
+    if ('code' in caller) return refusedReceipt(transaction, caller)
     const outcome = this.#supervisor.call(prepared, (it) => runCall(block, it, transaction.id, caller))
-    if (outcome.kind === 'refused') return { receipt: refusedReceipt(transaction, outcome.refusal), growth: 0 }
-    if (outcome.kind === 'fault') return { receipt: this.#faultReceipt(transaction, outcome.error), growth: 0 }
+    growth.note(position, outcome.kind === 'done' ? outcome.call.changes : undefined)
+    if (outcome.kind === 'refused') return refusedReceipt(transaction, outcome.refusal)
+    if (outcome.kind === 'fault') return this.#faultReceipt(transaction, outcome.error)
     const { result, call } = outcome
-    const growth = call.changes === undefined ? 0 : block.state.growthBy(call.changes)
     if (call.changes !== undefined) {
       block.state.commit(call.changes)
       const { contract: identity } = this.#options.system.identity
       if (transaction.contract === identity || entry.contract.writes?.includes(identity) === true) callers.forget()
     }
-    return { receipt: doneReceipt(transaction, result, call, this.#sink), growth }
+    return doneReceipt(transaction, result, call, this.#sink)
   }
 
   #faultReceipt(transaction: Transaction, error: unknown): Receipt {

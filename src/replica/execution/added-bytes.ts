@@ -4,7 +4,7 @@ import type { Batch, Transaction, View } from '../../protocol/types/index.js'
 interface Executed {
   readonly transactions: readonly Transaction[]
   readonly receipts: readonly Uint8Array[]
-  /** See `Execution.stateGrowth`. */
+  /** Bytes by which each has grown the state. Absent for one that did not run for an identified caller. */
   readonly stateGrowth: readonly (number | undefined)[]
 }
 

@@ -122,10 +122,11 @@ export class Executor {
       costOf: this.#modules.runtime.inForce(height, state).costOf,
       isExecuted: (id) => below.locate(id) !== undefined,
     })
-    const { receipts, changes, contractSet, stateGrowth = [] } = await this.#run(height, timeMs, transactions, state)
+    const { receipts, changes, contractSet, stateGrowth } = await this.#run(height, timeMs, transactions, state)
     const encoded = encodeReceipts(receipts)
     const all = mergeChanges(begun, changes, heads.map(headChange))
     const staged = ledger.stage(all, below.staged)
+    const growth = stateGrowth?.settle(staged.addedKeys?.() ?? new Set()) ?? []
     const receiptTree = MerkleTree.ofData(sha256, encoded)
     const header: BlockHeader = {
       height,
@@ -157,7 +158,7 @@ export class Executor {
       changed: new Map(all.map((change) => [change.key, change])),
       staged,
       heads,
-      added: addedBytes(view, batches, { transactions, receipts: encoded, stateGrowth }),
+      added: addedBytes(view, batches, { transactions, receipts: encoded, stateGrowth: growth }),
     }
   }
 
