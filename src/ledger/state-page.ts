@@ -1,7 +1,6 @@
-import { EMPTY_HASH, stateLeafHash, stateNodeHash } from '../base/crypto/sparse-merkle.js'
-import type { CryptoSuite } from '../base/crypto/suite.js'
-
-type Sha256 = CryptoSuite['sha256']
+import { copyFew } from '../base/bytes.js'
+import { HASH_LENGTH, hashInto, type Sha256 } from '../base/crypto/hash-parts.js'
+import { EMPTY_HASH, LEAF_TAG, NODE_TAG } from '../base/crypto/sparse-merkle.js'
 
 /**
  * Content of a slot: nothing; a leaf, as key hash and value hash (64 bytes); or the hash of the page below (32 bytes).
@@ -9,13 +8,16 @@ type Sha256 = CryptoSuite['sha256']
 export type Slot = Uint8Array | undefined
 
 export const PAGE_SLOTS = 16
-const HASH_LENGTH = 32
 const LEAF_LENGTH = 64
 const BITMAPS_LENGTH = 4
 
 /** For pages with fewer slots, recomputing the inner hashes is cheaper than the memory to cache them. */
 const MEMO_SLOTS_MIN = 4
 const MEMO_LENGTH = PAGE_SLOTS * HASH_LENGTH
+
+/** The input of the hash of a leaf, and that of an inner node by its width. Hashing a page thus allocates only its result. */
+const leafInput = new Uint8Array(1 + LEAF_LENGTH).fill(LEAF_TAG)
+const nodeInputs = Array.from({ length: PAGE_SLOTS + 1 }, () => new Uint8Array(1 + 2 * HASH_LENGTH).fill(NODE_TAG))
 
 export const isLeaf = (slot: Uint8Array): boolean => slot.length === LEAF_LENGTH
 
@@ -34,6 +36,15 @@ function bitCount(bits: number): number {
   count = (count & 0x3333) + ((count >> 2) & 0x3333)
   count = (count + (count >> 4)) & 0x0f0f
   return (count + (count >> 8)) & 0x1f
+}
+
+/** Returns the bitmap of the inner nodes, by heap index, whose hashes depend on these slots. */
+function nodesAbove(slots: number): number {
+  let nodes = 0
+  for (let rest = slots; rest !== 0; rest &= rest - 1) {
+    for (let node = (PAGE_SLOTS + 31 - Math.clz32(rest & -rest)) >> 1; node > 0; node >>= 1) nodes |= 1 << node
+  }
+  return nodes
 }
 
 const encodedLength = (leaves: number, branches: number): number =>
@@ -144,9 +155,20 @@ export class StatePage {
       else if (slot !== undefined) branches |= bit
     }
     const page = new StatePage(leaves, branches)
-    this.#copySlots(page.#data, changed, slots)
-    if (page.#hasMemo() && this.#hasMemo()) page.#inheritMemo(this, changed)
+    if (leaves === this.#leaves && page.#occupied === this.#occupied) this.#replaceSlots(page.#data, changed, slots)
+    else this.#copySlots(page.#data, changed, slots)
+    if (page.#hasMemo() && this.#hasMemo()) page.#known = this.#known & ~nodesAbove(changed)
     return page
+  }
+
+  /** The usual case in upper pages: every slot keeps its place. */
+  #replaceSlots(target: Uint8Array, changed: number, slots: readonly Slot[]): void {
+    target.set(this.#data)
+    for (let rest = changed; rest !== 0; rest &= rest - 1) {
+      const index = 31 - Math.clz32(rest & -rest)
+      const slot = slots[index]
+      if (slot !== undefined) target.set(slot, this.#offset(index))
+    }
   }
 
   #copySlots(target: Uint8Array, changed: number, slots: readonly Slot[]): void {
@@ -163,22 +185,12 @@ export class StatePage {
       target.set(slot, write)
       write += slot.length
     }
-    const end = this.#offset(PAGE_SLOTS)
-    if (read < end) target.set(this.#data.subarray(read, end), write)
+    // The cached hashes follow the last slot, and are copied as far as the target has room for them.
+    target.set(this.#data.subarray(read, read + target.length - write), write)
   }
 
   #hasMemo(): boolean {
     return bitCount(this.#occupied) >= MEMO_SLOTS_MIN
-  }
-
-  /** Copies the cached hashes that no changed slot affects. */
-  #inheritMemo(base: StatePage, changed: number): void {
-    let stale = 0
-    for (let rest = changed; rest !== 0; rest &= rest - 1) {
-      for (let node = (PAGE_SLOTS + 31 - Math.clz32(rest & -rest)) >> 1; node > 0; node >>= 1) stale |= 1 << node
-    }
-    this.#data.set(base.#data.subarray(base.#offset(PAGE_SLOTS)), this.#offset(PAGE_SLOTS))
-    this.#known = base.#known & ~stale
   }
 
   /** Offset of a slot in the encoding; for slot 16, the end of the encoding. */
@@ -208,26 +220,41 @@ export class StatePage {
   /** Returns the leaf of an aligned range of slots, by default the whole page, if the range holds nothing else. */
   soleLeaf(from = 0, width = PAGE_SLOTS): Uint8Array | undefined {
     const occupied = this.#occupied & (((1 << width) - 1) << from)
-    if ((occupied & this.#leaves) === 0 || (occupied & (occupied - 1)) !== 0) return undefined
-    return this.slot(31 - Math.clz32(occupied))
+    return this.#isOneLeaf(occupied) ? this.slot(31 - Math.clz32(occupied)) : undefined
+  }
+
+  #isOneLeaf(slots: number): boolean {
+    return (slots & this.#leaves) !== 0 && (slots & (slots - 1)) === 0
   }
 
   /** Hash of the subtree over an aligned range of slots, by default the whole page; `EMPTY_HASH` if it is empty. */
   hash(sha256: Sha256, from = 0, width = PAGE_SLOTS): Uint8Array {
-    if (this.isEmpty(from, width)) return EMPTY_HASH
-    const leaf = this.soleLeaf(from, width)
-    if (leaf !== undefined) return stateLeafHash(sha256, leaf.subarray(0, HASH_LENGTH), leaf.subarray(HASH_LENGTH))
-    if (width === 1) return this.slot(from) as Uint8Array
+    const hash = new Uint8Array(HASH_LENGTH)
+    this.#writeHash(sha256, from, width, hash, 0)
+    return hash
+  }
+
+  #writeHash(sha256: Sha256, from: number, width: number, target: Uint8Array, at: number): void {
+    const data = this.#data
+    const occupied = this.#occupied & (((1 << width) - 1) << from)
     const node = (PAGE_SLOTS + from) / width
-    const at = this.#offset(PAGE_SLOTS) + node * HASH_LENGTH
-    if ((this.#known & (1 << node)) !== 0) return this.#data.subarray(at, at + HASH_LENGTH)
-    const half = width / 2
-    const hash = stateNodeHash(sha256, this.hash(sha256, from, half), this.hash(sha256, from + half, half))
-    if (this.#hasMemo()) {
-      this.#data.set(hash, at)
+    const memoAt = data.length - MEMO_LENGTH + node * HASH_LENGTH
+    if (occupied === 0) target.set(EMPTY_HASH, at)
+    else if (this.#isOneLeaf(occupied)) {
+      copyFew(data, this.#offset(31 - Math.clz32(occupied)), LEAF_LENGTH, leafInput, 1)
+      hashInto(sha256, leafInput, target, at)
+    } else if (width === 1) copyFew(data, this.#offset(from), HASH_LENGTH, target, at)
+    else if ((this.#known & (1 << node)) !== 0) copyFew(data, memoAt, HASH_LENGTH, target, at)
+    else {
+      const input = nodeInputs[width] as Uint8Array
+      const half = width / 2
+      this.#writeHash(sha256, from, half, input, 1)
+      this.#writeHash(sha256, from + half, half, input, 1 + HASH_LENGTH)
+      hashInto(sha256, input, target, at)
+      if (!this.#hasMemo()) return
+      copyFew(target, at, HASH_LENGTH, data, memoAt)
       this.#known |= 1 << node
     }
-    return hash
   }
 
   /** Approximate memory in bytes, for the bound of the cache. */

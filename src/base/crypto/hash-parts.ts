@@ -1,4 +1,4 @@
-import { toHex } from '../bytes.js'
+import { toHex, utf8, writeUtf8 } from '../bytes.js'
 import type { CryptoSuite } from './suite.js'
 
 /** A hash function may also offer its result as text, which is cheaper than a new array. */
@@ -34,6 +34,14 @@ export function joined(...parts: readonly Uint8Array[]): Uint8Array {
     at += part.length
   }
   return input
+}
+
+/** Like `joined`, for a prefix and the UTF-8 bytes of a text. */
+export function joinedText(prefix: Uint8Array, text: string): Uint8Array {
+  // UTF-8 needs at most three bytes per code unit.
+  if (prefix.length + 3 * text.length > SHARED_LENGTH) return joined(prefix, utf8(text))
+  shared.set(prefix)
+  return inputOf(prefix.length + writeUtf8(text, shared, prefix.length))
 }
 
 /** Returns the hash of the concatenation of the parts. */

@@ -1,5 +1,5 @@
-import { equalBytes, utf8 } from '../bytes.js'
-import { hashParts } from './hash-parts.js'
+import { equalBytes } from '../bytes.js'
+import { hashParts, joinedText } from './hash-parts.js'
 import type { CryptoSuite } from './suite.js'
 
 /**
@@ -12,12 +12,14 @@ type Sha256 = CryptoSuite['sha256']
 
 export const EMPTY_HASH: Uint8Array = new Uint8Array(32)
 
+export const LEAF_TAG = 2
+export const NODE_TAG = 3
 const KEY_TAG = Uint8Array.of(4)
 const VALUE_TAG = Uint8Array.of(5)
 
 /** SHA-256(0x04 || key). */
 export function stateKeyHash(sha256: Sha256, key: string): Uint8Array {
-  return hashParts(sha256, KEY_TAG, utf8(key))
+  return sha256(joinedText(KEY_TAG, key))
 }
 
 /** SHA-256(0x05 || value). */
@@ -27,12 +29,12 @@ export function stateValueHash(sha256: Sha256, value: Uint8Array): Uint8Array {
 
 /** SHA-256(0x02 || key hash || value hash). */
 export function stateLeafHash(sha256: Sha256, keyHash: Uint8Array, valueHash: Uint8Array): Uint8Array {
-  return pair(sha256, 2, keyHash, valueHash)
+  return pair(sha256, LEAF_TAG, keyHash, valueHash)
 }
 
 /** SHA-256(0x03 || left || right). */
 export function stateNodeHash(sha256: Sha256, left: Uint8Array, right: Uint8Array): Uint8Array {
-  return pair(sha256, 3, left, right)
+  return pair(sha256, NODE_TAG, left, right)
 }
 
 const scratch = new Uint8Array(65)

@@ -1,4 +1,5 @@
 import { toHex, utf8, writeUtf8 } from '../../base/bytes.js'
+import { joinedText } from '../../base/crypto/hash-parts.js'
 import type { CryptoSuite } from '../../base/crypto/suite.js'
 import type { Digest } from '../../protocol/types/index.js'
 
@@ -27,11 +28,9 @@ export class TextSink {
   }
 }
 
-const scratch = new Uint8Array(16_384)
+const NO_PREFIX = new Uint8Array(0)
 
 /** Returns the SHA-256 of the UTF-8 bytes of a text, in hexadecimal. */
 export function hashText(crypto: CryptoSuite, text: string): Digest {
-  if (text.length * 3 > scratch.length) return toHex(crypto.sha256(utf8(text)))
-  const written = writeUtf8(text, scratch, 0)
-  return toHex(crypto.sha256(scratch.subarray(0, written)))
+  return toHex(crypto.sha256(joinedText(NO_PREFIX, text)))
 }
