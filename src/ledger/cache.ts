@@ -25,13 +25,19 @@ export class Cache<T extends object | null> {
   }
 
   set(key: string, value: T): void {
-    this.delete(key)
+    const young = this.#young.get(key)
+    if (young === undefined) this.#old.delete(key)
+    else this.#youngBytes -= this.#weigh(young, key)
     this.#young.set(key, value)
     this.#youngBytes += this.#weigh(value, key)
     if (this.#youngBytes < this.#generationBytesMax) return
     this.#old = this.#young
     this.#young = new Map()
     this.#youngBytes = 0
+  }
+
+  has(key: string): boolean {
+    return this.#young.has(key) || this.#old.has(key)
   }
 
   /** @returns whether the key was cached */

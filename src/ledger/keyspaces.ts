@@ -72,18 +72,11 @@ export function readHeight(source: Buffer, at: number): Height {
   return source.readUInt32BE(at) * 0x1_0000_0000 + source.readUInt32BE(at + 4)
 }
 
-function textKey(space: KeySpace, text: string, encoding: 'utf8' | 'latin1'): Buffer {
-  const key = Buffer.allocUnsafe(1 + Buffer.byteLength(text, encoding))
-  key[0] = CODES[space]
-  key.write(text, 1, encoding)
-  return key
-}
-
 export const metaKey = (name: 'format' | 'tip' | 'oldest' | 'install' | 'views' | 'recoveries' | 'index'): Buffer =>
-  textKey('meta', name, 'latin1')
-export const stateKey = (key: string): Buffer => textKey('state', key, 'utf8')
-export const treeKey = (path: string): Buffer => textKey('tree', path, 'latin1')
-export const chunkKey = (name: string): Buffer => textKey('chunk', name, 'latin1')
+  Buffer.from(PREFIXES.meta + name)
+export const stateKey = (key: string): Buffer => Buffer.from(PREFIXES.state + key)
+export const treeKey = (path: string): Buffer => Buffer.from(PREFIXES.tree + path)
+export const chunkKey = (name: string): Buffer => Buffer.from(PREFIXES.chunk + name)
 
 export function stateHashKey(keyHash: Uint8Array): Buffer {
   const key = Buffer.allocUnsafe(1 + keyHash.length)

@@ -8,6 +8,21 @@ import { isUpperPage, PAGE_SLOTS, StatePage } from './state-page.js'
 /** Pages by path. `undefined` stands for a page that was removed. */
 export type Pages = ReadonlyMap<string, StatePage | undefined>
 
+type Entry = readonly [path: string, page: StatePage | undefined]
+/** Upper pages by `placeOf`. Each run copies them, which takes far longer for a map. */
+type Entries = readonly (Entry | undefined)[]
+
+/** Returns a number of its own for each upper page. */
+const placeOf = (path: string): number => Number.parseInt(`1${path}`, 16)
+
+const NO_ENTRIES: Entries = new Array(placeOf('fff') + 1).fill(undefined)
+
+function withEntries(entries: Entries, changed: Iterable<Entry>): Entries {
+  const copy = entries.slice()
+  for (const entry of changed) copy[placeOf(entry[0])] = entry
+  return copy
+}
+
 export interface JournalSizes {
   /** A run with fewer upper pages writes them whole, unless a journal has begun. */
   readonly pagesMin: number
@@ -29,18 +44,22 @@ const ALL_SLOTS = 2 ** PAGE_SLOTS - 1
  * or the ledger closes. A journal is immutable: it belongs to one tip.
  */
 export class PageJournal {
-  /** The upper pages that differ from their rows. */
-  readonly pages: Pages
+  readonly #entries: Entries
   readonly #rows: number
   readonly #bytes: number
 
-  private constructor(pages: Pages, rows: number, bytes: number) {
-    this.pages = pages
+  private constructor(entries: Entries, rows: number, bytes: number) {
+    this.#entries = entries
     this.#rows = rows
     this.#bytes = bytes
   }
 
-  static readonly EMPTY = new PageJournal(new Map(), 0, 0)
+  static readonly EMPTY = new PageJournal(NO_ENTRIES, 0, 0)
+
+  /** The upper pages that differ from their rows. */
+  pages(): Pages {
+    return new Map(this.#entries.filter((entry) => entry !== undefined))
+  }
 
   /** @throws EtalonError `ledger/corrupt` if a row is damaged. A missing one shows when the tree checks its hashes */
   static read(reader: RowReader): PageJournal {
@@ -50,7 +69,7 @@ export class PageJournal {
     for (let rows = 0, bytes = 0; ; rows++) {
       const key = rowKey(rows)
       const row = readRow(reader, key)
-      if (row === undefined) return new PageJournal(pages, rows, bytes)
+      if (row === undefined) return new PageJournal(withEntries(NO_ENTRIES, pages), rows, bytes)
       bytes += Math.max(row.length, ROW_BYTES_MIN)
       for (let at = 0; at < row.length; ) {
         const slots = StatePage.decodeFirst(row.subarray(at + ENTRY_HEAD_BYTES))
@@ -76,7 +95,8 @@ export class PageJournal {
 
   /** Returns the encoding of a page. @param reader the rows that this journal belongs to */
   load(reader: RowReader, path: string): Uint8Array | undefined {
-    return this.pages.has(path) ? this.pages.get(path)?.encode() : readRow(reader, treeKey(path))
+    const entry = isUpperPage(path) ? this.#entries[placeOf(path)] : undefined
+    return entry === undefined ? readRow(reader, treeKey(path)) : entry[1]?.encode()
   }
 
   /**
@@ -89,27 +109,27 @@ export class PageJournal {
     before: (path: string) => StatePage | undefined,
     { pagesMin, bytesMax }: JournalSizes = SIZES,
   ): PageJournal {
-    const upper = [...changed].filter(([path]) => isUpperPage(path))
+    const all = [...changed]
+    const upper = all.filter(([path]) => isUpperPage(path))
     if (this.isEmpty && upper.length < pagesMin) {
       putPages(batch, changed)
       return this
     }
     putPages(
       batch,
-      [...changed].filter(([path]) => !isUpperPage(path)),
+      all.filter(([path]) => !isUpperPage(path)),
     )
     if (upper.length === 0) return this
-    const pages = new Map(this.pages)
-    for (const [path, page] of upper) pages.set(path, page)
-    if (this.#bytes >= bytesMax) return new PageJournal(pages, this.#rows, this.#bytes).fold(batch)
+    const entries = withEntries(this.#entries, upper)
+    if (this.#bytes >= bytesMax) return new PageJournal(entries, this.#rows, this.#bytes).fold(batch)
     const row = encodeRow(upper, before)
     putRow(batch, rowKey(this.#rows), row)
-    return new PageJournal(pages, this.#rows + 1, this.#bytes + Math.max(row.length, ROW_BYTES_MIN))
+    return new PageJournal(entries, this.#rows + 1, this.#bytes + Math.max(row.length, ROW_BYTES_MIN))
   }
 
   /** Adds the pages to a batch in place of the journal, and returns the empty one. */
   fold(batch: WriteBatch): PageJournal {
-    putPages(batch, this.pages)
+    putPages(batch, this.pages())
     for (let row = 0; row < this.#rows; row++) batch.del(rowKey(row))
     return PageJournal.EMPTY
   }
@@ -117,7 +137,7 @@ export class PageJournal {
 
 const rowKey = (number: Height): Buffer => heightKey('journal', number)
 
-export function putPages(batch: WriteBatch, pages: Iterable<readonly [string, StatePage | undefined]>): void {
+export function putPages(batch: WriteBatch, pages: Iterable<Entry>): void {
   for (const [path, page] of pages) {
     if (page === undefined) batch.del(treeKey(path))
     else putRow(batch, treeKey(path), page.encode())
@@ -132,10 +152,7 @@ function storedPage(reader: RowReader, path: string): StatePage | undefined {
 }
 
 /** After its head, an entry has the encoding of a page that holds only the changed slots. */
-function encodeRow(
-  pages: readonly (readonly [string, StatePage | undefined])[],
-  before: (path: string) => StatePage | undefined,
-): Buffer {
+function encodeRow(pages: readonly Entry[], before: (path: string) => StatePage | undefined): Buffer {
   const entries = pages.map(([path, page = StatePage.EMPTY]) => {
     const changed = before(path)?.differences(page) ?? ALL_SLOTS
     return { path, page, changed }

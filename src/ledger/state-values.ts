@@ -57,8 +57,7 @@ export class StateValues {
   written(changes: readonly StateChange[]): void {
     for (const { key, value } of changes) {
       this.#awaited.delete(key)
-      const wasCached = this.#cache.delete(key)
-      if (wasCached) this.#cache.set(key, value ?? null)
+      if (this.#cache.has(key)) this.#cache.set(key, value ?? null)
     }
   }
 }

@@ -348,10 +348,11 @@ class Verification {
       }
     }
     const journal = this.#attempt(() => PageJournal.read(this.#database)) ?? PageJournal.EMPTY
-    for (const [path, page] of journal.pages) if (page !== undefined) compare(path, page.encode())
+    const journaled = journal.pages()
+    for (const [path, page] of journaled) if (page !== undefined) compare(path, page.encode())
     for await (const [key, value] of this.#database.iterator(spaceRange('tree'))) {
       const payload = this.#attempt(() => openRow(key, value))
-      if (payload !== undefined && !journal.pages.has(keyText(key))) compare(keyText(key), payload)
+      if (payload !== undefined && !journaled.has(keyText(key))) compare(keyText(key), payload)
     }
     if (matched !== pages.size) {
       const detail = `${pages.size - matched} of ${pages.size} pages of the state tree are missing or differ`

@@ -43,7 +43,12 @@ it('gets from the runtime the exact growth of the state, and none for a caller t
     }),
   ]
   const before = size()
-  const { stateGrowth, changes } = chain.runtime.execute({ height: 1, timeMs: 2_000 }, calls, chain.state)
+  const execute = () => chain.runtime.execute({ height: 1, timeMs: 2_000 }, calls, chain.state)
+  const { changes, stateGrowth: counted } = execute()
+  const stateGrowth = counted.settle(new Set())
+  // Knowing the new keys saves reads, and changes no figure.
+  const added = changes.map(({ key }) => key).filter((key) => !chain.state.entries.has(key))
+  expect(execute().stateGrowth.settle(new Set(added))).toEqual(stateGrowth)
   chain.state.apply(changes)
   expect(stateGrowth.slice(1, 4)).toEqual([0, undefined, undefined])
   expect(Math.min(stateGrowth[0], stateGrowth[4])).toBeGreaterThan(200)
