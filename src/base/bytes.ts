@@ -20,20 +20,15 @@ export const hexDigitAt = (text: string, at: number): number => DIGITS[text.char
 export function fromHex(text: string, length: number = text.length / 2): Uint8Array | undefined {
   if (text.length !== length * 2) return undefined
   const bytes = new Uint8Array(length)
-  return writeHex(text, bytes, 0) ? bytes : undefined
-}
-
-/** Writes the bytes of a text at a position of the target. Returns whether the text is lower-case hexadecimal. */
-export function writeHex(text: string, target: Uint8Array, at: number): boolean {
   // Stays negative once a character is no digit.
   let all = 0
-  for (let i = 0; i < text.length; i += 2) {
-    const high = hexDigitAt(text, i)
-    const low = hexDigitAt(text, i + 1)
+  for (let i = 0; i < length; i++) {
+    const high = hexDigitAt(text, 2 * i)
+    const low = hexDigitAt(text, 2 * i + 1)
     all |= high | low
-    target[at + (i >> 1)] = (high << 4) | low
+    bytes[i] = (high << 4) | low
   }
-  return all >= 0
+  return all < 0 ? undefined : bytes
 }
 
 /** Encodes as standard base64 with padding. */
@@ -94,6 +89,13 @@ export function concatBytes(...parts: readonly Uint8Array[]): Uint8Array {
 /** Copies a few bytes. For them, a loop is faster than a view of the source. */
 export function copyFew(source: Uint8Array, from: number, length: number, target: Uint8Array, at: number): void {
   for (let i = 0; i < length; i++) target[at + i] = source[from + i] as number
+}
+
+export const dataViewOf = (bytes: Uint8Array): DataView => new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
+
+/** Like `copyFew`, and three times as fast. The length must be a multiple of four. */
+export function copyWords(source: DataView, from: number, length: number, target: DataView, at: number): void {
+  for (let i = 0; i < length; i += 4) target.setInt32(at + i, source.getInt32(from + i, true), true)
 }
 
 export function equalBytes(a: Uint8Array, b: Uint8Array): boolean {

@@ -1,4 +1,5 @@
-import { copyFew, writeHex } from '../base/bytes.js'
+import { copyWords, dataViewOf } from '../base/bytes.js'
+import { joinedDigests } from '../protocol/codec/statements.js'
 import type { TransactionLocation } from '../protocol/ports.js'
 import type { Digest, Height } from '../protocol/types/index.js'
 
@@ -24,12 +25,23 @@ export class GrowingPage {
   size = 0
 
   add(id: Digest, height: Height, index: number): void {
-    const at = this.size * ENTRY_LENGTH
-    if (at === this.#buffer.length) this.#buffer = Buffer.concat([this.#buffer], 2 * at + ENTRY_LENGTH)
-    writeHex(id, this.#buffer, at)
-    this.#buffer.writeUIntBE(height, at + HEIGHT_AT, 5)
-    this.#buffer.writeUIntBE(index, at + INDEX_AT, 3)
-    this.size += 1
+    this.addAll([id], height, index)
+  }
+
+  /** Adds consecutive transactions of a block. */
+  addAll(ids: readonly Digest[], height: Height, firstIndex = 0): void {
+    const start = this.size * ENTRY_LENGTH
+    const end = start + ids.length * ENTRY_LENGTH
+    if (end > this.#buffer.length) this.#buffer = Buffer.concat([this.#buffer], 2 * end)
+    const source = joinedDigests(ids)
+    const target = dataViewOf(this.#buffer)
+    for (let i = 0; i < ids.length; i++) {
+      const at = start + i * ENTRY_LENGTH
+      copyWords(source, i * HEIGHT_AT, HEIGHT_AT, target, at)
+      this.#buffer.writeUIntBE(height, at + HEIGHT_AT, 5)
+      this.#buffer.writeUIntBE(firstIndex + i, at + INDEX_AT, 3)
+    }
+    this.size += ids.length
   }
 
   get bytes(): Buffer {
@@ -64,16 +76,18 @@ export function countEntries(page: Buffer, from: Height): number {
  * @param skipped leading bits of the ids that do not count, because they are equal in all entries
  */
 export function splitEntries(sources: readonly Buffer[], skipped: number, bits: number): readonly Buffer[] {
-  const entries = Buffer.concat(sources)
-  const pageAt = (at: number): number => (entries.readUInt32BE(at) << skipped) >>> (32 - bits)
+  const entries = dataViewOf(Buffer.concat(sources))
+  const { byteLength } = entries
+  const pageAt = (at: number): number => (entries.getUint32(at) << skipped) >>> (32 - bits)
   const lengths = new Uint32Array(2 ** bits)
-  for (let at = 0; at < entries.length; at += ENTRY_LENGTH) (lengths[pageAt(at)] as number) += ENTRY_LENGTH
+  for (let at = 0; at < byteLength; at += ENTRY_LENGTH) (lengths[pageAt(at)] as number) += ENTRY_LENGTH
   const pages = Array.from(lengths, (length) => Buffer.allocUnsafe(length))
+  const targets = pages.map(dataViewOf)
   // Each page is filled from its end, so the entries keep their order.
-  for (let at = entries.length - ENTRY_LENGTH; at >= 0; at -= ENTRY_LENGTH) {
+  for (let at = byteLength - ENTRY_LENGTH; at >= 0; at -= ENTRY_LENGTH) {
     const page = pageAt(at)
     const start = (lengths[page] as number) - ENTRY_LENGTH
-    copyFew(entries, at, ENTRY_LENGTH, pages[page] as Buffer, start)
+    copyWords(entries, at, ENTRY_LENGTH, targets[page] as DataView, start)
     lengths[page] = start
   }
   return pages

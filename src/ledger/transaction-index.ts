@@ -76,7 +76,7 @@ export class TransactionIndex {
       try {
         const receipts = blocks.receipts(height)
         if (receipts === undefined) throw missing('content', height)
-        this.#remember(height, transactionsOf(receipts))
+        this.#newest.addAll(transactionsOf(receipts), height)
       } catch (error) {
         if (!(error instanceof EtalonError)) throw error
         this.#unread.add(height)
@@ -146,17 +146,12 @@ export class TransactionIndex {
     }
   }
 
-  #remember(height: Height, transactions: readonly Digest[]): void {
-    for (let index = 0; index < transactions.length; index++)
-      this.#newest.add(transactions[index] as Digest, height, index)
-  }
-
   /**
    * Indexes new blocks, and adds all changes of the index to the batch that writes them.
    * @returns a function to call once the batch is written
    */
   stage(batch: WriteBatch, blocks: readonly IndexedBlock[]): () => void {
-    for (const { sealed, transactions } of blocks) this.#remember(sealed.header.height, transactions)
+    for (const { sealed, transactions } of blocks) this.#newest.addAll(transactions, sealed.header.height)
     const repaired = this.#pages.unwritten()
     for (const { page, bytes } of repaired)
       if (this.pageOf(indexKey(page)) !== undefined) putRow(batch, indexKey(page), bytes)

@@ -1,4 +1,4 @@
-import { copyFew } from '../bytes.js'
+import { copyWords, dataViewOf } from '../bytes.js'
 import { HASH_LENGTH, hashInto, hashParts, joined, type Sha256 } from './hash-parts.js'
 
 const EMPTY = new Uint8Array(0)
@@ -22,6 +22,7 @@ function nodeHash(sha256: Sha256, scratch: Uint8Array, left: Uint8Array, right: 
 
 /** The input of the hash of an inner node. */
 const pair = new Uint8Array(1 + 2 * HASH_LENGTH).fill(NODE_TAG)
+const pairWords = dataViewOf(pair)
 
 const widthAbove = (width: number): number => (width + 1) >> 1
 const nodeCount = (width: number): number => (width <= 1 ? width : width + nodeCount(widthAbove(width)))
@@ -50,13 +51,14 @@ export class MerkleTree {
     const { length } = leafHashes
     const nodes = new Uint8Array(nodeCount(length) * HASH_LENGTH)
     for (let i = 0; i < length; i++) putLeaf(leafHashes[i] as Uint8Array, nodes, i * HASH_LENGTH)
+    const words = dataViewOf(nodes)
     let read = 0
     let write = length * HASH_LENGTH
     for (let width = length; width > 1; width = widthAbove(width)) {
       for (let left = width; left > 0; left -= 2) {
-        if (left === 1) copyFew(nodes, read, HASH_LENGTH, nodes, write)
+        if (left === 1) copyWords(words, read, HASH_LENGTH, words, write)
         else {
-          copyFew(nodes, read, 2 * HASH_LENGTH, pair, 1)
+          copyWords(words, read, 2 * HASH_LENGTH, pairWords, 1)
           hashInto(sha256, pair, nodes, write)
         }
         read += Math.min(left, 2) * HASH_LENGTH

@@ -1,4 +1,4 @@
-import { equalBytes, utf8, writeHex } from '../../base/bytes.js'
+import { copyWords, dataViewOf, equalBytes, utf8 } from '../../base/bytes.js'
 import type {
   BlockHeader,
   BlockRecord,
@@ -17,6 +17,7 @@ import {
   digestBytes,
   headerHash,
   isCount,
+  joinedDigests,
   kindNumber,
   kindOfNumber,
   type Sha256,
@@ -134,13 +135,15 @@ export const encodeReceipt = (receipt: Receipt): Uint8Array => encodeReceipts([r
 
 /** Holds the id of the receipt that is being encoded. */
 const idBytes = new Uint8Array(32)
+const idWords = dataViewOf(idBytes)
 
 /** The results share one buffer. */
 export function encodeReceipts(receipts: readonly Receipt[]): Uint8Array[] {
-  return encodeEach(receipts, ({ transaction, status, code, detail, result, events }, writer) => {
-    const isId = transaction.length === 2 * idBytes.length && writeHex(transaction, idBytes, 0)
+  const ids = joinedDigests(receipts.map(({ transaction }) => transaction))
+  return encodeEach(receipts, ({ status, code, detail, result, events }, index, writer) => {
+    copyWords(ids, index * idBytes.length, idBytes.length, idWords, 0)
     const message = {
-      transaction: isId ? idBytes : digestBytes(transaction),
+      transaction: idBytes,
       status: status === 'done' ? 0 : 1,
       code,
       detail,

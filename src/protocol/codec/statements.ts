@@ -1,4 +1,4 @@
-import { concatBytes, fromHex, toHex, utf8 } from '../../base/bytes.js'
+import { concatBytes, dataViewOf, fromHex, toHex, utf8 } from '../../base/bytes.js'
 import { hashHex, hashParts, joined } from '../../base/crypto/hash-parts.js'
 import type { CryptoSuite } from '../../base/crypto/suite.js'
 import { memoize } from '../../base/memoize.js'
@@ -119,6 +119,14 @@ export function digestBytes(digest: Digest): Uint8Array {
   if (bytes === undefined || bytes.length !== 32)
     throw new RangeError(`expected a digest of 64 hexadecimal characters, got ${digest}`)
   return bytes
+}
+
+/** The bytes of many digests, one after the other. One conversion takes a third of the time of many. */
+export function joinedDigests(digests: readonly Digest[]): DataView {
+  const text = digests.join('')
+  const bytes = NodeBuffer === undefined ? fromHex(text) : NodeBuffer.from(text, 'hex')
+  if (bytes?.length !== 32 * digests.length) throw new RangeError('expected digests of 64 hexadecimal characters')
+  return dataViewOf(bytes)
 }
 
 /** Parses a digest field. Returns `undefined` unless it has 32 bytes. */

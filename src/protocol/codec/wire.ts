@@ -73,11 +73,14 @@ export function encodeWire<P>(type: Encoder<P>, message: P): Uint8Array {
 }
 
 /** Encodes many messages into one buffer, and returns a view of each. */
-export function encodeEach<T>(items: readonly T[], encode: (item: T, writer: protobuf.Writer) => void): Uint8Array[] {
+export function encodeEach<T>(
+  items: readonly T[],
+  encode: (item: T, index: number, writer: protobuf.Writer) => void,
+): Uint8Array[] {
   const ends: number[] = []
   const all = encodeWith((writer) => {
     for (const item of items) {
-      encode(item, writer)
+      encode(item, ends.length, writer)
       ends.push(writer.pos)
     }
   })

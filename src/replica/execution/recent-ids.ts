@@ -32,7 +32,10 @@ class PrefixSet {
 
   #grow(): void {
     const grown = new Float64Array(this.#slots.length * 2)
-    for (const prefix of this.#slots) if (prefix !== 0) grown[slotOf(grown, prefix)] = prefix
+    for (let at = 0; at < this.#slots.length; at++) {
+      const prefix = this.#slots[at] as number
+      if (prefix !== 0) grown[slotOf(grown, prefix)] = prefix
+    }
     this.#slots = grown
   }
 }
