@@ -11,6 +11,8 @@ import type { Digest, Height } from '../protocol/types/index.js'
 const ENTRY_LENGTH = 40
 const HEIGHT_AT = 32
 const INDEX_AT = 37
+/** Stands for the id of a receipt that cannot be decoded. */
+const NO_ID = '00'.repeat(HEIGHT_AT)
 
 /** Number of leading bits of an id that can select a page. */
 export const PAGE_BITS_MAX = 30
@@ -33,7 +35,7 @@ export class GrowingPage {
     const start = this.size * ENTRY_LENGTH
     const end = start + ids.length * ENTRY_LENGTH
     if (end > this.#buffer.length) this.#buffer = Buffer.concat([this.#buffer], 2 * end)
-    const source = joinedDigests(ids)
+    const source = joinedDigests(ids.map((id) => id || NO_ID))
     const target = dataViewOf(this.#buffer)
     for (let i = 0; i < ids.length; i++) {
       const at = start + i * ENTRY_LENGTH

@@ -98,7 +98,7 @@ class ContractRuntime implements Runtime {
   readonly #supervisor: Supervisor
   /** The state with which each version starts if votes add its contract. A fault in it must show at the start. */
   readonly #addedStates = new Map<Registered, ReturnType<typeof addedState>>()
-  /** Filled by `admit` and `ahead`, so that arguments are parsed once. */
+  /** Filled by `ahead`. To keep the arguments that `admit` has parsed would cost more than to parse them again. */
   readonly #judged = new WeakMap<Transaction, Judged>()
   /** Shared by all blocks, because a small block fills only a little of a chunk. */
   readonly #sink = new TextSink()
@@ -271,7 +271,6 @@ class ContractRuntime implements Runtime {
   admit(transaction: Transaction, reader: StateReader, height: Height): RuntimeRefusal | undefined {
     const by = this.#contractFor(transaction.contract, this.#admissionAt(reader, height))
     const prepared = this.#prepare(transaction, by)
-    this.#judged.set(transaction, { by, prepared })
     if ('code' in prepared) return prepared
     const problem = prepared.entry.earlyProblem?.(prepared.args, transaction.args.length)
     if (problem !== undefined) return invalidArguments(problem)
@@ -302,7 +301,7 @@ class ContractRuntime implements Runtime {
     return registered
   }
 
-  /** Reuses the result of `admit` if the same version of the contract produced it. */
+  /** Reuses the result of `ahead` if the same version of the contract produced it. */
   #prepare(transaction: Transaction, by: Registered | undefined): Prepared {
     const judged = this.#judged.get(transaction)
     return judged !== undefined && judged.by === by ? judged.prepared : examine(transaction, by)
