@@ -3,7 +3,7 @@
  * that one holds half of the bound, it becomes the old one, and the entries that were not used since are evicted. This
  * needs no list of uses.
  */
-export class Cache<T extends object | null> {
+export class Cache<T extends object | string | null> {
   readonly #generationBytesMax: number
   readonly #weigh: (value: T, key: string) => number
   #young = new Map<string, T>()

@@ -7,17 +7,21 @@ import { stateHashKey, stateKey } from './keyspaces.js'
 import { openRow, readRow } from './rows.js'
 import type { StateRows } from './staged-tree.js'
 
-/** Memory for state values: those that every block reads, such as views and lanes, and those that were read ahead. */
-const CACHE_BYTES_MAX = 8 * 1024 * 1024
+/** Memory for state values. Half of it holds what the readings of about 20,000 meters need. */
+const CACHE_BYTES_MAX = 48 * 1024 * 1024
+/** Memory of a cached value besides its bytes and its key. */
+const ENTRY_BYTES = 120
+
+/** A value as a string with a character for each byte, which takes far less memory than a buffer. `null` stands for none. */
+type Packed = string | null
+
+const pack = (value: Uint8Array | undefined): Packed =>
+  value === undefined ? null : Buffer.from(value.buffer, value.byteOffset, value.length).toString('latin1')
 
 /** The values of the written state, with a cache. */
 export class StateValues {
   readonly #reader: () => RowReader
-  /** `null` stands for a key without a value. */
-  readonly #cache = new Cache<Uint8Array | null>(
-    CACHE_BYTES_MAX,
-    (value, key) => 300 + 2 * key.length + (value?.length ?? 0),
-  )
+  readonly #cache = new Cache<Packed>(CACHE_BYTES_MAX, (value, key) => ENTRY_BYTES + key.length + (value?.length ?? 0))
   /** Keys that are being read, each with the list of its read. A write removes its keys, because their reads are outdated. */
   readonly #awaited = new Map<string, readonly string[]>()
 
@@ -28,9 +32,9 @@ export class StateValues {
 
   get(key: string): Uint8Array | undefined {
     const cached = this.#cache.get(key)
-    if (cached !== undefined) return cached ?? undefined
+    if (cached !== undefined) return cached === null ? undefined : Buffer.from(cached, 'latin1')
     const value = readRow(this.#reader(), stateKey(key))
-    if (isCacheable(key)) this.#cache.set(key, value ?? null)
+    if (isCacheable(key)) this.#cache.set(key, pack(value))
     return value
   }
 
@@ -45,7 +49,7 @@ export class StateValues {
       for (const [i, key] of wanted.entries()) {
         if (this.#awaited.get(key) !== wanted) continue
         const value = values[i]
-        this.#cache.set(key, value === undefined ? null : openRow(rows[i] as Buffer, value))
+        this.#cache.set(key, pack(value && openRow(rows[i] as Buffer, value)))
       }
     } catch {
       // The remaining keys stay unread.
@@ -57,7 +61,7 @@ export class StateValues {
   written(changes: readonly StateChange[]): void {
     for (const { key, value } of changes) {
       this.#awaited.delete(key)
-      if (this.#cache.has(key)) this.#cache.set(key, value ?? null)
+      if (this.#cache.has(key)) this.#cache.set(key, pack(value))
     }
   }
 }
