@@ -16,6 +16,21 @@ const contractMissing = (message: string): EtalonError => new EtalonError('runti
 const costIn = (registered: Registered | undefined, method: string): number =>
   registered?.methods.get(method)?.definition.cost ?? 1
 
+const codeCostIn = (registered: Registered | undefined, method: string): number =>
+  registered?.methods.get(method)?.definition.runsCode === true ? costIn(registered, method) : 0
+
+type Costs = Readonly<Record<'initial' | 'highest' | 'code', number>>
+
+/** Returns the costs of the methods of an installed contract. Each transaction is asked for them several times. */
+function costsOf(versions: readonly Registered[], initial: Registered | undefined): ReadonlyMap<string, Costs> {
+  const costs = new Map<string, Costs>()
+  for (const method of versions.flatMap(({ methods }) => [...methods.keys()])) {
+    const highest = Math.max(...versions.map((version) => costIn(version, method)))
+    costs.set(method, { initial: costIn(initial, method), highest, code: codeCostIn(versions.at(-1), method) })
+  }
+  return costs
+}
+
 /** Determines the version of each contract at a height: the approved one, else the initial one (ADR 7). */
 export class Versions {
   readonly #governance: GovernanceTables
@@ -24,6 +39,7 @@ export class Versions {
   /** The version that the genesis names, else the first one. In the order of the contract set. */
   readonly #initial: ReadonlyMap<string, Registered | undefined>
   readonly #named: ReadonlyMap<string, string>
+  readonly #costs: ReadonlyMap<string, ReadonlyMap<string, Costs>>
 
   /**
    * @param named versions that the genesis names
@@ -45,6 +61,7 @@ export class Versions {
       return version === undefined ? registry.versions(name)[0] : registry.get(name, version)
     }
     this.#initial = new Map(names.map((name) => [name, initial(name)]))
+    this.#costs = new Map(names.map((name) => [name, costsOf(registry.versions(name), initial(name))]))
   }
 
   /**
@@ -106,23 +123,23 @@ export class Versions {
 
   /** Returns the cost in the initial version. All replicas have this version, whatever their height and release. */
   initialCost({ contract, method }: Transaction): number {
-    return costIn(this.#initial.get(contract), method)
+    return this.#costs.get(contract)?.get(method)?.initial ?? 1
   }
 
   /** Returns the highest cost in any version. */
   highestCost({ contract, method }: Transaction): number {
-    const versions = this.#registry.versions(contract)
-    return versions.reduce((cost, it) => Math.max(cost, costIn(it, method)), costIn(versions[0], method))
+    return this.#costs.get(contract)?.get(method)?.highest ?? 1
   }
 
   /** Returns the cost of a method that runs code from the ledger, and 0 for any other. */
   codeCost({ contract, method }: Transaction, read: ReadText): number {
-    const isInstalled = this.#initial.has(contract) && !this.needsVotes(contract)
-    const versions = isInstalled
-      ? this.#registry.versions(contract)
-      : this.#deployed.inForce(Number.MAX_SAFE_INTEGER, read)
-    const newest = versions.findLast((it) => it.contract.name === contract)
-    return newest?.methods.get(method)?.definition.runsCode === true ? costIn(newest, method) : 0
+    if (this.#initial.has(contract) && !this.needsVotes(contract))
+      return this.#costs.get(contract)?.get(method)?.code ?? 0
+    const deployed = this.#deployed.inForce(Number.MAX_SAFE_INTEGER, read)
+    return codeCostIn(
+      deployed.findLast((it) => it.contract.name === contract),
+      method,
+    )
   }
 
   /**
