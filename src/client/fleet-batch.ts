@@ -70,7 +70,7 @@ export function fleetBatchOf(sha256: CryptoSuite['sha256'], leaves: readonly Uin
   return {
     statement: { root: toHex(tree.root), count },
     path(index) {
-      if (Number.isInteger(index) && index >= 0 && index < count) return tree.path(index)
+      if (Number.isInteger(index) && index >= 0 && index < count) return tree.path(index).map((hash) => hash.slice())
       throw new RangeError(`expected a position from 0 to ${count - 1}, got ${index}`)
     },
   }

@@ -132,7 +132,7 @@ export function batchOf(
   )
   return {
     statement: { instrument, firstCounter, lastCounter, count: records.length, root: toHex(tree.root) },
-    path: (index) => tree.path(index),
+    path: (index) => tree.path(index).map((hash) => hash.slice()),
   }
 }
 

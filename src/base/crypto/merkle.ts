@@ -74,7 +74,7 @@ export class MerkleTree {
     return new MerkleTree(sha256, data, (item, nodes, at) => hashInto(sha256, joined(LEAF, item), nodes, at))
   }
 
-  /** Returns the audit path of a leaf, starting with its sibling. */
+  /** Returns the audit path of a leaf, starting with its sibling. Its hashes are views of the whole tree. */
   path(index: number): Uint8Array[] {
     const path: Uint8Array[] = []
     let levelStart = 0
