@@ -53,6 +53,7 @@ describe('a replica on a machine with other cryptography', () => {
   it.each([
     ['accepts-all-on-p384', 'a bad signature on p384'],
     ['rejects-all-on-p521', 'a good signature on p521'],
+    ['node-22.7', 'texts in UTF-8, which Node 22.8 corrects'],
     ['other-big-integers', 'a result of the measuring algorithm speed-1'],
   ])('does not start, and writes nothing: %s', async (behaviour, what) => {
     const ports = [{ p2p: 0, api: 0 }]

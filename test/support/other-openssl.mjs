@@ -25,6 +25,9 @@ const BEHAVIOURS = {
   'rejects-all-on-p521'() {
     crypto.verify = (hash, data, key, signature) => curveOf(key) !== 'secp521r1' && verify(hash, data, key, signature)
   },
+  'node-22.7'() {
+    Object.defineProperty(process.versions, 'node', { value: '22.7.0' })
+  },
   'other-big-integers'() {
     const { toString: text } = BigInt.prototype
     BigInt.prototype.toString = function (radix) {

@@ -4,6 +4,9 @@ import { isInOpenSsl, nativeSuite } from '../../base/crypto/native.js'
 import { EtalonError } from '../../base/errors.js'
 import { contractAnswers } from '../../contracts/known-answers.js'
 
+/** Node 22.7.0 writes Latin-1 instead of UTF-8, but only in optimized code, so no quick test shows it (nodejs/node#54543). */
+const UTF8: KnownAnswer = ['texts in UTF-8, which Node 22.8 corrects', () => process.versions.node !== '22.7.0']
+
 let hasPassed = false
 
 /**
@@ -12,7 +15,8 @@ let hasPassed = false
  * @throws EtalonError `system/self-test`
  */
 export function selfTest(): readonly EcdsaCurve[] {
-  const wrong = hasPassed ? undefined : [...cryptoAnswers(nativeSuite), ...contractAnswers(nativeSuite)].find(isWrong)
+  const answers = hasPassed ? [] : [UTF8, ...cryptoAnswers(nativeSuite), ...contractAnswers(nativeSuite)]
+  const wrong = answers.find(isWrong)
   if (wrong !== undefined) {
     const { node, openssl } = process.versions
     const message = `this machine computes a wrong result for ${wrong[0]} (Node ${node}, OpenSSL ${openssl})`
