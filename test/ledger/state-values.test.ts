@@ -60,3 +60,14 @@ it('leaves a damaged row to the read that needs it', async () => {
   await read
   expect(() => values.get('a')).toThrow('checksum')
 })
+
+it('returns any bytes from its cache as they were written, and an empty value as present', () => {
+  const { values, singles } = slowRows({ a: '1' })
+  values.get('a')
+  for (const value of [Uint8Array.from({ length: 256 }, (_, byte) => byte).subarray(1), new Uint8Array(0)]) {
+    values.written([{ key: 'a', value }])
+    expect([...values.get('a')]).toEqual([...value])
+  }
+  values.written([{ key: 'a', value: undefined }])
+  expect([values.get('a'), singles]).toEqual([undefined, ['a']])
+})

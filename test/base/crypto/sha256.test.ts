@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
 import { toHex, utf8 } from '../../../src/base/bytes.js'
+import { hashHex, hashInto, joined, joinedText } from '../../../src/base/crypto/hash-parts.js'
 import { nativeSuite } from '../../../src/base/crypto/native.js'
 import { nobleSuite } from '../../../src/base/crypto/noble.js'
 import { Random } from '../../../src/base/random.js'
@@ -18,7 +19,7 @@ describe('sha256', () => {
     }
   })
 
-  it('is equal in all implementations, for every length around the block size and the switch of the native suite', () => {
+  it('is equal in all implementations, for every length around the block size, and in every form of the result', () => {
     const lengths = [
       ...Array.from({ length: 200 }, (_, i) => i),
       ...Array.from({ length: 40 }, (_, i) => 492 + i),
@@ -33,8 +34,29 @@ describe('sha256', () => {
         const digest = suite.sha256(data)
         expect(digest).toHaveLength(32)
         expect(toHex(digest), `${length} bytes`).toBe(expected)
+        expect(hashHex(suite.sha256, joined(data.subarray(0, 1), data.subarray(1)))).toBe(expected)
+        const target = new Uint8Array(34)
+        hashInto(suite.sha256, data, target, 1)
+        expect(toHex(target)).toBe(`00${expected}00`)
       }
     }
+  })
+
+  it('takes a text as the bytes that TextEncoder gives, also once the code is optimized', () => {
+    const prefix = Uint8Array.of(4)
+    const texts = [
+      '',
+      'plain',
+      'größer',
+      '€🙂',
+      'lone \ud83d',
+      '€'.repeat(23_210),
+      '€'.repeat(23_211),
+      'a'.repeat(70_000),
+    ]
+    const isRight = (text: string) => Buffer.concat([prefix, utf8(text)]).equals(joinedText(prefix, text))
+    expect(texts.filter((text) => !isRight(text))).toEqual([])
+    expect(Array.from({ length: 100_000 }, (_, i) => `ä${i}`).find((text) => !isRight(text))).toBeUndefined()
   })
 
   it('returns a new array each time', () => {
