@@ -1,3 +1,6 @@
+import { hasPostgres } from '../feed/postgres.js'
+import { hasMosquitto } from '../gateway/mosquitto.js'
+import { BenchError } from './bench-error.js'
 import { runCommand } from './run.js'
 
 /** The benchmarks of a report besides its scenarios. `FLEET` stands for a temporary folder. */
@@ -28,14 +31,31 @@ export interface JobResult {
   readonly result: object
 }
 
+interface JobChoice {
+  readonly only?: string
+  readonly long?: boolean
+}
+
+const jobsOf = ({ only = '', long = false }: JobChoice): readonly string[] =>
+  [...JOBS, ...(long ? LONG_JOBS : [])].filter((job) => job.includes(only))
+
+/** @throws BenchError if a program is missing, which would otherwise show only at the end of a report */
+export function demandPrograms(choice: JobChoice): void {
+  const jobs = jobsOf(choice)
+  if (!hasMosquitto && jobs.some((job) => job.includes('--readings')))
+    throw new BenchError('Mosquitto is not installed; install it, or set MOSQUITTO_BIN')
+  if (!hasPostgres && jobs.some((job) => /^feed|--postgres/.test(job)))
+    throw new BenchError('PostgreSQL is not installed; install it, or set POSTGRES_BIN')
+}
+
 /** Runs the jobs whose command contains `only`. A failure is recorded as the result, so that the others are not lost. */
 export async function runJobs(
-  { only = '', long = false }: { readonly only?: string; readonly long?: boolean },
+  choice: JobChoice,
   folder: string,
   say: (text: string) => void,
 ): Promise<readonly JobResult[]> {
   const results: JobResult[] = []
-  for (const command of [...JOBS, ...(long ? LONG_JOBS : [])].filter((job) => job.includes(only))) {
+  for (const command of jobsOf(choice)) {
     say(command)
     const args = command.split(' ').map((word) => (word === 'FLEET' ? folder : word))
     // These two always print JSON.

@@ -5,7 +5,7 @@ import { drawPlot, type Plot } from '../../src/apps/benchmark/plot.js'
 import { measurePeers, type PeerFigures } from '../peers/measure.js'
 import { type Checkout, otherCheckout, ownCheckout } from './checkout.js'
 import { type FigureName, spread } from './figures.js'
-import { type JobResult, runJobs } from './jobs.js'
+import { demandPrograms, type JobResult, runJobs } from './jobs.js'
 import { SCENARIOS, type Scenario } from './scenarios.js'
 import { runSeries, type Series, type SeriesOptions } from './series.js'
 import { numberText, overview } from './table.js'
@@ -32,6 +32,7 @@ const LOADS = [1, 20, 200, 1_000]
  */
 export async function writeReport(options: ReportOptions, say: (text: string) => void): Promise<string> {
   const { out, against, only = '', rounds } = options
+  demandPrograms(options)
   const folder = mkdtempSync(join(tmpdir(), 'etalon-report-'))
   try {
     const own = ownCheckout()
