@@ -130,7 +130,8 @@ function resultOf(options: ClusterBenchOptions, observed: Observed, watched: Wat
   const { before, after, memory, details } = watched
   const { figures } = runOf(settingsOf(options), observed, {})
   const { ms, isSteady = false } = observed.warmUp
-  const costFalling = options.attack === undefined && (figures.costFalling === true || !isSteady)
+  const costFalling =
+    options.attack === undefined && (figures.costFalling === true || (!isSteady && figures.cold !== true))
   const correct = options.replicas - (options.attack === undefined ? 0 : 1)
   const result = observed.loads[0] as LoadResult
   const { finalized, timeline } = result

@@ -7,6 +7,16 @@ export interface CostSample {
 }
 
 /**
+ * CPU time after which V8 has compiled most of a replica, µs. Replicas that share a core reach it late, and until then
+ * their cost may fall too slowly to be seen.
+ */
+const WARM_MICROS_MIN = 15_000_000
+
+/** Returns whether the replicas had worked too little at a sample. */
+export const isCold = (sample: CostSample | undefined, replicas: number): boolean =>
+  sample !== undefined && sample.cpuMicros < replicas * WARM_MICROS_MIN
+
+/**
  * Returns by which share the CPU time of a transaction fell from the second third of the samples to the last. The thirds
  * grow with the time, so a slow fall shows as well as a fast one. Returns nothing if one has no transaction.
  */

@@ -20,6 +20,7 @@ const MARKS: readonly Mark[] = [
   { letter: 's', text: 'the backlog shrank, which raised the throughput', applies: (it) => it.backlog === 'shrank' },
   { letter: 'g', text: 'the load generator was the bottleneck', applies: (it) => it.generatorLimited },
   { letter: 'c', text: 'the cost was still falling', applies: (it) => it.costFalling },
+  { letter: 'w', text: 'the replicas were not warm yet', applies: (it) => it.cold },
   { letter: 'm', text: 'the ledgers were in memory (tmpfs)', applies: (it) => it.inMemory },
 ]
 

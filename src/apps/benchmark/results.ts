@@ -1,5 +1,5 @@
 import type { Machine, Usage } from './agent.js'
-import { type CostSample, costFall } from './cost.js'
+import { type CostSample, costFall, isCold } from './cost.js'
 import { Latencies } from './latencies.js'
 import type { LoadResult } from './measurement.js'
 import type { Senders, WorkloadName } from './workloads.js'
@@ -62,6 +62,7 @@ export interface Figures {
   readonly leaderChanges?: number
   readonly backlog?: 'level' | 'grew' | 'shrank'
   readonly costFalling?: boolean
+  readonly cold?: boolean
   readonly inMemory?: boolean
   /** Length of the warm-up, including the wait for its last answers. */
   readonly warmedUpMs?: number
@@ -151,6 +152,7 @@ export function runOf(settings: Settings, observed: Observed, machines: Run['mac
     leaderChanges: observed.leaderChanges,
     backlog: backlogOf(settings, total('backlogGrowth')),
     costFalling: isCostFalling(settings, observed),
+    cold: isCold(observed.costs[0], settings.replicas - settings.dead),
     inMemory: usages.some(({ inMemory }) => inMemory),
     warmedUpMs: round(observed.warmUp.ms, 0),
   }

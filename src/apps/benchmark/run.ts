@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import type { Demand } from './agent.js'
-import { type CostSample, costFall } from './cost.js'
+import { type CostSample, costFall, isCold } from './cost.js'
 import { Host, type Place, type SshOptions } from './host.js'
 import { type Step, USUAL_CLIENTS } from './load.js'
 import { type Founding, type Network, type RunningReplica, startNetwork } from './network.js'
@@ -165,7 +165,8 @@ async function warmUp(running: Running): Promise<Observed['warmUp']> {
   const beganMs = performance.now()
   let isSteady = false
   const isEnough = (samples: readonly CostSample[], passedMs: number): boolean => {
-    isSteady = passedMs >= STEADY_MS_MIN && (costFall(samples) ?? 1) < STEADY_FALL_MAX
+    const isWarm = passedMs >= STEADY_MS_MIN && !isCold(samples.at(-1), settings.replicas - settings.dead)
+    isSteady = isWarm && (costFall(samples) ?? 1) < STEADY_FALL_MAX
     return untilSteady === true && isSteady
   }
   let costs: readonly CostSample[] = []

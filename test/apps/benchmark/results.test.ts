@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { Latencies } from '../../../src/apps/benchmark/latencies.js'
+import { marksOf } from '../../../src/apps/benchmark/marks.js'
 import { ResultFolder } from '../../../src/apps/benchmark/result-folder.js'
 import { runOf, type Settings } from '../../../src/apps/benchmark/results.js'
 import { canFinish, combinationsOf } from '../../../src/apps/benchmark/sweep.js'
@@ -63,8 +64,19 @@ describe('the figures of a run', () => {
     expect(isLimited(6, { lags: histogram(5, 100) })).toBe(false)
   })
 
+  it('say that the replicas were cold, by the CPU time of each, although the cost is level', () => {
+    const level = [70, 80, 90, 100].map((seconds, finalized) => ({ cpuMicros: seconds * 1e6, finalized }))
+    const figuresOf = (settings) => {
+      const usages = [{ cpuMicros: 1, verifyMicros: 1, rssMiB: 1 }]
+      const observed = { loads: [load(100, 2)], usages, blocks: 1, divergent: 0, ...CALM, costs: level }
+      return runOf({ ...SETTINGS, ...settings }, observed, {}).figures
+    }
+    const lettersOf = (settings) => marksOf([figuresOf(settings)]).map(({ letter }) => letter)
+    expect([{ replicas: 4 }, { replicas: 16 }, { replicas: 5, dead: 1 }].map(lettersOf)).toEqual([[], ['w'], []])
+  })
+
   it('are marked in every plot if the cost fell, or the ledgers were in memory', () => {
-    const falling = [0, 90, 170, 220].map((cpuMicros, finalized) => ({ cpuMicros, finalized }))
+    const falling = [100, 190, 270, 320].map((seconds, finalized) => ({ cpuMicros: seconds * 1e6, finalized }))
     const lettersOf = (settings, more, inMemory = false) => {
       const usages = [{ cpuMicros: 1, verifyMicros: 1, rssMiB: 1, inMemory }]
       const observed = { loads: [load(100, 2)], usages, blocks: 1, divergent: 0, ...CALM, ...more }
