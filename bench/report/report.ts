@@ -4,9 +4,9 @@ import { join } from 'node:path'
 import { drawPlot, type Plot } from '../../src/apps/benchmark/plot.js'
 import { measurePeers, type PeerFigures } from '../peers/measure.js'
 import { type Checkout, otherCheckout, ownCheckout } from './checkout.js'
-import { type FigureName, spread } from './figures.js'
 import { demandPrograms, type JobResult, runJobs } from './jobs.js'
-import { SCENARIOS, type Scenario } from './scenarios.js'
+import { plotsOf } from './plots.js'
+import { SCENARIOS } from './scenarios.js'
 import { runSeries, type Series, type SeriesOptions } from './series.js'
 import { numberText, overview } from './table.js'
 
@@ -22,9 +22,6 @@ export interface ReportOptions extends SeriesOptions {
   /** Add the other systems that are installed on this machine. */
   readonly peers: boolean
 }
-
-/** Scenarios that differ only in load. */
-const LOADS = [1, 20, 200, 1_000]
 
 /**
  * Measures all scenarios. Writes a page with tables and plots, and all results as JSON, named by date and commit.
@@ -58,63 +55,6 @@ export async function writeReport(options: ReportOptions, say: (text: string) =>
 
 const BAR_WIDTH = 20
 const progressBar = (share: number): string => `[${'#'.repeat(share * BAR_WIDTH).padEnd(BAR_WIDTH)}]`
-
-const median = ({ figures }: Series, name: FigureName): number => spread(figures, name)?.median ?? Number.NaN
-
-/** Creates one line per checkout and authentication from the scenarios that `pick` selects. */
-function linesOf(
-  series: readonly Series[],
-  pick: (scenario: Scenario) => boolean,
-  point: (one: Series) => readonly [number, number],
-): Plot['lines'] {
-  const lines = new Map<string, (readonly [number, number])[]>()
-  for (const one of series.filter(({ scenario }) => scenario.workload === undefined && pick(scenario))) {
-    const name = `${one.checkout}, ${one.scenario.auth}`
-    lines.set(name, [...(lines.get(name) ?? []), point(one)])
-  }
-  return [...lines].map(([name, points]) => ({ name, points: points.sort(([a], [b]) => a - b) }))
-}
-
-function plotsOf(series: readonly Series[]): readonly (readonly [file: string, plot: Plot])[] {
-  const isLoad = ({ clients, replicas, delayMs }: Scenario): boolean =>
-    LOADS.includes(clients) && replicas === 4 && delayMs === 0
-  const isSize = ({ clients, auth, delayMs }: Scenario): boolean =>
-    clients === 200 && auth === 'vouched' && delayMs === 0
-  const all: readonly (readonly [string, Plot])[] = [
-    [
-      'latency.svg',
-      {
-        title: 'Latency against throughput',
-        x: 'transactions per second',
-        y: 'median latency, ms',
-        logY: true,
-        lines: linesOf(series, isLoad, (one) => [median(one, 'tps'), median(one, 'p50Ms')]),
-      },
-    ],
-    [
-      'block-size.svg',
-      {
-        title: 'CPU time of a block against its size',
-        x: 'transactions in a block',
-        y: 'CPU per block and replica, v',
-        lines: linesOf(series, isLoad, (one) => [
-          median(one, 'block') / median(one, 'replica'),
-          median(one, 'block'),
-        ]).filter(({ points }) => points.flat().every(Number.isFinite)),
-      },
-    ],
-    [
-      'replicas.svg',
-      {
-        title: 'CPU time against the number of replicas',
-        x: 'replicas',
-        y: 'CPU per transaction and replica, v',
-        lines: linesOf(series, isSize, (one) => [one.scenario.replicas, median(one, 'replica')]),
-      },
-    ],
-  ]
-  return all.filter(([, { lines }]) => lines.some(({ points }) => points.length > 1))
-}
 
 function page(
   name: string,

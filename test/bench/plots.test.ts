@@ -1,0 +1,29 @@
+import { expect, it } from 'vitest'
+import { plotsOf } from '../../bench/report/plots.js'
+import { scenario } from '../../bench/report/scenarios.js'
+import type { Series } from '../../bench/report/series.js'
+
+const cold = { letter: 'w', text: 'the replicas were not warm yet' }
+const seriesOf = (replicas: number, replica: number, marks: readonly object[]) =>
+  ({
+    scenario: scenario(`${replicas} replicas`, { replicas }),
+    checkout: 'this',
+    results: [{ marks }],
+    figures: [{ replica }],
+  }) as unknown as Series
+
+it('the plots of a report mark each point as its row is marked, and explain the letters', () => {
+  const plots = Object.fromEntries(plotsOf([seriesOf(16, 6, [cold]), seriesOf(4, 1, [])]))
+  expect(plots['replicas.svg']).toMatchObject({
+    lines: [
+      {
+        points: [
+          [4, 1],
+          [16, 6],
+        ],
+        letters: ['', 'w'],
+      },
+    ],
+    notes: ['w: the replicas were not warm yet'],
+  })
+})
