@@ -55,7 +55,7 @@ async function check(
       new BenchError(`${name}: the CPU time of ${cost} since ${other.name}. If this is intended, ${remedy}.`)
     for (const load of Object.values(LOADS).filter(({ name }) => isChecked(name))) {
       const result = await measureSteady([other, own], load, { rounds: ROUNDS, pairs: PAIRS }, say)
-      say(steadyText(result))
+      for (const line of steadyText(result).split('\n')) say(line)
       if (result.ratio.median > REPLICA_RATIO_MAX) throw rise(load.name, 'a replica rose by more than 1.5 %')
     }
     const clientRatio = async (): Promise<number> => {
