@@ -104,7 +104,8 @@ function projectsOf(tier = ''): TestProjectInlineConfiguration[] {
   if (tier === 'releases') return [project('releases', { include: [RELEASES], exclude: [OLDER_UPGRADE] })]
   if (tier === 'more-releases') return [project(tier, { include: [RELEASES], exclude: ['**/upgrade.test.ts'] })]
   if (tier === 'long') return [project('long', { include: LONG })]
-  if (tier === 'searches') return [project('searches', { include: [...CAMPAIGNS, ...searches()] })]
+  // A search at its full size takes minutes on an idle machine.
+  if (tier === 'searches') return [project(tier, { include: [...CAMPAIGNS, ...searches()], testTimeout: 6_000_000 })]
   const leftOut = { quick: [...LONG, ...SLOW], short: [...LONG, ...CAMPAIGNS] }[tier] ?? []
   // One project, because each one starts its own workers, which load the program again.
   const exclude = [...MOCKING, RELEASES, ...leftOut]
