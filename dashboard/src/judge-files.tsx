@@ -19,7 +19,7 @@ import { OriginFields, originText } from './parts/origin.js'
 import { type CheckedReceipt, Receipt } from './parts/receipt.js'
 import { receiptSentence } from './parts/receipt-verdict.js'
 import { Value } from './parts/value.js'
-import { t } from './texts.js'
+import { problemText, t } from './texts.js'
 
 /** Gives each file of the verification page its verdict. */
 
@@ -33,6 +33,8 @@ export interface Files {
   /** Receipts, records of batches, and series. */
   readonly evidence: readonly NamedFile[]
   readonly state: readonly NamedFile[]
+  /** Plain files of signed records. */
+  readonly records: readonly NamedFile[]
 }
 
 export interface Judged extends JudgedSeries {
@@ -50,7 +52,7 @@ interface Network {
 export const formatOf = (text: string): string | undefined => /"format"\s*:\s*"(etalon-[a-z-]+)-[0-9]+"/.exec(text)?.[1]
 
 const failure = (key: 'notVerified' | 'proofNotUsed' | 'recordNotProven' | 'genesisNotUsed', error: unknown) => ({
-  sentence: { isGood: false, text: t(key, { problem: String((error as Error).message) }) },
+  sentence: { isGood: false, text: t(key, { problem: problemText(error) }) },
 })
 
 /** Returns a verdict for each file, except for a usable genesis, and for the one state by which a single file is judged. */
@@ -97,10 +99,10 @@ export function judgeFiles({ genesis, evidence, state }: Files): readonly Judged
 }
 
 /** Returns the judge of their sum if the files are several series and one genesis. A sum takes no newer states. */
-export function sumOfFiles({ genesis, evidence, state }: Files): Judged | undefined {
+export function sumOfFiles({ genesis, evidence, state, records }: Files): Judged | undefined {
   const [only, other] = genesis
   const areSeries = evidence.length > 1 && evidence.every(({ text }) => formatOf(text) === 'etalon-series')
-  if (!areSeries || only === undefined || other !== undefined || state.length > 0) return undefined
+  if (!areSeries || only === undefined || other !== undefined || state.length + records.length > 0) return undefined
   const texts = evidence.map(({ text }) => text)
   return {
     name: '',

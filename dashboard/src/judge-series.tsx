@@ -10,11 +10,11 @@ import { sumSeries } from '../../src/client/series/sum.js'
 import { readSeries, type SeriesOptions } from '../../src/client/series/verdict.js'
 import type { CryptographicVerdict } from '../../src/metrology/rules/pki/signed-record.js'
 import { type Origin, originOf } from './origin.js'
-import type { BillQuestion, SessionChoice } from './parts/bill-form.js'
+import { type BillQuestion, choicesOf, type SessionChoice, selects } from './parts/bill-form.js'
 import { originText } from './parts/origin.js'
 import { Series } from './parts/series.js'
 import type { Sentence } from './parts/verdict.js'
-import { currentLanguage, t } from './texts.js'
+import { currentLanguage, problemText, t } from './texts.js'
 import { checkSignatures } from './web-signatures.js'
 
 export interface JudgedSeries {
@@ -30,7 +30,7 @@ export type SeriesJudge = (
   onProgress: (done: number, all: number) => void,
 ) => Promise<JudgedSeries>
 
-const IS_GOOD = { good: { isGood: true }, bad: { isGood: false }, open: {} } as const
+export const IS_GOOD = { good: { isGood: true }, bad: { isGood: false }, open: {} } as const
 
 /**
  * Checks the signatures only for the first question.
@@ -59,10 +59,8 @@ export function seriesJudge(light: LightClient, texts: readonly string[], proof?
     const verdict = await readSeries(light, nobleSuite, text, { ...options, proof })
     const report = seriesReport(verdict, wording)
     const details = <Series report={report} verdicts={[verdict]} wording={wording} origin={origin()} />
-    if (verdict.ofSession) return { sentence: sentenceOf(report), details }
-    const steps = verdict.energy?.basis === 'transactions' ? verdict.energy.steps : []
-    const sessions = steps.map(([endMs]) => ({ endMs, label: t('sessionUntil', { time: wording.moment(endMs) }) }))
-    return { sentence: sentenceOf(report), details, sessions }
+    if (selects(options)) return { sentence: sentenceOf(report), details }
+    return { sentence: sentenceOf(report), details, sessions: choicesOf(verdict.energy?.charges ?? [], wording) }
   }
 
   return async (question, onProgress) => {
@@ -76,8 +74,8 @@ export function seriesJudge(light: LightClient, texts: readonly string[], proof?
     try {
       return await (texts.length > 1 ? judgeSum(options) : judgeOne(options))
     } catch (error) {
-      const { code, message: problem } = error as EtalonError
-      if (code === 'verify/bad-option') return { sentence: { text: t('periodUnfit'), note: problem } }
+      if ((error as EtalonError).code === 'verify/bad-option') return { sentence: { text: t('periodUnfit') } }
+      const problem = problemText(error)
       return { sentence: { isGood: false, text: t('seriesNotProven', { problem }), note: t('recordNotProvenNote') } }
     }
   }

@@ -41,3 +41,16 @@ const column = LANGUAGES.indexOf(currentLanguage())
 export function t(key: TextKey, values: Readonly<Record<string, unknown>> = {}): string {
   return (TEXTS[key][column] ?? key).replaceAll(/\{(\w+)\}/g, (_, name: string) => String(values[name] ?? ''))
 }
+
+const PROBLEMS: readonly (readonly [code: RegExp, TextKey])[] = [
+  [/other-network$/, 'ofOtherNetwork'],
+  [/too-large$/, 'beyondLimits'],
+  [/^release\/newer$/, 'ofNewerRelease'],
+]
+
+/** Says why a file is not proven. The message of an error is English, so other languages get its kind. */
+export function problemText(error: unknown): string {
+  const { code = '', message } = error as { readonly code?: string; readonly message?: string }
+  if (currentLanguage() === 'en') return String(message)
+  return t(PROBLEMS.find(([kind]) => kind.test(code))?.[1] ?? 'changedOrDamaged')
+}

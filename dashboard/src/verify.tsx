@@ -4,6 +4,7 @@ import { LOCALES } from '../../src/apps/verify/bill/languages.js'
 import { fileText } from '../../src/base/file-text.js'
 import { SERIES_LENGTH_MAX } from '../../src/client/series/file.js'
 import { type Files, formatOf, type Judged, judgeFiles, type NamedFile, sumOfFiles } from './judge-files.js'
+import { hasRecords, recordsJudge } from './judge-records.js'
 import { BillForm, type BillQuestion, type SessionChoice } from './parts/bill-form.js'
 import { Camera, foreignCode } from './parts/camera.js'
 import { Card } from './parts/card.js'
@@ -44,7 +45,7 @@ async function readFile(file: File): Promise<ReadFile> {
   const text = fileText(new Uint8Array(await file.arrayBuffer().catch(() => new ArrayBuffer(0))))
   if (text.startsWith('%PDF-') || text.startsWith('PK\x03\x04'))
     return { name, kind: 'problem', text: t('packedFile', { name }) }
-  const kind = KINDS.get(formatOf(text))
+  const kind = KINDS.get(formatOf(text)) ?? (formatOf(text) === undefined && hasRecords(text) ? 'records' : undefined)
   // Otherwise an operator could hand out a network of its own, and have the page of the authority confirm its bills.
   if (kind === 'genesis' && isPublished) return { name, kind: 'problem', text: t('ownGenesisOnly', { name }) }
   return kind === undefined ? { name, kind: 'problem', text: t('otherFile', { name }) } : { name, kind, text }
@@ -62,10 +63,13 @@ async function readPicture(file: File): Promise<ReadFile> {
 function withFiles(known: Files, added: readonly ReadFile[]): Chosen {
   const of = (kind: keyof Chosen) => added.filter((file) => file.kind === kind)
   const kept = (kind: keyof Files) => (of(kind).length > 0 ? of(kind) : known[kind])
-  return { genesis: kept('genesis'), evidence: kept('evidence'), state: kept('state'), problem: of('problem') }
+  // A plain file and a proof are evidence alike, so either replaces both.
+  const ofEvidence = of('evidence').length + of('records').length > 0 ? of : kept
+  const evidence = { evidence: ofEvidence('evidence'), records: ofEvidence('records') }
+  return { genesis: kept('genesis'), ...evidence, state: kept('state'), problem: of('problem') }
 }
 
-const NO_FILES: Files = { genesis: [], evidence: [], state: [] }
+const NO_FILES: Files = { genesis: [], evidence: [], state: [], records: [] }
 
 function VerifyPage({ initial }: { readonly initial: readonly ReadFile[] }) {
   const [chosen, setChosen] = useState({ files: withFiles(NO_FILES, initial), isOnlyProblems: false })
@@ -126,6 +130,7 @@ function Result({ files }: { readonly files: Chosen }) {
   const { judged, done, all } = useFinished(asked, question)
   const sessions = useRef<readonly SessionChoice[]>([])
   sessions.current = seriesCount === 1 ? (judged?.find((it) => it.sessions)?.sessions ?? sessions.current) : []
+  const formOf = seriesCount > 1 ? 'sum' : files.records.length > 0 ? 'records' : 'series'
   const [first] = judged ?? []
   const progress = all === undefined ? t('readingFiles') : t('checkingSignatures', { done, all })
   const sentence = judged === undefined ? { text: progress } : summaryOf(judged)
@@ -134,7 +139,7 @@ function Result({ files }: { readonly files: Chosen }) {
       <Verdict {...sentence} />
       {judged === undefined && <progress aria-label={progress} value={done} max={all} />}
       {(seriesCount === 1 || sum !== undefined) && (
-        <BillForm isOneMeter={seriesCount === 1} sessions={sessions.current} onAsk={setQuestion} />
+        <BillForm of={formOf} sessions={sessions.current} onAsk={setQuestion} />
       )}
       {judged !== undefined && judged.length > 1 ? <EachFile judged={judged} /> : first?.details}
     </>
@@ -202,10 +207,16 @@ function EachFile({ judged }: { readonly judged: readonly Judged[] }) {
 
 function verdictsOn(files: Chosen): readonly Judged[] {
   const problems = files.problem.map(({ name, text }) => ({ name, sentence: { isGood: false, text } }))
+  const plain = files.records.map(({ name, text }) => ({
+    name,
+    sentence: { text: t('readingFiles') },
+    series: recordsJudge(text),
+  }))
+  const others = [...plain, ...problems]
   const proofs = [...files.evidence, ...files.state]
-  if (files.genesis.length > 0 || proofs.length === 0) return [...judgeFiles(files), ...problems]
+  if (files.genesis.length > 0 || proofs.length === 0) return [...judgeFiles(files), ...others]
   const waiting = proofs.map(({ name }) => ({ name, sentence: { text: t('noGenesis') } }))
-  return problems.length === 0 ? waiting.slice(0, 1) : [...waiting, ...problems]
+  return others.length === 0 ? waiting.slice(0, 1) : [...waiting, ...others]
 }
 
 /** Returns the document that `--page` put into the page. */

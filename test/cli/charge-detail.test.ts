@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { verifyEvidence } from '../../src/apps/verify/index.js'
-import { HOUR_MS, meterKey, ocmfRecord, ocmfTime, START_MS } from '../apps/verify/series/meter.js'
+import { HOUR_MS, meterKey, ocmf, ocmfRecord, ocmfTime, START_MS } from '../apps/verify/series/meter.js'
 import { testKey } from '../contracts/pki-support.js'
 import { alfenRecord, mennekesXml, pcdfRecord } from '../support/meter-records.js'
 import { inProcess, lastJson, temporaryFolder } from './support.js'
@@ -16,6 +16,9 @@ const record = (page: number, TX: string, hour: number, wh: number, more: object
   ocmfRecord(`T${page}`, [{ timeMs: START_MS + hour * HOUR_MS, wh, more: { TX, ...more } }]).record.message
 /** 11.75 kWh from 10:00 to 11:00 UTC. */
 const [BEGIN, END] = [record(1, 'B', 10, 100_000), record(2, 'E', 11, 111_750)]
+
+const withMembers = (message: string, members: string): string =>
+  ocmf(message.slice(5, message.lastIndexOf('|')).replace('"RD":', `${members},"RD":`), 0).record.message
 
 function cdr(energy: string, values: readonly string[] = [BEGIN, END], more: object = {}): string {
   const times = { start_date_time: '2026-03-01T09:59:30Z', end_date_time: '2026-03-01T11:00:20.5', total_time: 1.01 }
@@ -55,10 +58,25 @@ describe('a charge detail record', () => {
     ['11.8', 0],
     ['"11.750"', 0],
     ['11.80', 1],
-    ['11.7', 1],
+    ['11.6', 1],
     ['-11.75', 1],
   ])('is rounded to the places that it states: %s', async (energy, exit) => {
     expect((await verify(cdr(energy))).exit).toBe(exit)
+  })
+
+  it('is not decided if it cuts the last digit, which fails only with --strict', async () => {
+    const { exit, stdout } = await verify(cdr('11.7'))
+    expect([exit, stdout]).toEqual([0, expect.stringMatching(/NOT DECIDED.*Only rounding/s)])
+    expect((await verify(cdr('11.7'), '--strict')).exit).toBe(1)
+    expect((await verify(cdr('11.75'), '--strict')).exit).toBe(0)
+  })
+
+  it('counts once if a log repeats it, and names the card and the outlet that the meter signed', async () => {
+    const signed = [BEGIN, END].map((it) => withMembers(it, '"ID":"04A1","CI":"DE*ABC*E1*2"'))
+    const at = (evse: string) => cdr('11.75', signed, { cdr_token: { uid: '04a1' }, cdr_location: { evse_id: evse } })
+    const { exit, stdout } = await verify(`sent ${at('DEABCE12')}\nsent ${at('DEABCE12')}\n`, '--strict')
+    expect([exit, stdout]).toEqual([0, expect.stringMatching(/card +04A1\n +outlet +DE\*ABC\*E1\*2/)])
+    expect((await verify(at('DE*ABC*E1*1'))).stdout).toContain('No charge has the meter, the outlet and the card')
   })
 
   it.each([
@@ -154,5 +172,18 @@ describe('--billed with signed records', () => {
       exits.push((await verify(ocmfRecord('T1', all).record.message, '--billed', billed)).exit)
     }
     expect(exits).toEqual([0, 0, 1])
+    const { stdout } = await verify(ocmfRecord('T1', all).record.message, '--billed', '7.1 kWh')
+    expect(stdout).toContain('1-0:178.8.0*255, which includes the loss in the cable')
+  })
+
+  it.each([
+    ['with', 'differs', [0x2000_0000, 0x1000_0000]],
+    ['without', 'undecided', [0, 0]],
+  ])('bounds a charge of Alfen %s its signed commands', async (_, verdict, [begin, end]) => {
+    const weak = testKey('secp192r1', 3_790)
+    const file = [alfenRecord(weak, { value: 100_000, status: begin }), alfenRecord(weak, { later: 30, status: end })]
+    const { bill } = await verdictOf(file.join('\n'), { billed: '99 kWh' })
+    expect(bill).toMatchObject({ verdict, signedKWh: '2.3456' })
+    if (verdict === 'undecided') expect(bill?.problem).toContain('Those before and after it would show it')
   })
 })

@@ -3,6 +3,7 @@ import { pathToFileURL } from 'node:url'
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { SERIES_LENGTH_MAX } from '../../src/client/series/file.js'
+import { HOUR_MS, Meter, meterKey } from '../apps/verify/series/meter.js'
 import { DAY_MS, GENESIS, START_MS, seriesText, stateFile } from '../apps/verify/series/operator.js'
 import { firstDays, household, ofDriver, withForgery, withGap } from '../cli/bill-support.js'
 import { inProcess, temporaryFolder } from '../cli/support.js'
@@ -39,6 +40,8 @@ async function compare(billed: string, register = ''): Promise<void> {
   await page.getByRole('button', { name: 'Compare' }).click()
 }
 
+const oneCharge = () => new Meter().charge(START_MS + 8 * HOUR_MS, START_MS + 9 * HOUR_MS, 18_432, '04A1A1A1A1')
+
 const isTooWide = () => page.evaluate('document.documentElement.scrollWidth > innerWidth')
 
 describe.skipIf(!isInstalled)('a series in the browser', () => {
@@ -66,7 +69,9 @@ describe.skipIf(!isInstalled)('a series in the browser', () => {
     await says(/the billed 28.8 kWh cannot be checked/)
     await compare('28,8', '1.8.0')
     await says(/^The bill matches/)
-    await compare('1,234')
+    await compare('28,800')
+    await says(/^The bill matches/)
+    await compare('1,234.0')
     await says(/^The bill differs: it states 1234 kWh/)
     await compare('1,23,4')
     await says(/^The signed readings add up/)
@@ -129,6 +134,9 @@ describe.skipIf(!isInstalled)('a series in the browser', () => {
     await says(/^Die Rechnung stimmt: Die signierten Messwerte ergeben 9,6 kWh/)
     await ask({ Zählernummer: 'M-2' })
     await says(/lassen sich nicht prüfen/)
+    writeFileSync(at('changed.json'), GOOD.replace('4730.6', '4730.5'))
+    await pick('changed.json')
+    await says(/^Die Reihe ist nicht bewiesen: Die Datei wurde verändert/)
     expect([await isTooWide(), await violations(page)]).toEqual([false, []])
   })
 
@@ -139,6 +147,36 @@ describe.skipIf(!isInstalled)('a series in the browser', () => {
     await compare('')
     await says(/^The meter signed [\d.]+ kWh for this charging session/)
     expect(await page.locator('.headline.good').count()).toBe(1)
+  })
+
+  it('chooses an only session, and shows its times and its card', async () => {
+    await open(seriesText(oneCharge(), START_MS, START_MS + DAY_MS))
+    const chosen = page.getByLabel('The bill is for').locator('option:checked')
+    await expect.poll(() => chosen.textContent(), WAIT).toBe('1 Mar 2026, 09:00–10:00')
+    await compare('18,432')
+    await says(/^The bill matches: the meter signed 18.432 kWh for this charging session/)
+    expect(await page.getByText('04A1A1A1A1').count()).toBe(1)
+    await page.getByLabel('Number of your card').fill('04B2')
+    await compare('18,432')
+    await says(/cannot be checked/)
+  })
+
+  it('takes a plain signed record, and is good only with the key on the meter', async () => {
+    await open(GOOD)
+    writeFileSync(at('charge.ocmf'), oneCharge().records[1]?.record.message ?? '')
+    await choose('charge.ocmf')
+    await says(/^Enter the public key/)
+    const ask = async (key: number, billed: string) => {
+      await page.getByLabel('Public key of the meter').fill(meterKey(key).key)
+      await compare(billed)
+    }
+    await ask(2, '18.43')
+    await says(/without a valid signature/)
+    await ask(1, '19.43')
+    await says(/^The bill differs/)
+    await ask(1, '18.43')
+    await says(/^The bill matches/)
+    expect([await page.locator('.headline.good').count(), await isTooWide()]).toEqual([1, false])
   })
 
   it('adds up several series once the amount of the bill is given', async () => {

@@ -1,14 +1,37 @@
-import { useState } from 'preact/hooks'
-import { parseBilled, withDecimalPoint } from '../../../src/client/series/bill.js'
+import { useCallback, useState } from 'preact/hooks'
+import type { Wording } from '../../../src/apps/verify/bill/wording.js'
+import { parseBilled } from '../../../src/client/series/bill.js'
+import type { SeriesCharge } from '../../../src/client/series/energy.js'
+import type { Period } from '../../../src/client/series/findings.js'
 import type { SeriesOptions } from '../../../src/client/series/verdict.js'
-import { currentLanguage, t } from '../texts.js'
+import { withDecimalPoint } from '../amount.js'
+import { t } from '../texts.js'
 
 /** What the reader asks of a series. */
-export type BillQuestion = Pick<SeriesOptions, 'billed' | 'register' | 'serial' | 'fromMs' | 'toMs' | 'session'>
+export type BillQuestion = Pick<
+  SeriesOptions,
+  'billed' | 'register' | 'serial' | 'outlet' | 'user' | 'fromMs' | 'toMs' | 'session'
+> & {
+  /** For a plain file of records. */
+  readonly publicKey?: string | undefined
+}
 
-export interface SessionChoice {
-  readonly endMs: number
+/** Returns whether a question leaves out charges, so that its verdict does not list all choices. */
+export const selects = ({ session, user, outlet, serial }: BillQuestion): boolean =>
+  (session ?? user ?? outlet ?? serial) !== undefined
+
+export interface SessionChoice extends Period {
   readonly label: string
+}
+
+/** Returns a choice for each charge that counts. Its label is short enough for a phone. */
+export function choicesOf(charges: readonly SeriesCharge[], wording: Wording): readonly SessionChoice[] {
+  return charges.flatMap(({ beginMs: fromMs, endMs: toMs, kWh }) => {
+    if (fromMs === null || toMs === null || kWh === null) return []
+    const [begin, end] = [wording.localDate(fromMs), wording.localDate(toMs)]
+    const clock = (local: Date): string => local.toISOString().slice(-13, -8)
+    return { fromMs, toMs, label: `${wording.day(begin)}, ${clock(begin)}–${clock(end)}` }
+  })
 }
 
 /** Returns the midnight that begins a day such as `2026-03-01`, or a later one, in the zone of the browser. */
@@ -27,29 +50,55 @@ function isAmount(text: string): boolean {
   }
 }
 
+function Field({
+  label,
+  ...input
+}: {
+  readonly label: string
+  readonly name: string
+  readonly type?: 'date'
+  readonly placeholder?: string
+}) {
+  return (
+    <label>
+      {label}
+      <input {...input} autoComplete="off" />
+    </label>
+  )
+}
+
 /** Asks for what stands on the bill. A number without a unit is in kWh, as the label says. */
 export function BillForm(properties: {
-  readonly isOneMeter: boolean
+  readonly of: 'series' | 'sum' | 'records'
   readonly sessions: readonly SessionChoice[]
   readonly onAsk: (question: BillQuestion) => void
 }) {
-  const { isOneMeter, sessions, onAsk } = properties
+  const { of, sessions, onAsk } = properties
   const [unread, setUnread] = useState<string>()
+  /** Chooses an only session once, so that the reader can still choose the whole period. */
+  const preselect = useCallback(
+    (select: HTMLSelectElement | null): void => {
+      if (select !== null && sessions.length === 1) select.value = '0'
+    },
+    [sessions.length],
+  )
   const submit = (form: HTMLFormElement): void => {
     const text = (name: string): string | undefined => String(new FormData(form).get(name) ?? '').trim() || undefined
     const typed = text('billed')
-    const billed = typed && withDecimalPoint(typed, currentLanguage() !== 'en').replace(/\d$/, '$& kWh')
+    const billed = typed && withDecimalPoint(typed).replace(/\d$/, '$& kWh')
     const isRead = billed === undefined || isAmount(billed)
-    const session = text('session')
     setUnread(isRead ? undefined : typed)
     onAsk({
       // The verdict on an earlier amount must not pass for that on one which cannot be read.
       billed: isRead ? billed : undefined,
       register: text('register'),
       serial: text('serial'),
+      outlet: text('outlet'),
+      user: text('user'),
+      publicKey: text('publicKey'),
       fromMs: midnight(text('from'), 0),
       toMs: midnight(text('to'), 1),
-      session: session === undefined ? undefined : Number(session),
+      session: sessions[Number(text('session'))],
     })
   }
   return (
@@ -62,31 +111,25 @@ export function BillForm(properties: {
           submit(event.currentTarget)
         }}
       >
-        <label>
-          {t('billFirstDay')}
-          <input name="from" type="date" />
-        </label>
-        <label>
-          {t('billLastDay')}
-          <input name="to" type="date" />
-        </label>
-        {isOneMeter && (
-          <label>
-            {t('billedSerial')}
-            <input name="serial" autoComplete="off" />
-          </label>
+        {of === 'records' ? (
+          <Field name="publicKey" label={t('meterKey')} />
+        ) : (
+          <>
+            <Field name="from" label={t('billFirstDay')} type="date" />
+            <Field name="to" label={t('billLastDay')} type="date" />
+          </>
         )}
-        <label>
-          {t('billedRegister')}
-          <input name="register" placeholder="1.8.0" autoComplete="off" />
-        </label>
+        {of !== 'sum' && <Field name="serial" label={t('billedSerial')} />}
+        <Field name="register" label={t('billedRegister')} placeholder="1.8.0" />
+        {sessions.length > 0 && <Field name="user" label={t('billedCard')} />}
+        {sessions.length > 0 && <Field name="outlet" label={t('billedOutlet')} />}
         {sessions.length > 0 && (
           <label class="wide">
             {t('billCovers')}
-            <select name="session">
-              <option value="">{t('wholePeriod')}</option>
-              {sessions.map(({ endMs, label }) => (
-                <option key={endMs} value={endMs}>
+            <select name="session" key={sessions[0]?.fromMs} ref={preselect}>
+              <option value="">{t(of === 'records' ? 'allSessions' : 'wholePeriod')}</option>
+              {sessions.map(({ fromMs, label }, index) => (
+                <option key={`${index} ${fromMs}`} value={index}>
                   {label}
                 </option>
               ))}

@@ -62,7 +62,7 @@ function Meter(properties: { readonly verdict: SeriesVerdict; readonly isPart: b
   )
 }
 
-function Sentences({ title, of }: { readonly title: string; readonly of: readonly string[] }) {
+export function Sentences({ title, of }: { readonly title: string; readonly of: readonly string[] }) {
   if (of.length === 0) return null
   return (
     <Card title={title}>

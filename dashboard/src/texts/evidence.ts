@@ -310,7 +310,46 @@ export const EVIDENCE = {
   billedSerial: ['Serial number of the meter', 'Zählernummer', 'Número do medidor'],
   billCovers: ['The bill is for', 'Die Rechnung gilt für', 'A conta se refere a'],
   wholePeriod: ['the whole period', 'den ganzen Zeitraum', 'todo o período'],
-  sessionUntil: ['the session until {time}', 'den Ladevorgang bis {time}', 'a recarga até {time}'],
+  allSessions: ['all sessions in the file', 'alle Ladevorgänge der Datei', 'todas as recargas do arquivo'],
+  billedCard: ['Number of your card', 'Nummer Ihrer Karte', 'Número do seu cartão'],
+  billedOutlet: ['Outlet', 'Ladepunkt', 'Ponto de recarga'],
+  meterKey: ['Public key of the meter', 'Öffentlicher Schlüssel des Zählers', 'Chave pública do medidor'],
+  needsMeterKey: [
+    'Enter the public key that is shown on the meter. No signature can be checked without it.',
+    'Geben Sie den öffentlichen Schlüssel ein, der am Zähler steht. Ohne ihn lässt sich keine Signatur prüfen.',
+    'Digite a chave pública indicada no medidor. Sem ela, nenhuma assinatura pode ser verificada.',
+  ],
+  onlyStatedKey: [
+    'The key comes from the file, and anyone can have written it. Enter the one that is shown on the meter.',
+    'Der Schlüssel stammt aus der Datei, und jeder kann ihn eingetragen haben. Geben Sie den ein, der am Zähler steht.',
+    'A chave vem do arquivo, e qualquer pessoa pode tê-la escrito. Digite a que está indicada no medidor.',
+  ],
+  withoutLedger: [
+    'This file does not show whether the meter was approved.',
+    'Diese Datei zeigt nicht, ob der Zähler zugelassen war.',
+    'Este arquivo não mostra se o medidor estava aprovado.',
+  ],
+  noWholeCharge: [
+    'The signatures are good, but the records have no charging session that fits.',
+    'Die Signaturen stimmen, aber die Datensätze enthalten keinen passenden Ladevorgang.',
+    'As assinaturas conferem, mas os registros não têm nenhuma recarga correspondente.',
+  ],
+  ofOtherNetwork: [
+    'the file is of another network',
+    'Die Datei gehört zu einem anderen Netz',
+    'o arquivo é de outra rede',
+  ],
+  beyondLimits: ['the file is too large', 'Die Datei ist zu groß', 'o arquivo é grande demais'],
+  ofNewerRelease: [
+    'the file needs a newer version of this page',
+    'Die Datei braucht eine neuere Version dieser Seite',
+    'o arquivo exige uma versão mais recente desta página',
+  ],
+  changedOrDamaged: [
+    'the file was changed, is damaged, or does not belong here',
+    'Die Datei wurde verändert, ist beschädigt oder gehört nicht hierher',
+    'o arquivo foi alterado, está danificado ou não se aplica aqui',
+  ],
   amountUnread: [
     'Not compared: "{text}" is not a number. Write it like 1234.5.',
     'Nicht verglichen: „{text}“ ist keine Zahl. Schreiben Sie sie wie 1234,5.',

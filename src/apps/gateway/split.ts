@@ -13,7 +13,7 @@ import { xmlRecords } from '../../metrology/formats/containers/xml.js'
 import { isProblem, type Problem } from '../../metrology/formats/frozen/problem.js'
 import { RECORD_LENGTH_MAX } from '../../metrology/formats/frozen/records/record.js'
 import { isBareRecord } from '../../metrology/rules/pki/any-record.js'
-import { formatOf } from '../verify/records.js'
+import { formatOf } from '../verify/signatures.js'
 
 /** Cuts a text that is too large for `readContainer` into pieces, each of which can be read alone. */
 
@@ -54,8 +54,8 @@ function* piecesOf(text: string, outerKey: string | undefined, depth: number): G
     return
   }
   for (const content of contentsOf(text)) {
-    if (isProblem(content)) {
-      yield content
+    if (isProblem(content) || content.damage !== undefined) {
+      yield isProblem(content) ? content : { problem: content.damage as string }
       continue
     }
     const piece = { text: content.text.trim(), publicKey: content.publicKey ?? outerKey }

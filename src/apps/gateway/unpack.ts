@@ -1,10 +1,11 @@
 import { readCorrectedRecord } from '../../client/corrected-record.js'
 import { isTooLarge, readContainer } from '../../metrology/formats/containers/container.js'
+import { isUnsignedOcpp } from '../../metrology/formats/containers/text.js'
 import { isProblem, type Problem } from '../../metrology/formats/frozen/problem.js'
 import { RECORD_LENGTH_MAX } from '../../metrology/formats/frozen/records/record.js'
 import { isBareRecord } from '../../metrology/rules/pki/any-record.js'
 import type { BareRecord, SignedRecord } from '../../metrology/rules/pki/signed-record.js'
-import { formatOf } from '../verify/records.js'
+import { formatOf } from '../verify/signatures.js'
 import { jsonRecords, parseJson, split } from './split.js'
 import type { Delivery } from './store/rows.js'
 
@@ -28,7 +29,7 @@ export interface ReadRecord {
   readonly signed: SignedRecord
 }
 
-/** Returns the records of a delivery, or the delivery itself with a problem. Never returns none, and never throws. */
+/** Returns the records of a delivery, or the delivery itself with a problem. Only messages of OCPP without a signature have none. Never throws. */
 export function unpack(delivery: Delivery): readonly Unpacked[] {
   try {
     return recordsOf(delivery)
@@ -54,15 +55,16 @@ function recordsOf(delivery: Delivery, isPiece = false): readonly Unpacked[] {
     return lines.map((line) => unpackJson(delivery, line))
   }
   const contained = readContainer(text)
-  if (contained === undefined) return [{ delivery, read: readText(text) }]
+  if (contained === undefined)
+    return isUnsignedOcpp(text) && formatOf(text) === undefined ? [] : [{ delivery, read: readText(text) }]
   if (isProblem(contained)) {
     const records = isTooLarge(contained) && !isPiece ? inPieces(delivery) : []
     return records.length > 0 ? records : whole(contained.problem)
   }
   if (contained.length === 0) return whole('the container has no records')
-  return contained.map(({ text: message, publicKey = delivery.publicKey }) => ({
+  return contained.map(({ text: message, damage, publicKey = delivery.publicKey }) => ({
     delivery: { ...delivery, text: message, publicKey },
-    read: readText(message.trim()),
+    read: damage === undefined ? readText(message.trim()) : { problem: damage },
   }))
 }
 

@@ -3,7 +3,7 @@ import { readCorrectedRecord } from '../../client/corrected-record.js'
 import { readContainer } from '../../metrology/formats/containers/container.js'
 import { isProblem } from '../../metrology/formats/frozen/problem.js'
 import type { RecordFormat } from '../../metrology/rules/pki/signed-record.js'
-import { formatOf } from '../verify/records.js'
+import { formatOf } from '../verify/signatures.js'
 
 /** Records that contain their signature, as the commands that use a network take them. */
 
@@ -24,7 +24,8 @@ export function fieldRecords(text: string): readonly [FieldRecord, ...FieldRecor
     return format && [{ format, message: text }]
   }
   if (isProblem(contained)) throw invalid(contained.problem)
-  const counted = contained.map(({ text: message }, index) => {
+  const counted = contained.map(({ text: message, damage }, index) => {
+    if (damage !== undefined) throw invalid(damage)
     const format = formatOf(message)
     if (format === undefined) throw invalid(`record ${index + 1} is in no supported format`)
     const read = readCorrectedRecord('p256', { instrument: '', format, message })

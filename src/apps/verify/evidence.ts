@@ -14,7 +14,7 @@ import { type EvidenceKind, KINDS, kindOf } from './kind.js'
 import { checkOptions } from './options.js'
 import { verifyProven } from './proven.js'
 import { verifyRecords } from './record-file.js'
-import type { GivenKey } from './records.js'
+import type { GivenKey } from './signatures.js'
 import type { NamedBytes, TrustStore } from './x509/trust.js'
 
 /**
@@ -57,7 +57,7 @@ async function verifyKind(kind: EvidenceKind, bytes: Uint8Array, options: Eviden
   const spell = (name: string): string => `the option ${name}`
   const given = Object.keys(defined(options)).map((name) => [name, spell(name)] as const)
   const asksAge = checkOptions(KINDS[kind], given, spell)
-  if (kind === 'records') return { kind, ...verifyRecords(bytes, givenKey(options), options.billed) }
+  if (kind === 'records') return { kind, ...verifyRecords(bytes, givenKey(options), options) }
   if (kind === 'certificate') {
     // Only certificates and time stamps need the parsers of XML and ASN.1, which are large.
     const { verifyCertificate } = await import('./dcc/verdict.js')

@@ -9,12 +9,13 @@
  */
 
 export { EtalonError } from '../../base/errors.js'
-export type { BillVerdict, SeriesEnergy, SeriesFinding, SeriesVerdict } from '../../client/index.js'
+export type { BillVerdict, SeriesCharge, SeriesEnergy, SeriesFinding, SeriesVerdict } from '../../client/index.js'
 export type { Reading } from '../../metrology/formats/frozen/reading.js'
 export { parseGenesis } from '../../protocol/codec/genesis.js'
 export type { Wrapper } from '../readers/unwrap/unwrap.js'
 export type { Age } from './age/report.js'
-export type { ChargeDetailVerdict, RecordsBill, StatedTime } from './bill/records-bill.js'
+export type { ChargeDetailVerdict, StatedTime } from './bill/charge-details.js'
+export type { RecordsBill } from './bill/records-bill.js'
 export type { ExportSummary } from './block-export.js'
 export type { Certificate } from './dcc/certificate.js'
 export { verifyEvidence } from './evidence.js'
@@ -23,5 +24,5 @@ export type { CertificateVerdict, EvidenceOptions, EvidenceVerdict } from './int
 export type { AnchoredVerdicts, ReceiptVerdict } from './receipt.js'
 export type { ReceiptSummary, RecoverySummary } from './receipt-summary.js'
 export type { RecordsVerdict } from './record-file.js'
-export type { OfflineVerdict } from './records.js'
+export type { OfflineVerdict } from './signatures.js'
 export type { SignatureReport, TrustReport, ValidSignature } from './x509/report.js'

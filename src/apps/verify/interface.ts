@@ -41,12 +41,15 @@ export interface EvidenceOptions {
   /** The period of the bill, from `fromMs` until just before `toMs`. By default, that of the series. */
   readonly fromMs?: number | undefined
   readonly toMs?: number | undefined
-  /** OBIS code of the billed register of a series. By default the only one, or the total of imported energy. */
+  /** OBIS code of the billed register. By default the only one, or the total of imported energy. */
   readonly register?: string | undefined
-  /** The serial number on the bill, for a series. With another meter, the bill is not decided. */
+  /** The serial number on the bill. With another meter, the bill is not decided. */
   readonly serial?: SeriesOptions['serial']
-  /** The bill is for one charging session of a series: with `true` the only one, and otherwise that of this time. */
+  /** The bill is for one charging session: with `true` the only one, and otherwise that of this time or period. */
   readonly session?: SeriesOptions['session']
+  /** The card and the outlet on the bill. Charges for which the meter signed other ones do not count. */
+  readonly user?: SeriesOptions['user']
+  readonly outlet?: SeriesOptions['outlet']
   /** Returns the offset of the meter's time zone from UTC at an instant, ms, for a series whose meter signs no zone. */
   readonly offsetAt?: SeriesOptions['offsetAt']
   /** File of a ZIP archive, attachment of a PDF document or sheet of a workbook. It is needed if there are several. */

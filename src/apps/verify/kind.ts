@@ -30,11 +30,16 @@ type OptionName =
   | 'register'
   | 'serial'
   | 'session'
+  | 'user'
+  | 'outlet'
   | 'offsetAt'
   | (typeof AGE)[number]
 
 /** The options for time stamps. */
 const AGE = ['timestamps', 'tsaTrust', 'crl', 'distrustAfterMs'] as const
+
+/** The options for a line of a bill. */
+const LINE = ['billed', 'register', 'serial', 'session', 'user', 'outlet'] as const
 
 /** Each kind in words, and the options that apply to it. */
 export const KINDS: Readonly<Record<EvidenceKind, { readonly name: string; readonly options: readonly OptionName[] }>> =
@@ -45,11 +50,11 @@ export const KINDS: Readonly<Record<EvidenceKind, { readonly name: string; reado
     'fleet-record': { name: 'a record of a fleet batch', options: ['genesis', 'proof', ...AGE] },
     series: {
       name: 'a series of meter records',
-      options: ['genesis', 'proof', 'billed', 'fromMs', 'toMs', 'register', 'serial', 'session', 'offsetAt', ...AGE],
+      options: ['genesis', 'proof', 'fromMs', 'toMs', 'offsetAt', ...LINE, ...AGE],
     },
     'log-export': { name: 'an export of the logbook', options: ['genesis', ...AGE] },
     'block-export': { name: 'an export of blocks', options: ['genesis'] },
-    records: { name: 'a file of signed meter records', options: ['publicKey', 'curve', 'billed'] },
+    records: { name: 'a file of signed meter records', options: ['publicKey', 'curve', ...LINE] },
     certificate: { name: 'a calibration certificate', options: ['trust', 'crl'] },
   }
 

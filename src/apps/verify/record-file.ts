@@ -1,15 +1,16 @@
+import { nativeSuite } from '../../base/crypto/native.js'
 import { EtalonError } from '../../base/errors.js'
 import { parseBilled } from '../../client/series/bill.js'
+import type { BillLine } from '../../client/series/sources.js'
+import { checkSession } from '../../client/series/verdict.js'
+import type { ChargeDetail } from '../../metrology/formats/containers/charge-detail.js'
 import { isTooLarge, readContainer } from '../../metrology/formats/containers/container.js'
 import { recordFileText } from '../../metrology/formats/containers/file-text.js'
 import { isProblem } from '../../metrology/formats/frozen/problem.js'
-import {
-  type ChargeDetailVerdict,
-  compareChargeDetails,
-  compareRecords,
-  type RecordsBill,
-} from './bill/records-bill.js'
-import { checkAll, formatOf, type GivenKey, type OfflineVerdict, withQuality } from './records.js'
+import { type ChargeDetailVerdict, compareChargeDetails } from './bill/charge-details.js'
+import { billOf, energiesIn, type RecordsBill } from './bill/records-bill.js'
+import { withQuality } from './records.js'
+import { checkAll, formatOf, type GivenKey, type OfflineVerdict } from './signatures.js'
 
 /** The verdict on a file with one signed record, or a container of them. */
 export interface RecordsVerdict {
@@ -18,7 +19,7 @@ export interface RecordsVerdict {
   readonly records: readonly OfflineVerdict[]
   /** Present with the option `billed`. */
   readonly bill?: RecordsBill
-  /** Present if the file has charge detail records of OCPI. Each is compared with its signed values. */
+  /** Present if the file has charge detail records of OCPI or OICP. Each is compared with its signed values. */
   readonly chargeDetails?: readonly ChargeDetailVerdict[]
 }
 
@@ -37,14 +38,21 @@ export function recordsProblem(bytes: Uint8Array, name: string): string | undefi
 
 /**
  * Verifies the records of a file with the given key, or else with the keys that the file states.
- * @param billed amount to compare with their transactions, such as `30 kWh`
+ * @param line its amount `billed`, such as `30 kWh`, is compared with the charges that it selects
  */
-export function verifyRecords(bytes: Uint8Array, given: GivenKey | undefined, billed?: string): RecordsVerdict {
+export function verifyRecords(
+  bytes: Uint8Array,
+  given: GivenKey | undefined,
+  line: BillLine & { readonly billed?: string | undefined } = {},
+): RecordsVerdict {
+  checkSession(line.session)
   const text = recordFileText(bytes)
-  const checked = checkAll(text, given)
+  const details = new Set<ChargeDetail>()
+  const checked = checkAll(nativeSuite, text, given, details)
   const records = withQuality(checked)
   const valid = records.length > 0 && records.every(({ cryptographic }) => cryptographic.verdict === 'good')
-  const bill = billed === undefined ? {} : { bill: compareRecords(parseBilled(billed), checked) }
-  const chargeDetails = compareChargeDetails(checked, text)
+  const billed = line.billed === undefined ? undefined : parseBilled(line.billed)
+  const bill = billed === undefined ? {} : { bill: billOf(billed, energiesIn(checked, line, billed)) }
+  const chargeDetails = compareChargeDetails(details, checked, text)
   return { valid, records, ...bill, ...(chargeDetails.length === 0 ? {} : { chargeDetails }) }
 }

@@ -2,12 +2,12 @@ import { EtalonError } from '../../base/errors.js'
 import {
   compareDecimals,
   type Decimal,
+  decimalOf,
   parseDecimal,
   roundDecimal,
   subtractDecimals,
 } from '../../metrology/formats/frozen/decimal.js'
-import { hasGapsIn, type SeriesEnergy } from './energy.js'
-import type { SeriesFinding } from './findings.js'
+import { type SeriesEnergy, sumOfAll } from './energy.js'
 import { exactDecimal, exactText, sumOf } from './values.js'
 
 /** Compares the amount on a bill with the signed energy. */
@@ -16,8 +16,9 @@ import { exactDecimal, exactText, sumOf } from './values.js'
 export interface BillVerdict {
   readonly billedKWh: string
   /**
-   * `matches`: the bill has the signed energy, rounded half up to the places that it states, or the difference of the
-   * readings truncated to those places. `differs`: no energy in the range gives the bill, so no missing record can explain it.
+   * `matches`: the bill has the signed energy, rounded half up to the places that it states, the sum of the charges so
+   * rounded, or the difference of the readings truncated to those places. `differs`: no energy in the range gives the
+   * bill, so neither a missing record nor rounding can explain it.
    */
   readonly verdict: 'matches' | 'differs' | 'undecided'
   /** Billed minus signed, or minus the nearer end of the range if no energy is signed. `null` if the bill is undecided. */
@@ -33,7 +34,7 @@ export interface Billed extends Decimal {
   readonly asThousands?: Decimal
 }
 
-const AMOUNT = /^(\d{1,15})(?:([.,])(\d{1,9}))?\s*(Wh|[kK][wW][hH]|MWh)$/
+const AMOUNT = /^(\d{1,15})(?:([.,])(\d{1,24}))?\s*(Wh|[kK][wW][hH]|MWh)$/
 const POWERS: Readonly<Record<string, number>> = { Wh: -3, MWh: 3 }
 
 /** Reads an amount such as `30 kWh`, `30.25 kWh` or `30,25 kWh`, in kWh. @throws EtalonError `verify/bad-option` */
@@ -48,25 +49,13 @@ export function parseBilled(text: string): Billed {
   const maySeparateThousands = fraction.length === 3 && /^[1-9]\d{0,2}$/.test(whole)
   if (mark === ',' && maySeparateThousands) throw bad('has a comma that may separate thousands or decimals')
   const inKWh = (number: string): Decimal => parseDecimal(`${number}e${POWERS[unit] ?? 0}`) as Decimal
-  const amount = inKWh(`${whole}${mark === undefined ? '' : '.'}${fraction}`)
+  const amount = withoutNoise(inKWh(`${whole}${mark === undefined ? '' : '.'}${fraction}`))
   return maySeparateThousands ? { ...amount, asThousands: inKWh(whole + fraction) } : amount
 }
 
-/**
- * Rewrites an amount that a person typed in their language for `parseBilled`. What is no number in that language stays.
- * @example withDecimalPoint('3.500,5 kWh', true) // '03500.5 kWh'
- */
-export function withDecimalPoint(text: string, hasDecimalComma: boolean): string {
-  const form = hasDecimalComma
-    ? /^([1-9]\d{0,2}(?:\.\d{3})+|\d+)(?:,(\d+))?(?=\s*[a-z]*$)/i
-    : /^([1-9]\d{0,2}(?:,\d{3})+)(?:\.(\d+))?(?=\s*[a-z]*$)/i
-  const [number, whole = '', fraction] = form.exec(text) ?? []
-  if (number === undefined) return text
-  const digits = whole.replaceAll(/\D/g, '')
-  const unit = text.slice(number.length)
-  // A leading zero shows `parseBilled` that the point cannot separate thousands.
-  return fraction === undefined ? `${digits}${unit}` : `0${digits}.${fraction}${unit}`
-}
+/** An amount with more than nine places is a binary fraction, such as the difference of two readings in a backend. */
+export const withoutNoise = (amount: Decimal): Decimal =>
+  amount.places > 9 ? exactDecimal(exactText(roundDecimal(amount, 6, 'half-up'))) : amount
 
 /**
  * Compares a bill with the sum of the energies of its meters.
@@ -74,20 +63,21 @@ export function withDecimalPoint(text: string, hasDecimalComma: boolean): string
  * @param isCovered whether they leave out no part of the period
  */
 export function compareBill(billed: Billed, energies: readonly (SeriesEnergy | null)[], isCovered = true): BillVerdict {
-  const signed = total(energies, (it) => it.kWh)
-  const least = total(energies, (it) => it.range?.leastKWh)
-  const most = isCovered ? total(energies, (it) => it.range?.mostKWh) : undefined
-  const judge = (amount: Decimal): BillVerdict['verdict'] => {
-    const { places } = amount
-    /** Compares the amount with both ways in which an honest bill gets a total: exactly, or from truncated readings. */
-    const compare = (exact: Decimal, truncated: (energy: SeriesEnergy) => Decimal): number[] =>
-      [exact, sumOf((energies as readonly SeriesEnergy[]).map(truncated))].map((it) =>
-        compareDecimals(amount, roundDecimal(it, places, 'half-up')),
-      )
-    if (signed !== undefined && compare(signed, (it) => fromTruncatedReadings(it, places)).includes(0)) return 'matches'
-    const isBelow =
-      least !== undefined && compare(least, (it) => truncatedBound(it, 'down', places)).every((it) => it < 0)
-    const isAbove = most !== undefined && compare(most, (it) => truncatedBound(it, 'up', places)).every((it) => it > 0)
+  const signed = total(energies, 'kWh')
+  const least = total(energies, 'leastKWh')
+  const most = isCovered ? total(energies, 'mostKWh') : undefined
+  const judge = (stated: Decimal): BillVerdict['verdict'] => {
+    // Digits below both a watt hour and the last one of the signed energy do not count.
+    const places = Math.min(stated.places, Math.max(3, signed?.places ?? stated.places))
+    const rounded = (value: Decimal): Decimal => roundDecimal(value, places, 'half-up')
+    /** Compares the amount with both ways in which an honest bill gets a total: exactly, or from rounded parts. */
+    const compare = (exact: Decimal, figure: Figure): number[] => {
+      const ofParts = sumOf(energies.map((it) => fromRoundedParts(it as SeriesEnergy, figure, places)))
+      return [exact, ofParts].map((it) => compareDecimals(rounded(stated), rounded(it)))
+    }
+    if (signed !== undefined && compare(signed, 'kWh').includes(0)) return 'matches'
+    const isBelow = least !== undefined && compare(least, 'leastKWh').every((it) => it < 0)
+    const isAbove = most !== undefined && compare(most, 'mostKWh').every((it) => it > 0)
     return isBelow || isAbove ? 'differs' : 'undecided'
   }
   const own = judge(billed)
@@ -104,66 +94,31 @@ export function compareBill(billed: Billed, energies: readonly (SeriesEnergy | n
   }
 }
 
-const IMPORTED_TOTAL = /^1-\w+:1\.8\.[0e]\*255$/
-/** The four totals of imported energy that OCMF reserves for charging. */
-const CHARGED_TOTAL = /^1-\w+:17[6-9]\.8\.[0e]\*255$/
-const EXPORTED = /^1-\w+:(?:2|19[2-5])\./
+const ROUNDING = { kWh: 'half-up', leastKWh: 'down', mostKWh: 'up' } as const
+type Figure = keyof typeof ROUNDING
 
-/** Returns the registers that a bill may mean if it names none: the totals of import, or else the only one that is no export. */
-export function usualRegisters(energies: readonly SeriesEnergy[]): readonly SeriesEnergy[] {
-  if (energies.length === 1) return energies
-  const matching = (form: RegExp): readonly SeriesEnergy[] => energies.filter(({ register }) => form.test(register))
-  const imported = matching(IMPORTED_TOTAL)
-  // Several channels are several outlets, and a bill may cover any of them.
-  if (imported.length > 1) return []
-  const totals = [...imported, ...matching(CHARGED_TOTAL)]
-  if (totals.length > 0) return totals
-  const others = energies.filter(({ register }) => !EXPORTED.test(register))
-  return others.length === 1 ? others : []
-}
-
-/**
- * Returns `null` for a register of export if records are missing. Callers use it where the bill names no register: it then
- * more likely means the import, which may be in the missing records.
- */
-export const unlessImportIsLost = (
-  energy: SeriesEnergy | null,
-  findings: readonly SeriesFinding[],
-): SeriesEnergy | null => (energy !== null && EXPORTED.test(energy.register) && hasGapsIn(findings) ? null : energy)
-
-/**
- * Returns the energy that fits a bill best. A station may sign its energy with and without the loss in its cable, and a
- * bill does not say which it means.
- */
-export function bestFitting(billed: Billed | undefined, energies: readonly SeriesEnergy[]): SeriesEnergy | undefined {
-  const withVerdict = (verdict: BillVerdict['verdict']): SeriesEnergy | undefined =>
-    billed && energies.find((it) => compareBill(billed, [it]).verdict === verdict)
-  return withVerdict('matches') ?? withVerdict('undecided') ?? energies[0]
+function figureOf(energy: SeriesEnergy | null, figure: Figure): Decimal | undefined {
+  const text = figure === 'kWh' ? energy?.kWh : energy?.range?.[figure]
+  return text ? exactDecimal(text) : undefined
 }
 
 /** Adds up one figure of all energies. Returns nothing if one lacks it. */
-export function total(
-  energies: readonly (SeriesEnergy | null)[],
-  figure: (energy: SeriesEnergy) => string | null | undefined,
-): Decimal | undefined {
-  const known = energies.flatMap((it) => (it && figure(it)) ?? [])
-  return known.length === energies.length ? sumOf(known.map(exactDecimal)) : undefined
-}
+export const total = (energies: readonly (SeriesEnergy | null)[], figure: Figure): Decimal | undefined =>
+  sumOfAll(energies.map((it) => figureOf(it, figure)))
 
-/** A bill often subtracts the readings as the display shows them, without their last digits. */
-function fromTruncatedReadings({ basis, first, last, kWh }: SeriesEnergy, places: number): Decimal {
-  if (basis !== 'register' || first === null || last === null) return exactDecimal(kWh ?? '0')
-  const truncate = (text: string): Decimal => roundDecimal(exactDecimal(text), places, 'down')
-  return subtractDecimals(truncate(last.kWh), truncate(first.kWh))
-}
-
-/**
- * Returns the least or the most that truncated readings can give. If the readings are unknown, truncating them can move
- * their difference by almost one unit of the last place.
- */
-function truncatedBound(energy: SeriesEnergy, end: 'down' | 'up', places: number): Decimal {
-  const { basis, kWh, range } = energy
-  if (kWh === range?.leastKWh && kWh === range.mostKWh) return fromTruncatedReadings(energy, places)
-  const bound = exactDecimal((end === 'down' ? range?.leastKWh : range?.mostKWh) ?? '0')
-  return basis === 'register' ? roundDecimal(bound, places, end) : bound
+/** A bill often rounds each charge, or subtracts the readings as the display shows them, without their last digits. */
+function fromRoundedParts(energy: SeriesEnergy, figure: Figure, places: number): Decimal {
+  const { basis, first, last, kWh, range, charges, missingRecords } = energy
+  const isExact = figure === 'kWh' || (kWh === range?.leastKWh && kWh === range.mostKWh)
+  if (basis === 'register' && isExact && first !== null && last !== null) {
+    const truncate = (text: string): Decimal => roundDecimal(exactDecimal(text), places, 'down')
+    return subtractDecimals(truncate(last.kWh), truncate(first.kWh))
+  }
+  const round = (value: Decimal): Decimal => roundDecimal(value, places, ROUNDING[figure])
+  const parts = charges.map((it) => exactDecimal(it[figure] ?? '0'))
+  const rest = subtractDecimals(figureOf(energy, figure) as Decimal, sumOf(parts))
+  // Each missing record may be a charge, which the bill has rounded up.
+  const hasUnknown = basis === 'transactions' && figure === 'mostKWh' && missingRecords > 0
+  const unknown = hasUnknown ? missingRecords - 1 + charges.filter(({ whole }) => !whole).length : 0
+  return round(sumOf([...parts.map(round), rest, decimalOf(unknown, places)]))
 }

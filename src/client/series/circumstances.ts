@@ -1,9 +1,9 @@
-import { userOf } from '../../metrology/formats/user.js'
 import { type InstrumentRecord, statusAt } from '../../metrology/rules/pki/key-status.js'
 import { operatorsBetween } from '../../metrology/rules/pki/legal-life.js'
-import type { Counted, Counters } from './counters.js'
-import { concernsOnlyTime, type Register } from './energy.js'
+import type { Counted, Counters, Stream } from './counters.js'
+import { concernsOnlyTime, namesSerial, type Register } from './energy.js'
 import { HOUR_MS, type Period, type SeriesFinding, type SeriesFindingCode } from './findings.js'
+import { fitsName } from './line.js'
 import type { ProvenChain } from './proof.js'
 
 /** Findings on what surrounds the records of a series: the legal life of the meter, its users, and what the file leaves out. */
@@ -41,15 +41,18 @@ export function legalStatusFindings(
   })
 }
 
-/** Checks that no hidden entry can be a record of the period, or another version of one on which an energy rests. */
+/**
+ * Checks that no hidden entry can be a record of the period, or another version of one on which an energy rests.
+ * @param counters absent for one session. Entries without a time are other customers' then
+ */
 export function hiddenFindings(
   { hidden }: ProvenChain,
-  counters: Counters,
+  counters: Counters | undefined,
   used: readonly Counted[],
 ): readonly SeriesFinding[] {
-  const firstMs = used.reduce((it, { timeMs }) => Math.min(it, timeMs), counters.firstMs)
-  const lastMs = used.reduce((it, { timeMs }) => Math.max(it, timeMs), counters.lastMs)
-  const within = hidden.filter((timeMs) => timeMs === null || (timeMs >= firstMs && timeMs <= lastMs))
+  const firstMs = used.reduce((it, { timeMs }) => Math.min(it, timeMs), counters?.firstMs ?? Number.POSITIVE_INFINITY)
+  const lastMs = used.reduce((it, { timeMs }) => Math.max(it, timeMs), counters?.lastMs ?? 0)
+  const within = hidden.filter((it) => (it === null ? counters !== undefined : it >= firstMs && it <= lastMs))
   return within.length === 0 ? [] : [{ code: 'record-hidden', timeMs: within[0] ?? null, count: within.length }]
 }
 
@@ -74,35 +77,29 @@ export function rangeFindings(
   return findings
 }
 
-/** A bill may print only the end of a serial number, if that has at least so many characters. */
-const SERIAL_END_LENGTH_MIN = 6
-
-const plainSerial = (text: string): string => text.replaceAll(/[^A-Za-z0-9]/g, '').toUpperCase()
-
-/** Finds a bill for another meter, and transactions of several users, which no single bill should cover. */
+/**
+ * Finds a bill for another meter, and transactions of several users, which no single bill should cover.
+ * @param names of the instrument on the ledger
+ */
 export function partyFindings(
-  keys: InstrumentRecord,
-  counted: readonly Counted[],
+  names: readonly string[],
+  streams: readonly Stream[],
   registers: readonly Register[],
   serial: string | undefined,
 ): readonly SeriesFinding[] {
   const findings: SeriesFinding[] = []
-  if (serial !== undefined) {
-    const billed = plainSerial(serial)
-    const names = new Set([
-      keys.instrument,
-      keys.serial ?? keys.instrument,
-      ...counted.flatMap((it) => it.signed.serials ?? []),
-    ])
-    const fits = (name: string): boolean =>
-      billed.length >= SERIAL_END_LENGTH_MIN ? name.endsWith(billed) : name === billed
-    if (![...names].map(plainSerial).some(fits)) findings.push({ code: 'other-meter', timeMs: null, serial })
+  if (serial !== undefined && !names.some((it) => fitsName(it, serial)) && !namesSerial(streams, serial)) {
+    findings.push({ code: 'other-meter', timeMs: null, serial })
   }
-  const ends = registers.flatMap(({ basis, steps }) => (basis === 'transactions' ? steps.map(([, end]) => end) : []))
-  const users = new Set(ends.flatMap((it) => userOf(it.counted.record) ?? []))
-  if (users.size > 1) findings.push({ code: 'several-users', timeMs: null, count: users.size })
+  const count = usersOf(registers).length
+  if (count > 1) findings.push({ code: 'several-users', timeMs: null, count })
   return findings
 }
+
+/** Returns the users of the charges that count. */
+export const usersOf = (energies: readonly Pick<Register, 'charges'>[]): readonly string[] => [
+  ...new Set(energies.flatMap(({ charges }) => charges).flatMap(({ kWh, user }) => (kWh && user) ?? [])),
+]
 
 /** Returns the time from the begin to the end of the session that the registers have. It is empty if they have none. */
 export function spanOf(registers: readonly Register[]): Period {
@@ -117,7 +114,6 @@ const ONLY_OF_PERIODS: readonly SeriesFindingCode[] = [
   'counter-gap',
   'counter-restarted',
   'record-repeated',
-  'record-hidden',
   'closings-missing',
   'other-archive',
   'installed',

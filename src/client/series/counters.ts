@@ -1,5 +1,5 @@
 import { equalBytes } from '../../base/bytes.js'
-import { leavesOpen } from '../../metrology/rules/pki/findings/transaction.js'
+import { isBegin, isEnd, leavesOpen } from '../../metrology/rules/pki/findings/transaction.js'
 import type { SignedRecord } from '../../metrology/rules/pki/signed-record.js'
 import type { TimeMs } from '../../protocol/types/index.js'
 import type { Period, SeriesFinding } from './findings.js'
@@ -48,10 +48,21 @@ export interface Counters {
 export const byCounter = (a: Pick<Counted, 'key' | 'counter' | 'timeMs'>, b: typeof a): number =>
   a.key - b.key || a.counter - b.counter || a.timeMs - b.timeMs
 
+type Span = Readonly<Record<'beginMs' | 'endMs', TimeMs>>
+
+/** Some meters write the same counter into every record. Each record then has a whole charge, after that of the one before. */
+export function isNextCharge(before: SignedRecord, after: SignedRecord): boolean {
+  const [first, second] = [before, after].map(({ readings }) => ({
+    beginMs: readings.find(isBegin)?.timeMs ?? Number.NaN,
+    endMs: readings.findLast(isEnd)?.timeMs ?? Number.NaN,
+  })) as [Span, Span]
+  return first.beginMs < second.beginMs && first.endMs <= second.beginMs && second.beginMs <= second.endMs
+}
+
 /** Returns whether no counter is missing between two records. */
 export function follows(before: Counted, { key, counter, signed }: Counted): boolean {
   const step = (signed.firstCounter ?? counter) - before.counter
-  return step === 1 || (step < 1 && key === before.key)
+  return step === 1 || (step < 1 && key === before.key && !isNextCharge(before.signed, signed))
 }
 
 /** Returns the position before the first item that is later than a time, or the last position if none is. */
@@ -97,6 +108,7 @@ export function judgeCounters(counted: readonly Counted[], period: Period): Coun
 /** Sorts the records of a stream and drops repetitions. Reports each counter that occurs twice. */
 function distinct(records: readonly Counted[], findings: SeriesFinding[]): Stream {
   const stream: Counted[] = []
+  const isConstant = records.every(({ counter }) => counter === records[0]?.counter)
   for (const it of records.toSorted(byCounter)) {
     const before = stream.at(-1)
     const { counter, timeMs, signed } = it
@@ -108,7 +120,8 @@ function distinct(records: readonly Counted[], findings: SeriesFinding[]): Strea
       }
       // Some meters count transactions instead of records, so all records of one transaction have the same counter.
       const isProgress = signed.countsTransactions === true && leavesOpen(before.signed.readings) === true
-      if (!isProgress) findings.push({ code: 'counter-conflict', timeMs, counter })
+      const isNext = isConstant && isNextCharge(before.signed, signed)
+      if (!isProgress && !isNext) findings.push({ code: 'counter-conflict', timeMs, counter })
     }
     stream.push(it)
   }

@@ -1,8 +1,10 @@
 import { compareDecimals, type Decimal, decimalOf } from '../../metrology/formats/frozen/decimal.js'
 import type { TimeMs } from '../../protocol/types/index.js'
+import { type Charge, chargesOf, isFirm } from './charges.js'
 import type { Counted, Stream } from './counters.js'
 import { makesInvalid, type SeriesFinding, type SeriesFindingCode } from './findings.js'
 import { type Bounds, boundsOfIncrease, increase } from './increase.js'
+import { fitsName, isDue, leastOf, mostAcrossGaps, ofParty, ofTime, stepsOf } from './line.js'
 import {
   type EnergyQuestion,
   errorIn,
@@ -13,11 +15,26 @@ import {
   sourcesOf,
   type Value,
 } from './sources.js'
-import { boundsOfSession, mostAcrossGaps, sessionsAt, transactions } from './transactions.js'
 import { mayCrossBoundary } from './uncertain-time.js'
 import { exactText, sumOf } from './values.js'
 
-/** Adds up the energy of a period, exactly, for each register. */
+/** Adds up the energy of a line of a bill, exactly, for each register. */
+
+/** A charge that a bill may cover, as the meter signed it. `null`: the records do not show it. */
+export interface SeriesCharge {
+  readonly serial: string | null
+  readonly outlet: string | null
+  /** The card or contract. */
+  readonly user: string | null
+  readonly beginMs: TimeMs | null
+  readonly endMs: TimeMs | null
+  /** Whether the signatures show its begin and its end, and that they belong together. */
+  readonly whole: boolean
+  /** What it adds to the signed energy, and to the two ends of the range. */
+  readonly kWh: string | null
+  readonly leastKWh: string
+  readonly mostKWh: string | null
+}
 
 /** The energy of one register in a period. Numbers are exact decimal texts. */
 export interface SeriesEnergy {
@@ -39,6 +56,9 @@ export interface SeriesEnergy {
   readonly range: { readonly leastKWh: string; readonly mostKWh: string | null } | null
   /** The parts of the energy: what was measured until a time, since the value before it or the begin of its transaction. */
   readonly steps: readonly (readonly [timeMs: TimeMs, kWh: string])[]
+  readonly charges: readonly SeriesCharge[]
+  /** Number of records that are missing between the counters of the period. */
+  readonly missingRecords: number
 }
 
 /** With these findings, the readings prove nothing. */
@@ -57,6 +77,8 @@ const AGAINST_ALL: readonly SeriesFindingCode[] = [
  * hidden transaction only lowers a sum.
  */
 const AGAINST_REGISTER: readonly SeriesFindingCode[] = [...AGAINST_ALL, 'record-hidden', 'closings-missing']
+/** With these findings on a register, its values still bound the energy. */
+const KEEP_RANGE: readonly SeriesFindingCode[] = ['boundary-apart', 'begin-missing', 'end-missing']
 /** With these findings, transactions may be missing. */
 const GAPS: readonly SeriesFindingCode[] = [
   'counter-gap',
@@ -71,74 +93,120 @@ export const hasGapsIn = (findings: readonly SeriesFinding[]): boolean =>
   findings.some(({ code }) => GAPS.includes(code))
 
 /** What the values of one register say, before the findings on the series are considered. */
-export interface Register extends Pick<SeriesEnergy, 'register' | 'basis'> {
+export interface Register extends Pick<SeriesEnergy, 'register' | 'basis' | 'charges'> {
   readonly steps: readonly Step[]
+  /** The last value of each of its charges. */
+  readonly ends: readonly Value[]
   /** Why a boundary has no value. */
-  readonly boundaryProblem: SeriesFindingCode | undefined
+  readonly lack?: SeriesFindingCode
   readonly findings: readonly SeriesFinding[]
   boundsOf(hasGaps: boolean): Bounds | undefined
 }
 
+type Found = Omit<Register, 'register' | 'findings'> & {
+  /** The spans in which an error of the meter matters. */
+  readonly spans: readonly Step[]
+}
+
 /** Returns the registers in the order of their names. */
-export function registersOf(streams: readonly Stream[], question: EnergyQuestion): readonly Register[] {
-  return [...sourcesOf(streams, question.inPlace)]
+export function registersOf(streams: readonly Stream[], asked: EnergyQuestion): readonly Register[] {
+  const { serial, inPlace, session } = asked
+  // A serial number that no record has is that of the whole instrument, or of another one.
+  const question = serial !== undefined && namesSerial(streams, serial) ? asked : { ...asked, serial: undefined }
+  return [...sourcesOf(streams, inPlace)]
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([register, source]) => {
       const findings: SeriesFinding[] = []
       const report: Report = (code, { timeMs, counted }) =>
         findings.push({ code, timeMs, counter: counted.counter, register })
-      const onUnclear = (count: number): void => {
-        findings.push({ code: 'session-unclear', timeMs: null, count, register })
+      const onUnfit = (code: SeriesFindingCode, count?: number): void => {
+        findings.push({ code, timeMs: null, ...(count !== undefined && { count }), register })
       }
-      const found =
-        question.session === undefined ? ofPeriod(source, question, report) : ofSession(source, question, onUnclear)
-      const faulty = found.steps.map(errorIn).find((it) => it !== undefined)
+      const hasCharges = source.hasTransactions || session !== undefined
+      const found = hasCharges ? ofCharges(source, question, report, onUnfit) : ofIncrease(source, question, report)
+      const faulty = found.spans.map(errorIn).find((it) => it !== undefined)
       if (faulty !== undefined) report('meter-error', { timeMs: faulty.timeMs, counted: faulty })
       const [, ofOtherMeter] = found.steps.find(([from, to]) => from.meter !== to.meter) ?? []
       if (ofOtherMeter !== undefined) report('serial-differs', ofOtherMeter)
       for (const [from, to] of found.steps) if (compareDecimals(to.kWh, from.kWh) < 0) report('value-decreasing', to)
-      return { register, findings, ...found }
+      const isDoubtful = session === undefined && source.values.some((it) => mayCrossBoundary(it.counted, inPlace))
+      return { register, findings, ...found, ...(isDoubtful && { boundsOf: () => UNBOUNDED }) }
     })
 }
 
-type Found = Omit<Register, 'register' | 'findings'>
-
 const UNBOUNDED: Bounds = { least: decimalOf(0), most: undefined }
 
-function ofPeriod(source: Source, question: EnergyQuestion, report: Report): Found {
-  const found = source.hasTransactions ? ofTransactions(source, question, report) : ofIncrease(source, question, report)
-  const isDoubtful = source.values.some(({ counted }) => mayCrossBoundary(counted, question.inPlace))
-  return isDoubtful ? { ...found, boundsOf: () => UNBOUNDED } : found
-}
-
-/** Other sessions do not matter here, so their faults are not reported. */
-function ofSession({ values }: Source, question: EnergyQuestion, onUnclear: (count: number) => void): Found {
-  const { sessions } = transactions(values, question, () => undefined)
-  const meant = sessionsAt(sessions, question.session ?? true)
-  if (meant.length !== 1) onUnclear(meant.length)
-  const steps = meant.length === 1 ? meant : []
-  return { basis: 'transactions', steps, boundaryProblem: undefined, boundsOf: () => steps.map(boundsOfSession)[0] }
-}
+export const namesSerial = (streams: readonly Stream[], serial: string): boolean =>
+  streams.flat().some(({ signed }) => signed.serials?.some((it) => fitsName(it, serial)))
 
 function ofIncrease({ values }: Source, question: EnergyQuestion, report: Report): Found {
   const found = increase(values, question, report)
   const boundsOf = (): Bounds | undefined => boundsOfIncrease(values, question.inPlace)
-  if (typeof found === 'string') return { basis: 'register', steps: [], boundaryProblem: found, boundsOf }
-  return { basis: 'register', steps: found, boundaryProblem: undefined, boundsOf }
+  const empty = { basis: 'register', charges: [], ends: [], steps: [], spans: [], boundsOf } as const
+  return typeof found === 'string' ? { ...empty, lack: found } : { ...empty, steps: found, spans: found }
 }
 
-function ofTransactions({ values, plain }: Source, question: EnergyQuestion, report: Report): Found {
-  const { steps, least, most } = transactions(values, question, report)
+function ofCharges(
+  { values, plain }: Source,
+  question: EnergyQuestion,
+  report: Report,
+  onUnfit: (code: SeriesFindingCode, count?: number) => void,
+): Found {
+  const { session, scope } = question
+  const all = chargesOf(values, scope === 'detail')
+  const own = ofParty(all, question)
+  const fitting = ofTime(own, question)
+  const isUnclear = session !== undefined && fitting.length !== 1
+  if (own.length === 0 && all.length > 0) onUnfit('other-charges')
+  if (isUnclear) onUnfit('session-unclear', fitting.length)
+  const charges = isUnclear ? [] : fitting
+  const ended = charges.filter(({ ends }) => ends.some(({ timeMs }) => isDue(timeMs, question)))
+  for (const { last, isConnected } of ended) if (!isConnected) report('begin-missing', last)
+  for (const { first, last } of charges) if (last.marks !== 'end') report('end-missing', first)
+  for (const value of new Set(ended.flatMap(({ overlap }) => overlap ?? []))) report('value-decreasing', value)
   const boundsOf = (hasGaps: boolean): Bounds => {
-    const bounds = [most]
-    if (hasGaps) bounds.push(mostAcrossGaps(values, question))
+    const isBetweenCharges = all.some(({ first }, at) => first.breaks !== (all[at - 1]?.last ?? first).breaks)
+    const mayLackCharges = hasGaps && (scope === 'series' || (scope === 'file' && isBetweenCharges))
+    const bounds = [mayLackCharges ? mostAcrossGaps(all, question) : sumOfAll(charges.map(({ most }) => most))]
     // A household's meter may sign a transaction too, and its bill is still for the whole rise of the register.
-    if (plain !== undefined && !question.isFile) bounds.push(boundsOfIncrease(plain, question.inPlace)?.most)
-    if (bounds.includes(undefined)) return { least, most: undefined }
-    return { least, most: (bounds as Decimal[]).sort(compareDecimals).at(-1) }
+    if (plain !== undefined && scope === 'series' && session === undefined) {
+      bounds.push(boundsOfIncrease(plain, question.inPlace)?.most)
+    }
+    const most = bounds.includes(undefined) ? undefined : (bounds as Decimal[]).sort(compareDecimals).at(-1)
+    return { least: sumOf(charges.map((it) => leastOf(it, question))), most }
   }
-  return { basis: 'transactions', steps, boundaryProblem: undefined, boundsOf }
+  return {
+    basis: 'transactions',
+    charges: charges.map((it) => shownCharge(it, question)),
+    ends: charges.flatMap(({ last }) => (last.marks === 'end' ? last : [])),
+    steps: charges.flatMap((it) => stepsOf(it, question)).sort(([, a], [, b]) => a.place - b.place),
+    spans: ended.map(({ first, last }) => [first, last]),
+    boundsOf,
+  }
 }
+
+export const sumOfAll = (parts: readonly (Decimal | undefined)[]): Decimal | undefined =>
+  parts.includes(undefined) ? undefined : sumOf(parts as readonly Decimal[])
+
+function shownCharge(charge: Charge, question: EnergyQuestion): SeriesCharge {
+  const { first, last, begin, outlet = null, user = null, most } = charge
+  const steps = stepsOf(charge, question)
+  return {
+    serial: last.counted.signed.serials?.at(-1) ?? null,
+    outlet,
+    user,
+    beginMs: begin === undefined ? null : first.timeMs,
+    endMs: last.marks === 'end' ? last.timeMs : null,
+    whole: charge.isConnected && isFirm(first) && isFirm(last),
+    kWh: steps.length === 0 ? null : exactText(sumOf(steps.map(riseOf))),
+    leastKWh: exactText(leastOf(charge, question)),
+    mostKWh: most === undefined ? null : exactText(most),
+  }
+}
+
+/** Returns what two verdicts on one instrument share if they cover the same charge. */
+export const chargeKey = ({ serial, outlet, user, beginMs }: SeriesCharge): string =>
+  JSON.stringify([serial, outlet, user, beginMs])
 
 /** Returns the records on which the energies rest: in each stream, from the first one in a step to the last. */
 export function recordsUsed(streams: readonly Stream[], registers: readonly Register[]): readonly Counted[] {
@@ -160,25 +228,24 @@ export function energiesOf(
     findings.find((it) => makesInvalid(it) || (codes.includes(it.code) && !concernsOnlyTime(it)))?.code
   const against = { register: firstOf(AGAINST_REGISTER), transactions: firstOf(AGAINST_ALL) }
   const hasGaps = hasGapsIn(findings)
-  return registers.map(({ register, basis, steps, boundaryProblem, findings: own, boundsOf }) => {
-    const isTrusted = against.transactions === undefined && own.every(({ code }) => code === 'boundary-apart')
+  const missingRecords = findings.reduce((sum, { code, count = 0 }) => sum + (code === 'counter-gap' ? count : 0), 0)
+  return registers.map(({ register, basis, steps, charges, lack, findings: own, boundsOf }) => {
+    const isTrusted = against.transactions === undefined && own.every(({ code }) => KEEP_RANGE.includes(code))
     const bounds = isTrusted ? boundsOf(hasGaps) : undefined
     const range =
       bounds === undefined
         ? null
         : { leastKWh: exactText(bounds.least), mostKWh: bounds.most === undefined ? null : exactText(bounds.most) }
-    const undecided = against[basis] ?? boundaryProblem ?? own[0]?.code
-    if (undecided !== undefined) {
-      return { register, basis, kWh: null, undecided, first: null, last: null, range, steps: [] }
-    }
+    // A charge without an end takes nothing from those that have one.
+    const undecided = against[basis] ?? lack ?? own.find((it) => it.code !== 'end-missing' || steps.length === 0)?.code
+    const common = { register, basis, range, charges, missingRecords }
+    if (undecided !== undefined) return { ...common, kWh: null, undecided, first: null, last: null, steps: [] }
     return {
-      register,
-      basis,
+      ...common,
       kWh: exactText(sumOf(steps.map(riseOf))),
       undecided: null,
       first: shown(steps[0]?.[0]),
       last: shown(steps.at(-1)?.[1]),
-      range,
       steps: steps.map((step) => [step[1].timeMs, exactText(riseOf(step))]),
     }
   })

@@ -31,10 +31,13 @@ const ofQuality = {
   'serial-differs':
     'Records name another serial number than that of the instrument, or a register mixes several meters.',
   'other-meter': 'The bill names another serial number than that of the instrument.',
+  'other-charges': 'No charge has the meter, the outlet and the card that the bill names.',
   'several-users': 'The transactions of the period name several users.',
   'seal-broken': 'A seal of the instrument was broken during a part of the period.',
   suspended: 'The instrument was suspended during a part of the period.',
   'begin-missing': 'A transaction ends whose begin is not shown.',
+  'end-missing': 'A transaction begins whose end is not shown.',
+  'register-changed': 'A transaction was signed with another register than the billed one.',
   'boundary-apart': 'The reading that counts for a boundary of the period is more than an hour away from it.',
   'closed-late': 'Records were closed more than 48 hours after their signed time.',
   'verification-expired': 'Records were signed after the period of verification of the instrument had ended.',

@@ -1,4 +1,5 @@
 import { compareDecimals, type Decimal, subtractDecimals } from '../../metrology/formats/frozen/decimal.js'
+import { outletOf, userOf } from '../../metrology/formats/user.js'
 import type { TimeMs } from '../../protocol/types/index.js'
 import { type Counted, enclosing, follows, type Stream } from './counters.js'
 import type { Period, SeriesFindingCode } from './findings.js'
@@ -6,28 +7,49 @@ import { type EnergyValue, energyValuesOf } from './values.js'
 
 /** Sorts the values of a series by register, and chooses the stream from which each register takes them. */
 
-export interface EnergyQuestion {
+/** What a line of a bill says besides its amount and its period. */
+export interface BillLine {
+  /** OBIS code of the billed register, such as `1-0:1.8.1` or `1.8.1`. By default the only one, or the total of imported energy. */
+  readonly register?: string | undefined
+  /** The serial number on the bill, or at least its last six characters. Only charges of this meter count. */
+  readonly serial?: string | undefined
+  /** The outlet on the bill, such as `DE*ABC*E100*1`. Charges for which the meter signed another one do not count. */
+  readonly outlet?: string | undefined
+  /** The card or contract on the bill. Charges for which the meter signed another one do not count. */
+  readonly user?: string | undefined
+  /**
+   * The bill is for one charging session: with `true` the only one that ends in the period, and otherwise that of this
+   * time, or with this begin and end. The records before and after it do not matter then.
+   */
+  readonly session?: true | TimeMs | { readonly fromMs: TimeMs; readonly toMs: TimeMs } | undefined
+}
+
+export interface EnergyQuestion extends BillLine {
   readonly asked: Period
   /** The part of that period in which the instrument was in place. */
   readonly inPlace: Period
-  /** The question is about the transactions in a file, so none before the first or after the last one is missing. */
-  readonly isFile?: boolean
-  /** The question is about one session: the only one, or that of a time. */
-  readonly session?: true | TimeMs | undefined
+  /** A `file` is about its own charges. A charge `detail` record also states where they begin and end. */
+  readonly scope: 'series' | 'file' | 'detail'
 }
+
+/** Records that report an error, sorted by a position or a time. */
+type Errors = (readonly [at: number, record: Counted])[]
 
 export interface Value extends EnergyValue {
   readonly counted: Counted
+  /** Position of its record in its stream. */
+  readonly place: number
   /** The time in the record. `timeMs` differs from it if the clock or its zone is uncertain. */
   readonly statedMs: TimeMs
   /** It is the first or last shown value of its session, but the record beyond it is missing, and may be of the session too. */
-  readonly isAssumed: boolean
+  readonly isAssumed?: boolean
   /** Number of breaks of the counters before it. No record is missing between two values with the same number. */
   readonly breaks: number
   /** Number of its meter. A controller can sign for several with one key. */
   readonly meter: number
-  /** The records of its stream that report an error, and how many of them come before its own record and up to it. */
-  readonly errors: { readonly all: readonly Counted[]; readonly before: number; readonly through: number }
+  readonly user?: string | undefined
+  readonly outlet?: string | undefined
+  readonly errors: { readonly ofStream: Errors; readonly ofMeter: Errors }
 }
 
 /** Two values whose difference is a part of the energy. */
@@ -35,9 +57,20 @@ export type Step = readonly [from: Value, to: Value]
 
 export const riseOf = ([from, to]: Step): Decimal => subtractDecimals(to.kWh, from.kWh)
 
-/** Returns the first record from one value to another that reports an error. */
+/** Returns a record that reports an error from one value to another: in their stream, or at that time in any stream. */
 export const errorIn = ([from, to]: Step): Counted | undefined =>
-  from.errors.before < to.errors.through ? from.errors.all[from.errors.before] : undefined
+  firstIn(from.errors.ofStream, from.place, to.place) ?? firstIn(from.errors.ofMeter, from.timeMs + 1, to.timeMs)
+
+function firstIn(errors: Errors, least: number, most: number): Counted | undefined {
+  let low = 0
+  for (let high = errors.length; low < high; ) {
+    const middle = (low + high) >> 1
+    if ((errors[middle]?.[0] ?? 0) < least) low = middle + 1
+    else high = middle
+  }
+  const [at = 0, record] = errors[low] ?? []
+  return at <= most ? record : undefined
+}
 
 /** Returns whether values are of one meter and without errors, and neither they nor their times ever fall. */
 export const risesSteadily = (values: readonly Value[]): boolean =>
@@ -62,8 +95,10 @@ export interface Source {
 
 export function sourcesOf(streams: readonly Stream[], period: Period): ReadonlyMap<string, Source> {
   const chosen = new Map<string, Source & { readonly rank: number }>()
+  const meterOf = meterNumbers()
+  const errorsByMeter: Errors[] = []
   for (const stream of streams) {
-    for (const [register, values] of valuesByRegister(stream, period)) {
+    for (const [register, values] of valuesByRegister(stream, period, meterOf, errorsByMeter)) {
       // A complete series may hide any record outside its period, so those within it choose the stream and the basis.
       const within = values.filter(({ counted }) => isWithin(counted.timeMs, period))
       const hasTransactions = (within.length > 0 ? within : values).some(({ marks }) => marks !== undefined)
@@ -74,50 +109,57 @@ export function sourcesOf(streams: readonly Stream[], period: Period): ReadonlyM
       chosen.set(register, { ...best, plain: known?.plain ?? ownPlain })
     }
   }
+  for (const errors of errorsByMeter) errors.sort(([a], [b]) => a - b)
   return chosen
 }
 
-function valuesByRegister(stream: Stream, period: Period): ReadonlyMap<string, readonly Value[]> {
+function valuesByRegister(
+  stream: Stream,
+  period: Period,
+  meterOf: ReturnType<typeof meterNumbers>,
+  errorsByMeter: Errors[],
+): ReadonlyMap<string, readonly Value[]> {
   const byRegister = new Map<string, Value[]>()
   const [low, high] = enclosing(stream, period)
-  const meterOf = meterNumbers()
-  const withErrors: Counted[] = []
+  const ofStream: Errors = []
   let breaks = 0
-  for (const [index, counted] of stream.entries()) {
-    if (!follows(stream[index - 1] ?? counted, counted)) breaks += 1
-    const mayBeHidden = (index < low || index > high) && !isWithin(counted.timeMs, period)
-    const { values, hasError } = energyValuesOf(counted.record, counted.signed)
-    const before = withErrors.length
-    if (hasError) withErrors.push(counted)
-    const errors = { all: withErrors, before, through: withErrors.length }
-    const meter = meterOf(counted.signed.serials ?? [])
-    const place = placeInSession(stream, index)
+  for (const [place, counted] of stream.entries()) {
+    const { record, signed, isUndated, shiftMs = 0 } = counted
+    const placed = (statedMs: TimeMs): TimeMs => (isUndated ? counted.timeMs : statedMs + shiftMs)
+    if (place > 0 && !follows(stream[place - 1] as Counted, counted)) breaks += 1
+    const mayBeHidden = (place < low || place > high) && !isWithin(counted.timeMs, period)
+    const { values, hasError, errorsMs } = energyValuesOf(record, signed)
+    const meter = meterOf(signed.serials ?? [])
+    errorsByMeter[meter] ??= []
+    const errors = { ofStream, ofMeter: errorsByMeter[meter] }
+    if (hasError) ofStream.push([place, counted])
+    for (const timeMs of errorsMs) errors.ofMeter.push([placed(timeMs), counted])
+    const isOfCharge = counted.session !== undefined || values.some(({ isPlain }) => !isPlain)
+    const party = isOfCharge ? { user: userOf(record), outlet: outletOf(record) } : {}
     for (const value of values) {
-      const timeMs = counted.isUndated ? counted.timeMs : value.timeMs + (counted.shiftMs ?? 0)
+      const timeMs = placed(value.timeMs)
       if (mayBeHidden && isWithin(timeMs, period)) continue
+      const marked = value.isPlain ? { ...value, ...markByPlace(stream, place) } : value
       const known = byRegister.get(value.register) ?? []
-      known.push({ ...value, ...place, timeMs, statedMs: value.timeMs, counted, breaks, meter, errors })
+      known.push({ ...marked, ...party, timeMs, statedMs: value.timeMs, counted, place, breaks, meter, errors })
       byRegister.set(value.register, known)
     }
   }
   return byRegister
 }
 
-const OUTSIDE_SESSIONS = { isAssumed: false } as const
-
 /** Where a format only names the session of each record, the first record of a session is its begin, and the last its end. */
-function placeInSession(stream: Stream, index: number): Pick<Value, 'isAssumed'> & Partial<Value> {
-  const before = stream[index - 1]
-  const it = stream[index] as Counted
-  const after = stream[index + 1]
-  if (it.session === undefined) return OUTSIDE_SESSIONS
-  if (before?.session !== it.session) {
-    return { isPlain: false, marks: 'begin', isAssumed: before === undefined || !follows(before, it) }
-  }
-  if (after?.session !== it.session) {
-    return { isPlain: false, marks: 'end', isAssumed: after === undefined || !follows(it, after) }
-  }
-  return { isPlain: false, isAssumed: false }
+function markByPlace(stream: Stream, place: number): Partial<Value> {
+  const [before, it, after] = [stream[place - 1], stream[place] as Counted, stream[place + 1]]
+  if (it.session === undefined) return {}
+  const isFirst = before?.session !== it.session
+  const isLast = after?.session !== it.session
+  const isSureFirst = before !== undefined && follows(before, it)
+  const isSureLast = after !== undefined && follows(it, after)
+  // The record before a period is often the only shown one of its session.
+  if (isLast && (!isFirst || (isSureLast && !isSureFirst)))
+    return { isPlain: false, marks: 'end', isAssumed: !isSureLast }
+  return isFirst ? { isPlain: false, marks: 'begin', isAssumed: !isSureFirst } : { isPlain: false }
 }
 
 /** Lists of serial numbers with which a new one is compared. It keeps a file with ever new numbers from taking long. */

@@ -1,7 +1,8 @@
 import type { CryptoSuite } from '../../base/crypto/index.js'
 import { EtalonError } from '../../base/errors.js'
 import type { LightClient } from '../light-client.js'
-import { type BillVerdict, compareBill, parseBilled, total, unlessImportIsLost } from './bill.js'
+import { type BillVerdict, compareBill, parseBilled, total } from './bill.js'
+import { isExport, mayLackImport } from './billed-register.js'
 import { parseSeries } from './file.js'
 import type { Period } from './findings.js'
 import { exactText } from './values.js'
@@ -10,13 +11,13 @@ import { readSeries, type SeriesOptions, type SeriesVerdict } from './verdict.js
 /** The verdict on several series that belong to one bill, such as those of a meter and its successor. */
 export interface SeriesSum extends Period {
   readonly valid: boolean
-  /** Each series is complete, and together they leave out no part of the period. */
+  /** Each series is complete, and each meter has series for all the time in which it was in place. */
   readonly complete: boolean
   /** The verdict on each series, for its part of the period. */
   readonly series: readonly SeriesVerdict[]
   /** Instruments that took over from one of the meters, or handed over to it, and whose series is missing. */
   readonly missing: readonly string[]
-  /** Sum of the signed energies. `null` if one is undecided. */
+  /** Sum of the signed energies. `null` if one is undecided, or if they mix import and export. */
   readonly kWh: string | null
   /** `null` without the option `billed`. */
   readonly bill: BillVerdict | null
@@ -50,11 +51,17 @@ export async function sumSeries(
   }
   const named = series.flatMap(({ findings }) => findings.flatMap(({ instrument }) => instrument ?? []))
   const missing = [...new Set(named)].filter((id) => !series.some(({ instrument }) => instrument === id))
-  const isCovered = missing.length === 0 && coveredUntil(fromMs, series) >= toMs
+  const joins = (a: SeriesVerdict, b: SeriesVerdict): boolean =>
+    a.inPlace.toMs === b.inPlace.fromMs && [a.instrument, a.successor].includes(b.instrument)
+  const isCovered =
+    missing.length === 0 &&
+    series.every((it) => it.inPlace.fromMs === fromMs || series.some((before) => joins(before, it))) &&
+    series.every((it) => it.inPlace.toMs === toMs || series.some((after) => joins(it, after)))
+  const isMixed = mixesDirections(series)
   const energies = series.map(({ energy, findings }) =>
-    options.register === undefined ? unlessImportIsLost(energy, findings) : energy,
+    isMixed || (options.register === undefined && mayLackImport(energy, findings)) ? null : energy,
   )
-  const signed = total(energies, ({ kWh }) => kWh)
+  const signed = total(energies, 'kWh')
   return {
     valid: series.every(({ valid }) => valid),
     complete: isCovered && series.every(({ complete }) => complete),
@@ -70,8 +77,5 @@ export async function sumSeries(
 const badFiles = (message: string): EtalonError =>
   new EtalonError('verify/bad-option', message, { remedy: 'Name one series for each meter and part of the period.' })
 
-/** Returns the first time at which none of the meters was in place. */
-function coveredUntil(fromMs: number, series: readonly SeriesVerdict[]): number {
-  const parts = series.map(({ inPlace }) => inPlace).sort((a, b) => a.fromMs - b.fromMs)
-  return parts.reduce((untilMs, part) => (part.fromMs <= untilMs ? Math.max(untilMs, part.toMs) : untilMs), fromMs)
-}
+export const mixesDirections = (series: readonly SeriesVerdict[]): boolean =>
+  new Set(series.flatMap(({ energy }) => (energy === null ? [] : isExport(energy)))).size > 1

@@ -11,6 +11,7 @@ import { parseJws } from '../../metrology/formats/frozen/jws.js'
 import { formatObis, isAccumulating, parseObis } from '../../metrology/formats/frozen/obis.js'
 import { isProblem } from '../../metrology/formats/frozen/problem.js'
 import { type Reading, reportsError } from '../../metrology/formats/frozen/reading.js'
+import { withSignedReason } from '../../metrology/formats/user.js'
 import { isBegin, isEnd } from '../../metrology/rules/pki/findings/transaction.js'
 import type { BareRecord, SignedRecord } from '../../metrology/rules/pki/signed-record.js'
 import type { TimeMs } from '../../protocol/types/index.js'
@@ -41,24 +42,24 @@ const UNITS = new Map([
 ])
 
 /**
- * Returns the values of a record in the order of their times, and whether the meter reports an error in it. A flag on
- * the time alone leaves the energy usable.
+ * Returns the values of a record in the order of their times, and whether and when the meter reports an error in it. A
+ * flag on the time alone leaves the energy usable.
  */
 export function energyValuesOf(
   record: BareRecord,
   signed: SignedRecord,
-): { readonly values: readonly EnergyValue[]; readonly hasError: boolean } {
+): { readonly values: readonly EnergyValue[]; readonly hasError: boolean; readonly errorsMs: readonly TimeMs[] } {
   const values: EnergyValue[] = []
-  let hasError = false
+  const faulty: Reading[] = []
   for (const reading of readingsOf(record, signed)) {
     const { obis, accumulating, timeMs, unit = '', value = '', meter, errors, reason } = reading
-    hasError ||= !['G', 'unread', ''].includes(meter) || !['', 't'].includes(errors)
+    if (!['G', 'unread', ''].includes(meter) || !['', 't'].includes(errors)) faulty.push(reading)
     const decimal = parseDecimal(value)
     const places = UNITS.get(unit)
     if (decimal === undefined || places === undefined || timeMs === undefined) continue
     if (obis !== undefined && !accumulating) continue
     // A reading may omit the state of the meter only if it has no value of energy.
-    hasError ||= meter === ''
+    if (meter === '') faulty.push(reading)
     const kWh = { unscaled: decimal.unscaled, places: decimal.places + places }
     const marks = isBegin(reading) ? 'begin' : isEnd(reading) ? 'end' : undefined
     values.push({
@@ -71,11 +72,13 @@ export function energyValuesOf(
       isFlagged: reportsError(reading),
     })
   }
-  return { values: values.sort((a, b) => a.timeMs - b.timeMs), hasError }
+  values.sort((a, b) => a.timeMs - b.timeMs)
+  return { values, hasError: faulty.length > 0, errorsMs: faulty.flatMap(({ timeMs }) => timeMs ?? []) }
 }
 
 function readingsOf(record: BareRecord, signed: SignedRecord): readonly Reading[] {
   if (record.format === 'pcdf') return fromZero(signed.readings)
+  if (record.format === 'alfen') return withSignedReason(signed)
   return signed.readings.length > 0 ? withShortCodes(signed) : statedReading(record, signed)
 }
 

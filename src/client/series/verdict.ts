@@ -1,20 +1,11 @@
 import { toHex } from '../../base/bytes.js'
 import type { CryptoSuite } from '../../base/crypto/index.js'
 import { EtalonError } from '../../base/errors.js'
-import { formatObis, parseObis } from '../../metrology/formats/frozen/obis.js'
-import { isProblem } from '../../metrology/formats/frozen/problem.js'
 import { type CryptographicVerdict, checkRecord } from '../../metrology/rules/pki/signed-record.js'
 import type { Height, TimeMs } from '../../protocol/types/index.js'
 import type { LightClient } from '../light-client.js'
-import {
-  type Billed,
-  type BillVerdict,
-  bestFitting,
-  compareBill,
-  parseBilled,
-  unlessImportIsLost,
-  usualRegisters,
-} from './bill.js'
+import { type BillVerdict, compareBill, parseBilled } from './bill.js'
+import { billedEnergy } from './billed-register.js'
 import {
   concernsSession,
   hiddenFindings,
@@ -25,28 +16,20 @@ import {
   spanOf,
 } from './circumstances.js'
 import { judgeCounters, type SeriesSegment } from './counters.js'
-import { energiesOf, recordsUsed, registersOf, type SeriesEnergy } from './energy.js'
+import { recordsUsed, registersOf, type SeriesEnergy } from './energy.js'
 import { parseSeries, SERIES_TIME_MS_MAX } from './file.js'
 import { makesIncomplete, makesInvalid, type Period, type SeriesFinding } from './findings.js'
 import { proveChain } from './proof.js'
 import { judgeShown, readShown, type SignatureCheck } from './records.js'
+import type { BillLine } from './sources.js'
 
 /** What to ask of a series. */
-export interface SeriesOptions {
+export interface SeriesOptions extends BillLine {
   /** The period of the bill, from `fromMs` until just before `toMs`. By default, that of the file. */
   readonly fromMs?: TimeMs | undefined
   readonly toMs?: TimeMs | undefined
-  /** OBIS code of the billed register, such as `1-0:1.8.1` or `1.8.1`. By default the only one, or the total of imported energy. */
-  readonly register?: string | undefined
   /** The amount on the bill, such as `30 kWh`. */
   readonly billed?: string | undefined
-  /** The serial number on the bill, or at least its last six characters. With another meter, the bill is not decided. */
-  readonly serial?: string | undefined
-  /**
-   * The bill is for one charging session: with `true` the only one that ends in the period, and otherwise that of this time.
-   * The records before and after it do not matter then.
-   */
-  readonly session?: true | TimeMs | undefined
   /** Returns the offset of the meter's time zone from UTC at an instant, ms. It places records whose zone is not signed. */
   readonly offsetAt?: ((timeMs: TimeMs) => number) | undefined
   /** Text of a further state file of the instrument. The newest one counts. */
@@ -79,6 +62,8 @@ export interface SeriesVerdict extends Period {
   }
   /** The part of the period between the exchanges of the instrument. The energy is that of this part. */
   readonly inPlace: { readonly fromMs: TimeMs; readonly toMs: TimeMs }
+  /** The instrument that replaced this one at the end of `inPlace`. */
+  readonly successor: string | null
   /** Height at which the state of the instrument was read. */
   readonly knownAtHeight: Height
   /** Number of the records that the file shows. */
@@ -109,9 +94,7 @@ export async function readSeries(
 ): Promise<SeriesVerdict> {
   const billed = options.billed === undefined ? undefined : parseBilled(options.billed)
   const { session, offsetAt } = options
-  if (session !== undefined && session !== true && !Number.isInteger(session)) {
-    throw new EtalonError('verify/bad-option', 'the option session must be true, or a time in whole milliseconds')
-  }
+  checkSession(session)
   const file = parseSeries(text)
   const asked = { fromMs: options.fromMs ?? file.fromMs, toMs: options.toMs ?? file.toMs }
   if (!Object.values(asked).every((it) => Number.isInteger(it) && it >= 0 && it <= SERIES_TIME_MS_MAX)) {
@@ -128,7 +111,7 @@ export async function readSeries(
   const { keys, last, firstClosing } = chain
   const { inPlace, exchanges } = periodInPlace(keys, asked)
   const counters = judgeCounters(counted, inPlace)
-  const registers = registersOf(counters.streams, { asked, inPlace, session })
+  const registers = registersOf(counters.streams, { ...options, asked, inPlace, scope: 'series' })
   const used = recordsUsed(counters.streams, registers)
   const span = session === undefined ? inPlace : spanOf(registers)
   // A record that was signed under a broken seal or a suspension is `not-entitled`, which needs no second finding.
@@ -138,21 +121,14 @@ export async function readSeries(
   const before = [
     ...ofRecords,
     ...counters.findings,
-    ...hiddenFindings(chain, counters, used),
+    ...hiddenFindings(chain, session === undefined ? counters : undefined, used),
     ...rangeFindings(chain, counted, inPlace),
     ...exchanges,
     ...life,
-    ...partyFindings(keys, counted, registers, options.serial),
+    ...partyFindings([keys.instrument, keys.serial ?? keys.instrument], counters.streams, registers, options.serial),
   ].filter((it) => session === undefined || concernsSession(it))
-  const energies = energiesOf(registers, before)
-  const chosen = billedRegister(energies, options.register, billed) ?? null
-  const isGuessedForBill = billed !== undefined && options.register === undefined
-  const energy = isGuessedForBill ? unlessImportIsLost(chosen, before) : chosen
-  // A station may sign further registers outside its sessions.
-  const reported = registers.filter(
-    ({ register }) => session === undefined || register === (energy?.register ?? register),
-  )
-  const findings = [...before, ...reported.flatMap((it) => it.findings)]
+  const { energies, energy, findings } = billedEnergy(registers, before, options, billed)
+  const exchange = keys.history.find(({ event, sinceMs }) => event === 'exchanged' && sinceMs === inPlace.toMs)
   const { organization, archive, openedMs, closing: lastClosing, timeMs: closedMs } = last
   return {
     valid: !findings.some(makesInvalid),
@@ -164,6 +140,7 @@ export async function readSeries(
     ...asked,
     archive: { organization, archive, openedMs, firstClosing, lastClosing, closedMs },
     inPlace,
+    successor: exchange?.successor ?? null,
     knownAtHeight: chain.height,
     records: chain.shown.length,
     segments: counters.segments,
@@ -174,15 +151,12 @@ export async function readSeries(
   }
 }
 
-function billedRegister(
-  energies: readonly SeriesEnergy[],
-  wanted: string | undefined,
-  billed: Billed | undefined,
-): SeriesEnergy | undefined {
-  if (wanted === undefined) return bestFitting(billed, usualRegisters(energies))
-  const code = parseObis(wanted)
-  const fitting = energies.filter(({ register }) =>
-    isProblem(code) ? register.endsWith(`:${wanted}*255`) : register === formatObis(code),
+/** @throws EtalonError `verify/bad-option` */
+export function checkSession(session: BillLine['session']): void {
+  const times = typeof session === 'object' ? [session?.fromMs, session?.toMs] : [session]
+  if (session === undefined || session === true || times.every(Number.isInteger)) return
+  throw new EtalonError(
+    'verify/bad-option',
+    'the option session must be true, a time or a period, in whole milliseconds',
   )
-  return fitting.length === 1 ? fitting[0] : undefined
 }

@@ -2,10 +2,11 @@ import { toHex } from '../../base/bytes.js'
 import { readCorrected } from './corrections.js'
 import { isJsonObject, parseJsonText } from './frozen/json-text.js'
 import { isProblem } from './frozen/problem.js'
+import type { Reading } from './frozen/reading.js'
 import { CUSTOMER_LENGTH } from './frozen/records/edl40.js'
 import type { MeterFormatName, MeterRecord } from './frozen/records/record.js'
 
-/** The id of a user in a signed record, such as the number of a charging card. It is personal data. */
+/** What a signed record says about its charge beyond the released readers: its user, who is personal data, and its outlet. */
 
 /** The members of a `BareRecord` that matter here. */
 type Message = { readonly format: string; readonly message: string }
@@ -17,7 +18,7 @@ type Message = { readonly format: string; readonly message: string }
 export function userOf({ format, message }: Message): string | undefined {
   switch (format) {
     case 'ocmf':
-      return ocmfUser(message)
+      return ocmfMember(message, 'ID')
     case 'pcdf':
       // The field is `user*type*transaction`.
       return /\(SI:([^()*]+)/.exec(message)?.[1]
@@ -35,15 +36,32 @@ export function userOf({ format, message }: Message): string | undefined {
 /** Returns whether a record has the id of a user. */
 export const namesUser = (record: Message): boolean => userOf(record) !== undefined
 
+/** Returns the charge point that a record names. Only OCMF has a field for it. */
+export const outletOf = ({ format, message }: Message): string | undefined =>
+  format === 'ocmf' ? ocmfMember(message, 'CI') : undefined
+
 /**
- * Returns whether a record is of a user. Some stations put the number of a card into a longer text, such as
+ * Returns whether a signed id is that of a user. Some stations put the number of a card into a longer text, such as
  * `contract-id: rfid:04a2b3`, so the whole value after a label counts too. Backends differ in the case of hexadecimal digits.
  */
-export function isOfUser(record: Message, user: string): boolean {
-  const named = userOf(record)?.toLowerCase()
-  if (named === undefined) return false
+export function isSameUser(signed: string, user: string): boolean {
+  const named = signed.toLowerCase()
   const labelled = /(?:rfid|idtag|\bid): *([^\s,;:]+)(?=$|[,;])/.exec(named)?.[1]
   return [named, labelled].includes(user.toLowerCase())
+}
+
+export function isOfUser(record: Message, user: string): boolean {
+  const named = userOf(record)
+  return named !== undefined && isSameUser(named, user)
+}
+
+/** The command of the station, by bits 27 to 29 of the status that Alfen signs. */
+const ALFEN_REASONS: Readonly<Record<number, string>> = { 1: 'C', 2: 'E', 4: 'B' }
+
+/** Returns the reading of a record of Alfen, with the reason for which it was signed. */
+export function withSignedReason({ seals, readings }: MeterRecord): readonly Reading[] {
+  const reason = ALFEN_REASONS[((seals[0]?.bytes[29] ?? 0) >> 3) & 7]
+  return readings.map((it) => ({ ...it, reason }))
 }
 
 /**
@@ -64,11 +82,11 @@ export function sessionOf(format: string, { seals, readings }: MeterRecord): str
 const ALFEN_SESSION = [54, 78] as const
 const EDL40_SESSION = [41, 173] as const
 
-function ocmfUser(message: string): string | undefined {
+function ocmfMember(message: string, name: 'ID' | 'CI'): string | undefined {
   const payload = parseJsonText(message.slice(message.indexOf('|') + 1, message.lastIndexOf('|')))
   // A payload that is not strict JSON is anchored all the same.
-  if (isProblem(payload)) return /"ID"\s*:\s*"([^"]+)"/.exec(message)?.[1]
-  const id = isJsonObject(payload.value) ? payload.value.get('ID') : undefined
+  if (isProblem(payload)) return new RegExp(`"${name}"\\s*:\\s*"([^"]+)"`).exec(message)?.[1]
+  const id = isJsonObject(payload.value) ? payload.value.get(name) : undefined
   if (typeof id === 'string') return id.trim() === '' ? undefined : id
   return typeof id === 'object' && id !== null && 'number' in id ? id.number : undefined
 }

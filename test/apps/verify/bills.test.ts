@@ -1,10 +1,12 @@
 import { appendFileSync, writeFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
+import { withDecimalPoint } from '../../../dashboard/src/amount.js'
+import { sumReport } from '../../../src/apps/verify/bill/report.js'
+import { ENGLISH } from '../../../src/apps/verify/bill/wording.js'
 import { verifyEvidence } from '../../../src/apps/verify/index.js'
 import { nativeSuite } from '../../../src/base/crypto/native.js'
 import { Random } from '../../../src/base/random.js'
 import { type BillVerdict, type SeriesVerdict, sumSeries } from '../../../src/client/index.js'
-import { withDecimalPoint } from '../../../src/client/series/bill.js'
 import { shortOrLong } from '../../support/search.js'
 import { verdictOn } from './series/cases.js'
 import { HISTORY_TRAITS, historyOf } from './series/history.js'
@@ -35,7 +37,7 @@ it('no verdict on a bill is false, for a series or a plain file of generated his
   const seen = new Set<string>()
   for (const seed of [...KNOWN_SEEDS, ...Array.from({ length: SEEDS }, (_, i) => FIRST_SEED + i)]) {
     const random = new Random(seed)
-    const { meter, fromMs, toMs, trueWh, honestBills, isDecidable, ofSessions, traits } = historyOf(random)
+    const { meter, fromMs, toMs, trueWh, honestBills, isDecidable, boundsWh, ofSessions, traits } = historyOf(random)
     const text = seriesText(meter, fromMs, toMs, { neighbours: 0 })
     const wrongBills = [`${trueWh + 1 + random.below(30_000)} Wh`, `${random.below(trueWh)} Wh`]
     const plain = Buffer.from(ofSessions.map(({ record }) => record.message).join('\n'))
@@ -47,14 +49,16 @@ it('no verdict on a bill is false, for a series or a plain file of generated his
       const bill = verdict.bill as BillVerdict
       expectTruth(bill, trueWh, isHonest, what)
       const isWhole = isDecidable && !traits.includes('repeats')
-      if (isWhole) expect(bill.verdict, what).toBe(isHonest ? 'matches' : 'differs')
+      // A session across a boundary may be on either bill.
+      const mayBeRight = whOf(bill.billedKWh) >= boundsWh[0] && whOf(bill.billedKWh) <= boundsWh[1]
+      if (isWhole) expect(bill.verdict, what).toBe(isHonest ? 'matches' : mayBeRight ? 'undecided' : 'differs')
       seen.add(bill.verdict)
       // A plain file has no period, so the last honest bill, which moves a boundary, is not about it.
       if (ofSessions.length === 0 || billed === honestBills[2]) continue
       const ofFile = await verifyEvidence(plain, { billed, publicKey: meterKey(1).key })
       if (ofFile.kind !== 'records' || ofFile.bill === undefined) throw new Error(`${what}: no verdict on the file`)
       expectTruth(ofFile.bill, trueWh, isHonest, `${what}, plain file`)
-      if (isWhole) expect(ofFile.bill.verdict, `${what}, plain file`).toBe(bill.verdict)
+      if (isWhole) expect(ofFile.bill.verdict, `${what}, plain file`).toBe(isHonest ? 'matches' : 'differs')
     }
     for (const trait of traits) seen.add(trait)
   }
@@ -96,19 +100,48 @@ describe('several series of one bill', () => {
     expect((await sum('9.6 kWh', hours(0, 12), hours(12, 24))).bill?.verdict).toBe('matches')
   })
 
+  it('do not take half a period of one meter for the whole', async () => {
+    const first = whole(new Meter().readAll(START_MS, toMs, HOUR_MS))
+    expect(await sum('19.2 kWh', first, hours(0, 12))).toMatchObject({
+      complete: false,
+      bill: { verdict: 'undecided' },
+    })
+  })
+
+  it('do not add consumption to feed-in', async () => {
+    const feeding = new Meter()
+    for (const timeMs of [START_MS, toMs]) feeding.read(timeMs, 1_000, { RI: '1-0:2.8.0' })
+    const mixed = await sum('10.6 kWh', whole(other), whole(feeding))
+    expect(mixed).toMatchObject({ kWh: null, bill: { verdict: 'undecided' } })
+    expect(sumReport(mixed, ENGLISH).note).toContain('consumption and others feed-in')
+  })
+
+  it('are not good if they are of several cards', async () => {
+    const ofCard = (id: string, card: string) =>
+      whole(
+        [-2, 3, 26].reduce(
+          (it, hour) => it.charge(START_MS + hour * HOUR_MS, START_MS + (hour + 1) * HOUR_MS, 5_000, card),
+          new Meter(id),
+        ),
+      )
+    const toneWith = async (card: string) =>
+      sumReport(await sum('10 kWh', ofCard('a', 'ann'), ofCard('b', card)), ENGLISH).tone
+    expect([await toneWith('ann'), await toneWith('bob')]).toEqual(['good', 'open'])
+  })
+
   it('count no hour of one meter twice', async () => {
     await expect(sum('19.2 kWh', whole(other), hours(6, 12))).rejects.toThrow('two series of meter-9 overlap')
   })
 })
 
 it.each([
-  ['28.800', true, 28_800],
-  ['28,800', true, 28.8],
-  ['3.500,5 kWh', true, 3_500.5],
-  ['28.8', true, 28.8],
-  ['28,800', false, 28_800],
-  ['1,234.5', false, 1_234.5],
-  ['28.800', false, 28.8],
-])('a page reads %s, with a decimal comma %s, as %d', (typed, hasDecimalComma, amount) => {
-  expect(Number.parseFloat(withDecimalPoint(typed, hasDecimalComma))).toBe(amount)
+  ['28.800', '28.800'],
+  ['28,800 kWh', '28.800 kWh'],
+  ['28,8', '28.8'],
+  ['3.500,5 kWh', '03500.5 kWh'],
+  ['1,234.500', '01234.500'],
+  ['1.234.567 Wh', '1234567 Wh'],
+  ['3 500', '3500'],
+])('a page reads %s as %s, in any language', (typed, amount) => {
+  expect(withDecimalPoint(typed)).toBe(amount)
 })

@@ -1,6 +1,7 @@
 import { gzipSync } from 'node:zlib'
 import { describe, expect, it } from 'vitest'
-import { formatOf, verifyContainer } from '../../../src/apps/verify/records.js'
+import { verifyContainer } from '../../../src/apps/verify/records.js'
+import { formatOf } from '../../../src/apps/verify/signatures.js'
 import { toBase64, toHex, utf8 } from '../../../src/base/bytes.js'
 import {
   CONTAINER_DEPTH_MAX,
@@ -130,12 +131,21 @@ describe('a damaged record beside a good one', () => {
     expect(textsOf(file)).toEqual([expect.not.stringContaining(second), first])
   })
 
+  it.each([90, 120, ocpp(second).length - 2])(
+    'takes only its line of a log, if that is cut after %i characters',
+    (length) => {
+      const log = [ocpp(first), ocpp(second).slice(0, length), ocpp(first)].join('\n')
+      const damage = 'line 2 begins a message with signed data that is cut off or not JSON'
+      expect(readContainer(log)).toMatchObject([{ text: first }, { damage }, { text: first }])
+    },
+  )
+
   it('is named by its line if it cannot be told apart', () => {
     const files = [
-      `${ocpp(first)}\n${ocpp(second).slice(0, 90)}`,
+      `${ocpp(first)}\n${JSON.stringify(JSON.parse(ocpp(second)), null, 1).slice(0, -90)}`,
       `${first}\n\n${multiLine(2).replace(/OCMF/g, 'OMF')}`,
     ]
-    expect(files.map(readContainer)).toEqual([
+    expect(files.map((it) => readContainer(it))).toEqual([
       { problem: 'line 2 begins a message with signed data that is cut off or not JSON' },
       { problem: 'line 8 has the signature of a record that does not begin with OCMF|' },
     ])

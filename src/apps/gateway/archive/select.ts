@@ -1,7 +1,7 @@
-import { byCounter } from '../../../client/series/counters.js'
+import { byCounter, isNextCharge } from '../../../client/series/counters.js'
 import type { Period } from '../../../client/series/findings.js'
-import type { Reading } from '../../../metrology/formats/frozen/reading.js'
-import { sessionOf } from '../../../metrology/formats/user.js'
+import { type Reading, reportsError } from '../../../metrology/formats/frozen/reading.js'
+import { namesUser, sessionOf } from '../../../metrology/formats/user.js'
 import { endsEarlier, isBegin } from '../../../metrology/rules/pki/findings/transaction.js'
 import type { TimeMs } from '../../../protocol/types/index.js'
 import {
@@ -117,8 +117,40 @@ function secondVersions(stream: readonly Counted[], needed: readonly Counted[]):
     if (own.has(it) || !counters.has(`${it.key} ${it.counter}`)) return false
     const before = unlessNeeded(byTime[i - 1])
     const after = unlessNeeded(byTime[i + 1])
-    return !continues(before, it) && !continues(it, after)
+    return !continues(before, it) && !continues(it, after) && contradicts(it, needed)
   })
+}
+
+/** Returns whether a record has the counter of another one. That is no conflict at a meter whose counter never moves. */
+function contradicts(record: ArchivedRecord, others: readonly ArchivedRecord[]): boolean {
+  const ofStream = others.filter(({ stream, key }) => stream === record.stream && key === record.key)
+  const rivals = ofStream.filter(({ counter }) => counter !== null && counter === record.counter)
+  if (rivals.length < ofStream.length || rivals.length === 0) return rivals.length > 0
+  // Only the nearest charges can overlap it.
+  const own = signedOf(record)
+  const before = rivals.filter(({ timeMs }) => timeMs <= record.timeMs).at(-1)
+  const after = rivals.find(({ timeMs }) => timeMs > record.timeMs)
+  const [earlier, later] = [before, after].map((it) => it && signedOf(it))
+  if (own === undefined) return true
+  return (earlier !== undefined && !isNextCharge(earlier, own)) || (later !== undefined && !isNextCharge(own, later))
+}
+
+/**
+ * Returns the records that a filter selects, and those that speak against them: other versions of them, and errors of the
+ * meter that name no user.
+ */
+export function filtered(
+  shown: ReadonlySet<ArchivedRecord>,
+  only: (it: ArchivedRecord) => boolean,
+): ReadonlySet<ArchivedRecord> {
+  const byTime = [...shown].sort((a, b) => a.timeMs - b.timeMs)
+  const selected = byTime.filter(only)
+  const counters = new Set(selected.map(({ counter }) => counter))
+  const isNeeded = (it: ArchivedRecord): boolean =>
+    only(it) ||
+    (counters.has(it.counter) && contradicts(it, selected)) ||
+    (readingsOf(it).some(reportsError) && !namesUser(it.record))
+  return new Set(byTime.filter(isNeeded))
 }
 
 const readingsOf = (archived: ArchivedRecord): readonly Reading[] => signedOf(archived)?.readings ?? []

@@ -30,7 +30,7 @@ import {
   timeOf,
 } from './archive-store.js'
 import { extended, leafOf } from './close.js'
-import { type Selected, select } from './select.js'
+import { filtered, type Selected, select } from './select.js'
 import { keyHashOf, linkIn, prefixOf, proofIn } from './tree.js'
 
 /** Writes series. It reads the runs and buckets of one instrument and period, so the size of the archive does not matter. */
@@ -192,12 +192,13 @@ export async function writeSeries(
   if (plan === undefined) {
     throw new EtalonError('gateway/not-closed', `the archive has no closed record of ${instrument}`)
   }
-  const { base, last, shown } = plan
+  const { base, last } = plan
+  const shown = only === undefined ? plan.shown : filtered(plan.shown, only)
   if (last.sequence - base >= SERIES_CLOSINGS_MAX) {
     throw tooLarge(`would have more than ${SERIES_CLOSINGS_MAX} closings`)
   }
   const entryOf = (it: ArchivedRecord | Erased): SeriesEntry => {
-    if (hasContent(it) && shown.has(it) && only?.(it) !== false) {
+    if (hasContent(it) && shown.has(it)) {
       const { format, message, counter } = it.record
       return [it.timeMs, it.key, format === 'ocmf' && counter === undefined ? message : it.record]
     }

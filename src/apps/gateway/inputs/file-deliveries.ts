@@ -1,5 +1,6 @@
 import { readFile } from 'node:fs/promises'
 import { recordFileText, wrapperOf } from '../../../metrology/formats/containers/file-text.js'
+import { isUnsignedOcpp } from '../../../metrology/formats/containers/text.js'
 import { isProblem } from '../../../metrology/formats/frozen/problem.js'
 import { DELIVERY_BYTES_MAX, tooLarge, unreadable } from '../inbox.js'
 import { split } from '../split.js'
@@ -31,7 +32,9 @@ function* inPieces(text: string, source: string, size: number): Generator<Delive
       else if (piece.text.length > DELIVERY_BYTES_MAX) yield tooLarge(source, piece.text.length)
       else yield { source, receivedMs: Date.now(), ...piece }
     }
-    if (isEmpty) yield unreadable(source, `it has ${size} bytes, and no record was found in them`)
+    // A log of heartbeats is no error. An empty message stands for it, because a file has at least one delivery.
+    if (isEmpty && isUnsignedOcpp(text)) yield { source, receivedMs: Date.now(), text: '[3,"",{}]' }
+    else if (isEmpty) yield unreadable(source, `it has ${size} bytes, and no record was found in them`)
   } catch (error) {
     // Otherwise the file would be read again and again.
     yield unreadable(source, `it cannot be read: ${(error as Error).message}`)

@@ -99,9 +99,9 @@ const FINDINGS: Readonly<Record<SeriesFindingCode, readonly [Weight, ...Translat
   ],
   'session-unclear': [
     'limiting',
-    'The file has {count} whole charging sessions that fit, and not exactly one. Name the time of yours.',
-    'Die Datei enthält {count} passende vollständige Ladevorgänge statt genau einem. Nennen Sie die Zeit Ihres Ladevorgangs.',
-    'O arquivo tem {count} recargas completas que correspondem, e não exatamente uma. Indique a hora da sua.',
+    'The file has {count} charging sessions that fit, and not exactly one. Name the time, the card or the outlet of yours.',
+    'Die Datei enthält {count} passende Ladevorgänge statt genau einem. Nennen Sie die Zeit, die Karte oder den Ladepunkt Ihres Ladevorgangs.',
+    'O arquivo tem {count} recargas que correspondem, e não exatamente uma. Indique a hora, o cartão ou o ponto de recarga da sua.',
   ],
   'value-decreasing': [
     'serious',
@@ -133,6 +133,12 @@ const FINDINGS: Readonly<Record<SeriesFindingCode, readonly [Weight, ...Translat
     'Die Rechnung nennt die Seriennummer {serial}, aber diese Datei gehört zu einem anderen Zähler.',
     'A conta indica o número de série {serial}, mas este arquivo é de outro medidor.',
   ],
+  'other-charges': [
+    'serious',
+    'No charge in this file has the meter, the outlet and the card that the bill names. Check how they are written.',
+    'Kein Ladevorgang dieser Datei hat den Zähler, den Ladepunkt und die Karte der Rechnung. Prüfen Sie die Schreibweise.',
+    'Nenhuma recarga deste arquivo tem o medidor, o ponto de recarga e o cartão da conta. Confira como estão escritos.',
+  ],
   'several-users': [
     'limiting',
     'The transactions were made with {count} different cards or contracts. Check that all are yours.',
@@ -156,6 +162,18 @@ const FINDINGS: Readonly<Record<SeriesFindingCode, readonly [Weight, ...Translat
     'A transaction ends with {record}{register}, but its begin or a record after that is not shown.',
     'Ein Ladevorgang endet mit {record}{register}, aber sein Beginn oder ein Datensatz danach fehlt.',
     'Uma recarga termina no {record}{register}, mas falta o início dela ou um registro posterior.',
+  ],
+  'end-missing': [
+    'limiting',
+    'The transaction in {record}{register} has no signed end in this file, so its energy does not count.',
+    'Der Ladevorgang in {record}{register} hat in dieser Datei kein signiertes Ende. Seine Energie zählt daher nicht.',
+    'A recarga do {record}{register} não tem fim assinado neste arquivo, então sua energia não conta.',
+  ],
+  'register-changed': [
+    'limiting',
+    'The meter signed {record} with another register than the compared one{register}. Name the register of the bill.',
+    'Der Zähler hat {record} mit einem anderen Register signiert als dem verglichenen{register}. Nennen Sie das Register der Rechnung.',
+    'O medidor assinou o {record} com outro registrador que o comparado{register}. Indique o registrador da conta.',
   ],
   'boundary-apart': [
     'limiting',

@@ -11,7 +11,7 @@ import type { Wording } from './wording.js'
 
 /** The verdict on the series of one bill, as one web page for a phone. */
 
-const REPEATED = ['billed', 'register', 'serial', 'session', 'zone'] as const
+const REPEATED = ['billed', 'register', 'serial', 'outlet', 'user', 'session', 'zone'] as const
 
 /** The options as the user wrote them, so that the reader can repeat the check. */
 type Asked = Readonly<Partial<Record<(typeof REPEATED)[number], string | true | undefined>>>

@@ -1,186 +1,102 @@
-import { parseTime, timeText } from '../../../base/time-text.js'
-import { type Billed, type BillVerdict, bestFitting, compareBill, total } from '../../../client/series/bill.js'
-import type { SeriesEnergy } from '../../../client/series/energy.js'
-import { HOUR_MS } from '../../../client/series/findings.js'
+import { type Billed, type BillVerdict, compareBill, total } from '../../../client/series/bill.js'
+import { billedEnergy } from '../../../client/series/billed-register.js'
+import { partyFindings } from '../../../client/series/circumstances.js'
+import { type Counted, judgeCounters } from '../../../client/series/counters.js'
+import { registersOf, type SeriesCharge, type SeriesEnergy } from '../../../client/series/energy.js'
+import { SERIES_TIME_MS_MAX } from '../../../client/series/file.js'
+import { SERIES_FINDINGS, type SeriesFinding } from '../../../client/series/findings.js'
+import type { BillLine } from '../../../client/series/sources.js'
 import { exactText } from '../../../client/series/values.js'
-import type { ChargeDetail } from '../../../metrology/formats/containers/charge-detail.js'
-import { decimalOf, parseDecimal } from '../../../metrology/formats/frozen/decimal.js'
 import { isProblem, type Problem } from '../../../metrology/formats/frozen/problem.js'
 import { sessionOf } from '../../../metrology/formats/user.js'
-import type { Checked } from '../records.js'
+import type { Checked } from '../signatures.js'
 import { undecidedText } from './sentence.js'
-import { billableEnergies, type GoodRecord } from './transactions.js'
 import { ENGLISH } from './wording.js'
 
-/** Compares a billed amount, or a charge detail record of OCPI, with the signed records in a file. */
+/** Compares a billed amount with the signed records in a file, by the rules of a series. */
 
 /** How a billed amount relates to the transactions in a file of signed records. */
 export interface RecordsBill extends BillVerdict {
   /** `null`: the records do not decide it. */
   readonly signedKWh: string | null
-  /** Why they do not, as a sentence. */
+  /** Why they do not, or what would decide the bill, as a sentence. */
   readonly problem: string | null
+  /** OBIS codes of the compared registers. */
+  readonly registers: readonly string[]
+  readonly charges: readonly SeriesCharge[]
 }
 
-/** A time that a charge detail record states, and the signed one. Times are in ISO 8601, and durations in hours. */
-export interface StatedTime {
-  readonly member: 'start_date_time' | 'end_date_time' | 'total_time'
-  readonly stated: string
-  /** `null`: the records sign no such time, or not its zone, or the clock of the meter was not set. */
-  readonly signed: string | null
-  readonly verdict: BillVerdict['verdict']
+/** What one key has signed for a line of a bill. */
+export interface KeyEnergy {
+  readonly key: string
+  readonly energy: SeriesEnergy
+  readonly findings: readonly SeriesFinding[]
 }
 
-/** How a charge detail record of OCPI relates to its own signed values. */
-export interface ChargeDetailVerdict {
-  readonly id: string | null
-  /** `differs` if the energy or a time does, and otherwise the verdict on the energy. */
-  readonly verdict: BillVerdict['verdict']
-  readonly energy: RecordsBill
-  readonly times: readonly StatedTime[]
-  /** Whether the signatures show that the compared values are the begin and the end of the same transactions. */
-  readonly wholeTransactions: boolean
-}
+const ALWAYS = { fromMs: 0, toMs: SERIES_TIME_MS_MAX }
 
-/**
- * Difference between a time in a charge detail record and the signed one. The station and its meter have a clock each.
- * @limit ms: The charge detail record differs.
- */
-export const CHARGE_TIME_APART_MS_MAX = 300_000
-
-/** Compares an amount with the sum of the transactions of all meters in a file. */
-export function compareRecords(billed: Billed, checked: readonly Checked[]): RecordsBill {
-  const meters = metersOf(checked)
-  if (isProblem(meters)) return billOf(billed, meters)
-  const energies: SeriesEnergy[] = []
-  for (const records of meters) {
-    const found = billableEnergies(
-      records.map((it) => ({ ...it, session: sessionOf(it.format, it.signed) })),
-      false,
-    )
-    if (isProblem(found)) return billOf(billed, found)
-    energies.push(chosen(billed, found))
+/** Returns the energy of each key that has charges of the line. @param scope `detail` for a charge detail record */
+export function energiesIn(
+  checked: readonly Checked[],
+  line: BillLine,
+  billed: Billed | undefined,
+  scope: 'file' | 'detail' = 'file',
+): readonly KeyEnergy[] | Problem {
+  const byKey = countedByKey(checked, scope)
+  if (isProblem(byKey)) return byKey
+  const found: KeyEnergy[] = []
+  for (const [key, counted] of byKey) {
+    const { streams, findings: all } = judgeCounters(counted, ALWAYS)
+    // A file is about its own charges. Only a signed counter shows that one between them is missing.
+    const isCounted = counted.every(({ signed }) => signed.counter !== undefined)
+    const ofCounters = all.filter(({ code }) => !code.endsWith('-unproven') && (isCounted || code !== 'counter-gap'))
+    const question = { ...line, asked: ALWAYS, inPlace: ALWAYS, scope }
+    const registers = registersOf(streams, question).filter(({ basis }) => basis === 'transactions')
+    if (registers.length === 0) return { problem: 'The records have no transaction with its begin and its end.' }
+    const before = [...(line.session === undefined ? ofCounters : ofCounters.filter(isConflict))]
+    before.push(...partyFindings([], streams, registers, line.serial))
+    const { energy, findings } = billedEnergy(registers, before, line, billed)
+    if (energy === null) return { problem: 'No register is the billed one, or the total of imported energy.' }
+    found.push({ key, energy, findings })
   }
-  return billOf(billed, energies)
+  const fitting = found.filter(({ findings }) => !findings.some(excludesKey))
+  if (line.session !== undefined && fitting.length > 1) return { problem: SERIES_FINDINGS['session-unclear'] }
+  return fitting.length > 0 ? fitting : found.slice(0, 1)
 }
 
-/** Compares each charge detail record in a file with the records that it contains. */
-export function compareChargeDetails(checked: readonly Checked[], text: string): readonly ChargeDetailVerdict[] {
-  const details = new Set(checked.flatMap(({ chargeDetail }) => chargeDetail ?? []))
-  // Records are also found in a message that is not JSON, but what it states is not.
-  if (details.size === 0 && text.includes('"total_energy"') && text.includes('"signed_data"')) return [UNREAD]
-  return [...details].map((detail) =>
-    compareChargeDetail(
-      detail,
-      checked.filter(({ chargeDetail }) => chargeDetail === detail),
-    ),
-  )
-}
+const isConflict = ({ code }: SeriesFinding): boolean => code === 'counter-conflict'
+const excludesKey = ({ code, count }: SeriesFinding): boolean =>
+  code === 'other-meter' || code === 'other-charges' || (code === 'session-unclear' && count === 0)
 
-function compareChargeDetail(detail: ChargeDetail, checked: readonly Checked[]): ChargeDetailVerdict {
-  const meters = metersOf(checked)
-  const records = isProblem(meters) ? meters : meters.length === 1 ? meters.flat() : SEVERAL_KEYS
-  const whole = isProblem(records) ? records : billableEnergies(records, false)
-  const found = isProblem(records) || !isProblem(whole) ? whole : billableEnergies(records, true)
-  const billed = parseDecimal(detail.energy)
-  const signed = isProblem(found) ? undefined : chosen(billed ?? decimalOf(0), found)
-  const energy =
-    billed === undefined
-      ? ({ ...NO_NUMBER, billedKWh: detail.energy } as const)
-      : billOf(billed, isProblem(found) ? found : [chosen(billed, found)])
-  const times = compareTimes(detail, isProblem(records) ? [] : records, signed)
-  const verdict = times.some((it) => it.verdict === 'differs') ? 'differs' : energy.verdict
-  return { id: detail.id ?? null, verdict, energy, times, wholeTransactions: !isProblem(whole) }
-}
-
-const SEVERAL_KEYS = { problem: 'The signed values have different keys.' }
-const NO_NUMBER = {
-  verdict: 'undecided',
-  differenceKWh: null,
-  leastKWh: null,
-  mostKWh: null,
-  signedKWh: null,
-  problem: 'The member total_energy is not a number.',
-} as const
-
-const UNREAD: ChargeDetailVerdict = {
-  id: null,
-  verdict: 'undecided',
-  energy: { ...NO_NUMBER, billedKWh: '', problem: 'It is not valid JSON, or has no signed values.' },
-  times: [],
-  wholeTransactions: false,
-}
-
-/** Returns the records of each key. */
-function metersOf(checked: readonly Checked[]): readonly (readonly GoodRecord[])[] | Problem {
-  const meters = new Map<string, GoodRecord[]>()
-  for (const { verdict, record } of checked) {
+function countedByKey(checked: readonly Checked[], scope: string): ReadonlyMap<string, readonly Counted[]> | Problem {
+  const byKey = new Map<string, Counted[]>()
+  const byTime = checked.toSorted((a, b) => (a.verdict.quality.timeMs ?? 0) - (b.verdict.quality.timeMs ?? 0))
+  for (const [index, { record }] of byTime.entries()) {
     if (record?.signer === undefined) return { problem: 'A record has no good signature.' }
-    meters.set(record.signer, [...(meters.get(record.signer) ?? []), { format: verdict.format, signed: record.signed }])
+    const { bare, signed, signer } = record
+    // A charge detail record states that its records are one session. The empty name connects none of them.
+    const session = sessionOf(bare.format, signed) ?? (scope === 'detail' ? '' : undefined)
+    // Records without a counter do not follow each other.
+    const counter = signed.counter ?? 2 * index
+    const counted = byKey.get(signer) ?? []
+    counted.push({ key: 1, timeMs: signed.timeMs ?? 0, closedMs: 0, record: bare, counter, signed, session })
+    byKey.set(signer, counted)
   }
-  return meters.size > 0 ? [...meters.values()] : { problem: 'The file has no records.' }
+  return byKey.size > 0 ? byKey : { problem: 'It has no signed records.' }
 }
 
-const chosen = (billed: Billed, energies: readonly SeriesEnergy[]): SeriesEnergy =>
-  bestFitting(billed, energies) as SeriesEnergy
-
-function billOf(billed: Billed, energies: readonly SeriesEnergy[] | Problem): RecordsBill {
-  if (isProblem(energies)) return { ...compareBill(billed, [null]), signedKWh: null, problem: energies.problem }
+export function billOf(billed: Billed, found: readonly KeyEnergy[] | Problem): RecordsBill {
+  if (isProblem(found)) return { ...compareBill(billed, [null]), signedKWh: null, ...found, registers: [], charges: [] }
+  const energies = found.map(({ energy }) => energy)
   const bill = compareBill(billed, energies)
-  const signedKWh = exactText(total(energies, ({ kWh }) => kWh) ?? decimalOf(0))
-  return { ...bill, signedKWh, problem: bill.verdict === 'undecided' ? undecidedText(bill, ENGLISH) : null }
-}
-
-function compareTimes(
-  { start, end, hours, hasIdleTime }: ChargeDetail,
-  records: readonly GoodRecord[],
-  energy: SeriesEnergy | undefined,
-): readonly StatedTime[] {
-  const readings = records.flatMap(({ signed }) => signed.readings)
-  const isSet = readings.every(
-    ({ clock, localMs }) => localMs === undefined && (clock === 'synchronized' || clock === 'informative'),
-  )
-  const [firstMs, lastMs] = isSet ? [energy?.first?.timeMs, energy?.last?.timeMs] : []
-  const duration = parseDecimal(hours ?? '')
-  const compared = comparing(hasIdleTime)
-  return [
-    ...compared('start_date_time', start, ocpiTime(start), firstMs),
-    ...compared('end_date_time', end, ocpiTime(end), lastMs),
-    ...compared(
-      'total_time',
-      hours,
-      duration && Number(hours) * HOUR_MS,
-      firstMs === undefined || lastMs === undefined ? undefined : lastMs - firstMs,
-      HOUR_MS / 2 / 10 ** Math.max(1, duration?.places ?? 0),
-    ),
-  ]
-}
-
-/** @param hasIdleTime the record states a reservation or parking, which OCPI counts as part of the session and no meter signs */
-const comparing =
-  (hasIdleTime: boolean) =>
-  (
-    member: StatedTime['member'],
-    stated: string | undefined,
-    statedMs: number | undefined,
-    signedMs: number | undefined,
-    roundingMs = 0,
-  ): readonly StatedTime[] => {
-    if (stated === undefined) return []
-    if (signedMs === undefined) return [{ member, stated, signed: null, verdict: 'undecided' }]
-    const signed = member === 'total_time' ? `${Number((signedMs / HOUR_MS).toFixed(4))}` : timeText(signedMs)
-    if (statedMs === undefined) return [{ member, stated, signed, verdict: 'undecided' }]
-    if (Math.abs(statedMs - signedMs) <= CHARGE_TIME_APART_MS_MAX + roundingMs)
-      return [{ member, stated, signed, verdict: 'matches' }]
-    const isLonger = member === 'start_date_time' ? statedMs < signedMs : statedMs > signedMs
-    return [{ member, stated, signed, verdict: isLonger && hasIdleTime ? 'undecided' : 'differs' }]
+  const signed = total(energies, 'kWh')
+  const [cause] = energies.flatMap(({ undecided }) => undecided ?? [])
+  const doubt = bill.verdict === 'undecided' ? undecidedText(bill, energies, ENGLISH) : null
+  return {
+    ...bill,
+    signedKWh: signed === undefined ? null : exactText(signed),
+    problem: cause === undefined ? doubt : SERIES_FINDINGS[cause],
+    registers: [...new Set(energies.map(({ register }) => register))],
+    charges: energies.flatMap(({ charges }) => charges),
   }
-
-/** In OCPI, a time without a zone is in UTC. */
-function ocpiTime(text = ''): number | undefined {
-  const short = text
-    .replace(' ', 'T')
-    .replace(/\.\d+/, '')
-    .replace(/([+-]\d\d)(\d\d)$/, '$1:$2')
-  return parseTime(short) ?? parseTime(`${short}Z`)
 }

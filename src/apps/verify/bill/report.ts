@@ -1,6 +1,7 @@
-import type { SeriesEnergy } from '../../../client/series/energy.js'
+import { usersOf } from '../../../client/series/circumstances.js'
+import type { SeriesCharge, SeriesEnergy } from '../../../client/series/energy.js'
 import type { Period, SeriesFinding, SeriesFindingCode } from '../../../client/series/findings.js'
-import type { SeriesSum } from '../../../client/series/sum.js'
+import { mixesDirections, type SeriesSum } from '../../../client/series/sum.js'
 import type { SeriesVerdict } from '../../../client/series/verdict.js'
 import { findingText, weightOf } from './finding-text.js'
 import { billText, type Outcome, rangeText, sentenceOf } from './sentence.js'
@@ -35,13 +36,15 @@ export function seriesReport(verdict: SeriesVerdict, wording: Wording): SeriesRe
   const { energy, bill, findings, instrument, serial, ofSession } = verdict
   const codes = new Set(findings.map(({ code }) => code))
   const isPart = codes.has('installed') || codes.has('exchanged')
-  const outcome = { ...verdict, kWh: energy?.kWh ?? null, basis: energy?.basis ?? 'register', codes, isPart }
+  const energies = energy === null ? [] : [energy]
+  const outcome = { ...verdict, energies, kWh: energy?.kWh ?? null, basis: energy?.basis ?? 'register', codes, isPart }
   const session = ofSession && energy?.first && energy.last && { fromMs: energy.first.timeMs, toMs: energy.last.timeMs }
   return {
     ...overall(outcome, wording),
     note: noteOf(outcome, wording),
     summary: [
       [wording.text(session ? 'session' : 'period'), periodText(session || verdict, wording)],
+      ...partyRows(energy?.charges ?? [], wording),
       [wording.text('signedEnergy'), energyText(verdict, wording)],
       ...rangeRows(verdict, wording),
       ...billRows(outcome, wording),
@@ -68,9 +71,13 @@ export function seriesReport(verdict: SeriesVerdict, wording: Wording): SeriesRe
 export function sumReport(sum: SeriesSum, wording: Wording): BillReport {
   const { series, kWh, bill, missing } = sum
   const codes = new Set(series.flatMap(({ findings }) => findings.map(({ code }) => code)))
+  const energies = series.flatMap(({ energy }) => energy ?? [])
+  const count = usersOf(energies).length
+  if (count > 1) codes.add('several-users')
   const hasSessions = series.every(({ energy }) => energy?.basis === 'transactions')
   const outcome = {
     ...sum,
+    energies,
     ofSession: false,
     basis: hasSessions ? 'transactions' : 'register',
     codes,
@@ -79,14 +86,46 @@ export function sumReport(sum: SeriesSum, wording: Wording): BillReport {
   const signed = kWh && wording.text('inSeries', { energy: wording.kWh(kWh), count: series.length })
   const summary: Row[] = [
     [wording.text('period'), periodText(sum, wording)],
+    ...partyRows(
+      energies.flatMap(({ charges }) => charges),
+      wording,
+    ),
     [wording.text('signedEnergy'), signed ?? wording.text('notDecided')],
   ]
   if (bill?.leastKWh) summary.push([wording.text('trueEnergy'), rangeText(bill, wording)])
-  const note = missing.length === 0 ? undefined : wording.text('addFile', { meters: missing.join(', ') })
+  const notes = [
+    missing.length > 0 && wording.text('addFile', { meters: missing.join(', ') }),
+    mixesDirections(series) && wording.text('mixedDirections'),
+    count > 1 && findingText({ code: 'several-users', timeMs: null, count }, wording),
+  ]
+  const note = notes.filter(Boolean).join(' ') || undefined
   return { ...overall(outcome, wording), note, summary: [...summary, ...billRows(outcome, wording)] }
 }
 
-const overall = (outcome: Outcome, wording: Wording): Pick<BillReport, 'tone' | 'sentence' | 'advice'> => ({
+/**
+ * Cards, and outlets, that the verdict on a bill lists.
+ * @limit names: The others are only counted. `--json` has all.
+ */
+const PARTIES_LISTED_MAX = 8
+
+/** Names the cards and the outlets that the meter signed. */
+export function partyRows(charges: readonly SeriesCharge[], wording: Wording): readonly Row[] {
+  return (['user', 'outlet'] as const).flatMap((name): readonly Row[] => {
+    const all = [...new Set(charges.flatMap((it) => it[name] ?? []))]
+    const count = all.length - PARTIES_LISTED_MAX
+    const listed =
+      all.slice(0, PARTIES_LISTED_MAX).join(', ') + (count > 0 ? ` ${wording.text('andMore', { count })}` : '')
+    return all.length === 0 ? [] : [[wording.text(name === 'user' ? 'card' : name), listed]]
+  })
+}
+
+/** OCMF reserves registers for the energy that a station takes from the mains, and for that which reaches the vehicle. */
+export function registerText(register: string, wording: Wording): string {
+  if (/:17[68]\.8\./.test(register)) return wording.text('withLoss', { register })
+  return /:17[79]\.8\./.test(register) ? wording.text('withoutLoss', { register }) : register
+}
+
+export const overall = (outcome: Outcome, wording: Wording): Pick<BillReport, 'tone' | 'sentence' | 'advice'> => ({
   tone: toneOf(outcome),
   sentence: sentenceOf(outcome, wording),
   advice: adviceOf(outcome).map((key) => wording.text(key)),
@@ -95,7 +134,7 @@ const overall = (outcome: Outcome, wording: Wording): Pick<BillReport, 'tone' | 
 const periodText = ({ fromMs, toMs }: Period, wording: Wording): string =>
   wording.text('fromUntil', { from: wording.moment(fromMs), to: wording.moment(toMs), zone: wording.zone.name })
 
-const billRows = ({ bill, kWh }: Outcome, wording: Wording): readonly Row[] =>
+export const billRows = ({ bill, kWh }: Outcome, wording: Wording): readonly Row[] =>
   bill === null ? [] : [[wording.text('bill'), billText(bill, kWh, wording)]]
 
 /**
@@ -104,7 +143,7 @@ const billRows = ({ bill, kWh }: Outcome, wording: Wording): readonly Row[] =>
  */
 export const SERIES_FINDINGS_LISTED_MAX = 10
 
-function findingRows(findings: readonly SeriesFinding[], wording: Wording): SeriesReport['findings'] {
+export function findingRows(findings: readonly SeriesFinding[], wording: Wording): SeriesReport['findings'] {
   const counts = new Map<SeriesFindingCode, number>()
   const rows = findings.flatMap((it) => {
     const count = (counts.get(it.code) ?? 0) + 1
@@ -177,7 +216,7 @@ function rangeRows({ energy, findings, complete, ofSession }: SeriesVerdict, wor
 
 function readingRows(energy: SeriesEnergy, ofSession: boolean, wording: Wording): readonly Row[] {
   const { register, basis, first, last, steps } = energy
-  const rows: Row[] = register === '' ? [] : [[wording.text('register'), register]]
+  const rows: Row[] = register === '' ? [] : [[wording.text('register'), registerText(register, wording)]]
   if (first === null || last === null) return rows
   const rule = wording.text(basis === 'register' ? 'increase' : 'endsInPeriod', { count: steps.length })
   if (!ofSession) rows.push([wording.text('whatCounts'), rule])

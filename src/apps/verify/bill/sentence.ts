@@ -1,4 +1,5 @@
 import type { BillVerdict } from '../../../client/series/bill.js'
+import type { SeriesEnergy } from '../../../client/series/energy.js'
 import type { SeriesFindingCode } from '../../../client/series/findings.js'
 import type { SeriesVerdict } from '../../../client/series/verdict.js'
 import type { Wording } from './wording.js'
@@ -8,6 +9,7 @@ import type { Wording } from './wording.js'
 /** What a verdict on one series and that on several have in common. */
 export interface Outcome extends Pick<SeriesVerdict, 'valid' | 'complete' | 'ofSession' | 'bill'> {
   readonly kWh: string | null
+  readonly energies: readonly SeriesEnergy[]
   readonly basis: 'register' | 'transactions'
   readonly codes: ReadonlySet<SeriesFindingCode>
   /** The energy is only that of the part of the period in which the meter was in place. */
@@ -24,7 +26,8 @@ export function sentenceOf(outcome: Outcome, wording: Wording): string {
     shown: wording.text(outcome.basis === 'transactions' && !ofSession ? 'transactions' : 'readings'),
     energy: outcome.isPart ? wording.text('ofPart', { energy: wording.kWh(kWh) }) : wording.kWh(kWh),
   }
-  if (bill?.verdict === 'undecided') return `${wording.text('undecided', values)} ${undecidedText(bill, wording)}`
+  if (bill?.verdict === 'undecided')
+    return `${wording.text('undecided', values)} ${undecidedText(bill, outcome.energies, wording)}`
   const differs = bill?.verdict === 'differs'
   if (ofSession)
     return wording.text(bill === null ? 'sessionHas' : differs ? 'sessionDiffers' : 'sessionMatches', values)
@@ -49,15 +52,17 @@ export function rangeText({ leastKWh, mostKWh }: Pick<BillVerdict, 'leastKWh' | 
 }
 
 /** Says why a bill that is not the signed energy may still be right. */
-export function undecidedText(bill: BillVerdict, wording: Wording): string {
+export function undecidedText(bill: BillVerdict, energies: readonly SeriesEnergy[], wording: Wording): string {
   const { billedKWh, leastKWh, mostKWh } = bill
-  if (leastKWh === null || (leastKWh === '0' && mostKWh === null)) return wording.text('noLimits')
   // Only an amount that may have separated thousands is undecided far below the range.
   if (Number(billedKWh) * 100 < Number(leastKWh)) return wording.text('thousands')
+  const isBroken = energies.some(({ charges }) => charges.some(({ whole }) => !whole))
+  const lack = isBroken ? ` ${wording.text('askNeighbours')}` : ''
+  if (leastKWh === null || (leastKWh === '0' && mostKWh === null)) return wording.text('noLimits') + lack
   const range = rangeText(bill, wording)
-  return wording.text('trueEnergyIs', {
-    range: leastKWh === mostKWh ? wording.text('exactly', { energy: range }) : range,
-  })
+  const exact = leastKWh === mostKWh ? wording.text('exactly', { energy: range }) : range
+  const isOutside = Number(billedKWh) < Number(leastKWh) || (mostKWh !== null && Number(billedKWh) > Number(mostKWh))
+  return wording.text('trueEnergyIs', { range: exact }) + (isOutside ? ` ${wording.text('onlyRounding')}` : lack)
 }
 
 /** Says how a billed amount relates to the signed energy. */

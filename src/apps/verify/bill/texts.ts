@@ -144,9 +144,37 @@ export const TEXTS = {
     'As leituras em torno do período não limitam a energia real.',
   ],
   thousands: [
-    'The amount fits only if its point separates thousands. Write it without one.',
-    'Die Menge passt nur, wenn ihr Punkt Tausender trennt. Schreiben Sie sie ohne Punkt.',
-    'A quantidade só confere se o ponto separar milhares. Escreva-a sem ponto.',
+    'The amount fits only if its point or comma separates thousands. Write it without one.',
+    'Die Menge passt nur, wenn ihr Punkt oder Komma Tausender trennt. Schreiben Sie sie ohne dieses Zeichen.',
+    'A quantidade só confere se o ponto ou a vírgula separar milhares. Escreva-a sem esse sinal.',
+  ],
+  onlyRounding: [
+    'Only rounding can explain the amount. Check each charge with all its digits.',
+    'Nur eine Rundung kann die Menge erklären. Prüfen Sie jeden Ladevorgang mit allen Stellen.',
+    'Só um arredondamento explica a quantidade. Verifique cada recarga com todas as casas decimais.',
+  ],
+  askNeighbours: [
+    'The records do not show where a charge began or ended. Those before and after it would show it.',
+    'Die Datensätze zeigen nicht, wo ein Ladevorgang begann oder endete. Die davor und danach würden es zeigen.',
+    'Os registros não mostram onde uma recarga começou ou terminou. Os anteriores e os posteriores mostrariam.',
+  ],
+  mixedDirections: [
+    'Some files count consumption and others feed-in, so they do not add up. Check each one by itself.',
+    'Einige Dateien zählen den Bezug und andere die Einspeisung. Sie lassen sich nicht addieren: Prüfen Sie jede einzeln.',
+    'Alguns arquivos contam o consumo e outros a injeção, então não podem ser somados. Verifique cada um separadamente.',
+  ],
+  card: ['Card', 'Karte', 'Cartão'],
+  outlet: ['Outlet', 'Ladepunkt', 'Ponto de recarga'],
+  andMore: ['and {count} more', 'und {count} weitere', 'e mais {count}'],
+  withLoss: [
+    '{register}, which includes the loss in the cable',
+    '{register}, einschließlich des Verlusts im Kabel',
+    '{register}, que inclui a perda no cabo',
+  ],
+  withoutLoss: [
+    '{register}, without the loss in the cable',
+    '{register}, ohne den Verlust im Kabel',
+    '{register}, sem a perda no cabo',
   ],
   addFile: ['Add the file of {meters}.', 'Fügen Sie die Datei von {meters} hinzu.', 'Adicione o arquivo de {meters}.'],
   offBoundary: [
@@ -155,9 +183,9 @@ export const TEXTS = {
     'O medidor não tem leitura exatamente no início ou no fim do período.',
   ],
   onBoundary: [
-    'A transaction lies on a boundary of the period, or the register also rises outside transactions.',
-    'Ein Ladevorgang liegt auf einer Grenze des Zeitraums, oder das Register steigt auch außerhalb von Ladevorgängen.',
-    'Uma recarga coincide com um limite do período, ou o registrador também avança fora das recargas.',
+    'A transaction lies on a boundary of the period or has no end, or the register also rises outside transactions.',
+    'Ein Ladevorgang liegt auf einer Grenze des Zeitraums oder hat kein Ende, oder das Register steigt auch außerhalb von Ladevorgängen.',
+    'Uma recarga coincide com um limite do período ou não tem fim, ou o registrador também avança fora das recargas.',
   ],
   mayBeMissing: [
     'Transactions may be missing from the file.',

@@ -1,7 +1,7 @@
 import type { Command, OptionValues } from '@commander-js/extra-typings'
 import { fieldRecords } from '../../../apps/meters/field-records.js'
 import { readInstrumentSigner } from '../../../apps/readers/instrument-key.js'
-import { formatOf, isContainer } from '../../../apps/verify/records.js'
+import { formatOf, isContainer } from '../../../apps/verify/signatures.js'
 import { type Defined, defined } from '../../../base/defined.js'
 import { EtalonError } from '../../../base/errors.js'
 import { KEY_CURVES, type KeyCurve } from '../../../metrology/formats/frozen/public-key.js'

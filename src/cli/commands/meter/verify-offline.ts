@@ -1,6 +1,7 @@
 import { readInstrumentPublicKey } from '../../../apps/readers/instrument-key.js'
 import { HASHES, isSignedBy } from '../../../apps/verify/detached-signature.js'
-import { type GivenKey, type OfflineVerdict, verifyContainer, verifyOffline } from '../../../apps/verify/records.js'
+import { verifyContainer, verifyOffline } from '../../../apps/verify/records.js'
+import type { GivenKey, OfflineVerdict } from '../../../apps/verify/signatures.js'
 import { fromBase64, fromHex } from '../../../base/bytes.js'
 import { timeText } from '../../../base/time-text.js'
 import { KEY_CURVES, type KeyCurve } from '../../../metrology/formats/frozen/public-key.js'

@@ -34,7 +34,11 @@ export const verify = declared.action(async (path, further, options) => {
   }
 })
 
-const ALL_KINDS = { ...KINDS, ledger: { name: 'the data folder of a replica', options: ['genesis'] } } as const
+const ALL_KINDS = {
+  ...KINDS,
+  records: { ...KINDS.records, options: [...KINDS.records.options, 'strict'] },
+  ledger: { name: 'the data folder of a replica', options: ['genesis'] },
+} as const
 
 /** Options that only the command has, and the option of the library that has the same kinds of files. */
 const APPLIES_LIKE: Readonly<Record<string, string>> = {

@@ -24,9 +24,12 @@ export const declared = checking('verify')
     '--zone <zone>',
     'time zone of dates, of the times shown, and of a meter that signs none, such as Europe/Berlin; dates need it (default: that of this machine, only for the times shown)',
   )
-  .option('--register <obis>', 'billed register of a series, such as 1.8.1 (default: the only one, or 1.8.0)')
-  .option('--serial <number>', 'serial number of the meter on the bill, to compare with a series')
-  .option('--session [time]', 'the bill is for one charging session of a series: the only one, or that of this time')
+  .option('--register <obis>', 'billed register, such as 1.8.1 (default: the only one, or 1.8.0)')
+  .option('--serial <number>', 'serial number of the meter on the bill; only its charges count')
+  .option('--outlet <id>', 'outlet on the bill, such as DE*ABC*E100*1; only its charges count')
+  .option('--user <id>', 'card or contract on the bill; only its charges count')
+  .option('--session [time]', 'the bill is for one charging session: the only one, or that of this time')
+  .option('--strict', 'fail unless every charge detail record matches (default: only if one differs)')
   .option('--public-key <file>', 'public key of the meter, for signed records (default: the key that the file states)')
   .option('--curve <name>', 'curve of a public key that is only a point')
   .option(

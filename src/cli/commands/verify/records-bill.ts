@@ -1,5 +1,7 @@
-import type { ChargeDetailVerdict, RecordsBill, StatedTime } from '../../../apps/verify/bill/records-bill.js'
-import { billText } from '../../../apps/verify/bill/sentence.js'
+import type { ChargeDetailVerdict, StatedTime } from '../../../apps/verify/bill/charge-details.js'
+import type { RecordsBill } from '../../../apps/verify/bill/records-bill.js'
+import { partyRows, registerText } from '../../../apps/verify/bill/report.js'
+import { billText, rangeText } from '../../../apps/verify/bill/sentence.js'
 import { ENGLISH } from '../../../apps/verify/bill/wording.js'
 import { card } from '../../table.js'
 
@@ -20,7 +22,7 @@ export function chargeDetailCard({ id, energy, times, wholeTransactions }: Charg
     energy.verdict !== 'differs' && other.length > 0
       ? `${name} DIFFERS from its signed values in ${other.join(', ')}`
       : titleOf(name, energy)
-  const isAssumed = !wholeTransactions && energy.signedKWh !== null
+  const isAssumed = !wholeTransactions && energy.leastKWh !== null
   return card(title, [
     ...energyRows(energy),
     ...times.map((it): Row => [it.member, timeRow(it)]),
@@ -30,7 +32,10 @@ export function chargeDetailCard({ id, energy, times, wholeTransactions }: Charg
   ])
 }
 
-function titleOf(name: string, { verdict, billedKWh, signedKWh }: RecordsBill): string {
+function titleOf(name: string, bill: RecordsBill): string {
+  const { verdict, billedKWh, signedKWh } = bill
+  if (signedKWh === null && verdict === 'differs')
+    return `${name} DIFFERS: it states ${billedKWh} kWh, but the signed values allow only ${rangeText(bill, ENGLISH)}`
   if (signedKWh === null) return `${name} is NOT DECIDED: its energy cannot be compared with the signed values`
   if (verdict === 'undecided')
     return `${name} is NOT DECIDED: it states ${billedKWh} kWh, and the file has ${signedKWh} kWh`
@@ -41,6 +46,8 @@ function titleOf(name: string, { verdict, billedKWh, signedKWh }: RecordsBill): 
 const energyRows = (bill: RecordsBill): readonly Row[] => [
   ...(bill.billedKWh === '' ? [] : [['billed', billText(bill, bill.signedKWh, ENGLISH)] as const]),
   ...(bill.problem === null ? [] : [['cause', bill.problem] as const]),
+  ...partyRows(bill.charges, ENGLISH).map(([label, text]): Row => [label.toLowerCase(), text]),
+  ...bill.registers.filter(Boolean).map((it): Row => ['register', registerText(it, ENGLISH)]),
 ]
 
 function timeRow({ member, stated, signed, verdict }: StatedTime): string {

@@ -1,7 +1,8 @@
 import { readInstrumentPublicKey } from '../../../apps/readers/instrument-key.js'
 import { verifyRecords } from '../../../apps/verify/record-file.js'
-import type { GivenKey } from '../../../apps/verify/records.js'
+import type { GivenKey } from '../../../apps/verify/signatures.js'
 import { KEY_CURVES } from '../../../metrology/formats/frozen/public-key.js'
+import { readQuestion } from '../../bill-period.js'
 import { failUnless, printResult, usage } from '../../output.js'
 import { textOf } from '../meter/verify-offline.js'
 import type { Evidence } from './evidence-file.js'
@@ -13,7 +14,7 @@ export function printRecords(
   { bytes, wrappers }: Extract<Evidence, { kind: 'records' }>,
   options: VerifyOptions,
 ): void {
-  const verdict = verifyRecords(bytes, givenKey(options), options.billed)
+  const verdict = verifyRecords(bytes, givenKey(options), { ...options, session: readQuestion(options).session })
   const { valid, records, bill, chargeDetails = [] } = verdict
   const bills = [...(bill === undefined ? [] : [billCard(bill)]), ...chargeDetails.map(chargeDetailCard)]
   const text = records.map((record) => textOf(record, options.publicKey)).join('\n')
@@ -23,7 +24,8 @@ export function printRecords(
     [...bills, text || 'the container has no records'].join('\n'),
   )
   const isAsBilled = bill === undefined || bill.verdict === 'matches'
-  failUnless(valid && isAsBilled && chargeDetails.every((it) => it.verdict !== 'differs'))
+  const failing = options.strict === true ? ['differs', 'undecided'] : ['differs']
+  failUnless(valid && isAsBilled && !chargeDetails.some((it) => failing.includes(it.verdict)))
 }
 
 function givenKey({ publicKey, curve: name }: VerifyOptions): GivenKey | undefined {

@@ -12,7 +12,7 @@ import { openEvidence } from './evidence-file.js'
 import type { VerifyOptions } from './options.js'
 import { reportText, seriesJson, seriesText } from './series.js'
 
-const OPTIONS = ['billed', 'register', 'from', 'to', 'zone', 'page', 'language', 'genesis', 'up', 'json']
+const OPTIONS = ['billed', 'register', 'user', 'from', 'to', 'zone', 'page', 'language', 'genesis', 'up', 'json']
 
 /** Verifies the series of one bill, adds them up, and prints the verdict on the sum before those on each. */
 export async function printSum(paths: readonly string[], flags: VerifyOptions): Promise<void> {
@@ -34,6 +34,7 @@ export async function printSum(paths: readonly string[], flags: VerifyOptions): 
     ...readQuestion(flags),
     billed: flags.billed,
     register: flags.register,
+    user: flags.user,
   })
   if (flags.page !== undefined) {
     writeNewFile(flags.page, seriesPage(sum, wordingOf(flags, flags.language), light, flags))

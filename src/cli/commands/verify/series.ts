@@ -15,12 +15,20 @@ import type { VerifyOptions } from './options.js'
 
 /** Verifies a series, compares it with the bill, and prints the verdict. */
 export async function printSeries(text: string, flags: VerifyOptions, check: Check = plainCheck(flags)): Promise<void> {
-  const { billed, register, serial, page, json } = flags
+  const { billed, register, serial, outlet, user, page, json } = flags
   const question = readQuestion(flags)
   refuseExisting(page)
   const proof = flags.proof === undefined ? undefined : readTextFile(flags.proof)
   const { light } = check
-  const verdict = await readSeries(light, nativeSuite, text, { ...question, billed, register, serial, proof })
+  const verdict = await readSeries(light, nativeSuite, text, {
+    ...question,
+    billed,
+    register,
+    serial,
+    outlet,
+    user,
+    proof,
+  })
   const more = check.finish()
   if (page !== undefined) {
     writeNewFile(page, seriesPage(verdict, wordingOf(flags, flags.language), light, flags))

@@ -1,46 +1,65 @@
-/** What a charge detail record states beside its signed values (OCPI 2.2.1, "CDR Object"). None of it is signed. */
+/**
+ * What a charge detail record states beside its signed values (OCPI 2.2.1, "CDR Object"; OICP 2.3,
+ * "eRoamingChargeDetailRecord"). None of it is signed.
+ */
 
 /** The members as they are written. All records of one charge detail record have the same object. */
 export interface ChargeDetail {
   readonly id: string | undefined
-  /** `total_energy`, kWh. */
+  /** The names that its protocol has for the next four members. */
+  readonly names: typeof OCPI | typeof OICP
+  /** In kWh. */
   readonly energy: string
-  /** `start_date_time` and `end_date_time`. */
   readonly start: string | undefined
   readonly end: string | undefined
-  /** `total_time`, hours. */
   readonly hours: string | undefined
   /** Whether it states a time of reservation or parking. */
   readonly hasIdleTime: boolean
+  /** The ids of the card and of its contract. */
+  readonly users: readonly string[]
+  /** The id of the EVSE. */
+  readonly outlet: string | undefined
 }
+
+const OCPI = { energy: 'total_energy', start: 'start_date_time', end: 'end_date_time', hours: 'total_time' } as const
+const OICP = { energy: 'ConsumedEnergy', start: 'ChargingStart', end: 'ChargingEnd', hours: 'total_time' } as const
 
 /** Puts the totals in a text of JSON in quotes. A number would lose the zeros that tell how it was rounded. */
 export const withExactTotals = (json: string): string =>
-  json.replaceAll(/("total_(?:energy|time)"\s*:\s*)(-?\d[\d.eE+-]*)/g, '$1"$2"')
+  json.replaceAll(/("(?:total_energy|total_time|ConsumedEnergy)"\s*:\s*)(-?\d[\d.eE+-]*)/g, '$1"$2"')
 
 /** Longer than any id, number or time. */
 const MEMBER_LENGTH = 80
 
+type Members = Readonly<Record<string, unknown>>
+
+const text = (value: unknown): string | undefined =>
+  typeof value === 'string' || typeof value === 'number' ? `${value}`.slice(0, MEMBER_LENGTH) : undefined
+const objectOf = (value: unknown): Members => (typeof value === 'object' && value !== null ? (value as Members) : {})
+const listOf = (value: unknown): readonly Members[] => (Array.isArray(value) ? value.map(objectOf) : [])
+
 /** Returns nothing for an object that is no charge detail record. */
-export function chargeDetailOf(members: Readonly<Record<string, unknown>>): ChargeDetail | undefined {
-  if (members.total_energy === undefined || members.signed_data === undefined) return undefined
-  const text = (value: unknown): string | undefined =>
-    typeof value === 'string' || typeof value === 'number' ? `${value}`.slice(0, MEMBER_LENGTH) : undefined
+export function chargeDetailOf(members: Members): ChargeDetail | undefined {
+  const names = [OCPI, OICP].find(({ energy }) => members[energy] !== undefined)
+  const id = text(members.id ?? members.SessionID)
+  if (names === undefined || (members.signed_data ?? members.SignedMeteringValues ?? id) === undefined) return undefined
+  const tokens = [members.cdr_token, ...Object.values(objectOf(members.Identification))].map(objectOf)
+  const users = [members.auth_id, ...tokens.flatMap((it) => [it.uid, it.contract_id, it.UID, it.EvcoID])]
   return {
-    id: text(members.id),
-    energy: text(members.total_energy) ?? '',
-    start: text(members.start_date_time),
+    id,
+    names,
+    energy: text(members[names.energy]) ?? '',
+    start: text(members[names.start]),
     // OCPI 2.1.1 has the second name.
-    end: text(members.end_date_time ?? members.stop_date_time),
-    hours: text(members.total_time),
+    end: text(members[names.end] ?? members.stop_date_time),
+    hours: text(members[names.hours]),
     hasIdleTime: hasIdleTime(members),
+    users: users.flatMap((it) => text(it) || []),
+    outlet: text(objectOf(members.cdr_location).evse_id ?? members.EvseID),
   }
 }
 
-const listOf = (value: unknown): readonly Readonly<Record<string, unknown>>[] =>
-  Array.isArray(value) ? value.filter((it) => typeof it === 'object' && it !== null) : []
-
-function hasIdleTime(members: Readonly<Record<string, unknown>>): boolean {
+function hasIdleTime(members: Members): boolean {
   const dimensions = listOf(members.charging_periods).flatMap((period) => listOf(period.dimensions))
   if (dimensions.some(({ type }) => type === 'RESERVATION_TIME' || type === 'PARKING_TIME')) return true
   const { total_parking_time: parking, total_reservation_cost: reservation } = members

@@ -2,9 +2,10 @@ import { readCorrected } from '../corrections.js'
 import { isProblem, type Problem } from '../frozen/problem.js'
 import { meterFormatOf } from '../frozen/records/formats.js'
 import { captureRecords } from './capture.js'
+import type { ChargeDetail } from './charge-detail.js'
 import { encodedContents } from './encoded.js'
 import { wrapperOf } from './file-text.js'
-import { type ContainedRecord, type Content, type Found, unnamed } from './found.js'
+import { type ContainedRecord, type Content, type Found, isDetail, unnamed } from './found.js'
 import { jsonSpan } from './json-span.js'
 import { textRecords } from './text.js'
 import { xmlRecords } from './xml.js'
@@ -37,16 +38,27 @@ type Contents = readonly Content[] | Problem
 const TOO_MANY = { problem: `the container has more than ${CONTAINER_RECORDS_MAX} records` }
 const XML = /^<[?!A-Za-z_]/
 
-/** Returns the records of a container in their order, or `undefined` if the text is none. Never throws. */
-export function readContainer(container: string): readonly ContainedRecord[] | Problem | undefined {
+/**
+ * Returns the records of a container in their order, or `undefined` if the text is none. Never throws.
+ * @param details receives the charge detail records, with and without signed values
+ */
+export function readContainer(
+  container: string,
+  details?: Set<ChargeDetail>,
+): readonly ContainedRecord[] | Problem | undefined {
   if (container.length > CONTAINER_LENGTH_MAX) {
     return { problem: `the text has more than ${CONTAINER_LENGTH_MAX} characters` }
   }
   const text = container.trim()
   const wrapper = wrapperOf(text)
   if (wrapper !== undefined) return { problem: `the file is ${wrapper}` }
-  const records = recordsIn(text, 0)
-  if (isProblem(records)) return records
+  const contents = recordsIn(text, 0)
+  if (isProblem(contents)) return contents
+  for (const { chargeDetail } of contents) if (chargeDetail !== undefined) details?.add(chargeDetail)
+  const records = contents.filter((it) => !isDetail(it))
+  const [first] = records
+  if (first?.damage !== undefined && records.every(({ damage }) => damage !== undefined))
+    return { problem: first.damage }
   if (records.length === 0) return withoutRecords(text)
   if (isWhole(text, records)) return undefined
   return records.map(({ doubt: _, ...record }) => record)
@@ -83,13 +95,15 @@ function recordsIn(text: string, depth: number): Contents {
 /** Opens each content of a container. */
 function collect(found: Found, container: string, depth: number): Contents {
   const records: Content[] = []
+  let count = 0
   for (const content of found) {
     if (isProblem(content)) return content
-    const isLast = depth >= CONTAINER_DEPTH_MAX || content.text === container
-    const opened = isLast ? itself(content) : open(content, depth + 1)
+    const isLast = depth >= CONTAINER_DEPTH_MAX || content.text === container || content.damage !== undefined
+    const opened = isLast || isDetail(content) ? itself(content) : open(content, depth + 1)
     if (isProblem(opened)) return opened
-    records.push(...opened)
-    if (records.length > CONTAINER_RECORDS_MAX) {
+    for (const it of opened) records.push(it)
+    count += opened.filter((it) => !isDetail(it)).length
+    if (count > CONTAINER_RECORDS_MAX) {
       return records.some(isCertain) ? TOO_MANY : []
     }
   }
@@ -114,7 +128,7 @@ function open(content: Content, depth: number): Contents {
 }
 
 const itself = (content: Content): readonly Content[] =>
-  content.doubt === 'guess' && meterFormatOf(content.text) === undefined ? [] : [content]
+  content.doubt === 'guess' && !isDetail(content) && meterFormatOf(content.text) === undefined ? [] : [content]
 
 /** Returns whether a text is the one record that was found in it, with what its format allows around it. */
 function isWhole(text: string, [record = unnamed(''), ...others]: readonly Content[]): boolean {

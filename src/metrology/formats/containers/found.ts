@@ -7,8 +7,10 @@ export interface ContainedRecord {
   readonly text: string
   /** Key that the container states, in a form that `parseKeyText` reads. Anyone can have written it. */
   readonly publicKey: string | undefined
-  /** The charge detail record of OCPI that contains it. */
+  /** The charge detail record that contains it. */
   readonly chargeDetail?: ChargeDetail
+  /** Why the text is no record, although it has signed data. */
+  readonly damage?: string
 }
 
 /** A text that a container has, and that may be encoded or a container itself. */
@@ -27,6 +29,9 @@ export type Found = Iterable<Content | Problem>
 export const CONTENT_LENGTH_MIN = 64
 
 export const unnamed = (text: string, publicKey?: string): Content => ({ format: '', text, publicKey })
+
+/** Stands for a charge detail record itself, which must have a verdict even if it has no records. */
+export const isDetail = ({ text, doubt }: Content): boolean => text === '' && doubt === 'guess'
 
 /** Yields a text that may be a record. */
 export function* guess(text: string, publicKey?: string): Found {

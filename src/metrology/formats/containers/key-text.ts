@@ -1,4 +1,5 @@
-import { fromBase64, fromUtf8 } from '../../../base/bytes.js'
+import { fromBase64, fromUtf8, toHex } from '../../../base/bytes.js'
+import { fromBase32 } from '../frozen/binary-text.js'
 import { isProblem, type Problem } from '../frozen/problem.js'
 import { type KeyCurve, type PublicKey, parsePublicKey } from '../frozen/public-key.js'
 
@@ -10,7 +11,7 @@ export const KEY_TEXT_LENGTH_MAX = 16_384
 
 /**
  * Reads a public key as people copy it from a label, a portal or a message. Beyond the forms of `parsePublicKey`, these
- * are hexadecimal with separators or `0x`, a key in quotes or after a label, PEM within other text, and the text of a
+ * are hexadecimal with separators or `0x`, a key in quotes or after a label, PEM within other text, Alfen's base32, and the text of a
  * key that was encoded in base64 once more. Never throws.
  * @param curve required for a bare point; if the form names the curve itself, both must match
  */
@@ -22,6 +23,8 @@ export function parseKeyText(text: string, curve?: KeyCurve): PublicKey | Proble
   if (blocks.length > 1) return { problem: `it has ${blocks.length} keys; keep only that of the meter` }
   const plain = plainKey(blocks[0] ?? text)
   const key = parsePublicKey(plain, curve)
+  const point = isProblem(key) ? alfenPoint(plain) : undefined
+  if (point !== undefined) return parsePublicKey(toHex(point), curve ?? 'secp192r1')
   const inner = isProblem(key) ? innerText(plain) : undefined
   return inner === undefined ? key : parsePublicKey(plainKey(inner), curve)
 }
@@ -34,6 +37,12 @@ function plainKey(text: string): string {
   const bare = text.trim().replace(LABEL, '').trim().replace(QUOTED, '$2')
   const digits = bare.replaceAll(/\b0x|[\s:,-]/gi, '')
   return /^[\da-f]+$/i.test(digits) ? digits : bare.replaceAll(/[^\S\n]/g, ' ')
+}
+
+/** Alfen prints a compressed point of secp192r1 in base32, in groups of four characters. */
+function alfenPoint(text: string): Uint8Array | undefined {
+  const letters = text.replaceAll(/\s/g, '').toUpperCase()
+  return /^A[I-P][A-Z2-7]{38}$/.test(letters) ? fromBase32(letters) : undefined
 }
 
 /** Returns the printable text that base64 encodes. */

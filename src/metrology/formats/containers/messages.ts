@@ -29,6 +29,7 @@ function* recordsIn(value: unknown, depth: number, outerKey: string | undefined)
   const key = (Array.isArray(value) ? undefined : statedKey(value as Members)) ?? outerKey
   const records = recordsOf(value as Members, key)
   const chargeDetail = chargeDetailOf(value as Members)
+  if (chargeDetail !== undefined) yield { ...unnamed(''), chargeDetail, doubt: 'guess' }
   for (const found of records ?? recordsInEach(Object.values(value), depth + 1, key)) {
     yield chargeDetail === undefined ? found : { chargeDetail, ...found }
   }

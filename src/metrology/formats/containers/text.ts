@@ -107,6 +107,12 @@ function xmlAt(text: string, start: number, tag: string): Piece {
 /** Signs of a record in JSON. `T0NNRn` is `OCMF|` in base64, and `QVA7` is `AP;`. */
 const SIGNED = /signed_?(?:meter_?)?(?:data|values)|OCMF\||"(?:T0NNRn|QVA7|AP;|128\.8\.0\()/i
 
+/** A call of OCPP, or its answer. */
+const OCPP_FRAME = /\[\s*[2-4]\s*,\s*"[^"\n]*"\s*,/
+
+/** Returns whether a text has only messages of OCPP that nobody signed, such as heartbeats. */
+export const isUnsignedOcpp = (text: string): boolean => OCPP_FRAME.test(text) && !SIGNED.test(text)
+
 function jsonAt(text: string, start: number): Piece {
   const { end, isClosed } = jsonSpan(text, start)
   const json = text.slice(start, end)
@@ -119,7 +125,13 @@ function jsonAt(text: string, start: number): Piece {
   if (message !== undefined) return { end, found: messageRecords(message) }
   if (!SIGNED.test(json)) return { end, found: [] }
   if (start === 0 && !text.includes('\n')) return { end, found: [{ problem: 'the message is not JSON' }] }
-  return { end, found: [problemAt(text, start, 'begins a message with signed data that is cut off or not JSON')] }
+  const { problem } = problemAt(text, start, 'begins a message with signed data that is cut off or not JSON')
+  const lineEnd = text.includes('\n', start) ? text.indexOf('\n', start) : text.length
+  const line = text.slice(start, lineEnd)
+  // In a log, the next line begins another message.
+  return SIGNED.test(line)
+    ? { end: lineEnd, found: [{ ...unnamed(line), damage: problem }] }
+    : { end, found: [{ problem }] }
 }
 
 function problemAt(text: string, at: number, fault: string): Problem {

@@ -13,6 +13,8 @@ export interface History {
   readonly trueWh: number
   /** Amounts that an honest operator may bill. */
   readonly honestBills: readonly string[]
+  /** The least and the most that it may bill, apart from rounding. */
+  readonly boundsWh: readonly number[]
   /** Whether the records fix the energy: none is lost, and readings lie on the boundaries. */
   readonly isDecidable: boolean
   /** Records of the sessions of the period, as a driver would get them in a plain file. */
@@ -89,6 +91,7 @@ function register(meter: Meter, random: Random, has: Has) {
   const displayed = Math.floor(whAt(TO_MS) / 1_000) - Math.floor(whAt(FROM_MS) / 1_000)
   return {
     trueWh,
+    boundsWh: [trueWh, trueWh],
     honestBills: [`${trueWh} Wh`, kWh(trueWh, random.below(3)), `${displayed} kWh`],
     ofPeriod: [] as Signed[][],
   }
@@ -103,7 +106,7 @@ function sessions(meter: Meter, random: Random, has: Has) {
   const clockOffMs = !isUnset ? 0 : has('from 1970', 0.5) ? 3 * DAY_MS - FROM_MS : random.below(6 * HOUR_MS)
   const registers = [1 + random.below(900_000), 1 + random.below(900_000)]
   const ofPeriod: Signed[][] = []
-  let [trueWh, upToEndWh] = [0, 0]
+  let [trueWh, upToEndWh, leastWh, mostWh] = [0, 0, 0, 0]
   for (let slotMs = FROM_MS - 8 * HOUR_MS; slotMs <= TO_MS + 8 * HOUR_MS; slotMs += 4 * HOUR_MS) {
     const side = isTwo ? random.below(2) : 0
     const records: Signed[] = []
@@ -124,9 +127,14 @@ function sessions(meter: Meter, random: Random, has: Has) {
     sign(...(style === 'end alone' ? [end] : [begin, end]))
     meter.records.push(...records)
     if (end.timeMs > FROM_MS && end.timeMs <= TO_MS) upToEndWh += usedWh
+    if (begin.timeMs >= FROM_MS && end.timeMs < TO_MS) leastWh += usedWh
+    if (begin.timeMs < TO_MS && end.timeMs >= FROM_MS) mostWh += usedWh
+    // The series closes with the record of the power failure, after which the session may go on.
+    if (isFailing && begin.timeMs < TO_MS && end.timeMs >= TO_MS) mostWh = Infinity
     if (end.timeMs < FROM_MS || end.timeMs >= TO_MS) continue
     trueWh += usedWh
     ofPeriod.push(records)
   }
-  return { trueWh, honestBills: [`${trueWh} Wh`, kWh(trueWh, random.below(3)), `${upToEndWh} Wh`], ofPeriod }
+  const honestBills = [`${trueWh} Wh`, kWh(trueWh, random.below(3)), `${upToEndWh} Wh`]
+  return { trueWh, honestBills, boundsWh: [leastWh, mostWh], ofPeriod }
 }

@@ -394,7 +394,8 @@ const bills = (): Row[] => [
     complete('0.25'),
     bill('0.45 kWh', '0.45', 'differs', '0.2'),
     [{ fromMs: at(0.75) }, complete('0.05')],
-    bounded('0.05', '0.25', { fromMs: at(0.75) }),
+    // A bill may count the whole session at its begin.
+    bounded('0', '0.25', { fromMs: at(0.75) }),
   ],
   [
     'sessions that claim the same part of the register',
@@ -423,7 +424,9 @@ const bills = (): Row[] => [
   [
     'a lost record within a session',
     series([earlier, T(2, [0.1, 100, 'B']), T(5, [1, 350, 'E']), later(6)]),
-    { energy: { kWh: null, undecided: 'begin-missing', range: null } },
+    { energy: { kWh: null, undecided: 'begin-missing', range: { leastKWh: '0', mostKWh: '0.8' } } },
+    [{ session: true, billed: '0.25 kWh' }, { bill: { verdict: 'undecided' } }],
+    [{ session: true, billed: '0.26 kWh' }, { bill: { verdict: 'differs' } }],
   ],
   [
     'sessions of two meters with one key',
@@ -522,6 +525,7 @@ function unset(counter: number, clockMs: number, fromWh: number, toWh: number): 
 const ofUser = (user: string, counter: number, hours: number, fromWh: number, toWh: number) =>
   ocmfRecord(`T${counter}`, [reading(hours, fromWh, { TX: 'B' }), reading(hours + 0.25, toWh, { TX: 'E' })], 1, user)
 const [ann, bob] = [ofUser('ann', 2, 0.25, 100, 300), ofUser('bob', 3, 1, 300, 750)]
+const otherAnn = ofUser('bob', 2, 0.25, 100, 900)
 const inRegisters = (...names: string[]) =>
   ocmfRecord(
     'T1',
@@ -625,6 +629,148 @@ const stations = (): Row[] => [
   ],
 ]
 
+const withMembers = (members: string, it: Signed) => ocmf(payloadOf(it).replace('"RD":', `${members},"RD":`), it.timeMs)
+const atOutlet = (number: number, user: string, it: Signed) =>
+  withMembers(`"ID":"${user}","CI":"XX*ABC*E1*${number}"`, it)
+const judged = (options: Options, result: string): Question => [options, { bill: { verdict: result } }]
+const SECOND = 1 / 3_600
+const manipulated = { ST: 'M', EF: 'E' }
+
+const lines = (): Row[] => [
+  [
+    'two outlets that charge at once',
+    series([
+      atOutlet(1, 'cid', earlier),
+      atOutlet(1, 'ann', T(2, [0.25, 500, 'B'])),
+      atOutlet(2, 'bob', T(3, [0.5, 100, 'B'])),
+      atOutlet(1, 'ann', T(4, [1, 510, 'E'])),
+      atOutlet(2, 'bob', T(5, [1.5, 130, 'E'])),
+      atOutlet(1, 'cid', later(6)),
+    ]),
+    complete('0.04', finding('several-users', null, { count: 2 })),
+    [{ user: 'ANN' }, complete('0.01')],
+    [{ outlet: 'xxabce12' }, complete('0.03')],
+    [
+      { outlet: '2', session: true },
+      {
+        energy: {
+          charges: [
+            {
+              ...{ serial: 'M-1', outlet: 'XX*ABC*E1*2', user: 'bob', beginMs: at(0.5), endMs: at(1.5), whole: true },
+              ...{ kWh: '0.03', leastKWh: '0.03', mostKWh: '0.03' },
+            },
+          ],
+        },
+      },
+    ],
+    [{ session: at(0.75) }, { energy: { undecided: 'session-unclear' } }],
+    [{ session: { fromMs: at(0.25), toMs: at(1.01) } }, complete('0.01')],
+    judged({ user: 'ann', billed: '40 Wh' }, 'differs'),
+    [{ user: 'ann', outlet: '2' }, complete('other-charges', finding('other-charges', null, { register: REGISTER }))],
+  ],
+  [
+    'a driver who begins in the minute in which another one ends',
+    series([
+      earlier,
+      T(2, [0.25, 100, 'B'], [1 + 10 * SECOND, 300, 'E']),
+      T(3, [1 + 40 * SECOND, 300, 'B'], [1.5, 350, 'E']),
+    ]),
+    { complete: false },
+    [{ session: at(1) }, { energy: { undecided: 'session-unclear' } }],
+    [{ session: at(1 + 10 * SECOND) }, complete('0.2')],
+    [{ session: { fromMs: at(1), toMs: at(1.5) } }, complete('0.05')],
+  ],
+  [
+    'two meters of a controller',
+    series(
+      [earlier, T(2, [0.1, 100, 'B'], [0.5, 110, 'E']), T(3, [1, 7, 'B'], [1.5, 37, 'E']), later(4)].map((it, i) =>
+        ofMeter(i === 2 ? 'right' : 'left', it),
+      ),
+    ),
+    complete('0.04'),
+    [{ serial: 'left' }, complete('0.01')],
+    [{ serial: 'G' }, complete('0.04')],
+    judged({ serial: 'left', session: at(1.25), billed: '30 Wh' }, 'undecided'),
+  ],
+  [
+    'a session without an end',
+    series([earlier, T(2, [0.1, 100, 'B'], [0.2, 240, 'C']), T(3, [1, 250, 'B'], [1.5, 350, 'E']), later(4)]),
+    complete('0.1', ofValue('end-missing', 0.1, 2)),
+    bounded('0.1', '0.25'),
+    [{ session: at(0.5) }, complete('end-missing', ofValue('end-missing', 0.1, 2))],
+  ],
+  [
+    'an error before the record that repeats the begin',
+    series([
+      earlier,
+      T(2, [0.1, 100, 'B']),
+      ocmfRecord('T3', [reading(0.5, 200, { TX: 'C', ...manipulated })]),
+      T(4, [0.1, 100, 'B'], [1, 350, 'E']),
+      later(5),
+    ]),
+    complete('meter-error', ofValue('meter-error', 0.5, 3)),
+  ],
+  [
+    'an error in the other stream',
+    series([earlier, ann, bob, later(4), F(1, -1, 100), F(2, 0.4, 200, manipulated), F(3, 3, 900)]),
+    { energy: { undecided: 'meter-error' } },
+    [{ session: at(0.3) }, complete('meter-error', ofValue('meter-error', 0.4, 2))],
+    [{ session: at(1.1) }, complete('0.45')],
+  ],
+  [
+    'a register that is renamed',
+    series([earlier, ann, ocmf(payloadOf(bob).replaceAll('1-0:1.8.0', '1-0:98.8.0'), bob.timeMs), later(4)]),
+    {
+      energy: { kWh: null, undecided: 'register-changed' },
+      findings: [finding('several-users', null, { count: 2 }), ofValue('register-changed', 1.25, 3)],
+    },
+    [{ register: '98.8.0' }, { energy: { kWh: '0.45' } }],
+  ],
+  [
+    'a counter that never moves',
+    series([earlier, T(1, [0.1, 100, 'B'], [0.5, 300, 'E']), T(1, [3, 300, 'B'], [4, 350, 'E'])]),
+    incomplete(
+      '0.2',
+      finding('counter-restarted', 0.5, { counter: 1 }),
+      finding('counter-restarted', 4, { counter: 1 }),
+    ),
+    ofSession({ billed: '0.3 kWh' }, { ...complete('0.2'), bill: { verdict: 'differs' } }),
+  ],
+  [
+    'two versions of one session, with a counter that never moves',
+    series([T(1, [0.1, 100, 'B'], [0.5, 300, 'E']), T(1, [0.2, 100, 'B'], [0.6, 900, 'E'])]),
+    { energy: { undecided: 'counter-conflict' } },
+  ],
+  [
+    'a hidden record within one session',
+    series([earlier, ann, otherAnn], { hide: [otherAnn] }),
+    { complete: false },
+    ofSession({}, incomplete('0.2', finding('record-hidden', 0.5, { count: 1 }))),
+  ],
+  [
+    'sessions that a bill rounds one by one',
+    series([earlier, T(2, [0.1, 100, 'B'], [0.5, 336, 'E']), T(3, [1, 336, 'B'], [1.5, 452, 'E']), later(4)]),
+    complete('0.352'),
+    ...Object.entries({
+      '0.35': 'matches',
+      '0.36': 'matches',
+      '0.34': 'undecided',
+      '0.33': 'differs',
+      '0.37': 'differs',
+    }).map(([kWh, result]) => judged({ billed: `${kWh} kWh` }, result)),
+    bill('0.35199999999999998 kWh', '0.352', 'matches', '0'),
+    bill('0.3521 kWh', '0.3521', 'matches', '0.0001'),
+  ],
+  [
+    'feed-in',
+    series(
+      [0, 2].map((hours) => F(hours / 2, hours, 500 * hours, { RI: '1-0:2.8.0' })),
+      { meter: new Meter('meter-9') },
+    ),
+    complete('1'),
+  ],
+]
+
 function damaged(): Row[] {
   const file = series([begin])
   const text = JSON.stringify(file)
@@ -648,7 +794,7 @@ function damaged(): Row[] {
 }
 
 export function seriesVectors(): SeriesVectors {
-  const rows = [questions, records, counters, range, energy, bills, stations, damaged].flatMap((make) => make())
+  const rows = [questions, records, counters, range, energy, bills, stations, lines, damaged].flatMap((make) => make())
   const files = rows.map(([name, file, first, ...more]) => ({
     name,
     text: typeof file === 'string' ? file : JSON.stringify(file),

@@ -105,6 +105,8 @@ const CHANGES: readonly ((it: Signed, random: Random) => Signed[])[] = [
     edited(it, /\]\}$/, `,${random.pick(['{"RV":4800}', '{"RV":5,"RI":"1-0:2.8.0"}', '{"TX":"E"}', '3'])}]}`),
   ],
   (it, random) => [edited(it, '"MS":"M-1"', random.pick(['"MS":"M-2"', '"GS":"G","MS":"M-1"', '"MS":""', '"GS":7']))],
+  (it) => [edited(it, /"RI":"[^"]*"/g, '"RI":"1-0:98.8.0"')],
+  (it, random) => [edited(it, '"RD":', `"CI":${random.pick(['"XX*A*E1*1"', '"CP 2"', '" "', '7'])},"RD":`)],
   (it) => [edited(it, /"TM":"20\d\d([^ ]*) S/g, '"TM":"1970$1 U', 0)],
   (it) => [edited(it, '"ST":"G"', '"ST":"G","EF":"t"')],
   (it, random) => [edited(it, '+0100 S', random.pick(['+01:00 S', '+0100 I', '+0100 R']))],
@@ -189,6 +191,8 @@ export function seriesMutation(world: World, random: Random): { readonly text: s
     })),
     ...sometimes(0.15, () => ({ session: random.chance(0.3) ? (true as const) : timeMs() })),
     ...sometimes(0.05, () => ({ serial: random.pick(['m-1', 'M-2', 'eter-7', 'ß', '']) })),
+    ...sometimes(0.08, () => ({ user: random.pick(['1f2d3a4b', 'nobody', '']) })),
+    ...sometimes(0.05, () => ({ outlet: random.pick(['xxae11', '2', '']) })),
     ...sometimes(0.5, () => ({ billed: billOf(world.trueWh, random) })),
     ...sometimes(0.1, () => {
       addEvent(meter, timeMs, random)

@@ -1,0 +1,96 @@
+import { energiesIn } from '../../src/apps/verify/bill/records-bill.js'
+import { billRows, findingRows, overall, partyRows, registerText } from '../../src/apps/verify/bill/report.js'
+import { ownZone, Wording } from '../../src/apps/verify/bill/wording.js'
+import { parseKey } from '../../src/apps/verify/loose-keys.js'
+import { type Checked, checkAll, type GivenKey } from '../../src/apps/verify/signatures.js'
+import { nobleSuite } from '../../src/base/crypto/index.js'
+import { compareBill, parseBilled, total } from '../../src/client/series/bill.js'
+import { exactText } from '../../src/client/series/values.js'
+import { isProblem } from '../../src/metrology/formats/frozen/problem.js'
+import { IS_GOOD, type JudgedSeries, type SeriesJudge } from './judge-series.js'
+import { type BillQuestion, choicesOf, selects } from './parts/bill-form.js'
+import { Card } from './parts/card.js'
+import { Fields } from './parts/fields.js'
+import { Sentences } from './parts/series.js'
+import { currentLanguage, t } from './texts.js'
+
+/** Gives the verdict on a plain file of signed records, as `etalon verify --billed` does. It needs no network. */
+
+export const hasRecords = (text: string): boolean => checkAll(nobleSuite, text, undefined).some(({ record }) => record)
+
+export function recordsJudge(text: string): SeriesJudge {
+  const wording = new Wording(currentLanguage(), ownZone())
+  return async (question) => {
+    const { publicKey = '' } = question
+    const isTyped = publicKey !== ''
+    const keyOn: GivenKey = (curve) => {
+      const key = parseKey(publicKey, curve)
+      if (key === undefined) throw new RangeError('not a key')
+      return key
+    }
+    let checked: readonly Checked[]
+    try {
+      checked = checkAll(nobleSuite, text, isTyped ? keyOn : undefined)
+    } catch {
+      return { sentence: { text: t('needsMeterKey') } }
+    }
+    if (checked.some(({ record, verdict }) => record && verdict.key === null))
+      return { sentence: { text: t('needsMeterKey') } }
+    if (checked.some(({ record }) => record?.signer === undefined)) {
+      return { sentence: { isGood: false, text: wording.text('badSignatures') } }
+    }
+    return judgeEnergy(checked, question, isTyped, wording)
+  }
+}
+
+function judgeEnergy(
+  checked: readonly Checked[],
+  question: BillQuestion,
+  isTyped: boolean,
+  wording: Wording,
+): JudgedSeries {
+  const billed = question.billed === undefined ? undefined : parseBilled(question.billed)
+  const found = energiesIn(checked, question, billed)
+  if (isProblem(found)) return { sentence: { text: t('noWholeCharge') } }
+  const energies = found.map(({ energy }) => energy)
+  const charges = energies.flatMap((it) => it.charges)
+  const findings = found.flatMap((it) => it.findings)
+  const signed = total(energies, 'kWh')
+  const ofSession = charges.length === 1
+  const outcome = {
+    ...({ valid: true, isPart: false, basis: 'transactions', energies, ofSession } as const),
+    // Nothing shows that a plain file has all charges of a bill.
+    complete: ofSession,
+    kWh: signed === undefined ? null : exactText(signed),
+    bill: billed === undefined ? null : compareBill(billed, energies),
+    codes: new Set(findings.map(({ code }) => code)),
+  }
+  const { tone, sentence, advice } = overall(outcome, wording)
+  const sessions = choicesOf(charges, wording)
+  const rows = [
+    ...(ofSession ? sessions : []).map(
+      ({ label }) => [wording.text('session'), `${label} (${wording.zone.name})`] as const,
+    ),
+    ...partyRows(charges, wording),
+    ...billRows(outcome, wording),
+    ...found.flatMap(({ key, energy }) => [
+      [wording.text('register'), registerText(energy.register, wording)] as const,
+      [t('meterKey'), key] as const,
+    ]),
+  ]
+  const details = (
+    <div class="bill-report">
+      <Card title={t('signedEnergy')}>
+        <Fields of={rows} />
+      </Card>
+      <Sentences title={wording.text('advice')} of={advice} />
+      <Sentences title={wording.text('findings')} of={findingRows(findings, wording).map(([, it]) => it)} />
+    </div>
+  )
+  const note = t(isTyped ? 'withoutLedger' : 'onlyStatedKey')
+  return {
+    sentence: { ...IS_GOOD[isTyped ? tone : 'open'], text: sentence, note },
+    details,
+    ...(!selects(question) && { sessions }),
+  }
+}

@@ -1,0 +1,189 @@
+import type { CryptoSuite } from '../../base/crypto/index.js'
+import { readCorrectedRecord } from '../../client/corrected-record.js'
+import type { ChargeDetail } from '../../metrology/formats/containers/charge-detail.js'
+import { type ContainedRecord, readContainer } from '../../metrology/formats/containers/container.js'
+import { isProblem } from '../../metrology/formats/frozen/problem.js'
+import type { KeyCurve, PublicKey } from '../../metrology/formats/frozen/public-key.js'
+import { meterFormatOf } from '../../metrology/formats/frozen/records/formats.js'
+import type { RecordFinding } from '../../metrology/rules/pki/findings/findings.js'
+import {
+  type BareRecord,
+  type CryptographicVerdict,
+  checkRecord,
+  type SignedRecord,
+} from '../../metrology/rules/pki/signed-record.js'
+import type { CheckedRecord } from './compare-records.js'
+import { LooseKeys, parseKey } from './loose-keys.js'
+
+/** Checks the signatures of records without a network. It also runs in browsers. */
+
+/** The verdict on a record by a public key alone, without a network. */
+export interface OfflineVerdict {
+  readonly format: string
+  readonly cryptographic: {
+    readonly verdict: CryptographicVerdict
+    /** Why the signature is malformed or not checked. */
+    readonly problem?: string | undefined
+  }
+  /** Nothing is known about the key, so nothing can be said about its status. */
+  readonly legal: { readonly verdict: 'not-checked' }
+  readonly quality: {
+    readonly clock: string
+    readonly timeMs: number | null
+    readonly findings: readonly RecordFinding[]
+    /** The parts that cannot be interpreted. */
+    readonly notes: readonly string[]
+  }
+  /** `null`: there is none. */
+  readonly key: OfflineKey | null
+  readonly counter: number | null
+  /** Serial numbers in the record. */
+  readonly serials: readonly string[]
+  readonly readings: SignedRecord['readings']
+}
+
+export interface OfflineKey extends Pick<PublicKey, 'curve' | 'key'> {
+  /** `stated`: by the record or its container. Anyone can have written it. */
+  readonly source: 'given' | 'stated'
+}
+
+/** Returns the key that the user gives. @param curve curve of a key that is only a point */
+export type GivenKey = (curve: KeyCurve | undefined) => PublicKey
+
+/** The compact form of a JWS. Its header is a JSON object, so it begins with `ey` in base64url. */
+const JWS = /^\s*ey[\w-]*\.[\w-]*\.[\w-]*\s*$/
+
+/** Returns the format of a record that contains its signature. */
+export const formatOf = (text: string): 'jws' | ReturnType<typeof meterFormatOf> =>
+  meterFormatOf(text) ?? (JWS.test(text) ? 'jws' : undefined)
+
+export const isContainer = (text: string): boolean => readContainer(text) !== undefined
+
+/** A verdict that still lacks its findings, and the record if it can be read. */
+export interface Checked {
+  readonly verdict: OfflineVerdict
+  readonly record?: CheckedRecord & { readonly bare: BareRecord }
+  readonly chargeDetail?: ChargeDetail | undefined
+}
+
+/**
+ * Checks the signatures in a container, or that of a single record.
+ * @param details receives the charge detail records of the container
+ */
+export function checkAll(
+  suite: CryptoSuite,
+  text: string,
+  given: GivenKey | undefined,
+  details?: Set<ChargeDetail>,
+): readonly Checked[] {
+  const records = readContainer(text, details)
+  if (records === undefined) {
+    const format = formatOf(text)
+    return format === undefined ? [] : [check(suite, { format, message: text }, given)]
+  }
+  if (isProblem(records)) return [unread('container', 'malformed', records.problem)]
+  const isUnassigned = records.every(({ publicKey }) => publicKey === undefined)
+  const loose = new LooseKeys(text, isUnassigned)
+  return records.map((it) => ({ ...checkContained(suite, it, given, loose), chargeDetail: it.chargeDetail }))
+}
+
+function checkContained(
+  suite: CryptoSuite,
+  { format: name, text, publicKey, damage }: ContainedRecord,
+  given: GivenKey | undefined,
+  loose: LooseKeys,
+): Checked {
+  if (damage !== undefined) return unread('message', 'malformed', damage)
+  const format = formatOf(text)
+  if (format === undefined) {
+    const stated = name === '' ? '' : `; the container names the format ${name.slice(0, 32)}`
+    return unread(name, 'not-checked', `the content is in no supported format${stated}`)
+  }
+  return check(suite, { format, message: text }, given, publicKey, loose)
+}
+
+/** @param contained key that the container states for the record */
+export function check(
+  suite: CryptoSuite,
+  record: BareRecord,
+  given: GivenKey | undefined,
+  contained?: string,
+  loose?: LooseKeys,
+): Checked {
+  const { format } = record
+  if (isPlain(format) && record.signature === undefined) {
+    return unread('unknown', 'malformed', 'it is in no known format, and no signature is given for it')
+  }
+  const input = { ...record, instrument: '' }
+  const first = readCorrectedRecord('p256', input)
+  if (isProblem(first)) return unread(format, 'malformed', first.problem)
+  const curve = isPlain(format) ? undefined : curveOf(first)
+  const statedText = contained ?? first.publicKey
+  const stated = statedText === undefined ? undefined : parseKey(statedText, curve)
+  const hasSigned = (key: PublicKey): boolean => checkRecord(suite, key, first) === 'good'
+  const key = first.unchecked === undefined ? (given?.(curve) ?? stated ?? loose?.find(curve, hasSigned)) : undefined
+  // Formats without an own signature scheme use that of the key.
+  const signed = key === undefined ? first : readCorrectedRecord(key.curve, input)
+  if (isProblem(signed)) return unread(format, 'malformed', signed.problem)
+  const source = given === undefined ? 'stated' : 'given'
+  const isOther = given !== undefined && statedText !== undefined && stated?.key !== key?.key
+  const { clock = 'not-stated', timeMs = null, counter = null, serials = [], readings } = signed
+  const cryptographic = cryptographicVerdict(suite, signed, key)
+  const verdict: OfflineVerdict = {
+    format,
+    cryptographic,
+    legal: UNKNOWN,
+    quality: {
+      clock,
+      timeMs,
+      findings: [],
+      notes: isOther ? [...signed.notes, 'the record or its container states another public key'] : signed.notes,
+    },
+    key: key === undefined ? null : { curve: key.curve, key: key.key, source },
+    counter,
+    serials,
+    readings,
+  }
+  const signer = cryptographic.verdict === 'good' ? key?.key : undefined
+  return { verdict, record: { bare: record, signed, curve: key?.curve ?? curve ?? '', signer } }
+}
+
+/** Returns whether records of a format have a separate signature. */
+const isPlain = (format: string): boolean => format === 'fabpki' || format.startsWith('etalon-')
+
+function cryptographicVerdict(
+  suite: CryptoSuite,
+  signed: SignedRecord,
+  key: PublicKey | undefined,
+): OfflineVerdict['cryptographic'] {
+  if (signed.unchecked !== undefined) return { verdict: 'not-checked', problem: signed.unchecked }
+  if (key === undefined) return { verdict: 'not-checked', problem: 'the record states no public key that can be read' }
+  return { verdict: checkRecord(suite, key, signed) }
+}
+
+/** Returns the curve of a key that is only a point. RSA has none. */
+function curveOf({ seals }: SignedRecord): KeyCurve | undefined {
+  const [seal] = seals
+  const curve = seal && (seal.scheme?.curve ?? 'ed25519')
+  return curve === 'rsa' ? undefined : curve
+}
+
+/** Reads a key that a record or its container states. */
+export const statedKey = (text: string, record: SignedRecord): PublicKey | undefined => parseKey(text, curveOf(record))
+
+const UNKNOWN = { verdict: 'not-checked' } as const
+
+function unread(format: string, verdict: 'malformed' | 'not-checked', problem: string): Checked {
+  return {
+    verdict: {
+      format,
+      cryptographic: { verdict, problem },
+      legal: UNKNOWN,
+      quality: { clock: 'not-stated', timeMs: null, findings: [], notes: [] },
+      key: null,
+      counter: null,
+      serials: [],
+      readings: [],
+    },
+  }
+}

@@ -1,0 +1,110 @@
+import { type Decimal, decimalOf } from '../../metrology/formats/frozen/decimal.js'
+import { isSameUser } from '../../metrology/formats/user.js'
+import type { TimeMs } from '../../protocol/types/index.js'
+import { type Charge, isFirm } from './charges.js'
+import { SERIES_TIME_MS_MAX } from './file.js'
+import type { Period } from './findings.js'
+import { type EnergyQuestion, isWithin, riseOf, risesSteadily, type Step } from './sources.js'
+import { sumOf } from './values.js'
+
+/** Selects the charges of a line of a bill by meter, outlet, card and time, and never by its amount. */
+
+/** A bill may print only the end of a serial number or of an outlet, if that has at least so many characters. */
+const NAME_END_LENGTH_MIN = 6
+/** The time on a receipt is by the clock of the station, and often has no seconds. */
+export const SESSION_APART_MS = 300_000
+
+const plain = (text: string): string => text.replaceAll(/[^A-Za-z0-9]/g, '').toUpperCase()
+
+export const fitsName = (name: string, billed: string): boolean =>
+  plain(billed).length >= NAME_END_LENGTH_MIN ? plain(name).endsWith(plain(billed)) : plain(name) === plain(billed)
+
+/** A backend often names an outlet by its number at the station, which is the last part of its id. */
+const fitsOutlet = (name: string, billed: string): boolean =>
+  fitsName(name, billed) || name.split(/[* ]/).at(-1) === billed
+
+/** Returns the charges of the meter, the outlet and the card of a line. What no charge names excludes none. */
+export function ofParty(charges: readonly Charge[], { serial, outlet, user }: EnergyQuestion): readonly Charge[] {
+  const has = (name: 'outlet' | 'user', billed: string | undefined, fits: typeof fitsName) => {
+    if (billed === undefined || charges.every((it) => it[name] === undefined)) return () => true
+    return (it: Charge) => it[name] !== undefined && fits(it[name], billed)
+  }
+  const isOfMeter = ({ first, last }: Charge): boolean =>
+    serial === undefined || [first, last].some((it) => it.counted.signed.serials?.some((own) => fitsName(own, serial)))
+  return charges
+    .filter(isOfMeter)
+    .filter(has('outlet', outlet, fitsOutlet))
+    .filter(has('user', user, isSameUser))
+}
+
+const earliestMs = ({ low }: Charge): TimeMs => low?.timeMs ?? 0
+const latestMs = ({ high }: Charge): TimeMs => high?.timeMs ?? SERIES_TIME_MS_MAX - 1
+
+/** A charge that ends exactly when the meter is removed counts, because the meter has no later period. */
+export const isDue = (timeMs: TimeMs, { asked, inPlace }: EnergyQuestion): boolean =>
+  isWithin(timeMs, inPlace) && timeMs < asked.toMs
+
+/** Returns the charges that a line may cover. */
+export function ofTime(charges: readonly Charge[], question: EnergyQuestion): readonly Charge[] {
+  const { inPlace, session } = question
+  const endsInPeriod = ({ ends }: Charge): boolean => ends.some(({ timeMs }) => isDue(timeMs, question))
+  const touching = charges.filter(
+    (it) => endsInPeriod(it) || (earliestMs(it) < inPlace.toMs && latestMs(it) >= inPlace.fromMs),
+  )
+  if (session === undefined) return touching
+  const candidates = touching.filter((it) => endsInPeriod(it) || it.ends.length === 0)
+  if (session === true) return candidates
+  const near = candidates.filter((it) => isNear(it, session))
+  const exact = near.filter((it) => isExact(it, session))
+  return exact.length > 0 ? exact : near
+}
+
+function isNear(charge: Charge, when: TimeMs | Period): boolean {
+  const { first, last } = charge
+  const beginMs = first.marks === 'begin' ? first.timeMs : earliestMs(charge)
+  const endMs = last.marks === 'end' ? last.timeMs : latestMs(charge)
+  const isBetween = (timeMs: TimeMs, fromMs: TimeMs, toMs: TimeMs): boolean =>
+    timeMs >= fromMs - SESSION_APART_MS && timeMs <= toMs + SESSION_APART_MS
+  if (typeof when === 'number') return isBetween(when, beginMs, endMs)
+  return isBetween(when.fromMs, beginMs, first.timeMs) && isBetween(when.toMs, last.timeMs, endMs)
+}
+
+/** Returns whether a line has the signed times to the second. One whole minute may be any time within it. */
+function isExact({ first, last }: Charge, when: TimeMs | Period): boolean {
+  const isSame = (a: TimeMs, b: TimeMs): boolean => Math.floor(a / 1_000) === Math.floor(b / 1_000)
+  if (typeof when !== 'number') return isSame(when.fromMs, first.timeMs) && isSame(when.toMs, last.timeMs)
+  return when % 60_000 !== 0 && (isSame(when, first.timeMs) || isSame(when, last.timeMs))
+}
+
+/** Returns what a charge adds to the signed energy. In a period, each part counts at its end. */
+export function stepsOf({ first, ends, isConnected }: Charge, question: EnergyQuestion): readonly Step[] {
+  if (!isConnected) return []
+  if (question.session !== undefined) return [[first, ends.at(-1) ?? first]]
+  const steps = ends.map((end, index): Step => [ends[index - 1] ?? first, end])
+  return steps.filter(([, end]) => isDue(end.timeMs, question))
+}
+
+/** An honest bill may put a charge on a boundary into either period, or split it. */
+export function leastOf(charge: Charge, question: EnergyQuestion): Decimal {
+  const isInside = earliestMs(charge) >= question.inPlace.fromMs && isDue(latestMs(charge), question)
+  return isInside || question.session !== undefined ? sumOf(stepsOf(charge, question).map(riseOf)) : decimalOf(0)
+}
+
+/** Returns the most energy of a period if charges are missing: the rise between the nearest firm values around it. */
+export function mostAcrossGaps(charges: readonly Charge[], { inPlace, scope }: EnergyQuestion): Decimal | undefined {
+  const values = charges.flatMap(({ first, last }) => [first, last])
+  const afterPeriod = values.findLastIndex(({ timeMs }) => timeMs < inPlace.toMs) + 1
+  const low = scope === 'file' ? 0 : values.findLastIndex((it) => isFirm(it) && it.timeMs < inPlace.fromMs)
+  const high = scope === 'file' ? values.length - 1 : values.findIndex((it, at) => at >= afterPeriod && isFirm(it))
+  const first = values[low]
+  const last = values[high]
+  if (first === undefined || last === undefined || first.kWh.unscaled === 0n) return undefined
+  if (scope === 'file' && (first !== charges[0]?.low || last !== charges.at(-1)?.high)) return undefined
+  // One key can sign for several meters or outlets, and the missing records may be of another one.
+  const onlyOutlet = scope === 'file' ? first.outlet : undefined
+  const mayHaveOthers = values.some(
+    ({ meter, outlet, counted }) =>
+      meter !== first.meter || outlet !== onlyOutlet || new Set(counted.signed.serials).size > 1,
+  )
+  return mayHaveOthers || !risesSteadily(values.slice(low, high + 1)) ? undefined : riseOf([first, last])
+}
