@@ -17,7 +17,7 @@ SERIES = vectors("series.json")
 GENESIS = Genesis.parse(SERIES["genesis"])
 HONEST = SERIES["files"][0]["text"]
 OPTIONS = {"fromMs": "from_ms", "toMs": "to_ms", "register": "register", "billed": "billed", "proof": "newer_state"}
-OPTIONS |= {"serial": "serial", "session": "session"}
+OPTIONS |= {"serial": "serial", "session": "session", "outlet": "outlet", "user": "user"}
 
 
 def as_json(value: Any) -> Any:
@@ -39,6 +39,8 @@ def camel_case(name: str) -> str:
 
 
 def verdict_on(text: str, options: dict[str, Any], genesis: Genesis = GENESIS) -> Any:
+    if isinstance(options.get("session"), dict):
+        options = options | {"session": (options["session"]["fromMs"], options["session"]["toMs"])}
     try:
         verdict = Verifier(genesis).series(text, **{OPTIONS[name]: it for name, it in options.items()})
     except EtalonError as error:
@@ -85,6 +87,12 @@ def test_the_series_of_one_bill_add_up() -> None:
         verifier.sum_series([old, old])
 
 
+def test_import_and_export_do_not_add_up() -> None:
+    feed_in = next(it["text"] for it in SERIES["files"] if it["name"] == "feed-in")
+    found = Verifier(GENESIS).sum_series([HONEST, feed_in], billed="3.5 kWh")
+    assert (found.kwh, found.bill and found.bill.verdict) == (None, "undecided")
+
+
 def test_a_series_of_another_network_is_refused() -> None:
     assert verdict_on(HONEST, {}, verifier_of("1e5742b").genesis) == "proof/other-network"
 
@@ -108,7 +116,7 @@ def test_an_option_of_another_type_is_refused(options: dict[str, Any]) -> None:
     assert verdict_on(HONEST, options) == "verify/bad-option"
 
 
-@pytest.mark.parametrize("kind", ["series", "bills"])
+@pytest.mark.parametrize("kind", ["series", "bills", "stations"])
 def test_every_mutation_has_the_verdict_of_typescript(kind: str) -> None:
     path = os.environ.get("ETALON_MUTATIONS")
     if not path:

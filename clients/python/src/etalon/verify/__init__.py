@@ -7,7 +7,7 @@ from .receipts import Block, BlockTransaction, Event, Receipt
 from .records import RecordVerdict
 from .series.bill import BillVerdict
 from .series.counters import Segment
-from .series.energy import Energy, EnergyRange
+from .series.energy import Energy, EnergyRange, SeriesCharge
 from .series.findings import SeriesFinding
 from .series.proof import Archive
 from .series.sum import SeriesSum
@@ -31,6 +31,7 @@ __all__ = [
     "Recovery",
     "Replica",
     "Segment",
+    "SeriesCharge",
     "SeriesFinding",
     "SeriesSum",
     "SeriesVerdict",

@@ -107,13 +107,16 @@ class Verifier:
         register: str | None = None,
         billed: str | None = None,
         serial: str | None = None,
-        session: int | None = None,
+        session: int | tuple[int, int] | None = None,
+        outlet: str | None = None,
+        user: str | None = None,
     ) -> SeriesVerdict:
         """Judges the series of an instrument. `newer_state` is another state file of that instrument.
 
         The period is that of the file, unless `from_ms` or `to_ms` replace its begin or end. `register` is the OBIS
-        code of the billed register, and `billed` the amount on the bill, such as `30.25 kWh`. `serial` is the serial
-        number on the bill. `session` asks about one charging session: `True` for the only one, or a time within it.
+        code of the billed register, and `billed` the amount on the bill, such as `30.25 kWh`. `serial`, `outlet` and
+        `user` select the charges of the meter, the outlet and the card on the bill. `session` asks about one charging
+        session: `True` for the only one, a time within it, or its begin and its end.
         """
         with reported_as("proof/not-proven", _PROOF_CODES):
             check_size(text)
@@ -122,11 +125,15 @@ class Verifier:
                 begin = as_time(series.from_ms if from_ms is None else from_ms, "from_ms")
                 end = as_time(series.to_ms if to_ms is None else to_ms, "to_ms")
                 require(begin < end, "the period does not begin before its end")
-                require(register is None or isinstance(register, str), "register is not a text")
-                require(serial is None or isinstance(serial, str), "serial is not a text")
-                require(session is None or (isinstance(session, int) and session is not False), "session is no time")
+                for name, it in {"register": register, "serial": serial, "outlet": outlet, "user": user}.items():
+                    require(it is None or isinstance(it, str), f"{name} is not a text")
+                times = session if isinstance(session, tuple) and len(session) == 2 else [session]
+                is_time = all(isinstance(it, int) and it is not False for it in times)
+                require(session is None or is_time, "session is no time")
                 amount = None if billed is None else parse_billed(billed)
-            verdict = judge_series(series, Question(Period(begin, end), register, amount, serial, session))
+            verdict = judge_series(
+                series, Question(Period(begin, end), register, amount, serial, session, outlet, user)
+            )
             self._keep(chain)
             return replace(verdict, network=self.genesis.network_id.hex())
 
@@ -138,9 +145,10 @@ class Verifier:
         to_ms: int | None = None,
         register: str | None = None,
         billed: str | None = None,
+        user: str | None = None,
     ) -> SeriesSum:
         """Adds up the series of one bill. By default, the period reaches from the earliest begin to the latest end."""
-        whole = [self.series(it, register=register) for it in texts]
+        whole = [self.series(it, register=register, user=user) for it in texts]
         with reported_as("verify/bad-option"):
             require(whole, "there is no series")
             begin = min(it.from_ms for it in whole) if from_ms is None else as_time(from_ms, "from_ms")
@@ -149,7 +157,9 @@ class Verifier:
         parts = [
             it
             if begin <= it.from_ms and it.to_ms <= end
-            else self.series(text, from_ms=max(begin, it.from_ms), to_ms=min(end, it.to_ms), register=register)
+            else self.series(
+                text, from_ms=max(begin, it.from_ms), to_ms=min(end, it.to_ms), register=register, user=user
+            )
             for text, it in zip(texts, whole, strict=True)
         ]
         with reported_as("verify/bad-option"):

@@ -1,7 +1,7 @@
 """The billed register, and the amount on a bill."""
 
 import re
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from decimal import ROUND_DOWN, ROUND_HALF_UP, ROUND_UP, Decimal
 from typing import Literal
@@ -9,11 +9,12 @@ from typing import Literal
 from ..faults import Fault, require
 from ..shape import as_text
 from ..text import BLANKS
-from .energy import GAPS, Energy
+from .energy import GAPS, Energy, total_if_known
 from .values import EXACT, obis_code, total
 
-_AMOUNT = re.compile(rf"(\d{{1,15}}(?:[.,]\d{{1,9}})?)[{BLANKS}]*(Wh|[kK][wW][hH]|MWh)", re.ASCII)
+_AMOUNT = re.compile(rf"(\d{{1,15}}(?:[.,]\d{{1,24}})?)[{BLANKS}]*(Wh|[kK][wW][hH]|MWh)", re.ASCII)
 _AMBIGUOUS = re.compile(r"[1-9]\d{0,2}[.,]\d{3}")
+_ROUNDINGS = {"kwh": ROUND_HALF_UP, "least_kwh": ROUND_DOWN, "most_kwh": ROUND_UP}
 _POWERS = {"Wh": -3, "MWh": 3}
 _TOTAL = re.compile(r"1-\w+:1\.8\.[0e]\*255")
 _CHARGED = re.compile(r"1-\w+:17[6-9]\.8\.[0e]\*255")
@@ -24,8 +25,9 @@ _EXPORTED = re.compile(r"1-\w+:(?:2|19[2-5])\.")
 class BillVerdict:
     billed_kwh: Decimal
     verdict: Literal["matches", "differs", "undecided"]
-    """`matches`: the bill has the signed energy, rounded half up to the places that it states, or the difference of the
-    readings cut to those places. `differs`: no energy in the range gives the bill."""
+    """`matches`: the bill has the signed energy, rounded half up to the places that it states, the sum of the
+    charges so rounded, or the difference of the readings cut to those places. `differs`: no energy in the range
+    gives the bill."""
     difference_kwh: Decimal | None
     """Billed minus signed, or minus the nearer end of the range if no energy is signed. None if undecided."""
     least_kwh: Decimal | None = None
@@ -52,7 +54,10 @@ def parse_billed(text: str) -> Billed:
         # Adding zero writes out a positive exponent, so 2 MWh is compared as 2000 kWh.
         return EXACT.add(EXACT.scaleb(Decimal(number), _POWERS.get(match[2], 0)), 0)
 
-    return Billed(in_kwh(match[1].replace(",", ".")), in_kwh(match[1].replace(".", "")) if is_ambiguous else None)
+    amount = in_kwh(match[1].replace(",", "."))
+    if _places(amount) > 9:
+        amount = _plain(_rounded(amount, 6))
+    return Billed(amount, in_kwh(match[1].replace(".", "")) if is_ambiguous else None)
 
 
 def billed_energy(energies: list[Energy], register: str | None, billed: Billed | None) -> Energy | None:
@@ -70,7 +75,11 @@ def billed_energy(energies: list[Energy], register: str | None, billed: Billed |
 
 def unless_import_is_lost(energy: Energy | None, codes: Iterable[str]) -> Energy | None:
     """Drops an export that nobody named while records are missing, because the import may be in those."""
-    return None if energy and _EXPORTED.match(energy.register) and not GAPS.isdisjoint(codes) else energy
+    return None if energy and is_export(energy.register) and not GAPS.isdisjoint(codes) else energy
+
+
+def is_export(register: str) -> bool:
+    return _EXPORTED.match(register) is not None
 
 
 def _usual_registers(energies: list[Energy]) -> list[Energy]:
@@ -84,28 +93,45 @@ def _usual_registers(energies: list[Energy]) -> list[Energy]:
     return totals or (others if len(others) == 1 else [])
 
 
-def total_of(energies: Sequence[Energy | None], figure: Callable[[Energy], Decimal | None]) -> Decimal | None:
-    """Adds up one figure of all energies. Returns None if one lacks it."""
-    figures = [figure(it) if it else None for it in energies]
-    known = [it for it in figures if it is not None]
-    return total(known) if len(known) == len(figures) else None
+def _places(number: Decimal) -> int:
+    return -int(number.as_tuple().exponent)
+
+
+def _plain(number: Decimal) -> Decimal:
+    """Drops the zeros at the end of the fraction."""
+    return EXACT.add(EXACT.normalize(number), 0)
+
+
+def _rounded(number: Decimal, places: int, rounding: str = ROUND_HALF_UP) -> Decimal:
+    return number.quantize(Decimal(1).scaleb(-places), rounding, EXACT)
+
+
+def _figure(energy: Energy | None, figure: str) -> Decimal | None:
+    return getattr(energy if energy is None or figure == "kwh" else energy.range, figure, None)
+
+
+def total_of(energies: Sequence[Energy | None], figure: str) -> Decimal | None:
+    """Adds up `kwh`, `least_kwh` or `most_kwh` of all energies. Returns None if one lacks it."""
+    return total_if_known([_figure(it, figure) for it in energies])
 
 
 def compare_bill(billed: Billed, energies: Sequence[Energy | None], is_covered: bool) -> BillVerdict:
     """Compares a bill with the sum of its meters. `is_covered` is false if they leave out a part of the period."""
-    signed = total_of(energies, lambda it: it.kwh)
-    least = total_of(energies, lambda it: it.range.least_kwh if it.range else None)
-    most = total_of(energies, lambda it: it.range.most_kwh if it.range else None) if is_covered else None
+    signed, least = total_of(energies, "kwh"), total_of(energies, "least_kwh")
+    most = total_of(energies, "most_kwh") if is_covered else None
 
-    def judge(amount: Decimal) -> Literal["matches", "differs", "undecided"]:
-        def written(exact: Decimal, cut: Callable[[Energy], Decimal]) -> list[Decimal]:
-            totals = exact, total(cut(it) for it in energies if it)
-            return [it.quantize(amount, ROUND_HALF_UP, EXACT) for it in totals]
+    def judge(stated: Decimal) -> Literal["matches", "differs", "undecided"]:
+        places = min(_places(stated), max(3, _places(stated if signed is None else _plain(signed))))
+        amount = _rounded(stated, places)
 
-        if signed is not None and amount in written(signed, lambda it: _from_cut_readings(it, amount)):
+        def written(exact: Decimal, figure: str) -> list[Decimal]:
+            of_parts = total(_from_rounded_parts(it, figure, places) for it in energies if it)
+            return [_rounded(it, places) for it in (exact, of_parts)]
+
+        if signed is not None and amount in written(signed, "kwh"):
             return "matches"
-        is_below = least is not None and amount < min(written(least, lambda it: _cut_bound(it, ROUND_DOWN, amount)))
-        is_above = most is not None and amount > max(written(most, lambda it: _cut_bound(it, ROUND_UP, amount)))
+        is_below = least is not None and amount < min(written(least, "least_kwh"))
+        is_above = most is not None and amount > max(written(most, "most_kwh"))
         return "differs" if is_below or is_above else "undecided"
 
     verdict = judge(billed.kwh)
@@ -118,17 +144,15 @@ def compare_bill(billed: Billed, energies: Sequence[Energy | None], is_covered: 
     return BillVerdict(billed.kwh, verdict, difference, least, most)
 
 
-def _from_cut_readings(energy: Energy, places: Decimal) -> Decimal:
-    if energy.basis != "register" or energy.first is None or energy.last is None:
-        return energy.kwh or Decimal(0)
-    first, last = (kwh.quantize(places, ROUND_DOWN, EXACT) for _, kwh in (energy.first, energy.last))
-    return EXACT.subtract(last, first)
-
-
-def _cut_bound(energy: Energy, rounding: str, places: Decimal) -> Decimal:
-    """Returns the least or the most that cut readings can give."""
-    if energy.range and energy.kwh == energy.range.least_kwh == energy.range.most_kwh:
-        return _from_cut_readings(energy, places)
-    ends = (energy.range.least_kwh, energy.range.most_kwh) if energy.range else (None, None)
-    bound = ends[rounding == ROUND_UP] or Decimal(0)
-    return bound.quantize(places, rounding, EXACT) if energy.basis == "register" else bound
+def _from_rounded_parts(energy: Energy, figure: str, places: int) -> Decimal:
+    """A bill often rounds each charge, or subtracts the readings as the display shows them."""
+    is_exact = figure == "kwh" or energy.kwh == _figure(energy, "least_kwh") == _figure(energy, "most_kwh")
+    if energy.basis == "register" and is_exact and energy.first and energy.last:
+        return EXACT.subtract(*(_rounded(kwh, places, ROUND_DOWN) for _, kwh in (energy.last, energy.first)))
+    parts = [getattr(it, figure) or Decimal(0) for it in energy.charges]
+    rest = EXACT.subtract(_figure(energy, figure) or 0, total(parts))
+    if energy.basis == "transactions" and figure == "most_kwh" and energy.missing_records > 0:
+        unknown = energy.missing_records - 1 + sum(not it.whole for it in energy.charges)
+        rest = EXACT.add(rest, Decimal(unknown).scaleb(-places))
+    rounding = _ROUNDINGS[figure]
+    return _rounded(total([*(_rounded(it, places, rounding) for it in parts), rest]), places, rounding)

@@ -1,6 +1,7 @@
 """Step 3: whether the counters run unbroken from one boundary of the period to the other."""
 
 from dataclasses import dataclass, field, replace
+from itertools import pairwise
 
 from .findings import Period, SeriesFinding
 from .records import Counted
@@ -28,8 +29,17 @@ class Counters:
     closing_ms: list[int] = field(default_factory=list)
 
 
+def _is_next_charge(before: Counted, record: Counted) -> bool:
+    """Some meters write the same counter into every record. Each then has a whole charge, after the one before."""
+    times = [
+        ms for it in (before.content, record.content) for ms in it.begins_ms[:1] + it.ends_ms[-1:] if ms is not None
+    ]
+    return len(times) == 4 and times[0] < times[2] and times[1] <= times[2] <= times[3]
+
+
 def follows(before: Counted, record: Counted) -> bool:
-    return record.counter == before.counter + 1 or (record.key, record.counter) == (before.key, before.counter)
+    is_same = (record.key, record.counter) == (before.key, before.counter)
+    return record.counter == before.counter + 1 or (is_same and not _is_next_charge(before, record))
 
 
 def last_until(times: list[int], time_ms: int) -> int:
@@ -47,12 +57,14 @@ def enclosing(stream: list[Counted], period: Period) -> tuple[int, int]:
 def judge_counters(counted: list[Counted], period: Period) -> Counters:
     result = Counters()
     ordered = sorted(counted, key=lambda it: (it.stream, it.key, it.counter, it.time_ms))
+    moving = {a.stream for a, b in pairwise(ordered) if a.stream == b.stream and a.counter != b.counter}
     for before, record in zip([None, *ordered], ordered, strict=False):
         if before is None or before.stream != record.stream:
             result.streams.append([])
         elif (before.key, before.counter) == (record.key, record.counter):
             code = "record-repeated" if before.signed == record.signed else "counter-conflict"
-            result.findings.append(SeriesFinding(code, record.time_ms, record.counter))
+            if record.stream in moving or not _is_next_charge(before, record):
+                result.findings.append(SeriesFinding(code, record.time_ms, record.counter))
             if code == "record-repeated":
                 continue
         result.streams[-1].append(record)

@@ -29,6 +29,7 @@ class Counted:
     content: Content
     serials: tuple[str, ...]
     user: str | None
+    outlet: str | None
     clock: Literal["set", "unset", "undated"] = "set"
     """`undated`: it was not set, and its times are impossible. All values then have `time_ms`."""
 
@@ -123,11 +124,13 @@ def _judge(shown: Shown, name: str, instrument: Instrument) -> Counted | str:
     named = [reading.content.get(name) for name in ("GS", "MS")] if shown.record.format == "ocmf" else []
     serials = tuple(it for it in named if isinstance(it, str) and 0 < length(it) <= TEXT_LENGTH_MAX)
     content = content_of(shown.record, reading)
-    user = _user(reading.content.get("ID")) if shown.record.format == "ocmf" else None
-    return Counted(stream, shown.key, reading.counter, shown.time_ms, reading.signature.message, content, serials, user)
+    user, outlet = (_name(reading.content.get(it)) if shown.record.format == "ocmf" else None for it in ("ID", "CI"))
+    return Counted(
+        stream, shown.key, reading.counter, shown.time_ms, reading.signature.message, content, serials, user, outlet
+    )
 
 
-def _user(member: object) -> str | None:
+def _name(member: object) -> str | None:
     if isinstance(member, Number):
         return member.literal
     return member if isinstance(member, str) and member.strip(BLANKS) else None

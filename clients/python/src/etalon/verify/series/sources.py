@@ -1,5 +1,6 @@
 """Sorts the values of a series by register, and chooses the stream from which each register takes them."""
 
+from bisect import bisect_left
 from collections.abc import Callable
 from dataclasses import dataclass, replace
 from decimal import Decimal
@@ -12,6 +13,9 @@ from .values import EXACT, Value
 
 COMPARED_METERS_MAX = 16
 
+Errors = list[tuple[int, Counted]]
+"""Records that report an error, sorted by a position or a time."""
+
 
 @dataclass(frozen=True, eq=False)
 class Placed:
@@ -20,15 +24,12 @@ class Placed:
     run: int
     """Values are connected if this number is the same."""
     meter: int
-    errors: list[Counted]
-    """The records of its stream that report an error."""
-    errors_before: int
+    place: int
+    """The position of its record in its stream."""
+    stream_errors: Errors
+    meter_errors: Errors
     stated_ms: int
     """The time in the record, which the value lacks if it is impossible."""
-
-    @property
-    def key(self) -> tuple[int, int, Decimal]:
-        return self.meter, self.stated_ms, self.value.kwh
 
 
 Step = tuple[Placed, Placed]
@@ -48,10 +49,16 @@ def rise(step: Step) -> Decimal:
 
 
 def error_in(step: Step) -> Counted | None:
-    """Returns the first record from one value to another that reports an error."""
+    """Returns a record that reports an error from one value to another: in their stream, or at that time in any."""
     first, last = step
-    has_error = first.errors_before < last.errors_before + last.record.content.has_error
-    return first.errors[first.errors_before] if has_error else None
+    for errors, least, most in (
+        (first.stream_errors, first.place, last.place),
+        (first.meter_errors, first.value.time_ms + 1, last.value.time_ms),
+    ):
+        at = bisect_left(errors, least, key=lambda it: it[0])
+        if at < len(errors) and errors[at][0] <= most:
+            return errors[at][1]
+    return None
 
 
 def rises_steadily(values: list[Placed]) -> bool:
@@ -66,9 +73,12 @@ def rises_steadily(values: list[Placed]) -> bool:
 
 def sources_of(streams: list[list[Counted]], period: Period) -> dict[str, Source]:
     found: dict[str, list[list[Placed]]] = {}
+    meters = _Meters()
     for stream in streams:
-        for name, values in _by_register(stream, period).items():
+        for name, values in _by_register(stream, period, meters).items():
             found.setdefault(name, []).append(values)
+    for errors in meters.errors.values():
+        errors.sort(key=lambda it: it[0])
     return {name: _source(candidates, period) for name, candidates in found.items()}
 
 
@@ -84,23 +94,24 @@ def _source(candidates: list[list[Placed]], period: Period) -> Source:
     return Source(best, rank(best)[1], plain and [it for it in plain if it.value.is_plain])
 
 
-def _by_register(stream: list[Counted], period: Period) -> dict[str, list[Placed]]:
+def _by_register(stream: list[Counted], period: Period, meters: "_Meters") -> dict[str, list[Placed]]:
     placed: dict[str, list[Placed]] = {}
     opening, closing = enclosing(stream, period)
-    meters = _Meters()
-    errors: list[Counted] = []
+    errors: Errors = []
     run = 0
     for at, record in enumerate(stream):
         run += at > 0 and not follows(stream[at - 1], record)
         is_needed = opening <= at <= closing or period.has(record.time_ms)
         meter = meters.number(record.serials)
+        of_meter = meters.errors.setdefault(meter, [])
+        of_meter += [(record.time_ms if record.clock == "undated" else it, record) for it in record.content.errors_ms]
         for stated in record.content.values:
             value = replace(stated, time_ms=record.time_ms) if record.clock == "undated" else stated
             if is_needed or not period.has(value.time_ms):
-                it = Placed(value, record, run, meter, errors, len(errors), stated.time_ms)
+                it = Placed(value, record, run, meter, at, errors, of_meter, stated.time_ms)
                 placed.setdefault(value.register, []).append(it)
         if record.content.has_error:
-            errors.append(record)
+            errors.append((at, record))
     return placed
 
 
@@ -108,6 +119,7 @@ class _Meters:
     """A record that names only some of a meter's serial numbers, or more, is of that meter."""
 
     def __init__(self) -> None:
+        self.errors: dict[int, Errors] = {}
         self._numbers: dict[tuple[str, ...], int] = {}
         self._serials: list[tuple[str, ...]] = []
 

@@ -5,7 +5,7 @@ from decimal import Decimal
 from itertools import combinations
 
 from ..faults import require
-from .bill import Billed, BillVerdict, compare_bill, total_of, unless_import_is_lost
+from .bill import Billed, BillVerdict, compare_bill, is_export, total_of, unless_import_is_lost
 from .findings import Period
 from .verdict import SeriesVerdict
 
@@ -14,7 +14,7 @@ from .verdict import SeriesVerdict
 class SeriesSum:
     valid: bool
     complete: bool
-    """Each series is complete, and together they leave out no part of the period."""
+    """Each series is complete, and each meter has series for all the time in which it was in place."""
     from_ms: int
     to_ms: int
     series: tuple[SeriesVerdict, ...]
@@ -22,7 +22,7 @@ class SeriesSum:
     missing: tuple[str, ...]
     """Instruments that took over from one of the meters, or handed over to it, and whose series is missing."""
     kwh: Decimal | None
-    """The sum of the signed energies. None if one is undecided."""
+    """The sum of the signed energies. None if one is undecided, or if they mix import and export."""
     bill: BillVerdict | None
 
 
@@ -32,14 +32,23 @@ def add_up(series: list[SeriesVerdict], period: Period, billed: Billed | None, r
         require(not overlap, f"two series of {a.instrument} overlap, so their energy would count twice")
     named = dict.fromkeys(it.instrument for one in series for it in one.findings if it.instrument is not None)
     missing = tuple(it for it in named if all(one.instrument != it for one in series))
-    until_ms = period.from_ms
-    for part in sorted((it.in_place for it in series if it.in_place), key=lambda it: it.from_ms):
-        if part.from_ms <= until_ms:
-            until_ms = max(until_ms, part.to_ms)
-    is_covered = not missing and until_ms >= period.to_ms
+    parts = [(it, it.in_place) for it in series if it.in_place]
+    seams = [
+        (a, b)
+        for a, x in parts
+        for b, y in parts
+        if x.to_ms == y.from_ms and b.instrument in (a.instrument, a.successor)
+    ]
+    is_covered = not missing and all(
+        (part.from_ms == period.from_ms or any(b is it for _, b in seams))
+        and (part.to_ms == period.to_ms or any(a is it for a, _ in seams))
+        for it, part in parts
+    )
     energies = [it.energy for it in series]
     if register is None:
         energies = [unless_import_is_lost(it.energy, (found.code for found in it.findings)) for it in series]
+    if len({is_export(it.energy.register) for it in series if it.energy}) > 1:
+        energies = [None]
     return SeriesSum(
         valid=all(it.valid for it in series),
         complete=is_covered and all(it.complete for it in series),
@@ -47,6 +56,6 @@ def add_up(series: list[SeriesVerdict], period: Period, billed: Billed | None, r
         to_ms=period.to_ms,
         series=tuple(series),
         missing=missing,
-        kwh=total_of(energies, lambda it: it.kwh),
+        kwh=total_of(energies, "kwh"),
         bill=None if billed is None else compare_bill(billed, energies, is_covered),
     )

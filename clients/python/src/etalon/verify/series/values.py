@@ -47,6 +47,9 @@ class Content:
     values: list[Value] = field(default_factory=list)
     has_error: bool = False
     has_time_flag: bool = False
+    errors_ms: list[int] = field(default_factory=list)
+    begins_ms: list[int | None] = field(default_factory=list)
+    ends_ms: list[int | None] = field(default_factory=list)
 
 
 def obis_code(text: object) -> str | None:
@@ -86,19 +89,23 @@ def _ocmf_content(readings: object) -> Content:
             member = reading[name]
             known[name] = "?" if isinstance(member, str) and length(member) > TEXT_LENGTH_MAX else member
         state, flags, reason = known.get("ST"), known.get("EF"), known.get("TX")
-        content.has_error |= state not in ("G", "unread", "", None) or flags not in ("t", "", None)
+        has_error = state not in ("G", "unread", "", None) or flags not in ("t", "", None)
         content.has_time_flag |= flags == "t"
         number = reading.get("RV")
         kwh = _kwh(number.strip(BLANKS) if isinstance(number, str) else number, known.get("RU"), "kWh", "Wh")
         time_ms = time_of(known["TM"].partition(" ")[0])
         code = known.get("RI")
         register = obis_code(f"1-0:{code}" if isinstance(code, str) and _SHORT_CODE.fullmatch(code) else code) or ""
-        if kwh is None or time_ms is None or (register and not _IMPORT_OR_EXPORT.fullmatch(register)):
-            continue
+        is_energy = not register or _IMPORT_OR_EXPORT.fullmatch(register) is not None
         # An event needs no state of the meter, but a value does.
-        content.has_error |= state in ("", None)
+        has_error |= state in ("", None) and kwh is not None and time_ms is not None and is_energy
+        content.has_error |= has_error
+        content.errors_ms += [time_ms] if has_error and time_ms is not None else []
         mark: Any = "begin" if reason == "B" else "end" if reason in ("E", "L", "R", "A", "P") else None
-        content.values.append(Value(register, time_ms, kwh, mark, reason in ("", None), reason == "P"))
+        if mark is not None:
+            (content.begins_ms if mark == "begin" else content.ends_ms).append(time_ms)
+        if kwh is not None and time_ms is not None and is_energy:
+            content.values.append(Value(register, time_ms, kwh, mark, reason in ("", None), reason == "P"))
     content.values.sort(key=lambda it: it.time_ms)
     return content
 

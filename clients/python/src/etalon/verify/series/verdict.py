@@ -1,21 +1,21 @@
 """The verdict on a series whose proofs hold."""
 
-import re
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from ..key_status import key_status
 from ..state import State
-from .bill import Billed, BillVerdict, billed_energy, compare_bill, unless_import_is_lost
+from .bill import Billed, BillVerdict, billed_energy, compare_bill, is_export, unless_import_is_lost
 from .counters import Segment, judge_counters
 from .energy import Energy, Register, registers_of, times_used
 from .findings import HOUR_MS, INVALID, Period, SeriesFinding
+from .line import Line, fits_name
 from .proof import Archive, ProvenSeries
 from .records import Counted, Instrument, judge_records
+from .sources import Placed
 
-SERIAL_END_LENGTH_MIN = 6
 _ONLY_OF_PERIODS = {
     *("begin-unproven", "end-unproven", "counter-gap", "counter-restarted", "record-repeated"),
-    *("record-hidden", "closings-missing", "other-archive", "installed", "exchanged"),
+    *("closings-missing", "other-archive", "installed", "exchanged"),
 }
 
 
@@ -25,8 +25,9 @@ class Question:
     register: str | None
     billed: Billed | None
     serial: str | None
-    session: int | None
-    """`True`, or a time."""
+    session: int | tuple[int, int] | None
+    outlet: str | None
+    user: str | None
 
 
 @dataclass(frozen=True)
@@ -58,6 +59,8 @@ class SeriesVerdict:
     """The id of the network whose genesis the proofs hold for."""
     of_session: bool = False
     """Whether the verdict is on one session, and not on the whole period."""
+    successor: str | None = None
+    """The instrument that replaced this one at the end of `in_place`."""
 
 
 def judge_series(series: ProvenSeries, question: Question) -> SeriesVerdict:
@@ -66,24 +69,31 @@ def judge_series(series: ProvenSeries, question: Question) -> SeriesVerdict:
     counted, findings = judge_records(series, instrument)
     period, moves = _in_place(instrument, asked)
     counters = judge_counters(counted, period)
-    registers = registers_of(counters.streams, asked, period, session)
+    line = Line(asked, period, question.serial, question.outlet, question.user, session)
+    is_signed = line.serial is not None and any(fits_name(name, line.serial) for it in counted for name in it.serials)
+    registers = registers_of(counters.streams, line if is_signed else replace(line, serial=None))
     used = times_used(counters.streams, registers)
-    times = [max(counters.opening_ms), min(counters.closing_ms), *used]
-    findings += counters.findings + _hidden(series, min(times), max(times))
+    times = used if session is not None else [max(counters.opening_ms), min(counters.closing_ms), *used]
+    findings += counters.findings + _hidden(series, times, session is None)
     findings += _range(series, instrument, counted, period) + moves
     span = period if session is None else _span(registers)
     if not any(it.code == "not-entitled" for it in findings):
         findings += _life(instrument, counted, min([span.from_ms, *used]), span.to_ms)
-    findings += _parties(series, instrument, counted, registers, question.serial)
+    findings += _parties(series, instrument, registers, line, is_signed)
     if session is not None:
         findings = [it for it in findings if it.code not in _ONLY_OF_PERIODS and not it.is_only_time]
     codes = list(dict.fromkeys(it.code for it in findings if not it.is_only_time))
-    energies = [it.energy(codes) for it in registers]
+    missing = sum(it.count or 0 for it in findings if it.code == "counter-gap")
+    energies = [it.energy(codes, missing, it.findings) for it in registers]
     energy = billed_energy(energies, question.register, billed)
+    own = next((it for it in registers if energy and it.name == energy.register), None)
+    findings += [finding for it in (registers if session is None or own is None else [own]) for finding in it.findings]
+    if own and question.register is None and (changed := _change(own, registers)):
+        findings += changed
+        energy = own.energy(codes, missing, changed)
     if billed is not None and question.register is None:
         energy = unless_import_is_lost(energy, codes)
-    reported = [it for it in registers if session is None or energy is None or it.name == energy.register]
-    findings += [finding for it in reported for finding in it.findings]
+    exchanges = [it for it in instrument.events("exchanged") if it["sinceMs"] == period.to_ms]
     return SeriesVerdict(
         valid=INVALID.isdisjoint(codes),
         complete=not any(it.makes_incomplete for it in findings),
@@ -101,6 +111,7 @@ def judge_series(series: ProvenSeries, question: Question) -> SeriesVerdict:
         bill=None if billed is None else compare_bill(billed, [energy], session is not None or not moves),
         in_place=period,
         of_session=session is not None,
+        successor=exchanges[0].get("successor") if exchanges else None,
     )
 
 
@@ -109,27 +120,30 @@ def _span(registers: list[Register]) -> Period:
     return Period(min(times, default=0), max(times, default=0))
 
 
+def _change(own: Register, registers: list[Register]) -> list[SeriesFinding]:
+    """Finds a charge that ends in another register of import, and not in the billed one."""
+
+    def ends(register: Register) -> list[Placed]:
+        return [it.last for it in register.charges if it.last.value.mark == "end"]
+
+    known = {key for it in ends(own) for key in (it.record, it.value.time_ms)}
+    others = [end for it in registers if own.has_transactions and not is_export(it.name) for end in ends(it)]
+    unknown = [it for it in others if known.isdisjoint((it.record, it.value.time_ms))][:1]
+    return [SeriesFinding("register-changed", it.value.time_ms, it.record.counter, register=own.name) for it in unknown]
+
+
 def _parties(
-    series: ProvenSeries, instrument: Instrument, counted: list[Counted], registers: list[Register], serial: str | None
+    series: ProvenSeries, instrument: Instrument, registers: list[Register], line: Line, is_signed: bool
 ) -> list[SeriesFinding]:
     """Finds a bill for another meter, and transactions of several users."""
     findings = []
-    if serial is not None:
-        signed = [name for it in counted for name in it.serials]
-        names = {
-            _plain(it) for it in (series.instrument, instrument.members.get("serial") or series.instrument, *signed)
-        }
-        billed = _plain(serial)
-        if not any(it.endswith(billed) if len(billed) >= SERIAL_END_LENGTH_MIN else it == billed for it in names):
-            findings.append(SeriesFinding("other-meter", None, serial=serial))
-    users = {end.record.user for it in registers if it.has_transactions for _, end in it.steps} - {None}
+    names = series.instrument, instrument.members.get("serial") or series.instrument
+    if line.serial is not None and not is_signed and not any(fits_name(it, line.serial) for it in names):
+        findings.append(SeriesFinding("other-meter", None, serial=line.serial))
+    users = {it.user for register in registers for it in register.charges if line.steps_of(it)} - {None}
     if len(users) > 1:
         findings.append(SeriesFinding("several-users", None, count=len(users)))
     return findings
-
-
-def _plain(serial: str) -> str:
-    return re.sub("[^A-Za-z0-9]", "", serial).upper()
 
 
 def _in_place(instrument: Instrument, period: Period) -> tuple[Period, list[SeriesFinding]]:
@@ -152,8 +166,9 @@ def _life(instrument: Instrument, counted: list[Counted], first_ms: int, to_ms: 
     return [SeriesFinding(code, first_times[code]) for code in ("seal-broken", "suspended") if code in first_times]
 
 
-def _hidden(series: ProvenSeries, first_ms: int, last_ms: int) -> list[SeriesFinding]:
-    times = [it for it in series.hidden if it is None or first_ms <= it <= last_ms]
+def _hidden(series: ProvenSeries, span: list[int], is_period: bool) -> list[SeriesFinding]:
+    first_ms, last_ms = min(span, default=1), max(span, default=0)
+    times = [it for it in series.hidden if (is_period if it is None else first_ms <= it <= last_ms)]
     return [SeriesFinding("record-hidden", times[0], count=len(times))] if times else []
 
 
