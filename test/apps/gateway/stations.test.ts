@@ -129,8 +129,9 @@ describe('the series of a station', () => {
     const ask = await wholeWay(newMeter({ key, serial: undefined }), records)
     const minutes = (from: number, to: number) => [from, to].map((it) => TEN_MS + it * 60_000)
     const exact = { kWh: '0.6', range: { leastKWh: '0.6', mostKWh: '0.6' } }
-    expect(await ask(minutes(4.5, 5.5), {})).toMatchObject({ complete: true, energy: exact })
-    expect((await ask(minutes(4.5, 9), {})).energy).toMatchObject({
+    expect(await ask(minutes(4.5, 5.5), { session: true })).toMatchObject({ energy: exact })
+    expect(await ask(minutes(1.5, 5.5), {})).toMatchObject({ complete: true, energy: exact })
+    expect((await ask(minutes(1.5, 9), {})).energy).toMatchObject({
       kWh: '0.7',
       range: { leastKWh: '0.6', mostKWh: null },
     })
@@ -157,14 +158,71 @@ describe('the series of a station', () => {
   })
 })
 
+describe('the log of a backend', () => {
+  const hours = (from: number) => [from, from + 1].map((it) => `2026-03-01T${it}:00:00,000+0000 S`)
+  const line = (value: string) =>
+    `10:00 received ${JSON.stringify([2, '1', 'MeterValues', { format: 'SignedData', value }])}`
+
+  it('loses only a line that is cut off, and has no error in heartbeats', async () => {
+    const meter = await world.enrol()
+    const gateway = await world.start()
+    const [first = '', second = '', third = ''] = [1, 2, 3].map((it) => line(ocmfSession(meter, it, hours(10 + it))))
+    const outcomes = await gateway.deliver([first, second.slice(0, -60), third].join('\n'))
+    expect(outcomes.map(({ outcome }) => outcome)).toEqual(['accepted', 'set-aside', 'accepted'])
+    expect(await gateway.deliver('[2,"7","Heartbeat",{}]')).toEqual([])
+    expect(await gateway.deliver('sent [3,"7",{"currentTime":"2026-03-01T10:00:00Z"}]\n')).toEqual([])
+    expect(await gateway.aside()).toMatchObject([{ detail: expect.stringContaining('line 2 begins a message') }])
+  })
+
+  it('gives a verdict on each charge of a meter whose counter never moves, and shows no other driver', async () => {
+    const meter = newMeter()
+    const records = [1, 2, 3].map((it) => ocmfSession(meter, it, hours(10 + 2 * it), { PG: 'T1', ID: `card-${it}` }))
+    const ask = await wholeWay(meter, records)
+    const own = await ask(AROUND, { billed: '2.5 kWh', session: true }, '&user=card-2')
+    expect(own).toMatchObject({ complete: true, records: 1, bill: { verdict: 'matches' } })
+    expect(await ask(AROUND, { billed: '7.5 kWh' })).toMatchObject({ complete: false, bill: { verdict: 'matches' } })
+  })
+
+  it.each([
+    ['counter-conflict', { ID: 'other' }],
+    ['meter-error', { PG: 'F1', RD: undefined }],
+  ])("hides no %s from a driver's series", async (code, more) => {
+    const meter = newMeter()
+    const RD = [{ TM: '2026-03-01T10:30:00,000+0000 S', RV: 11, RU: 'kWh', RI: '1-b:1.8.0', ST: 'M' }]
+    const against =
+      'ID' in more
+        ? ocmfSession(meter, 1, hours(10), more)
+        : ocmfOf(meter.key, 'ECDSA-secp256r1-SHA256', { MS: meter.serial, ...more, RD })
+    const ask = await wholeWay(meter, [ocmfSession(meter, 1, hours(10), { ID: 'mine' }), against])
+    const verdict = await ask(AROUND, { billed: '2.5 kWh', session: true, user: 'mine' }, '&user=mine')
+    expect(verdict).toMatchObject({ energy: { undecided: code }, bill: { verdict: 'undecided' } })
+  })
+})
+
 describe('a billing run', () => {
   const folder = world.newFolder()
   let tables = 0
 
-  async function run(gateway: Pick<Caller, 'url'>, table: string, out = `${folder}-out-${++tables}`) {
+  async function run(
+    gateway: Pick<Caller, 'url'>,
+    table: string,
+    out = `${folder}-out-${++tables}`,
+    ...more: string[]
+  ) {
     writeFileSync(`${out}.csv`, table)
     const network = ['--genesis', join(world.nodes.cluster.folder, 'genesis.json'), '--gateway', gateway.url]
-    const outcome = await inProcess('meter', 'bills', `${out}.csv`, '--out', out, '--zone', 'UTC', '--json', ...network)
+    const outcome = await inProcess(
+      'meter',
+      'bills',
+      `${out}.csv`,
+      '--out',
+      out,
+      '--zone',
+      'UTC',
+      '--json',
+      ...network,
+      ...more,
+    )
     const rows = (name: string) =>
       parse(readFileSync(join(out, name)), { bom: true, delimiter: /;/.test(table) ? ';' : ',' }).slice(1)
     return { ...outcome, out, rows }
@@ -215,6 +273,22 @@ R7;${id};01.01.2025;05.01.2025;120;
     const files = exchanged.map((name) => join(out, name))
     const genesis = join(world.nodes.cluster.folder, 'genesis.json')
     expect((await inProcess('verify', ...files, '--genesis', genesis, '--billed', '24 kWh')).exit).toBe(0)
+  })
+
+  it('spoils both lines that bill one charge, and no others', async () => {
+    const meter = newMeter()
+    const times = (hour: number) => ['00:40', '59:50'].map((it) => `2026-03-01T${hour}:${it},000+0000 S`)
+    await world.enrol(meter)
+    const gateway = await world.start({ data })
+    await gateway.deliver([1, 2, 3].map((it) => ocmfSession(meter, it, times(9 + it), { ID: `card-${it}` })).join('\n'))
+    await gateway.close()
+    const row = (hour: number, card = '') =>
+      `${meter.instrument},2026-03-01 ${hour}:00,2026-03-01 ${hour}:59,2.5,${card}`
+    const table = ['meter,from,to,billed,card', row(11), row(10), row(12, 'card-1'), row(11, 'CARD-2')].join('\n')
+    const { rows } = await run(gateway, table, undefined, '--charges')
+    expect(
+      rows('results.csv').map(([result, , , findings]) => `${result} ${findings}`.replace(/ ?closed-late/, '').trim()),
+    ).toEqual(['undecided billed-twice', 'matches', 'undecided session-unclear', 'undecided billed-twice'])
   })
 
   it('continues after the gateway has failed, with each bill once, and only with the same table', async () => {

@@ -1,4 +1,4 @@
-import type { Problem } from '../../../metrology/formats/frozen/problem.js'
+import { isProblem, type Problem } from '../../../metrology/formats/frozen/problem.js'
 import { type DateOrder, dateOrdersOf, readDate } from '../table/dates.js'
 import { type DecimalMark, possibleDecimals } from '../table/numbers.js'
 import type { PartOptions, Row } from '../table/records.js'
@@ -19,6 +19,9 @@ export interface Bill {
   readonly register: string | undefined
   readonly serial: string | undefined
   readonly user: string | undefined
+  readonly outlet: string | undefined
+  /** Whether its begin and its end are days, without a time. */
+  readonly isOfDays: boolean
 }
 
 export interface BillRow extends Row {
@@ -30,6 +33,8 @@ export interface BillRow extends Row {
 export interface BillTable extends Pick<ListFile, 'titles' | 'separator'> {
   readonly count: number
   rows(): AsyncGenerator<BillRow>
+  /** The bills of each meter that has several, by their lines. */
+  readonly shared: ReadonlyMap<string, ReadonlyMap<number, Bill>>
 }
 
 export interface BillTableOptions extends PartOptions {
@@ -37,6 +42,8 @@ export interface BillTableOptions extends PartOptions {
   readonly zone: Zone | undefined
   /** A date as the end is the first day after the period, and not its last one. */
   readonly isEndExcluded: boolean
+  /** Each row is one charge, which may begin and end within one minute. */
+  readonly isOfCharges?: true | undefined
 }
 
 /** How the table writes dates and numbers. Absent where none of its cells shows it. */
@@ -46,11 +53,12 @@ interface Notation {
 }
 
 const NEEDED = ['instrument', 'from', 'end', 'billed'] as const
-const FIELDS = { found: [...NEEDED, 'bill', 'register', 'serial', 'user'] } as const
+const OPTIONAL = ['register', 'serial', 'user', 'outlet'] as const
+const FIELDS = { found: [...NEEDED, 'bill', ...OPTIONAL] } as const
 const UNIT = /\s*\b(?<![a-z])([km]?wh)[\])]?$|(?<=\d)([km]?wh)$/i
 const UNITS: Readonly<Record<string, string>> = { wh: 'Wh', kwh: 'kWh', mwh: 'MWh' }
 
-/** Reads the table once, to count its rows and learn its notation. @throws EtalonError as `openList` */
+/** Reads the table to count its rows, and to learn its notation and which meters have several bills. @throws EtalonError as `openList` */
 export async function openBills(
   path: string,
   options: BillTableOptions,
@@ -61,9 +69,14 @@ export async function openBills(
   const cellOf = ({ cells }: Row, field: Field): string => cells[list.columns.get(field) ?? -1] ?? ''
   const orders = new Set<DateOrder>(['dmy', 'mdy'])
   const marks = new Set<DecimalMark>(['.', ','])
+  const meters = new Set<string>()
+  const shared = new Map<string, Map<number, Bill>>()
   let count = 0
   for await (const row of list.rows(onDropped)) {
     count += 1
+    const meter = cellOf(row, 'instrument')
+    if (meters.has(meter)) shared.set(meter, new Map())
+    meters.add(meter)
     for (const date of [cellOf(row, 'from'), cellOf(row, 'end')])
       keepPossible(orders, (it) => readDate(date, it) !== undefined)
     const number = cellOf(row, 'billed').replace(UNIT, '')
@@ -79,16 +92,23 @@ export async function openBills(
     if (typeof fromMs !== 'number') return { problem: `the begin ${fromMs.problem}` }
     const toMs = timeOf(cellOf(row, 'end'), !options.isEndExcluded, notation, options.zone)
     if (typeof toMs !== 'number') return { problem: `the end ${toMs.problem}` }
-    if (fromMs >= toMs) return { problem: 'the period ends before it begins' }
+    if (fromMs > toMs || (fromMs === toMs && !options.isOfCharges))
+      return { problem: 'the period ends before it begins' }
     const billed = amountOf(cellOf(row, 'billed'), unitIn(title) ?? 'kWh', notation)
     if (typeof billed !== 'string') return billed
-    const [register, serial, user] = (['register', 'serial', 'user'] as const).map((it) => cellOf(row, it) || undefined)
-    return { instrument, fromMs, toMs, billed, register, serial, user }
+    const [register, serial, user, outlet] = OPTIONAL.map((it) => cellOf(row, it) || undefined)
+    const isOfDays = !/\d:\d/.test(cellOf(row, 'from') + cellOf(row, 'end'))
+    return { instrument, fromMs, toMs, billed, register, serial, user, outlet, isOfDays }
+  }
+  for await (const row of shared.size > 0 ? list.rows() : []) {
+    const bill = billOf(row)
+    if (!isProblem(bill)) shared.get(bill.instrument)?.set(row.line, bill)
   }
   return {
     titles: list.titles,
     separator: list.separator,
     count,
+    shared,
     async *rows() {
       for await (const row of list.rows()) {
         yield { ...row, name: cellOf(row, 'bill') || cellOf(row, 'instrument'), bill: billOf(row) }
@@ -106,7 +126,7 @@ function keepPossible<T>(notations: Set<T>, canRead: (notation: T) => boolean): 
 const onlyOne = <T>(set: ReadonlySet<T>): T | undefined => (set.size === 1 ? [...set][0] : undefined)
 
 function unitIn(text: string): string | undefined {
-  const [, apart, joined] = UNIT.exec(text.replaceAll('_', ' ')) ?? []
+  const [, apart, joined] = UNIT.exec(text.replaceAll('_', ' ').replace(/\b([km]) (?=wh)/i, '$1')) ?? []
   return UNITS[(apart ?? joined ?? '').toLowerCase()]
 }
 

@@ -49,6 +49,7 @@ const TITLES = {
   billed: [],
   register: ['obis'],
   user: ['card', 'rfid'],
+  outlet: [],
 } as const satisfies Record<string, readonly string[]>
 
 export type Field = keyof typeof TITLES
@@ -74,8 +75,10 @@ const OTHER_TITLES: Readonly<Partial<Record<Field, RegExp>>> = {
   successor: /^(?:neuerzahler|nachfolger|novomedidor)$/,
   at: /^(?:(?:wechsel|tausch)datum|(?:gewechselt|getauscht)am|datadatroca)$/,
   bill: /^(?:rechnung(?:snummer|snr)?|(?:numeroda)?(?:fatura|conta))$/,
-  from: /^(?:(?:zeitraum)?von|beginn|de|inicio)$/,
-  end: /^(?:(?:zeitraum)?bis|ende|ate|fim)$/,
+  from: /^(?:(?:zeitraum)?von|beginn|de|inicio|start(?:date)?time(?:stamp)?)$/,
+  end: /^(?:(?:zeitraum)?bis|ende|ate|fim|stop|(?:stop|end)(?:date)?time(?:stamp)?)$/,
+  user: /^(?:(?:ocpp)?id(?:tag|token)|(?:lade)?karte|cartao)$/,
+  outlet: /^(?:ladepunkt|pontoderecarga)$/,
   billed: /^(?:(?:billed|energy|energi[ea]|consumption|verbrauch|consumo)(?:[[(]?[km]?wh[\])]?)?|[km]?wh)$/,
 }
 

@@ -22,11 +22,12 @@ export const bills = checking('bills')
   .description('save a series for each row of a table of bills, and list the bills that do not match')
   .argument(
     '<table>',
-    'CSV or xlsx with the columns meter, from, to and billed, and optionally bill, register, serial and user',
+    'CSV or xlsx with the columns meter, from, to and billed, and optionally bill, register, serial, user and outlet',
   )
   .requiredOption('--out <dir>', 'folder for the series and the results; an interrupted run continues in it')
   .option(...LIST_OPTIONS.zone)
   .option('--end-excluded', 'a date as the end of a period is the first day after it, and not its last day')
+  .option('--charges', 'each row is one charging session, and from and to are its begin and its end')
   .option(...LIST_OPTIONS.column)
   .option(...LIST_OPTIONS.part)
   .option('--gateway <url>', 'address of the gateway', 'http://127.0.0.1:8100')
@@ -37,14 +38,15 @@ export const bills = checking('bills')
     const wording = wordingOf(options)
     const token = options.tokenFile === undefined ? undefined : readToken(options.tokenFile)
     const zone = options.zone === undefined ? undefined : wording.zone.offsetAt
-    const reading = { columns, part, zone, isEndExcluded: options.endExcluded === true }
+    const reading = { columns, part, zone, isEndExcluded: options.endExcluded === true, isOfCharges: options.charges }
     const table = await openBills(path, reading, ({ line, reason }) => say(`line ${line} is left out: ${reason}`))
     const folder = new BillFolder(out, table, await idOfRun(path, [toHex(light.networkId), options.zone, reading]))
     const earlier = BILL_RESULTS.reduce((sum, it) => sum + folder.counts[it], 0)
     if (earlier > 0) say(`${earlier} of ${table.count} bills were checked earlier`)
     const [startMs, report] = [performance.now(), atMostEvery(PROGRESS_MS, say)]
+    const checker = { gateway, token, light, wording, isOfCharges: options.charges === true, shared: table.shared }
     try {
-      await runBills(table, folder, { gateway, token, light, wording }, (added) =>
+      await runBills(table, folder, checker, (added) =>
         report(`${earlier + added} of ${table.count} bills, ${timeLeft(startMs, added, table.count - earlier)}`),
       )
     } finally {

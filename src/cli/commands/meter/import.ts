@@ -22,8 +22,9 @@ export const importList = withListOptions(
     .description('register the instruments of a list, or endorse them; a second run continues the first')
     .argument(
       '<file>',
-      'table with the columns instrument and public-key, and others named like the options of `propose`',
+      'table with the columns instrument and public-key, and others named like the options of `propose`; or the log of an OCPP backend',
     )
+    .option('--prepare <file>', 'only write the keys in a log as a list, for somebody who may register them')
     .option('--type <type>', 'type of the instruments')
     .option('--operator <organization>', 'organization that operates the instruments (default: the manufacturer)')
     .option('--approval <id>', 'type approval of the instruments')
@@ -44,6 +45,8 @@ export const importList = withListOptions(
     .option('--number <n>', 'for endorsements: number of the key (default: the key in the row)'),
 ).action(async (path, options) => {
   const { type, operator, approval, curve, format, attest } = options
+  const { asList, prepareList } = await import('./import-log.js')
+  if (options.prepare !== undefined) return prepareList(path, options.prepare, options.json)
   const isEndorsing = options.endorse === true || attest !== undefined
   const other = (isEndorsing ? REGISTERING : ENDORSING).find((name) => options[name] !== undefined)
   if (other !== undefined) {
@@ -55,14 +58,14 @@ export const importList = withListOptions(
     throw usage(`--attest cannot be ${attest}`, 'Use instrument or register.')
   }
   if (isEndorsing && options.since === undefined && !options.column?.some((it) => it.startsWith('since='))) say(UNDATED)
-  if (isEndorsing) return await submitEvents('endorse', path, options)
+  if (isEndorsing) return await asList(path, (list) => submitEvents('endorse', list, options))
   const [{ submitList }, { register }] = await Promise.all([
     import('./submit-list.js'),
     import('../../../apps/meters/lists/register.js'),
   ])
   const validUntil = isoTime('--valid-until', options.validUntil)
   const defaults = { type, operator, approval, curve, format, usage: options.usage?.join(), 'valid-until': validUntil }
-  await submitList(path, register, defaults, options)
+  await asList(path, (list) => submitList(list, register, defaults, options))
 })
 
 type EventOptions = ListOptions &

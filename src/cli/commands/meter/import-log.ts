@@ -1,0 +1,55 @@
+import { createReadStream, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { stat } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { buffer } from 'node:stream/consumers'
+import { isOcppLog, keysInLog, type LogKeys } from '../../../apps/meters/log-keys.js'
+import { fileText } from '../../../base/file-text.js'
+import { writeNewFile } from '../../../node/files/new-file.js'
+import { readTextFile } from '../../../node/files/whole-file.js'
+import { printResult, say, usage } from '../../output.js'
+
+/** Lets `etalon meter import` take the log of an OCPP backend in place of a list. */
+
+/**
+ * Beginning of a file in which `etalon meter import` looks for a message of OCPP.
+ * @limit bytes: The file is read as a table, unless `--prepare` is given.
+ */
+const LOG_HEAD_BYTES_MAX = 1_048_576
+
+async function isLog(path: string): Promise<boolean> {
+  // A pipe can be read only once.
+  if (!(await stat(path)).isFile()) return false
+  const text = fileText(await buffer(createReadStream(path, { end: LOG_HEAD_BYTES_MAX - 1 })))
+  // A list may have a whole message in its column of records.
+  return isOcppLog(text) && !/^[^[{\n]*(?:public.?key|schl.ssel|chave)/i.test(text)
+}
+
+function readLog(path: string): LogKeys {
+  const keys = keysInLog(readTextFile(path))
+  for (const note of keys.notes) say(note)
+  if (keys.count > 0) return keys
+  const remedy = 'Use a log that has the start of the stations, or read the keys off the meters.'
+  throw usage(`${path} has no key of a meter`, remedy)
+}
+
+export function prepareList(path: string, out: string, json: boolean | undefined): void {
+  const { list, count } = readLog(path)
+  writeNewFile(out, list)
+  printResult(json, { file: out, keys: count }, `${count} ${count === 1 ? 'key' : 'keys'} written to ${out}`)
+}
+
+/** Calls `use` with the path of a table: the file itself, or the list of the keys in it if it is a log. */
+export async function asList(path: string, use: (list: string) => Promise<void>): Promise<void> {
+  // The reader of tables explains a file that cannot be read.
+  if (!(await isLog(path).catch(() => false))) return await use(path)
+  const { list } = readLog(path)
+  say(`${path} was read as a log of OCPP; lines are those of the list that --prepare writes`)
+  const folder = mkdtempSync(join(tmpdir(), 'etalon-keys-'))
+  try {
+    writeFileSync(join(folder, 'keys.csv'), list)
+    await use(join(folder, 'keys.csv'))
+  } finally {
+    rmSync(folder, { recursive: true })
+  }
+}
