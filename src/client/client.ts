@@ -314,6 +314,17 @@ export class EtalonClient {
     })
   }
 
+  /**
+   * Lists up to 100 keys of the state that begin with a prefix, in ascending order. The answer is the word of one replica.
+   * @param after the last key of the page before
+   */
+  async keys(prefix: string, after?: string): Promise<readonly string[]> {
+    const query = new URLSearchParams({ prefix, ...(after === undefined ? {} : { after }) })
+    const keysIn = (text: string) =>
+      (readJson(text) as { entries: { key: string }[] }).entries.map(({ key }) => `${key}`)
+    return this.#requests.ask(`/v1/entries?${query}`, {}, keysIn)
+  }
+
   /** Reads one key with its proof, as a file that can be verified offline at any later time with `readStateFile`. */
   async stateFile(key: string, options: ReadOptions = {}): Promise<string> {
     const { least, query } = this.#minHeight(options)

@@ -1,8 +1,9 @@
 import { fromDigits, type PaillierSecret } from '../../base/crypto/paillier.js'
 import { EtalonError } from '../../base/errors.js'
 import type { EtalonClient } from '../../client/client.js'
-import { openProduct } from '../../client/index.js'
+import { instrumentStateKey, openProduct } from '../../client/index.js'
 import { type CohortRecord, type PaillierKeyRecord, privacyKeys } from '../../contracts/index.js'
+import type { InstrumentRecord } from '../../metrology/rules/pki/key-status.js'
 import { readSecretFile, writeSecretFile } from '../../node/keys/keystore.js'
 
 const FORMAT = 'etalon-paillier-1'
@@ -30,6 +31,44 @@ export async function readCohort(
   }
   const key = (await client.state(privacyKeys.key(cohort.key))).value as PaillierKeyRecord
   return { cohort, key, height }
+}
+
+/** A meter that has contributed to a cohort, as the ledger has it now. */
+export type CohortMember = Pick<InstrumentRecord, 'instrument' | 'type' | 'operator'>
+
+/**
+ * Members of a cohort that `etalon privacy verify-sum` names. Each takes two reads with a proof.
+ * @limit meters: It names the first ones, and says so.
+ */
+export const MEMBERS_NAMED_MAX = 10_000
+
+/**
+ * Returns the members of a closed cohort. One replica lists them, but each is proven, and so is their number.
+ * @throws EtalonError `client/unproven`
+ */
+export async function membersOf(
+  client: EtalonClient,
+  { cohort, contributions }: CohortRecord,
+  minHeight: number,
+): Promise<readonly CohortMember[]> {
+  const prefix = `privacy/contributions/${cohort}/`
+  const count = Math.min(contributions, MEMBERS_NAMED_MAX)
+  const members: CohortMember[] = []
+  let page: string[] = []
+  let last: string | undefined
+  while (members.length < count) {
+    if (page.length === 0) page = [...(await client.keys(prefix, last))]
+    const key = page.shift() ?? ''
+    const isNext = key.startsWith(prefix) && key > (last ?? '')
+    if (!isNext || (await client.state(key, { minHeight })).value === undefined) {
+      throw new EtalonError('client/unproven', `the replica does not list the ${contributions} members of ${cohort}`)
+    }
+    last = key
+    const { value } = await client.state(instrumentStateKey(key.slice(prefix.length)), { minHeight })
+    const { instrument, type, operator } = value as InstrumentRecord
+    members.push({ instrument, type, operator })
+  }
+  return members
 }
 
 /** Decrypts the sum of a cohort with the key in a file. @throws EtalonError `keys/invalid`, `sums/unknown-cohort` */

@@ -1,4 +1,4 @@
-import { openSum, readCohort, readSecret, writeSecret } from '../../../apps/privacy/sums.js'
+import { membersOf, openSum, readCohort, readSecret, writeSecret } from '../../../apps/privacy/sums.js'
 import { signDer } from '../../../apps/readers/instrument-key.js'
 import { nativeSuite } from '../../../base/crypto/native.js'
 import { makePaillierSecret } from '../../../base/crypto/native-paillier.js'
@@ -8,6 +8,7 @@ import { quantityText } from '../../../metrology/formats/quantity-text.js'
 import { command, reading, submitting } from '../../command.js'
 import { failUnless, printResult, readInteger, say } from '../../output.js'
 import { readerOf, submitCall } from '../../submit-call.js'
+import { columns, indent } from '../../table.js'
 
 export const keygen = command('keygen')
   .description('create a Paillier key pair (2048 bits) for sums of readings')
@@ -54,18 +55,27 @@ export const open = submitting('open')
   })
 
 export const verifySum = reading('verify-sum')
-  .description('verify a published sum against the encrypted readings')
+  .description('verify a published sum against the encrypted readings, and name the meters in it')
   .argument('<cohort>', 'name of the cohort')
   .action(async (name, options) => {
-    const { cohort, key, height } = await readCohort(readerOf(options), name)
+    const client = readerOf(options)
+    const { cohort, key, height } = await readCohort(client, name)
     const { opened, contributions, unit, product } = cohort
     const holds =
       opened !== null &&
       verifyOpening(fromDigits(key.n), fromDigits(product), BigInt(opened.sum), fromDigits(opened.randomness))
     const sum = opened?.sum ?? null
+    const members = sum === null ? [] : await membersOf(client, cohort, height)
+    const table = columns([
+      ['meter', 'type', 'operator'],
+      ...members.map((it) => [it.instrument, it.type, it.operator]),
+    ])
     const text =
-      sum === null ? 'no sum published' : `${quantityText({ value: sum, unit })}, sum of ${contributions} meters`
-    printResult(options.json, { cohort: name, holds, sum, unit, contributions, height }, text)
+      sum === null
+        ? 'no sum published'
+        : `${quantityText({ value: sum, unit })}, sum of ${contributions} meters\n${indent(table)}`
+    printResult(options.json, { cohort: name, holds, sum, unit, contributions, height, members }, text)
+    if (sum !== null && members.length < contributions) say(`only the first ${members.length} meters are named`)
     if (sum !== null) say(`height ${height}; the sum ${holds ? 'matches' : 'does NOT match'} the encrypted readings`)
     failUnless(holds)
   })

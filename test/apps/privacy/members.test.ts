@@ -1,0 +1,25 @@
+import { expect, it } from 'vitest'
+import { membersOf } from '../../../src/apps/privacy/sums.js'
+import type { EtalonClient } from '../../../src/client/index.js'
+import type { CohortRecord } from '../../../src/contracts/index.js'
+
+const keyOf = (meter: string): string => `privacy/contributions/c/${meter}`
+const STATE = new Map<string, object>([
+  ...['a', 'b'].map((it) => [keyOf(it), {}] as const),
+  ...['a', 'b', 'x'].map((it) => [`pki/instruments/${it}`, { instrument: it, type: 'meter', operator: 'o' }] as const),
+])
+
+/** The state is proven, but the list of keys is the word of one replica. */
+function membersBy(listed: readonly string[]) {
+  const keys = async (_: string, after?: string) => (after === undefined ? listed.map(keyOf) : [])
+  const client = { keys, state: async (key: string) => ({ value: STATE.get(key) }) } as unknown as EtalonClient
+  return membersOf(client, { cohort: 'c', contributions: 2 } as CohortRecord, 1)
+}
+
+it('names the members of a cohort', async () => {
+  expect((await membersBy(['a', 'b'])).map(({ instrument }) => instrument)).toEqual(['a', 'b'])
+})
+
+it.each(['a', 'a a', 'a x'])('believes no replica that lists the members a and b as %s', async (listed) => {
+  await expect(membersBy(listed.split(' '))).rejects.toMatchObject({ code: 'client/unproven' })
+})
