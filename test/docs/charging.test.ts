@@ -1,0 +1,36 @@
+import { mkdirSync, readFileSync, symlinkSync } from 'node:fs'
+import { resolve } from 'node:path'
+import { expect, it, onTestFinished } from 'vitest'
+import { type Caller, World } from '../apps/gateway/support.js'
+import { temporaryFolder } from '../cli/support.js'
+import { matches, stepsOf } from '../support/console.js'
+import { Terminal } from '../support/terminal.js'
+
+const PAGE = 'docs/how-to/bill-charges.md'
+
+const at = temporaryFolder()
+const world = new World()
+
+it(`${PAGE} leads from a log to checked bills`, async () => {
+  mkdirSync(at('.etalon'))
+  symlinkSync(world.nodes.cluster.folder, at('.etalon', 'up'))
+  symlinkSync(resolve('examples'), at('examples'))
+  const shell = new Terminal(at('.'), {
+    ETALON_URL: world.urls.join(' '),
+    ETALON_GENESIS: at('.etalon/up/genesis.json'),
+  })
+  onTestFinished(() => shell.close())
+  let gateway: Caller | undefined
+  for (const { line, command, expected } of stepsOf(readFileSync(PAGE, 'utf8'))) {
+    if (command.startsWith('export GATEWAY')) gateway = await world.start()
+    const output = await shell.run(command.replace('http://127.0.0.1:8100', gateway?.url ?? ''))
+    expect(matches(expected, output), `${PAGE}:${line}\n$ ${command}\nprints\n${output}`).toBe(true)
+    await gateway?.drained()
+  }
+  expect(await gateway?.aside()).toEqual([])
+  expect(readFileSync(at('bills/3_B-2.json'), 'utf8')).not.toContain('04A1A1A1A1')
+  const again = await shell.run(
+    "etalon meter import backend/ocpp.log --type 'charging station' --json --key $KEYS/maker/admin.key.json",
+  )
+  expect(again).toContain('"already":2')
+})
