@@ -11,6 +11,10 @@ const IMPORTED_TOTAL = /^1-\w+:1\.8\.[0e]\*255$/
 /** The four totals of imported energy that OCMF reserves for charging. */
 const CHARGED_TOTAL = /^1-\w+:17[6-9]\.8\.[0e]\*255$/
 
+/** Returns what a register counts. The totals of import differ only by the loss in the cable. */
+export const quantityOf = (register: string): string =>
+  IMPORTED_TOTAL.test(register) || CHARGED_TOTAL.test(register) ? 'import' : register
+
 export const isExport = ({ register }: Pick<SeriesEnergy, 'register'>): boolean =>
   /^1-\w+:(?:2|19[2-5])\./.test(register)
 

@@ -4,7 +4,7 @@ import { type Charge, chargesOf, isFirm } from './charges.js'
 import type { Counted, Stream } from './counters.js'
 import { makesInvalid, type SeriesFinding, type SeriesFindingCode } from './findings.js'
 import { type Bounds, boundsOfIncrease, increase } from './increase.js'
-import { fitsName, isDue, leastOf, mostAcrossGaps, ofParty, ofTime, stepsOf } from './line.js'
+import { isDue, isOfMeter, leastOf, mostAcrossGaps, ofParty, ofTime, stepsOf } from './line.js'
 import {
   type EnergyQuestion,
   errorIn,
@@ -137,9 +137,10 @@ export function registersOf(streams: readonly Stream[], asked: EnergyQuestion): 
 const UNBOUNDED: Bounds = { least: decimalOf(0), most: undefined }
 
 export const namesSerial = (streams: readonly Stream[], serial: string): boolean =>
-  streams.flat().some(({ signed }) => signed.serials?.some((it) => fitsName(it, serial)))
+  streams.flat().some((counted) => isOfMeter({ counted }, serial))
 
-function ofIncrease({ values }: Source, question: EnergyQuestion, report: Report): Found {
+function ofIncrease(source: Source, question: EnergyQuestion, report: Report): Found {
+  const values = source.values.filter((it) => isOfMeter(it, question.serial))
   const found = increase(values, question, report)
   const boundsOf = (): Bounds | undefined => boundsOfIncrease(values, question.inPlace)
   const empty = { basis: 'register', charges: [], ends: [], steps: [], spans: [], boundsOf } as const

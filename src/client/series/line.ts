@@ -4,7 +4,7 @@ import type { TimeMs } from '../../protocol/types/index.js'
 import { type Charge, isFirm } from './charges.js'
 import { SERIES_TIME_MS_MAX } from './file.js'
 import type { Period } from './findings.js'
-import { type EnergyQuestion, isWithin, riseOf, risesSteadily, type Step } from './sources.js'
+import { type EnergyQuestion, isWithin, riseOf, risesSteadily, type Step, type Value } from './sources.js'
 import { sumOf } from './values.js'
 
 /** Selects the charges of a line of a bill by meter, outlet, card and time, and never by its amount. */
@@ -23,16 +23,17 @@ export const fitsName = (name: string, billed: string): boolean =>
 const fitsOutlet = (name: string, billed: string): boolean =>
   fitsName(name, billed) || name.split(/[* ]/).at(-1) === billed
 
+export const isOfMeter = ({ counted }: Pick<Value, 'counted'>, serial: string | undefined): boolean =>
+  serial === undefined || (counted.signed.serials ?? []).some((it) => fitsName(it, serial))
+
 /** Returns the charges of the meter, the outlet and the card of a line. What no charge names excludes none. */
 export function ofParty(charges: readonly Charge[], { serial, outlet, user }: EnergyQuestion): readonly Charge[] {
   const has = (name: 'outlet' | 'user', billed: string | undefined, fits: typeof fitsName) => {
     if (billed === undefined || charges.every((it) => it[name] === undefined)) return () => true
     return (it: Charge) => it[name] !== undefined && fits(it[name], billed)
   }
-  const isOfMeter = ({ first, last }: Charge): boolean =>
-    serial === undefined || [first, last].some((it) => it.counted.signed.serials?.some((own) => fitsName(own, serial)))
   return charges
-    .filter(isOfMeter)
+    .filter(({ first, last }) => isOfMeter(first, serial) || isOfMeter(last, serial))
     .filter(has('outlet', outlet, fitsOutlet))
     .filter(has('user', user, isSameUser))
 }

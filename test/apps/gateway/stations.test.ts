@@ -282,9 +282,15 @@ R7;${id};01.01.2025;05.01.2025;120;
     const gateway = await world.start({ data })
     await gateway.deliver([1, 2, 3].map((it) => ocmfSession(meter, it, times(9 + it), { ID: `card-${it}` })).join('\n'))
     await gateway.close()
-    const row = (hour: number, card = '') =>
-      `${meter.instrument},2026-03-01 ${hour}:00,2026-03-01 ${hour}:59,2.5,${card}`
-    const table = ['meter,from,to,billed,card', row(11), row(10), row(12, 'card-1'), row(11, 'CARD-2')].join('\n')
+    const row = (hour: number, card = '', register = '') =>
+      `${meter.instrument},2026-03-01 ${hour}:00,2026-03-01 ${hour}:59,2.5,${card},${register}`
+    const table = [
+      'meter,from,to,billed,card,register',
+      row(11, '', '1.8.0'),
+      row(10),
+      row(12, 'card-1'),
+      row(11, 'CARD-2', '1-b:1.8.0'),
+    ].join('\n')
     const { rows } = await run(gateway, table, undefined, '--charges')
     expect(
       rows('results.csv').map(([result, , , findings]) => `${result} ${findings}`.replace(/ ?closed-late/, '').trim()),

@@ -3,12 +3,14 @@ import { EtalonError } from '../../../base/errors.js'
 import { timeText } from '../../../base/time-text.js'
 import type { LightClient } from '../../../client/light-client.js'
 import { parseBilled } from '../../../client/series/bill.js'
+import { quantityOf } from '../../../client/series/billed-register.js'
 import { chargeKey } from '../../../client/series/energy.js'
 import type { Period } from '../../../client/series/findings.js'
 import { SESSION_APART_MS } from '../../../client/series/line.js'
 import { type SeriesSum, sumSeries } from '../../../client/series/sum.js'
 import { readSeries, type SeriesOptions, type SeriesVerdict } from '../../../client/series/verdict.js'
 import { isProblem } from '../../../metrology/formats/frozen/problem.js'
+import { isSameUser } from '../../../metrology/formats/user.js'
 import { callGateway } from '../../gateway/http/call.js'
 import type { Bill, BillRow, BillTable } from '../../readers/lists/bills.js'
 import { seriesReport, sumReport } from '../../verify/bill/report.js'
@@ -72,7 +74,7 @@ export async function checkBill({ bill, line }: BillRow, checker: Checker): Prom
       findings: [...new Set(findings)],
       series,
     }
-    const [own = verdict as SeriesVerdict] = isSum ? verdict.series : []
+    const own = isSum ? (verdict.series[0] as SeriesVerdict) : verdict
     const rival = checked.result === 'matches' && (await rivalOf(line, bill, own, series, checker))
     if (!rival) return checked
     const sentence = `Line ${rival} of the table bills the same signed charge.`
@@ -109,14 +111,15 @@ async function rivalOf(
   checker: Checker,
 ): Promise<number | undefined> {
   const keysOf = ({ energy }: SeriesVerdict): readonly string[] =>
-    (energy?.charges ?? []).filter(({ kWh }) => kWh !== null).map(chargeKey)
+    (energy?.charges ?? [])
+      .filter(({ kWh }) => kWh !== null)
+      .map((it) => quantityOf(energy?.register ?? '') + chargeKey(it))
   const own = new Set(keysOf(verdict))
-  const differ = (a = '', b = ''): boolean => a !== '' && b !== '' && a.toLowerCase() !== b.toLowerCase()
+  const mayShare = (a?: string, b?: string): boolean => !a || !b || isSameUser(a, b) || isSameUser(b, a)
   for (const [otherLine, other] of own.size > 0 ? (checker.shared.get(bill.instrument) ?? []) : []) {
     const question = questionOf(other, checker)
     const overlaps = question.fromMs < verdict.toMs && verdict.fromMs < question.toMs
-    if (otherLine === line || !overlaps || differ(bill.user, other.user) || differ(bill.register, other.register))
-      continue
+    if (otherLine === line || !overlaps || !mayShare(bill.user, other.user)) continue
     const ofOther = await readSeries(checker.light, nativeSuite, series.get(bill.instrument) ?? '', {
       ...question,
       billed: undefined,

@@ -443,6 +443,8 @@ const bills = (): Row[] => [
     'a register of two meters',
     series([ofMeter('left', begin), ofMeter('right', middle), ofMeter('right', end)]),
     complete('serial-differs', ofValue('serial-differs', 1, 6)),
+    [{ serial: 'right', fromMs: at(1) }, complete('1.5')],
+    [{ serial: 'left', fromMs: at(1), billed: '1.5 kWh' }, { bill: { verdict: 'undecided' } }],
   ],
   [
     'another serial number than on the ledger',

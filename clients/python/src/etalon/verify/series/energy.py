@@ -75,6 +75,7 @@ class Register:
         self.findings: list[SeriesFinding] = []
         self._source = source
         self._line = line
+        self._of_meter = [it for it in source.values if line.is_of_meter(it)]
         self.has_transactions = source.has_transactions or line.session is not None
         self._all = charges_of(source.values) if self.has_transactions else []
         self.charges = self._selected() if self.has_transactions else []
@@ -82,7 +83,7 @@ class Register:
             (it for c in self.charges for it in line.steps_of(c)), key=lambda it: it[1].place
         )
         if not self.has_transactions:
-            found = increase(source.values, line.asked, line.in_place, self._report)
+            found = increase(self._of_meter, line.asked, line.in_place, self._report)
         self.steps = [] if isinstance(found, str) else found
         self._lacks = [found] if isinstance(found, str) else []
         spans = [(it.first, it.last) for it in self.charges if line.has_ended(it)] or self.steps
@@ -133,7 +134,7 @@ class Register:
         if line.session is None and any(it.record.clock != "set" for it in source.values):
             return Decimal(0), None
         if not self.has_transactions:
-            return bounds_of_increase(source.values, line.in_place)
+            return bounds_of_increase(self._of_meter, line.in_place)
         limits = [
             most_across_gaps(self._all, line.in_place) if has_gaps else total_if_known([it.most for it in self.charges])
         ]

@@ -7,7 +7,7 @@ from decimal import Decimal
 from ..header import TIME_MS_MAX
 from .charges import Charge, is_firm
 from .findings import Period
-from .sources import Step, rise, rises_steadily
+from .sources import Placed, Step, rise, rises_steadily
 from .values import total
 
 NAME_END_LENGTH_MIN = 6
@@ -38,14 +38,13 @@ class Line:
     session: int | tuple[int, int] | None
     """`True`, a time, or a begin and an end."""
 
+    def is_of_meter(self, it: Placed) -> bool:
+        return self.serial is None or any(fits_name(name, self.serial) for name in it.record.serials)
+
     def of_party(self, charges: list[Charge]) -> list[Charge]:
         """What no charge names excludes none."""
-        serial, outlet, user = self.serial, self.outlet, self.user
-        own = charges
-        if serial is not None:
-            own = [
-                it for it in own if any(fits_name(s, serial) for s in it.first.record.serials + it.last.record.serials)
-            ]
+        outlet, user = self.outlet, self.user
+        own = [it for it in charges if self.is_of_meter(it.first) or self.is_of_meter(it.last)]
         if outlet is not None and any(it.outlet for it in charges):
             own = [
                 it
