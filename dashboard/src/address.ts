@@ -22,6 +22,8 @@ export function useAddress(): Address {
   useEffect(() => {
     const update = () => setHash(location.hash)
     addEventListener('hashchange', update)
+    // An effect runs after the paint, and the address may have changed since the render.
+    update()
     return () => removeEventListener('hashchange', update)
   }, [])
   return parse(hash)

@@ -328,6 +328,24 @@ test.skipIf(!isInstalled)('the explorer names instrument and submitter, and filt
   await close(page)
 })
 
+test.skipIf(!isInstalled)('a table obeys a filter that is typed in the moment when it appears', async () => {
+  const page = await open('api')
+  await page.evaluate(() => {
+    const observer = new MutationObserver(() => {
+      if (document.querySelector('td[data-label="Submitted by"]') === null) return
+      observer.disconnect()
+      const input = document.querySelector('.query input') as HTMLInputElement
+      input.value = 'no such event'
+      input.dispatchEvent(new Event('input'))
+    })
+    observer.observe(document.body, { childList: true, subtree: true })
+    location.hash = '#/blocks/5'
+  })
+  await page.getByText(NO_MATCH).waitFor({ timeout: 20_000 })
+  expect(page.url()).toMatch(/\?event=no\+such\+event$/)
+  await close(page)
+})
+
 test.skipIf(!isInstalled)('no page stays green while its replica does not answer', async () => {
   const page = await open('overview')
   const green = () =>
