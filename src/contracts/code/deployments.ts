@@ -15,6 +15,7 @@ import { codeText } from './store.js'
 
 /** Size of a schema times the size of the arguments, up to which the host compares them. It bounds unpaid work. */
 const COMPARED_MAX = 500_000
+const LIST_KEY = `${GOVERNANCE}/${deployedNow.key}`
 const NONE: readonly never[] = []
 
 /** Finds the deployed contracts of a height in the state of `governance`. It runs none of their code. */
@@ -45,7 +46,7 @@ export class Deployments implements DeployedCode {
   }
 
   #deploymentsAt(height: Height, read: ReadText): readonly Deployment[] {
-    const text = read(`${GOVERNANCE}/${deployedNow.key}`)
+    const text = read(LIST_KEY)
     if (text === undefined) return NONE
     if (text !== this.#text) {
       this.#list = deployedNow.get(stateOf(() => text, GOVERNANCE))

@@ -1,14 +1,9 @@
 import { EtalonError } from '../../base/errors.js'
+import { memoize } from '../../base/memoize.js'
 import type { Genesis, Height, Transaction } from '../../protocol/types/index.js'
+import { parseValue } from './block-state.js'
 import type { Registered, Registry } from './registry.js'
-import {
-  type DeployedCode,
-  type GovernanceTables,
-  type ReadText,
-  type SystemContracts,
-  stateOf,
-  type VersionEntry,
-} from './system-contracts.js'
+import type { DeployedCode, ReadText, SystemContracts, VersionEntry } from './system-contracts.js'
 
 /** Any other version could produce different blocks, so a replica must stop. */
 const contractMissing = (message: string): EtalonError => new EtalonError('runtime/contract-missing', message)
@@ -33,7 +28,8 @@ function costsOf(versions: readonly Registered[], initial: Registered | undefine
 
 /** Determines the version of each contract at a height: the approved one, else the initial one (ADR 7). */
 export class Versions {
-  readonly #governance: GovernanceTables
+  /** Returns the key of the approved versions of an installed contract. Each block reads them all. */
+  readonly #keyOf: (contract: string) => string
   readonly #deployed: DeployedCode
   readonly #registry: Registry
   /** The version that the genesis names, else the first one. In the order of the contract set. */
@@ -46,7 +42,7 @@ export class Versions {
    * @throws EtalonError `runtime/contract-missing`
    */
   constructor({ governance, deployed }: SystemContracts, registry: Registry, named: Genesis['contracts']) {
-    this.#governance = governance
+    this.#keyOf = memoize((contract: string) => `${governance.contract}/${governance.versions.key(contract)}`)
     this.#deployed = deployed
     this.#registry = registry
     this.#named = new Map(Object.entries(named ?? {}))
@@ -111,14 +107,17 @@ export class Versions {
   }
 
   #approved(contract: string, read: ReadText): readonly VersionEntry[] {
-    const { contract: governance, versions } = this.#governance
-    return versions.get(stateOf(read, governance), contract) ?? []
+    return parseValue<readonly VersionEntry[]>(read(this.#keyOf(contract))) ?? []
   }
 
   /** Returns all contracts in force, in the order of the contract set. */
   all(height: Height, read: ReadText): readonly Registered[] {
-    const installed = [...this.#initial.keys()].flatMap((name) => this.#installed(name, height, read) ?? [])
-    return [...installed, ...this.#deployed.inForce(height, read)]
+    const installed: Registered[] = []
+    for (const name of this.#initial.keys()) {
+      const registered = this.#installed(name, height, read)
+      if (registered !== undefined) installed.push(registered)
+    }
+    return installed.concat(this.#deployed.inForce(height, read))
   }
 
   /** Returns the cost in the initial version. All replicas have this version, whatever their height and release. */
