@@ -1,5 +1,7 @@
+import { fdatasync, write } from 'node:fs'
 import { mkdir, open, readFile, rename, rm, stat } from 'node:fs/promises'
 import { dirname } from 'node:path'
+import { promisify } from 'node:util'
 
 /** An open file of the write-ahead log. Every promise rejects when the disk fails. */
 export interface LogFile {
@@ -29,17 +31,21 @@ export interface LogFileSystem {
   syncFolderOf(path: string): Promise<void>
 }
 
+// The methods of a file handle need more CPU time, and each block writes and syncs the log.
+const writeAt = promisify(write)
+const syncData = promisify(fdatasync)
+
 async function openFile(path: string, flags: 'r+' | 'w'): Promise<LogFile> {
   const handle = await open(path, flags)
   return {
     async write(bytes, position) {
       for (let done = 0; done < bytes.length; ) {
-        const { bytesWritten } = await handle.write(bytes, done, bytes.length - done, position + done)
+        const { bytesWritten } = await writeAt(handle.fd, bytes, done, bytes.length - done, position + done)
         done += bytesWritten
       }
     },
     truncate: (length) => handle.truncate(length),
-    datasync: () => handle.datasync(),
+    datasync: () => syncData(handle.fd),
     close: () => handle.close(),
   }
 }
