@@ -7,10 +7,11 @@ import { usableCores } from '../../src/node/machine/cgroup.js'
 import { WorkerPool } from '../../src/sim/worker-pool.js'
 import { reportOf, type WorldReport } from './report.js'
 import type { Outcome } from './run-world.js'
-import type { SurveyOutcome } from './survey-run.js'
+import { runOwnSurveys, type SurveyOutcome } from './survey-run.js'
 import { SURVEY_WORLDS, type SurveyReport, type SurveyWorld, surveyReport, surveyTable } from './survey-worlds.js'
 import type { Job } from './worker.js'
 import { DELAYS, WORLD_BY_NAME, WORLDS } from './worlds.js'
+import { runYears } from './years.js'
 
 const WORKERS_MAX = 2
 
@@ -87,6 +88,24 @@ async function runSurveys(flags: Flags & { readonly monthly?: boolean }): Promis
   if (Object.values(worlds).some(({ missed }) => missed.length > 0)) process.exitCode = 1
 }
 
+async function runWeekends(firstSeed: number, seeds: number) {
+  const sums = { short: 0, shortLeads: 0, honest: 0, honestLeads: 0 }
+  for (let seed = firstSeed; seed < firstSeed + seeds; seed++) {
+    const counts = await runOwnSurveys(SURVEY_WORLDS.weekends as SurveyWorld, seed)
+    for (const name of Object.keys(sums) as (keyof typeof sums)[]) sums[name] += counts[name]
+  }
+  return { ...sums, isMet: sums.shortLeads >= sums.short / 2 && sums.honestLeads <= 0.02 * sums.honest }
+}
+
+/** Returns the action of a command that runs in one thread, and has one target. */
+const printing =
+  (run: (firstSeed: number, seeds: number) => Promise<{ readonly isMet: boolean }>) =>
+  async ({ firstSeed, seeds, json }: Flags): Promise<void> => {
+    const result = { ...(await run(firstSeed, seeds)), seeds, firstSeed, commit: commit(), node: process.versions.node }
+    process.stdout.write(`${JSON.stringify(result, undefined, json === true ? 0 : 2)}\n`)
+    if (!result.isMet) process.exitCode = 1
+  }
+
 /** Commit of the checkout. `null` without one. */
 function commit(): string | null {
   const { status, stdout } = spawnSync('git', ['rev-parse', '--short', 'HEAD'], { encoding: 'utf8' })
@@ -133,6 +152,12 @@ worldsCommand('surveys', 5)
   .option('--world <name>', 'name of a world, or all', surveyWorldsNamed, Object.keys(SURVEY_WORLDS))
   .option('--monthly', 'fleets report after each month, and a station counts if it was ever marked')
   .action(runSurveys)
+
+worldsCommand('years', 3)
+  .description('three years of monthly reports with inspections and sales, under fuel 1.1.0 and 1.2.0')
+  .action(printing(runYears))
+
+worldsCommand('weekends', 2).description("fraud at weekends in the fleets' own surveys").action(printing(runWeekends))
 
 try {
   await program.parseAsync()

@@ -7,9 +7,11 @@ import {
   inventStations,
   statementLines,
 } from '../../src/apps/demo/statements.js'
+import { placeKey } from '../../src/apps/readers/fuel/places.js'
 import { type Refuel, readStatement } from '../../src/apps/readers/fuel/statement.js'
 import { chunks } from '../../src/apps/surveys/listings.js'
 import type { Period } from '../../src/apps/surveys/period.js'
+import { resultsOf } from '../../src/apps/surveys/results.js'
 import { groupBy } from '../../src/apps/surveys/statistics.js'
 import { surveyRefuels } from '../../src/apps/surveys/survey.js'
 import { Random } from '../../src/base/random.js'
@@ -42,24 +44,49 @@ export type SurveyOutcome = Readonly<
   >
 >
 
-const REGION = 'city'
-const YEAR = 2026
+export const REGION = 'city'
+export const YEAR = 2026
 const REFUELS = 40
 const SHORT_SHARE = 0.05
 
 const isTenth = ({ id }: InventedStation): boolean => Number(id) % 10 === 0
+
+export function cityLedger(version: string, stations: readonly InventedStation[], fleets: number): MemoryLedger {
+  const organizations = Array.from({ length: fleets }, (_, i) => [`fleet-${i}`, ['enroller']] as const)
+  const ledger = new MemoryLedger(BUILT_IN_CONTRACTS, version, [['authority', ['surveillance']], ...organizations])
+  for (const some of chunks(stations, LISTED_STATIONS_MAX)) {
+    const listed = some.map(({ id, name }) => ({ id, name, taxId: `1${id}` }))
+    ledger.block([ledger.call('authority', 'listStations', { region: REGION, stations: listed })])
+  }
+  return ledger
+}
+
+/** Counts the stations with 30 refuels of a fleet, and those that the fleet's own survey makes leads. */
+export async function runOwnSurveys(world: SurveyWorld, seed: number) {
+  const random = new Random(seed)
+  const stations = inventStations(random, world.stations, world.bias)
+  const short = new Set(stations.filter(() => random.chance(SHORT_SHARE)))
+  const shortIds = new Set([...short].map(({ id }) => id))
+  const counts = { short: 0, shortLeads: 0, honest: 0, honestLeads: 0 }
+  for (const refuels of await statementsOf(world, random, stations, short)) {
+    const { results } = surveyRefuels(refuels, { from: `${YEAR}-01`, to: `${YEAR}-12` }, { withContrasts: true })
+    const leads = new Set(results.filter(({ verdict }) => verdict === 'lead').map(({ place }) => place.id))
+    for (const [id = '', some] of groupBy(refuels, ({ place }) => place?.id)) {
+      if (some.length < 30) continue
+      const kind = shortIds.has(id) ? 'short' : 'honest'
+      counts[kind] += 1
+      if (leads.has(id)) counts[`${kind}Leads`] += 1
+    }
+  }
+  return counts
+}
 
 export async function runSurveyWorld(world: SurveyWorld, seed: number, monthly: boolean): Promise<SurveyOutcome> {
   const random = new Random(seed)
   const stations = inventStations(random, world.stations, world.bias)
   const short = new Set(stations.filter(() => random.chance(SHORT_SHARE) && world.shortage > 0))
   const fleets = await statementsOf(world, random, stations, short)
-  const organizations = fleets.map((_, i) => [`fleet-${i}`, ['enroller']] as const)
-  const ledger = new MemoryLedger(BUILT_IN_CONTRACTS, '1.1.0', [['authority', ['surveillance']], ...organizations])
-  for (const some of chunks(stations, LISTED_STATIONS_MAX)) {
-    const listed = some.map(({ id, name }) => ({ id, name }))
-    ledger.block([ledger.call('authority', 'listStations', { region: REGION, stations: listed })])
-  }
+  const ledger = cityLedger('1.2.0', stations, fleets.length)
   const ever = {
     suspect: new Set<InventedStation>(),
     lead: new Set<InventedStation>(),
@@ -69,9 +96,14 @@ export async function runSurveyWorld(world: SurveyWorld, seed: number, monthly: 
     const period = { from: `${YEAR}-01`, to: `${YEAR}-${String(months).padStart(2, '0')}` }
     ledger.timeMs = Date.UTC(YEAR, months, 2)
     for (const [i, refuels] of fleets.entries()) {
-      report(ledger, `fleet-${i}`, period, i < (world.liars ?? 0) ? lies(stations, short) : resultsOf(refuels, period))
+      report(
+        ledger,
+        `fleet-${i}`,
+        period,
+        i < (world.liars ?? 0) ? lies(stations, short) : reportedOf(refuels, period, []),
+      )
     }
-    for (const station of stations) ever[verdictOn(ledger, station, world)].add(station)
+    for (const station of stations) ever[verdictOn(ledger, station, world.leftOut)].add(station)
   }
   const marked = world.method === 'odometer' ? new Set([...ever.lead, ...ever.suspect]) : ever.suspect
   const covered = coveredOf(fleets, stations)
@@ -91,7 +123,6 @@ export async function runSurveyWorld(world: SurveyWorld, seed: number, monthly: 
   }
 }
 
-/** Writes the statement of each fleet, and reads it as the command does. */
 async function statementsOf(
   world: SurveyWorld,
   random: Random,
@@ -102,33 +133,44 @@ async function statementsOf(
     if (world.cheats === 'weekends') return new Date(timeMs).getUTCDay() % 6 === 0
     return world.cheats === undefined || random.chance(1 / 4)
   }
-  const folder = mkdtempSync(join(tmpdir(), 'etalon-worlds-'))
   const fleets: (readonly Refuel[])[] = []
-  try {
-    for (let i = 0; i < world.fleets; i++) {
-      const shortage: InventedFleet['shortage'] = (station, timeMs, vehicle) => {
-        const isOvercharged = world.driversCheat === true && i === 0 && vehicle % 2 === 0 && isTenth(station)
-        return (short.has(station) && isCheated(timeMs) ? world.shortage : 0) + (isOvercharged ? 1 - 1 / 1.15 : 0)
-      }
-      const year = { refuels: REFUELS, fromMs: Date.UTC(YEAR, 0), untilMs: Date.UTC(YEAR + 1, 0) }
-      const fleet = { ...world, ...year, name: `F${i}`, habit: world.bias, shortage }
-      const path = join(folder, `${i}.csv`)
-      writeFileSync(path, [...statementLines(random, stations, fleet)].join(''))
-      fleets.push((await readStatement([path])).refuels)
+  for (let i = 0; i < world.fleets; i++) {
+    const shortage: InventedFleet['shortage'] = (station, timeMs, vehicle) => {
+      const isOvercharged = world.driversCheat === true && i === 0 && vehicle % 2 === 0 && isTenth(station)
+      return (short.has(station) && isCheated(timeMs) ? world.shortage : 0) + (isOvercharged ? 1 - 1 / 1.15 : 0)
     }
-  } finally {
-    rmSync(folder, { recursive: true })
+    const year = { refuels: REFUELS, fromMs: Date.UTC(YEAR, 0), untilMs: Date.UTC(YEAR + 1, 0) }
+    fleets.push(await statementOf(random, stations, { ...world, ...year, name: `F${i}`, habit: world.bias, shortage }))
   }
   return fleets
 }
 
-const resultsOf = (refuels: readonly Refuel[], period: Period): ReportedResult[] =>
-  surveyRefuels(refuels, period).results.map(
-    ({ place, evidenceMilli: _e, verdict: _v, detectablePpm: _d, ...result }) => ({
-      ...result,
-      station: `${REGION}/${place.id}`,
-    }),
-  )
+/** Writes the statement of a fleet, and reads it as the command does. */
+export async function statementOf(
+  random: Random,
+  stations: readonly InventedStation[],
+  fleet: InventedFleet,
+): Promise<readonly Refuel[]> {
+  const folder = mkdtempSync(join(tmpdir(), 'etalon-worlds-'))
+  try {
+    const path = join(folder, 'statement.csv')
+    writeFileSync(path, [...statementLines(random, stations, fleet)].join(''))
+    return (await readStatement([path])).refuels
+  } finally {
+    rmSync(folder, { recursive: true })
+  }
+}
+
+/** @param since as in the file of a report; absent for fuel 1.1.0 */
+export function reportedOf(
+  refuels: readonly Refuel[],
+  period: Period,
+  since?: readonly [string, string][],
+): readonly ReportedResult[] {
+  const places = [...new Set(refuels.flatMap(({ place }) => place ?? []))]
+  const matches = places.map((place) => [placeKey(place), `${REGION}/${place.id}`] as const)
+  return resultsOf(refuels, { ...period, matches, ...(since && { since }) }).results
+}
 
 /** A liar claims the best method and the smallest uncertainty. */
 const lies = (stations: readonly InventedStation[], short: ReadonlySet<InventedStation>): ReportedResult[] =>
@@ -144,7 +186,7 @@ const lies = (stations: readonly InventedStation[], short: ReadonlySet<InventedS
       vehicles: 100,
     }))
 
-function report(ledger: MemoryLedger, fleet: string, period: Period, all: readonly ReportedResult[]): void {
+export function report(ledger: MemoryLedger, fleet: string, period: Period, all: readonly ReportedResult[]): void {
   const survey = ledger.serial.toString(16).padStart(64, '0')
   const head = { survey, region: REGION, ...period, calculation: 1, total: all.length }
   const parts = chunks(all, REPORTED_RESULTS_MAX).map((results, i) => ({
@@ -155,7 +197,7 @@ function report(ledger: MemoryLedger, fleet: string, period: Period, all: readon
   ledger.block(parts.map((args) => ledger.call(fleet, 'reportSurvey', args, true)))
 }
 
-function verdictOn(ledger: MemoryLedger, { id }: InventedStation, { leftOut }: SurveyWorld) {
+export function verdictOn(ledger: MemoryLedger, { id }: InventedStation, leftOut?: number) {
   const stored = ledger.state.get(`fuel/station-evidence/${REGION}/${id}`)
   if (stored === undefined) return 'inconclusive'
   const evidence = resultOf<StationEvidence>(stored)

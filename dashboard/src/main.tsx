@@ -2,6 +2,7 @@ import { render } from 'preact'
 import 'uplot/dist/uPlot.min.css'
 import { LOCALES } from '../../src/apps/verify/bill/languages.js'
 import { App } from './app.js'
+import './plain-text.js'
 import './style.css'
 import { currentLanguage } from './texts.js'
 

@@ -10,6 +10,7 @@ import { Camera, foreignCode } from './parts/camera.js'
 import { Card } from './parts/card.js'
 import { type Sentence, Verdict } from './parts/verdict.js'
 import { type Scanned, scanPicture } from './scan.js'
+import './plain-text.js'
 import './style.css'
 import { currentLanguage, t } from './texts.js'
 

@@ -319,10 +319,18 @@ export class EtalonClient {
    * @param after the last key of the page before
    */
   async keys(prefix: string, after?: string): Promise<readonly string[]> {
+    return (await this.entries(prefix, after)).map(({ key }) => key)
+  }
+
+  /** Like `keys`, with their values. */
+  async entries(prefix: string, after?: string): Promise<readonly { readonly key: string; readonly value: unknown }[]> {
     const query = new URLSearchParams({ prefix, ...(after === undefined ? {} : { after }) })
-    const keysIn = (text: string) =>
-      (readJson(text) as { entries: { key: string }[] }).entries.map(({ key }) => `${key}`)
-    return this.#requests.ask(`/v1/entries?${query}`, {}, keysIn)
+    const entriesIn = (text: string) =>
+      (readJson(text) as { entries: { key: string; value: unknown }[] }).entries.map(({ key, value }) => ({
+        key: `${key}`,
+        value,
+      }))
+    return this.#requests.ask(`/v1/entries?${query}`, {}, entriesIn)
   }
 
   /** Reads one key with its proof, as a file that can be verified offline at any later time with `readStateFile`. */

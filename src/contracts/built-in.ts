@@ -10,6 +10,7 @@ import { createEngine } from './engine/runtime.js'
 import type { SystemContracts } from './engine/system-contracts.js'
 import { fuel } from './fuel/contract.js'
 import { fuel11 } from './fuel/v1-1/contract.js'
+import { fuel12 } from './fuel/v1-2/contract.js'
 import { governance } from './governance/contract.js'
 import { contractSettings, contractVersions } from './governance/records.js'
 import { governance23 } from './governance/v2-3/contract.js'
@@ -42,6 +43,7 @@ export const BUILT_IN_CONTRACTS: readonly Contract[] = [
   fuel11,
   governance24,
   measuring11,
+  fuel12,
 ]
 
 const SYSTEM: Omit<SystemContracts, 'deployed'> = {

@@ -119,10 +119,11 @@ export type {
   SuspicionBasis,
   VehicleRecord,
 } from './fuel/records.js'
-export { type Judged, judgeStation } from './fuel/v1-1/judge.js'
+export type { Judged } from './fuel/v1-1/judge.js'
 export type { JudgedStation } from './fuel/v1-1/queries.js'
 export type {
   EarlierFinding,
+  FormerOwner,
   FuelProduct,
   ReportedResult,
   StationEvidence,
@@ -135,6 +136,7 @@ export type {
   SurveyRecord,
   SurveyResult,
 } from './fuel/v1-1/records.js'
+export { judgeStation } from './fuel/v1-2/judge.js'
 export type {
   BuiltInCalls,
   FuelMethods,

@@ -120,6 +120,14 @@ describe('etalon fuel import', () => {
     ])
   })
 
+  it('names new owners, unless they are said to be the same', async () => {
+    await list('fr', 'id;name;address\n1;Alpha;Road 1\n')
+    expect(await list('fr', 'id;name;address\n1;Beta;Road 1\n', '--same-owners')).toMatchObject({ updated: 1, sold: 0 })
+    expect(await list('fr', 'id;name;address\n1;Gamma;Road 1\n')).toMatchObject({ updated: 1, sold: 1 })
+    const { former } = await network.client(0).query('fuel', 'stationVerdict', { station: 'fr/1', timeMs: Date.now() })
+    expect(former).toMatchObject({ name: 'Beta', finding: null })
+  })
+
   it('fails for the list of another authority', async () => {
     const { exit, stderr } = await by('nmi', 'import', file(registerText(STATIONS)), '--region', 'it')
     expect([exit, stderr]).toEqual([1, expect.stringContaining('fuel/foreign-register: utility keeps the list of it')])
@@ -170,6 +178,46 @@ describe('etalon fuel report', () => {
     expect((await refuelsAt(file(text))).unmatched).toBe(1)
   })
 
+  it('counts the months after an inspection, keeps those before it visible, and is repeated so', async () => {
+    await list('d')
+    const day = new Date(monthsAgoMs(4) + 86_400_000).toISOString().slice(0, 10)
+    expect((await by('utility', 'inspect', `d/${SHORT}`, '--passed', '--date', day)).exit).toBe(0)
+    const path = file(statement())
+    const { warnings } = lastJson(await report('nmi', 'd', path, '--submit'))
+    expect(warnings).toEqual([expect.stringContaining(`at d/${SHORT}, a result began before the last inspection`)])
+    const [from, inspected, after, to] = [6, 4, 3, 1].map((it) => new Date(monthsAgoMs(it)).toISOString().slice(0, 7))
+    expect((await ranking('d'))[0]).toMatchObject({
+      finding: { stationVerdict: 'lead', from: after, to },
+      earlier: { finding: { stationVerdict: 'lead', from, to: inspected } },
+    })
+    expect(await repeat(at('d-nmi.json'), path)).toEqual([0, null])
+  })
+
+  it('says what it would do to better evidence, and to that of another reporter', async () => {
+    await list('e')
+    await report('nmi', 'e', file(statement()), '--submit')
+    const warnings = async (fleet: string, text: string, ...more: string[]) =>
+      (lastJson(await report(fleet, 'e', file(text), ...more)).warnings as string[]).join()
+    const thin = statement({ method: 'odometer', noise: 0.1, shortage: () => 0 })
+    expect(await warnings('nmi', thin)).toContain('stays unless you add --replace')
+    expect(await warnings('nmi', thin, '--replace')).toBe(
+      `at e/${SHORT}, a result replaces your result that shows a shortage, and shows none itself`,
+    )
+    expect(await warnings('nmi', statement({ untilMs: monthsAgoMs(1) }))).toContain(
+      'does not replace your newer result',
+    )
+    expect(await warnings('nmi-2', statement())).toContain('has the same figures')
+  })
+
+  it('asks only about stations that have a result', async () => {
+    await report(
+      'nmi',
+      'e',
+      file(withRows(statement(), (cells, i) => (i === 0 ? cells.with(5, '9 Lone Lane') : undefined))),
+    )
+    expect(readFileSync(at('e-matches.csv'), 'utf8').match(/Lone Lane|Comet Airport"/g)).toEqual(['Comet Airport"'])
+  })
+
   it('overwrites no other table, and names a period that cannot be reported', async () => {
     const path = file(statement())
     expect((await report('nmi', 'b', path, '--matches', path)).stderr).toContain('this is no table of matches')
@@ -182,12 +230,16 @@ describe('etalon fuel report', () => {
 })
 
 describe('etalon fuel repeat', () => {
-  it('confirms a report also after a newer one, and no changed file', async () => {
+  it('confirms a report until a newer one replaces it, and no changed file', async () => {
     await list('c')
     const path = file(statement())
     await report('nmi', 'c', path, '--submit')
-    expect((await report('nmi', 'c', file(statement({}, 9)), '--submit', '--out', at('newer.json'))).exit).toBe(0)
     expect(await repeat(at('c-nmi.json'), path)).toEqual([0, null])
+    expect((await report('nmi', 'c', file(statement({}, 9)), '--submit', '--out', at('newer.json'))).exit).toBe(0)
+    expect(await repeat(at('c-nmi.json'), path)).toEqual([
+      1,
+      expect.stringMatching(/give the results.*has replaced them/),
+    ])
     expect(await repeat(at('c-nmi.json'), file(statement({}, 9)))).toEqual([
       1,
       expect.stringContaining('is no file of the report'),

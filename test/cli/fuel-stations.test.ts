@@ -67,7 +67,7 @@ describe('etalon fuel ranking', () => {
     expect(exit).toBe(0)
     expect(stdout.match(/sp\/\w+/g)).toEqual(RANKED)
     expect(oneLine(stdout)).toMatch(
-      /^sp: 6 of 7 listed stations surveyed.* 1 sp\/short suspect diesel -9\.0 % \+\/- 1\.8 % [\d,]+ to 1 2 organizations, 20 vehicles, 60 refuels Posto short, Avenida Brasil 1, Santos, SP 2 sp\/hilly lead/,
+      /^sp: 6 of 7 listed stations surveyed.* 1 sp\/short suspect diesel -9\.0 % \+\/- 1\.8 % [\d,]+ to 1 2 organizations, 20 vehicles, 60 refuels \S+ to \S+ Posto short, Avenida Brasil 1, Santos, SP 2 sp\/hilly lead/,
     )
     expect(stdout).toContain(`   ${SHOWN_NAME}, Avenida Brasil 3, Santos, SP\n   only nmi accuses it, with -6.0 %`)
     expect(stdout).toMatch(
@@ -210,6 +210,10 @@ describe('the commands that submit', () => {
     expect(stdout).toMatch(/^sp\/short failed; .*the earlier verdict suspect stays visible/)
     const inspection = { passed: false, note: 'pump 2', organization: 'utility' }
     expect(lastJson(await fuel('verdict', 'sp/short', '--json'))).toMatchObject({ finding: null, inspection })
+    expect((await fuel('verdict', 'sp/short')).stdout).toMatch(
+      /^The station sp\/short \(Posto short\) FAILED its last inspection/,
+    )
+    expect(oneLine((await fuel('ranking', 'sp')).stdout)).toMatch(/ 1 sp\/short [^/]* it FAILED its last inspection/)
   })
 
   it("withdraw an organization's results", async () => {
@@ -225,6 +229,7 @@ describe('the commands that submit', () => {
     'inspect sp/fair',
     'inspect sp/fair --passed --failed',
     'inspect p1 --passed',
+    'inspect sp/fair --passed --date 2026-02-30',
     'withdraw fair',
     `withdraw ${Array.from({ length: 17 }, (_, i) => `sp/${i}`).join(' ')}`,
   ])('refuse wrong usage: %s', async (line) => {

@@ -1,4 +1,5 @@
-import { readFileSync, writeFileSync } from 'node:fs'
+import { readFileSync, truncateSync, writeFileSync } from 'node:fs'
+import { strToU8, zipSync } from 'fflate'
 import { describe, expect, it } from 'vitest'
 import { monthsAgoMs, SHORT, statement, withRows } from '../support/statements.js'
 import { inProcess, lastJson, temporaryFolder } from './support.js'
@@ -15,12 +16,14 @@ interface Result {
   uncertaintyPpm: number
   detectablePpm: number
   refuels: number
+  contrast?: { when: string; month: string | null }
 }
 interface Survey {
   stations: Result[]
   refuels: number
+  unjudged: { stations: number; litres: number }
   detectable: { bestPpm: number | null; medianPpm: number | null }
-  files: { dropped: { reason: string; count: number; lines: number[] }[] }[]
+  files: { joined?: object; dropped: { reason: string; count: number; lines: number[] }[] }[]
 }
 
 const at = temporaryFolder()
@@ -124,6 +127,29 @@ describe('a survey', () => {
     expect([stations.length, stations[0]?.station, stations[0]?.address]).toEqual([16, 'H390', '4 Airport Road'])
   })
 
+  it.each([
+    ['weekends', (timeMs: number) => new Date(timeMs).getUTCDay() % 6 === 0, null],
+    ['since', (timeMs: number) => timeMs >= monthsAgoMs(2), new Date(monthsAgoMs(2)).toISOString().slice(0, 7)],
+    ['before', (timeMs: number) => timeMs < monthsAgoMs(4), new Date(monthsAgoMs(4)).toISOString().slice(0, 7)],
+  ])('compares a station with itself: %s', async (when, isCheated, month) => {
+    const text = statement({
+      vehicles: 80,
+      shortage: ({ id }, timeMs) => (id === SHORT && isCheated(timeMs) ? 0.12 : 0),
+    })
+    const found = await survey(text)
+    expect([leads(found), found.stations[0]?.contrast]).toMatchObject([[SHORT], { when, month }])
+  })
+
+  it('blames no station for what all show at weekends, or for being generous then', async () => {
+    const shortage = ({ id }, timeMs: number) => (new Date(timeMs).getUTCDay() % 6 > 0 ? 0 : id === SHORT ? -0.05 : 0.1)
+    expect(leads(await survey(statement({ vehicles: 80, shortage })))).toEqual([])
+  })
+
+  it('counts the stations and litres that it cannot judge', async () => {
+    const text = withRows(statement(), (cells, i) => (i < 3 ? cells.with(3, `9${i}`).with(8, '31.00') : undefined))
+    expect((await survey(text)).unjudged).toMatchObject({ stations: 3, litres: 93 })
+  })
+
   it('says why it can judge nothing', async () => {
     const { stdout, exit } = await inProcess('fuel', 'survey', file(statement({ vehicles: 2 })))
     expect([exit, stdout]).toEqual([0, expect.stringContaining('none has three vehicles')])
@@ -162,6 +188,13 @@ describe('the same refuels in another file', () => {
       ),
     ],
     [
+      'a program, with titles in snake case',
+      table(
+        'license_plate_no,purchase_date,site_number,fuel_grade,volume_liters,odometer_km',
+        (it) => `${it.vehicle},${it.year}-${it.month}-${it.day} ${it.time},${it.id},Diesel,${it.litres},${it.km}`,
+      ),
+    ],
+    [
       'a card that gives only names',
       table(
         'PLACA;DATA;TERMINAL;ESTABELECIMENTO;CIDADE;PRODUTO;DISTANCIA;CONSUMO;UNIDADE;HODOMETRO;QUANTIDADE;CUPOM FISCAL',
@@ -178,7 +211,10 @@ describe('the same refuels in another file', () => {
     const [first, second] = [rows.slice(0, 900), rows.slice(600).reverse()].map((some) => [header, ...some].join('\n'))
     const found = await survey(second ?? '', file(first ?? ''))
     expect(figures(found)).toEqual(figures(await survey(text)))
-    expect(found.files[1]?.dropped[0]).toMatchObject({ reason: 'repeats another row', count: 300 })
+    const repeats = found.files.flatMap(({ dropped }) =>
+      dropped.filter(({ reason }) => reason === 'repeats another row'),
+    )
+    expect(repeats).toMatchObject([{ count: 300 }])
   })
 
   it('are read with options that name columns, product and order of dates', async () => {
@@ -193,6 +229,76 @@ describe('the same refuels in another file', () => {
     expect(figures(await survey(other, ...columns, '--product', 'diesel', '--dates', 'mdy'))).toEqual(
       figures(await survey(text)),
     )
+  })
+})
+
+describe('several files', () => {
+  const text = statement()
+  const rows = text
+    .trimEnd()
+    .split('\n')
+    .slice(1)
+    .map((row) => row.split(','))
+  const tableOf = (header: string, some: string[][]) => [header, ...some.map((cells) => cells.join())].join('\n')
+  const [header = ''] = text.split('\n')
+  const card = (moment = (it: string) => it) =>
+    tableOf(
+      header.split(',').slice(0, 9).join(),
+      rows.map((it) => it.slice(0, 9).with(2, moment(it[2]))),
+    )
+  const later = (moment: string, minutes: number) =>
+    new Date(Date.parse(`${moment}Z`) + minutes * 60_000).toISOString().slice(0, 19)
+  const telematics = (minutes: (i: number) => number, some = rows) =>
+    tableOf(
+      'Asset,Timestamp,Tank level start (%),Tank level end (%)',
+      some.map((it, i) => [it[0], later(it[2], minutes(i)), it[9], it[10]]),
+    )
+
+  it.each([
+    ['minutes', (it: string[]) => it.with(2, it[2].slice(0, 16))],
+    ['days', (it: string[]) => it.with(2, it[2].slice(0, 10))],
+    ['tenths of litres', (it: string[]) => it.with(8, Number(it[8]).toFixed(1))],
+    ['another zone', (it: string[]) => it.with(2, later(it[2], -180))],
+  ])('count a refuel once if one of them has %s', async (_, coarse) => {
+    const copy = tableOf(header, [...rows.slice(200, 500), rows[200]].map(coarse))
+    const whole = figures(await survey(text))
+    expect([figures(await survey(text, file(copy))), figures(await survey(copy, file(text)))]).toEqual([whole, whole])
+  })
+
+  it.each([
+    ['some minutes', (i: number) => 2 + (i % 9), card()],
+    ['a zone with summer time', (i: number) => (i % 24 < 12 ? -300 : -360), card()],
+    ['a time of day', () => 0, card((it) => it.slice(0, 10))],
+  ])('join a statement with levels whose clock differs by %s', async (_, minutes, bills) => {
+    const found = await survey(telematics(minutes), file(bills))
+    expect(figures(found)).toEqual(figures(await survey(text)))
+    expect(found.files[0]?.joined).toMatchObject({ refuels: 720, partners: 720 })
+  })
+
+  it('give no level to a refuel that two rises may belong to', async () => {
+    const twice = telematics((i) => (i === 0 ? 20 : 0), [rows[0], ...rows])
+    const found = await survey(card(), file(twice))
+    expect(reasons(found)).toMatchObject({
+      'no refuel in a statement fits it, or several do': [2, 3],
+      'no other file has a measurement of it': [2],
+    })
+  })
+
+  it('take a named column from the file that has it, and need volumes and a measurement', async () => {
+    const levels = file(telematics(() => 0).replace('Asset', 'Who'))
+    expect(leads(await survey(card(), levels, '--column', 'vehicle=Who'))).toEqual([SHORT])
+    const problem = async (...args: string[]) => (await inProcess('fuel', 'survey', ...args)).stderr
+    expect(await problem(file(text), file(card()), '--column', 'odometer=Km')).toContain('no file has the column')
+    expect(await problem(file(card()), file(card()))).toContain('no column for odometer')
+    expect(await problem(levels, levels, '--column', 'vehicle=Who')).toContain('no column for volume')
+  })
+
+  it('may be parts of one archive', async () => {
+    const path = file(zipSync({ 'card.csv': strToU8(card()), 'levels.csv': strToU8(telematics(() => 3)) }))
+    const found = lastJson(
+      await inProcess('fuel', 'survey', path, '--part', 'card.csv', '--part', 'levels.csv', '--json'),
+    )
+    expect(figures(found as unknown as Survey)).toEqual(figures(await survey(text)))
   })
 })
 
@@ -262,9 +368,19 @@ describe('a file that cannot be surveyed', () => {
     [`${HEADER}a,2026-01-01,x,Diesel,31,500`, ['--column', 'plate=1'], '--column cannot be plate=1'],
     [`${HEADER}a,2026-01-01,x,Diesel,31,500`, ['--product', 'water'], '--product cannot be water'],
     [`${HEADER}a,2026-01-01,x,Diesel,31,500`, ['--from', '2026-13'], '--from cannot be 2026-13'],
+    [`${HEADER.trim()},CNPJ\na,2026-01-01,x,Diesel,31,500,1.23457E+13`, [], 'line 2: a spreadsheet has rounded'],
   ])('gets a message that names the cause, case %#', async (content, options, cause) => {
     const { exit, stderr } = await inProcess('fuel', 'survey', file(content), ...options)
     expect([exit, stderr]).toEqual([2, expect.stringContaining(cause)])
+  })
+
+  it.each([
+    [3, 'has more than 2 GiB'],
+    [1.9, 'the file is not text'],
+  ])('is refused unread if it has %s GiB and little text', async (size, cause) => {
+    const path = file(HEADER)
+    truncateSync(path, Math.round(size * 2 ** 30))
+    expect((await inProcess('fuel', 'survey', path)).stderr).toContain(cause)
   })
 })
 

@@ -109,7 +109,15 @@ describe('settings of a contract', () => {
 describe('the code of a contract', () => {
   it('has a hash for every built-in contract', () => {
     const names = BUILT_IN_CONTRACTS.map(({ name, version }) => `${name}@${version}`)
-    const later = ['pki@2.1.0', 'pki@2.2.0', 'governance@2.3.0', 'fuel@1.1.0', 'governance@2.4.0', 'measuring@1.1.0']
+    const later = [
+      'pki@2.1.0',
+      'pki@2.2.0',
+      'governance@2.3.0',
+      'fuel@1.1.0',
+      'governance@2.4.0',
+      'measuring@1.1.0',
+      'fuel@1.2.0',
+    ]
     expect([...Object.keys(CODE_HASHES), ...later]).toEqual(names)
     expect(new Set(BUILT_IN_CONTRACTS.map((it) => codeHashOf(it, nativeSuite))).size).toBe(names.length)
   })

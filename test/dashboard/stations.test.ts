@@ -66,8 +66,8 @@ describe.skipIf(!isInstalled)('the dashboard of a network with listed stations',
 
   test('keeps names and notes as text, also for a spreadsheet', async () => {
     const page = await open('#/fuel?station=sp/visited')
-    expect(await cardOf(page, 'Station sp/visited').textContent()).toContain(ODD_NAME)
-    expect(await rankingOf(page).textContent()).toContain(ODD_NAME)
+    expect(await cardOf(page, 'Station sp/visited').textContent()).toContain(ODD_NAME.replace('\u202e', '\ufffd'))
+    expect(await rankingOf(page).textContent()).toContain(ODD_NAME.replace('\u202e', '\ufffd'))
     expect(await page.locator('main img').count()).toBe(0)
     const download = page.waitForEvent('download')
     await rankingOf(page).getByRole('button', { name: 'CSV' }).click()

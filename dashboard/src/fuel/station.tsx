@@ -1,6 +1,13 @@
 import type { StationWithResults } from '../../../src/apps/verify/fuel/evidence.js'
-import { deviationOf, holdsUntilMs, ODDS_MAX, roundedOdds } from '../../../src/apps/verify/fuel/figures.js'
-import { standingOf } from '../../../src/contracts/fuel/v1-1/judge.js'
+import {
+  asOf,
+  deviationOf,
+  holdsUntilMs,
+  ODDS_MAX,
+  roundedOdds,
+  statusOf,
+  worseLately,
+} from '../../../src/apps/verify/fuel/figures.js'
 import type { JudgedStation } from '../../../src/contracts/fuel/v1-1/queries.js'
 import type { StationFinding, StationInspection, SurveyResult } from '../../../src/contracts/fuel/v1-1/records.js'
 import { formatDate, formatNumber, formatPpm, formatTime } from '../format.js'
@@ -30,25 +37,46 @@ const accuserText = ({ loneAccuser, strongest }: StationFinding): string =>
 const inspectionText = ({ at, passed, inspector, organization }: StationInspection): string =>
   `${formatDate(at.timeMs)}, ${inspector} (${organization}), ${t(passed ? 'passed' : 'failed')}`
 
-/** Returns what a reader must know besides the verdict: a lone accuser, and an accusation before an inspection. */
-export function remarksOn({ finding, earlier }: JudgedStation): string {
-  const current = finding === null ? '' : accuserText(finding)
-  if (earlier === null) return current
-  const verdict = t(earlier.finding.stationVerdict)
-  const before = t('earlierVerdict', { verdict, inspection: inspectionText(earlier.inspection) })
-  return `${current} ${before} ${accuserText(earlier.finding)}`.trim()
+export const periodText = ({ from, to }: StationFinding): string => (from === undefined ? '–' : `${from} – ${to}`)
+
+const pastText = (finding: StationFinding): string =>
+  finding.from === undefined ? t(finding.stationVerdict) : `${t(finding.stationVerdict)} (${periodText(finding)})`
+
+/** Returns what a reader must know besides the verdict, such as a lone accuser or an accusation before an inspection. */
+export function remarksOn({ stationVerdict, finding, earlier, former }: JudgedStation): string {
+  const recentPpm = finding && stationVerdict !== 'inconclusive' ? worseLately(finding) : undefined
+  const remarks = [
+    recentPpm && t('lately', { deviation: formatPpm(1e6 * deviationOf(recentPpm)) }),
+    finding && accuserText(finding),
+    earlier &&
+      t('earlierVerdict', { verdict: pastText(earlier.finding), inspection: inspectionText(earlier.inspection) }),
+    earlier && accuserText(earlier.finding),
+    former?.finding && `${t('formerOwner')} ${former.name}: ${pastText(former.finding)}.`,
+  ]
+  return remarks.filter(Boolean).join(' ')
 }
+
+export const failureOf = ({ inspection }: JudgedStation): string =>
+  inspection?.passed === false ? t('failedInspection', { date: formatDate(inspection.at.timeMs) }) : ''
 
 export const StationVerdict = ({ of }: { readonly of: JudgedStation }) => (
   <>
-    <Mark isGood={of.stationVerdict === 'suspect' ? false : undefined}>{t(of.stationVerdict)}</Mark>
+    {failureOf(of) && (
+      <div>
+        <Mark isGood={false}>{failureOf(of)}</Mark>
+      </div>
+    )}
+    <Mark isGood={of.stationVerdict === 'suspect' ? false : undefined} isWarning={of.stationVerdict === 'lead'}>
+      {t(of.stationVerdict)}
+    </Mark>
     <small class="remark">{remarksOn(of)}</small>
   </>
 )
 
 /** @param timeMs the time at which the station was judged */
-export function Station({ judged, timeMs }: { readonly judged: StationWithResults; readonly timeMs: number }) {
-  const { station, name, finding, inspection } = judged
+export function Station({ judged: answer, timeMs }: { readonly judged: StationWithResults; readonly timeMs: number }) {
+  const judged = asOf(answer, timeMs)
+  const { station, name, finding, inspection, former } = judged
   const results = judged.results.toSorted((a, b) => b.evidenceMilli - a.evidenceMilli)
   const rangePpm = Math.max(...results.map((it) => Math.abs(it.deviationPpm) + 2 * it.uncertaintyPpm))
   const columns: readonly Column<SurveyResult>[] = [
@@ -64,12 +92,13 @@ export function Station({ judged, timeMs }: { readonly judged: StationWithResult
         </>
       ),
     },
-    { title: t('shortageOdds'), cell: ({ evidenceMilli }) => oddsText(evidenceMilli) },
+    { title: t('shortageOdds'), cell: (it) => oddsText(it.copyMilli ?? it.evidenceMilli) },
     { title: t('coverage'), cell: (result) => t('resultCoverage', result) },
-    { title: t('status'), cell: (result) => t(`result-${standingOf(result, judged, timeMs)}`) },
+    { title: t('status'), cell: (result) => t(`result-${statusOf(result, judged, timeMs)}`) },
   ]
   const figures = finding && [
     [t('deviation'), `${deviationText(finding)}, ${t(finding.product)}`] as const,
+    [t('period'), periodText(finding)] as const,
     [t('shortageOdds'), oddsText(finding.evidenceMilli)] as const,
     [t('coverage'), t('findingCoverage', finding)] as const,
     [t('validUntil'), t('verdictUntil', { time: formatTime(holdsUntilMs(judged, timeMs)) })] as const,
@@ -83,6 +112,7 @@ export function Station({ judged, timeMs }: { readonly judged: StationWithResult
           [t('verdict'), <StationVerdict key="verdict" of={judged} />],
           ...(figures ?? []),
           [t('lastInspection'), inspection === null ? '–' : `${inspectionText(inspection)}. ${inspection.note}`],
+          ...(former ? [[t('formerOwner'), `${former.name}, ${formatDate(former.untilMs)}`] as const] : []),
           [t('judgedAt'), formatTime(timeMs)],
         ]}
       />

@@ -13,7 +13,16 @@ import { Loaded } from '../parts/loaded.js'
 import { type Column, Table } from '../parts/table.js'
 import { entries, query } from '../replica.js'
 import { t } from '../texts.js'
-import { addressOf, deviationText, oddsText, remarksOn, Station, StationVerdict } from './station.js'
+import {
+  addressOf,
+  deviationText,
+  failureOf,
+  oddsText,
+  periodText,
+  remarksOn,
+  Station,
+  StationVerdict,
+} from './station.js'
 
 type Ranking = QueryResult<'fuel', 'stationRanking'>
 
@@ -78,7 +87,10 @@ function Ranked({ register, stations, complete, isFiltered }: Ranking & { readon
     {
       title: t('verdict'),
       cell: (row) => <StationVerdict of={row} />,
-      csv: (row) => ({ [t('verdict')]: t(row.stationVerdict), [t('reason')]: remarksOn(row) }),
+      csv: (row) => ({
+        [t('verdict')]: t(row.stationVerdict),
+        [t('reason')]: `${failureOf(row)} ${remarksOn(row)}`.trim(),
+      }),
     },
     { title: t('product'), cell: ({ finding }) => (finding === null ? '–' : t(finding.product)) },
     {
@@ -92,6 +104,7 @@ function Ranked({ register, stations, complete, isFiltered }: Ranking & { readon
     { title: t('shortageOdds'), cell: ({ finding }) => (finding === null ? '–' : oddsText(finding.evidenceMilli)) },
     { title: t('coverage'), cell: ({ finding }) => (finding === null ? '–' : t('findingCoverage', finding)) },
     stateColumn(({ station }) => `fuel/station-evidence/${station}`),
+    { title: t('period'), cell: ({ finding }) => (finding === null ? '–' : periodText(finding)) },
   ]
   return (
     <>

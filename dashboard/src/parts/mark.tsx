@@ -1,11 +1,16 @@
 import type { ComponentChildren } from 'preact'
 
 /** A word with a mark. The mark repeats the meaning of the word in colour and shape. */
-export function Mark(properties: { readonly isGood?: boolean | undefined; readonly children: ComponentChildren }) {
-  const { isGood, children } = properties
+export function Mark(properties: {
+  readonly isGood?: boolean | undefined
+  readonly isWarning?: boolean
+  readonly children: ComponentChildren
+}) {
+  const { isGood, isWarning, children } = properties
+  const undecided = isWarning ? 'warning' : 'open'
   return (
     <span class="state">
-      <span class={`mark ${isGood === undefined ? 'open' : isGood ? 'good' : 'bad'}`} aria-hidden="true" />
+      <span class={`mark ${isGood === undefined ? undecided : isGood ? 'good' : 'bad'}`} aria-hidden="true" />
       {children}
     </span>
   )

@@ -7,6 +7,7 @@ import { remedyOf } from '../../contracts/remedies.js'
 import type { Say } from '../progress.js'
 import { plainNumber } from '../readers/fuel/places.js'
 import type { RegisterEntry } from '../readers/fuel/register.js'
+import { hasNewOwner, registerId } from './matching.js'
 
 /** The ledger's list of a region's stations: reading it, and bringing it up to date with a register. */
 
@@ -14,8 +15,13 @@ import type { RegisterEntry } from '../readers/fuel/register.js'
 export async function surveyRules(client: EtalonClient): Promise<SurveyRules> {
   const { surveys } = (await client.query('fuel', 'parameters', {})) as { readonly surveys?: SurveyRules }
   if (surveys !== undefined) return surveys
-  const remedy = 'Have its organizations switch to fuel 1.1.0, as docs/how-to/upgrade.md describes.'
+  const remedy = 'Have its organizations switch to fuel 1.2.0, as docs/how-to/upgrade.md describes.'
   throw EtalonError.reported('runtime/unknown-method', 'the network runs fuel 1.0.0, which has no surveys', remedy)
+}
+
+/** Returns whether the network runs fuel 1.2.0 or later, which knows dates, owners and parts of periods. */
+export async function hasDates(client: EtalonClient, { station }: StationListing): Promise<boolean> {
+  return 'failedInspection' in (await client.query('fuel', 'stationVerdict', { station, timeMs: 0 }))
 }
 
 /** @throws EtalonError `fuel/unknown-register` */
@@ -33,14 +39,13 @@ export async function readListings(client: EtalonClient, region: string): Promis
   }
 }
 
-/** Returns the id that a station has in its register. */
-export const registerId = ({ station }: StationListing): string => station.slice(station.indexOf('/') + 1)
-
-type Change = RegisterEntry & { readonly closed: boolean }
+type Change = RegisterEntry & { readonly closed: boolean; readonly newOwner?: boolean }
 
 export interface ImportPlan {
   readonly added: readonly Change[]
   readonly updated: readonly Change[]
+  /** Those of the updated ones that seem to have a new owner. */
+  readonly sold: ReadonlySet<Change>
   readonly unchanged: number
   /** Open stations of the ledger that the register lacks, as the changes that would close them. */
   readonly missing: readonly Change[]
@@ -53,19 +58,22 @@ export function planImport(entries: readonly RegisterEntry[], listings: readonly
   const rest = new Map(listings.map((listing) => [plainNumber(registerId(listing)), listing]))
   const added: Change[] = []
   const updated: Change[] = []
+  const sold = new Set<Change>()
   for (const entry of entries) {
     const listed = rest.get(plainNumber(entry.id))
     rest.delete(plainNumber(entry.id))
     if (listed === undefined) added.push({ ...entry, closed: false })
     else if (listed.closed || FIELDS.some((field) => listed[field] !== entry[field])) {
-      updated.push({ ...entry, id: registerId(listed), closed: false })
+      const change = { ...entry, id: registerId(listed), closed: false }
+      updated.push(change)
+      if (hasNewOwner(listed, entry)) sold.add(change)
     }
   }
   const missing = [...rest.values()].flatMap((listing) => {
     const { station: _, closed, ...fields } = listing
     return closed ? [] : [{ ...fields, id: registerId(listing), closed: true }]
   })
-  return { added, updated, unchanged: entries.length - added.length - updated.length, missing }
+  return { added, updated, sold, unchanged: entries.length - added.length - updated.length, missing }
 }
 
 /** @throws EtalonError with the contract's code if it refused the call */

@@ -20,50 +20,73 @@ interface Correction {
   readonly listed: string
 }
 
-/**
- * Matches the stations of a statement, and writes the table again with those that are new.
- * @returns the listed station for the key of each place that has one
- * @throws EtalonError `cli/bad-table` if a correction names no listed station
- */
-export async function matchPlaces(
-  refuels: readonly Refuel[],
-  listings: readonly StationListing[],
-  region: string,
-  path: string,
-): Promise<Record<string, string>> {
-  const text = existsSync(path) ? await readTableText(path) : undefined
-  const corrections =
-    text === undefined
-      ? new Map<string, Correction>()
-      : withPathInErrors(path, () => correctionsOf(text, listings, region))
-  const matcher = new Matcher(listings)
-  const counts = [...groupBy(refuels, ({ place }) => place)].sort(([, a], [, b]) => b.length - a.length)
-  const matches: Record<string, string> = {}
-  const lines = [csvLine([...Object.values(TITLES), 'refuels', 'found', 'candidates'], ',')]
-  const cellsOf = ({ listed, place: { id, name, address, city, taxId } }: Correction) => [
-    listed,
-    id,
-    name,
-    address,
-    city,
-    taxId,
-  ]
-  for (const [place, ofPlace] of counts) {
-    if (place === undefined) continue
-    const key = placeKey(place)
-    const listed = corrections.get(key)?.listed ?? ''
-    corrections.delete(key)
-    const found = matcher.find(place)
-    const station = listed || found?.station
-    if (station?.startsWith(`${region}/`)) matches[key] = station
-    const candidates = found === undefined ? matcher.candidates(place).map(described) : []
-    const own = [String(ofPlace.length), found === undefined ? '' : described(found), candidates.join(' OR ')]
-    lines.push(csvLine([...cellsOf({ place, listed }), ...own], ','))
+/** The matches of the stations of a statement. */
+export class Matches {
+  /** The listed station for the key of each place that has one. */
+  readonly pairs: [key: string, station: string][] = []
+  readonly #path: string
+  readonly #matcher: Matcher
+  readonly #corrections: ReadonlyMap<string, Correction>
+  /** The most used place comes first. */
+  readonly #counts: readonly (readonly [Place, number])[]
+
+  /** @throws EtalonError `cli/bad-table` if a correction names no listed station */
+  static async read(
+    refuels: readonly Refuel[],
+    listings: readonly StationListing[],
+    region: string,
+    path: string,
+  ): Promise<Matches> {
+    const text = existsSync(path) ? await readTableText(path) : undefined
+    const corrections =
+      text === undefined ? new Map() : withPathInErrors(path, () => correctionsOf(text, listings, region))
+    return new Matches(refuels, new Matcher(listings), corrections, region, path)
   }
-  for (const correction of corrections.values()) lines.push(csvLine([...cellsOf(correction), '0', '', ''], ','))
-  // With the byte order mark, Excel reads UTF-8.
-  replaceFile(path, `\uFEFF${lines.join('')}`)
-  return matches
+
+  private constructor(
+    refuels: readonly Refuel[],
+    matcher: Matcher,
+    corrections: ReadonlyMap<string, Correction>,
+    region: string,
+    path: string,
+  ) {
+    this.#path = path
+    this.#matcher = matcher
+    this.#corrections = corrections
+    this.#counts = [...groupBy(refuels, ({ place }) => place)]
+      .flatMap(([place, some]) => (place === undefined ? [] : [[place, some.length] as const]))
+      .sort(([, a], [, b]) => b - a)
+    for (const [place] of this.#counts) {
+      const station = corrections.get(placeKey(place))?.listed ?? matcher.find(place)?.station
+      if (station?.startsWith(`${region}/`)) this.pairs.push([placeKey(place), station])
+    }
+  }
+
+  /** Writes the table again, with the places that have a result and with all corrections. */
+  write(withResult: ReadonlySet<Place>): void {
+    const rest = new Map(this.#corrections)
+    const lines = [csvLine([...Object.values(TITLES), 'refuels', 'found', 'candidates'], ',')]
+    const cellsOf = ({ listed, place }: Correction): string[] => [
+      listed,
+      place.id,
+      place.name,
+      place.address,
+      place.city,
+      place.taxId,
+    ]
+    for (const [place, refuels] of this.#counts) {
+      const listed = rest.get(placeKey(place))?.listed ?? ''
+      rest.delete(placeKey(place))
+      if (listed === '' && !withResult.has(place)) continue
+      const found = this.#matcher.find(place)
+      const candidates = found === undefined ? this.#matcher.candidates(place).map(described) : []
+      const own = [String(refuels), found === undefined ? '' : described(found), candidates.join(' OR ')]
+      lines.push(csvLine([...cellsOf({ place, listed }), ...own], ','))
+    }
+    for (const correction of rest.values()) lines.push(csvLine([...cellsOf(correction), '0', '', ''], ','))
+    // With the byte order mark, Excel reads UTF-8.
+    replaceFile(this.#path, `\uFEFF${lines.join('')}`)
+  }
 }
 
 const described = ({ station, name, address }: StationListing): string => `${station} ${name}, ${address}`

@@ -1,7 +1,6 @@
 import type { StationListing } from '../../contracts/fuel/v1-1/records.js'
 import { plainText } from '../readers/fuel/columns.js'
 import { type Place, plainNumber } from '../readers/fuel/places.js'
-import { registerId } from './listings.js'
 import { groupBy } from './statistics.js'
 
 /** Finds the stations of a statement in an authority's list. A wrong match accuses the wrong owner, so it never guesses. */
@@ -40,6 +39,22 @@ const cityWords = ({ name, address, city }: Place | StationListing): string[] =>
     .filter((word) => /\d/.test(word) || !COMMON_WORDS.test(word))
     .map((word) => `${word}|${plainText(city)}`)
 
+/** Returns the id that a station has in its register. */
+export const registerId = ({ station }: StationListing): string => station.slice(station.indexOf('/') + 1)
+
+/** Returns whether both texts have telling words, and none in common. */
+function shareNoWord(a: string, b: string): boolean {
+  const [first = [], second = []] = [a, b].map((text) => wordsOf(text).filter((word) => !COMMON_WORDS.test(word)))
+  return first.length > 0 && second.length > 0 && !first.some((word) => second.includes(word))
+}
+
+/** Tax numbers decide whether a station has a new owner. Without them, a wholly new name or address does. */
+export function hasNewOwner(before: StationListing, now: Pick<StationListing, 'name' | 'address' | 'taxId'>): boolean {
+  const [old, current] = [before, now].map(({ taxId }) => plainNumber(taxId.replaceAll(/\D/g, '')))
+  if (old !== '' && current !== '') return old !== current
+  return shareNoWord(before.name, now.name) || shareNoWord(before.address, now.address)
+}
+
 export class Matcher {
   readonly #byTaxId: ReadonlyMap<string, readonly StationListing[]>
   readonly #byAddress: ReadonlyMap<string, readonly StationListing[]>
@@ -54,8 +69,8 @@ export class Matcher {
   }
 
   /**
-   * Returns the only station with the same tax number, or else the only one at the same address if it also has the same
-   * id or a word of the name. An id alone proves nothing, because issuers and registers number stations differently.
+   * Returns the only station with the same tax number, or else the only one at the same address. Names do not
+   * count, because statements give trade names and registers legal ones. An id alone proves nothing, because issuers and registers number stations differently.
    */
   find(place: Place): StationListing | undefined {
     const taxId = plainNumber(place.taxId)
@@ -66,11 +81,7 @@ export class Matcher {
     if (taxId !== '' && listing.taxId !== '' && taxId !== plainNumber(listing.taxId)) return undefined
     if (plainNumber(place.id) === plainNumber(registerId(listing))) return listing
     // A highway without a number or kilometre can have many stations, of which the list may lack some.
-    if (!/\d/.test(place.address) || /\bs ?n ?c?$/.test(plainText(place.address))) return undefined
-    const listedWords = wordsOf(listing.name)
-    return wordsOf(place.name).some((word) => !COMMON_WORDS.test(word) && listedWords.includes(word))
-      ? listing
-      : undefined
+    return /\d/.test(place.address) && !/\bs ?n ?c?$/.test(plainText(place.address)) ? listing : undefined
   }
 
   /** Returns the stations of the same city that share most words with a place, for a person to choose from. */

@@ -1,4 +1,5 @@
 import type { FuelProduct, SurveyMethod } from '../../contracts/fuel/v1-1/records.js'
+import { inOrder, orZero } from '../readers/fuel/join.js'
 import type { Place } from '../readers/fuel/places.js'
 import type { Refuel } from '../readers/fuel/statement.js'
 
@@ -15,21 +16,15 @@ export interface Observation {
   readonly value: number
 }
 
-export const leaveOut = ({ file, line }: Refuel, reason: string): void => file.leftOut.add(line, reason)
+export type LeaveOut = (refuel: Refuel, reason: string) => void
 
 /** Rows of one vehicle, station and product that are at most this far apart are one refuel. */
 const SAME_REFUEL_MS = 30 * 60_000
 /** A level counts as full from this share of the vehicle's highest one. */
 const FULL_SHARE = 0.95
 
-const orZero = (value: number): number => (Number.isNaN(value) ? 0 : value)
-
-/** Sorts by time. The other keys make the result independent of the order of files and rows. */
-const inOrder = (a: Refuel, b: Refuel): number =>
-  a.timeMs - b.timeMs || orZero(a.odometer) - orZero(b.odometer) || orZero(b.litres) - orZero(a.litres)
-
 /** Drops the rows that overlapping exports repeat, and adds up a refuel that was paid in parts or corrected. */
-function distinct(rows: readonly Refuel[]): Refuel[] {
+export function distinct(rows: readonly Refuel[], leaveOut: LeaveOut): Refuel[] {
   const refuels: Refuel[] = []
   let previous: Refuel | undefined
   for (const row of rows.toSorted(inOrder)) {
@@ -73,18 +68,23 @@ function usedSince(before: Refuel | undefined, refuel: Refuel, method: 'odometer
   return before.isRound ? 'follows a round volume or amount' : refuel[method] - before[method]
 }
 
-/** Returns the methods for which the file of a refuel has columns. */
-function methodsOf({ file: { columns } }: Refuel): SurveyMethod[] {
-  const methods: SurveyMethod[] = 'level-after' in columns || 'measured' in columns ? ['level'] : []
-  return [...methods, ...(['counter', 'odometer'] as const).filter((it) => it in columns)]
+/** Returns the methods for which the file of a refuel has columns, or for which another file has added a value. */
+function methodsOf(refuel: Refuel): SurveyMethod[] {
+  const { columns } = refuel.file
+  const hasLevel = 'level-after' in columns || 'measured' in columns || !Number.isNaN(refuel.rise)
+  const others = (['counter', 'odometer'] as const).filter((it) => it in columns || !Number.isNaN(refuel[it]))
+  return hasLevel ? ['level', ...others] : others
 }
 
 /**
  * Returns an observation for each refuel of a vehicle and each method that can judge it.
  * @param isInPeriod a refuel before the period still tells when the tank was last full
  */
-export function observe(rows: readonly Refuel[], isInPeriod: (timeMs: number) => boolean): Observation[] {
-  const refuels = distinct(rows)
+export function observe(
+  refuels: readonly Refuel[],
+  isInPeriod: (timeMs: number) => boolean,
+  leaveOut: LeaveOut,
+): Observation[] {
   const fullLevel = FULL_SHARE * refuels.reduce((highest, { level }) => Math.max(highest, orZero(level)), 0)
   return refuels.flatMap((refuel, i) => {
     const { place, product, litres } = refuel
@@ -97,8 +97,9 @@ export function observe(rows: readonly Refuel[], isInPeriod: (timeMs: number) =>
     if (!(litres > 0.01)) return none('no volume')
     if (place === undefined) return none('no station')
     const observations: Observation[] = []
-    let reason = 'the level does not rise'
-    for (const method of methodsOf(refuel)) {
+    const methods = methodsOf(refuel)
+    let reason = methods.length === 0 ? 'no other file has a measurement of it' : 'the level does not rise'
+    for (const method of methods) {
       const measured = method === 'level' ? refuel.rise : usedSince(refuels[i - 1], refuel, method)
       const isSaturated = method === 'level' && refuel.level >= fullLevel
       if (typeof measured === 'string') reason = measured

@@ -2,7 +2,16 @@ import type { StatementFile } from '../readers/fuel/statement.js'
 import { deviationText } from '../verify/fuel/station-report.js'
 import { fields, html, list, section, table, webPage } from '../verify/page.js'
 import type { Period } from './period.js'
-import { fileRows, headline, NOT_PROVEN, placeText, resultRows, summaryRows } from './summary.js'
+import {
+  contrastTexts,
+  fileName,
+  fileRows,
+  headline,
+  NOT_PROVEN,
+  placeText,
+  resultRows,
+  summaryRows,
+} from './summary.js'
 import type { StationResult, Survey } from './survey.js'
 
 /** A fleet's survey as one web page. It names no vehicle and no driver. */
@@ -55,6 +64,7 @@ function plot(results: readonly StationResult[]): string {
 
 export function surveyPage(survey: Survey, period: Period, files: readonly StatementFile[]): string {
   const { results } = survey
+  const contrasts = contrastTexts(results)
   const tone = results.some(({ verdict }) => verdict === 'lead') ? 'bad' : 'open'
   const shown = (count: number): string =>
     results.length > count ? ` These are the first ${count} of ${results.length} results.` : ''
@@ -64,8 +74,9 @@ export function surveyPage(survey: Survey, period: Period, files: readonly State
     `<section class="${tone}"><h1>${html(headline(survey))}</h1></section>`,
     `<section>${fields(summaryRows(survey, period))}</section>`,
     ...(results.length === 0 ? [] : [section('Stations', plot(results.slice(0, PLOTTED_MAX)) + legend)]),
+    ...(contrasts.length === 0 ? [] : [section('Stations against themselves', list(contrasts))]),
     section('What is not proven', list(NOT_PROVEN)),
     ...(results.length === 0 ? [] : [section('Numbers', numbers)]),
-    ...files.map((file) => section(html(file.path), fields(fileRows(file)))),
+    ...files.map((file) => section(html(fileName(file)), fields(fileRows(file)))),
   ])
 }

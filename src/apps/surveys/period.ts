@@ -10,7 +10,11 @@ export interface Period {
 
 export type PeriodOptions = { readonly [End in keyof Period]?: string | undefined }
 
-const monthOf = (timeMs: number): string => new Date(timeMs).toISOString().slice(0, 7)
+export const monthOf = (timeMs: number): string => new Date(timeMs).toISOString().slice(0, 7)
+
+export const monthAfter = (month: string, months: number): string => monthOf(monthStartMs(monthNumber(month) + months))
+
+export const monthsOf = ({ from, to }: Period): number => monthNumber(to) + 1 - monthNumber(from)
 
 /**
  * Returns the months that the options name, or else those of the refuels.

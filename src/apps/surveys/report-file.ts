@@ -18,7 +18,8 @@ const CLOSED = { additionalProperties: false }
 
 const ReportFile = Type.Object(
   {
-    format: Type.Literal('etalon-fuel-report-1'),
+    /** The statement of the first format is read as release 0.4.0 read it. */
+    format: Type.Union([Type.Literal('etalon-fuel-report-1'), Type.Literal('etalon-fuel-report-2')]),
     organization: Type.String(),
     region: Type.String(),
     from: Month,
@@ -32,12 +33,14 @@ const ReportFile = Type.Object(
         column: Type.Optional(Texts),
         product: Type.Optional(Texts),
         dates: Type.Optional(Type.String()),
-        part: Type.Optional(Type.String()),
+        part: Type.Optional(Type.Union([Type.String(), Texts])),
       },
       CLOSED,
     ),
     /** Pairs of the key of a station in the statement, and its id on the ledger. */
     matches: Type.Array(Type.Tuple([Type.String(), Type.String()])),
+    /** Pairs of a station and the month of its last inspection or sale. Absent if the network ran fuel 1.1.0. */
+    since: Type.Optional(Type.Array(Type.Tuple([Type.String(), Month]))),
     /** Keeps others from testing guesses of the statement against the id. It is empty until the file is written. */
     salt: Type.String(),
   },

@@ -6,22 +6,27 @@ import type { EtalonClient } from '../../client/index.js'
 import { periodProblem } from '../../contracts/fuel/v1-1/months.js'
 import {
   type ReportedResult,
+  type StationEvidence,
   type StationListing,
   type SurveyRecord,
+  stationEvidence,
   surveys,
 } from '../../contracts/fuel/v1-1/records.js'
 import { digestAfter, REPORTED_RESULTS_MAX } from '../../contracts/fuel/v1-1/report.js'
+import { sinceMsOf } from '../../contracts/fuel/v1-2/standing.js'
 import { unreadable } from '../../node/files/bounded-file.js'
 import type { Say } from '../progress.js'
-import { type Place, placeKey } from '../readers/fuel/places.js'
-import { readStatement, type Statement, type StatementOptions } from '../readers/fuel/statement.js'
-import { chunks, readListings, resultOf, surveyRules } from './listings.js'
-import { matchPlaces } from './matches-file.js'
+import type { Place } from '../readers/fuel/places.js'
+import { readStatement, refuseTooLarge, type Statement, type StatementOptions } from '../readers/fuel/statement.js'
+import { counted } from '../verify/fuel/report.js'
+import { readEvidence, warningsOf } from './effects.js'
+import { chunks, hasDates, readListings, resultOf, surveyRules } from './listings.js'
+import { Matches } from './matches-file.js'
 import { Matcher } from './matching.js'
-import { type PeriodOptions, periodOf } from './period.js'
+import { monthOf, type PeriodOptions, periodOf } from './period.js'
 import { type ReportFile, surveyIdOf } from './report-file.js'
-import { groupBy } from './statistics.js'
-import { CALCULATION, type StationResult, surveyRefuels } from './survey.js'
+import { resultsOf } from './results.js'
+import { CALCULATION, type StationResult } from './survey.js'
 
 /** From a statement to the results on the ledger, and the inspector's way to repeat that. */
 
@@ -43,41 +48,21 @@ export interface Computed {
 }
 
 function compute({ refuels }: Statement, report: ReportFile, listings: readonly StationListing[]): Computed {
-  const matches = new Map(report.matches)
-  const all = new Set(refuels.flatMap(({ place }) => place ?? []))
-  const placesOf = groupBy(all, (place) => matches.get(placeKey(place)))
-  placesOf.delete(undefined)
-  // Two spellings of one station are surveyed as one.
-  const sameAs = new Map([...placesOf.values()].flatMap((places) => places.map((it) => [it, places[0]] as const)))
-  const merged = refuels.map((refuel) => {
-    const place = refuel.place && sameAs.get(refuel.place)
-    return place === undefined || place === refuel.place ? refuel : { ...refuel, place }
-  })
+  const { results, placesOf, unmatched } = resultsOf(refuels, report)
   const listed = new Map(listings.map((listing) => [listing.station, listing]))
   const matcher = new Matcher(listings)
-  const published: MatchedResult[] = []
-  const unmatched: StationResult[] = []
-  for (const found of surveyRefuels(merged, report).results) {
-    const { place, product, method, deviationPpm, uncertaintyPpm, refuels: count, vehicles } = found
-    const station = matches.get(placeKey(place))
-    if (station === undefined) {
-      unmatched.push(found)
-      continue
-    }
+  const published = results.map((result) => {
+    const { station } = result
     const places = placesOf.get(station) ?? []
-    published.push({
-      result: { station, product, method, deviationPpm, uncertaintyPpm, refuels: count, vehicles },
-      listing: listed.get(station),
-      places,
-      isCorrected: places.some((it) => matcher.find(it)?.station !== station),
-    })
-  }
-  const keyOf = ({ result }: MatchedResult): string => `${result.station} ${result.product}`
-  return { published: published.sort((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1)), unmatched }
+    const isCorrected = places.some((it) => matcher.find(it)?.station !== station)
+    return { result, listing: listed.get(station), places, isCorrected }
+  })
+  return { published, unmatched }
 }
 
 /** A statement can be larger than the memory that its survey needs, so it is hashed in pieces. */
 async function hashOf(path: string): Promise<string> {
+  refuseTooLarge(path)
   const hash = createHash('sha256')
   try {
     for await (const piece of createReadStream(path)) hash.update(piece)
@@ -92,24 +77,29 @@ export interface ReportOptions extends StatementOptions, PeriodOptions {
   readonly region: string
   /** Path of the table of matches. */
   readonly matches: string
+  /** Lets results replace those with the same end that rest on more refuels. */
+  readonly replace?: boolean | undefined
 }
 
 /** Surveys a statement and matches its stations. It sends nothing of it. @throws EtalonError `fuel/bad-period` */
 export async function prepareReport(client: EtalonClient, paths: readonly string[], options: ReportOptions) {
   const { organization, region, column, product, dates, part } = options
-  const { lifeMonths } = await surveyRules(client)
+  const rules = await surveyRules(client)
   const listings = await readListings(client, region)
   const statement = await readStatement(paths, options)
   const { from, to } = periodOf(statement.refuels, options, Date.now())
-  const problem = periodProblem(from, to, lifeMonths, Date.now())
+  const problem = periodProblem(from, to, rules.lifeMonths, Date.now())
   if (problem !== undefined) {
     const remedy =
       'Use a statement of at least three recent months, or choose them with --from and --to. For a study of older ones, the network can vote for a higher `lifeMonths`: see docs/how-to/survey-stations.md.'
     throw EtalonError.reported('fuel/bad-period', problem, remedy)
   }
-  const matches = await matchPlaces(statement.refuels, listings, region, options.matches)
+  const matches = await Matches.read(statement.refuels, listings, region, options.matches)
+  const evidence = await readEvidence(client, region, new Set(matches.pairs.map(([, station]) => station)))
+  const since = [...evidence].map(([station, it]): [string, string] => [station, monthOf(sinceMsOf(it))])
+  const isDated = await hasDates(client, listings[0] as StationListing)
   const report: ReportFile = {
-    format: 'etalon-fuel-report-1',
+    format: 'etalon-fuel-report-2',
     organization,
     region,
     from,
@@ -118,10 +108,21 @@ export async function prepareReport(client: EtalonClient, paths: readonly string
     files: await Promise.all(paths.map(hashOf)),
     // JSON leaves out the options that were not given.
     options: JSON.parse(JSON.stringify({ column, product, dates, part })),
-    matches: Object.entries(matches),
+    matches: matches.pairs,
+    ...(isDated && { since: since.filter(([, month]) => month >= from && month < to) }),
     salt: '',
   }
-  return { report, statement, ...compute(statement, report, listings) }
+  const { published, unmatched } = compute(statement, report, listings)
+  matches.write(new Set([...published.flatMap(({ places }) => places), ...unmatched.map(({ place }) => place)]))
+  const replace = isDated && options.replace === true
+  const warnings = warningsOf(
+    report,
+    published.map(({ result }) => result),
+    evidence,
+    rules,
+    replace,
+  )
+  return { report, statement, published, unmatched, replace, warnings }
 }
 
 /** Reads with a proof what the ledger has of a report. */
@@ -131,30 +132,43 @@ async function recordOf(client: EtalonClient, report: ReportFile): Promise<Surve
 }
 
 /** Submits the results that the ledger lacks. Returns how many it sent, and how many of those count. */
-export async function submitReport(client: EtalonClient, report: ReportFile, { published }: Computed, say: Say) {
+export async function submitReport(
+  client: EtalonClient,
+  report: ReportFile,
+  { published, replace }: Computed & { readonly replace: boolean },
+  say: Say,
+) {
   const { region, from, to, calculation } = report
-  const head = { survey: surveyIdOf(report), region, from, to, calculation, total: published.length }
+  const head = {
+    survey: surveyIdOf(report),
+    region,
+    from,
+    to,
+    calculation,
+    total: published.length,
+    ...(replace && { replace }),
+  }
   const already = (await recordOf(client, report))?.received ?? 0
   const missing = published.slice(already).map(({ result }) => result)
-  let [offset, counted] = [already, 0]
+  let [offset, counting] = [already, 0]
   for (const results of chunks(missing, REPORTED_RESULTS_MAX)) {
     const done = resultOf(await client.submit('fuel', 'reportSurvey', { ...head, offset, results }))
     offset = done.received
-    counted += done.counted
+    counting += done.counted
     say(`${offset} of ${head.total} results are on the ledger`)
   }
-  return { already, sent: missing.length, counted }
+  return { already, sent: missing.length, counted: counting }
 }
 
 /**
  * Computes a report again, and compares it with what its fleet has published.
- * @returns with `problem`, why the report is not confirmed
+ * @returns with `problem`, why the report is not confirmed, and with `replaced` the stations at which another one counts
  */
 export async function repeatReport(
   client: EtalonClient,
   report: ReportFile,
   paths: readonly string[],
-): Promise<Computed & { readonly problem: string | null }> {
+): Promise<Computed & { readonly problem: string | null; readonly replaced?: readonly string[] }> {
   const failed = (problem: string) => ({ published: [], unmatched: [], problem })
   const record = await recordOf(client, report)
   if (record === undefined) return failed('the ledger has no such report: the file was changed, or never submitted')
@@ -167,7 +181,7 @@ export async function repeatReport(
   if (ordered.length < report.files.length)
     return failed(`the report has ${report.files.length} files, and some are missing`)
   const computed = compute(
-    await readStatement(ordered, report.options),
+    await readStatement(ordered, optionsOf(report)),
     report,
     await readListings(client, report.region),
   )
@@ -179,9 +193,31 @@ export async function repeatReport(
   if (!isSameHead || record.digest !== digest) {
     return { ...computed, problem: 'the fleet has published other results or another period than its statement gives' }
   }
-  const isWhole = record.received === results.length
-  return {
-    ...computed,
-    problem: isWhole ? null : `the fleet has published only ${record.received} of ${results.length} results`,
+  if (record.received < results.length) {
+    return { ...computed, problem: `the fleet has published only ${record.received} of ${results.length} results` }
   }
+  const replaced = await replacedOf(client, record, results)
+  const problem = `these files give the results that the fleet published, but another of its reports has replaced them at ${counted(replaced.length, 'station')}. Ask for that one`
+  return { ...computed, replaced, problem: replaced.length === 0 ? null : problem }
+}
+
+function optionsOf({ format, options }: ReportFile): StatementOptions {
+  return { ...options, part: [options.part ?? []].flat(), isFirstEdition: format === 'etalon-fuel-report-1' }
+}
+
+/** A fleet could publish a lie after an honest report, and show the honest one. */
+async function replacedOf(
+  client: EtalonClient,
+  record: SurveyRecord,
+  results: readonly ReportedResult[],
+): Promise<string[]> {
+  const replaced = new Set<string>()
+  for (const { station, product } of results) {
+    const { value } = await client.state(`fuel/${stationEvidence.key(station)}`)
+    const current = (value as StationEvidence | undefined)?.results.find(
+      (it) => it.organization === record.organization && it.product === product,
+    )
+    if (current !== undefined && current.survey !== record.survey) replaced.add(station)
+  }
+  return [...replaced]
 }

@@ -1,9 +1,15 @@
+import { RESULT_PPM_MAX } from '../../contracts/fuel/v1-1/report.js'
+
 /** Robust statistics of a survey. Values are natural logarithms, so 0.01 is about 1 %. */
 
 export interface Estimate {
   readonly deviation: number
   readonly variance: number
 }
+
+/** Rounds to 0.01 %, so that the last digits of floating point cannot change a report. */
+export const toPpm = (value: number): number =>
+  Math.max(-RESULT_PPM_MAX, Math.min(RESULT_PPM_MAX, Math.round(value * 1e4) * 100)) + 0
 
 export function sumOf<T>(items: readonly T[], term: (item: T) => number): number {
   let sum = 0

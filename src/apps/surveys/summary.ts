@@ -17,7 +17,15 @@ export const resultJson = ({ place, ...result }: StationResult) => ({
 })
 
 export const filesJson = (files: readonly StatementFile[]) =>
-  files.map(({ path, columns, leftOut }) => ({ file: path, columns, dropped: leftOut.reasons }))
+  files.map(({ path, part, columns, leftOut, joined }) => ({
+    file: path,
+    part,
+    columns,
+    dropped: leftOut.reasons,
+    joined,
+  }))
+
+export const fileName = ({ path, part }: StatementFile): string => (part === undefined ? path : `${path}, ${part}`)
 
 /** Returns the shortage that the statement could show at its best-known station, and at the median one. */
 export function sensitivityOf({ results }: Survey): { bestPpm: number | null; medianPpm: number | null } {
@@ -43,9 +51,16 @@ export function summaryRows(survey: Survey, { from, to }: Period): Row[] {
     'compared',
     `${counted(survey.refuels, 'refuel')} of ${counted(survey.vehicles, 'vehicle')}, ${from} to ${to}`,
   ]
-  if (survey.results.length === 0) return [compared]
+  const { stations, litres, sharePpm } = survey.unjudged
+  const volume = `${litres.toLocaleString('en')} L, ${Math.round(sharePpm / 10_000)} % of all`
+  const unjudged: Row[] =
+    stations === 0
+      ? []
+      : [['not judged', `${counted(stations, 'station')} with too few vehicles to compare, which billed ${volume}`]]
+  if (survey.results.length === 0) return [compared, ...unjudged]
   return [
     compared,
+    ...unjudged,
     [
       'could show',
       `a shortage of ${percent(bestPpm)} at the best-known station, and of ${percent(medianPpm)} at a typical one`,
@@ -73,10 +88,36 @@ export const resultRows = (results: readonly StationResult[]): string[][] => [
   ]),
 ]
 
+/** Returns a sentence for each station that is short against itself. */
+export const contrastTexts = (results: readonly StationResult[]): string[] =>
+  results.flatMap(({ contrast, ...result }) => {
+    if (contrast === undefined) return []
+    const when = contrast.month === null ? 'at weekends' : `${contrast.when} ${contrast.month}`
+    const figures = `${deviationText(contrast)} against its other refuels, with odds of ${oddsText(contrast.evidenceMilli)}`
+    return `Lead ${when}: ${result.product} at ${placeText(result)} is ${figures}.`
+  })
+
+function joinedRows({ joined }: Pick<StatementFile, 'joined'>): Row[] {
+  if (joined === undefined) return []
+  const minutes = Math.round(joined.aheadMs / 60_000)
+  const clock = minutes === 0 ? '' : `; its clock is ${Math.abs(minutes)} min ${minutes > 0 ? 'ahead' : 'behind'}`
+  return [
+    [
+      'joined',
+      `${joined.partners} of ${counted(joined.refuels, 'refuel')} found their partner in another file${clock}`,
+    ],
+  ]
+}
+
 /** Says which columns of a file were read, and which rows were left out. */
-export function fileRows({ columns, leftOut }: Pick<StatementFile, 'columns' | 'leftOut'>): Row[] {
+export function fileRows(file: Pick<StatementFile, 'columns' | 'leftOut' | 'joined'>): Row[] {
+  const { columns, leftOut } = file
   const titles = Object.entries(columns).map(([role, title]) => `${role}=${title}`)
-  return [['columns', titles.join(', ')], ...droppedFields(leftOut.reasons).map(([, text]): Row => ['left out', text])]
+  return [
+    ['columns', titles.join(', ')],
+    ...joinedRows(file),
+    ...droppedFields(leftOut.reasons).map(([, text]): Row => ['left out', text]),
+  ]
 }
 
 export const NOT_PROVEN = [

@@ -3,17 +3,22 @@ import { monthNumber, monthStartMs } from '../../contracts/fuel/v1-1/months.js'
 import type { FuelProduct, SurveyMethod } from '../../contracts/fuel/v1-1/records.js'
 import { RESULT_PPM_MAX, RESULT_VEHICLES_MIN } from '../../contracts/fuel/v1-1/report.js'
 import { SURVEY_RULES } from '../../contracts/fuel/v1-1/settings.js'
-import { type Place, placeKey } from '../readers/fuel/places.js'
+import { blindPpm } from '../../contracts/fuel/v1-2/standing.js'
+import type { Place } from '../readers/fuel/places.js'
 import type { Refuel } from '../readers/fuel/statement.js'
 import { type Comparison, compareStations, type Series } from './comparison.js'
-import { leaveOut, type Observation, observe } from './observations.js'
+import { type Contrast, contrastsOf } from './contrasts.js'
+import { distinct, type LeaveOut, type Observation, observe } from './observations.js'
 import type { Period } from './period.js'
 import { seasonOf } from './seasons.js'
-import { centreOf, groupBy, MAD_SCALE, median, scatterOf, sumOf } from './statistics.js'
+import { centreOf, groupBy, MAD_SCALE, median, scatterOf, sumOf, toPpm } from './statistics.js'
 
 /** A fleet's survey of the stations in its own statement. */
 
-/** Version of the calculation, which a report names. A change of any result needs a new one, and the old one must stay. */
+/**
+ * Version of the calculation from refuels to results, which a report names. A change of any result needs a new one, and
+ * the old one must stay. The format of the report's file says how its statement is read.
+ */
 export const CALCULATION = 1
 
 export interface StationResult {
@@ -28,6 +33,8 @@ export interface StationResult {
   readonly verdict: 'lead' | 'inconclusive'
   /** Share of the billed volume whose lack would make a lead four times in five, or `null` if not even half of it would. */
   readonly detectablePpm: number | null
+  /** Set if the station is short against itself at some times, which makes a lead too. */
+  readonly contrast?: Contrast
 }
 
 export interface Survey {
@@ -36,6 +43,8 @@ export interface Survey {
   /** Refuels that were compared. */
   readonly refuels: number
   readonly vehicles: number
+  /** Stations without a result, with the litres that they billed in the period and their share of all. */
+  readonly unjudged: { readonly stations: number; readonly litres: number; readonly sharePpm: number }
   /** How much honest stations differ beyond their noise, for each method that was used. */
   readonly scatterPpm: Readonly<Partial<Record<SurveyMethod, number>>>
 }
@@ -53,26 +62,56 @@ const PLAUSIBLE_DEVIATIONS = 4
 /** Fewest refuels from which a vehicle gets a baseline. */
 const BASELINE_REFUELS_MIN = 3
 
-/** Surveys the stations at which at least three vehicles can be compared. Each file learns which of its rows were left out. */
-export function surveyRefuels(refuels: readonly Refuel[], period: Period): Survey {
+export interface SurveyOptions {
+  /** Also compares each station with itself. */
+  readonly withContrasts?: boolean
+  /** By default, the file of the row learns the reason. */
+  readonly leaveOut?: LeaveOut
+}
+
+const tellFile: LeaveOut = ({ file, line }, reason) => file.leftOut.add(line, reason)
+
+/** Surveys the stations at which at least three vehicles can be compared. */
+export function surveyRefuels(refuels: readonly Refuel[], period: Period, options: SurveyOptions = {}): Survey {
+  const { withContrasts = false, leaveOut = tellFile } = options
   const fromMs = monthStartMs(monthNumber(period.from))
   const untilMs = monthStartMs(monthNumber(period.to) + 1)
   const isInPeriod = (timeMs: number): boolean => timeMs >= fromMs && timeMs < untilMs
-  const byVehicle = [...groupBy(refuels, ({ vehicle }) => vehicle)].sort(([a], [b]) => (a < b ? -1 : 1))
-  const series = byVehicle.map(([, rows]) => seriesOf(observe(rows, isInPeriod)))
+  const byVehicle = [...groupBy(refuels, ({ vehicle }) => vehicle)]
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .map(([, rows]) => distinct(rows, leaveOut))
+  const series = byVehicle.map((rows) => seriesOf(observe(rows, isInPeriod, leaveOut), leaveOut))
   const scatterPpm: Partial<Record<SurveyMethod, number>> = {}
-  const results: StationResult[] = []
+  const all: StationResult[] = []
   for (const [method, ofMethod] of groupBy(series.flat(), (it) => it.method)) {
     const { scatter, comparisons } = compareWith(method, ofMethod)
     scatterPpm[method] = toPpm(scatter)
-    for (const it of comparisons) results.push(resultOf(it, method))
+    const contrasts = new Map<FuelProduct, ReadonlyMap<Place, Contrast>>()
+    for (const [product, some] of groupBy(withContrasts ? ofMethod : [], (it) => it.product)) {
+      contrasts.set(product, contrastsOf(some, METHODS[method].scatter, SURVEY_RULES.marginsPpm[method]))
+    }
+    for (const it of comparisons) {
+      const contrast = contrasts.get(it.product)?.get(it.place)
+      all.push({ ...resultOf(it, method), ...(contrast && { verdict: 'lead', contrast }) })
+    }
   }
+  const results = mostSensitive(all).sort(byEvidence)
+  const billed = byVehicle.flatMap((rows) => rows.filter((it) => isInPeriod(it.timeMs) && it.product !== 'gas'))
   return {
-    results: mostSensitive(results).sort(byEvidence),
+    results,
     refuels: sumOf(series, (ofVehicle) => refuelsOf(ofVehicle).size),
     vehicles: series.filter((ofVehicle) => ofVehicle.length > 0).length,
+    unjudged: unjudgedOf(billed, results),
     scatterPpm,
   }
+}
+
+function unjudgedOf(refuels: readonly Refuel[], results: readonly StationResult[]): Survey['unjudged'] {
+  const judged = new Set(results.map(({ place }) => place))
+  const others = refuels.filter(({ place }) => place !== undefined && !judged.has(place))
+  const [litres = 0, all = 0] = [others, refuels].map((some) => sumOf(some, (it) => it.litres || 0))
+  const stations = new Set(others.map(({ place }) => place)).size
+  return { stations, litres: Math.round(litres), sharePpm: Math.round((1e6 * litres) / all) || 0 }
 }
 
 type Comparable = Series & Pick<Observation, 'method' | 'product'>
@@ -81,7 +120,7 @@ const refuelsOf = (series: readonly Comparable[]): Set<Refuel> =>
   new Set(series.flatMap((it) => it.observations.map(({ refuel }) => refuel)))
 
 /** Divides the observations of a vehicle into those that share a baseline, and keeps what can be compared. */
-function seriesOf(all: readonly Observation[]): Comparable[] {
+function seriesOf(all: readonly Observation[], leaveOut: LeaveOut): Comparable[] {
   const series: Comparable[] = []
   const reasons = new Map<Refuel, string>()
   for (const group of groupBy(all, (it) => `${it.method} ${it.product} ${it.isSaturated}`).values()) {
@@ -131,10 +170,6 @@ function compareWith(method: SurveyMethod, series: readonly Comparable[]) {
   return { scatter, comparisons }
 }
 
-/** Rounds to 0.01 %, so that the last digits of floating point cannot change a report. */
-const toPpm = (value: number): number =>
-  Math.max(-RESULT_PPM_MAX, Math.min(RESULT_PPM_MAX, Math.round(value * 1e4) * 100)) + 0
-
 const ODDS_MILLI = lnMilli(SURVEY_RULES.odds)
 
 function resultOf({ deviation, variance, ...counts }: OfProduct, method: SurveyMethod): StationResult {
@@ -171,10 +206,15 @@ function detectable(uncertaintyPpm: number, marginPpm: number): number | null {
 
 /** Keeps one method for each station and product. The choice must not depend on the deviation that it found. */
 function mostSensitive(results: readonly StationResult[]): StationResult[] {
-  const blindPpm = (it: StationResult): number => SURVEY_RULES.marginsPpm[it.method] + 3 * it.uncertaintyPpm
-  const groups = groupBy(results, ({ place, product }) => `${product} ${placeKey(place)}`)
-  return [...groups.values()].map((group) => group.reduce((best, it) => (blindPpm(it) < blindPpm(best) ? it : best)))
+  const blind = (it: StationResult): number => blindPpm(it, SURVEY_RULES.marginsPpm)
+  const groups = [...groupBy(results, ({ place }) => place).values()].flatMap((ofPlace) => [
+    ...groupBy(ofPlace, ({ product }) => product).values(),
+  ])
+  return groups.map((group) => group.reduce((best, it) => (blind(it) < blind(best) ? it : best)))
 }
 
+const strongestOf = ({ evidenceMilli, contrast }: StationResult): number =>
+  Math.max(evidenceMilli, contrast?.evidenceMilli ?? evidenceMilli)
+
 const byEvidence = (a: StationResult, b: StationResult): number =>
-  b.evidenceMilli - a.evidenceMilli || a.deviationPpm - b.deviationPpm
+  strongestOf(b) - strongestOf(a) || a.deviationPpm - b.deviationPpm

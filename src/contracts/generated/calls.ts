@@ -20,6 +20,7 @@ import type {
 import type { JudgedStation } from '../fuel/v1-1/queries.js'
 import type {
   EarlierFinding,
+  FormerOwner,
   StationFinding,
   StationInspection,
   StationListing,
@@ -163,12 +164,13 @@ export interface FuelMethods {
   /** Judges all dispensers of a region by their readings: estimates, evidence, and verdicts. */
   analyse(args: { readonly region: string }): AnalysisRecord
 
-  /** Lists stations of an official register, or updates them. Their owners take no part, and evidence stays. */
+  /** Lists stations of an official register, or updates them. After a new tax number or with `newOwner`, the evidence so far is that on the former owner. */
   listStations(args: {
     readonly region: string
     readonly stations: readonly {
       readonly id: string
       readonly name: string
+      readonly newOwner?: boolean
       readonly address?: string
       readonly city?: string
       readonly area?: string
@@ -181,8 +183,23 @@ export interface FuelMethods {
     readonly updated: number
   }
 
-  /** Reports the next results of a fleet's survey. Each replaces the organization's result for that station and product. */
+  /** Reports the next results of a fleet's survey. Each replaces the organization's result for that station and product, unless that is the better evidence. */
   reportSurvey(args: {
+    readonly results: readonly {
+      readonly station: string
+      readonly product: 'diesel' | 'ethanol' | 'gasoline'
+      readonly method: 'counter' | 'level' | 'odometer'
+      readonly deviationPpm: number
+      readonly uncertaintyPpm: number
+      readonly refuels: number
+      readonly vehicles: number
+      readonly from?: string
+      readonly to?: string
+      readonly recent?: {
+        readonly deviationPpm: number
+        readonly uncertaintyPpm: number
+      }
+    }[]
     readonly survey: string
     readonly region: string
     readonly from: string
@@ -192,15 +209,7 @@ export interface FuelMethods {
     readonly total: number
     /** Number of results that earlier calls have reported. */
     readonly offset: number
-    readonly results: readonly {
-      readonly station: string
-      readonly product: 'diesel' | 'ethanol' | 'gasoline'
-      readonly method: 'counter' | 'level' | 'odometer'
-      readonly deviationPpm: number
-      readonly uncertaintyPpm: number
-      readonly refuels: number
-      readonly vehicles: number
-    }[]
+    readonly replace?: boolean
   }): {
     readonly survey: string
     readonly received: number
@@ -208,13 +217,18 @@ export interface FuelMethods {
     readonly counted: number
   }
 
-  /** Withdraws the results of the caller's organization at some stations, for example after a wrong match. */
+  /** Withdraws the results of the caller's organization at some stations, also from earlier accusations. */
   withdrawResults(args: { readonly stations: readonly string[] }): {
     readonly stations: number
   }
 
-  /** Records an inspection of a listed station. Only periods that begin later count, and an earlier accusation stays visible. */
-  inspectStation(args: { readonly station: string; readonly passed: boolean; readonly note?: string }): {
+  /** Records an inspection of a listed station, optionally with its own date. Only periods that begin later count, and an earlier accusation stays visible. */
+  inspectStation(args: {
+    readonly station: string
+    readonly passed: boolean
+    readonly dateMs?: number
+    readonly note?: string
+  }): {
     readonly station: string
     readonly earlierVerdict: 'inconclusive' | 'lead' | 'suspect' | null
   }
@@ -377,13 +391,17 @@ export interface FuelQueries {
     readonly complete: boolean
   }
 
-  /** The verdict on a listed station, with the result of each organization and the last inspection. */
+  /** The verdict on a listed station, with the result of each organization, the last inspection and a former owner. */
   stationVerdict(args: { readonly station: string; readonly timeMs: number }): StationListing & {
     readonly stationVerdict: StationVerdict
     /** `null` if no result counts. */
     readonly finding: StationFinding | null
     readonly inspection: StationInspection | null
     readonly earlier: EarlierFinding | null
+    /** From 1.2.0 on: whether it has failed its last inspection. */
+    readonly failedInspection?: boolean
+    /** From 1.2.0 on: who ran it before a change of its owner. */
+    readonly former?: FormerOwner
   } & {
     readonly results: readonly SurveyResult[]
   }

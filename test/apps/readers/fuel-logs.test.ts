@@ -270,6 +270,18 @@ describe('what a log says besides its levels', () => {
     expect(() => volumes(text)).toThrow('several vehicles')
   })
 
+  it.each([
+    ['Unit', 'Van 1', 'Van 2', 0],
+    ['Kostenstelle', '101', '102', 0],
+    ['Trip', '1', '2', 1],
+    ['Ambient', '12.5', '13.5', 1],
+  ])('has no refuel where %s may name another vehicle, and one otherwise', (title, before, after, count) => {
+    const text = logOf(`${title},Fuel (%)`, (it, i) => `${i < 6 ? before : after},${it}`)
+    const { refuels, dropped } = readTankLog(text, {}, TANK)
+    const doubts = dropped.filter(({ reason }) => reason.includes(`"${title}" changes from "${before}" to "${after}"`))
+    expect([refuels.length, doubts.length]).toEqual([count, 1 - count])
+  })
+
   it.each(['févr.', 'dic', 'juil.', 'mrt', 'lut', '2月'])('finds a long pause in dates with the month %s', (month) => {
     const text = logOf(
       'Device Time,Fuel (%)',

@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { productReader } from '../../../src/apps/readers/fuel/products.js'
 import { readRegister } from '../../../src/apps/readers/fuel/register.js'
-import { Matcher } from '../../../src/apps/surveys/matching.js'
+import { hasNewOwner, Matcher } from '../../../src/apps/surveys/matching.js'
 import { temporaryFolder } from '../../cli/support.js'
 
 const at = temporaryFolder()
@@ -53,6 +53,23 @@ describe('a register of stations', () => {
     expect(rows).toEqual(['0e18d0d3-ed38|Tank, Rast "Nord"|Ringweg 7a|Musterstadt||'])
   })
 
+  it('gets ids from addresses if it has none, and they outlast a new name and a new order', async () => {
+    const header = 'Provincia;Municipio;Dirección;Rótulo'
+    const lines = ['LEÓN;Villa;CALLE UNA, 1;SOL', 'LEÓN;Villa;CALLE DOS, 2;LUNA', 'LEÓN;Villa;CALLE DOS, 2;MAR']
+    const idsOf = async (...some: string[]) => (await read(header, ...some)).rows.map((it) => it.split('|')[0])
+    const ids = await idsOf(...lines)
+    expect(new Set(ids).size).toBe(3)
+    expect(await idsOf(...lines.with(0, 'Leon;VILLA;Calle Una 1;NUEVO').reverse())).toEqual(ids.toReversed())
+  })
+
+  it('takes a formatted tax number as the id', async () => {
+    expect((await read('id;name;address', '12.345.678/0001-90;A;x')).rows).toEqual(['12345678000190|A|x|||'])
+  })
+
+  it.each(['1,23457E+13', '1.23457E+13', '12345700000000'])('is refused with the tax number %s', async (taxId) => {
+    await expect(read('id;name;address;CNPJ', `1;A;x;${taxId}`)).rejects.toThrow('a spreadsheet has rounded')
+  })
+
   it('names the rows that it leaves out, and shortens long texts', async () => {
     expect(
       await read('id,name,address', `1,${'n'.repeat(130)},x`, '01,A,x', '1.0,A,y', ',B,x', '1.2E+11,C,x', '5,D'),
@@ -87,7 +104,7 @@ describe('a station of a statement', () => {
     ['its address and a word of its name', { name: 'Posto Lua', address: 'AV DO MAR 12' }, 'r/1'],
     ['its address and id', { id: '004', address: 'Rod BR 116 s/n' }, 'r/4'],
     ['its id alone', { id: '1', name: 'Posto Lua', address: 'Rua Z 1' }, undefined],
-    ['its address and a common word', { name: 'Auto Posto Terra', address: 'AV DO MAR 12' }, undefined],
+    ['its address and a trade name', { name: 'Auto Posto Terra', address: 'AV DO MAR 12' }, 'r/1'],
     ['the next house number', { name: 'Posto Lua', address: 'AV DO MAR 14' }, undefined],
     ['another city', { name: 'Posto Lua', address: 'AV DO MAR 12', city: 'Santos' }, undefined],
     ['another tax number', { name: 'Posto Lua', address: 'AV DO MAR 12', taxId: '99999999000100' }, undefined],
@@ -102,6 +119,25 @@ describe('a station of a statement', () => {
 })
 
 it.each([
+  [{ taxId: '1.234.567/0001-00', name: 'Other' }, '01234567000100', false],
+  [{ taxId: '99999999000100' }, '01234567000100', true],
+  [{ name: 'Posto Lua Ltda', address: 'Av. do Mar 12' }, '', false],
+  [{ name: 'Posto Terra' }, '', true],
+  [{ address: 'Rua Nova 3' }, '', true],
+])('a new edition with %j of a station with the tax number "%s" has a new owner: %s', (changes, taxId, isNew) => {
+  const before = {
+    station: 'r/1',
+    name: 'POSTO LUA',
+    address: 'AVENIDA DO MAR, 12',
+    city: '',
+    area: '',
+    taxId,
+    closed: false,
+  }
+  expect(hasNewOwner(before, { ...before, ...changes })).toBe(isNew)
+})
+
+it.each([
   ['ÓLEO DIESEL S500', 'diesel'],
   ['Diesel Exhaust Fluid', 'other'],
   ['AdBlue', 'other'],
@@ -112,6 +148,16 @@ it.each([
   ['ÁLCOOL', 'ethanol'],
   ['GNV', 'gas'],
   ['V-Power', undefined],
+  ['Shell V-Power Diesel', 'diesel'],
+  ['Dieselkraftstoff B7', 'diesel'],
+  ['Unleaded Mid-Grade', 'gasoline'],
+  ['Diesel Self Service', 'diesel'],
+  ['Service', 'other'],
+  ['Diesel Engine Service', undefined],
+  ['Reefer Diesel', undefined],
+  ['Off-Road Diesel', undefined],
+  ['Gazole non routier', undefined],
+  ['Diesel with additive', undefined],
 ])('the product %s is %s', (name, product) => {
   expect(productReader([])(name)).toBe(product)
 })

@@ -14,10 +14,11 @@ const ROLES: Readonly<Record<string, readonly Role[]>> = {
   ...Object.fromEntries(FLEETS.map((fleet) => [fleet, ['enroller']])),
 }
 
-const organizations = Object.entries(ROLES).map(([id, roles]) => {
-  const { keyType, publicKey } = keyOf(id) as { keyType: 'p256'; publicKey: string }
-  return { id, name: id, roles, members: [{ name: 'admin', keyType, publicKey, kind: 'admin' as const }] }
-})
+const organizationsOf = (all: typeof ROLES) =>
+  Object.entries(all).map(([id, roles]) => {
+    const { keyType, publicKey } = keyOf(id) as { keyType: 'p256'; publicKey: string }
+    return { id, name: id, roles, members: [{ name: 'admin', keyType, publicKey, kind: 'admin' as const }] }
+  })
 
 export const at = (day: string): number => Date.parse(`${day}T12:00:00Z`)
 
@@ -37,11 +38,22 @@ export const result = (id: string, percent: number, changes: object = {}) => ({
 export class SurveyChain extends Chain {
   #proposals = 0
 
-  constructor(version = '1.1.0') {
+  /** @param fleets further organizations that may report */
+  constructor(version = '1.1.0', fleets: readonly string[] = []) {
     const contracts = { ...foundingVersions(), fuel: version }
-    super(BUILT_IN_CONTRACTS, genesisOf({ organizations, replicas: VIEW, contracts }))
+    super(
+      BUILT_IN_CONTRACTS,
+      genesisOf({
+        organizations: organizationsOf({
+          ...ROLES,
+          ...Object.fromEntries(fleets.map((it) => [it, ['enroller'] as const])),
+        }),
+        replicas: VIEW,
+        contracts,
+      }),
+    )
     this.timeMs = at('2026-07-05')
-    if (version === '1.1.0') this.list(['a', 'b', 'c'])
+    if (version !== '1.0.0') this.list(['a', 'b', 'c'])
   }
 
   do(method: string, from: string, args: unknown): Result {

@@ -1,15 +1,15 @@
 import { hashOf } from '../support.js'
 import { result, SurveyChain } from './survey-chain.js'
 
-/** Produces every refusal that fuel 1.1.0 adds, for refusals.test.ts. */
+/** Produces every refusal that fuel 1.1.0 and 1.2.0 add, for refusals.test.ts. */
 
-const call = (method: string, from: string, args: object) => () => new SurveyChain().do(method, from, args).code
+const call = (method: string, from: string, args: object) => () => new SurveyChain('1.2.0').do(method, from, args).code
 const report = (changes: object) => () => {
-  const chain = new SurveyChain()
+  const chain = new SurveyChain('1.2.0')
   return chain.do('reportSurvey', 'bus', chain.reportArgs([result('a', -1)], changes)).code
 }
 const ask = (query: string, args: object) => () =>
-  new SurveyChain().read<string>(query, args).catch((error: Error) => error.message)
+  new SurveyChain('1.2.0').read<string>(query, args).catch((error: Error) => error.message)
 
 export const SURVEY_CASES = {
   'fuel.listStations fuel/foreign-register': call('listStations', 'inmetro', {
@@ -17,6 +17,7 @@ export const SURVEY_CASES = {
     stations: [{ id: 'a', name: 'x' }],
   }),
   'fuel.inspectStation fuel/unlisted-station': call('inspectStation', 'watch', { station: 'sp/x', passed: true }),
+  'fuel.inspectStation fuel/bad-date': call('inspectStation', 'watch', { station: 'sp/a', passed: true, dateMs: 9e12 }),
   'fuel.reportSurvey fuel/bad-period': report({ from: '2026-05' }),
   'fuel.reportSurvey fuel/survey-mismatch': report({ offset: 1, total: 2 }),
   'fuel.reportSurvey fuel/unlisted-station': report({ results: [result('x', 0)] }),

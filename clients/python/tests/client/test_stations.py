@@ -25,12 +25,13 @@ def test_an_inspector_reads_the_ranking_and_verifies_the_evidence_on_a_station(n
     client = network.client()
     stations = [{"id": "fair", "name": "Fair"}, {"id": "short", "name": NAME}]
     result_of(client.fuel.list_stations(region=region, stations=stations))
-    common = {"product": "diesel", "method": "level", "uncertaintyPpm": 10_000, "refuels": 30, "vehicles": 10}
+    common = {"product": "diesel", "method": "level", "uncertaintyPpm": 10_000, "refuels": 30}
     results = [{"station": fair, "deviationPpm": 0, **common}, {"station": short, "deviationPpm": -80_000, **common}]
     report = {"region": region, "from_": months_ago(6), "to": months_ago(1), "calculation": 1, "total": 2, "offset": 0}
-    for organization in ("nmi", "utility"):
+    for organization, vehicles in (("nmi", 10), ("utility", 11)):
         fleet = network.client(identity=network.admin(organization))
-        receipt = fleet.fuel.report_survey(survey=secrets.token_hex(32), results=results, **report)
+        own = [{**it, "vehicles": vehicles} for it in results]
+        receipt = fleet.fuel.report_survey(survey=secrets.token_hex(32), results=own, **report)
         assert result_of(receipt)["counted"] == 2
 
     file = client.state(f"fuel/station-evidence/{short}", min_height=receipt.height).file

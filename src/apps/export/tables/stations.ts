@@ -24,7 +24,7 @@ export const STATIONS = {
   }),
   station_results: eventTable({
     about:
-      "One row per result of a fleet's survey. It replaces the organization's result for that station and product.",
+      "One row per result of a fleet's survey. If it counts, it replaces the organization's result for that station and product.",
     added: 3,
     events: ['fuel/surveyed'],
     columns: [
@@ -40,7 +40,11 @@ export const STATIONS = {
       integer('evidence_milli', 'data.evidenceMilli', 'natural logarithm of the odds for a shortage, in thousandths'),
       integer('vehicles', 'data.vehicles', 'number of vehicles'),
       integer('refuels', 'data.refuels', 'number of refuels'),
-      text('standing', 'data.standing', 'at this height: `counts`, `before-inspection`, or `station-full` if not kept'),
+      text(
+        'standing',
+        'data.standing',
+        'at this height: `counts`, or [why not](../explanation/contracts/fuel.md#over-the-years)',
+      ),
       time('valid_until', 'data.untilMs', 'time at which the result expires'),
     ],
   }),
@@ -82,6 +86,23 @@ export const STATIONS = {
       integer('vehicles', 'item.vehicles', 'number of their vehicles'),
       integer('refuels', 'item.refuels', 'number of their refuels'),
       text('earlier_verdict', 'data.earlierVerdict', '`suspect` or `lead` for periods that began before an inspection'),
+    ],
+  }),
+  station_remarks: eventTable({
+    about: 'One row for each row of `station_verdicts`, with the same key. Its values are null before fuel 1.2.0.',
+    added: 4,
+    events: ['fuel/station-judged'],
+    items: 'data.outlook',
+    columns: [
+      STATION,
+      text('first_month', 'item.from', 'first month of the results that count'),
+      text('last_month', 'item.to', 'their last month'),
+      time('inspected_at', 'data.inspectedMs', 'date of the last inspection'),
+      boolean('failed_inspection', 'data.failedInspection', 'whether the station failed it'),
+      time('earlier_until', 'data.earlierUntilMs', 'time at which `earlier_verdict` expires'),
+      text('former_name', 'data.former.name', 'name under a former owner'),
+      text('former_verdict', 'data.former.finding.stationVerdict', '`suspect` or `lead` under that owner'),
+      time('former_until', 'data.former.finding.untilMs', 'time at which that verdict expires'),
     ],
   }),
 }

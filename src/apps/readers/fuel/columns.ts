@@ -9,6 +9,11 @@ import { columnNamed, plainTitle, titleList } from '../table/table.js'
 /** The titles that each column may have, separated by commas. An earlier one is preferred. */
 export type Titles<Role extends string> = Readonly<Record<Role, string>>
 
+/** Further titles of some columns, as regular expressions for titles without spaces. They may end with a unit. */
+export type Forms<Role extends string> = Readonly<Partial<Record<Role, string>>>
+
+const UNIT = '(?:(?:in)?(?:l|lt|ltr|lit(?:er|re|ro)s?|gal|gallons|km|mi|miles|pct|percent|utc|local))?'
+
 /** Returns a text without case, accents and punctuation, so that two spellings of a name compare equal. */
 export const plainText = (text: string): string =>
   plainTitle(text.toLowerCase())
@@ -25,13 +30,18 @@ export class Columns<Role extends string> {
   /**
    * Takes the row with the most known titles as the header.
    * @param named options such as `vehicle=Unit No`. An empty title ignores the column.
+   * @param forms apply to the roles and columns that `titles` leaves over
    * @throws EtalonError `cli/bad-table`, `cli/usage`
    */
-  constructor(head: readonly Row[], titles: Titles<Role>, named: readonly string[]) {
+  constructor(head: readonly Row[], titles: Titles<Role>, named: readonly string[], forms?: Forms<Role>) {
     const chosen = chosenTitles(titles, named)
     const roles = Object.keys(titles) as Role[]
     const known = new Set([...roles.flatMap((role) => titles[role].split(',')), ...chosen.values()].map(keyOf))
-    const scoreOf = ({ cells }: Row): number => cells.filter((cell) => cell !== '' && known.has(keyOf(cell))).length
+    const patterns = roles.flatMap((role) =>
+      forms?.[role] ? { role, form: new RegExp(`^(?:${forms[role]})${UNIT}$`) } : [],
+    )
+    const isKnown = (key: string): boolean => known.has(key) || patterns.some(({ form }) => form.test(key))
+    const scoreOf = ({ cells }: Row): number => cells.filter((cell) => cell !== '' && isKnown(keyOf(cell))).length
     const [header] = head.toSorted((a, b) => scoreOf(b) - scoreOf(a))
     if (header === undefined) throw badTable('the file is empty', 'Use a table with a header and rows.')
     this.header = header
@@ -42,6 +52,11 @@ export class Columns<Role extends string> {
       const found = titles[role].split(',').map((title) => keys.indexOf(keyOf(title)))
       const index = found.find((it) => it >= 0)
       if (index !== undefined) this.#indexes.set(role, index)
+    }
+    for (const { role, form } of patterns.filter((it) => !chosen.has(it.role) && !this.has(it.role))) {
+      const used = [...this.#indexes.values()]
+      const index = keys.findIndex((key, i) => form.test(key) && !used.includes(i))
+      if (index >= 0) this.#indexes.set(role, index)
     }
   }
 

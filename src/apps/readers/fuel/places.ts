@@ -1,3 +1,4 @@
+import { badTable, quoted } from '../table/records.js'
 import { plainText } from './columns.js'
 
 /** A station as a statement names it. */
@@ -17,6 +18,23 @@ export const PLACE_TITLES = {
   city: 'merchant city, cidade, municipio, comune, city, ort, stadt',
   'tax-id': 'cnpj estabelecimento, cnpj posto, cnpj fornecedor, cnpj, tax id',
 } as const
+
+export const PLACE_FORMS = {
+  name: '(?:site|merchant|supplier|vendor|location)(?:name)?|(?:fuel|gas|petrol|service)station(?:name)?|stationservice|estacion(?:deservicio)?|stazione|rotulo|enseigne|tankstation',
+  address: '(?:station|site|merchant)(?:street)?address|direccion|anschrift|adres',
+  city: '(?:station|site)city|town|ville|commune|localidad|citta|plaats',
+  'tax-id': '(?:tax|vat)(?:no|number)|vatid|nif|cif|siret|partitaiva|ustidnr',
+} as const
+
+/** A spreadsheet shows a long number as 1,23457E+13, and may save it so, or with zeros for its last digits. */
+const ROUNDED = /^(?:\d(?:[.,]\d+)?E\+\d\d|[1-9]\d{4,6}0{7,})$/i
+
+/** Such numbers would merge stations, or give them new owners. @throws EtalonError `cli/bad-table` */
+export function refuseRounded(number: string, line: number): void {
+  if (!ROUNDED.test(number)) return
+  const remedy = 'Use the original file, or import that column into the spreadsheet as text.'
+  throw badTable(`a spreadsheet has rounded the number ${quoted(number)} of a station`, remedy, line)
+}
 
 /** Returns a number without punctuation and leading zeros, which spreadsheets remove. One of only zeros is empty. */
 export const plainNumber = (text: string): string => plainText(text).replaceAll(' ', '').replace(/^0+/, '')

@@ -16,12 +16,33 @@ const WORDS: readonly (readonly [Product, RegExp])[] = [
   ['other', /\b(?:oleo|oil)\b/],
 ]
 
+/** These are named after diesel, and are certainly none. */
+const EXHAUST_FLUID = /\b(?:arla|ad ?blue|def|exhaust)\b/
+/** Grades and brands. Any other word may say that the fuel went elsewhere, as in "reefer diesel". */
+const GRADE =
+  /^(?:[a-z]?\d*|no|fuel|oil|oleo|kraftstoff|regular|premium|plus|extra|mid|grade|midgrade|special\w*|ultra|low|sul(?:f|ph)ur|ulsd|blend|bio|clear|on|road|highway|truck|lkw|pkw|winter|ron|bleifrei|sans|plomb|sin|plomo|senza|piombo|self|servito|comum|aditivad[oa]|hidratado|podium|grid|power|ultimate|excellium|supreme|shell|bp|aral|esso)$/
+
+const FUELS = WORDS.filter(([product]) => product !== 'other')
+const FUEL_WORDS = new RegExp(FUELS.map(([, words]) => words.source).join('|'), 'g')
+
+const guessed = (plain: string): Product | undefined => WORDS.find(([, words]) => words.test(plain))?.[0]
+
+/** Returns a fuel only if every word of the name belongs to one. */
+function certain(plain: string): Product | undefined {
+  const name = plain.replace(/\b(?:self|full) ?service\b/, '')
+  const fuel = FUELS.find(([, words]) => words.test(name))?.[0]
+  if (fuel === undefined || EXHAUST_FLUID.test(name)) return guessed(name)
+  const rest = name.replaceAll(FUEL_WORDS, ' ').split(' ')
+  return rest.every((word) => GRADE.test(word)) ? fuel : undefined
+}
+
 /**
  * Returns a function that tells the product from its name in a statement.
  * @param named options such as `V-Power=gasoline`. A product without a name applies to the rows that name none.
+ * @param mayGuess as release 0.4.0 did, to repeat its reports
  * @throws EtalonError `cli/usage`
  */
-export function productReader(named: readonly string[]): (name: string) => Product | undefined {
+export function productReader(named: readonly string[], mayGuess = false): (name: string) => Product | undefined {
   const known = new Map<string, Product | undefined>()
   const products = new Set(WORDS.map(([product]) => product))
   for (const option of named) {
@@ -34,6 +55,6 @@ export function productReader(named: readonly string[]): (name: string) => Produ
   }
   return (name) => {
     const plain = plainText(name)
-    return known.get(plain) ?? WORDS.find(([, words]) => words.test(plain))?.[0]
+    return known.get(plain) ?? (mayGuess ? guessed(plain) : certain(plain))
   }
 }

@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto'
 import { CsvError, parse } from 'csv-parse/sync'
 import { Id } from '../../../contracts/fuel/arguments.js'
 import { LISTING_LENGTHS_MAX } from '../../../contracts/fuel/v1-1/arguments.js'
@@ -15,7 +16,7 @@ import {
 import { whyNoData, widthOf } from '../table/table.js'
 import { Columns, plainText } from './columns.js'
 import { LeftOut, noRows } from './left-out.js'
-import { PLACE_TITLES, plainNumber } from './places.js'
+import { PLACE_FORMS, PLACE_TITLES, plainNumber, refuseRounded } from './places.js'
 
 /** An authority's register of fuel stations: one row for each station. */
 
@@ -54,8 +55,7 @@ export async function readRegister(path: string, options: RegisterOptions = {}):
 const ID = new RegExp(Id.pattern ?? '')
 
 function registerOf(rows: readonly Row[], named: readonly string[]): Register {
-  const columns = new Columns(rows.slice(0, HEAD_LINES_MAX), TITLES, named)
-  columns.need('id')
+  const columns = new Columns(rows.slice(0, HEAD_LINES_MAX), TITLES, named, PLACE_FORMS)
   columns.need('name', 'brand')
   columns.need('address')
   const { header } = columns
@@ -64,21 +64,39 @@ function registerOf(rows: readonly Row[], named: readonly string[]): Register {
   const whyLeftOut = (row: Row, { id, address, city }: RegisterEntry): string | undefined => {
     if (widthOf(row) > header.cells.length) return 'more cells than the header'
     if (row.cells.length <= columns.indexOf('address')) return 'fewer cells than the header'
-    if (plainNumber(id) === '') return 'no id'
+    if (plainNumber(id) === '') return columns.has('id') ? 'no id' : 'no address'
     if (!ID.test(id) || id.length > (Id.maxLength ?? 0)) return 'the id is too long, or has other signs than . _ : -'
     const first = entries.get(plainNumber(id))
     if (first === undefined) return undefined
     return first.address === address && first.city === city ? 'repeats a station' : 'repeats an id with another address'
   }
-  for (const read of rows.filter(({ line }) => line > header.line)) {
-    const row = withoutWebAddress(read, header)
-    const entry = entryOf(row, columns)
+  const body = rows.filter(({ line }) => line > header.line).map((row) => withoutWebAddress(row, header))
+  const given = body.map((row) => entryOf(row, columns))
+  const all = columns.has('id') ? given : withIds(given)
+  for (const [i, row] of body.entries()) {
+    const entry = all[i] as RegisterEntry
+    refuseRounded(entry.taxId, row.line)
     const reason = whyNoData(row, header) ?? whyLeftOut(row, entry)
     if (reason === undefined) entries.set(plainNumber(entry.id), entry)
     else leftOut.add(row.line, reason)
   }
   if (entries.size === 0) throw noRows('a station', leftOut)
   return { entries: [...entries.values()], columns: columns.used, leftOut }
+}
+
+/** Makes ids from addresses, which outlast a change of owner. Stations that share an address also need their names. */
+function withIds(entries: readonly RegisterEntry[]): RegisterEntry[] {
+  const placeOf = ({ address, city, area }: RegisterEntry): string => [address, city, area].map(plainText).join('|')
+  const names = new Map<string, Set<string>>()
+  for (const it of entries)
+    names.set(placeOf(it), (names.get(placeOf(it)) ?? new Set<string>()).add(plainText(it.name)))
+  return entries.map((entry) => {
+    const place = placeOf(entry)
+    const text = names.get(place)?.size === 1 ? place : `${place}|${plainText(entry.name)}`
+    // The letter keeps a spreadsheet from taking the id for a number.
+    const id = `s${createHash('sha256').update(text).digest('hex').slice(0, 12)}`
+    return { ...entry, id: entry.address === '' ? '' : id }
+  })
 }
 
 /** Italy's register has names such as `NAME | www.example.it`, whose bar is also its separator. */
@@ -94,7 +112,8 @@ function entryOf(row: Row, columns: Columns<Role>): RegisterEntry {
   const [name, brand] = [cell('name'), cell('brand')]
   const isBrandNamed = plainText(name).includes(plainText(brand))
   return {
-    id: cell('id'),
+    // A tax number can serve as the id, but its slash would end the name of the region.
+    id: /^\d[\d.-]*\/[\d.-]+$/.test(cell('id')) ? cell('id').replaceAll(/\D/g, '') : cell('id'),
     name: fitted('name', isBrandNamed ? name : name === '' ? brand : `${name} (${brand})`),
     address: fitted('address', `${cell('address')} ${cell('house-number')}`),
     city: fitted('city', cell('city')),

@@ -127,6 +127,8 @@ export class TableFile {
     for await (const bytes of this.#pieces()) {
       const utf16 = isFirst ? encodingOfStart(bytes) : undefined
       if (utf16 !== undefined) return utf16
+      // The search for the encoding reads the whole file, which can be spared if it is no table.
+      if (isFirst) refuseBinary(Buffer.from(bytes).toString('latin1'))
       isFirst = false
       if (!succeeds(() => strict.decode(bytes, { stream: true }))) return 'windows-1252'
     }

@@ -1,4 +1,5 @@
 import { usage } from '../../../base/errors.js'
+import { readClock, readDateInAnyOrder } from '../table/dates.js'
 import { isBlank } from '../table/numbers.js'
 import { badTable, quoted, type Row } from '../table/records.js'
 import { columnNamed, plainTitle, type Table, titleList } from '../table/table.js'
@@ -161,4 +162,29 @@ export function refuseSeveralVehicles({ header }: Table, rows: readonly Row[]): 
     const why = `the log has several vehicles: ${quoted(first)} and ${quoted(other.name)} in the column ${quoted(title)}`
     throw badTable(why, 'Export one vehicle at a time.', other.line)
   }
+}
+
+/** Titles of what changes at a stop of one vehicle. */
+const OF_A_STOP =
+  /fuel|level|tank|trip|journey|session|segment|fahrt|viagem|ignition|engine|motor|state|event|mode|gear|phase|mov|lat|lon|alt|gps|location|address|\bkm\b|mile|date|day|note|comment/
+
+/** Returns why a rise may be a change of the vehicle: a column that has one value before it, and another one after it. */
+export function otherVehicleIn(
+  { header }: Table,
+  level: string,
+  sides: readonly (readonly Row[])[],
+): string | undefined {
+  const isName = (text: string): boolean =>
+    !/^-?\d*[.,]\d+$/.test(text) && readDateInAnyOrder(text) === undefined && readClock(text) === undefined
+  for (const [index, title] of header.entries()) {
+    const plain = plainTitle(title)
+    if (title === level || [OF_A_STOP, OTHER_QUANTITY, LEVEL, VALUE].some((form) => form.test(plain))) continue
+    const [before = [], after = []] = sides.map((rows) =>
+      [...new Set(rows.map(({ cells }) => cells[index] ?? ''))].filter((it) => !isBlank(it)),
+    )
+    const [from = '', to = ''] = [...before, ...after]
+    if (before.length !== 1 || after.length !== 1 || plainTitle(from) === plainTitle(to) || !isName(from)) continue
+    return `the column ${quoted(title)} changes from ${quoted(from)} to ${quoted(to)}, which may be another vehicle`
+  }
+  return undefined
 }

@@ -1,7 +1,7 @@
 import { EtalonError, usage } from '../../../base/errors.js'
 import { badTable } from '../table/records.js'
 import { parseTable } from '../table/table.js'
-import { isLogTitle } from './channels.js'
+import { isLogTitle, otherVehicleIn } from './channels.js'
 import { withoutFalseLevels } from './false-levels.js'
 import { findRefuels } from './find-refuels.js'
 import { regularTable } from './irregular-table.js'
@@ -83,6 +83,8 @@ export function refuelInRows(text: string, rows: string, options: TankLogOptions
   const { doubt } = measured
   if (doubt?.isProven) throw badTable(`the volume is not known, because ${doubt.why}`, LEAVE_OUT, after[0]?.line)
   const warning = doubt === undefined ? [] : [`the volume may be too low, because ${doubt.why}`]
+  const other = otherVehicleIn(log.table, log.column, [before, after])
+  if (other !== undefined) warning.push(other)
   const endNote = Math.max(last, end) > bottom ? [`the table ends with row ${bottom - rowZeroLine}`] : []
   return { ...measured, unit: log.unit, notes: [...log.notes, ...endNote, ...measured.notes, ...warning] }
 }

@@ -1,7 +1,7 @@
 import { usage } from '../../../base/errors.js'
 import { badTable, LINE_BREAK } from '../table/records.js'
 import type { Dropped } from '../table/table.js'
-import { isVolume } from './channels.js'
+import { isVolume, otherVehicleIn } from './channels.js'
 import { distancesOf } from './distance.js'
 import { withoutFalseLevels } from './false-levels.js'
 import { findRefuels } from './find-refuels.js'
@@ -47,7 +47,8 @@ export function refuelsOfLog(text: string, options: TankLogOptions, tankMicrolit
     const [first] = refuel.after
     if (first === undefined) continue
     const measured = measureRefuel(refuel, context)
-    const doubt = measured.doubt && `rise of unknown volume, because ${measured.doubt.why}`
+    const why = otherVehicleIn(log.table, log.column, [refuel.before, refuel.after]) ?? measured.doubt?.why
+    const doubt = why && `rise of unknown volume, because ${why}`
     const reason = checked[i] === undefined ? doubt : 'refuel next to a stuck sensor'
     if (reason === undefined)
       refuels.push({ ...measured, ...timeline.timeOf(first), rows: rowsOfRefuel(refuel, rowZeroLine) })

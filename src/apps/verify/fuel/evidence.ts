@@ -1,9 +1,9 @@
 import type { CryptoSuite } from '../../../base/crypto/suite.js'
 import { blockTimeOf, type ProvenState } from '../../../client/state-file.js'
 import type { DispenserFinding, FindingsRecord } from '../../../contracts/fuel/records.js'
-import { judgeStation } from '../../../contracts/fuel/v1-1/judge.js'
 import type { JudgedStation } from '../../../contracts/fuel/v1-1/queries.js'
 import type { StationEvidence, SurveyResult } from '../../../contracts/fuel/v1-1/records.js'
+import { judged } from '../../../contracts/fuel/v1-2/judge.js'
 import type { TimeMs } from '../../../protocol/types/index.js'
 
 /** What a file of `etalon fuel verdict --out` proves. It is a state file. */
@@ -51,8 +51,13 @@ export function fuelEvidenceOf(
   const station = STATION_KEY.exec(key)?.[1]
   if (station !== undefined) {
     const timeMs = blockTimeOf(sha256, file)
-    const judged = value === undefined ? null : judgedAt(value as StationEvidence, timeMs)
-    return { kind: 'station', timeMs, station, judged }
+    const evidence = value as StationEvidence | undefined
+    return {
+      kind: 'station',
+      timeMs,
+      station,
+      judged: evidence ? { ...judged(evidence, timeMs), results: evidence.results } : null,
+    }
   }
   const region = FINDINGS_KEY.exec(key)?.[1]
   if (region === undefined || value === undefined) return undefined
@@ -60,11 +65,4 @@ export function fuelEvidenceOf(
   const timeMs = blockTimeOf(sha256, file)
   const dispenser = findings[markedPosition(file)]?.dispenser ?? null
   return { kind: 'dispensers', timeMs, region, dispenser, findings: findings.filter((it) => it !== null) }
-}
-
-function judgedAt(evidence: StationEvidence, timeMs: TimeMs): StationWithResults {
-  const { listing, inspection, earlier, results } = evidence
-  const finding = judgeStation(evidence, timeMs)
-  const stationVerdict = finding?.stationVerdict ?? 'inconclusive'
-  return { ...listing, stationVerdict, finding, inspection, earlier, results }
 }

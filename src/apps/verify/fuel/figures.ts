@@ -1,5 +1,8 @@
 import { type Judged, standingOf } from '../../../contracts/fuel/v1-1/judge.js'
+import type { StationFinding, SurveyResult } from '../../../contracts/fuel/v1-1/records.js'
+import { periodOf, unexpired } from '../../../contracts/fuel/v1-2/judge.js'
 import type { TimeMs } from '../../../protocol/types/index.js'
+import type { StationWithResults } from './evidence.js'
 
 /** The figures that people read. The commands and the dashboard show the same ones. */
 
@@ -19,6 +22,28 @@ export function roundedOdds(evidenceMilli: number): number {
 
 /** Returns delivered / billed - 1. The ledger has the logarithm of that ratio, which would overstate a large shortage. */
 export const deviationOf = (deviationPpm: number): number => Math.expm1(deviationPpm / 1e6)
+
+/** Returns the deviation of the last three months if it is clearly worse than that of the whole period. */
+export function worseLately({ recentPpm, deviationPpm, uncertaintyPpm }: StationFinding): number | undefined {
+  return recentPpm !== undefined && recentPpm < deviationPpm - 3 * uncertaintyPpm ? recentPpm : undefined
+}
+
+/** Adds the period to an answer of fuel 1.1.0, and removes an accusation that has expired, as later versions do. */
+export function asOf(station: StationWithResults, timeMs: TimeMs): StationWithResults {
+  const { finding, earlier, results } = station
+  const counting = results.filter((it) => it.product === finding?.product && statusOf(it, station, timeMs) === 'counts')
+  return {
+    ...station,
+    finding: finding && { ...periodOf(counting), ...finding },
+    earlier: unexpired(earlier?.finding, timeMs) && earlier,
+  }
+}
+
+/** Returns whether a result counts, or why it does not. */
+export function statusOf(result: SurveyResult, station: Pick<Judged, 'inspection'>, timeMs: TimeMs) {
+  const standing = standingOf(result, station, timeMs)
+  return standing === 'counts' && result.copyMilli !== undefined ? 'copy' : standing
+}
 
 /** Returns the time at which the first result expires that counts. One for another product can change the verdict too. */
 export function holdsUntilMs(station: Pick<Judged, 'results' | 'inspection'>, timeMs: TimeMs): TimeMs {

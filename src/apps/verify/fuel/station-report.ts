@@ -1,13 +1,14 @@
-import { standingOf } from '../../../contracts/fuel/v1-1/judge.js'
+import type { JudgedStation } from '../../../contracts/fuel/v1-1/queries.js'
 import type {
   EarlierFinding,
+  FormerOwner,
   StationFinding,
   StationInspection,
   StationListing,
   SurveyResult,
 } from '../../../contracts/fuel/v1-1/records.js'
 import type { StationWithResults } from './evidence.js'
-import { deviationOf, holdsUntilMs } from './figures.js'
+import { asOf, deviationOf, holdsUntilMs, statusOf, worseLately } from './figures.js'
 import { counted, dayText, type FuelReport, oddsText, type Row } from './report.js'
 
 /** The verdict on a listed station in words. */
@@ -32,25 +33,52 @@ export const accuserText = ({ strongest: { organization, deviationPpm, evidenceM
 const inspectionText = ({ passed, at, inspector, organization }: StationInspection): string =>
   `${passed ? 'passed' : 'failed'} on ${dayText(at.timeMs)}, inspected by ${inspector} of ${organization}`
 
-export function earlierText({ finding, inspection }: EarlierFinding): string {
+/** A ranking of fuel 1.1.0 has no periods. */
+export const periodText = ({ from, to }: StationFinding): string => (from === undefined ? '-' : `${from} to ${to}`)
+
+function pastText(finding: StationFinding): string {
+  const period = finding.from === undefined ? '' : `, ${periodText(finding)}`
   const accuser = finding.loneAccuser === null ? '' : `, only by ${finding.loneAccuser}`
-  const found = `${finding.stationVerdict} (${finding.product}, ${deviationText(finding)}${accuser})`
-  return `${found} before it ${inspectionText(inspection)}`
+  return `${finding.stationVerdict} (${finding.product}, ${deviationText(finding)}${period}${accuser})`
 }
 
-function sentenceOf({ station, name, finding, earlier }: StationWithResults): string {
-  const subject = `The station ${station} (${name})`
-  if (finding?.stationVerdict === 'suspect') {
+export const earlierText = ({ finding, inspection }: EarlierFinding): string =>
+  `${pastText(finding)} before it ${inspectionText(inspection)}`
+
+export function formerText({ name, taxId, untilMs, finding }: FormerOwner): string {
+  const owner = `${name}${taxId === '' ? '' : ` (${taxId})`}, listed until ${dayText(untilMs)}`
+  return finding === null ? owner : `${owner}, was ${pastText(finding)}`
+}
+
+export function failedText({ former }: JudgedStation, { at }: StationInspection): string {
+  const owner = former && at.timeMs <= former.untilMs ? `, when it was listed as ${former.name}` : ''
+  return `FAILED its last inspection on ${dayText(at.timeMs)}${owner}`
+}
+
+function findingText(finding: StationFinding | null): string {
+  if (finding === null) return 'is inconclusive: no result of a fleet counts.'
+  const period = finding.from === undefined ? '' : ` in ${periodText(finding)}`
+  if (finding.stationVerdict === 'inconclusive') return `is inconclusive: the results do not show a shortage${period}.`
+  const recentPpm = worseLately(finding)
+  const lately =
+    recentPpm === undefined ? '' : ` In the last three months, ${percent(-deviationOf(recentPpm))} were missing.`
+  if (finding.stationVerdict === 'suspect') {
     const shortage = percent(-deviationOf(finding.deviationPpm))
-    return `${subject} is SUSPECT: fleets report about ${shortage} less ${finding.product} than it billed.`
+    return `is SUSPECT: fleets report about ${shortage} less ${finding.product} than it billed${period}.${lately}`
   }
-  if (finding?.stationVerdict === 'lead') {
-    const basis = finding.loneAccuser === null ? 'too weak for a suspicion' : `from ${finding.loneAccuser} alone`
-    return `${subject} is a LEAD: there is evidence that it delivers too little ${finding.product}, but it is ${basis}.`
-  }
-  const why = finding === null ? 'no result of a fleet counts' : 'the results do not show a shortage'
-  const before = earlier === null ? '' : ` Its verdict before an inspection was ${earlier.finding.stationVerdict}.`
-  return `${subject} is inconclusive: ${why}.${before}`
+  const basis = finding.loneAccuser === null ? 'too weak for a suspicion' : `from ${finding.loneAccuser} alone`
+  return `is a LEAD: there is evidence that it delivered too little ${finding.product}${period}, but it is ${basis}.${lately}`
+}
+
+function sentenceOf(judged: JudgedStation): string {
+  const { station, name, finding, inspection, earlier, former } = judged
+  const failure = inspection?.passed === false ? ` ${failedText(judged, inspection)}. Since then it` : ''
+  const isOpen = judged.stationVerdict === 'inconclusive'
+  const before =
+    isOpen && earlier !== null ? ` Its verdict before an inspection was ${earlier.finding.stationVerdict}.` : ''
+  const owner =
+    isOpen && former?.finding ? ` Its former owner, ${former.name}, was ${former.finding.stationVerdict}.` : ''
+  return `The station ${station} (${name})${failure} ${findingText(finding)}${before}${owner}`
 }
 
 function findingRows(finding: StationFinding): readonly Row[] {
@@ -64,7 +92,12 @@ function findingRows(finding: StationFinding): readonly Row[] {
   ]
 }
 
-const STANDINGS = { counts: 'yes', expired: 'no: expired', 'before-inspection': 'no: began before inspection' } as const
+const STANDINGS = {
+  counts: 'yes',
+  expired: 'no: expired',
+  'before-inspection': 'no: began before inspection',
+  copy: 'no: the same figures as another',
+} as const
 const TITLES = ['organization', 'product', 'method', 'period', 'deviation', 'odds', 'vehicles', 'refuels', 'counts']
 
 const NOT_PROVEN = [
@@ -75,8 +108,9 @@ const NOT_PROVEN = [
 ]
 
 /** @param timeMs the time at which the station was judged */
-export function stationReport(judged: StationWithResults, timeMs: number): FuelReport {
-  const { station, stationVerdict, finding, inspection, earlier, results } = judged
+export function stationReport(answer: StationWithResults, timeMs: number): FuelReport {
+  const judged = asOf(answer, timeMs)
+  const { station, stationVerdict, finding, inspection, earlier, former, results } = judged
   const summary: Row[] = [['station', listingText(judged)]]
   if (finding !== null) {
     const until = dayText(holdsUntilMs(judged, timeMs))
@@ -86,6 +120,7 @@ export function stationReport(judged: StationWithResults, timeMs: number): FuelR
   summary.push(['last inspection', inspection === null ? 'none' : inspectionText(inspection)])
   if (inspection?.note) summary.push(['its note', inspection.note])
   if (earlier !== null) summary.push(['earlier', earlierText(earlier)])
+  if (former) summary.push(['former owner', formerText(former)])
   const rows = results
     .toSorted((a, b) => b.evidenceMilli - a.evidenceMilli)
     .map((it) => [
@@ -94,14 +129,14 @@ export function stationReport(judged: StationWithResults, timeMs: number): FuelR
       it.method,
       `${it.from} to ${it.to}`,
       deviationText(it),
-      oddsText(it.evidenceMilli),
+      oddsText(it.copyMilli ?? it.evidenceMilli),
       String(it.vehicles),
       String(it.refuels),
-      STANDINGS[standingOf(it, judged, timeMs)],
+      STANDINGS[statusOf(it, judged, timeMs)],
     ])
   return {
     subject: station,
-    tone: stationVerdict === 'suspect' ? 'bad' : 'open',
+    tone: stationVerdict === 'suspect' || inspection?.passed === false ? 'bad' : 'open',
     sentence: sentenceOf(judged),
     summary,
     table: { title: 'Result of each organization', rows: [TITLES, ...rows] },

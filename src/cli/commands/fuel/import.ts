@@ -1,6 +1,6 @@
 import { atMostEvery } from '../../../apps/progress.js'
 import { REGISTER_COLUMNS, readRegister } from '../../../apps/readers/fuel/register.js'
-import { listStations, planImport, readListings, surveyRules } from '../../../apps/surveys/listings.js'
+import { hasDates, listStations, planImport, readListings, surveyRules } from '../../../apps/surveys/listings.js'
 import { fileRows } from '../../../apps/surveys/summary.js'
 import { EtalonError } from '../../../base/errors.js'
 import type { EtalonClient } from '../../../client/index.js'
@@ -12,9 +12,10 @@ import { card } from '../../table.js'
 
 export const importRegister = submittingAs('import')
   .description("list the stations of an authority's register, or update them")
-  .argument('<register>', 'table (CSV or xlsx) with the id, name and address of each station')
+  .argument('<register>', 'table (CSV or xlsx) with the name, the address and usually the id of each station')
   .requiredOption('--region <id>', 'name of the list, such as `it`; a station is then called REGION/ID')
   .option('--close-missing', 'mark the listed stations that the file lacks as closed; their evidence stays')
+  .option('--same-owners', 'new tax numbers, names and addresses are corrections, and no station was sold')
   .option('--dry-run', 'show what would change, and submit nothing')
   .option(
     '--column <name=title>',
@@ -26,23 +27,34 @@ export const importRegister = submittingAs('import')
     const { region, dryRun = false, closeMissing = false } = options
     const register = await readRegister(path, options)
     const { client, submitter } = submittingClient(options)
-    const { added, updated, unchanged, missing } = planImport(
-      register.entries,
-      await listed(readerOf(options, submitter), region),
-    )
+    const reader = readerOf(options, submitter)
+    const listings = await listed(reader, region)
+    const { added, updated, sold, unchanged, missing } = planImport(register.entries, listings)
+    const knowsOwners = listings[0] !== undefined && (await hasDates(reader, listings[0]))
+    const newOwners = updated.filter((it) => sold.has(it) && options.sameOwners === undefined)
+    const isSold = new Set(newOwners)
+    const changed = updated.map((it) => (knowsOwners ? { ...it, newOwner: isSold.has(it) } : it))
     const closed = closeMissing ? missing : []
-    if (!dryRun) await listStations(client, region, [...added, ...updated, ...closed], atMostEvery(2_000, say))
+    if (!dryRun) await listStations(client, region, [...added, ...changed, ...closed], atMostEvery(2_000, say))
     const counts = {
       added: added.length,
       updated: updated.length,
       unchanged,
       missing: missing.length,
       closed: closed.length,
+      sold: newOwners.length,
     }
     const title = `${path}: ${register.entries.length} stations of ${region}${dryRun ? '; nothing was submitted' : ''}`
     const rows = Object.entries(counts).map(([name, count]) => [name, String(count)] as const)
     const json = { region, dryRun, ...counts, columns: register.columns, dropped: register.leftOut.reasons }
     printResult(options.json, json, card(title, [...rows, ...fileRows(register)]))
+    if (newOwners.length > 0) {
+      const ids = newOwners.slice(0, 10).map(({ id }) => `${region}/${id}`)
+      const effect = knowsOwners
+        ? 'the evidence so far stays with the former ones'
+        : 'fuel 1.1.0 lets them inherit the evidence'
+      say(`new owners at ${ids.join(', ')}${newOwners.length > ids.length ? ' and others' : ''}; ${effect}`)
+    }
     if (missing.length > closed.length) say('the missing stations stay listed; --close-missing marks them as closed')
   })
 

@@ -5,7 +5,10 @@ import {
   coverageText,
   deviationText,
   earlierText,
+  failedText,
+  formerText,
   listingText,
+  periodText,
 } from '../../../apps/verify/fuel/station-report.js'
 import { defined } from '../../../base/defined.js'
 import { EtalonError } from '../../../base/errors.js'
@@ -65,7 +68,7 @@ function stationsText(answer: QueryResult<'fuel', 'stationRanking'>, limit: numb
   const lines = [
     `${register.region}: ${register.surveyed} of ${register.stations} listed stations surveyed or inspected`,
   ]
-  const head = ['', 'station', 'verdict', 'product', 'deviation', 'odds of a shortage', 'coverage']
+  const head = ['', 'station', 'verdict', 'product', 'deviation', 'odds of a shortage', 'coverage', 'period']
   const [titles = '', ...rows] = columns([head, ...stations.map(stationCells)]).split('\n')
   const margin = ' '.repeat(titles.indexOf('station'))
   if (stations.length === 0)
@@ -82,15 +85,24 @@ function stationsText(answer: QueryResult<'fuel', 'stationRanking'>, limit: numb
 
 function stationCells({ station, stationVerdict, finding }: JudgedStation, index: number): readonly string[] {
   const cells = [String(index + 1), station, stationVerdict]
-  if (finding === null) return [...cells, '-', '-', '-', 'no result counts']
-  return [...cells, finding.product, deviationText(finding), oddsText(finding.evidenceMilli), coverageText(finding)]
+  if (finding === null) return [...cells, '-', '-', '-', 'no result counts', '-']
+  return [
+    ...cells,
+    finding.product,
+    deviationText(finding),
+    oddsText(finding.evidenceMilli),
+    coverageText(finding),
+    periodText(finding),
+  ]
 }
 
 function notesOn(station: JudgedStation): readonly string[] {
-  const { finding, earlier } = station
+  const { finding, earlier, inspection, former } = station
   const notes = [listingText(station)]
+  if (inspection?.passed === false) notes.push(`it ${failedText(station, inspection)}`)
   if (finding?.loneAccuser) notes.push(accuserText(finding))
-  if (earlier !== null) notes.push(`earlier: ${earlierText(earlier)}`)
+  if (earlier !== null && earlier.finding.untilMs > Date.now()) notes.push(`earlier: ${earlierText(earlier)}`)
+  if (former?.finding) notes.push(`former owner: ${formerText(former)}`)
   return notes
 }
 

@@ -7,7 +7,7 @@ import {
   readReportFile,
   surveyIdOf,
 } from '../../../apps/surveys/report-file.js'
-import { filesJson, placeText, resultJson } from '../../../apps/surveys/summary.js'
+import { fileName, filesJson, placeText, resultJson } from '../../../apps/surveys/summary.js'
 import { counted } from '../../../apps/verify/fuel/report.js'
 import { deviationText, listingText } from '../../../apps/verify/fuel/station-report.js'
 import { reading, submittingAs } from '../../command.js'
@@ -23,14 +23,20 @@ export const report = withStatementOptions(
     .requiredOption('--region <id>', 'region in which an authority has listed the stations')
     .option('--matches <file>', 'table of the matches, which the command writes and you correct', 'fuel-matches.csv')
     .option('--submit', 'publish the results; without it, nothing is sent')
+    .option('--replace', 'also replace your results with the same last month that rest on more refuels')
     .option('--out <file>', 'file to keep for an inspector (default: fuel-report-MONTH-HASH.json)'),
 ).action(async (paths, options) => {
   const { client, submitter } = submittingClient(options)
   const { organization } = submitter.identity
   const prepared = await prepareReport(readerOf(options, submitter), paths, { ...options, organization })
-  const { published, unmatched } = prepared
-  const json = { ...reportJson(prepared.report, prepared), files: filesJson(prepared.statement.files) }
-  const what = `Of each result, the columns from "station" to "vehicles" are published. The report adds its period and a salted hash of the statement. No vehicle, driver or time of a refuel leaves this machine.`
+  const { published, unmatched, warnings, statement } = prepared
+  const json = { ...reportJson(prepared.report, prepared), files: filesJson(statement.files), warnings }
+  for (const file of statement.files) {
+    const unknown = file.leftOut.reasons.filter(({ reason }) => reason.startsWith('unknown product'))
+    for (const { reason, count } of unknown) say(`${fileName(file)}: ${counted(count, 'row')} left out: ${reason}`)
+  }
+  for (const warning of warnings) say(warning)
+  const what = `Of each result, the columns from "station" to "last 3 months" are published. The report adds its period and a salted hash of the statement. No vehicle, driver or time of a refuel leaves this machine.`
   const text = `${reportText(prepared.report, prepared)}\n\n${wrap(what)}`
   if (options.submit === undefined || published.length === 0) {
     printResult(options.json, { ...json, submitted: false }, text)
@@ -51,11 +57,7 @@ export const report = withStatementOptions(
     { ...json, submitted: true, survey: surveyIdOf(kept), file, ...sent },
     `${text}\n\n${outcome}`,
   )
-  if (sent.counted < sent.sent) {
-    say(
-      `${sent.sent - sent.counted} of them do not count, usually because the station was inspected since the period began`,
-    )
-  }
+  if (sent.counted < sent.sent) say(`${sent.sent - sent.counted} of them do not count`)
 })
 
 export const repeat = reading('repeat')
@@ -64,13 +66,19 @@ export const repeat = reading('repeat')
   .argument(...STATEMENTS)
   .action(async (path, paths, options) => {
     const kept = readReportFile(path)
-    const { problem, ...computed } = await repeatReport(readerOf(options), kept, paths)
+    const { problem, replaced = [], ...computed } = await repeatReport(readerOf(options), kept, paths)
     const verdict =
       problem === null
         ? `confirmed: these files give exactly the results that ${kept.organization} has published. That does not prove that the files are the card issuer's, or that the fleet's own matches are right.`
         : `not confirmed: ${problem}`
     const details = computed.published.length === 0 ? '' : `\n\n${reportText(kept, computed)}`
-    const json = { confirmed: problem === null, problem, survey: surveyIdOf(kept), ...reportJson(kept, computed) }
+    const json = {
+      confirmed: problem === null,
+      problem,
+      replaced,
+      survey: surveyIdOf(kept),
+      ...reportJson(kept, computed),
+    }
     printResult(options.json, json, wrap(verdict) + details)
     if (problem !== null) throw new CheckFailed()
   })
@@ -91,7 +99,18 @@ const reportJson = (
 })
 
 function reportText({ organization, region, from, to }: ReportFile, { published, unmatched }: Computed): string {
-  const head = ['station', 'product', 'method', 'deviation', 'refuels', 'vehicles', 'listed as', 'in the statement']
+  const head = [
+    'station',
+    'product',
+    'method',
+    'deviation',
+    'refuels',
+    'vehicles',
+    'months',
+    'last 3 months',
+    'listed as',
+    'in the statement',
+  ]
   const rows = published.map(({ result, listing, places, isCorrected }) => [
     result.station,
     result.product,
@@ -99,6 +118,8 @@ function reportText({ organization, region, from, to }: ReportFile, { published,
     deviationText(result),
     String(result.refuels),
     String(result.vehicles),
+    result.from === undefined ? 'all' : `${result.from} to ${result.to}`,
+    result.recent === undefined ? '-' : deviationText(result.recent),
     listing === undefined ? 'not listed' : listingText(listing),
     `${isCorrected ? 'matched by the fleet: ' : ''}${places.map((place) => placeText({ place })).join('; ')}`,
   ])

@@ -1,3 +1,4 @@
+import { readDate } from '../../../apps/readers/table/dates.js'
 import { defined } from '../../../base/defined.js'
 import type { MethodResult } from '../../../client/typed.js'
 import { REPORTED_RESULTS_MAX } from '../../../contracts/fuel/v1-1/report.js'
@@ -12,21 +13,35 @@ function checkStation(id: string): void {
   throw usage(`${id} is not the id of a listed station`, 'Write it as REGION/ID, as `etalon fuel ranking` shows it.')
 }
 
+function dayMs(text: string): number {
+  const timeMs = /^\d{4}-\d\d-\d\d$/.test(text) ? readDate(text, 'dmy')?.ms : undefined
+  if (timeMs === undefined || timeMs < 0) throw usage(`--date cannot be ${text}`, 'Write a day like 2026-03-31.')
+  return timeMs
+}
+
 export const inspect = submitting('inspect')
   .description('record an inspection of a listed station')
   .argument('<station>', 'REGION/ID of the station')
   .option('--passed', 'the station measured correctly')
   .option('--failed', 'it did not')
+  .option('--date <day>', 'day of the inspection, such as 2026-03-31 (default: now); it needs fuel 1.2.0')
   .option('--note <text>', 'remark for all who can read the ledger, up to 200 characters')
   .action(async (station, options) => {
     checkStation(station)
     const { passed = false, failed = false, note } = options
     if (passed === failed) throw usage('an inspection needs one outcome', 'Pass either --passed or --failed.')
-    await submitCall('fuel', 'inspectStation', { station, passed, ...defined({ note }) }, options, ({ result }) => {
-      const { earlierVerdict } = result as MethodResult<'fuel', 'inspectStation'>
-      const earlier = earlierVerdict === null ? '' : `; the earlier verdict ${earlierVerdict} stays visible`
-      return `${station} ${passed ? 'passed' : 'failed'}; only periods that begin later count${earlier}`
-    })
+    const dateMs = options.date === undefined ? undefined : dayMs(options.date)
+    await submitCall(
+      'fuel',
+      'inspectStation',
+      { station, passed, ...defined({ note, dateMs }) },
+      options,
+      ({ result }) => {
+        const { earlierVerdict } = result as MethodResult<'fuel', 'inspectStation'>
+        const earlier = earlierVerdict === null ? '' : `; the earlier verdict ${earlierVerdict} stays visible`
+        return `${station} ${passed ? 'passed' : 'failed'}; only later months count${earlier}`
+      },
+    )
   })
 
 export const withdraw = submitting('withdraw')

@@ -1,7 +1,10 @@
-import { readStatement, STATEMENT_COLUMNS, type StatementOptions } from '../../../apps/readers/fuel/statement.js'
+import { readStatement, type StatementOptions } from '../../../apps/readers/fuel/statement.js'
+import { STATEMENT_COLUMNS } from '../../../apps/readers/fuel/statement-columns.js'
 import { surveyPage } from '../../../apps/surveys/page.js'
 import { type PeriodOptions, periodOf } from '../../../apps/surveys/period.js'
 import {
+  contrastTexts,
+  fileName,
   fileRows,
   filesJson,
   headline,
@@ -17,9 +20,12 @@ import { addingOptions, collect, command } from '../../command.js'
 import { LISTED_MAX, printResult, readInteger, say } from '../../output.js'
 import { card, columns, wrap } from '../../table.js'
 
-export const STATEMENTS = ['<files...>', 'statements of fuel cards (CSV or xlsx); they may overlap'] as const
+export const STATEMENTS = [
+  '<files...>',
+  'statements of fuel cards and exports of telematics (CSV or xlsx); they may overlap',
+] as const
 
-export const withStatementOptions = addingOptions<StatementOptions & PeriodOptions>({
+export const withStatementOptions = addingOptions<Omit<StatementOptions, 'isFirstEdition'> & PeriodOptions>({
   from: ['--from <month>', 'first month, such as 2026-01'],
   to: ['--to <month>', 'last month'],
   column: [
@@ -33,7 +39,11 @@ export const withStatementOptions = addingOptions<StatementOptions & PeriodOptio
     collect,
   ],
   dates: ['--dates <order>', 'dmy or mdy: whether 03/04/2026 has the day or the month first'],
-  part: ['--part <name>', 'sheet of a workbook (xlsx) or file of a ZIP, if there are several'],
+  part: [
+    '--part <name>',
+    'sheet of a workbook (xlsx) or file of a ZIP, if there are several; may be repeated',
+    collect,
+  ],
 })
 
 export const survey = withStatementOptions(
@@ -47,14 +57,15 @@ export const survey = withStatementOptions(
   refuseExisting(options.page)
   const { files, refuels } = await readStatement(paths, options)
   const period = periodOf(refuels, options)
-  const found = surveyRefuels(refuels, period)
+  const found = surveyRefuels(refuels, period, { withContrasts: true })
   const { results, ...totals } = found
   const shown = results.filter(({ verdict }, i) => i < limit || verdict === 'lead')
   const more = results.length > shown.length ? `\nand ${results.length - shown.length} more; --limit prints them` : ''
   const parts = [
     card(headline(found), summaryRows(found, period)),
     ...(shown.length === 0 ? [] : [columns(resultRows(shown)) + more]),
-    ...files.map((file) => card(file.path, fileRows(file))),
+    ...contrastTexts(results).map((text) => wrap(text)),
+    ...files.map((file) => card(fileName(file), fileRows(file))),
     ...NOT_PROVEN.map((text) => wrap(text)),
   ]
   const stations = results.map(resultJson)

@@ -84,7 +84,7 @@ export class EvidenceWriter {
 }
 
 /** Lets readers of events follow a verdict as results expire. Whole findings could exceed the length of an event. */
-function abridged({ fromMs, finding, rank }: Prospect): Json {
+export function abridged({ fromMs, finding, rank }: Prospect): Json {
   if (finding === null) return { fromMs, rank, stationVerdict: 'inconclusive' }
   const { strongest: _, measuredMilli: __, untilMs: ___, ...figures } = finding
   return { fromMs, rank, ...figures }

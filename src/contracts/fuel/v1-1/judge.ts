@@ -18,7 +18,7 @@ const ONE_PPM = 1_000_000
 export const lnMilli = (a: number, b = 1): number => divide(lnRatioPpm(a, b), 1_000)
 
 /** Returns the logarithm of the sum of numbers that are given as logarithms. */
-function lnSumMilli(terms: readonly number[]): number {
+export function lnSumMilli(terms: readonly number[]): number {
   const largest = Math.max(...terms)
   const sharesPpm = terms.map((term) => expNegativePpm((largest - term) * 1_000))
   return largest + lnMilli(sum(sharesPpm), ONE_PPM)
@@ -101,7 +101,7 @@ const EARLIER_URGENCY = 2
 const descending = (milli: number): string => String(50_000_000 - milli).padStart(8, '0')
 
 /** Returns a text that sorts findings by their verdict, then by the combined evidence, then by the strongest one. */
-function sortKey(urgency: number, { evidenceMilli, strongest }: StationFinding): string {
+export function sortKey(urgency: number, { evidenceMilli, strongest }: StationFinding): string {
   return `${urgency}${descending(evidenceMilli)}${descending(strongest.evidenceMilli)}`
 }
 
@@ -174,5 +174,5 @@ export function outlookFrom(evidence: Judged, timeMs: TimeMs): readonly Prospect
 /** A station rises when a result that speaks for it expires, so its best rank may be a later one. */
 export const bestRank = (outlook: readonly Prospect[]): string | null => firstOf(outlook.map(({ rank }) => rank))
 
-const firstOf = (ranks: readonly (string | null)[]): string | null =>
+export const firstOf = (ranks: readonly (string | null)[]): string | null =>
   ranks.filter((it) => it !== null).sort()[0] ?? null

@@ -1,4 +1,4 @@
-import { defineMethod } from '../../engine/contract.js'
+import { defineMethod, type MethodContext } from '../../engine/contract.js'
 import { object, Type } from '../../engine/type.js'
 import { Id } from '../arguments.js'
 import { LISTING_LENGTHS_MAX, Line, ListedStation } from './arguments.js'
@@ -15,52 +15,66 @@ export const LISTED_STATIONS_MAX = 16
 
 const text = (field: keyof typeof LISTING_LENGTHS_MAX) => Type.Optional(Line(LISTING_LENGTHS_MAX[field]))
 
+export const LISTING = {
+  id: Id,
+  name: Line(LISTING_LENGTHS_MAX.name),
+  address: text('address'),
+  city: text('city'),
+  area: text('area'),
+  taxId: text('taxId'),
+  closed: Type.Optional(Type.Boolean()),
+}
+
+export const INSPECTION = { station: ListedStation, passed: Type.Boolean(), note: Type.Optional(Line(200)) }
+
+type Listed = Pick<StationListing, 'name'> & Partial<Omit<StationListing, 'station'>> & { readonly id: string }
+
+/** Stores listings. @param onListed is called after each, with the one that it replaces */
+export function storeListings<T extends Listed>(
+  ctx: MethodContext<'fuel/foreign-register', 'fuel/station-listed'>,
+  region: string,
+  stations: readonly T[],
+  onListed: (listing: StationListing, before: StationListing | undefined, given: T) => void,
+): { region: string; added: number; updated: number } {
+  const { organization } = ctx.caller
+  const register = registers.get(ctx.state, region) ?? { region, organization, stations: 0, surveyed: 0 }
+  if (register.organization !== organization && !isExpelled(ctx, register.organization)) {
+    return ctx.refuse('fuel/foreign-register', `${register.organization} keeps the list of ${region}`)
+  }
+  let added = 0
+  for (const given of stations) {
+    const { id, name, address = '', city = '', area = '', taxId = '', closed = false } = given
+    const station = `${region}/${id}`
+    const listing: StationListing = { station, name, address, city, area, taxId, closed }
+    const before = listings.get(ctx.state, station)
+    if (before === undefined) added += 1
+    listings.set(ctx.state, station, listing)
+    ctx.emit('fuel/station-listed', { ...listing, region, organization })
+    onListed(listing, before, given)
+  }
+  registers.set(ctx.state, region, { ...register, organization, stations: register.stations + added })
+  return { region, added, updated: stations.length - added }
+}
+
 export const listStations = defineMethod({
   summary: 'Lists stations of an official register, or updates them. Their owners take no part, and evidence stays.',
-  args: object({
-    region: Id,
-    stations: Type.Array(
-      object({
-        id: Id,
-        name: Line(LISTING_LENGTHS_MAX.name),
-        address: text('address'),
-        city: text('city'),
-        area: text('area'),
-        taxId: text('taxId'),
-        closed: Type.Optional(Type.Boolean()),
-      }),
-      { minItems: 1, maxItems: LISTED_STATIONS_MAX },
-    ),
-  }),
+  args: object({ region: Id, stations: Type.Array(object(LISTING), { minItems: 1, maxItems: LISTED_STATIONS_MAX }) }),
   roles: ['nmi', 'surveillance'],
   cost: 128,
   events: ['fuel/station-listed', 'fuel/station-judged'],
   refusals: ['fuel/foreign-register'],
   handler(ctx, { region, stations }) {
-    const { organization } = ctx.caller
-    const register = registers.get(ctx.state, region) ?? { region, organization, stations: 0, surveyed: 0 }
-    if (register.organization !== organization && !isExpelled(ctx, register.organization)) {
-      return ctx.refuse('fuel/foreign-register', `${register.organization} keeps the list of ${region}`)
-    }
     const writer = new EvidenceWriter(ctx)
-    let added = 0
-    for (const { id, name, address = '', city = '', area = '', taxId = '', closed = false } of stations) {
-      const station = `${region}/${id}`
-      const listing: StationListing = { station, name, address, city, area, taxId, closed }
-      if (!listings.has(ctx.state, station)) added += 1
-      listings.set(ctx.state, station, listing)
-      ctx.emit('fuel/station-listed', { ...listing, region, organization })
-      if (stationEvidence.has(ctx.state, station)) writer.save(writer.open(listing), {})
-    }
-    registers.set(ctx.state, region, { ...register, organization, stations: register.stations + added })
-    return { region, added, updated: stations.length - added }
+    return storeListings(ctx, region, stations, (listing) => {
+      if (stationEvidence.has(ctx.state, listing.station)) writer.save(writer.open(listing), {})
+    })
   },
 })
 
 export const inspectStation = defineMethod({
   summary:
     'Records an inspection of a listed station. Only periods that begin later count, and an earlier accusation stays visible.',
-  args: object({ station: ListedStation, passed: Type.Boolean(), note: Type.Optional(Line(200)) }),
+  args: object(INSPECTION),
   roles: ['nmi', 'surveillance'],
   signed: true,
   cost: 8,

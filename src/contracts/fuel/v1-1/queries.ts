@@ -9,6 +9,7 @@ import { LISTING_LENGTHS_MAX, Line, ListedStation } from './arguments.js'
 import { judgeStation, rankAt } from './judge.js'
 import {
   type EarlierFinding,
+  type FormerOwner,
   listings,
   registers,
   type StationEvidence,
@@ -33,6 +34,18 @@ export type JudgedStation = StationListing & {
   readonly finding: StationFinding | null
   readonly inspection: StationInspection | null
   readonly earlier: EarlierFinding | null
+  /** From 1.2.0 on: whether it has failed its last inspection. */
+  readonly failedInspection?: boolean
+  /** From 1.2.0 on: who ran it before a change of its owner. */
+  readonly former?: FormerOwner
+}
+
+/** What a version of the contract makes of the evidence on a station. */
+export interface Judge {
+  judged(evidence: StationEvidence, timeMs: TimeMs): JudgedStation
+  rankAt(evidence: StationEvidence, timeMs: TimeMs): string | null
+  /** Returns the same text for all spellings of a place. */
+  folded(place: string): string
 }
 
 /**
@@ -72,10 +85,10 @@ interface Search {
 }
 
 /** Only A to Z are folded, because the case of other letters depends on the version of Unicode. */
-const folded = (text: string): string => text.replaceAll(/[A-Z]/g, (letter) => letter.toLowerCase())
+export const folded = (text: string): string => text.replaceAll(/[A-Z]/g, (letter) => letter.toLowerCase())
 
 /** Reads stations in the order of their best ranks, until no further one can be among the first. */
-async function mostUrgent(ctx: QueryContext, { region, timeMs, limit, place }: Search) {
+async function mostUrgent(ctx: QueryContext, { region, timeMs, limit, place }: Search, { rankAt, folded }: Judge) {
   const found = new Map<string, { readonly key: string; readonly evidence: StationEvidence }>()
   const first = () => [...found.values()].sort((a, b) => (a.key < b.key ? -1 : 1)).slice(0, limit)
   let after: string | undefined
@@ -97,22 +110,25 @@ async function mostUrgent(ctx: QueryContext, { region, timeMs, limit, place }: S
   return { first: first(), complete: false }
 }
 
-export const stationRanking = defineQuery({
-  summary: 'Listed stations of a region in the order in which to inspect them, optionally those of one city or area.',
-  args: object({
-    region: Id,
-    timeMs: Time,
-    limit: Type.Optional(Limit),
-    place: Type.Optional(Line(LISTING_LENGTHS_MAX.city)),
-  }),
-  refusals: ['fuel/unknown-register'],
-  async handler(ctx, { region, timeMs, limit = 20, place }) {
-    const register: StationRegister = registers.need(ctx, region, 'fuel/unknown-register')
-    const { first, complete } = await mostUrgent(ctx, { region, timeMs, limit, place })
-    const stations = fitting(first.map(({ evidence }) => judged(evidence, timeMs)))
-    return { register, stations, complete: complete && stations.length === first.length }
-  },
-})
+export const rankingBy = (judge: Judge) =>
+  defineQuery({
+    summary: 'Listed stations of a region in the order in which to inspect them, optionally those of one city or area.',
+    args: object({
+      region: Id,
+      timeMs: Time,
+      limit: Type.Optional(Limit),
+      place: Type.Optional(Line(LISTING_LENGTHS_MAX.city)),
+    }),
+    refusals: ['fuel/unknown-register'],
+    async handler(ctx, { region, timeMs, limit = 20, place }) {
+      const register: StationRegister = registers.need(ctx, region, 'fuel/unknown-register')
+      const { first, complete } = await mostUrgent(ctx, { region, timeMs, limit, place }, judge)
+      const stations = fitting(first.map(({ evidence }) => judge.judged(evidence, timeMs)))
+      return { register, stations, complete: complete && stations.length === first.length }
+    },
+  })
+
+export const stationRanking = rankingBy({ judged, rankAt, folded })
 
 export const stationVerdict = defineQuery({
   summary: 'The verdict on a listed station, with the result of each organization and the last inspection.',

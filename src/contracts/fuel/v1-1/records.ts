@@ -46,6 +46,11 @@ export type ReportedResult = {
   readonly uncertaintyPpm: number
   readonly refuels: number
   readonly vehicles: number
+  /** From 1.2.0 on: its first and last month, if it covers only a part of the report's period. */
+  readonly from?: string
+  readonly to?: string
+  /** From 1.2.0 on: the estimate for its last three months. */
+  readonly recent?: { readonly deviationPpm: number; readonly uncertaintyPpm: number }
 }
 
 /** The current result of one organization at a station, for one product. */
@@ -60,6 +65,8 @@ export type SurveyResult = Omit<ReportedResult, 'station'> & {
   readonly evidenceMilli: number
   /** From this time on, the result no longer counts. */
   readonly untilMs: TimeMs
+  /** From 1.2.0 on: set if another organization has the same figures. It is the evidence, and `evidenceMilli` is then 0. */
+  readonly copyMilli?: number
 }
 
 /** `suspect`: levels or counters of several organizations show a shortage. `lead`: weaker evidence shows one. */
@@ -85,6 +92,11 @@ export type StationFinding = {
   readonly refuels: number
   /** Time at which the first of its results expires. */
   readonly untilMs: TimeMs
+  /** From 1.2.0 on: the first and the last month of its results. */
+  readonly from?: string
+  readonly to?: string
+  /** From 1.2.0 on: the median deviation in the last three months, of the results that state one. */
+  readonly recentPpm?: number
 }
 
 /** An inspection of a station on site. */
@@ -92,6 +104,7 @@ export type StationInspection = {
   readonly organization: string
   /** Member who entered it. */
   readonly inspector: string
+  /** The block that entered it. From 1.2.0 on, `timeMs` is its own date if the inspector has given one. */
   readonly at: Moment
   readonly passed: boolean
   readonly note: string
@@ -99,6 +112,15 @@ export type StationInspection = {
 
 /** A lead or a suspicion from periods that began before an inspection. */
 export type EarlierFinding = { readonly finding: StationFinding; readonly inspection: StationInspection }
+
+/** Who ran a station before a change of its owner. */
+export type FormerOwner = Pick<StationListing, 'name' | 'address' | 'taxId'> & {
+  /** When the register named this owner, or 0 for the first one, and when it named the next. */
+  readonly fromMs: TimeMs
+  readonly untilMs: TimeMs
+  /** A lead or a suspicion from that time. */
+  readonly finding: StationFinding | null
+}
 
 /** Everything that a station's verdict depends on, so that the proof of one key shows it. */
 export type StationEvidence = {
@@ -112,6 +134,12 @@ export type StationEvidence = {
   readonly changed: Moment
   /** Its place in `station-ranks`, or `null` if it has nothing to rank. */
   readonly rank: string | null
+  /** From 1.2.0 on: when the register last named a new owner. */
+  readonly soldMs?: TimeMs
+  /** From 1.2.0 on: the last former owner, or an earlier one who is accused more strongly. */
+  readonly former?: FormerOwner
+  /** From 1.2.0 on: it has only changed its owner, and was never surveyed or inspected. */
+  readonly isUnsurveyed?: true
 }
 
 /** A report of a fleet. It may take several transactions. */

@@ -2,7 +2,7 @@ import type { CryptoSuite } from '../../../base/crypto/suite.js'
 import type { Digest } from '../../../protocol/types/index.js'
 import { Hash } from '../../engine/argument-types.js'
 import { encodeCanonical } from '../../engine/canonical.js'
-import { defineMethod } from '../../engine/contract.js'
+import { defineMethod, type MethodContext } from '../../engine/contract.js'
 import { hashText } from '../../engine/text.js'
 import { object, Type } from '../../engine/type.js'
 import { Id } from '../arguments.js'
@@ -38,7 +38,7 @@ const COUNT_MAX = 100_000_000
 /** Cost units of a call with all its results, at stations on which many fleets report. */
 const COST = 128
 
-const Result = object({
+export const RESULT = {
   station: ListedStation,
   product: Type.Union([Type.Literal('diesel'), Type.Literal('gasoline'), Type.Literal('ethanol')]),
   method: Type.Union([Type.Literal('level'), Type.Literal('counter'), Type.Literal('odometer')]),
@@ -46,7 +46,20 @@ const Result = object({
   uncertaintyPpm: Type.Integer({ minimum: 1, maximum: RESULT_PPM_MAX }),
   refuels: Type.Integer({ minimum: RESULT_VEHICLES_MIN, maximum: COUNT_MAX }),
   vehicles: Type.Integer({ minimum: RESULT_VEHICLES_MIN, maximum: COUNT_MAX }),
-})
+}
+
+/** The arguments of `reportSurvey` besides its results. */
+export const REPORT = {
+  survey: Hash,
+  region: Id,
+  from: Month,
+  to: Month,
+  calculation: Type.Integer({ minimum: 1, maximum: 1_000_000 }),
+  /** Number of results in the whole report. */
+  total: Type.Integer({ minimum: 1, maximum: COUNT_MAX }),
+  /** Number of results that earlier calls have reported. */
+  offset: Type.Integer({ minimum: 0, maximum: COUNT_MAX }),
+}
 
 /** Continues the hash chain of a report, which begins with its id. How the results are divided into calls does not matter. */
 export const digestAfter = (crypto: CryptoSuite, digest: Digest, results: readonly ReportedResult[]): Digest =>
@@ -55,21 +68,36 @@ export const digestAfter = (crypto: CryptoSuite, digest: Digest, results: readon
     digest,
   )
 
+/** Checks that results continue their report, and adds them to its record. */
+export function receive(
+  ctx: MethodContext<'fuel/bad-period' | 'fuel/survey-mismatch', never>,
+  head: Pick<SurveyRecord, 'survey' | 'region' | 'from' | 'to' | 'calculation' | 'total'>,
+  offset: number,
+  results: readonly ReportedResult[],
+): SurveyRecord {
+  const { organization } = ctx.caller
+  const { survey, from, to, total } = head
+  const problem = periodProblem(from, to, ctx.settings<SurveySettings>().surveys.lifeMonths, ctx.timeMs)
+  if (problem !== undefined) return ctx.refuse('fuel/bad-period', problem)
+  const begun = { height: ctx.height, timeMs: ctx.timeMs }
+  const empty: SurveyRecord = { ...head, organization, received: 0, digest: survey, begun }
+  const record = surveys.get(ctx.state, [organization, survey]) ?? empty
+  if (encodeCanonical({ ...record, ...head }) !== encodeCanonical(record)) {
+    return ctx.refuse('fuel/survey-mismatch', 'the report began with another region, period, calculation or total')
+  }
+  const received = offset + results.length
+  if (offset !== record.received || received > total) {
+    return ctx.refuse('fuel/survey-mismatch', `the ledger has ${record.received} of its ${total} results`)
+  }
+  const continued = { ...record, received, digest: digestAfter(ctx.crypto, record.digest, results) }
+  surveys.set(ctx.state, [organization, survey], continued)
+  return continued
+}
+
 export const reportSurvey = defineMethod({
   summary:
     "Reports the next results of a fleet's survey. Each replaces the organization's result for that station and product.",
-  args: object({
-    survey: Hash,
-    region: Id,
-    from: Month,
-    to: Month,
-    calculation: Type.Integer({ minimum: 1, maximum: 1_000_000 }),
-    /** Number of results in the whole report. */
-    total: Type.Integer({ minimum: 1, maximum: COUNT_MAX }),
-    /** Number of results that earlier calls have reported. */
-    offset: Type.Integer({ minimum: 0, maximum: COUNT_MAX }),
-    results: Type.Array(Result, { minItems: 1, maxItems: REPORTED_RESULTS_MAX }),
-  }),
+  args: object({ ...REPORT, results: Type.Array(object(RESULT), { minItems: 1, maxItems: REPORTED_RESULTS_MAX }) }),
   roles: ['enroller'],
   signed: true,
   cost: COST,
@@ -79,18 +107,7 @@ export const reportSurvey = defineMethod({
     const { organization } = ctx.caller
     const { survey, region, from, to, total } = head
     const { marginsPpm, lifeMonths } = ctx.settings<SurveySettings>().surveys
-    const problem = periodProblem(from, to, lifeMonths, ctx.timeMs)
-    if (problem !== undefined) return ctx.refuse('fuel/bad-period', problem)
-    const begun = { height: ctx.height, timeMs: ctx.timeMs }
-    const empty: SurveyRecord = { ...head, organization, received: 0, digest: survey, begun }
-    const record = surveys.get(ctx.state, [organization, survey]) ?? empty
-    if (encodeCanonical({ ...record, ...head }) !== encodeCanonical(record)) {
-      return ctx.refuse('fuel/survey-mismatch', 'the report began with another region, period, calculation or total')
-    }
-    const received = offset + results.length
-    if (offset !== record.received || received > total) {
-      return ctx.refuse('fuel/survey-mismatch', `the ledger has ${record.received} of its ${total} results`)
-    }
+    const { received } = receive(ctx, head, offset, results)
     const untilMs = monthStartMs(monthNumber(to) + 1 + lifeMonths)
     const writer = new EvidenceWriter(ctx)
     let counted = 0
@@ -106,8 +123,6 @@ export const reportSurvey = defineMethod({
       ctx.emit('fuel/surveyed', { station, ...result, standing })
       if (!isFull) writer.save(evidence, { results: [...others, result] })
     }
-    const digest = digestAfter(ctx.crypto, record.digest, results)
-    surveys.set(ctx.state, [organization, survey], { ...record, received, digest })
     return { survey, received, total, counted }
   },
 })

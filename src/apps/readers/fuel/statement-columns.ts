@@ -1,0 +1,78 @@
+import type { Row } from '../table/records.js'
+import { plainTitle } from '../table/table.js'
+import { Columns, type Forms } from './columns.js'
+import { PLACE_FORMS, PLACE_TITLES } from './places.js'
+
+/** The columns of a statement. */
+
+/** Reports of release 0.4.0 rest on exactly these. Further titles belong into `FORMS`. */
+const TITLES = {
+  vehicle: 'vehicle id, placa, vehicle, veiculo, plate, license plate, kennzeichen, targa, device id, device',
+  date: 'transaction date, data transacao, data, date, date time, data hora, datum, timestamp',
+  time: 'transaction time, hora, time, uhrzeit',
+  station: 'merchant site id, codigo estabelecimento, station id, site id',
+  ...PLACE_TITLES,
+  product: 'product class, tipo combustivel, produto, combustivel, product, fuel type, fuel, kraftstoff',
+  volume: 'units, litros, quantidade de litros, quantidade, volume, litres, liters, liter, gallons, quantity, menge',
+  unit: 'unit of measure',
+  amount: 'total fuel cost, valor emissao, valor total, amount, cost, betrag',
+  odometer: 'current odometer, hodometro ou horimetro, hodometro, odometro, odometer, km atual, kilometerstand',
+  counter: 'total fuel used, fuel counter',
+  'level-before': 'level before, fuel level before, nivel antes',
+  'level-after': 'level after, fuel level after, nivel depois',
+  measured: 'derived volume, measured volume',
+} as const
+
+export type Role = keyof typeof TITLES
+
+/** Names of the columns that `--column` can set. */
+export const STATEMENT_COLUMNS = Object.keys(TITLES)
+
+const level = (when: string): string => `(?:fuel|tank|fueltank)?level(?:${when})|(?:${when})(?:fuel|tank)?level`
+
+const FORMS: Forms<Role> = {
+  vehicle:
+    '(?:vehicle|licen[cs]e|number|kfz)?(?:plate|registration|reg|kennzeichen)(?:no|number)?|(?:vehicle|asset|truck|unit|fahrzeug)(?:id|no|nr|number|name)|asset|truck|fahrzeug|immatriculation|vehicule|vehiculo|veicolo|matricula|kenteken',
+  date: '(?:transaction|trans|purchase|fuel|fuell?ing|refuel|fill|event)?(?:date(?:and)?(?:time)?|timestamp)|dateofpurchase|date(?:et)?heure|fecha(?:y?hora)?|(?:beleg|tank|liefer)datum|datumuhrzeit|dataora',
+  time: '(?:transaction|trans|purchase)?time(?:ofday)?|heure|ora|zeit',
+  product:
+    '(?:product|fuel)(?:name|description|grade)|produit|carburant|producto|combustible|prodotto|carburante|produkt|kraftstoffart|warenart',
+  volume:
+    '(?:fuel|billed|total)?(?:volume|quantity|qty|lit(?:er|re)s|gallons)|quantite|cantidad|quantita|litri|tankmenge',
+  amount: '(?:total|gross|transaction)(?:amount|cost|price)?|montant(?:ttc)?|importe|importo',
+  odometer:
+    'odo(?:meter)?(?:reading|value)?|mileage|kilometrage|compteur|kilometraje|chilometraggio|kmstand|tachostand',
+  counter: '(?:engine)?total(?:fuel(?:used|consumed|consumption))|fuelcounter',
+  'level-before': `${level('before|start|initial')}|fullstandvor(?:her)?|niveauavant`,
+  'level-after': `${level('after|end|final')}|fullstandnach(?:her)?|niveauapres`,
+  measured: '(?:derived|measured)volume|fueladded',
+}
+const WITH_PLACES: Forms<Role> = { ...FORMS, ...PLACE_FORMS, station: '(?:station|site|merchant)(?:id|no|number|code)' }
+
+export const MEASURE_ROLES = ['odometer', 'counter', 'level-after', 'measured'] as const
+const STATION_ROLES = ['station', 'name', 'tax-id'] as const
+
+export const isBill = (columns: Columns<Role>): boolean =>
+  columns.has('volume') && STATION_ROLES.some((role) => columns.has(role))
+
+/** @throws EtalonError `cli/bad-table` */
+export function needBill(columns: Columns<Role>): void {
+  columns.need('volume')
+  columns.need(...STATION_ROLES)
+}
+
+/** @param isFirstEdition as release 0.4.0 found them @throws EtalonError `cli/bad-table`, `cli/usage` */
+export function columnsOf(head: readonly Row[], named: readonly string[], isFirstEdition: boolean): Columns<Role> {
+  const plain = new Columns(head, TITLES, named)
+  if (isFirstEdition) return plain
+  // A further column of the station would change its key, and the fleet's table of matches would no longer apply.
+  const isWhole =
+    isBill(plain) && plain.has('vehicle') && plain.has('date') && MEASURE_ROLES.some((it) => plain.has(it))
+  return new Columns(head, TITLES, named, isWhole ? FORMS : WITH_PLACES)
+}
+
+/** Returns whether an option such as `vehicle=Unit No` can apply to a file. */
+export function appliesTo(head: readonly Row[], option: string): boolean {
+  const title = plainTitle(option.slice(option.indexOf('=') + 1))
+  return /^\d*$/.test(title) || head.some(({ cells }) => cells.some((cell) => plainTitle(cell) === title))
+}

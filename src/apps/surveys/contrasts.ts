@@ -1,0 +1,119 @@
+import { evidenceOf, lnMilli } from '../../contracts/fuel/v1-1/judge.js'
+import { monthNumber, monthStartMs } from '../../contracts/fuel/v1-1/months.js'
+import { RESULT_VEHICLES_MIN } from '../../contracts/fuel/v1-1/report.js'
+import { SURVEY_RULES } from '../../contracts/fuel/v1-1/settings.js'
+import type { Place } from '../readers/fuel/places.js'
+import type { Series } from './comparison.js'
+import { monthOf } from './period.js'
+import { type Estimate, groupBy, huberWeight, MAD_SCALE, median, sumOf, toPpm } from './statistics.js'
+
+/** Compares a station with itself at other times. That finds fraud which comes and goes, and routes mostly cancel out. */
+
+export interface Contrast {
+  /** The station is short at weekends, from the start of `month` on, or before it. */
+  readonly when: 'weekends' | 'since' | 'before'
+  readonly month: string | null
+  /** ln(delivered / billed) then, against the other times. */
+  readonly deviationPpm: number
+  readonly uncertaintyPpm: number
+  /** The odds are divided by the number of dates that were tried. */
+  readonly evidenceMilli: number
+}
+
+/** What a refuel differs from its vehicle's usual one. */
+interface Point {
+  readonly place: Place
+  readonly vehicle: string
+  readonly timeMs: number
+  readonly variance: number
+  value: number
+}
+
+/** Dates at which one station is divided. */
+const DATES_MAX = 12
+/** Fewest refuels of the fleet from which a month or a kind of day gets a correction. */
+const CORRECTED_REFUELS_MIN = 30
+/** No dispenser and sensor agree better. */
+const NOISE_MIN = 0.002
+const DAY_MS = 86_400_000
+
+/** 1 January 1970 was a Thursday. */
+const isWeekend = ({ timeMs }: Point): boolean => [2, 3].includes(Math.floor(timeMs / DAY_MS) % 7)
+
+/**
+ * Returns the strongest contrast of each station that has one beyond chance.
+ * @param series of one product and method
+ * @param habit standard deviation of what one vehicle gets wrong at one station
+ */
+export function contrastsOf(series: readonly Series[], habit: number, marginPpm: number): Map<Place, Contrast> {
+  const found = new Map<Place, Contrast>()
+  for (const [place, points] of groupBy(pointsOf(series), (it) => it.place)) {
+    const months = [...new Set(points.map(({ timeMs }) => monthOf(timeMs)))].sort().slice(1)
+    const dates = months.filter((_, i) => i % Math.ceil(months.length / DATES_MAX) === 0)
+    const add = (when: Contrast['when'], month: string | null, [short, other]: Sides, looks: number): void => {
+      // A station that is generous at some times, or only seems so, is not short at the others.
+      if (short === undefined || other === undefined || short.deviation > (short.deviation - other.deviation) / 3)
+        return
+      const deviationPpm = toPpm(short.deviation - other.deviation)
+      const uncertaintyPpm = toPpm(Math.sqrt(short.variance + other.variance + habit ** 2))
+      const evidenceMilli = evidenceOf({ deviationPpm, uncertaintyPpm }, marginPpm) - lnMilli(looks)
+      if (evidenceMilli < (found.get(place)?.evidenceMilli ?? lnMilli(SURVEY_RULES.odds))) return
+      found.set(place, { when, month, deviationPpm, uncertaintyPpm, evidenceMilli })
+    }
+    add('weekends', null, sidesOf(points, isWeekend, habit), 1)
+    for (const month of dates) {
+      const fromMs = monthStartMs(monthNumber(month))
+      const [after, before] = sidesOf(points, ({ timeMs }) => timeMs >= fromMs, habit)
+      add('since', month, [after, before], 2 * dates.length)
+      add('before', month, [before, after], 2 * dates.length)
+    }
+  }
+  return found
+}
+
+/** Removes the baseline of each vehicle, and what the whole fleet shows in a month or at weekends. */
+function pointsOf(series: readonly Series[]): Point[] {
+  const residuals = series.map(({ observations }) => {
+    const baseline = median(observations.map(({ value }) => value))
+    return observations.map(({ value }) => value - baseline)
+  })
+  const noiseOf = (values: readonly number[]): number => MAD_SCALE * median(values.map(Math.abs))
+  const fleetNoise = Math.max(NOISE_MIN, noiseOf(residuals.flat()))
+  const points = series.flatMap(({ vehicle, observations }, i) => {
+    const values = residuals[i] ?? []
+    const variance = Math.max(fleetNoise, noiseOf(values)) ** 2
+    return observations.map(
+      ({ place, refuel: { timeMs } }, k): Point => ({ place, vehicle, timeMs, variance, value: values[k] ?? 0 }),
+    )
+  })
+  for (const keyOf of [({ timeMs }: Point) => monthOf(timeMs), isWeekend]) {
+    for (const group of groupBy<Point, unknown>(points, keyOf).values()) {
+      const effect = group.length < CORRECTED_REFUELS_MIN ? 0 : median(group.map(({ value }) => value))
+      for (const point of group) point.value -= effect
+    }
+  }
+  return points
+}
+
+type Sides = readonly [Estimate | undefined, Estimate | undefined]
+
+function sidesOf(points: readonly Point[], isFirst: (point: Point) => boolean, habit: number): Sides {
+  const sides = groupBy(points, isFirst)
+  return [estimateOf(sides.get(true) ?? [], habit), estimateOf(sides.get(false) ?? [], habit)]
+}
+
+/** Averages over the vehicles, and gives outliers less weight. */
+function estimateOf(points: readonly Point[], habit: number): Estimate | undefined {
+  const means = [...groupBy(points, ({ vehicle }) => vehicle).values()].map((own) => ({
+    value: sumOf(own, ({ value }) => value) / own.length,
+    variance: (own[0]?.variance ?? 0) / own.length + habit ** 2,
+  }))
+  if (means.length < RESULT_VEHICLES_MIN) return undefined
+  const middle = median(means.map(({ value }) => value))
+  const weightOf = ({ value, variance }: (typeof means)[number]): number =>
+    huberWeight(value - middle, variance) / variance
+  const weight = sumOf(means, weightOf)
+  const deviation = sumOf(means, (it) => it.value * weightOf(it)) / weight
+  const chiSquare = sumOf(means, (it) => (it.value - deviation) ** 2 * weightOf(it))
+  return { deviation, variance: Math.max(1, chiSquare / (means.length - 1)) / weight }
+}

@@ -1,0 +1,72 @@
+import type { EtalonClient } from '../../client/index.js'
+import { lnMilli } from '../../contracts/fuel/v1-1/judge.js'
+import { type ReportedResult, type StationEvidence, stationEvidence } from '../../contracts/fuel/v1-1/records.js'
+import type { SurveyRules } from '../../contracts/fuel/v1-1/settings.js'
+import { evidenceWithRecent, figuresOf } from '../../contracts/fuel/v1-2/judge.js'
+import { standingBeside } from '../../contracts/fuel/v1-2/standing.js'
+import type { ReportFile } from './report-file.js'
+import { groupBy } from './statistics.js'
+
+/** Tells a fleet what its report will do to the evidence on the ledger, before anything is sent. */
+
+/** Reads the evidence of a whole region, so that no request shows which stations the fleet uses. */
+export async function readEvidence(
+  client: EtalonClient,
+  region: string,
+  wanted: ReadonlySet<string>,
+): Promise<Map<string, StationEvidence>> {
+  const found = new Map<string, StationEvidence>()
+  const prefix = `fuel/${stationEvidence.key(`${region}/`)}`
+  let page = await client.entries(prefix)
+  while (page.length > 0) {
+    for (const evidence of page.map(({ value }) => value as StationEvidence)) {
+      if (wanted.has(evidence.listing.station)) found.set(evidence.listing.station, evidence)
+    }
+    page = await client.entries(prefix, page.at(-1)?.key)
+  }
+  return found
+}
+
+const WARNINGS = {
+  older: 'does not replace your newer result',
+  thinner: 'is thinner than your result with the same end, which stays unless you add --replace',
+  erases: 'replaces your result that is newer or rests on more refuels',
+  clears: 'replaces your result that shows a shortage, and shows none itself',
+  copy: 'has the same figures as that of another organization, which is no second opinion',
+  'before-inspection': 'began before the last inspection, and counts only as an earlier finding',
+  'before-sale': 'began before the owner changed, and does not count for the new one',
+} as const
+
+/** Stations that one warning names. */
+const NAMED_MAX = 8
+
+export function warningsOf(
+  report: ReportFile,
+  results: readonly ReportedResult[],
+  evidence: ReadonlyMap<string, StationEvidence>,
+  rules: SurveyRules,
+  replace: boolean,
+): string[] {
+  const effectOf = (reported: ReportedResult): keyof typeof WARNINGS | undefined => {
+    const stored = evidence.get(reported.station)
+    if (stored === undefined) return undefined
+    const result = { from: report.from, to: report.to, ...reported }
+    const kept = stored.results.filter((it) => it.untilMs > Date.now() && it.product === result.product)
+    const current = kept.find(({ organization }) => organization === report.organization)
+    const standing = standingBeside(result, current, stored, rules, replace)
+    // Fuel 1.1.0 takes every result.
+    if (report.since === undefined && (standing === 'older' || standing === 'thinner')) return 'erases'
+    if (standing !== 'counts') return standing as keyof typeof WARNINGS
+    if (kept.some((it) => it !== current && figuresOf(it) === figuresOf(result))) return 'copy'
+    const [oddsMilli, ownMilli] = [lnMilli(rules.odds), evidenceWithRecent(result, rules.marginsPpm[result.method])]
+    const counts = current !== undefined && standingBeside(current, undefined, stored, rules, false) === 'counts'
+    return counts && current.evidenceMilli >= oddsMilli && ownMilli < oddsMilli ? 'clears' : undefined
+  }
+  return [...groupBy(results, effectOf)].flatMap(([effect, some]) => {
+    const stations = [...new Set(some.map(({ station }) => station))]
+    const more = stations.length > NAMED_MAX ? ` and ${stations.length - NAMED_MAX} more` : ''
+    return effect === undefined
+      ? []
+      : `at ${stations.slice(0, NAMED_MAX).join(', ')}${more}, a result ${WARNINGS[effect]}`
+  })
+}

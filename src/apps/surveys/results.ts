@@ -1,0 +1,89 @@
+import { PERIOD_MONTHS_MIN } from '../../contracts/fuel/v1-1/months.js'
+import type { ReportedResult } from '../../contracts/fuel/v1-1/records.js'
+import { type Place, placeKey } from '../readers/fuel/places.js'
+import type { Refuel } from '../readers/fuel/statement.js'
+import { monthAfter, monthOf, monthsOf, type Period } from './period.js'
+import { groupBy } from './statistics.js'
+import { type StationResult, surveyRefuels } from './survey.js'
+
+/** From the refuels of a fleet to the results that it publishes. */
+
+export interface ResultOptions extends Period {
+  /** The listed station for the key of each place that has one. */
+  readonly matches: readonly (readonly [key: string, station: string])[]
+  /** The month of the last inspection or sale, for the stations that had one. Absent if the network runs fuel 1.1.0. */
+  readonly since?: readonly (readonly [station: string, month: string])[]
+}
+
+export interface Results {
+  /** In the order of their ids, which tells nothing of the statement. */
+  readonly results: readonly ReportedResult[]
+  /** The stations of the statement that were matched to each listed one. */
+  readonly placesOf: ReadonlyMap<string | undefined, readonly Place[]>
+  /** Results at stations without a match. */
+  readonly unmatched: readonly StationResult[]
+}
+
+/** The part of a station's refuels that gives one result. Refuels outside all parts only serve as a comparison. */
+interface Part {
+  readonly station: string
+  readonly period: Period | undefined
+}
+
+/** Divides a period after the month of an inspection or a sale. A part is never shorter than a report may be. */
+function periodsOf({ from, to }: Period, since: string | undefined): readonly Period[] {
+  if (since === undefined || since < from || since >= to) return [{ from, to }]
+  const parts = [
+    { from, to: since },
+    { from: monthAfter(since, 1), to },
+  ].filter((it) => monthsOf(it) >= PERIOD_MONTHS_MIN)
+  return parts.length > 0 ? parts : [{ from, to }]
+}
+
+export function resultsOf(refuels: readonly Refuel[], options: ResultOptions): Results {
+  const matches = new Map(options.matches)
+  const since = new Map(options.since)
+  const placesOf = groupBy(new Set(refuels.flatMap(({ place }) => place ?? [])), (place) =>
+    matches.get(placeKey(place)),
+  )
+  placesOf.delete(undefined)
+  // Each part is surveyed as a station of its own, and two spellings of a station as one.
+  const parts = new Map<Place, Part>()
+  const choosers = new Map<Place | undefined, (timeMs: number) => Place>()
+  for (const [station = '', places] of placesOf) {
+    const periods = periodsOf(options, since.get(station))
+    const standIns = [...periods, undefined].map((period) => {
+      const standIn = { ...(places[0] as Place) }
+      parts.set(standIn, { station, period })
+      return standIn
+    })
+    const indexAt = (month: string): number => periods.findIndex(({ from, to }) => month >= from && month <= to)
+    const isWhole = monthsOf(periods[0] as Period) === monthsOf(options)
+    for (const place of places)
+      choosers.set(place, (timeMs) => standIns.at(isWhole ? 0 : indexAt(monthOf(timeMs))) as Place)
+  }
+  const divided = refuels.map((it) => ({ ...it, place: choosers.get(it.place)?.(it.timeMs) ?? it.place }))
+  const found = surveyRefuels(divided, options).results
+  const lastMonths = { from: monthAfter(options.to, 1 - PERIOD_MONTHS_MIN), to: options.to }
+  const hasRecent = options.since !== undefined && options.from < lastMonths.from
+  const recents = groupBy(
+    hasRecent ? surveyRefuels(divided, lastMonths, { leaveOut: () => undefined }).results : [],
+    (it) => it.place,
+  )
+  const results = found.flatMap(
+    ({ place, product, method, deviationPpm, uncertaintyPpm, refuels: count, vehicles }) => {
+      const { station, period } = parts.get(place) ?? {}
+      if (station === undefined || period === undefined) return []
+      const isLonger = period.to === lastMonths.to && period.from < lastMonths.from
+      const last = isLonger
+        ? recents.get(place)?.find((it) => it.product === product && it.method === method)
+        : undefined
+      const recent = last && { recent: { deviationPpm: last.deviationPpm, uncertaintyPpm: last.uncertaintyPpm } }
+      const own = monthsOf(period) < monthsOf(options) && period
+      return { station, product, method, deviationPpm, uncertaintyPpm, refuels: count, vehicles, ...own, ...recent }
+    },
+  )
+  const keyOf = ({ station, product, from }: ReportedResult): string => `${station} ${product} ${from}`
+  const unmatched = found.filter(({ place }) => !parts.has(place))
+  return { results: results.sort((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1)), placesOf, unmatched }
+}

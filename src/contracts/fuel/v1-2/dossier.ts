@@ -1,0 +1,217 @@
+import type { TimeMs } from '../../../protocol/types/index.js'
+import type { Json, MethodContext } from '../../engine/contract.js'
+import { table } from '../../engine/table.js'
+import { abridged, EvidenceWriter, isExpelled } from '../v1-1/evidence.js'
+import { firstOf } from '../v1-1/judge.js'
+import type { JudgedStation } from '../v1-1/queries.js'
+import {
+  regionOf,
+  registers,
+  type StationEvidence,
+  type StationFinding,
+  type StationInspection,
+  type StationListing,
+  type SurveyResult,
+  stationEvidence,
+  stationRanks,
+} from '../v1-1/records.js'
+import { STATION_RESULTS_MAX } from '../v1-1/report.js'
+import type { SurveySettings } from '../v1-1/settings.js'
+import { accusationIn, endsOf, judged, markCopies, rankOf, unexpired, unmarked, urgencyOf } from './judge.js'
+import { type Standing, sinceMsOf, standingBeside, startMsOf } from './standing.js'
+
+/** The one place that changes the evidence on a station, and with it its rank. */
+
+type Context = MethodContext<never, 'fuel/station-judged'>
+type Past = 'earlier' | 'former'
+
+/** The results behind the members `earlier` and `former` of the evidence: one for each organization and product. */
+const pastResults = table<readonly SurveyResult[], [past: Past, station: string]>('past-results')
+
+/** From so many results on, a station keeps only the evidence of recent estimates. Their figures would not fit its record. */
+const WITH_RECENT_MAX = 48
+
+const isSameSeat = (a: SurveyResult, b: SurveyResult): boolean =>
+  a.organization === b.organization && a.product === b.product
+
+/** Adds results that no longer count. Of two with the same end the longer one stays, and otherwise the stronger one. */
+function withPast(past: readonly SurveyResult[], added: readonly SurveyResult[]): readonly SurveyResult[] {
+  let all = past
+  for (const { recent: _, ...result } of added.map(unmarked)) {
+    const known = all.find((it) => isSameSeat(it, result)) ?? result
+    const isBetter = known.to === result.to ? result.from <= known.from : result.evidenceMilli > known.evidenceMilli
+    if (isBetter) all = [...all.filter((it) => it !== known), result]
+  }
+  return all.toSorted((a, b) => b.evidenceMilli - a.evidenceMilli).slice(0, STATION_RESULTS_MAX)
+}
+
+/** The evidence on one station while a call changes it. */
+export class Dossier {
+  readonly #ctx: Context
+  readonly #stored: StationEvidence | undefined
+  readonly #past: Record<Past, readonly SurveyResult[]>
+  #evidence: StationEvidence
+  #isSurveyed: boolean
+
+  /** Opens it without the results that have expired, or that come from expelled organizations. */
+  constructor(ctx: Context, listing: StationListing) {
+    this.#ctx = ctx
+    this.#stored = stationEvidence.get(ctx.state, listing.station)
+    const { isUnsurveyed, ...stored } = this.#stored ?? { isUnsurveyed: true }
+    this.#evidence = { ...stored, ...new EvidenceWriter(ctx).open(listing) }
+    this.#isSurveyed = isUnsurveyed === undefined
+    const read = (past: Past): readonly SurveyResult[] =>
+      (pastResults.get(ctx.state, [past, listing.station]) ?? [])
+        .filter(({ untilMs }) => untilMs > ctx.timeMs)
+        .filter(({ organization }) => !isExpelled(ctx, organization))
+    this.#past = { earlier: read('earlier'), former: read('former') }
+    this.#setAside()
+  }
+
+  get inspection(): StationInspection | null {
+    return this.#evidence.inspection
+  }
+
+  add(reported: SurveyResult, replace: boolean): Standing {
+    if (reported.untilMs <= this.#ctx.timeMs) return 'expired'
+    const { results, former } = this.#evidence
+    const current = results.find((it) => isSameSeat(it, reported))
+    const others = results.filter((it) => it !== current)
+    if (others.length >= STATION_RESULTS_MAX) return 'station-full'
+    this.#isSurveyed = true
+    const { recent: _, ...withoutRecent } = reported
+    const result = others.length < WITH_RECENT_MAX ? reported : withoutRecent
+    const standing = standingBeside(
+      result,
+      current,
+      this.#evidence,
+      this.#ctx.settings<SurveySettings>().surveys,
+      replace,
+    )
+    if (standing === 'before-sale') {
+      // A period with the months of two owners says nothing certain of either.
+      const isOfFormer = former && startMsOf(result.from) > former.fromMs && startMsOf(result.to) <= former.untilMs
+      if (isOfFormer) this.#past.former = withPast(this.#past.former, [result])
+      return standing
+    }
+    if (standing === 'before-inspection') this.#past.earlier = withPast(this.#past.earlier, [result])
+    const isSeatFree = current === undefined || (!this.#counts(current) && current.to <= result.to)
+    if (standing !== 'counts' && !isSeatFree) return standing
+    const marked = markCopies([...others, result])
+    this.#evidence = { ...this.#evidence, results: marked }
+    return standing === 'counts' && marked.at(-1)?.copyMilli !== undefined ? 'copy' : standing
+  }
+
+  /** Removes all results of an organization, and the accusations that rest on them. Returns whether it had any. */
+  withdraw(organization: string): boolean {
+    const { results, earlier, former } = this.#evidence
+    const all = [...results, ...this.#past.earlier, ...this.#past.former]
+    const isOwn = (it: { readonly organization: string } | undefined): boolean => it?.organization === organization
+    const isInEarlier = isOwn(earlier?.finding.strongest) || this.#past.earlier.some(isOwn)
+    const isInFormer = isOwn(former?.finding?.strongest) || this.#past.former.some(isOwn)
+    const without = (some: readonly SurveyResult[]): readonly SurveyResult[] => some.filter((it) => !isOwn(it))
+    this.#past.earlier = without(this.#past.earlier)
+    this.#past.former = without(this.#past.former)
+    this.#evidence = { ...this.#evidence, results: without(results), earlier: isInEarlier ? null : earlier }
+    if (former !== undefined && isInFormer) this.#evidence = { ...this.#evidence, former: { ...former, finding: null } }
+    return all.some(isOwn) || isInEarlier || isInFormer
+  }
+
+  inspect(inspection: StationInspection): void {
+    this.#isSurveyed = true
+    this.#evidence = { ...this.#evidence, inspection }
+    this.#setAside()
+  }
+
+  /** Moves all results to the former owner. A second sale does not hide a stronger accusation of the owner before. */
+  sell({ name, address, taxId }: StationListing): void {
+    const { timeMs } = this.#ctx
+    const { results, earlier, former, soldMs = 0 } = this.#evidence
+    const past = withPast(this.#past.earlier, results)
+    const finding = this.#accusation(past, earlier?.finding)
+    this.#evidence = { ...this.#evidence, results: [], earlier: null, soldMs: timeMs }
+    this.#past.earlier = []
+    if (urgencyOf(this.#accusation(this.#past.former, former?.finding)) < urgencyOf(finding)) return
+    this.#evidence = { ...this.#evidence, former: { name, address, taxId, fromMs: soldMs, untilMs: timeMs, finding } }
+    this.#past.former = past
+  }
+
+  /** Judges the station again, and stores it. */
+  save(): JudgedStation {
+    const { state, timeMs } = this.#ctx
+    const evidence = this.#judgedAgain()
+    const { station, city, area } = evidence.listing
+    const ends = [...endsOf(evidence.results), evidence.earlier?.finding.untilMs, evidence.former?.finding?.untilMs]
+    const times = [...new Set([timeMs, ...ends.filter((it) => it !== undefined)])].sort((a, b) => a - b)
+    const outlook = times.map((fromMs) => {
+      const then = judged(evidence, fromMs)
+      return { fromMs, finding: then.finding, rank: rankOf(then) }
+    })
+    const rank = firstOf(outlook.map((it) => it.rank))
+    const region = regionOf(station)
+    if (this.#isSurveyed && (this.#stored === undefined || this.#stored.isUnsurveyed)) {
+      const register = registers.expect(state, region)
+      registers.set(state, region, { ...register, surveyed: register.surveyed + 1 })
+    }
+    stationEvidence.set(state, station, { ...evidence, rank, ...(!this.#isSurveyed && { isUnsurveyed: true }) })
+    for (const past of ['earlier', 'former'] as const) {
+      if (this.#past[past].length > 0) pastResults.set(state, [past, station], this.#past[past])
+      else pastResults.delete(state, [past, station])
+    }
+    if (evidence.rank !== null) stationRanks.delete(state, `${region}/${evidence.rank}/${station}`)
+    if (rank !== null) stationRanks.set(state, `${region}/${rank}/${station}`, { station, city, area, rank })
+    const now = judged(evidence, timeMs)
+    this.#ctx.emit('fuel/station-judged', { ...eventOf(now), outlook: outlook.map(abridged) })
+    return now
+  }
+
+  #counts({ from }: SurveyResult): boolean {
+    return startMsOf(from) > sinceMsOf(this.#evidence)
+  }
+
+  #setAside(): void {
+    const before = this.#evidence.results.filter((it) => !this.#counts(it))
+    this.#past.earlier = withPast(this.#past.earlier, before)
+  }
+
+  /** Version 1.1.0 kept no results behind its findings, which have no period. They stay until they expire or are surpassed. */
+  #accusation(past: readonly SurveyResult[], stored: StationFinding | null | undefined): StationFinding | null {
+    const found = accusationIn(past, this.#evidence.rules)
+    const inherited = stored?.from === undefined ? unexpired(stored, this.#ctx.timeMs) : null
+    return urgencyOf(inherited) < urgencyOf(found) ? inherited : found
+  }
+
+  #judgedAgain(): StationEvidence {
+    const { results, earlier, former, inspection: last } = this.#evidence
+    const finding = this.#accusation(this.#past.earlier, earlier?.finding)
+    // An accusation stays with the inspection that first ended its period.
+    const isSame = (it: TimeMs): boolean => finding?.to === undefined || startMsOf(finding.to) <= it
+    const inspection = earlier !== null && isSame(earlier.inspection.at.timeMs) ? earlier.inspection : last
+    return {
+      ...this.#evidence,
+      results: markCopies(results),
+      earlier: finding && inspection && { finding, inspection },
+      ...(former && { former: { ...former, finding: this.#accusation(this.#past.former, former.finding) } }),
+    }
+  }
+}
+
+function eventOf({
+  station,
+  stationVerdict,
+  finding,
+  earlier,
+  inspection,
+  former,
+}: JudgedStation): Record<string, Json> {
+  return {
+    station,
+    stationVerdict,
+    finding,
+    earlierVerdict: earlier?.finding.stationVerdict ?? null,
+    earlierUntilMs: earlier?.finding.untilMs ?? null,
+    inspectedMs: inspection?.at.timeMs ?? null,
+    failedInspection: inspection?.passed === false,
+    former: former ?? null,
+  }
+}

@@ -1,0 +1,121 @@
+import type { TimeMs } from '../../../protocol/types/index.js'
+import {
+  evidenceOf,
+  firstOf,
+  type Judged,
+  judgeResults,
+  lnMilli,
+  lnSumMilli,
+  sortKey,
+  standingOf,
+  URGENCY,
+} from '../v1-1/judge.js'
+import type { JudgedStation } from '../v1-1/queries.js'
+import type { ReportedResult, StationEvidence, StationFinding, SurveyResult } from '../v1-1/records.js'
+
+/** The stored results keep the meaning that they have in 1.1.0, so a program of release 0.4.0 finds the same verdict. */
+
+type Rules = StationEvidence['rules']
+
+/** Returns the evidence of a result: three quarters of the odds of its period, and a quarter of those of its last months. */
+export function evidenceWithRecent(result: Omit<ReportedResult, 'station'>, marginPpm: number): number {
+  const whole = evidenceOf(result, marginPpm)
+  if (result.recent === undefined) return whole
+  return lnSumMilli([whole + lnMilli(3, 4), evidenceOf(result.recent, marginPpm) + lnMilli(1, 4)])
+}
+
+export const figuresOf = (it: Omit<ReportedResult, 'station'>): string =>
+  [it.product, it.method, it.from, it.to, it.deviationPpm, it.uncertaintyPpm, it.refuels, it.vehicles].join()
+
+export const unmarked = ({ copyMilli, ...result }: SurveyResult): SurveyResult => ({
+  ...result,
+  evidenceMilli: copyMilli ?? result.evidenceMilli,
+})
+
+/** Lets only one of several results with the same figures count. The others stay, in case that one is withdrawn. */
+export function markCopies(marked: readonly SurveyResult[]): readonly SurveyResult[] {
+  const results = marked.map(unmarked)
+  const originals = new Map<string, SurveyResult>()
+  for (const result of results) {
+    const known = originals.get(figuresOf(result))
+    if (known === undefined || result.evidenceMilli > known.evidenceMilli) originals.set(figuresOf(result), result)
+  }
+  return results.map((it) =>
+    originals.get(figuresOf(it)) === it ? it : { ...it, evidenceMilli: 0, copyMilli: it.evidenceMilli },
+  )
+}
+
+/** Returns the first and the last month of one or more results. */
+export function periodOf(results: readonly SurveyResult[]): Pick<SurveyResult, 'from' | 'to'> {
+  const months = results.flatMap(({ from, to }) => [from, to]).sort()
+  return { from: months[0] as string, to: months.at(-1) as string }
+}
+
+function findingOf(results: readonly SurveyResult[], rules: Rules): StationFinding | null {
+  const originals = results.filter(({ copyMilli }) => copyMilli === undefined)
+  const finding = judgeResults(originals, rules)
+  if (finding === null) return null
+  const used = originals.filter(({ product }) => product === finding.product)
+  const recents = used.flatMap((it) => (it.recent === undefined ? [] : { ...it, ...it.recent }))
+  const recent = judgeResults(recents, rules)
+  return { ...finding, ...periodOf(used), ...(recent !== null && { recentPpm: recent.deviationPpm }) }
+}
+
+/**
+ * Judges a station by the results that count at a time.
+ * @param evidence the value of the state key `fuel/station-evidence/REGION/ID`
+ * @returns `null` if no result counts, which leaves the station inconclusive
+ * @example
+ * const verdict = judgeStation(evidence, timeMs)?.stationVerdict ?? 'inconclusive'
+ */
+export function judgeStation(evidence: Judged, timeMs: TimeMs): StationFinding | null {
+  const counting = evidence.results.filter((result) => standingOf(result, evidence, timeMs) === 'counts')
+  return findingOf(counting, evidence.rules)
+}
+
+export const urgencyOf = (finding: StationFinding | null): number => URGENCY[finding?.stationVerdict ?? 'inconclusive']
+
+export const endsOf = (results: readonly SurveyResult[]): readonly TimeMs[] =>
+  [...new Set(results.map(({ untilMs }) => untilMs))].sort((a, b) => a - b)
+
+/** Returns the accusation in results that no longer count. It lasts until so many have expired that it becomes weaker. */
+export function accusationIn(past: readonly SurveyResult[], rules: Rules): StationFinding | null {
+  const results = markCopies(past)
+  const finding = findingOf(results, rules)
+  if (finding === null || finding.stationVerdict === 'inconclusive') return null
+  const isWeakerAt = (timeMs: TimeMs): boolean =>
+    urgencyOf(judgeStation({ results, rules, inspection: null, earlier: null }, timeMs)) > urgencyOf(finding)
+  return { ...finding, untilMs: endsOf(results).find(isWeakerAt) as TimeMs }
+}
+
+export const unexpired = (finding: StationFinding | null | undefined, timeMs: TimeMs): StationFinding | null =>
+  finding && finding.untilMs > timeMs ? finding : null
+
+export function judged(evidence: StationEvidence, timeMs: TimeMs): JudgedStation {
+  const { listing, inspection, earlier, former } = evidence
+  const finding = judgeStation(evidence, timeMs)
+  return {
+    ...listing,
+    stationVerdict: finding?.stationVerdict ?? 'inconclusive',
+    finding,
+    inspection,
+    earlier: unexpired(earlier?.finding, timeMs) && earlier,
+    failedInspection: inspection?.passed === false,
+    ...(former && { former: { ...former, finding: unexpired(former.finding, timeMs) } }),
+  }
+}
+
+/** The place between the leads and the inconclusive stations. */
+const PAST_URGENCY = 2
+/** A station that nobody has accused, and that fails, comes first in that place. */
+const FAILED_RANK = `${PAST_URGENCY}`.padEnd(17, '0')
+
+/** Returns a text that sorts stations in the order in which to inspect them. One that fails keeps its place until it passes. */
+export function rankOf({ finding, earlier, former, failedInspection }: JudgedStation): string | null {
+  return firstOf([
+    finding && sortKey(urgencyOf(finding), finding),
+    earlier && sortKey(failedInspection ? urgencyOf(earlier.finding) : PAST_URGENCY, earlier.finding),
+    former?.finding ? sortKey(PAST_URGENCY, former.finding) : null,
+    failedInspection ? FAILED_RANK : null,
+  ])
+}

@@ -1,0 +1,135 @@
+import { Time } from '../../engine/argument-types.js'
+import { defineMethod } from '../../engine/contract.js'
+import { object, Type } from '../../engine/type.js'
+import { Id } from '../arguments.js'
+import { Month } from '../v1-1/arguments.js'
+import * as list from '../v1-1/list.js'
+import { monthNumber, monthStartMs, PERIOD_MONTHS_MAX, periodProblem } from '../v1-1/months.js'
+import { listings, regionOf, type StationListing, type SurveyResult, stationEvidence } from '../v1-1/records.js'
+import * as report from '../v1-1/report.js'
+import type { SurveySettings } from '../v1-1/settings.js'
+import { Dossier } from './dossier.js'
+import { evidenceWithRecent } from './judge.js'
+
+const DAY_MS = 86_400_000
+
+const plainTaxId = ({ taxId }: StationListing): string => taxId.replaceAll(/[^0-9]/g, '').replace(/^0+/, '')
+
+export const listStations = defineMethod({
+  summary:
+    'Lists stations of an official register, or updates them. After a new tax number or with `newOwner`, the evidence so far is that on the former owner.',
+  args: object({
+    region: Id,
+    stations: Type.Array(object({ ...list.LISTING, newOwner: Type.Optional(Type.Boolean()) }), {
+      minItems: 1,
+      maxItems: list.LISTED_STATIONS_MAX,
+    }),
+  }),
+  roles: ['nmi', 'surveillance'],
+  cost: 128,
+  events: ['fuel/station-listed', 'fuel/station-judged'],
+  refusals: ['fuel/foreign-register'],
+  handler: (ctx, { region, stations }) =>
+    list.storeListings(ctx, region, stations, (listing, before, { newOwner }) => {
+      if (before === undefined) return
+      const [old, now] = [before, listing].map(plainTaxId)
+      const isSold = newOwner ?? (old !== '' && now !== '' && old !== now)
+      if (!isSold && !stationEvidence.has(ctx.state, listing.station)) return
+      const dossier = new Dossier(ctx, listing)
+      if (isSold) dossier.sell(before)
+      dossier.save()
+    }),
+})
+
+export const inspectStation = defineMethod({
+  summary:
+    'Records an inspection of a listed station, optionally with its own date. Only periods that begin later count, and an earlier accusation stays visible.',
+  args: object({ ...list.INSPECTION, dateMs: Type.Optional(Time) }),
+  roles: ['nmi', 'surveillance'],
+  signed: true,
+  cost: 8,
+  events: ['fuel/station-inspected', 'fuel/station-judged'],
+  refusals: ['fuel/unlisted-station', 'fuel/bad-date'],
+  handler(ctx, { station, passed, note = '', dateMs }) {
+    const { organization, member: inspector } = ctx.caller
+    const dossier = new Dossier(ctx, listings.need(ctx, station, 'fuel/unlisted-station'))
+    const lastMs = dossier.inspection?.at.timeMs ?? 0
+    const givenMs = dateMs ?? ctx.timeMs
+    // A date has no time of day and no zone, so it may be up to a day off.
+    if (givenMs >= ctx.timeMs + DAY_MS) return ctx.refuse('fuel/bad-date', 'that day has not come yet')
+    if (givenMs <= lastMs - DAY_MS) return ctx.refuse('fuel/bad-date', `${station} has had a later inspection`)
+    const timeMs = Math.min(Math.max(givenMs, lastMs), ctx.timeMs)
+    ctx.emit('fuel/station-inspected', { station, organization, inspector, passed, note, dateMs: timeMs })
+    dossier.inspect({ organization, inspector, at: { height: ctx.height, timeMs }, passed, note })
+    return { station, earlierVerdict: dossier.save().earlier?.finding.stationVerdict ?? null }
+  },
+})
+
+const { deviationPpm, uncertaintyPpm } = report.RESULT
+
+const Result = object({
+  ...report.RESULT,
+  from: Type.Optional(Month),
+  to: Type.Optional(Month),
+  recent: Type.Optional(object({ deviationPpm, uncertaintyPpm })),
+})
+
+export const reportSurvey = defineMethod({
+  summary:
+    "Reports the next results of a fleet's survey. Each replaces the organization's result for that station and product, unless that is the better evidence.",
+  args: object({
+    ...report.REPORT,
+    results: Type.Array(Result, { minItems: 1, maxItems: report.REPORTED_RESULTS_MAX }),
+    replace: Type.Optional(Type.Boolean()),
+  }),
+  roles: ['enroller'],
+  signed: true,
+  cost: 128,
+  events: ['fuel/surveyed', 'fuel/station-judged'],
+  refusals: ['fuel/bad-period', 'fuel/survey-mismatch', 'fuel/unlisted-station'],
+  handler(ctx, { offset, results, replace = false, ...head }) {
+    const { organization } = ctx.caller
+    const { survey, region, total } = head
+    const { marginsPpm, lifeMonths } = ctx.settings<SurveySettings>().surveys
+    const { received } = report.receive(ctx, head, offset, results)
+    let counted = 0
+    for (const { station, from = head.from, to = head.to, ...reported } of results) {
+      if (regionOf(station) !== region) return ctx.refuse('fuel/unlisted-station', `${station} is not in ${region}`)
+      // The early part of a valid report may have expired, which is no reason to refuse the rest.
+      const problem = periodProblem(from, to, lifeMonths + PERIOD_MONTHS_MAX, ctx.timeMs)
+      if (problem !== undefined || from < head.from || to > head.to) {
+        return ctx.refuse('fuel/bad-period', problem ?? `the period of ${station} is not within that of the report`)
+      }
+      const dossier = new Dossier(ctx, listings.need(ctx, station, 'fuel/unlisted-station'))
+      const evidenceMilli = evidenceWithRecent(reported, marginsPpm[reported.method])
+      const untilMs = monthStartMs(monthNumber(to) + 1 + lifeMonths)
+      const result: SurveyResult = { ...reported, organization, survey, from, to, evidenceMilli, untilMs }
+      const standing = dossier.add(result, replace)
+      if (standing === 'counts') counted += 1
+      ctx.emit('fuel/surveyed', { station, ...result, standing })
+      if (standing !== 'station-full' && standing !== 'expired') dossier.save()
+    }
+    return { survey, received, total, counted }
+  },
+})
+
+export const withdrawResults = defineMethod({
+  summary: "Withdraws the results of the caller's organization at some stations, also from earlier accusations.",
+  args: report.withdrawResults.args,
+  roles: 'any',
+  signed: true,
+  cost: 128,
+  events: ['fuel/results-withdrawn', 'fuel/station-judged'],
+  refusals: ['fuel/unlisted-station', 'fuel/no-result'],
+  handler(ctx, { stations }) {
+    const { organization } = ctx.caller
+    for (const station of stations) {
+      const dossier = new Dossier(ctx, listings.need(ctx, station, 'fuel/unlisted-station'))
+      const hadResults = dossier.withdraw(organization)
+      if (!hadResults) return ctx.refuse('fuel/no-result', `${organization} has no result at ${station}`)
+      ctx.emit('fuel/results-withdrawn', { station, organization })
+      dossier.save()
+    }
+    return { stations: stations.length }
+  },
+})
