@@ -17,7 +17,7 @@ import { sinceMsOf } from '../../contracts/fuel/v1-2/standing.js'
 import { unreadable } from '../../node/files/bounded-file.js'
 import type { Say } from '../progress.js'
 import type { Place } from '../readers/fuel/places.js'
-import { readStatement, refuseTooLarge, type Statement, type StatementOptions } from '../readers/fuel/statement.js'
+import { readStatement, type Statement, type StatementOptions } from '../readers/fuel/statement.js'
 import { counted } from '../verify/fuel/report.js'
 import { readEvidence, warningsOf } from './effects.js'
 import { chunks, hasDates, readListings, resultOf, surveyRules } from './listings.js'
@@ -62,7 +62,6 @@ function compute({ refuels }: Statement, report: ReportFile, listings: readonly 
 
 /** A statement can be larger than the memory that its survey needs, so it is hashed in pieces. */
 async function hashOf(path: string): Promise<string> {
-  refuseTooLarge(path)
   const hash = createHash('sha256')
   try {
     for await (const piece of createReadStream(path)) hash.update(piece)

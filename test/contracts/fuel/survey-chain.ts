@@ -14,9 +14,12 @@ const ROLES: Readonly<Record<string, readonly Role[]>> = {
   ...Object.fromEntries(FLEETS.map((fleet) => [fleet, ['enroller']])),
 }
 
+/** `keyOf` gives all long names the same key. */
+const signerOf = (id: string) => keyOf(id.slice(0, 8))
+
 const organizationsOf = (all: typeof ROLES) =>
   Object.entries(all).map(([id, roles]) => {
-    const { keyType, publicKey } = keyOf(id) as { keyType: 'p256'; publicKey: string }
+    const { keyType, publicKey } = signerOf(id) as { keyType: 'p256'; publicKey: string }
     return { id, name: id, roles, members: [{ name: 'admin', keyType, publicKey, kind: 'admin' as const }] }
   })
 
@@ -57,7 +60,7 @@ export class SurveyChain extends Chain {
   }
 
   do(method: string, from: string, args: unknown): Result {
-    return this.send(`fuel.${method}`, { from, args })
+    return this.send(`fuel.${method}`, { from, args, authentication: signerOf(from) })
   }
 
   must(method: string, from: string, args: unknown): Result {

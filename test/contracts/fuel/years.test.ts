@@ -83,6 +83,13 @@ describe('an earlier accusation', () => {
     expect([...chain.state.entries.keys()].filter((key) => key.includes('past-results'))).toEqual([])
   })
 
+  it('is not erased by a thinner result for its period', async () => {
+    const chain = accused(['bus'])
+    inspect(chain)
+    chain.report('bus', [result('a', 0, { method: 'odometer' })])
+    expect(await earlierOf(chain)).toBe('lead')
+  })
+
   it('expires with its own results, and no third fleet can end it sooner', async () => {
     const chain = accused()
     chain.report('van', [result('a', 0)], { from: '2025-06', to: '2025-08' })

@@ -88,7 +88,7 @@ const GALLON_LITRES = 3.785_411_784
 const litresPer = (unit: string): number => (/^(?:ga|gl|units$)|\bgal/i.test(unit) ? GALLON_LITRES : 1)
 
 /** @throws EtalonError `cli/bad-table` */
-export function refuseTooLarge(path: string): void {
+function refuseTooLarge(path: string): void {
   if ((statSync(path, { throwIfNoEntry: false })?.size ?? 0) <= STATEMENT_BYTES_MAX) return
   throw badTable(
     `${path} has more than ${STATEMENT_BYTES_MAX / 2 ** 30} GiB`,
@@ -98,7 +98,7 @@ export function refuseTooLarge(path: string): void {
 
 /** Reads the files of one fleet. They may overlap. @throws EtalonError `cli/unreadable`, `cli/bad-table`, `cli/usage` */
 export async function readStatement(paths: readonly string[], options: StatementOptions = {}): Promise<Statement> {
-  for (const path of paths) refuseTooLarge(path)
+  if (!options.isFirstEdition) for (const path of paths) refuseTooLarge(path)
   const parts = [...new Set(options.part)]
   const partsOf = (path: string): readonly (string | undefined)[] =>
     parts.length > 0 && (isWrapperFile(path) || !paths.some(isWrapperFile)) ? parts : [undefined]

@@ -51,7 +51,8 @@ export function formerText({ name, taxId, untilMs, finding }: FormerOwner): stri
 }
 
 export function failedText({ former }: JudgedStation, { at }: StationInspection): string {
-  const owner = former && at.timeMs <= former.untilMs ? `, when it was listed as ${former.name}` : ''
+  const owner =
+    former && at.timeMs > former.fromMs && at.timeMs <= former.untilMs ? `, when it was listed as ${former.name}` : ''
   return `FAILED its last inspection on ${dayText(at.timeMs)}${owner}`
 }
 

@@ -16,9 +16,9 @@ import {
   stationRanks,
 } from '../v1-1/records.js'
 import { STATION_RESULTS_MAX } from '../v1-1/report.js'
-import type { SurveySettings } from '../v1-1/settings.js'
+import { SURVEY_RULES, type SurveySettings } from '../v1-1/settings.js'
 import { accusationIn, endsOf, judged, markCopies, rankOf, unexpired, unmarked, urgencyOf } from './judge.js'
-import { type Standing, sinceMsOf, standingBeside, startMsOf } from './standing.js'
+import { isThinner, type Standing, sinceMsOf, standingBeside, startMsOf } from './standing.js'
 
 /** The one place that changes the evidence on a station, and with it its rank. */
 
@@ -34,12 +34,13 @@ const WITH_RECENT_MAX = 48
 const isSameSeat = (a: SurveyResult, b: SurveyResult): boolean =>
   a.organization === b.organization && a.product === b.product
 
-/** Adds results that no longer count. Of two with the same end the longer one stays, and otherwise the stronger one. */
+/** Adds results that no longer count. Of two with the same end the fuller one stays, and otherwise the stronger one. */
 function withPast(past: readonly SurveyResult[], added: readonly SurveyResult[]): readonly SurveyResult[] {
   let all = past
   for (const { recent: _, ...result } of added.map(unmarked)) {
     const known = all.find((it) => isSameSeat(it, result)) ?? result
-    const isBetter = known.to === result.to ? result.from <= known.from : result.evidenceMilli > known.evidenceMilli
+    const isFuller = result.from <= known.from && !isThinner(result, known, SURVEY_RULES)
+    const isBetter = known.to === result.to ? isFuller : result.evidenceMilli > known.evidenceMilli
     if (isBetter) all = [...all.filter((it) => it !== known), result]
   }
   return all.toSorted((a, b) => b.evidenceMilli - a.evidenceMilli).slice(0, STATION_RESULTS_MAX)
@@ -81,13 +82,8 @@ export class Dossier {
     this.#isSurveyed = true
     const { recent: _, ...withoutRecent } = reported
     const result = others.length < WITH_RECENT_MAX ? reported : withoutRecent
-    const standing = standingBeside(
-      result,
-      current,
-      this.#evidence,
-      this.#ctx.settings<SurveySettings>().surveys,
-      replace,
-    )
+    const { surveys } = this.#ctx.settings<SurveySettings>()
+    const standing = standingBeside(result, current, this.#evidence, surveys, replace)
     if (standing === 'before-sale') {
       // A period with the months of two owners says nothing certain of either.
       const isOfFormer = former && startMsOf(result.from) > former.fromMs && startMsOf(result.to) <= former.untilMs
@@ -112,7 +108,9 @@ export class Dossier {
     const without = (some: readonly SurveyResult[]): readonly SurveyResult[] => some.filter((it) => !isOwn(it))
     this.#past.earlier = without(this.#past.earlier)
     this.#past.former = without(this.#past.former)
-    this.#evidence = { ...this.#evidence, results: without(results), earlier: isInEarlier ? null : earlier }
+    // Other findings are made again from the remaining results, but one of 1.1.0 has none behind it.
+    const isVoid = isInEarlier && earlier?.finding.from === undefined
+    this.#evidence = { ...this.#evidence, results: without(results), earlier: isVoid ? null : earlier }
     if (former !== undefined && isInFormer) this.#evidence = { ...this.#evidence, former: { ...former, finding: null } }
     return all.some(isOwn) || isInEarlier || isInFormer
   }
@@ -196,14 +194,8 @@ export class Dossier {
   }
 }
 
-function eventOf({
-  station,
-  stationVerdict,
-  finding,
-  earlier,
-  inspection,
-  former,
-}: JudgedStation): Record<string, Json> {
+function eventOf(now: JudgedStation): Record<string, Json> {
+  const { station, stationVerdict, finding, earlier, inspection, former } = now
   return {
     station,
     stationVerdict,

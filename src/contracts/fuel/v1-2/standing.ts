@@ -28,6 +28,10 @@ export const sinceMsOf = ({ inspection, soldMs = 0 }: Dates): TimeMs => Math.max
 export const blindPpm = (it: Pick<Compared, 'method' | 'uncertaintyPpm'>, margins: SurveyRules['marginsPpm']): number =>
   margins[it.method] + 3 * it.uncertaintyPpm
 
+/** A corrected statement changes the uncertainty a little, and must still replace the first one. */
+export const isThinner = (result: Compared, other: Compared, { marginsPpm }: SurveyRules): boolean =>
+  4 * blindPpm(result, marginsPpm) > 5 * blindPpm(other, marginsPpm)
+
 /**
  * Returns whether a result takes the place of the organization's current one and counts, or why it does not.
  * @param replace lets a thinner result with the same end take that place
@@ -36,14 +40,12 @@ export function standingBeside(
   result: Compared,
   current: Compared | undefined,
   dates: Dates,
-  { marginsPpm }: SurveyRules,
+  rules: SurveyRules,
   replace: boolean,
 ): Standing {
   if (startMsOf(result.from) <= (dates.soldMs ?? 0)) return 'before-sale'
   if (startMsOf(result.from) <= sinceMsOf(dates)) return 'before-inspection'
   if (current === undefined || startMsOf(current.from) <= sinceMsOf(dates)) return 'counts'
   if (result.to !== current.to) return result.to < current.to ? 'older' : 'counts'
-  // A corrected statement changes the uncertainty a little, and must still replace the first one.
-  const isThinner = 4 * blindPpm(result, marginsPpm) > 5 * blindPpm(current, marginsPpm)
-  return isThinner && !replace ? 'thinner' : 'counts'
+  return isThinner(result, current, rules) && !replace ? 'thinner' : 'counts'
 }

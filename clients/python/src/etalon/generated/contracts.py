@@ -9,9 +9,12 @@ Submitted = TypeVar("Submitted")
 Answered = TypeVar("Answered")
 
 _FuelListStationsStationsRequired = TypedDict("_FuelListStationsStationsRequired", {"id": str, "name": str})
-_FuelListStationsStationsOptional = TypedDict("_FuelListStationsStationsOptional", {"address": str, "city": str, "area": str, "taxId": str, "closed": bool}, total=False)
+_FuelListStationsStationsOptional = TypedDict("_FuelListStationsStationsOptional", {"address": str, "city": str, "area": str, "taxId": str, "closed": bool, "newOwner": bool}, total=False)
 class FuelListStationsStations(_FuelListStationsStationsRequired, _FuelListStationsStationsOptional): ...
-FuelReportSurveyResults = TypedDict("FuelReportSurveyResults", {"station": str, "product": Literal["diesel", "gasoline", "ethanol"], "method": Literal["level", "counter", "odometer"], "deviationPpm": int, "uncertaintyPpm": int, "refuels": int, "vehicles": int})
+FuelReportSurveyResultsRecent = TypedDict("FuelReportSurveyResultsRecent", {"deviationPpm": int, "uncertaintyPpm": int})
+_FuelReportSurveyResultsRequired = TypedDict("_FuelReportSurveyResultsRequired", {"station": str, "product": Literal["diesel", "gasoline", "ethanol"], "method": Literal["level", "counter", "odometer"], "deviationPpm": int, "uncertaintyPpm": int, "refuels": int, "vehicles": int})
+_FuelReportSurveyResultsOptional = TypedDict("_FuelReportSurveyResultsOptional", {"from": str, "to": str, "recent": FuelReportSurveyResultsRecent}, total=False)
+class FuelReportSurveyResults(_FuelReportSurveyResultsRequired, _FuelReportSurveyResultsOptional): ...
 GovernanceProposeChangesAdd = TypedDict("GovernanceProposeChangesAdd", {"kind": Literal["add"], "organization": str, "consensusKey": str, "peerId": str, "addresses": Sequence[str]})
 GovernanceProposeChangesRemove = TypedDict("GovernanceProposeChangesRemove", {"kind": Literal["remove"], "replica": int})
 GovernanceProposeChangesRotate = TypedDict("GovernanceProposeChangesRotate", {"kind": Literal["rotate"], "replica": int, "consensusKey": str})
@@ -151,20 +154,20 @@ class Fuel(_Calls[Submitted, Answered]):
         return self._submit("fuel", "analyse", _given({"region": region}))
 
     def list_stations(self, *, region: str, stations: Sequence[FuelListStationsStations]) -> Submitted:
-        """Lists stations of an official register, or updates them. Their owners take no part, and evidence stays."""
+        """Lists stations of an official register, or updates them. After a new tax number or with `newOwner`, the evidence so far is that on the former owner."""
         return self._submit("fuel", "listStations", _given({"region": region, "stations": stations}))
 
-    def report_survey(self, *, survey: str, region: str, from_: str, to: str, calculation: int, total: int, offset: int, results: Sequence[FuelReportSurveyResults]) -> Submitted:
-        """Reports the next results of a fleet's survey. Each replaces the organization's result for that station and product."""
-        return self._submit("fuel", "reportSurvey", _given({"survey": survey, "region": region, "from": from_, "to": to, "calculation": calculation, "total": total, "offset": offset, "results": results}))
+    def report_survey(self, *, survey: str, region: str, from_: str, to: str, calculation: int, total: int, offset: int, results: Sequence[FuelReportSurveyResults], replace: bool | None = None) -> Submitted:
+        """Reports the next results of a fleet's survey. Each replaces the organization's result for that station and product, unless that is the better evidence."""
+        return self._submit("fuel", "reportSurvey", _given({"survey": survey, "region": region, "from": from_, "to": to, "calculation": calculation, "total": total, "offset": offset, "results": results, "replace": replace}))
 
     def withdraw_results(self, *, stations: Sequence[str]) -> Submitted:
-        """Withdraws the results of the caller's organization at some stations, for example after a wrong match."""
+        """Withdraws the results of the caller's organization at some stations, also from earlier accusations."""
         return self._submit("fuel", "withdrawResults", _given({"stations": stations}))
 
-    def inspect_station(self, *, station: str, passed: bool, note: str | None = None) -> Submitted:
-        """Records an inspection of a listed station. Only periods that begin later count, and an earlier accusation stays visible."""
-        return self._submit("fuel", "inspectStation", _given({"station": station, "passed": passed, "note": note}))
+    def inspect_station(self, *, station: str, passed: bool, note: str | None = None, date_ms: int | None = None) -> Submitted:
+        """Records an inspection of a listed station, optionally with its own date. Only periods that begin later count, and an earlier accusation stays visible."""
+        return self._submit("fuel", "inspectStation", _given({"station": station, "passed": passed, "note": note, "dateMs": date_ms}))
 
     def verdict(self, *, dispenser: str, confirmed: bool = False) -> Answered:
         """The verdict on a dispenser with its evidence, its last inspection, and the analysis."""
@@ -203,7 +206,7 @@ class Fuel(_Calls[Submitted, Answered]):
         return self._query("fuel", "stationRanking", _given({"region": region, "timeMs": time_ms, "limit": limit, "place": place}), confirmed)
 
     def station_verdict(self, *, station: str, time_ms: int, confirmed: bool = False) -> Answered:
-        """The verdict on a listed station, with the result of each organization and the last inspection."""
+        """The verdict on a listed station, with the result of each organization, the last inspection and a former owner."""
         return self._query("fuel", "stationVerdict", _given({"station": station, "timeMs": time_ms}), confirmed)
 
     def listed_stations(self, *, region: str, after: str | None = None, confirmed: bool = False) -> Answered:

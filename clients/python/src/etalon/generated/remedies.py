@@ -76,6 +76,7 @@ REMEDIES: dict[str, str] = {
     "feed/refused": "Check the URL, the password and the certificates. The database must exist in UTF8, and the user must be allowed to create the tables. If their names are taken, use --schema.",
     "fuel/already-declared": "Do nothing. A declaration cannot be changed.",
     "fuel/already-registered": "Choose another id.",
+    "fuel/bad-date": "Check the date, and the last inspection with `etalon fuel verdict`. Enter inspections in their order.",
     "fuel/bad-expiry": "Choose a time after now and within `anchorMs` of the settings.",
     "fuel/bad-period": "Choose another period, or use a newer statement.",
     "fuel/bad-signature": "Sign the text of docs/explanation/contracts/fuel.md with the current key.",
