@@ -27,7 +27,7 @@ interface Life {
 }
 
 interface Outcome {
-  /** Months in which a station was suspect, and those of them in which its listed owner had never cheated. */
+  /** Months in which a station was suspect, and those of them in which it had a new owner, or had never cheated. */
   suspectMonths: number
   wrongMonths: number
   /** Months in which a station cheated, and those after which it was suspect. */

@@ -43,8 +43,8 @@ const pastText = (finding: StationFinding): string =>
   finding.from === undefined ? t(finding.stationVerdict) : `${t(finding.stationVerdict)} (${periodText(finding)})`
 
 /** Returns what a reader must know besides the verdict, such as a lone accuser or an accusation before an inspection. */
-export function remarksOn({ stationVerdict, finding, earlier, former }: JudgedStation): string {
-  const recentPpm = finding && stationVerdict !== 'inconclusive' ? worseLately(finding) : undefined
+export function remarksOn({ finding, earlier, former }: JudgedStation): string {
+  const recentPpm = finding && worseLately(finding)
   const remarks = [
     recentPpm && t('lately', { deviation: formatPpm(1e6 * deviationOf(recentPpm)) }),
     finding && accuserText(finding),

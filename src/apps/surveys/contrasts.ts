@@ -1,10 +1,11 @@
 import { evidenceOf, lnMilli } from '../../contracts/fuel/v1-1/judge.js'
-import { monthNumber, monthStartMs } from '../../contracts/fuel/v1-1/months.js'
+import { monthStartMs } from '../../contracts/fuel/v1-1/months.js'
 import { RESULT_VEHICLES_MIN } from '../../contracts/fuel/v1-1/report.js'
 import { SURVEY_RULES } from '../../contracts/fuel/v1-1/settings.js'
 import type { Place } from '../readers/fuel/places.js'
 import type { Series } from './comparison.js'
 import { monthOf } from './period.js'
+import { monthNumberOf } from './seasons.js'
 import { type Estimate, groupBy, huberWeight, MAD_SCALE, median, sumOf, toPpm } from './statistics.js'
 
 /** Compares a station with itself at other times. That finds fraud which comes and goes, and routes mostly cancel out. */
@@ -24,7 +25,8 @@ export interface Contrast {
 interface Point {
   readonly place: Place
   readonly vehicle: string
-  readonly timeMs: number
+  readonly month: number
+  readonly isWeekend: boolean
   readonly variance: number
   value: number
 }
@@ -38,7 +40,7 @@ const NOISE_MIN = 0.002
 const DAY_MS = 86_400_000
 
 /** 1 January 1970 was a Thursday. */
-const isWeekend = ({ timeMs }: Point): boolean => [2, 3].includes(Math.floor(timeMs / DAY_MS) % 7)
+const isWeekend = (timeMs: number): boolean => [2, 3].includes(Math.floor(timeMs / DAY_MS) % 7)
 
 /**
  * Returns the strongest contrast of each station that has one beyond chance.
@@ -48,22 +50,23 @@ const isWeekend = ({ timeMs }: Point): boolean => [2, 3].includes(Math.floor(tim
 export function contrastsOf(series: readonly Series[], habit: number, marginPpm: number): Map<Place, Contrast> {
   const found = new Map<Place, Contrast>()
   for (const [place, points] of groupBy(pointsOf(series), (it) => it.place)) {
-    const months = [...new Set(points.map(({ timeMs }) => monthOf(timeMs)))].sort().slice(1)
+    const months = [...new Set(points.map(({ month }) => month))].sort((a, b) => a - b).slice(1)
     const dates = months.filter((_, i) => i % Math.ceil(months.length / DATES_MAX) === 0)
     const add = (when: Contrast['when'], month: string | null, [short, other]: Sides, looks: number): void => {
+      if (short === undefined || other === undefined) return
       // A station that is generous at some times, or only seems so, is not short at the others.
-      if (short === undefined || other === undefined || short.deviation > (short.deviation - other.deviation) / 3)
-        return
+      if (short.deviation > (short.deviation - other.deviation) / 3) return
       const deviationPpm = toPpm(short.deviation - other.deviation)
       const uncertaintyPpm = toPpm(Math.sqrt(short.variance + other.variance + habit ** 2))
       const evidenceMilli = evidenceOf({ deviationPpm, uncertaintyPpm }, marginPpm) - lnMilli(looks)
       if (evidenceMilli < (found.get(place)?.evidenceMilli ?? lnMilli(SURVEY_RULES.odds))) return
       found.set(place, { when, month, deviationPpm, uncertaintyPpm, evidenceMilli })
     }
-    add('weekends', null, sidesOf(points, isWeekend, habit), 1)
-    for (const month of dates) {
-      const fromMs = monthStartMs(monthNumber(month))
-      const [after, before] = sidesOf(points, ({ timeMs }) => timeMs >= fromMs, habit)
+    const byDay = sidesOf(points, (it) => it.isWeekend, habit)
+    add('weekends', null, byDay, 1)
+    for (const first of dates) {
+      const month = monthOf(monthStartMs(first))
+      const [after, before] = sidesOf(points, (it) => it.month >= first, habit)
       add('since', month, [after, before], 2 * dates.length)
       add('before', month, [before, after], 2 * dates.length)
     }
@@ -82,12 +85,20 @@ function pointsOf(series: readonly Series[]): Point[] {
   const points = series.flatMap(({ vehicle, observations }, i) => {
     const values = residuals[i] ?? []
     const variance = Math.max(fleetNoise, noiseOf(values)) ** 2
-    return observations.map(
-      ({ place, refuel: { timeMs } }, k): Point => ({ place, vehicle, timeMs, variance, value: values[k] ?? 0 }),
-    )
+    return observations.map((it, k): Point => {
+      const { place, refuel } = it
+      return {
+        place,
+        vehicle,
+        month: monthNumberOf(it),
+        isWeekend: isWeekend(refuel.timeMs),
+        variance,
+        value: values[k] ?? 0,
+      }
+    })
   })
-  for (const keyOf of [({ timeMs }: Point) => monthOf(timeMs), isWeekend]) {
-    for (const group of groupBy<Point, unknown>(points, keyOf).values()) {
+  for (const field of ['month', 'isWeekend'] as const) {
+    for (const group of groupBy(points, (it) => it[field]).values()) {
       const effect = group.length < CORRECTED_REFUELS_MIN ? 0 : median(group.map(({ value }) => value))
       for (const point of group) point.value -= effect
     }

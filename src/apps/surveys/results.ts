@@ -52,8 +52,9 @@ export function resultsOf(refuels: readonly Refuel[], options: ResultOptions): R
   const choosers = new Map<Place | undefined, (timeMs: number) => Place>()
   for (const [station = '', places] of placesOf) {
     const periods = periodsOf(options, since.get(station))
-    const standIns = [...periods, undefined].map((period) => {
-      const standIn = { ...(places[0] as Place) }
+    const standIns = [...periods, undefined].map((period, i) => {
+      const first = places[0] as Place
+      const standIn = i === 0 ? first : { ...first }
       parts.set(standIn, { station, period })
       return standIn
     })
@@ -62,7 +63,10 @@ export function resultsOf(refuels: readonly Refuel[], options: ResultOptions): R
     for (const place of places)
       choosers.set(place, (timeMs) => standIns.at(isWhole ? 0 : indexAt(monthOf(timeMs))) as Place)
   }
-  const divided = refuels.map((it) => ({ ...it, place: choosers.get(it.place)?.(it.timeMs) ?? it.place }))
+  const divided = refuels.map((refuel) => {
+    const place = choosers.get(refuel.place)?.(refuel.timeMs) ?? refuel.place
+    return place === refuel.place ? refuel : { ...refuel, place }
+  })
   const found = surveyRefuels(divided, options).results
   const lastMonths = { from: monthAfter(options.to, 1 - PERIOD_MONTHS_MIN), to: options.to }
   const hasRecent = options.since !== undefined && options.from < lastMonths.from

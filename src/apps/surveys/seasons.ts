@@ -6,7 +6,8 @@ const VISITS_MIN = 4
 /** Fewest such refuels of the fleet from which a month gets a correction. */
 const MONTH_REFUELS_MIN = 30
 
-function monthOf({ refuel }: Observation): number {
+/** Counts the months since January of the year 0. */
+export function monthNumberOf({ refuel }: Observation): number {
   const date = new Date(refuel.timeMs)
   return 12 * date.getUTCFullYear() + date.getUTCMonth()
 }
@@ -24,13 +25,13 @@ export function seasonOf(series: readonly (readonly Observation[])[]): (observat
       if (visits.length < VISITS_MIN) continue
       const middle = median(visits.map(({ value }) => value))
       for (const visit of visits) {
-        const ofMonth = residuals.get(monthOf(visit)) ?? []
-        residuals.set(monthOf(visit), ofMonth)
+        const ofMonth = residuals.get(monthNumberOf(visit)) ?? []
+        residuals.set(monthNumberOf(visit), ofMonth)
         ofMonth.push(visit.value - middle)
       }
     }
   }
   const known = [...residuals].filter(([, values]) => values.length >= MONTH_REFUELS_MIN)
   const effects = new Map(known.map(([month, values]) => [month, median(values)]))
-  return (observation) => effects.get(monthOf(observation)) ?? 0
+  return (observation) => effects.get(monthNumberOf(observation)) ?? 0
 }

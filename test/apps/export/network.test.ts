@@ -127,11 +127,14 @@ describe('the tables of a network', () => {
     const [sql = ''] = questions('Rank the fuel stations')
     expect(DAYS.map((days) => rankings.get(days)?.[0]?.stationVerdict)).toEqual(['suspect', 'lead', undefined])
     for (const [days, stations] of rankings) {
-      const expected = stations.map(({ station, name, address, city, stationVerdict, finding, earlier }) => [
-        ...[station, name, address, city, stationVerdict],
-        ...FIGURES.map((figure) => finding?.[figure] ?? null),
-        earlier?.finding.stationVerdict ?? null,
-      ])
+      const expected = stations.map(
+        ({ station, name, address, city, stationVerdict, finding, earlier, failedInspection }) => [
+          ...[station, name, address, city, stationVerdict],
+          ...FIGURES.map((figure) => finding?.[figure] ?? null),
+          ...[finding?.from ?? null, finding?.to ?? null, failedInspection],
+          ...[earlier?.finding.stationVerdict ?? null, null, null],
+        ],
+      )
       const later = sql.replace('max(block_time)', `max(block_time) + INTERVAL '${days} days'`)
       for (const database of [parquet, csv]) expect(await database.query(later)).toEqual(expected)
     }

@@ -276,7 +276,7 @@ describe('what a log says besides its levels', () => {
     ['Trip', '1', '2', 1],
     ['Ambient', '12.5', '13.5', 1],
   ])('has no refuel where %s may name another vehicle, and one otherwise', (title, before, after, count) => {
-    const text = logOf(`${title},Fuel (%)`, (it, i) => `${i < 6 ? before : after},${it}`)
+    const text = logOf(`${title},Fuel (%)`, (it, i) => `${i < 6 ? before : after}${i === 1 ? '7' : ''},${it}`)
     const { refuels, dropped } = readTankLog(text, {}, TANK)
     const doubts = dropped.filter(({ reason }) => reason.includes(`"${title}" changes from "${before}" to "${after}"`))
     expect([refuels.length, doubts.length]).toEqual([count, 1 - count])

@@ -1,4 +1,3 @@
-import { statSync } from 'node:fs'
 import { usage } from '../../../base/errors.js'
 import type { DateOrder } from '../table/dates.js'
 import { badTable, inFile, quoted, type Row } from '../table/records.js'
@@ -87,18 +86,8 @@ export interface Statement {
 const GALLON_LITRES = 3.785_411_784
 const litresPer = (unit: string): number => (/^(?:ga|gl|units$)|\bgal/i.test(unit) ? GALLON_LITRES : 1)
 
-/** @throws EtalonError `cli/bad-table` */
-function refuseTooLarge(path: string): void {
-  if ((statSync(path, { throwIfNoEntry: false })?.size ?? 0) <= STATEMENT_BYTES_MAX) return
-  throw badTable(
-    `${path} has more than ${STATEMENT_BYTES_MAX / 2 ** 30} GiB`,
-    'Export fewer months or columns to each file.',
-  )
-}
-
 /** Reads the files of one fleet. They may overlap. @throws EtalonError `cli/unreadable`, `cli/bad-table`, `cli/usage` */
 export async function readStatement(paths: readonly string[], options: StatementOptions = {}): Promise<Statement> {
-  if (!options.isFirstEdition) for (const path of paths) refuseTooLarge(path)
   const parts = [...new Set(options.part)]
   const partsOf = (path: string): readonly (string | undefined)[] =>
     parts.length > 0 && (isWrapperFile(path) || !paths.some(isWrapperFile)) ? parts : [undefined]
@@ -139,7 +128,7 @@ class StatementReader {
 
   async read(path: string, part: string | undefined): Promise<void> {
     const order = dateOrderOption(this.#options.dates)
-    const table = await TableFile.open(path, { part })
+    const table = await TableFile.open(path, { part }, this.#options.isFirstEdition ? undefined : STATEMENT_BYTES_MAX)
     const columns = this.#columnsOf(await table.head())
     const file: StatementFile = { path, part, isBill: isBill(columns), columns: columns.used, leftOut: new LeftOut() }
     const texts = Object.fromEntries(NUMBER_ROLES.map((role) => [role, []])) as unknown as Texts

@@ -168,22 +168,26 @@ export function refuseSeveralVehicles({ header }: Table, rows: readonly Row[]): 
 const OF_A_STOP =
   /fuel|level|tank|trip|journey|session|segment|fahrt|viagem|ignition|engine|motor|state|event|mode|gear|phase|mov|lat|lon|alt|gps|location|address|\bkm\b|mile|date|day|note|comment/
 
+/** Returns the text that most filled cells of a column have, unless it is a measured number or a time. */
+function usualName(rows: readonly Row[], index: number): string | undefined {
+  const texts = rows.map(({ cells }) => cells[index] ?? '').filter((it) => !isBlank(it))
+  const usual = texts.toSorted()[texts.length >> 1] ?? ''
+  const isUsual = 3 * texts.filter((it) => it === usual).length > 2 * texts.length
+  const isName = !/^-?\d*[.,]\d+$/.test(usual) && (readDateInAnyOrder(usual) ?? readClock(usual)) === undefined
+  return isUsual && isName ? usual : undefined
+}
+
 /** Returns why a rise may be a change of the vehicle: a column that has one value before it, and another one after it. */
 export function otherVehicleIn(
   { header }: Table,
   level: string,
   sides: readonly (readonly Row[])[],
 ): string | undefined {
-  const isName = (text: string): boolean =>
-    !/^-?\d*[.,]\d+$/.test(text) && readDateInAnyOrder(text) === undefined && readClock(text) === undefined
   for (const [index, title] of header.entries()) {
     const plain = plainTitle(title)
     if (title === level || [OF_A_STOP, OTHER_QUANTITY, LEVEL, VALUE].some((form) => form.test(plain))) continue
-    const [before = [], after = []] = sides.map((rows) =>
-      [...new Set(rows.map(({ cells }) => cells[index] ?? ''))].filter((it) => !isBlank(it)),
-    )
-    const [from = '', to = ''] = [...before, ...after]
-    if (before.length !== 1 || after.length !== 1 || plainTitle(from) === plainTitle(to) || !isName(from)) continue
+    const [from, to] = sides.map((rows) => usualName(rows, index))
+    if (from === undefined || to === undefined || plainTitle(from) === plainTitle(to)) continue
     return `the column ${quoted(title)} changes from ${quoted(from)} to ${quoted(to)}, which may be another vehicle`
   }
   return undefined

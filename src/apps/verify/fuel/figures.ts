@@ -23,9 +23,12 @@ export function roundedOdds(evidenceMilli: number): number {
 /** Returns delivered / billed - 1. The ledger has the logarithm of that ratio, which would overstate a large shortage. */
 export const deviationOf = (deviationPpm: number): number => Math.expm1(deviationPpm / 1e6)
 
-/** Returns the deviation of the last three months if it is clearly worse than that of the whole period. */
-export function worseLately({ recentPpm, deviationPpm, uncertaintyPpm }: StationFinding): number | undefined {
-  return recentPpm !== undefined && recentPpm < deviationPpm - 3 * uncertaintyPpm ? recentPpm : undefined
+/** Returns the deviation of the last three months if they make an accusation clearly worse. */
+export function worseLately(finding: StationFinding): number | undefined {
+  const { stationVerdict, recentPpm = 0, deviationPpm, uncertaintyPpm } = finding
+  return stationVerdict !== 'inconclusive' && recentPpm < 0 && recentPpm < deviationPpm - 3 * uncertaintyPpm
+    ? recentPpm
+    : undefined
 }
 
 /** Adds the period to an answer of fuel 1.1.0, and removes an accusation that has expired, as later versions do. */

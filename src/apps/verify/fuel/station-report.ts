@@ -56,13 +56,19 @@ export function failedText({ former }: JudgedStation, { at }: StationInspection)
   return `FAILED its last inspection on ${dayText(at.timeMs)}${owner}`
 }
 
+/** Returns one text if the last months of an accusation are clearly worse than its whole period, and otherwise none. */
+export function latelyText(finding: StationFinding): string[] {
+  const recentPpm = worseLately(finding)
+  return recentPpm === undefined ? [] : [`${percent(deviationOf(recentPpm))} in the last three months`]
+}
+
 function findingText(finding: StationFinding | null): string {
   if (finding === null) return 'is inconclusive: no result of a fleet counts.'
   const period = finding.from === undefined ? '' : ` in ${periodText(finding)}`
   if (finding.stationVerdict === 'inconclusive') return `is inconclusive: the results do not show a shortage${period}.`
-  const recentPpm = worseLately(finding)
-  const lately =
-    recentPpm === undefined ? '' : ` In the last three months, ${percent(-deviationOf(recentPpm))} were missing.`
+  const lately = latelyText(finding)
+    .map((it) => ` The shortage is worse lately: ${it}.`)
+    .join('')
   if (finding.stationVerdict === 'suspect') {
     const shortage = percent(-deviationOf(finding.deviationPpm))
     return `is SUSPECT: fleets report about ${shortage} less ${finding.product} than it billed${period}.${lately}`

@@ -7,6 +7,7 @@ import {
   earlierText,
   failedText,
   formerText,
+  latelyText,
   listingText,
   periodText,
 } from '../../../apps/verify/fuel/station-report.js'
@@ -100,6 +101,7 @@ function notesOn(station: JudgedStation): readonly string[] {
   const { finding, earlier, inspection, former } = station
   const notes = [listingText(station)]
   if (inspection?.passed === false) notes.push(`it ${failedText(station, inspection)}`)
+  if (finding !== null) notes.push(...latelyText(finding))
   if (finding?.loneAccuser) notes.push(accuserText(finding))
   if (earlier !== null && earlier.finding.untilMs > Date.now()) notes.push(`earlier: ${earlierText(earlier)}`)
   if (former?.finding) notes.push(`former owner: ${formerText(former)}`)
