@@ -8,7 +8,8 @@ import {
   statementLines,
 } from '../../src/apps/demo/statements.js'
 import { placeKey } from '../../src/apps/readers/fuel/places.js'
-import { type Refuel, readStatement } from '../../src/apps/readers/fuel/statement.js'
+import type { Refuel } from '../../src/apps/readers/fuel/refuel.js'
+import { readStatement } from '../../src/apps/readers/fuel/statement.js'
 import { chunks } from '../../src/apps/surveys/listings.js'
 import type { Period } from '../../src/apps/surveys/period.js'
 import { resultsOf } from '../../src/apps/surveys/results.js'

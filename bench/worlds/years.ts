@@ -1,5 +1,5 @@
 import { type InventedStation, inventStations } from '../../src/apps/demo/statements.js'
-import type { Refuel } from '../../src/apps/readers/fuel/statement.js'
+import type { Refuel } from '../../src/apps/readers/fuel/refuel.js'
 import { monthOf } from '../../src/apps/surveys/period.js'
 import { median, sumOf } from '../../src/apps/surveys/statistics.js'
 import { Random } from '../../src/base/random.js'

@@ -1,7 +1,7 @@
 import type { FuelProduct, SurveyMethod } from '../../contracts/fuel/v1-1/records.js'
 import { inOrder, orZero } from '../readers/fuel/join.js'
 import type { Place } from '../readers/fuel/places.js'
-import type { Refuel } from '../readers/fuel/statement.js'
+import type { Refuel } from '../readers/fuel/refuel.js'
 
 /** From the refuels of one vehicle to what each says about the volume that was delivered. */
 

@@ -1,4 +1,4 @@
-import type { StatementFile } from '../readers/fuel/statement.js'
+import type { StatementFile } from '../readers/fuel/refuel.js'
 import { deviationText } from '../verify/fuel/station-report.js'
 import { fields, html, list, section, table, webPage } from '../verify/page.js'
 import type { Period } from './period.js'

@@ -1,7 +1,7 @@
 import { PERIOD_MONTHS_MIN } from '../../contracts/fuel/v1-1/months.js'
 import type { ReportedResult } from '../../contracts/fuel/v1-1/records.js'
 import { type Place, placeKey } from '../readers/fuel/places.js'
-import type { Refuel } from '../readers/fuel/statement.js'
+import type { Refuel } from '../readers/fuel/refuel.js'
 import { monthAfter, monthOf, monthsOf, type Period } from './period.js'
 import { groupBy } from './statistics.js'
 import { type StationResult, surveyRefuels } from './survey.js'

@@ -1,5 +1,5 @@
 import { placeLabel } from '../readers/fuel/places.js'
-import type { StatementFile } from '../readers/fuel/statement.js'
+import type { StatementFile } from '../readers/fuel/refuel.js'
 import { droppedFields } from '../readers/table/dropped.js'
 import { counted, oddsText, type Row } from '../verify/fuel/report.js'
 import { deviationText } from '../verify/fuel/station-report.js'

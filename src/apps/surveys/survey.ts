@@ -5,7 +5,7 @@ import { RESULT_PPM_MAX, RESULT_VEHICLES_MIN } from '../../contracts/fuel/v1-1/r
 import { SURVEY_RULES } from '../../contracts/fuel/v1-1/settings.js'
 import { blindPpm } from '../../contracts/fuel/v1-2/standing.js'
 import type { Place } from '../readers/fuel/places.js'
-import type { Refuel } from '../readers/fuel/statement.js'
+import type { Refuel } from '../readers/fuel/refuel.js'
 import { type Comparison, compareStations, type Series } from './comparison.js'
 import { type Contrast, contrastsOf } from './contrasts.js'
 import { distinct, type LeaveOut, type Observation, observe } from './observations.js'

@@ -1,5 +1,5 @@
 import type { Place } from './places.js'
-import type { FileRefuels, Refuel } from './statement.js'
+import type { FileRefuels, Refuel } from './refuel.js'
 
 /** Finds the rows of several files that are one refuel, and makes one row of them. The order of the files does not matter. */
 
