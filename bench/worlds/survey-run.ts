@@ -101,7 +101,7 @@ export async function runSurveyWorld(world: SurveyWorld, seed: number, monthly: 
         ledger,
         `fleet-${i}`,
         period,
-        i < (world.liars ?? 0) ? lies(stations, short) : reportedOf(refuels, period, []),
+        i < (world.liars ?? 0) ? lies(stations, short, i) : reportedOf(refuels, period, []),
       )
     }
     for (const station of stations) ever[verdictOn(ledger, station, world.leftOut)].add(station)
@@ -173,8 +173,12 @@ export function reportedOf(
   return resultsOf(refuels, { ...period, matches, ...(since && { since }) }).results
 }
 
-/** A liar claims the best method and the smallest uncertainty. */
-const lies = (stations: readonly InventedStation[], short: ReadonlySet<InventedStation>): ReportedResult[] =>
+/** A liar claims the best method and the smallest uncertainty. Its counts are its own, because copies count once. */
+const lies = (
+  stations: readonly InventedStation[],
+  short: ReadonlySet<InventedStation>,
+  liar: number,
+): ReportedResult[] =>
   stations
     .filter((station) => short.has(station) || isTenth(station))
     .map((station) => ({
@@ -184,7 +188,7 @@ const lies = (stations: readonly InventedStation[], short: ReadonlySet<InventedS
       deviationPpm: short.has(station) ? 20_000 : -100_000,
       uncertaintyPpm: 1,
       refuels: 500,
-      vehicles: 100,
+      vehicles: 100 + liar,
     }))
 
 export function report(ledger: MemoryLedger, fleet: string, period: Period, all: readonly ReportedResult[]): void {

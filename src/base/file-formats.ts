@@ -21,7 +21,7 @@ export const FILE_FORMATS: Readonly<Record<string, number>> = {
   'fleet-record': 1,
   founder: 1,
   'fuel-opening': 1,
-  'fuel-report': 2,
+  'fuel-report': 1,
   gateway: 2,
   'gateway-backup': 1,
   genesis: 1,

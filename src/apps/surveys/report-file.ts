@@ -18,8 +18,9 @@ const CLOSED = { additionalProperties: false }
 
 const ReportFile = Type.Object(
   {
-    /** The statement of the first format is read as release 0.4.0 read it. */
-    format: Type.Union([Type.Literal('etalon-fuel-report-1'), Type.Literal('etalon-fuel-report-2')]),
+    format: Type.Literal('etalon-fuel-report-1'),
+    /** Version of the rules by which the statement is read. Absent in the reports of release 0.4.0. */
+    reading: Type.Optional(Type.Literal(2)),
     organization: Type.String(),
     region: Type.String(),
     from: Month,

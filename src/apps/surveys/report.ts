@@ -98,7 +98,8 @@ export async function prepareReport(client: EtalonClient, paths: readonly string
   const since = [...evidence].map(([station, it]): [string, string] => [station, monthOf(sinceMsOf(it))])
   const isDated = await hasDates(client, listings[0] as StationListing)
   const report: ReportFile = {
-    format: 'etalon-fuel-report-2',
+    format: 'etalon-fuel-report-1',
+    reading: 2,
     organization,
     region,
     from,
@@ -200,8 +201,8 @@ export async function repeatReport(
   return { ...computed, replaced, problem: replaced.length === 0 ? null : problem }
 }
 
-function optionsOf({ format, options }: ReportFile): StatementOptions {
-  return { ...options, part: [options.part ?? []].flat(), isFirstEdition: format === 'etalon-fuel-report-1' }
+function optionsOf({ reading, options }: ReportFile): StatementOptions {
+  return { ...options, part: [options.part ?? []].flat(), isFirstEdition: reading === undefined }
 }
 
 /** A fleet could publish a lie after an honest report, and show the honest one. */

@@ -3,8 +3,8 @@ import type { ReportedResult } from '../../contracts/fuel/v1-1/records.js'
 import { type Place, placeKey } from '../readers/fuel/places.js'
 import type { Refuel } from '../readers/fuel/refuel.js'
 import { monthAfter, monthOf, monthsOf, type Period } from './period.js'
-import { groupBy } from './statistics.js'
-import { type StationResult, surveyRefuels } from './survey.js'
+import { groupBy, toPpm } from './statistics.js'
+import { type StationResult, type Survey, surveyRefuels } from './survey.js'
 
 /** From the refuels of a fleet to the results that it publishes. */
 
@@ -40,6 +40,19 @@ function periodsOf({ from, to }: Period, since: string | undefined): readonly Pe
   return parts.length > 0 ? parts : [{ from, to }]
 }
 
+/** Surveys the last months by themselves. They show less of how honest stations differ, so the whole period says that. */
+function recentEstimates(refuels: readonly Refuel[], lastMonths: Period, whole: Survey) {
+  const last = surveyRefuels(refuels, lastMonths, { leaveOut: () => undefined })
+  const byPlace = groupBy(last.results, ({ place }) => place)
+  return ({ place, product, method }: StationResult): ReportedResult['recent'] => {
+    const found = byPlace.get(place)?.find((it) => it.product === product && it.method === method)
+    if (found === undefined) return undefined
+    const unseen = Math.max(0, (whole.scatterPpm[method] ?? 0) ** 2 - (last.scatterPpm[method] ?? 0) ** 2)
+    const uncertaintyPpm = toPpm(Math.sqrt(found.uncertaintyPpm ** 2 + unseen) / 1e6)
+    return { deviationPpm: found.deviationPpm, uncertaintyPpm }
+  }
+}
+
 export function resultsOf(refuels: readonly Refuel[], options: ResultOptions): Results {
   const matches = new Map(options.matches)
   const since = new Map(options.since)
@@ -67,27 +80,19 @@ export function resultsOf(refuels: readonly Refuel[], options: ResultOptions): R
     const place = choosers.get(refuel.place)?.(refuel.timeMs) ?? refuel.place
     return place === refuel.place ? refuel : { ...refuel, place }
   })
-  const found = surveyRefuels(divided, options).results
+  const whole = surveyRefuels(divided, options)
   const lastMonths = { from: monthAfter(options.to, 1 - PERIOD_MONTHS_MIN), to: options.to }
-  const hasRecent = options.since !== undefined && options.from < lastMonths.from
-  const recents = groupBy(
-    hasRecent ? surveyRefuels(divided, lastMonths, { leaveOut: () => undefined }).results : [],
-    (it) => it.place,
-  )
-  const results = found.flatMap(
-    ({ place, product, method, deviationPpm, uncertaintyPpm, refuels: count, vehicles }) => {
-      const { station, period } = parts.get(place) ?? {}
-      if (station === undefined || period === undefined) return []
-      const isLonger = period.to === lastMonths.to && period.from < lastMonths.from
-      const last = isLonger
-        ? recents.get(place)?.find((it) => it.product === product && it.method === method)
-        : undefined
-      const recent = last && { recent: { deviationPpm: last.deviationPpm, uncertaintyPpm: last.uncertaintyPpm } }
-      const own = monthsOf(period) < monthsOf(options) && period
-      return { station, product, method, deviationPpm, uncertaintyPpm, refuels: count, vehicles, ...own, ...recent }
-    },
-  )
+  const isLonger = ({ from, to }: Period): boolean => to === lastMonths.to && from < lastMonths.from
+  const recentOf = options.since && isLonger(options) ? recentEstimates(divided, lastMonths, whole) : undefined
+  const results = whole.results.flatMap((found) => {
+    const { place, product, method, deviationPpm, uncertaintyPpm, refuels: count, vehicles } = found
+    const { station, period } = parts.get(place) ?? {}
+    if (station === undefined || period === undefined) return []
+    const recent = isLonger(period) ? recentOf?.(found) : undefined
+    const figures = { station, product, method, deviationPpm, uncertaintyPpm, refuels: count, vehicles }
+    return { ...figures, ...(monthsOf(period) < monthsOf(options) && period), ...(recent && { recent }) }
+  })
   const keyOf = ({ station, product, from }: ReportedResult): string => `${station} ${product} ${from}`
-  const unmatched = found.filter(({ place }) => !parts.has(place))
+  const unmatched = whole.results.filter(({ place }) => !parts.has(place))
   return { results: results.sort((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1)), placesOf, unmatched }
 }

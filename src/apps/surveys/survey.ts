@@ -17,7 +17,7 @@ import { centreOf, groupBy, MAD_SCALE, median, scatterOf, sumOf, toPpm } from '.
 
 /**
  * Version of the calculation from refuels to results, which a report names. A change of any result needs a new one, and
- * the old one must stay. The format of the report's file says how its statement is read.
+ * the old one must stay. The report's file also says how its statement is read.
  */
 export const CALCULATION = 1
 

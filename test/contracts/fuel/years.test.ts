@@ -61,7 +61,8 @@ describe('an inspection', () => {
     chain.report('van', [result('b', -10), result('c', 0)])
     inspect(chain, { passed: false })
     expect([await chain.order(), (await chain.verdict('a')).failedInspection]).toEqual([['a', 'b', 'c'], true])
-    expect(await chain.order({ timeMs: at('2030-01-01') })).toEqual(['a'])
+    expect(await chain.order({ timeMs: at('2031-07-04') })).toEqual(['a'])
+    expect(await chain.order({ timeMs: at('2031-07-06') })).toEqual([])
     inspect(chain)
     expect([await chain.order(), await chain.order({ timeMs: at('2030-01-01') })]).toEqual([['b', 'a', 'c'], []])
   })
@@ -234,7 +235,7 @@ it('ranks as a sort of all stations would, and gives the verdicts of release 0.4
     const ranked = known.flatMap((it) => {
       const now = judged(stored(chain, it), timeMs)
       expect(judgeAsReleased(stored(chain, it), timeMs)?.stationVerdict).toBe(now.finding?.stationVerdict)
-      return rankOf(now) === null ? [] : `${rankOf(now)}/${it}`
+      return rankOf(now, timeMs) === null ? [] : `${rankOf(now, timeMs)}/${it}`
     })
     expect(await chain.order({ timeMs })).toEqual(ranked.sort().map((it) => it.slice(-1)))
   }

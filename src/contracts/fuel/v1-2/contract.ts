@@ -11,7 +11,7 @@ const ACCENTED = /[\u00c0-\u017f\u0218-\u021b]/g
 
 const stationRanking = queries.rankingBy({
   judged,
-  rankAt: (evidence, timeMs) => rankOf(judged(evidence, timeMs)),
+  rankAt: (evidence, timeMs) => rankOf(judged(evidence, timeMs), timeMs),
   folded: (place) =>
     queries.folded(place.replaceAll(ACCENTED, (letter) => letter.normalize('NFD')).replaceAll(/[\u0300-\u036f]/g, '')),
 })

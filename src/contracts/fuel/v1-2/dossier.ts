@@ -17,7 +17,17 @@ import {
 } from '../v1-1/records.js'
 import { STATION_RESULTS_MAX } from '../v1-1/report.js'
 import { SURVEY_RULES, type SurveySettings } from '../v1-1/settings.js'
-import { accusationIn, endsOf, judged, markCopies, rankOf, unexpired, unmarked, urgencyOf } from './judge.js'
+import {
+  accusationIn,
+  endsOf,
+  failedUntilMs,
+  judged,
+  markCopies,
+  rankOf,
+  unexpired,
+  unmarked,
+  urgencyOf,
+} from './judge.js'
 import { isThinner, type Standing, sinceMsOf, standingBeside, startMsOf } from './standing.js'
 
 /** The one place that changes the evidence on a station, and with it its rank. */
@@ -139,11 +149,12 @@ export class Dossier {
     const { state, timeMs } = this.#ctx
     const evidence = this.#judgedAgain()
     const { station, city, area } = evidence.listing
-    const ends = [...endsOf(evidence.results), evidence.earlier?.finding.untilMs, evidence.former?.finding?.untilMs]
-    const times = [...new Set([timeMs, ...ends.filter((it) => it !== undefined)])].sort((a, b) => a - b)
+    const { results, earlier, former } = evidence
+    const ends = [...endsOf(results), earlier?.finding.untilMs, former?.finding?.untilMs, failedUntilMs(evidence)]
+    const times = [...new Set(ends.map((it = timeMs) => Math.max(it, timeMs))).add(timeMs)].sort((a, b) => a - b)
     const outlook = times.map((fromMs) => {
       const then = judged(evidence, fromMs)
-      return { fromMs, finding: then.finding, rank: rankOf(then) }
+      return { fromMs, finding: then.finding, rank: rankOf(then, fromMs) }
     })
     const rank = firstOf(outlook.map((it) => it.rank))
     const region = regionOf(station)

@@ -110,12 +110,20 @@ const PAST_URGENCY = 2
 /** A station that nobody has accused, and that fails, comes first in that place. */
 const FAILED_RANK = `${PAST_URGENCY}`.padEnd(17, '0')
 
+/** A station that is never inspected again, perhaps because it has closed, leaves the ranking after five years. */
+const FAILED_RANK_MS = 1_826 * 86_400_000
+
+export const failedUntilMs = ({ inspection }: Pick<Judged, 'inspection'>): TimeMs | undefined =>
+  inspection?.passed === false ? inspection.at.timeMs + FAILED_RANK_MS : undefined
+
 /** Returns a text that sorts stations in the order in which to inspect them. One that fails keeps its place until it passes. */
-export function rankOf({ finding, earlier, former, failedInspection }: JudgedStation): string | null {
+export function rankOf(station: JudgedStation, timeMs: TimeMs): string | null {
+  const { finding, earlier, former } = station
+  const hasFailed = timeMs < (failedUntilMs(station) ?? 0)
   return firstOf([
     finding && sortKey(urgencyOf(finding), finding),
-    earlier && sortKey(failedInspection ? urgencyOf(earlier.finding) : PAST_URGENCY, earlier.finding),
+    earlier && sortKey(hasFailed ? urgencyOf(earlier.finding) : PAST_URGENCY, earlier.finding),
     former?.finding ? sortKey(PAST_URGENCY, former.finding) : null,
-    failedInspection ? FAILED_RANK : null,
+    hasFailed ? FAILED_RANK : null,
   ])
 }
