@@ -12,6 +12,8 @@ from proof_cases import vectors, verifier_of
 
 from etalon.errors import EtalonError
 from etalon.verify import Genesis, SeriesFinding, SeriesVerdict, Verifier
+from etalon.verify.series.findings import Period
+from etalon.verify.series.increase import increase
 
 SERIES = vectors("series.json")
 GENESIS = Genesis.parse(SERIES["genesis"])
@@ -114,6 +116,10 @@ def test_deep_nesting_is_refused() -> None:
 @pytest.mark.parametrize("options", [{"fromMs": "today"}, {"toMs": 1.5}, {"billed": 30}, {"register": 180}])
 def test_an_option_of_another_type_is_refused(options: dict[str, Any]) -> None:
     assert verdict_on(HONEST, options) == "verify/bad-option"
+
+
+def test_a_register_without_a_value_of_the_billed_meter_lacks_its_begin() -> None:
+    assert increase([], Period(0, 1), Period(0, 1), print) == "begin-unproven"
 
 
 @pytest.mark.parametrize("kind", ["series", "bills", "stations"])

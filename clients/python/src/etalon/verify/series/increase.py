@@ -35,7 +35,7 @@ def _boundary(values: list[Placed], time_ms: int) -> int | str:
     if at >= 0 and values[at].value.time_ms == time_ms:
         return at
     if at + 1 == len(values):
-        return "end-unproven"
+        return "end-unproven" if values else "begin-unproven"
     is_connected = at >= 0 and values[at].run == values[at + 1].run
     late_ms = values[at + 1].value.time_ms - time_ms
     if late_ms <= LATE_MS and (not is_connected or late_ms < time_ms - values[at].value.time_ms):
