@@ -11,6 +11,7 @@ import { parseGenesis, verifyEvidence } from '../../src/apps/verify/index.js'
 import { kindOfHead } from '../../src/apps/verify/kind.js'
 import { SERIES_LENGTH_MAX } from '../../src/client/series/file.js'
 import { SERIES_FINDINGS } from '../../src/client/series/findings.js'
+import { Meter } from '../apps/verify/series/meter.js'
 import { DAY_MS, GENESIS, HOUR_MS, START_MS, seriesText } from '../apps/verify/series/operator.js'
 import { firstDays, household, ofDriver, withForgery, withGap } from './bill-support.js'
 import { inProcess, lastJson, temporaryFolder } from './support.js'
@@ -175,6 +176,12 @@ describe('the page of a series', () => {
     )
     expect(page).not.toMatch(/<script|https?:|src=|href=|url\(/)
     expect((await verify(GOOD, '--page', at(`page-${pages}`))).exit).toBe(2)
+  })
+
+  it('enlarges the signed energy of a charge, and not its card', async () => {
+    const meter = new Meter().charge(START_MS + DAY_MS / 3, START_MS + DAY_MS / 2, 18_432, '04A1A1A1A1')
+    const page = await pageOf(seriesText(meter, START_MS, START_MS + DAY_MS), '--session')
+    expect(page).toMatch(/class="energy"><dl><dt>[^<]*<\/dt><dd>[^<]*<\/dd><dt>[^<]*<\/dt><dd>18.432 kWh<.*04A1A1A1A1/)
   })
 
   it('counts days in its zone, where one may have 23 hours', async () => {

@@ -57,9 +57,13 @@ function optionText(name: string, value: string | true | undefined): readonly st
 function verdictSections(report: BillReport, hasEnergy: boolean, wording: Wording): readonly string[] {
   const { tone, sentence, note, summary, advice } = report
   const headline = html(sentence).replaceAll(/\S+ kWh/g, '<span>$&</span>')
+  // The style enlarges the second row, so the energy comes before the cards and outlets.
+  const [period, ...rest] = summary
+  const isEnergy = ([label]: (typeof summary)[number]): boolean => label === wording.text('signedEnergy')
+  const rows = period === undefined ? [] : [period, ...rest.filter(isEnergy), ...rest.filter((it) => !isEnergy(it))]
   return [
     `<section class="${tone}"><h1>${headline}</h1>${note === undefined ? '' : `<p>${html(note)}</p>`}</section>`,
-    `<section${hasEnergy ? ' class="energy"' : ''}>${fields(summary)}</section>`,
+    `<section${hasEnergy ? ' class="energy"' : ''}>${fields(rows)}</section>`,
     advice.length === 0 ? '' : section(wording.text('advice'), list(advice)),
   ]
 }
