@@ -73,7 +73,7 @@ describe.each(['parquet', 'csv'] as const)('an export in %s with a gap', (format
       write.call(this, table, from, rows)
       if (rows.length > 0 && from < NEWEST) throw new Error('killed')
     })
-    for (let kills = 0; kills < 6; kills++) await expect(run(out)).rejects.toThrow('killed')
+    for (let kills = 0; kills < 7; kills++) await expect(run(out)).rejects.toThrow('killed')
     await run(out)
     await expectWhole(out)
   })

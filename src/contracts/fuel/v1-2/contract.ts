@@ -6,14 +6,19 @@ import { listings, type SurveyResult, stationEvidence } from '../v1-1/records.js
 import { judged, rankOf } from './judge.js'
 import { inspectStation, listStations, reportSurvey, withdrawResults } from './methods.js'
 
-/** The Latin letters with accents. Unicode never changes how they decompose, whereas it adds others. */
-const ACCENTED = /[\u00c0-\u017f\u0218-\u021b]/g
+/** Each Latin letter, followed by its forms with accents. The table is our own, because that of Unicode depends on its version. */
+const LETTERS = [
+  'aÀÁÂÃÄÅàáâãäåĀāĂăĄą cÇçĆćĈĉĊċČč dĎďĐđ eÈÉÊËèéêëĒēĔĕĖėĘęĚě gĜĝĞğĠġĢģ hĤĥ iÌÍÎÏìíîïĨĩĪīĬĭĮįİı jĴĵ kĶķ lĹĺĻļĽľŁł',
+  'nÑñŃńŅņŇň oÒÓÔÕÖØòóôõöøŌōŎŏŐő rŔŕŖŗŘř sŚśŜŝŞşŠšȘș tŢţŤťȚț uÙÚÛÜùúûüŨũŪūŬŭŮůŰűŲų wŴŵ yÝýÿŶŷŸ zŹźŻżŽž',
+].flatMap((line) => line.split(' '))
+
+const withoutAccent = (letter: string): string => LETTERS.find((forms) => forms.includes(letter))?.[0] ?? letter
 
 const stationRanking = queries.rankingBy({
   judged,
   rankAt: (evidence, timeMs) => rankOf(judged(evidence, timeMs), timeMs),
   folded: (place) =>
-    queries.folded(place.replaceAll(ACCENTED, (letter) => letter.normalize('NFD')).replaceAll(/[\u0300-\u036f]/g, '')),
+    queries.folded(place.replaceAll(/[\u0300-\u036f]/g, '').replaceAll(/[\u00c0-\u021b]/g, withoutAccent)),
 })
 
 const stationVerdict = defineQuery({
