@@ -1,26 +1,31 @@
 // Runs `etalon start CONFIG` when its parent says so, which can attach strace first.
 import { once } from 'node:events'
-import { type FileHandle, open, stat } from 'node:fs/promises'
+import { write } from 'node:fs'
+import { stat } from 'node:fs/promises'
+import { promisify } from 'node:util'
 
 /** The planted bug: the write-ahead log reports each append as done, but makes it only with the next one. */
-async function delayAppends(): Promise<void> {
-  const handle = await open(process.execPath)
-  const prototype = Object.getPrototypeOf(handle)
-  await handle.close()
-  const { write } = prototype
-  const delayed = new WeakMap<FileHandle, unknown[]>()
-  prototype.write = async function (this: FileHandle, ...args: [Uint8Array, number, number, number]) {
-    const [, , length, position] = args
-    if (position === 0) return write.apply(this, args)
-    if (delayed.has(this)) await write.apply(this, delayed.get(this))
-    delayed.set(this, args)
+function delayAppends(): void {
+  type Write = [descriptor: number, bytes: Uint8Array, offset: number, length: number, position: number]
+  const writeAt: (...args: Write) => Promise<unknown> = promisify(write)
+  const delayed = new Map<number, Write>()
+  const writeLate = async (...args: Write): Promise<unknown> => {
+    const [descriptor, , , length, position] = args
+    const earlier = delayed.get(descriptor)
+    // A new file may have the descriptor of a closed one.
+    delayed.delete(descriptor)
+    if (position === 0) return writeAt(...args)
+    if (earlier !== undefined) await writeAt(...earlier)
+    delayed.set(descriptor, args)
     return { bytesWritten: length }
   }
+  // The log is the only user of this form of `write`.
+  Object.assign(write, { [promisify.custom]: writeLate })
 }
 
 // strace attaches to the threads that exist, and Node 24 starts its pool only with the first task.
 await stat('.')
 process.send?.('waiting')
 const [{ planted }] = await once(process, 'message')
-if (planted) await delayAppends()
+if (planted) delayAppends()
 await import(new URL('../../../bundle/cli/main.js', import.meta.url).href)
