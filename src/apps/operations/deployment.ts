@@ -6,6 +6,7 @@ import { type Change, GOVERNANCE, governanceKeys, type ProposalRecord } from '..
 import { type Deployment, deployments } from '../../contracts/governance/v2-4/records.js'
 import { remedyOf } from '../../contracts/remedies.js'
 import type { Digest } from '../../protocol/types/index.js'
+import { checkInitialState } from '../code/initial-state.js'
 import { type CodeFile, provenCode } from '../code/proven-code.js'
 import type { Say } from '../progress.js'
 
@@ -26,8 +27,16 @@ export async function lastDeployment(client: EtalonClient, contract: string): Pr
   }
 }
 
+/**
+ * Checks a file against the network before it is proposed or approved, and returns warnings.
+ * @throws EtalonError `code/invalid` if its `genesis` would fail
+ */
+export async function checkDeployment(client: EtalonClient, file: CodeFile): Promise<readonly string[]> {
+  return [...(await checkInitialState(client, file)), ...(await costWarnings(client, file))]
+}
+
 /** Returns a warning for each method that no block of the network can hold. */
-export async function costWarnings(client: EtalonClient, { declaration }: CodeFile): Promise<readonly string[]> {
+async function costWarnings(client: EtalonClient, { declaration }: CodeFile): Promise<readonly string[]> {
   const { costMax } = (await client.query(GOVERNANCE, 'view', {})).bounds
   const methods = declaration.kind === 'contract' ? declaration.methods : []
   const remedy = `a block holds ${costMax}. Nobody can call it before \`etalon org propose bounds --cost-max\` raises that`
@@ -43,7 +52,7 @@ function resultOf({ status, code, detail, result }: VerifiedReceipt): Readonly<R
 export async function uploadContract(client: EtalonClient, file: CodeFile<'contract'>, say: Say): Promise<CodeChange> {
   const { name: contract, version } = file.declaration
   await lastDeployment(client, contract)
-  for (const warning of await costWarnings(client, file)) say(warning)
+  for (const warning of await checkDeployment(client, file)) say(warning)
   for (const part of uploadCalls(file.text, file.hash)) resultOf(await client.submit(GOVERNANCE, 'upload', part))
   return { kind: 'code', contract, version, code: file.hash }
 }

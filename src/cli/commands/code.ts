@@ -1,5 +1,6 @@
 import { buildCode } from '../../apps/code/build.js'
 import { writeBuiltFile } from '../../apps/code/built-file.js'
+import { sampleGenesisWarnings } from '../../apps/code/initial-state.js'
 import { findCode } from '../../apps/operations/deployment.js'
 import { refuseExisting, writeNewFile } from '../../node/files/new-file.js'
 import { codeCard, codeDocument } from '../code-text.js'
@@ -15,6 +16,7 @@ const build = command('build')
   .action(async (source, { out, json }) => {
     const built = await buildCode(source)
     writeBuiltFile(out, built.text)
+    for (const warning of sampleGenesisWarnings(built)) say(warning)
     printResult(json, { ...codeDocument(built), file: out }, codeCard(built, ['file', out]))
   })
 

@@ -1,5 +1,5 @@
 import type { CodeFile } from '../../../apps/code/proven-code.js'
-import { costWarnings, proposedCode } from '../../../apps/operations/deployment.js'
+import { checkDeployment, proposedCode } from '../../../apps/operations/deployment.js'
 import { allPages } from '../../../apps/operations/governance.js'
 import { sayTolerance } from '../../../apps/operations/tolerance.js'
 import { checkVersions } from '../../../apps/operations/versions.js'
@@ -49,7 +49,7 @@ async function sayCode(client: EtalonClient, { id, changes }: ProposalRecord): P
     say('warning: the replica has no file for code that this proposal deploys')
   for (const file of files) {
     const lines = codeCard(file, ['read it', readCommand(id, file)]).split('\n')
-    for (const line of [...lines, ...(await costWarnings(client, file))]) say(line)
+    for (const line of [...lines, ...(await checkDeployment(client, file))]) say(line)
   }
 }
 

@@ -1,0 +1,43 @@
+import { EtalonError } from '../../base/errors.js'
+import type { EtalonClient } from '../../client/index.js'
+import { GOVERNANCE } from '../../contracts/governance/records.js'
+import { initialStateProblem, runsGenesis } from '../../contracts/initial-state-check.js'
+import { SandboxFailed } from '../../contracts/sandbox/faults.js'
+import { TestNetwork } from '../../contracts/test-network.js'
+import type { CodeFile } from './proven-code.js'
+
+/** Tries the `genesis` of a contract before replicas run it. */
+
+/** Returns a warning if the contract cannot start on a sample network. Its real network may differ, so this is no error. */
+export function sampleGenesisWarnings({ text, declaration }: CodeFile): readonly string[] {
+  if (declaration.kind !== 'contract' || !declaration.genesis) return []
+  try {
+    new TestNetwork([text])
+    return []
+  } catch (error) {
+    if (!(error instanceof EtalonError)) throw error
+    return [`warning: ${declaration.name} cannot start on a sample network: ${error.message}`]
+  }
+}
+
+/**
+ * Runs the `genesis` of a contract with the genesis of the client's network, unless replicas would skip it. Returns warnings.
+ * @throws EtalonError `code/invalid` if the contract would start without its initial state
+ */
+export async function checkInitialState(client: EtalonClient, file: CodeFile): Promise<readonly string[]> {
+  const { declaration } = file
+  if (declaration.kind !== 'contract' || !declaration.genesis) return []
+  const { name, version } = declaration
+  const earlier = await client.query(GOVERNANCE, 'deployments', { contract: name })
+  if (!runsGenesis(earlier))
+    return [`note: ${name} ${version} keeps the state of the earlier version, so its genesis will not run`]
+  try {
+    const problem = initialStateProblem({ ...file, declaration }, client.light.genesis)
+    if (problem === undefined) return []
+    throw new EtalonError('code/invalid', `the genesis of ${name} ${version} fails on this network: ${problem}`)
+  } catch (error) {
+    // An admin must be able to vote from a machine that cannot run the sandbox.
+    if (!(error instanceof SandboxFailed)) throw error
+    return [`warning: the genesis of ${name} ${version} was not checked, because ${error.message}`]
+  }
+}

@@ -1,0 +1,45 @@
+import type { Digest, Genesis } from '../protocol/types/index.js'
+import type { ContractDeclaration } from './code/code-file.js'
+import { deployedContract } from './code/deployed-contract.js'
+import { faultText, NotCanonical } from './engine/canonical.js'
+import { addedState } from './engine/initial-state.js'
+import { AgreedFault, ContractMistake } from './engine/mistakes.js'
+import { runDirectly } from './engine/registry.js'
+import type { Deployment } from './governance/v2-4/records.js'
+
+/**
+ * Predicts what replicas will do with the `genesis` of a built contract. If it fails there, they start the contract with
+ * empty state and never run it again, so the failure has to be found before the vote.
+ */
+
+/** A built contract, with its SHA-256 and its declaration. */
+export interface ContractFile {
+  readonly text: string
+  readonly hash: Digest
+  readonly declaration: ContractDeclaration
+}
+
+/**
+ * Returns whether the next deployment under a name runs its `genesis`. It does only if no code has run under that name.
+ * @param earlier all decisions on the name, oldest first
+ */
+export function runsGenesis(earlier: readonly Deployment[]): boolean {
+  // Code that is replaced or retired in the block of its approval never runs.
+  return earlier.every(({ code, from }, i) => code === null || from === earlier[i + 1]?.from)
+}
+
+/**
+ * Computes and encodes the initial state as a replica does. Returns why that fails, or `undefined`.
+ * @throws SandboxFailed if this machine cannot run the sandbox
+ */
+export function initialStateProblem({ text, hash, declaration }: ContractFile, genesis: Genesis): string | undefined {
+  const contract = deployedContract(declaration, { hash, text: () => text })
+  try {
+    addedState({ contract, code: hash, methods: new Map(), queries: new Map(), run: runDirectly }, genesis)
+    return undefined
+  } catch (error) {
+    if (error instanceof AgreedFault || error instanceof ContractMistake) return error.message
+    if (error instanceof NotCanonical) return faultText(error)
+    throw error
+  }
+}
