@@ -95,7 +95,7 @@ export async function boot(options: BootOptions, life: Life): Promise<Running | 
   const { suite } = crypto
   const context = contextOf(genesis, { id: machine.id, organization: organizationName(machine.organization) }, suite)
   const onFault = ({ contract, method, error }: { contract: string; method: string; error: unknown }): void => {
-    const isIntended = contract === DEPLOYED && method === 'spill'
+    const isIntended = DEPLOYED.includes(contract) && method === 'spill'
     if (!isIntended) life.onContractFault(`contract ${contract}.${method}: ${String(error)}`)
   }
   const runtime = createRuntime({ contracts: BUILT_IN_CONTRACTS, suite, genesis, onFault })

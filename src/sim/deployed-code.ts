@@ -1,7 +1,7 @@
 import { formatCodeFile } from '../contracts/code/code-file.js'
 
-/** The name of the deployed contract. */
-export const DEPLOYED = 'purses'
+/** The names of the deployed contracts, which all run the same script. */
+export const DEPLOYED: readonly string[] = ['purses', 'wallets']
 /** What both purses hold together at every height. */
 export const TOTAL = 1_000
 
@@ -23,7 +23,7 @@ const scriptOf = (version: number): string => `
     return '["done",${version}]'
   }`
 
-export function fileOf(version: number): string {
+export function fileOf(contract: string, version: number): string {
   const call = { summary: '', args: { type: 'object', additionalProperties: false }, refusals: [] }
   // The versions differ in their costs, on which replicas must also agree.
   const methods = ['move', 'spill'].map((name) => ({
@@ -33,7 +33,7 @@ export function fileOf(version: number): string {
     cost: 2 + (version % 3),
     events: [],
   }))
-  const names = { engine: 1, kind: 'contract', name: DEPLOYED, version: `${version}.0.0`, summary: '' } as const
+  const names = { engine: 1, kind: 'contract', name: contract, version: `${version}.0.0`, summary: '' } as const
   const queries = [{ ...call, name: 'total' }]
   const declaration = { ...names, reads: [], genesis: true, methods, queries, refusals: [], events: [] }
   return formatCodeFile(declaration, scriptOf(version))

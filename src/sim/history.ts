@@ -302,7 +302,7 @@ export class History {
     for (const machine of world.correct()) {
       const { running } = machine
       if (running === undefined) world.violate('stuck', machine.address, `it is down: ${machine.halt}`)
-      else check.check(running.ledger, receipts, (kind, problem) => this.#report(kind, machine, problem))
+      else check.check(running, receipts, (kind, problem) => this.#report(kind, machine, problem))
     }
   }
 

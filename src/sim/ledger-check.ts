@@ -1,12 +1,15 @@
+import { DeploymentHistory } from '../contracts/governance/deployment-history.js'
+import type { Runtime } from '../contracts/index.js'
 import type { Ledger } from '../protocol/ports.js'
-import type { BlockRecord, Height } from '../protocol/types/index.js'
+import type { BlockHeader, BlockRecord, Height } from '../protocol/types/index.js'
 import type { Acknowledged } from './acknowledged.js'
 import { type Agreement, acknowledgedProblem, type ChainCheck, type Problem } from './checkers.js'
+import type { Running } from './machine.js'
 import type { ViolationKind } from './violation.js'
 
 export type Report = (kind: ViolationKind, problem: Problem) => void
 
-/** Reads a whole ledger and checks its chain, its certificates, and the receipts given to clients. */
+/** Reads a whole ledger and checks its chain, its certificates, its contracts, and the receipts given to clients. */
 export class LedgerCheck {
   readonly #chain: ChainCheck
   readonly #agreement: Agreement
@@ -18,13 +21,18 @@ export class LedgerCheck {
     this.#window = window
   }
 
-  check(ledger: Ledger, receipts: readonly Acknowledged[], report: Report): void {
+  check(
+    { ledger, runtime }: Pick<Running, 'ledger' | 'runtime'>,
+    receipts: readonly Acknowledged[],
+    report: Report,
+  ): void {
     const tip = ledger.tip().header.height
     const oldest = ledger.oldest()
     const genesis = ledger.header(0)
     let parent = oldest === 1 ? { hash: genesis?.hash ?? '', timeMs: genesis?.header.timeMs ?? 0 } : undefined
     /** Blocks since the last certificate. */
     let uncovered = 0
+    const deployments = new DeploymentHistory(ledger)
     this.#chain.learn(ledger)
     for (let height = oldest; height <= tip; height++) {
       const record = ledger.record(height)
@@ -34,6 +42,7 @@ export class LedgerCheck {
         return
       }
       report('chain', this.#chain.check(record, kept, parent))
+      report('chain', contractsProblem(record.sealed.header, runtime, deployments))
       report('agreement', this.#agreement.check(height, record.sealed.hash))
       uncovered = record.certificate === undefined ? uncovered + 1 : 0
       report('chain', this.#coverProblem(ledger, record, uncovered, height === tip))
@@ -58,4 +67,10 @@ export class LedgerCheck {
     if (receipt.height <= tip) report('acknowledged-lost', acknowledgedProblem(receipt, ledger))
     else report('acknowledged-lost', `block ${receipt.height} of ${receipt.id} is missing`)
   }
+}
+
+/** An auditor has only the newest state, which must explain the contracts of every block. */
+function contractsProblem({ height, contracts }: BlockHeader, runtime: Runtime, history: DeploymentHistory): Problem {
+  const { hash } = runtime.inForce(height, history.at(height))
+  return hash === contracts ? undefined : `block ${height} names contracts that were not in force`
 }

@@ -1,11 +1,13 @@
 import { nativeSuite } from '../../base/crypto/native.js'
+import { EtalonError } from '../../base/errors.js'
 import type { Runtime } from '../../contracts/index.js'
 import { type LedgerReport, linkedCopy, type VerifyProgress, verifyLedger } from '../../ledger/index.js'
 import { verifyWorkersDefault } from '../../node/config/config-defaults.js'
 import { loadContracts } from '../../node/config/contract-modules.js'
 import { systemClock } from '../../node/machine/system-clock.js'
-import { configuredRuntime, missingContractsError } from '../../node/storage/configured-ledger.js'
+import { configuredRuntime, withLedgerCopy } from '../../node/storage/configured-ledger.js'
 import { genesisBlock } from '../../node/storage/genesis-block.js'
+import { hasContractsOf, missingContractsText } from '../../node/storage/missing-contracts.js'
 import { WorkerPool } from '../../node/workers/worker-pool.js'
 import { FirstStage } from '../../replica/index.js'
 import { atMostEvery, type Say } from '../progress.js'
@@ -52,13 +54,33 @@ export async function auditLedger(
     .finally(copy.remove)
     .finally(() => stages?.workers.close())
   const lost = lostBlocks(verified.blocks, witness)
-  const report = { ...verified, problems: [witness.problem ?? [], lost ?? [], verified.problems].flat() }
-  const holds = report.problems.length === 0
-  if (holds && audit.lacksContracts) throw await missingContractsError({ data, genesisDocument: genesis }, runtime)
+  const problems: DataProblem[] = [witness.problem ?? [], lost ?? [], verified.problems].flat()
+  if (problems.length === 0 && audit.lacksContracts)
+    problems.push(await wrongContractsProblem({ data, genesis }, runtime, audit))
+  const report = { ...verified, problems }
   // Execution needs the state before the first block, which a pruned ledger lacks.
-  const replayed = replay && report.oldest === 1
-  if (replay && !replayed) say('blocks were pruned, so no transaction is executed again')
+  const isPruned = report.oldest !== 1
+  if (replay && isPruned) say('blocks were pruned, so no transaction is executed again')
+  const replayed = replay && !isPruned && !audit.lacksContracts
   return { ...report, certified: audit.certified, replayed, witness }
+}
+
+/**
+ * A missing module and a wrong header both show as a different hash. Installed contracts are never removed, so a runtime
+ * that matches the first and the newest header lacks no module, and the header in between is wrong.
+ * @throws EtalonError `runtime/contract-missing` if a module may be missing
+ */
+function wrongContractsProblem(
+  { data, genesis }: Pick<DataFolder, 'data' | 'genesis'>,
+  runtime: Runtime,
+  { otherContractsAt: height }: LedgerAudit,
+): Promise<DataProblem> {
+  return withLedgerCopy({ data, genesisDocument: genesis }, runtime, async (ledger) => {
+    if (height === undefined || !hasContractsOf(ledger, runtime))
+      throw new EtalonError('runtime/contract-missing', await missingContractsText(data, ledger, runtime))
+    const detail = 'the header names contracts that were not in force; later transactions were not checked'
+    return { code: 'ledger/wrong-body', height, detail }
+  })
 }
 
 /** Starts a worker on each free core. Returns nothing without one. */

@@ -1,7 +1,9 @@
 import { toHex } from '../../base/bytes.js'
 import { nativeSuite } from '../../base/crypto/native.js'
+import type { CryptoSuite } from '../../base/crypto/suite.js'
 import { EtalonError } from '../../base/errors.js'
-import type { ContractsInForce, Runtime } from '../../contracts/index.js'
+import { DeploymentHistory } from '../../contracts/governance/deployment-history.js'
+import { type ContractsInForce, type Runtime, StateUnreadable } from '../../contracts/index.js'
 import {
   batchStatement,
   clientSignature,
@@ -52,16 +54,20 @@ export class LedgerAudit {
   certified = 0
   /** A header names contracts that the runtime lacks. From that block on, the checks that need them are left out. */
   lacksContracts = false
+  /** The height of that header, if its hash differs although the runtime has every version that the state names. */
+  otherContractsAt: Height | undefined
   readonly #genesis: Genesis
   readonly #genesisHash: Digest
   readonly #views: ViewSchedule
   readonly #runtime: Runtime
   readonly #replay: Replay | undefined
+  readonly #suite: CryptoSuite
   /** Executed transactions that are still valid, by the time of their expiry. They must not be executed again. */
   readonly #seen = new Map<Digest, TimeMs>()
   /** Position of the last batch of each lane. */
   readonly #heads = new Map<ReplicaId, LanePlace>()
   #state: StateReader = { get: () => undefined }
+  #deployments = new DeploymentHistory(this.#state)
   #timeMs: TimeMs
   /** For a pruned chain: the end of the time in which transactions of missing blocks may still be valid. */
   #blindUntilMs: TimeMs | undefined
@@ -71,20 +77,29 @@ export class LedgerAudit {
    * @param genesisHash hash of the header at height 0 that follows from the genesis document
    * @param runtime computes the costs of transactions
    * @param replays whether all blocks are executed again
+   * @param suite verifies signatures
    */
-  constructor(genesis: Genesis, genesisHash: Digest, runtime: Runtime, replays = false) {
+  constructor(
+    genesis: Genesis,
+    genesisHash: Digest,
+    runtime: Runtime,
+    replays = false,
+    suite: CryptoSuite = nativeSuite,
+  ) {
     this.networkId = networkIdOf(sha256, genesis)
     this.#genesis = genesis
     this.#genesisHash = genesisHash
     this.#views = new ViewSchedule(sha256, genesis)
     this.#runtime = runtime
     this.#replay = replays ? new Replay(runtime) : undefined
+    this.#suite = suite
     this.#timeMs = genesis.createdMs
   }
 
-  /** Reads the views from the state. Headers that name other views are rejected. */
+  /** Takes the newest state, which records the views and the contracts of every height. Headers must match them. */
   useState(state: StateReader): void {
     this.#state = state
+    this.#deployments = new DeploymentHistory(state)
     this.#views.load(state, 1)
   }
 
@@ -102,7 +117,7 @@ export class LedgerAudit {
   #recoveryChecks(view: ViewId): RecoveryChecks {
     return {
       networkId: this.networkId,
-      suite: nativeSuite,
+      suite: this.#suite,
       isKnownKey: (key) => this.#views.isKnownKey(key, view),
       certificateProblem: (certificate) => this.#problemOf(certificate),
     }
@@ -116,7 +131,7 @@ export class LedgerAudit {
 
   #problemOf(certificate: FinalityCertificate): string | undefined {
     const members = this.#views.at(certificate.cid)
-    const problem = finalityProblem(certificate, members, { networkId: this.networkId, suite: nativeSuite })
+    const problem = finalityProblem(certificate, members, { networkId: this.networkId, suite: this.#suite })
     return problem && `the certificate: ${problem}`
   }
 
@@ -164,15 +179,16 @@ export class LedgerAudit {
   }
 
   #contractsOf({ height, contracts }: BlockHeader): ContractsInForce | undefined {
+    if (this.lacksContracts) return undefined
     try {
-      const inForce = this.#runtime.inForce(height, this.#state)
-      this.lacksContracts ||= inForce.hash !== contracts
-      return this.lacksContracts ? undefined : inForce
+      const inForce = this.#runtime.inForce(height, this.#deployments.at(height))
+      if (inForce.hash === contracts) return inForce
+      this.otherContractsAt = height
     } catch (error) {
-      if (!(error instanceof EtalonError && error.code === 'runtime/contract-missing')) throw error
-      this.lacksContracts = true
-      return undefined
+      if (!hidesContracts(error)) throw error
     }
+    this.lacksContracts = true
+    return undefined
   }
 
   /**
@@ -212,13 +228,13 @@ export class LedgerAudit {
   #batchProblem(height: Height, { batch, view, signature }: CarriedBatch): string | undefined {
     const { members } = this.#views.at(height)
     const statement = batchStatement(this.networkId, view, batch.digest)
-    if (!isSignedBy(nativeSuite, members, batch.lane, statement, signature))
+    if (!isSignedBy(this.#suite, members, batch.lane, statement, signature))
       return `not signed by replica ${batch.lane}`
     const wrong =
       foreignVouching(batch, members.get(batch.lane)?.info.organization) ??
       batch.transactions.find((transaction) => {
         const job = clientSignature(transaction)
-        return job !== undefined && !isValidSignature(nativeSuite, job)
+        return job !== undefined && !isValidSignature(this.#suite, job)
       })
     return wrong && `transaction ${wrong.id} has no valid signature`
   }
@@ -242,6 +258,11 @@ export class LedgerAudit {
     return transactions
   }
 }
+
+/** The runtime lacks a version, or the state is damaged, which the checks of the state then report. */
+const hidesContracts = (error: unknown): boolean =>
+  error instanceof StateUnreadable ||
+  (error instanceof EtalonError && (error.code === 'runtime/contract-missing' || error.code === 'ledger/corrupt'))
 
 /**
  * Returns the transactions with a receipt. The others were skipped, perhaps as duplicates of transactions in a pruned

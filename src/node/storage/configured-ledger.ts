@@ -52,13 +52,16 @@ export async function openConfiguredLedger(config: LedgerConfig, starting: Start
   }
 }
 
-/** Names the contracts of a ledger that a runtime lacks. Changes nothing in its folder. */
-export async function missingContractsError(config: LedgerConfig, runtime: Runtime): Promise<EtalonError> {
+/** Runs a task on a copy of a ledger, whichever contracts it needs. Changes nothing in its folder. */
+export async function withLedgerCopy<T>(
+  config: LedgerConfig,
+  runtime: Runtime,
+  task: (ledger: Ledger) => Promise<T>,
+): Promise<T> {
   const copy = linkedCopy(join(config.data, 'ledger'))
   try {
     const ledger = await openAt(copy.path, config, runtime)
-    const message = await missingContractsText(config.data, ledger, runtime).finally(() => ledger.close())
-    return new EtalonError('runtime/contract-missing', message)
+    return await task(ledger).finally(() => ledger.close())
   } finally {
     copy.remove()
   }

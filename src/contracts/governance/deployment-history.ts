@@ -1,0 +1,47 @@
+import type { StateReader } from '../../protocol/ports.js'
+import type { Height } from '../../protocol/types/index.js'
+import { viewOf } from '../engine/block-state.js'
+import { canonicalBytes } from '../engine/canonical.js'
+import type { StateView } from '../engine/contract.js'
+import { GOVERNANCE, proposals, register } from './records.js'
+import { type Deployment, deployedNow, deployments, inForceAt } from './v2-4/records.js'
+
+const DEPLOYED_NOW_KEY = `${GOVERNANCE}/${deployedNow.key}`
+
+/**
+ * Lets `Runtime.inForce` look up past heights in a newer state. The runtime reads a short list of deployed code, which
+ * drops replaced and retired versions. The state also keeps every decision and every approved file, so this class can
+ * rebuild the list for any height without reading blocks, which may have been pruned.
+ */
+export class DeploymentHistory {
+  readonly #state: StateReader
+  /** All decisions, oldest first within each name. Read on first use. */
+  #decisions: readonly Deployment[] | undefined
+
+  /** @param state must not change while this object is in use */
+  constructor(state: StateReader) {
+    this.#state = state
+  }
+
+  /**
+   * Returns the state with the deployed contracts of a height. All other keys keep their current values.
+   * @throws StateUnreadable
+   */
+  at(height: Height): StateReader {
+    this.#decisions ??= decisionsIn(viewOf(this.#state, GOVERNANCE))
+    const list = canonicalBytes(inForceAt(this.#decisions, height))
+    return { get: (key) => (key === DEPLOYED_NOW_KEY ? list : this.#state.get(key)) }
+  }
+}
+
+/** A state reader cannot list keys, so the names come from the proposals, which are numbered and never deleted. */
+function decisionsIn(state: StateView): readonly Deployment[] {
+  const names = new Set<string>()
+  const count = register.get(state).proposals
+  for (let id = 0; id < count; id++) {
+    for (const change of proposals.get(state, id)?.changes ?? []) {
+      if (change.kind === 'code') names.add(change.contract)
+    }
+  }
+  return [...names].flatMap((name) => deployments.get(state, name) ?? [])
+}
