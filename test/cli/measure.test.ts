@@ -176,6 +176,37 @@ describe('etalon measure', () => {
     expect(await offline('--parameters', parameters, '--code', saved)).toContain('the parameters have hash')
   })
 
+  it('neither uploads nor approves an algorithm with parameters that it rejects', async () => {
+    const [file, tariff] = [at('taximeter.js'), '@examples/taximeter/tariff.json']
+    const built = await inProcess('code', 'build', 'examples/taximeter/algorithm.ts', '--out', file, '--json')
+    const hash = String(lastJson(built).hash)
+    const terms = ['--code', file, '--certificate', 'X', '--key', key, '--json']
+    const error = { code: 'measuring/bad-parameters', message: expect.stringMatching(/^in the parameters, /) }
+    expect(lastJson(await measure('propose', 'fare', '1.0.0', '{}', ...terms))).toMatchObject({ error })
+    expect((await inProcess('code', 'show', hash, '--up', up)).stderr).toContain('code/unknown')
+    expect((await measure('propose', 'fare', '1.0.0', tariff, ...terms)).exit).toBe(0)
+
+    // An earlier release, or any other client, can still propose such a version.
+    const args = JSON.stringify({
+      software: 'fare',
+      version: '1.1.0',
+      codeHash: hash,
+      parameters: '{}',
+      certificate: 'X',
+    })
+    expect((await inProcess('tx', 'submit', 'measuring', 'proposeCode', args, '--key', key, '--up', up)).exit).toBe(0)
+    const approval = ['--code', file, '--key', cluster.adminKeyFile('notified'), '--json']
+    expect(lastJson(await measure('approve', 'fare', '1.1.0', ...approval))).toMatchObject({ error })
+    expect(lastJson(await measure('show', 'fare', '1.1.0', '--json'))).toMatchObject({ approvals: [] })
+  })
+
+  it('cannot propose a built-in algorithm with parameters that it rejects', async () => {
+    const terms = ['--algorithm', 'energy-1', '--certificate', 'X', '--key', key]
+    const refused = await measure('propose', 'mixed', '1.0.0', PARAMETERS, ...terms)
+    expect([refused.exit, refused.stderr]).toEqual([1, expect.stringContaining('measuring/bad-parameters')])
+    expect((await measure('show', 'mixed', '1.0.0')).stderr).toContain('measure/unknown-version')
+  })
+
   it('lists no events for an empty log', async () => {
     expect(await measure('log', 'b-9')).toMatchObject({ exit: 0, stdout: 'no events\n' })
   })

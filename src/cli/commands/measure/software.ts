@@ -1,4 +1,6 @@
 import { readBuiltFile } from '../../../apps/code/built-file.js'
+import type { CodeFile } from '../../../apps/code/proven-code.js'
+import { checkParameters } from '../../../apps/measuring/parameters.js'
 import { demandCode, readAlgorithm, readVersion } from '../../../apps/measuring/results.js'
 import { defined } from '../../../base/defined.js'
 import { eventsOfChain, measuringLog } from '../../../client/index.js'
@@ -37,11 +39,13 @@ export const propose = submitting('propose')
       return submitCall('measuring', 'propose', { ...terms, ...shippedAlgorithm(algorithm), parameters }, options)
     if (algorithm !== undefined || code === undefined)
       throw usage('a version has one algorithm', 'Give either --algorithm or --code.')
-    const codeHash = await upload(code, options)
+    const file = readBuiltFile(code, 'algorithm')
+    checkParameters(file.text, parameters)
+    await upload(file, options)
     await submitCall(
       'measuring',
       'proposeCode',
-      { ...terms, codeHash, parameters: JSON.stringify(parameters) },
+      { ...terms, codeHash: file.hash, parameters: JSON.stringify(parameters) },
       options,
     )
   })
@@ -55,9 +59,7 @@ function shippedAlgorithm(algorithm: string): { readonly algorithm: string; read
   return { algorithm, codeHash: shipped.codeHash }
 }
 
-/** Uploads the file of an algorithm, and returns its hash. */
-async function upload(path: string, options: SubmitOptions): Promise<string> {
-  const { text, hash, declaration } = readBuiltFile(path, 'algorithm')
+async function upload({ text, hash, declaration }: CodeFile, options: SubmitOptions): Promise<void> {
   refuseExisting(options.out)
   const { client } = submittingClient(options)
   say(`uploading ${declaration.name}, code ${hash}`)
@@ -65,7 +67,6 @@ async function upload(path: string, options: SubmitOptions): Promise<string> {
     const receipt = await client.submit('measuring', 'upload', part)
     if (receipt.status === 'refused') printReceipt(client, receipt, { json: options.json })
   }
-  return hash
 }
 
 export const show = reading('show')
@@ -105,7 +106,9 @@ export const approve = submitting('approve')
   .action(async (software, version, options) => {
     const record = await readVersion(readerOf(options), software, version)
     const { algorithm, codeHash, parametersHash, parameters } = record
-    demandCode(record, options.code === undefined ? undefined : readTextFile(options.code))
+    const code = options.code === undefined ? undefined : readTextFile(options.code)
+    demandCode(record, code)
+    if (code !== undefined) checkParameters(code, parameters)
     say(`approving ${algorithm}, code ${codeHash}`)
     say(`  with parameters ${parametersHash}: ${JSON.stringify(parameters)}`)
     await submitCall('measuring', 'approve', { software, version, codeHash, parametersHash }, options)

@@ -9,7 +9,7 @@ export interface AlgorithmDefinition<I = unknown, P = unknown> {
   readonly summary: string
   /** Raw data that do not match are refused with `measuring/bad-input`. */
   readonly inputs?: Schema<I>
-  /** It is checked in each measurement, because a proposal runs no code. */
+  /** `etalon measure propose` and `approve` check the parameters against it, and so does each measurement. */
   readonly parameters?: Schema<P>
   /** Describes why raw data that match the schema have no result. Returns `undefined` if they have one. */
   inputsProblem?(inputs: I, parameters: P): string | undefined

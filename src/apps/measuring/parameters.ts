@@ -1,0 +1,77 @@
+import { nativeSuite } from '../../base/crypto/native.js'
+import { EtalonError } from '../../base/errors.js'
+import { encodeCanonical } from '../../contracts/engine/canonical.js'
+import type { Json } from '../../contracts/engine/contract.js'
+import { ContractMistake } from '../../contracts/engine/mistakes.js'
+import { explain } from '../../contracts/engine/schema.js'
+import { hashText } from '../../contracts/engine/text.js'
+import { parseObject } from '../../contracts/measuring/v1-1/run.js'
+import { proposeCode } from '../../contracts/measuring/v1-1/software.js'
+import { remedyOf } from '../../contracts/remedies.js'
+import { SandboxFault } from '../../contracts/sandbox/faults.js'
+import {
+  LOAD_FUEL_MAX,
+  machineOfCalls,
+  type Program,
+  Programs,
+  parseMessage,
+  sandboxed,
+} from '../../contracts/sandbox/sandbox.js'
+
+/**
+ * Checks the parameters of a custom algorithm. `measuring` does that only for built-in ones, because proposals and
+ * approvals run no code. A version with bad parameters would supersede a working one, and then refuse every measurement.
+ */
+
+/** Built files of every release check the parameters before the raw data, and report a mismatch with this prefix. */
+const PARAMETERS_PROBLEM = 'in the parameters, '
+/** No schema accepts `null`, so an algorithm that declares its raw data stops right after the parameters. */
+const NO_RAW_DATA = null
+
+/**
+ * Throws unless both the ledger and the algorithm accept the parameters.
+ * @param code the built file of the algorithm
+ * @throws EtalonError `measuring/bad-parameters`, `runtime/invalid-arguments` if they are too long, `code/invalid`
+ */
+export function checkParameters(code: string, parameters: object): void {
+  const text = JSON.stringify(parameters)
+  const tooLong = explain(proposeCode.args.properties?.parameters ?? {}, text)
+  if (tooLong !== undefined) throw refusal('runtime/invalid-arguments', `in the parameters, ${tooLong}`)
+  const parsed = parseObject(text, 'the parameters')
+  const problem = 'problem' in parsed ? parsed.problem : rejectionBy(load(code), parsed.value as Json)
+  if (problem !== undefined) throw refusal('measuring/bad-parameters', problem)
+}
+
+const refusal = (code: string, detail: string): EtalonError => EtalonError.reported(code, detail, remedyOf(code))
+
+function load(code: string): Program {
+  try {
+    return new Programs(0).get({ hash: hashText(nativeSuite, code), text: () => code })
+  } catch (error) {
+    if (!(error instanceof SandboxFault)) throw error
+    throw new EtalonError('code/invalid', `the algorithm cannot run in the sandbox: ${error.message}`)
+  }
+}
+
+function rejectionBy(program: Program, parameters: Json): string | undefined {
+  try {
+    const [kind, problem] = sandboxed(() => answerWithoutRawData(program, parameters))
+    const isRejected = kind === 'problem' && typeof problem === 'string' && problem.startsWith(PARAMETERS_PROBLEM)
+    return isRejected ? problem : undefined
+  } catch (error) {
+    if (!(error instanceof SandboxFault)) throw error
+    // An algorithm without a schema for its raw data gets past the parameters, and then trips over the missing data.
+    return error.kind === 'threw' ? undefined : `with these parameters, ${error.message}`
+  }
+}
+
+/** `runAlgorithm` would turn a long problem text into a fault, and so hide that it is about the parameters. */
+function answerWithoutRawData({ image }: Program, parameters: Json): readonly unknown[] {
+  const machine = machineOfCalls()
+  machine.begin(image, LOAD_FUEL_MAX, () => {
+    throw new ContractMistake('an algorithm cannot use the ledger')
+  })
+  const answer = parseMessage(machine.send(encodeCanonical([NO_RAW_DATA, parameters])))
+  machine.end()
+  return answer
+}

@@ -1,0 +1,49 @@
+import { beforeAll, expect, it } from 'vitest'
+import { checkParameters } from '../../../src/apps/measuring/parameters.js'
+import { formatCodeFile } from '../../../src/contracts/code/code-file.js'
+import { built } from '../../support/built-code.js'
+
+const algorithmWith = (inputs: string): Promise<string> =>
+  built(`import { object } from 'etalon/contracts'
+export default {
+  name: 'net',
+  ${inputs}
+  parameters: object({
+    tare: Count,
+    word: Type.Optional(Type.String({ maxLength: 100, pattern: '^(a+)+$' })),
+    code: Type.Optional(Type.String({ maxLength: 9, pattern: '^(${'abc|'.repeat(80)}z)$' })),
+  }),
+  compute: ({ gram }, { tare }) => ({ values: [{ name: 'net', value: String(gram - tare), unit: 'g' }], checks: [], amounts: [] }),
+}`)
+
+let files: readonly string[]
+
+beforeAll(async () => {
+  files = [await algorithmWith('inputs: object({ gram: Count }),'), await algorithmWith('')]
+})
+
+it('accepts good parameters, whether or not the raw data have a schema', () => {
+  for (const file of files) expect(() => checkParameters(file, { tare: 200 })).not.toThrow()
+})
+
+it.each([
+  ['a missing field', {}, /^in the parameters, .*tare/],
+  ['an unknown field', { tare: 1, tara: 1 }, /^in the parameters, .*tara/],
+  ['a value out of range', { tare: -1 }, /^in the parameters, .*tare/],
+  ['a mismatch that is too long for a receipt', { tare: 1, code: 'x' }, /^in the parameters, .{256}/],
+  ['a fraction', { tare: 0.5 }, /^the parameters contain a number that is not an integer/],
+  ['a check that never ends', { tare: 1, word: `${'a'.repeat(90)}b` }, /ran out of fuel/],
+])('refuses %s', (_, parameters, message) => {
+  for (const file of files) {
+    expect(() => checkParameters(file, parameters)).toThrow(
+      expect.objectContaining({ code: 'measuring/bad-parameters', message: expect.stringMatching(message) }),
+    )
+  }
+})
+
+it('refuses parameters that are too long for a proposal, and a file that does not load', () => {
+  const file = formatCodeFile({ engine: 1, kind: 'algorithm', name: 'net', summary: '' }, 'throw new Error("broken")')
+  const withCode = (code: string): unknown => expect.objectContaining({ code })
+  expect(() => checkParameters(file, { word: 'a'.repeat(9_000) })).toThrow(withCode('runtime/invalid-arguments'))
+  expect(() => checkParameters(file, {})).toThrow(withCode('code/invalid'))
+})
