@@ -1,3 +1,4 @@
+import { EtalonError } from '../base/errors.js'
 import type { Digest, Genesis } from '../protocol/types/index.js'
 import type { ContractDeclaration } from './code/code-file.js'
 import { deployedContract } from './code/deployed-contract.js'
@@ -29,17 +30,18 @@ export function runsGenesis(earlier: readonly Deployment[]): boolean {
 }
 
 /**
- * Computes and encodes the initial state as a replica does. Returns why that fails, or `undefined`.
- * @throws SandboxFailed if this machine cannot run the sandbox
+ * Computes and encodes the initial state as a replica does.
+ * @throws EtalonError `code/invalid` if that fails, SandboxFailed if this machine cannot run the sandbox
  */
-export function initialStateProblem({ text, hash, declaration }: ContractFile, genesis: Genesis): string | undefined {
+export function assertInitialState({ text, hash, declaration }: ContractFile, genesis: Genesis): void {
   const contract = deployedContract(declaration, { hash, text: () => text })
   try {
     addedState({ contract, code: hash, methods: new Map(), queries: new Map(), run: runDirectly }, genesis)
-    return undefined
   } catch (error) {
-    if (error instanceof AgreedFault || error instanceof ContractMistake) return error.message
-    if (error instanceof NotCanonical) return faultText(error)
-    throw error
+    if (!(error instanceof AgreedFault || error instanceof ContractMistake || error instanceof NotCanonical))
+      throw error
+    const { name, version } = declaration
+    const problem = error instanceof NotCanonical ? faultText(error) : error.message
+    throw new EtalonError('code/invalid', `the genesis of ${name} ${version} fails on this network: ${problem}`)
   }
 }

@@ -1,7 +1,7 @@
 import { EtalonError } from '../../base/errors.js'
 import type { EtalonClient } from '../../client/index.js'
 import { GOVERNANCE } from '../../contracts/governance/records.js'
-import { initialStateProblem, runsGenesis } from '../../contracts/initial-state-check.js'
+import { assertInitialState, runsGenesis } from '../../contracts/initial-state-check.js'
 import { SandboxFailed } from '../../contracts/sandbox/faults.js'
 import { TestNetwork } from '../../contracts/test-network.js'
 import type { CodeFile } from './proven-code.js'
@@ -32,9 +32,8 @@ export async function checkInitialState(client: EtalonClient, file: CodeFile): P
   if (!runsGenesis(earlier))
     return [`note: ${name} ${version} keeps the state of the earlier version, so its genesis will not run`]
   try {
-    const problem = initialStateProblem({ ...file, declaration }, client.light.genesis)
-    if (problem === undefined) return []
-    throw new EtalonError('code/invalid', `the genesis of ${name} ${version} fails on this network: ${problem}`)
+    assertInitialState({ ...file, declaration }, client.light.genesis)
+    return []
   } catch (error) {
     // An admin must be able to vote from a machine that cannot run the sandbox.
     if (!(error instanceof SandboxFailed)) throw error

@@ -1,21 +1,15 @@
 import { EtalonError } from '../../base/errors.js'
-import type { EtalonClient, VerifiedReceipt } from '../../client/index.js'
-import { uploadCalls } from '../../contracts/code/store.js'
+import type { EtalonClient } from '../../client/index.js'
 import { compareVersions } from '../../contracts/engine/next-version.js'
 import { type Change, GOVERNANCE, governanceKeys, type ProposalRecord } from '../../contracts/governance/records.js'
 import { type Deployment, deployments } from '../../contracts/governance/v2-4/records.js'
-import { remedyOf } from '../../contracts/remedies.js'
+import { type Admin, type CodeChange, deployByVotes, upload } from '../../node/deploy-by-votes.js'
 import type { Digest } from '../../protocol/types/index.js'
 import { checkInitialState } from '../code/initial-state.js'
 import { type CodeFile, provenCode } from '../code/proven-code.js'
 import type { Say } from '../progress.js'
 
 /** Brings contracts onto the ledger, and reads them back. */
-
-type CodeChange = Extract<Change, { readonly kind: 'code' }>
-
-/** Voting period on a development network, whose votes follow at once. */
-const DEVELOPMENT_VOTE_MS = 3_600_000
 
 /** Returns the last decision on a name, without a proof. @throws EtalonError `code/needs-governance` */
 export async function lastDeployment(client: EtalonClient, contract: string): Promise<Deployment | undefined> {
@@ -43,18 +37,16 @@ async function costWarnings(client: EtalonClient, { declaration }: CodeFile): Pr
   return methods.filter(({ cost }) => cost > costMax).map((it) => `warning: ${it.name} costs ${it.cost}, but ${remedy}`)
 }
 
-function resultOf({ status, code, detail, result }: VerifiedReceipt): Readonly<Record<string, unknown>> {
-  if (status === 'done') return result as Record<string, unknown>
-  throw EtalonError.reported(code, detail, remedyOf(code))
-}
+const adminOf =
+  (client: EtalonClient): Admin =>
+  (method, args) =>
+    client.submit(GOVERNANCE as string, method as string, args)
 
-/** Uploads a contract, and returns the change that deploys it. */
+/** Checks and uploads a contract, and returns the change that deploys it. */
 export async function uploadContract(client: EtalonClient, file: CodeFile<'contract'>, say: Say): Promise<CodeChange> {
-  const { name: contract, version } = file.declaration
-  await lastDeployment(client, contract)
+  await lastDeployment(client, file.declaration.name)
   for (const warning of await checkDeployment(client, file)) say(warning)
-  for (const part of uploadCalls(file.text, file.hash)) resultOf(await client.submit(GOVERNANCE, 'upload', part))
-  return { kind: 'code', contract, version, code: file.hash }
+  return upload(adminOf(client), file)
 }
 
 /**
@@ -75,17 +67,9 @@ export async function deployWith(
     const state = last.code === null ? 'retired' : 'as it was deployed'
     return `${name} ${last.version} stays ${state}; the file needs a higher version, or --fresh`
   }
-  const changes = [await uploadContract(proposer, file, say)]
-  const args = { title: `deploy ${name} ${version}`, changes, expiresMs: Date.now() + DEVELOPMENT_VOTE_MS }
-  const proposal = Number(resultOf(await proposer.submit(GOVERNANCE, 'propose', args)).proposal)
-  for (const admin of admins) {
-    const { status } = resultOf(await admin.submit(GOVERNANCE, 'vote', { proposal, approve: true }))
-    if (status !== 'approved') continue
-    // The next block writes an initial state. A repeated vote changes nothing, and gives an idle network that block.
-    if (file.declaration.genesis) await admin.submit(GOVERNANCE, 'vote', { proposal, approve: true })
-    return deployed
-  }
-  return `${name} ${version} needs more votes on proposal ${proposal}`
+  for (const warning of await checkDeployment(proposer, file)) say(warning)
+  const { proposal, readyHeight } = await deployByVotes(admins.map(adminOf), file)
+  return readyHeight === undefined ? `${name} ${version} needs more votes on proposal ${proposal}` : deployed
 }
 
 /** Returns the files that changes would deploy, except those that the state no longer has. */

@@ -17,13 +17,14 @@ import { type NodeParts, startNode } from '../create-node.js'
 import type { Node } from '../interface.js'
 import { type ClusterOptions, LocalCluster } from '../local-cluster.js'
 import { createLogger } from '../monitoring/logger.js'
+import { contractFileOf, deployOnNodes } from './built-contracts.js'
 
 /** Options of {@link startNetwork}. */
 export interface NetworkOptions extends Pick<ClusterOptions, 'config' | 'parameters'> {
   /** Default: 4. Their organizations are those of `etalon up`: `nmi`, `notified`, `maker`, `utility`, `nmi-2` and so on. */
   readonly replicas?: number
-  /** Those besides the built-in ones. */
-  readonly contracts?: readonly Contract[]
+  /** Those besides the built-in ones. A string is the text of a file from `etalon code build`, which is deployed. */
+  readonly contracts?: readonly (Contract | string)[]
   /** Keeps keys and ledgers here, and continues from them. By default, a temporary folder that `stop` removes. */
   readonly folder?: string
   /** For all replicas. Default: errors, and warnings about contracts, go to standard error. */
@@ -55,20 +56,23 @@ const POLL_MS = 20
 
 /**
  * Starts a network in this process, for tests and trials. Its replicas are real ones, with libp2p on the loopback address
- * and with LevelDB. Resolves when they are connected. As `etalon up` does, it checks that calls are deterministic, unless
- * `config.checkContracts` is `false`.
- * @throws EtalonError as `createNode`, or `cluster/other-size` if the folder has a network with another number of replicas
+ * and with LevelDB. Resolves when they are connected and all built files are deployed. As `etalon up` does, it checks that
+ * calls are deterministic, unless `config.checkContracts` is `false`.
+ * @throws EtalonError as `createNode`, or `cluster/other-size` if the folder has a network with another number of replicas.
+ *   For a built file, `code/invalid` or the code of a refusal by `governance`
  * @example
  * const { nodes: [node], stop } = await startNetwork({ replicas: 4, contracts: [counter] })
  * const receipt = await node.contract(counter).add({ by: 1 })
  * await stop()
  */
 export async function startNetwork(options: NetworkOptions = {}): Promise<Network> {
-  const { replicas = 4, contracts: own = [], parameters = {}, config } = options
+  const { replicas = 4, contracts: given = [], parameters = {}, config } = options
   if (!Number.isInteger(replicas) || replicas < 1 || replicas > LIMITS.replicasMax) {
     const remedy = `Pass a whole number from 1 to ${LIMITS.replicasMax}.`
     throw new EtalonError('client/bad-arguments', `\`replicas\` cannot be ${replicas}`, { remedy })
   }
+  const files = given.filter((it) => typeof it === 'string').map(contractFileOf)
+  const own = given.filter((it) => typeof it !== 'string')
   const contracts = [...new Set([...BUILT_IN_CONTRACTS, ...own])]
   // A wrong definition must not leave a network behind that names it.
   new Registry(contracts, nativeSuite, CODE_HASHES)
@@ -102,7 +106,12 @@ export async function startNetwork(options: NetworkOptions = {}): Promise<Networ
     await connected(nodes)
     const adminKey = (organization: string): Identity =>
       readMemberKey(readFileSync(cluster.adminKeyFile(organization), 'utf8')) as Identity
-    return { nodes: nodes as [NodeParts, ...NodeParts[]], genesis, folder, adminKey, stop }
+    const started = nodes as [NodeParts, ...NodeParts[]]
+    for (const file of files) {
+      const keys = genesis.replicas.map(({ organization }) => adminKey(organization))
+      await deployOnNodes(started, genesis, keys, file)
+    }
+    return { nodes: started, genesis, folder, adminKey, stop }
   } catch (error) {
     await stop().catch(() => undefined)
     throw error

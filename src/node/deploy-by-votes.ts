@@ -1,0 +1,53 @@
+import { EtalonError } from '../base/errors.js'
+import type { VerifiedReceipt } from '../client/verified-receipt.js'
+import { uploadCalls } from '../contracts/code/store.js'
+import type { Change } from '../contracts/governance/records.js'
+import type { ContractFile } from '../contracts/initial-state-check.js'
+import { remedyOf } from '../contracts/remedies.js'
+import type { Height } from '../protocol/types/index.js'
+
+/** The `governance` calls that deploy a built contract. */
+
+export type CodeChange = Extract<Change, { readonly kind: 'code' }>
+
+/** Calls a method of `governance` as the admin of one organization. */
+export type Admin = (method: 'upload' | 'propose' | 'vote', args: object) => Promise<VerifiedReceipt>
+
+/** Voting period on a development network, whose votes follow at once. */
+const DEVELOPMENT_VOTE_MS = 3_600_000
+
+function resultOf({ status, code, detail, result }: VerifiedReceipt): Readonly<Record<string, unknown>> {
+  if (status === 'done') return result as Record<string, unknown>
+  throw EtalonError.reported(code, detail, remedyOf(code))
+}
+
+/** Uploads a contract, and returns the change that deploys it. @throws EtalonError with the code of a refusal */
+export async function upload(admin: Admin, { text, hash, declaration }: ContractFile): Promise<CodeChange> {
+  for (const part of uploadCalls(text, hash)) resultOf(await admin('upload', part))
+  return { kind: 'code', contract: declaration.name, version: declaration.version, code: hash }
+}
+
+/**
+ * Uploads, proposes and approves a contract on a development network, where one program holds the keys of all voters.
+ * @param admins one for each organization that votes
+ * @returns the proposal, and the height after which the contract is ready. There is none if more votes are needed
+ * @throws EtalonError with the code of a refusal
+ */
+export async function deployByVotes(
+  admins: readonly Admin[],
+  file: ContractFile,
+): Promise<{ readonly proposal: number; readonly readyHeight?: Height }> {
+  const proposer = admins[0] as Admin
+  const { name, version, genesis } = file.declaration
+  const changes = [await upload(proposer, file)]
+  const args = { title: `deploy ${name} ${version}`, changes, expiresMs: Date.now() + DEVELOPMENT_VOTE_MS }
+  const proposal = Number(resultOf(await proposer('propose', args)).proposal)
+  for (const admin of admins) {
+    const vote = await admin('vote', { proposal, approve: true })
+    if (resultOf(vote).status !== 'approved') continue
+    // The next block writes an initial state. A repeated vote changes nothing, and gives an idle network that block.
+    const last = genesis ? await admin('vote', { proposal, approve: true }) : vote
+    return { proposal, readyHeight: last.height }
+  }
+  return { proposal }
+}

@@ -1,0 +1,51 @@
+import { existsSync } from 'node:fs'
+import { expect, it, onTestFinished } from 'vitest'
+import { defineContract } from '../../src/contracts/index.js'
+import { startNetwork } from '../../src/index.js'
+import { temporaryFolder } from '../cli/support.js'
+import { handWritten } from '../support/built-code.js'
+import { silent } from '../support/in-process.js'
+
+const at = temporaryFolder()
+
+/** The calls of a hand-written file. Only their names are used. */
+const probe = defineContract({
+  name: 'probe',
+  methods: { call: { handler: () => [] } },
+  queries: { ask: { handler: () => [] } },
+})
+const module = defineContract({ name: 'module', methods: { call: { handler: () => 'trusted' } } })
+
+/** A contract that answers every call with its version and its initial state. */
+const fileOf = (version: string, fee: number): string =>
+  handWritten(
+    `if (request.startsWith('["genesis"')) return '["done",[{"key":"fee","value":${fee}}]]'
+    return JSON.stringify(['done', ['${version}', JSON.parse(host('["get","fee"]'))]])`,
+    { version, genesis: true },
+  )
+
+it('deploys a built file next to a module, and has it ready on every replica', async () => {
+  const { nodes, stop } = await startNetwork({ contracts: [fileOf('1.0.0', 19), module], logger: silent })
+  onTestFinished(stop)
+  const answers = await Promise.all(nodes.map((node) => node.contract(probe).ask()))
+  expect(answers).toEqual(nodes.map(() => ['1.0.0', 19]))
+  expect((await nodes[0].contract(probe).call()).result).toEqual(['1.0.0', 19])
+  expect((await nodes[0].contract(module).call()).result).toBe('trusted')
+})
+
+it('deploys only new files in a kept folder, and never runs other code than it was given', async () => {
+  const start = (...contracts: readonly string[]) =>
+    startNetwork({ replicas: 1, folder: at('kept'), contracts, logger: silent })
+  await expect(start(fileOf('1.0.0', 0.5))).rejects.toThrow('the genesis of probe 1.0.0 fails on this network')
+  await (await start(fileOf('1.0.0', 19))).stop()
+  await expect(start(fileOf('1.0.0', 20))).rejects.toMatchObject({ code: 'governance/bad-deployment' })
+  const { nodes, stop } = await start(fileOf('1.0.0', 19), fileOf('1.1.0', 0.5))
+  onTestFinished(stop)
+  expect(await nodes[0].contract(probe).ask()).toEqual(['1.1.0', 19])
+})
+
+it('refuses a text that is not a built contract, before it creates the folder', async () => {
+  const started = startNetwork({ folder: at('none'), contracts: ['weights.js'] })
+  await expect(started).rejects.toMatchObject({ code: 'code/invalid', remedy: expect.stringContaining('not its path') })
+  expect(existsSync(at('none'))).toBe(false)
+})
