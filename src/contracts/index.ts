@@ -192,6 +192,7 @@ export type { ParametersOf } from './measuring/schemas.js'
 export { type AlgorithmDefinition, defineAlgorithm } from './measuring/v1-1/define-algorithm.js'
 export type { Origin } from './measuring/v1-1/origin.js'
 export { type AlgorithmRun, runAlgorithm } from './measuring/v1-1/run.js'
+export { type InstrumentQuestion, type InstrumentStatus, instrumentStatus } from './pki/instrument-status.js'
 export type { ApprovalRecord, CountersRecord, LastRecord, RecordChain } from './pki/records.js'
 export {
   type CohortRecord,

@@ -1,0 +1,54 @@
+import { defaultKey, type KeyStatus, type KeyUsage, keyOf, statusAt } from '../../metrology/rules/pki/key-status.js'
+import { isVerificationOver } from '../../metrology/rules/pki/legal-life.js'
+import type { TimeMs } from '../../protocol/types/index.js'
+import type { QueryContext } from '../engine/contract.js'
+import { instruments } from './records.js'
+
+/** What {@link instrumentStatus} is asked. These are also arguments of the `statusAt` query of `pki`. */
+export interface InstrumentQuestion {
+  readonly instrument: string
+  /** UTC milliseconds since 1970. A method passes `ctx.timeMs`. A query has no clock, so it takes the time as an argument. */
+  readonly timeMs: TimeMs
+  /** Number of a key. By default the newest measuring key that is not revoked or retired, even if it still awaits endorsement. */
+  readonly key?: number | undefined
+}
+
+/** The answer of {@link instrumentStatus}. A handler can return or store it as it is. */
+export type InstrumentStatus = {
+  /** Whether the key may sign at that time, which is so only if its status is `active`. */
+  readonly entitled: boolean
+  readonly status: KeyStatus
+  /** Number of the key that was judged, or `null` if `pki` has no such instrument or key. */
+  readonly key: number | null
+  readonly usages: readonly KeyUsage[]
+  /** Whether a verification period was set and has ended. As in `pki`, that does not affect `entitled`. */
+  readonly verificationExpired: boolean
+}
+
+/**
+ * Returns whether an instrument is valid at a time, with the verdict of the `statusAt` query of `pki`. Where that query
+ * refuses an unknown instrument or key, the status is `unknown`. The contract must list `pki` in `reads`.
+ * @throws TypeError if the time is missing or is not an integer
+ * @example
+ * const { entitled, status } = instrumentStatus(ctx, { instrument, timeMs: ctx.timeMs })
+ * if (!entitled) return ctx.refuse('tickets/invalid-instrument', `${instrument} is ${status}`)
+ */
+export function instrumentStatus(
+  ctx: Pick<QueryContext, 'other'>,
+  { instrument, timeMs, key: wanted }: InstrumentQuestion,
+): InstrumentStatus {
+  // Without this check, the `ctx.timeMs` of a query would make every instrument look unknown.
+  if (!Number.isSafeInteger(timeMs)) throw new TypeError(`instrumentStatus needs an integer timeMs, but got ${timeMs}`)
+  const record = instruments.get(ctx.other('pki'), instrument)
+  const key = record && keyOf(record, wanted ?? defaultKey(record))
+  if (record === undefined || key === undefined)
+    return { entitled: false, status: 'unknown', key: null, usages: [], verificationExpired: false }
+  const status = statusAt(record, key.number, timeMs)
+  return {
+    entitled: status === 'active',
+    status,
+    key: key.number,
+    usages: key.usages,
+    verificationExpired: isVerificationOver(record, timeMs),
+  }
+}
