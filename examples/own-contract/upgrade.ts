@@ -30,7 +30,8 @@ export const weightRegistry11 = defineContract({
     migrate: {
       summary: 'Adds weights that version 1.0.0 registered to the lists of their owners.',
       args: { ids: Type.Array(Name, { maxItems: 100 }) },
-      cost: 50,
+      // Deployed code gets 10,000 fuel per unit. A page of the largest records needs a little over half of this.
+      cost: 200,
       handler(ctx, { ids }) {
         for (const id of ids) addToOwner(ctx, id)
       },

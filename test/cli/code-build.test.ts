@@ -34,7 +34,7 @@ describe('etalon code build', () => {
     const { hash, text } = readBuiltFile(at('weights.js'), 'contract')
     expect(stdout).toContain(`contract weights 1.1.0\n  hash     ${hash}\n  size     ${text.length} bytes\n`)
     expect(stdout).toContain('calibrate: cost 10, called by an organization with the role laboratory or nmi, with')
-    expect(stdout).toContain('migrate: cost 50, called by any organization\n')
+    expect(stdout).toContain('migrate: cost 200, called by any organization\n')
   })
 
   it('bundles decimal.js, and a package in CommonJS', async () => {

@@ -5,12 +5,15 @@ import { buildCode } from '../../src/apps/code/build.js'
 import { type ContractDeclaration, formatCodeFile } from '../../src/contracts/code/code-file.js'
 
 /** Builds a source that can use all of `etalon/contracts` and the packages of this checkout. Returns the file. */
-export async function built(source: string): Promise<string> {
+export const built = (source: string): Promise<string> =>
+  builtAlone(`import { Count, cell, defineContract, Name, Type, table } from 'etalon/contracts'\n${source}`)
+
+/** Like `built`, for a source that has all its imports. */
+export async function builtAlone(source: string): Promise<string> {
   const folder = mkdtempSync(join(tmpdir(), 'etalon-code-'))
   try {
     symlinkSync(resolve('node_modules'), join(folder, 'node_modules'))
-    const imports = "import { Count, cell, defineContract, Name, Type, table } from 'etalon/contracts'\n"
-    writeFileSync(join(folder, 'source.js'), imports + source)
+    writeFileSync(join(folder, 'source.js'), source)
     return (await buildCode(join(folder, 'source.js'))).text
   } finally {
     rmSync(folder, { recursive: true })
