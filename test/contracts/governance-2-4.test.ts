@@ -3,8 +3,9 @@ import { nativeSuite } from '../../src/base/crypto/native.js'
 import { readCodeFile } from '../../src/contracts/code/code-file.js'
 import { uploadCalls } from '../../src/contracts/code/store.js'
 import { hashText } from '../../src/contracts/engine/text.js'
-import { defineContract, TestNetwork } from '../../src/contracts/index.js'
+import { BUILT_IN_CONTRACTS, defineContract, foundingVersions, TestNetwork } from '../../src/contracts/index.js'
 import { handWritten } from '../support/built-code.js'
+import { Chain, genesisOf, transaction, VIEW } from './support.js'
 
 const hashOf = (text: string) => hashText(nativeSuite, text)
 
@@ -47,6 +48,21 @@ function start(...contracts: ConstructorParameters<typeof TestNetwork>[0]) {
 const deploying = (file: string, more: object = {}) => {
   const { name: contract, version } = readCodeFile(file) as { name: string; version: string }
   return { kind: 'code', contract, version, code: hashOf(file), ...more }
+}
+
+const newChain = () => new Chain(BUILT_IN_CONTRACTS, genesisOf({ replicas: VIEW, contracts: foundingVersions() }))
+
+/** Uploads, proposes and approves files in a single block. */
+function deployTogether(...files: string[]): Chain {
+  const chain = newChain()
+  const govern = (method: string, from: string, args: object) => transaction(`governance.${method}`, { from, args })
+  const calls = files.flatMap((file, proposal) => [
+    ...uploadCalls(file, hashOf(file)).map((part) => govern('upload', 'maker', part)),
+    govern('propose', 'maker', { title: 'Code', changes: [deploying(file)], expiresMs: 1e6 }),
+    ...['inmetro', 'ptb'].map((from) => govern('vote', from, { proposal, approve: true })),
+  ])
+  expect(chain.block(...calls).filter(({ code }) => code !== '')).toEqual([])
+  return chain
 }
 
 describe('deployed code', () => {
@@ -143,6 +159,32 @@ describe('deployed code', () => {
     expect(network.submit('maker', 'probe-7', 'call', {}).result).toEqual([1, '1.0.1'])
   })
 
+  it('counts the earlier changes of a proposal towards that limit', () => {
+    const { upload, propose } = start(...Array.from({ length: 31 }, (_, n) => handWritten('', { name: `probe-${n}` })))
+    const [first, second] = [counter(), counter({ name: 'other' })]
+    for (const file of [first, second]) upload(file)
+    expect(propose(deploying(first), deploying(second)).detail).toBe('32 contracts are deployed')
+    expect(propose(deploying(second)).status).toBe('done')
+  })
+
+  it('is limited to 128 decisions under one name', () => {
+    const { network } = start(...Array.from({ length: 128 }, (_, n) => handWritten('', { version: `1.${n}.0` })))
+    expect(() => network.deploy(counter({ version: '2.0.0' }))).toThrow('probe was deployed or retired 128 times')
+  })
+
+  it('gets its initial state if it replaces a version that was approved in the same block', () => {
+    const chain = deployTogether(counter(), counter({ version: '1.1.0' }))
+    expect(chain.send('probe.call', { from: 'maker' }).value).toEqual([11, '1.1.0'])
+  })
+
+  it('runs beside another contract that was approved in the same block', () => {
+    const chain = deployTogether(counter(), counter({ name: 'other', version: '2.0.0' }))
+    expect(['probe', 'other'].map((name) => chain.send(`${name}.call`, { from: 'maker' }).value)).toEqual([
+      [11, '1.0.0'],
+      [11, '2.0.0'],
+    ])
+  })
+
   it('stops no block if its initial state or its loading fails', () => {
     const { network } = start()
     expect(() => network.deploy(handWritten('for (;;);', { genesis: true }))).toThrow('its genesis failed')
@@ -167,6 +209,20 @@ describe('an upload', () => {
     expect(await has(file)).toBe('governance/unknown-code')
     expect(codeOf(third)).toBe('')
     expect(await has(file)).toBe(true)
+  })
+
+  it('leaves no part of an abandoned upload in the state', () => {
+    const chain = newChain()
+    const [abandoned, next] = [counter({}, 50_000), counter({}, 30_000)]
+    const parts = [...uploadCalls(abandoned, hashOf(abandoned)).slice(0, 2), ...uploadCalls(next, hashOf(next))]
+    for (const args of parts) expect(chain.send('governance.upload', { from: 'maker', args }).code).toBe('')
+    expect([...chain.state.entries.keys()].filter((key) => key.startsWith('governance/upload'))).toEqual([])
+  })
+
+  it('never removes an approved file, even if it is uploaded again', async () => {
+    const { upload, has } = start(counter())
+    for (const file of [counter(), ...[1, 2, 3, 4].map((padding) => counter({}, padding))]) upload(file)
+    expect(await has(counter())).toBe(true)
   })
 
   it('removes the oldest of five files, unless it is approved or another organization has uploaded it too', async () => {
@@ -196,6 +252,7 @@ it.each([
   ['unknown argument writes', (file: string) => file.replace('"reads"', '"writes": ["identity"], "reads"')],
   ['does not begin with probe/', (file: string) => file.replace('"events": []', '"events": ["pki/anchored"]')],
   ['inherits the name', (file: string) => file.replace('"call"', '"constructor"')],
+  ['a method or query twice', (file: string) => file.replace(/(?<="queries": \[)(.*?\n {4}\})/s, '$1,$1')],
   ['open object', (file: string) => file.replace('"additionalProperties": false', '"minimum": 1')],
   ['nested deeper', (file: string) => file.replace('"reads": []', `"reads": ${'['.repeat(9_000)}${']'.repeat(9_000)}`)],
 ])('a file of code is refused with the cause: %s', (cause, change) => {

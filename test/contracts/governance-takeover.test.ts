@@ -122,6 +122,57 @@ describe('a new admin for an organization', () => {
     expect(takeOver(other).value.isReplaced).toBe(false)
   })
 
+  it('does not count the confirmation of an organization whose replica has left', async () => {
+    const chain = start()
+    decide(chain, await replacement())
+    chain.timeMs += DELAY_MS
+    expect(retireKeys(chain, 'grid', ['admin', 'operator']).value.isReplaced).toBe(false)
+    // Three replicas tolerate no fault, so one confirmation is enough from now on.
+    decide(chain, { kind: 'remove', replica: 3 })
+    expect(retireKeys(chain, 'ptb', [], { isLast: false }).value.isReplaced).toBe(false)
+    expect(retireKeys(chain, 'ptb', []).value.isReplaced).toBe(true)
+  })
+
+  it.each([
+    [-1, '', 'governance/not-due'],
+    [0, 'governance/bad-takeover', ''],
+  ])('can be either cancelled or carried out %i ms from the end of the delay', async (offsetMs, ...expected) => {
+    const codes = []
+    for (const act of [(chain) => propose(chain, KEEP), (chain) => retireKeys(chain, 'ptb', [])]) {
+      const chain = start()
+      decide(chain, await replacement())
+      // The next block is a second later.
+      chain.timeMs += DELAY_MS + offsetMs - 1_000
+      codes.push(act(chain).code)
+    }
+    expect(codes).toEqual(expected)
+  })
+
+  it('retires a member once, however many replicas name it', async () => {
+    const chain = start()
+    decide(chain, await replacement())
+    chain.timeMs += DELAY_MS
+    const retire = (from, members) => retireKeys(chain, from, members, { isLast: false })
+    expect(retire('ptb', ['operator', 'operator', 'nobody']).value.retired).toBe(1)
+    expect(retire('body', ['operator'])).toMatchObject({ value: { retired: 0 }, events: [] })
+  })
+
+  it('waits for at most 32 organizations, including the earlier ones of its proposal', async () => {
+    const chain = start()
+    const changes = []
+    for (let i = 0; i < 33; i++) {
+      const [organization, signer] = [`late-${i}`, signerOf(100 + i)]
+      const admin = { name: 'admin', ...keyIn(signerOf(50 + i)) }
+      decide(chain, { kind: 'admit', organization, name: 'Late', roles: [], admin })
+      const statement = `etalon governance takeover 1\n${organization}\nadmin\n${signer.publicKey}`
+      changes.push({ ...(await replacement(signer, statement)), organization })
+    }
+    for (const change of changes.slice(0, 31)) decide(chain, change)
+    expect(propose(chain, ...changes.slice(31)).receipt.detail).toBe('32 organizations wait for a new admin')
+    decide(chain, changes[31])
+    expect([changes[32], changes[0]].map((it) => propose(chain, it).code)).toEqual(['governance/bad-takeover', ''])
+  })
+
   it('is carried out by replicas of the view alone', async () => {
     const chain = start()
     decide(chain, await replacement())

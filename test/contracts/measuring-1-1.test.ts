@@ -55,6 +55,23 @@ describe('an algorithm as code', () => {
     expect(bench.code('plain', LOAD).value).toMatchObject({ reason: 'code-changed' })
   })
 
+  it('is neither kept nor counted while it is only proposed', () => {
+    const bench = new Bench()
+    const proposed = bench.proposeCode(NET)
+    expect(bench.value('kept-code/maker')).toBeUndefined()
+    bench.evict()
+    expect(bench.approve(proposed, 'inmetro').code).toBe('measuring/unknown-code')
+  })
+
+  it('has 9.8 million fuel', () => {
+    const file = fileOf(`for (let n = JSON.parse(request)[0].n; n > 0; n--); return '["problem","none"]'`)
+    const fuelOf = (n: number): number => runAlgorithm(file, { n }, {}).fuel
+    const perTurn = (fuelOf(20_000) - fuelOf(10_000)) / 10_000
+    const turnsFor = (fuel: number): number => 10_000 + Math.round((fuel - fuelOf(10_000)) / perTurn)
+    expect(fuelOf(turnsFor(9_799_000))).toBeGreaterThan(9_798_000)
+    expect(() => fuelOf(turnsFor(9_801_000))).toThrow('ran out of fuel')
+  })
+
   it('gets the same raw data in any order of their members', () => {
     const file = fileOf('return JSON.stringify(["problem", request])')
     expect(runAlgorithm(file, { b: 1, a: 2 }, {})).toMatchObject({ problem: '[{"a":2,"b":1},{}]' })
@@ -81,6 +98,11 @@ describe('an algorithm as code', () => {
   })
 
   const check = { rule: 'a', demand: 'b', holds: true }
+  it('may return 32 checks with the longest text', () => {
+    const result = { ...EMPTY, checks: Array.from({ length: 32 }, () => ({ ...check, demand: 'a'.repeat(256) })) }
+    expect(runAlgorithm(answering(result), {}, {})).toMatchObject(result)
+  })
+
   it.each<[string, unknown]>([
     ['nothing', null],
     ['a verdict of its own', { ...EMPTY, verdict: 'conforming' }],
@@ -138,6 +160,14 @@ describe.each(['scale', 'brake'])('signed raw data of the system %s', (system) =
     again.push(bench.signed(system, 5, { signed: bench.sign(system, 5, inputs, {}, next) }))
     expect(new Set(again.map(({ code }) => code))).toEqual(new Set(['measuring/counter-used']))
     expect(bench.signed(system, 6).code).toBe('measuring/bad-signature')
+  })
+
+  it('name the key that signed them', () => {
+    const bench = new Bench().withInstrument()
+    const next = testKey('ed25519', 2)
+    bench.chain.rotate('meter', KEY, next)
+    const { value } = bench.signed(system, 1, { signed: bench.sign(system, 1, inputs, {}, next) })
+    expect(value).toMatchObject({ signed: { key: 2 } })
   })
 
   it('are bound to the network, the instrument, the system, the counter and the data', () => {

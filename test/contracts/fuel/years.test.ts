@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
 import { nativeSuite } from '../../../src/base/crypto/native.js'
 import { Random } from '../../../src/base/random.js'
-import { judgeStation as judgeAsReleased } from '../../../src/contracts/fuel/v1-1/judge.js'
+import { evidenceOf, judgeStation as judgeAsReleased } from '../../../src/contracts/fuel/v1-1/judge.js'
 import { fuel12 } from '../../../src/contracts/fuel/v1-2/contract.js'
-import { judged, rankOf } from '../../../src/contracts/fuel/v1-2/judge.js'
+import { evidenceWithRecent, judged, rankOf } from '../../../src/contracts/fuel/v1-2/judge.js'
 import { codeHashOf, type StationEvidence } from '../../../src/contracts/index.js'
 import { at, FLEETS, result, SurveyChain } from './survey-chain.js'
 
@@ -56,6 +56,15 @@ describe('an inspection', () => {
     expect(codes).toEqual(['fuel/bad-date', '', 'fuel/bad-date', ''])
   })
 
+  it.each([
+    [-1, ''],
+    [0, 'fuel/bad-date'],
+  ])('may be dated less than a day ahead: a day and %i ms', (offsetMs, code) => {
+    const chain = accused()
+    const nextBlockMs = chain.timeMs + 1_000
+    expect(inspect(chain, { dateMs: nextBlockMs + 86_400_000 + offsetMs }).code).toBe(code)
+  })
+
   it('that failed keeps the place of the station until it passes', async () => {
     const chain = accused()
     chain.report('van', [result('b', -10), result('c', 0)])
@@ -88,6 +97,31 @@ describe('an earlier accusation', () => {
     const chain = accused(['bus'])
     inspect(chain)
     chain.report('bus', [result('a', 0, { method: 'odometer' })])
+    expect(await earlierOf(chain)).toBe('lead')
+  })
+
+  it('is not erased by a result for only a part of its period', async () => {
+    const chain = accused(['bus'])
+    inspect(chain)
+    chain.report('bus', [result('a', 0)], { from: '2026-04' })
+    expect(await earlierOf(chain)).toBe('lead')
+  })
+
+  it('no longer rests on the results of an expelled organization', async () => {
+    const chain = accused()
+    inspect(chain)
+    chain.decide({ kind: 'expel', organization: 'bus' })
+    chain.list(['a'])
+    expect((await chain.verdict('a')).earlier?.finding).toMatchObject({ stationVerdict: 'lead', loneAccuser: 'cab' })
+  })
+
+  it('becomes a lead when only one of its results has not expired', async () => {
+    const chain = accused(['bus'])
+    chain.report('cab', [own('cab', 'a', -10)], { to: '2026-03' })
+    inspect(chain)
+    expect(await earlierOf(chain)).toBe('suspect')
+    chain.timeMs = at('2027-05-01')
+    chain.list(['a'])
     expect(await earlierOf(chain)).toBe('lead')
   })
 
@@ -128,6 +162,24 @@ describe('a new owner', () => {
     expect((await chain.ranking()).register).toMatchObject({ surveyed: 1 })
   })
 
+  it('leaves the former owner no blame for the months before that owner bought the station', async () => {
+    const chain = accused([])
+    sell(chain, 'Second', '22222222000122')
+    chain.timeMs = at('2026-11-02')
+    sell(chain, 'Third', '33333333000133')
+    for (const period of [{}, { to: '2026-10' }]) chain.report('bus', [result('a', -10)], period)
+    expect((await chain.verdict('a')).former).toMatchObject({ name: 'Second', finding: null })
+    chain.report('bus', [result('a', -10)], AUTUMN)
+    expect((await chain.verdict('a')).former).toMatchObject({ name: 'Second', finding: AUTUMN })
+  })
+
+  it('is not assumed when a station gets its first tax number', async () => {
+    const chain = accused([])
+    chain.report('bus', [result('b', -10)])
+    chain.list(['b'], { taxId: '22222222000122' })
+    expect((await chain.verdict('b')).stationVerdict).toBe('lead')
+  })
+
   it.each([
     [{ taxId: '011111111000111' }, 'suspect'],
     [{ name: 'Renamed' }, 'suspect'],
@@ -156,6 +208,16 @@ describe('a further result of a fleet', () => {
     expect((await chain.verdict('a')).stationVerdict).toBe(standing === 'counts' ? 'inconclusive' : 'lead')
   })
 
+  it.each([
+    [10_000, 'counts'],
+    [10_001, 'thinner'],
+  ])('may be a quarter less sensitive, but no more: %i ppm', (uncertaintyPpm, standing) => {
+    const chain = accused([])
+    // With the margin, the smallest detectable shortages are 48,000 and 60,000 ppm.
+    chain.report('bus', [result('a', 0, { method: 'odometer', uncertaintyPpm: 6_000 })])
+    expect(standingOf(chain, 'bus', result('a', 0, { method: 'odometer', uncertaintyPpm }))).toBe(standing)
+  })
+
   it.each([{ from: '2025-12' }, { to: '2026-02' }])('is refused with the period %j', (period) => {
     const chain = accused([])
     expect(chain.do('reportSurvey', 'bus', chain.reportArgs([result('a', 0, period)])).code).toBe('fuel/bad-period')
@@ -168,6 +230,24 @@ it('counts the same figures of two reporters once, and either of them after the 
   expect((await chain.verdict('a')).finding).toMatchObject({ stationVerdict: 'lead', organizations: 1 })
   withdraw(chain, 'bus')
   expect((await chain.verdict('a')).finding).toMatchObject({ stationVerdict: 'lead', loneAccuser: 'cab' })
+})
+
+it('counts the stronger of two results with the same figures, which differ in their last months', async () => {
+  const chain = accused([])
+  chain.report('bus', [result('a', -1)])
+  chain.report('cab', [result('a', -1, { recent: { deviationPpm: -100_000, uncertaintyPpm: 10_000 } })])
+  expect((await chain.verdict('a')).finding).toMatchObject({ stationVerdict: 'lead', loneAccuser: 'cab' })
+})
+
+it.each([
+  [0, -60_000],
+  [-60_000, 0],
+  [-30_000, -35_000],
+])('takes three quarters of the odds of a period with %i ppm, and a quarter of its last months with %i', (...ppm) => {
+  const [whole, recent] = ppm.map((deviationPpm) => ({ deviationPpm, uncertaintyPpm: 10_000 }))
+  const oddsOf = (figures) => Math.exp(evidenceOf(figures, 10_000) / 1_000)
+  const expected = Math.log(0.75 * oddsOf(whole) + 0.25 * oddsOf(recent))
+  expect(evidenceWithRecent({ ...result('a', 0), ...whole, recent }, 10_000) / 1_000).toBeCloseTo(expected, 2)
 })
 
 it('lets the last three months speak for a shortage that the whole period hides', async () => {
