@@ -8,6 +8,7 @@ import { basename, join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { archives, bills, timestamps } from './fixtures/archives.mjs'
+import { codeFiles, deployExamples, lifeOfCode } from './fixtures/code.mjs'
 import { benchmark, gateways, tables } from './fixtures/services.mjs'
 import { firstView, legalLife, secondView } from './fixtures/story.mjs'
 import { Studio } from './fixtures/studio.mjs'
@@ -17,6 +18,7 @@ import { RELEASES, releasedBuild } from './releases.mjs'
 /** @typedef {(studio: Studio) => Promise<void>} Step */
 
 const FOUR = ['nmi', 'notified', 'maker', 'utility']
+const QUORUM = FOUR.slice(0, 3)
 /** Every start creates the reserve of the log, 17 MB of random bytes, and removes the checkpoints, which are hard links. */
 const LEFT_OUT = ['scratch', 'wal.reserve', 'checkpoints']
 
@@ -111,7 +113,7 @@ async function record1e5742b(studio, { beforePruning = [], beforeCrash = [] } = 
   await run('keys encrypt network/maker/keys.json')
   await Promise.all(FOUR.map((name) => start(name)))
   await firstView(studio)
-  await changeView(studio, 'bounds --cost-max 3000', FOUR.slice(0, 3))
+  await changeView(studio, 'bounds --cost-max 3000', QUORUM)
   await secondView(studio)
   await run('keys encrypt files/anna.key.json')
   await run('state identity/organizations/maker --out files/state.json')
@@ -143,20 +145,43 @@ const recordF2da1a4 = (studio) =>
     beforeCrash: [() => journal(studio, 400)],
   })
 
-/** Adds surveys, a billing run and the results of a benchmark. @param {Studio} studio */
-async function record26fc2e1(studio) {
+/**
+ * Adds surveys, a billing run and the results of a benchmark.
+ * @param {Studio} studio @param {Step[]} added what a later release records besides
+ */
+async function record26fc2e1(studio, added = []) {
   benchmark(studio)
   await record1e5742b(studio, {
     beforePruning: [
       () => gateways(studio, '1s'),
       legalLife,
       surveys,
+      ...added,
       () => archives(studio, bills),
       tables,
       timestamps,
     ],
     beforeCrash: [() => journal(studio, 400)],
   })
+}
+
+/**
+ * Adds code files and deployed code. The longer history of deployments has a network of its own, because the release's
+ * `ledger verify` wrongly rejects it, and the main network keeps what that command printed.
+ * @param {Studio} studio
+ */
+async function record7129efe(studio) {
+  const { copy, level, remove, start, stopAll } = studio
+  await codeFiles(studio)
+  await found(studio, 4)
+  studio.env.ETALON_URL = studio.url('nmi')
+  await Promise.all(FOUR.map((name) => start(name)))
+  await lifeOfCode(studio, QUORUM)
+  await level()
+  await stopAll()
+  copy('network', 'deployed/network')
+  remove('network')
+  await record26fc2e1(studio, [() => deployExamples(studio, QUORUM, 'code')])
 }
 
 /** Changes so many keys at once that each ledger begins a journal of pages. @param {Studio} studio */
@@ -214,6 +239,7 @@ const record = {
   '33160e8': record33160e8,
   f2da1a4: recordF2da1a4,
   '26fc2e1': record26fc2e1,
+  '7129efe': record7129efe,
 }[release]
 if (record === undefined) throw new Error(`name one of the releases ${RELEASES.join(', ')}`)
 const target = fileURLToPath(new URL(`../test/fixtures/${release}`, import.meta.url))

@@ -5,6 +5,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { inventSurveys, SHORT } from '../fuel-statements.mjs'
+import { tallySource } from '../tally-source.mjs'
 import { observeBenchmark } from './benchmark.mjs'
 import { shapeFacts } from './facts.mjs'
 import { observeGateway } from './gateway.mjs'
@@ -131,6 +132,52 @@ fuel verdict market-1: --out dispenser.json
 verify dispenser.json:
 `
 
+const ALGORITHM = String.raw`import { Count, defineAlgorithm, object } from 'etalon/contracts'
+
+export default defineAlgorithm({
+  name: 'net-mass',
+  summary: 'Subtracts the tare.',
+  inputs: object({ gram: Count }),
+  parameters: object({ tareGram: Count }),
+  compute: ({ gram }, { tareGram }) => ({
+    values: [{ name: 'net', value: String(gram - tareGram), unit: '\\gram' }],
+    checks: [{ rule: 'loaded', demand: 'more than the tare', holds: gram > tareGram }],
+    amounts: [{ name: 'price', amount: '1.00', currency: 'EUR' }],
+  }),
+})
+`
+
+/** Command lines that 0.5.0 added: deployed code, switches, takeovers, and keys from an OCPP log. */
+const CODE_COMMANDS = `
+code build contract.js: --out tally.js
+org propose code: tally.js as:maker
+code show --proposal: 1 --out proposed.js
+org vote 1: --approve as:nmi
+tx submit tally: add {"by":2} as:maker
+code show tally: --out shown.js
+org propose retire: tally as:maker
+org propose contract: logbook 2.0.0 --from 5000 as:maker
+org vote 3: --approve as:nmi
+org propose cancel-switch: logbook as:maker
+org advance: 1 as:nmi
+keys admin: --organization utility --out new-admin.key.json --public new-admin.json
+org propose replace-admin: utility new-admin.json as:maker
+org vote 5: --approve as:nmi
+org propose keep-admins: utility as:maker
+org show utility:
+org proposals --open:
+code build algorithm.js: --out net-mass.js
+measure propose --code: net-mass.js scale 1.0.0 {"tareGram":200} --certificate DE-2 as:maker
+measure show: scale 1.0.0 --code examined.js --parameters examined.json
+measure approve --code: examined.js scale 1.0.0 as:notified
+meter propose: scale-1 --type scale --instrument-key scale.pem --operator utility as:maker
+meter endorse: scale-1 as:notified
+measure register: counter scale --instrument scale-1 as:utility
+measure run --counter: 1 counter 1.0.0 {"gram":700} --instrument-key scale.pem --out weighed.json as:utility
+measure reevaluate weighed.json: {"gram":700}
+meter import --prepare: prepared.csv ocpp.log
+`
+
 /** Commands whose answer is the file that their last argument names. */
 const WITHOUT_JSON = ['meter proof', 'log export', 'privacy disclose']
 
@@ -140,7 +187,12 @@ const ROUTES = ['status', 'health', 'genesis', 'views', 'evidence', 'blocks/late
 const VARYING = ['scrub', 'diskFreeBytes', 'other']
 
 /** @param {string} text */
-const parse = (text) => JSON.parse(text, (name, value) => (VARYING.includes(name) ? undefined : value))
+const parse = (text) =>
+  JSON.parse(text, (name, value) => {
+    if (VARYING.includes(name)) return undefined
+    // The status counts bytes by organization, and their names are data.
+    return name === 'added' && value?.bytes !== undefined ? { ...value, bytes: {} } : value
+  })
 
 /** Runs a command line in this process, and returns its JSON output. @param {readonly string[]} args */
 async function answerOf(run, args, exit = 0) {
@@ -210,6 +262,25 @@ async function surveyAnswers(run, load) {
   return [...answers, ...shapeFacts('report file', parse(readFileSync('fleet.json', 'utf8')))]
 }
 
+/** Returns the OCPP message with which a station announces its key. @param {import('node:crypto').KeyObject} key */
+function ocppAnnouncement(key) {
+  const publicKey = key.export({ type: 'spki', format: 'der' }).toString('hex')
+  const data = JSON.stringify({ meters: [{ connectorId: 1, meterSerial: 'S-1', type: 'SIGNATURE', publicKey }] })
+  const payload = { vendorId: 'generalConfiguration', messageId: 'setMeterConfiguration', data }
+  return `${JSON.stringify([2, '1', 'DataTransfer', payload])}\n`
+}
+
+/** @param {(args: string[]) => Promise<number | undefined>} run */
+async function codeAnswers(run) {
+  const { privateKey, publicKey } = generateKeyPairSync('ec', { namedCurve: 'prime256v1' })
+  writeFileSync('ocpp.log', ocppAnnouncement(publicKey))
+  writeFileSync('scale.pem', privateKey.export({ type: 'sec1', format: 'pem' }), { mode: 0o600 })
+  writeFileSync('contract.js', tallySource('1.0.0'))
+  writeFileSync('algorithm.js', ALGORITHM)
+  const answers = await commandAnswers(run, CODE_COMMANDS)
+  return [...answers, ...shapeFacts('admin file', parse(readFileSync('new-admin.json', 'utf8')))]
+}
+
 /**
  * @param {(path: string) => Promise<any>} load imports a module of the build
  * @param {string | undefined} main the compiled command line, if the build has a gateway
@@ -238,6 +309,7 @@ export async function observe(load, main) {
       (async (url) => void answers.push(...(await commandAnswers(run, beside(url)))))
     const gateway = main && (await observeGateway(main, [await signed(7), await signed(9)], withArchive))
     if (await load('apps/surveys/report.js')) answers.push(...(await surveyAnswers(run, load)))
+    if (await load('contracts/code/store.js')) answers.push(...(await codeAnswers(run)))
     if (await load('apps/benchmark/sweep.js')) answers.push(...(await observeBenchmark(main)))
     return { answers, metrics, gateway, openApi: await (await fetch(`${node.url}/openapi.json`)).json() }
   } finally {

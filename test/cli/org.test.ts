@@ -1,6 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
+import { RELEASE } from '../../src/base/release.js'
 import { CODE_HASHES } from '../../src/contracts/code-hashes.js'
 // The compiled program. `npm test` compiles before it tests.
 import { NodeCluster } from '../support/node-cluster.js'
@@ -282,7 +283,7 @@ describe('votes', () => {
   })
 
   it('can undo a switch that would stop the network, which `status` shows until then', async () => {
-    const stop = 'is missing at nmi (0.5.0); without a quorum that has it, the network stops there'
+    const stop = `is missing at nmi (${RELEASE}); without a quorum that has it, the network stops there`
     const { stdout } = await inProcess('status')
     expect(stdout).toMatch(/^pending: proposal \d+ runs privacy 9.0.0 from height 99999999 on, in \d+ blocks$/m)
     expect(stdout).toContain(stop)

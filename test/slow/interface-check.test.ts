@@ -221,6 +221,21 @@ const CHANGES_OF_0_4: Readonly<Record<string, Plant>> = {
   ],
 }
 
+const CHANGES_OF_0_5: Readonly<Record<string, Plant>> = {
+  'a lost export for algorithms': [
+    'contracts/index.js',
+    /\brunAlgorithm\b/,
+    'runAlgorithm as tryAlgorithm',
+    'values etalon/contracts functions: has lost .runAlgorithm',
+  ],
+  'a lost member of the status': [
+    'node/api/operations.js',
+    'added: modules.added',
+    'grown: modules.added',
+    'answers GET /v1/status: has lost .added=object',
+  ],
+}
+
 /** The Python client, as seen from the compiled program. */
 const PYTHON = '../../clients/python/src/etalon'
 
@@ -299,9 +314,11 @@ describe('the check of the interface', () => {
     cpSync('dist/src', join(build, 'dist/src'), { recursive: true, filter: (path) => !path.endsWith('.map') })
     cpSync('clients/python/src', join(build, 'clients/python/src'), { recursive: true })
     cpSync('package.json', join(build, 'package.json'))
-    // The agents of `bench run` start from the bundle.
-    for (const path of ['node_modules', 'dist/bundle']) symlinkSync(resolve(path), join(build, path))
-    const changes = [CHANGES, LATER_CHANGES, CHANGES_OF_0_4, PYTHON_CHANGES].flatMap((it) => Object.values(it))
+    // The agents of `bench run` start from the bundle, and deployed code needs the engine.
+    for (const path of ['node_modules', 'dist/bundle', 'dist/sandbox']) symlinkSync(resolve(path), join(build, path))
+    const changes = [CHANGES, LATER_CHANGES, CHANGES_OF_0_4, CHANGES_OF_0_5, PYTHON_CHANGES].flatMap((it) =>
+      Object.values(it),
+    )
     for (const [file, from, to] of [...ADDITIONS, ...changes]) {
       const path = join(build, 'dist/src', file)
       const text = readFileSync(path, 'utf8')
@@ -326,6 +343,10 @@ describe('the check of the interface', () => {
 
   it.each(Object.entries(CHANGES_OF_0_4))('finds %s', (_, [, , , finding]) => {
     expect(findings).toContain(`26fc2e1 ${finding}`)
+  })
+
+  it.each(Object.entries(CHANGES_OF_0_5))('finds %s', (_, [, , , finding]) => {
+    expect(findings).toContain(`7129efe ${finding}`)
   })
 
   it.skipIf(!hasPython).each(Object.entries(PYTHON_CHANGES))('finds %s in the Python client', (_, [, , , finding]) => {

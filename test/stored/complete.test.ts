@@ -63,6 +63,20 @@ const KINDS = [
       'benchmark/results.json',
     ],
   },
+  {
+    since: '7129efe',
+    snapshots: [],
+    stored: [
+      'code/weights-1.0.0.js',
+      'code/weights-1.1.0.js',
+      'code/taximeter.js',
+      'code/fare.json',
+      'printed/code-runs.json',
+      'deployed/network/nmi/data/ledger',
+      'deployed/notified-admin.json',
+      'tables/parquet/measuring_signatures',
+    ],
+  },
 ]
 
 describe('every release', () => {

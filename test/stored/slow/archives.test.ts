@@ -101,7 +101,10 @@ describe.each(releasesSince('f2da1a4'))('the archives of %s', (release) => {
           code: 'gateway/held',
         })
 
-        await eventually(() => textOf(at('replicas.log')).includes('indexed the closings'), 'the new index')
+        // Since 0.5.0, an archive is written with the new index.
+        const logged = (text: string): boolean => textOf(at('replicas.log')).includes(text)
+        if (releasesSince('7129efe').includes(release)) expect(logged('began to index')).toBe(false)
+        else await eventually(() => logged('indexed the closings'), 'the new index')
         await outcomeOf(sixth)
         await gateway.drained()
         expect(await (await send('POST', '/v1/closings')).json()).toMatchObject({ archive: 1, closing: 3, records: 2 })

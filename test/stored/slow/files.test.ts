@@ -106,7 +106,8 @@ describe.each(RELEASES)('the files of %s', (release) => {
     const config = readStoredConfig(at('network/nmi/config.json'))
     expect(config).toMatchObject({ replica: 0, data: at('network/nmi/data'), genesisDocument: genesis })
     expect((await etalon(at, 'config show --config /network/nmi/config.json')).exit).toBe(0)
-    expect(readReplicaKeys(config.keys).consensusSeeds).toHaveLength(1)
+    // This replica of 7129efe had already prepared its next voting key.
+    expect(readReplicaKeys(config.keys).consensusSeeds).toHaveLength(release === '7129efe' ? 2 : 1)
     expect((await etalon(at, 'keys show /network/nmi/keys.json')).json.peerId).toBe(genesis.replicas[0]?.peerId)
     const { consensusKey, peerId } = jsonOf(at('files/replica.json'))
     expect((await etalon(at, 'keys show /files/replica.keys.json')).json).toMatchObject({ consensusKey, peerId })

@@ -8,6 +8,7 @@ import { pendingTransaction } from '../../../src/cli/pending-transactions.js'
 import { parseReceiptCode } from '../../../src/client/index.js'
 import { metaKey } from '../../../src/ledger/keyspaces.js'
 import { spawned } from '../../cli/support.js'
+import { isLong } from '../../support/search.js'
 import { resume } from '../resume.js'
 import {
   describeFolder,
@@ -28,8 +29,11 @@ const LEDGERS: Readonly<Record<string, { tip: number; transactions: number; stat
   '33160e8': { tip: 127, transactions: 241, stateKeys: 244, crashed: 6 },
   f2da1a4: { tip: 170, transactions: 531, stateKeys: 513, crashed: 6 },
   '26fc2e1': { tip: 188, transactions: 536, stateKeys: 542, crashed: 6 },
+  '7129efe': { tip: 251, transactions: 546, stateKeys: 593, crashed: 6 },
 }
 const FIXTURES = releasesSince('1e5742b').map((release) => ({ release, tip: 0, crashed: 0, ...LEDGERS[release] }))
+/** These ledgers have the same formats as those of 33160e8 and 7129efe, so only the campaigns resume them. */
+const RESUMED = FIXTURES.filter(({ release }) => isLong || !['f2da1a4', '26fc2e1'].includes(release))
 
 afterEach(() => {
   vi.unstubAllEnvs()
@@ -114,7 +118,7 @@ async function expectReplay(at: Place, folder: string, height: number): Promise<
   }
 }
 
-describe.each(FIXTURES)('the network of $release', ({ release, tip, stateKeys, crashed }) => {
+describe.each(RESUMED)('the network of $release', ({ release, tip, stateKeys, crashed }) => {
   it('resumes after an orderly stop, with one replica from its backup', async () => {
     const at = copy(release)
     rmSync(at('network/notified/data'), { recursive: true })
@@ -152,7 +156,9 @@ describe.each(FIXTURES)('the network of $release', ({ release, tip, stateKeys, c
     for (const name of ORGANIZATIONS) {
       const { json } = await etalon(at, `ledger verify --config /crashed/${name}/config.json`)
       expect(json.holds).toBe(true)
-      expect(json.blocks, name).toBeLessThan(Number(last.height))
+      // The replicas of 7129efe had already written that block to their ledgers when they were killed.
+      if (release === '7129efe') expect(json.blocks, name).toBe(last.height)
+      else expect(json.blocks, name).toBeLessThan(Number(last.height))
       expect(await formatOf(spare(`crashed/${name}/data/ledger`)), name).toBe(crashed)
     }
     const height = await resume(at, 'crashed', async (client) => {

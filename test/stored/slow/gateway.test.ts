@@ -7,6 +7,7 @@ import { verifyEvidence } from '../../../src/apps/verify/index.js'
 import type { EtalonClient } from '../../../src/client/index.js'
 import { parseGenesis } from '../../../src/protocol/codec/genesis.js'
 import { eventually } from '../../support/processes.js'
+import { isLong } from '../../support/search.js'
 import { resume } from '../resume.js'
 import { etalon, fixtureCopies, jsonOf, textOf } from '../support.js'
 
@@ -38,7 +39,10 @@ async function anchoredAbove(tip: number, client: EtalonClient): Promise<number>
   return records
 }
 
-describe.each(releasesSince('33160e8'))('the gateways of %s', (release) => {
+/** The folders of 26fc2e1 have the same format as those of 7129efe, so only the campaigns open them. */
+const RELEASES = releasesSince('33160e8').filter((release) => isLong || release !== '26fc2e1')
+
+describe.each(RELEASES)('the gateways of %s', (release) => {
   it('wrote a proof of a fleet batch, which verifies as it did and not with another value', async () => {
     const at = copy(release)
     const { exit, json } = await etalon(at, 'verify /files/fleet-record.json G')

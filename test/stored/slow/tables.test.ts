@@ -5,6 +5,7 @@ import { releasesSince } from '../../../scripts/releases.mjs'
 import { SCHEMA_VERSION, TABLE_NAMES, TABLES } from '../../../src/apps/export/tables/schema.js'
 import { openExport } from '../../apps/export/support.js'
 import { spawned } from '../../cli/support.js'
+import { isLong } from '../../support/search.js'
 import { resume } from '../resume.js'
 import { etalon, fixtureCopies, jsonOf, type Place, textOf } from '../support.js'
 
@@ -23,7 +24,10 @@ async function freshTables(at: Place, options = '') {
   return tablesIn(at('fresh'))
 }
 
-describe.each(releasesSince('33160e8'))('the tables of %s', (release) => {
+/** The exports of 33160e8 lack every table that those of f2da1a4 lack, so only the campaigns continue the latter. */
+const RELEASES = releasesSince('33160e8').filter((release) => isLong || release !== 'f2da1a4')
+
+describe.each(RELEASES)('the tables of %s', (release) => {
   it.each(['parquet', 'csv'])('continue as %s files, and then equal a new export', async (format) => {
     const at = copy(release)
     const stored = await openExport(at(`tables/${format}`))

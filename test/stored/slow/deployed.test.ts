@@ -1,0 +1,57 @@
+import { describe, expect, it } from 'vitest'
+import { releasesSince } from '../../../scripts/releases.mjs'
+import { eventually } from '../../support/processes.js'
+import { resume } from '../resume.js'
+import { etalon, fixtureCopies, jsonOf, ORGANIZATIONS, textOf } from '../support.js'
+
+/** test/fixtures/README.md lists what happened on this ledger. */
+
+const copy = fixtureCopies()
+const GENESIS = '--genesis /deployed/network/genesis.json'
+const configOf = (name: string): string => `--config /deployed/network/${name}/config.json`
+
+describe.each(releasesSince('7129efe'))('the ledger with deployed code of %s', (release) => {
+  it('verifies, replays, and exports as the release exported it', async () => {
+    const at = copy(release)
+    for (const name of ORGANIZATIONS) {
+      const { exit, json } = await etalon(at, `ledger verify ${configOf(name)}`)
+      expect([exit, json], name).toMatchObject([0, { holds: true, problems: [] }])
+    }
+    const { json } = await etalon(at, `ledger verify ${configOf('nmi')} --replay`)
+    expect(json).toMatchObject({ holds: true, replayed: true, oldest: 1, problems: [] })
+    const exported = await etalon(at, `export verify /deployed/blocks.jsonl ${GENESIS}`)
+    expect(exported.json).toMatchObject({ valid: true, from: 1 })
+    await etalon(at, `export ${configOf('nmi')} --to ${exported.json.to} --out /again.jsonl`)
+    expect(textOf(at('again.jsonl'))).toBe(textOf(at('deployed/blocks.jsonl')))
+  })
+
+  it('resumes with its code and its state, and completes the pending takeover', async () => {
+    const at = copy(release)
+    const height = await resume(at, 'deployed/network', async (client, [url]) => {
+      const run = (line: string) => etalon(at, `${line} --url ${url} ${GENESIS}`)
+      expect((await client.submit('weights', 'migrate', { ids: ['kg-1'] })).status).toBe('done')
+      expect(await client.query('weights', 'ownedBy', { owner: 'maker' })).toEqual(['kg-1', 'kg-2'])
+      expect(await client.query('weights', 'weight', { id: 'kg-1' })).toMatchObject({ calibration: { conforms: true } })
+      await run('code show weights --out /shown.js')
+      expect(textOf(at('shown.js'))).toBe(textOf(at('code/weights-1.1.0.js')))
+
+      await expect(client.query('tally', 'count', {})).rejects.toMatchObject({ code: 'runtime/unknown-contract' })
+      expect((await client.state('tally/count')).value).toBe(16)
+
+      const fare = await run(`measure reevaluate /deployed/fare.json @${at('code/trip.json')}`)
+      expect(fare).toMatchObject({ exit: 0, json: jsonOf(at('printed/fare.json')) })
+
+      const adminOf = (organization: string) => client.query('identity', 'member', { organization, name: 'admin' })
+      for (const organization of ['utility', 'notified']) {
+        const { publicKey } = jsonOf(at(`deployed/${organization}-admin.key.json`))
+        await eventually(async () => (await adminOf(organization)).publicKey === publicKey, `${organization}'s admin`)
+      }
+      const again = 'org propose replace-admin notified /deployed/notified-admin.json'
+      const proposed = await run(`${again} --key /deployed/network/nmi/admin.key.json`)
+      expect(proposed).toMatchObject({ exit: 0, json: { status: 'done' } })
+    })
+    const { json } = await etalon(at, `ledger verify ${configOf('nmi')} --replay`)
+    expect(json).toMatchObject({ holds: true, replayed: true })
+    expect(json.blocks).toBeGreaterThanOrEqual(height)
+  })
+})
