@@ -2,8 +2,10 @@ import type { Genesis } from '../../src/protocol/types/index.js'
 import type { Build } from './build.js'
 import { difference } from './difference.js'
 import { Driver } from './driver.js'
+import { runAlgorithms } from './generate/algorithms.js'
 import { runCity } from './generate/city.js'
-import { ALL_CONTRACTS, generate, hasSurveys } from './generate/generate.js'
+import { runDeployments } from './generate/deployments.js'
+import { ALL_CONTRACTS, generate, hasSurveys, storesCode } from './generate/generate.js'
 import { genesisWith } from './generate/network.js'
 import { runSurveys } from './generate/surveys.js'
 import { World } from './generate/world.js'
@@ -14,6 +16,7 @@ import type { Entry } from './steps.js'
 const CALLS_PER_SEED = 2_400
 /** A round lasts one to four months, so the results of most rounds expire. */
 const SURVEY_ROUNDS = 16
+const CODE_ROUNDS = 12
 
 /** Counts what was compared. */
 export class Tally {
@@ -70,5 +73,7 @@ export async function compareSeed(
   const size = { dispensers: world.between(3, 9), vehicles: world.between(12, 32), rounds: 6 }
   await driver.aside(() => runCity(world, { region: 'city', ...size, noisePpm: world.between(3_000, 50_000) }))
   if (hasSurveys(driver)) await driver.aside(() => runSurveys(world, 'years', SURVEY_ROUNDS))
+  if (storesCode(driver, 'governance')) await driver.aside(() => runDeployments(world, CODE_ROUNDS))
+  if (storesCode(driver, 'measuring')) await driver.aside(() => runAlgorithms(world, CODE_ROUNDS))
   await generate(world, ALL_CONTRACTS, CALLS_PER_SEED)
 }

@@ -3,15 +3,17 @@ import type { Genesis } from '../../src/protocol/types/index.js'
 import type { Build } from './build.js'
 import { Driver } from './driver.js'
 import { fileOf, writeHistory } from './files.js'
-import { generate } from './generate/generate.js'
+import { generate, storesCode } from './generate/generate.js'
 import { genesisWith } from './generate/network.js'
 import { World } from './generate/world.js'
 import { declaredBy } from './reach.js'
 import { readCaptured, runCaptured } from './scenarios/captured.js'
 import { fuelScenario } from './scenarios/fuel.js'
 import { governanceScenario } from './scenarios/governance.js'
+import { governanceCodeScenario } from './scenarios/governance-code.js'
 import { logbookScenario } from './scenarios/logbook.js'
 import { measuringScenario } from './scenarios/measuring.js'
+import { measuringCodeScenario } from './scenarios/measuring-code.js'
 import { pkiScenario } from './scenarios/pki.js'
 import { privacyScenario } from './scenarios/privacy.js'
 import { querySchemas, runtimeScenario } from './scenarios/runtime.js'
@@ -21,6 +23,8 @@ interface Plan {
   readonly scenario?: (driver: Driver) => Promise<void>
   /** Endorsements that the network of the scenario requires. */
   readonly endorsements?: number
+  /** For the versions that store code. It has a network of its own, which requires one endorsement. */
+  readonly codeScenario?: (driver: Driver) => Promise<void>
   /** Generated calls in each of three networks, and the shares of the other contracts in them. */
   readonly calls: number
   readonly others?: Readonly<Record<string, number>>
@@ -28,10 +32,15 @@ interface Plan {
 
 const PLANS: Readonly<Record<string, Plan>> = {
   fuel: { scenario: fuelScenario, calls: 400, others: { pki: 0.05, governance: 0.2 } },
-  governance: { scenario: governanceScenario, calls: 300, others: { identity: 0.1 } },
+  governance: {
+    scenario: governanceScenario,
+    codeScenario: governanceCodeScenario,
+    calls: 300,
+    others: { identity: 0.1 },
+  },
   identity: { calls: 100, others: { governance: 0.1 } },
   logbook: { scenario: logbookScenario, calls: 200 },
-  measuring: { scenario: measuringScenario, endorsements: 0, calls: 250 },
+  measuring: { scenario: measuringScenario, codeScenario: measuringCodeScenario, endorsements: 0, calls: 250 },
   pki: { scenario: pkiScenario, calls: 700, others: { governance: 0.1 } },
   privacy: { scenario: privacyScenario, calls: 200, others: { pki: 0.2 } },
   runtime: { scenario: runtimeScenario, calls: 0 },
@@ -70,6 +79,7 @@ export async function record({ build, release, name, folder, captured }: Recordi
   const driver = await start('scenario', genesisWith(plan.endorsements ?? 1), contract === undefined)
   if (contract !== undefined) await querySchemas(driver, subject)
   await plan.scenario?.(driver)
+  if (plan.codeScenario && storesCode(driver, subject)) await plan.codeScenario(await start('code', genesisWith(1)))
   for (const seed of plan.calls === 0 ? [] : [100, 101, 102]) {
     const world = new World(await start(`seed ${seed}`, genesisWith(seed % 3)), seed)
     await generate(world, { ...plan.others, [subject]: 1 }, plan.calls)

@@ -1,5 +1,6 @@
 import type { Contract } from '../../../src/contracts/index.js'
 import type { Call, Driver } from '../driver.js'
+import { ALGORITHMS } from './algorithms.js'
 import { FUEL } from './fuel.js'
 import { GOVERNANCE } from './governance.js'
 import { IDENTITY } from './identity.js'
@@ -16,7 +17,10 @@ const REPERTOIRES: Readonly<Record<string, Repertoire>> = {
   governance: GOVERNANCE,
   identity: IDENTITY,
   logbook: LOGBOOK,
-  measuring: MEASURING,
+  measuring: {
+    methods: { ...MEASURING.methods, ...ALGORITHMS.methods },
+    queries: { ...MEASURING.queries, ...ALGORITHMS.queries },
+  },
   pki: PKI,
   privacy: PRIVACY,
 }
@@ -31,6 +35,9 @@ export function contractOf({ build, genesis }: Driver, name: string): Contract {
 
 /** Returns whether the network started with a version of fuel that has surveys. */
 export const hasSurveys = (driver: Driver): boolean => 'reportSurvey' in contractOf(driver, 'fuel').methods
+
+/** Returns whether the network started with a version of a contract that stores code. */
+export const storesCode = (driver: Driver, name: string): boolean => 'upload' in contractOf(driver, name).methods
 
 /** Sends a draft as it is two times out of three. Otherwise changes its caller, its arguments or its name. */
 function callOf(world: World, contract: string, name: string, { from, args, edgeMs: _, ...sender }: Draft): Call {

@@ -3,6 +3,7 @@ import { admissionStatement, keyStatement } from '../../../src/protocol/codec/ke
 import { readyStatement } from '../../../src/protocol/codec/ready-statement.js'
 import { ROLES } from '../../../src/protocol/types/index.js'
 import type { Driver } from '../driver.js'
+import { DEPLOYING, LATER_CHANGES } from './deployments.js'
 import { memberKey } from './identity.js'
 import { mutatedValue } from './mutate.js'
 import { DAY_MS, hexSignature, memberSignature, ORGANIZATIONS, settingsOf, signerOf } from './network.js'
@@ -70,6 +71,11 @@ const CHANGES: readonly ((world: World) => object)[] = [
   }),
 ]
 
+function someChange(world: World): object {
+  const deploys = provesAdmissions(world.driver) && world.driver.genesis.contracts?.governance !== '2.3.0'
+  return world.pick(deploys ? [...CHANGES, ...LATER_CHANGES] : CHANGES)(world)
+}
+
 const openProposal = (world: World) =>
   world.some<records.ProposalRecord>(
     'governance/proposals',
@@ -101,7 +107,7 @@ export const GOVERNANCE: Repertoire = {
       (world) => ({
         args: {
           title: world.text(),
-          changes: world.several(1, world.mostly(1, 3), () => world.pick(CHANGES)(world)),
+          changes: world.several(1, world.mostly(1, 3), () => someChange(world)),
           expiresMs: world.chance(0.1) ? world.near(world.timeMs + 90 * DAY_MS) : world.future(),
         },
       }),
@@ -124,6 +130,7 @@ export const GOVERNANCE: Repertoire = {
       },
     ],
     ready: [3, ready],
+    ...DEPLOYING.methods,
   },
   queries: {
     view: (world) => ({ id: world.maybe(0.5, world.below(5)) }),
@@ -134,5 +141,6 @@ export const GOVERNANCE: Repertoire = {
     parameters: (world) => ({ contract: world.pick(['fuel', 'pki', 'privacy', 'logbook']) }),
     versions: (world) => ({ contract: world.mostly('absent', 'pki') }),
     audit: (world) => world.page(world.below(50)),
+    ...DEPLOYING.queries,
   },
 }

@@ -46,6 +46,16 @@ export const SURVEY_RULES = {
 export const enactRules = (driver: Driver, changed: object): Promise<void> =>
   enact(driver, settingsChange(driver, 'fuel', { surveys: { ...SURVEY_RULES, ...changed } }))
 
+/** Returns whether the network started with fuel 1.2.0 or later, which knows owners, dates and recent months. */
+export const spansYears = ({ genesis }: Driver): boolean =>
+  !['1.0.0', '1.1.0'].includes(genesis.contracts?.fuel ?? '1.0.0')
+
+/** Draws the arguments that 1.2.0 added. Earlier versions draw nothing, so their seeds keep their calls. */
+const later = (world: World, draw: () => object): object => (spansYears(world.driver) ? draw() : {})
+
+const someDate = (world: World): object =>
+  later(world, () => ({ dateMs: world.maybe(0.5, world.near(world.timeMs + DAY_MS * world.mostly(-40, -1, 0, 1))) }))
+
 const someResult = (world: World, station: string, usualPpm: number) =>
   result(station, world.mostly(usualPpm + world.between(-15_000, 15_000), 0, world.between(-1_000_000, 1_000_000)), {
     product: world.mostly('diesel', ...PRODUCTS),
@@ -53,6 +63,9 @@ const someResult = (world: World, station: string, usualPpm: number) =>
     uncertaintyPpm: world.mostly(world.between(4_000, 20_000), 1, 10_000, world.between(1, 1_000_000)),
     refuels: world.between(3, 300),
     vehicles: world.between(3, 30),
+    ...later(world, () => ({
+      recent: world.maybe(0.3, { deviationPpm: -world.below(120_000), uncertaintyPpm: world.between(4_000, 30_000) }),
+    })),
   })
 
 const someListing = (world: World, id: string) => ({
@@ -63,6 +76,10 @@ const someListing = (world: World, id: string) => ({
   area: world.maybe(0.5, world.pick(PLACES)),
   taxId: world.maybe(0.5, '00.000.000/0001-91'),
   closed: world.maybe(0.2, world.chance(0.5)),
+  ...later(world, () => ({
+    taxId: world.mostly('00.000.000/0001-91', '191', '22.222.222/0001-22', undefined),
+    newOwner: world.maybe(0.2, world.chance(0.7)),
+  })),
 })
 
 const someRegion = (world: World): string => world.idOf('fuel/registers', 'region')
@@ -98,6 +115,7 @@ const reportSurvey: Drafter = (world) => {
   const more = {
     ...period(world.timeMs, world.mostly(world.between(3, 12), 2, 13), ago),
     total: results.length + world.mostly(0, 1, 2),
+    ...later(world, () => ({ replace: world.maybe(0.3, world.chance(0.7)) })),
   }
   const { args } = report(world.driver, '', results, more)
   return { args: args as object, edgeMs: monthStart(world.timeMs, ago < 0 ? 1 : SURVEY_RULES.lifeMonths - ago) }
@@ -112,7 +130,12 @@ const withdrawResults: Drafter = (world) => {
 }
 
 const inspectStation: Drafter = (world) => ({
-  args: { station: someStation(world), passed: world.chance(0.5), note: world.maybe(0.5, world.text()) },
+  args: {
+    station: someStation(world),
+    passed: world.chance(0.5),
+    note: world.maybe(0.5, world.text()),
+    ...someDate(world),
+  },
 })
 
 const rankingOf = (world: World, region: string) => ({
@@ -172,9 +195,17 @@ export async function runSurveys(world: World, region: string, rounds: number): 
     })
     await driver.block([
       ...reports,
-      call('fuel.inspectStation', 'watch', { station: world.pick(stations), passed: world.chance(0.5) }),
+      call('fuel.inspectStation', 'watch', {
+        station: world.pick(stations),
+        passed: world.chance(0.5),
+        ...someDate(world),
+      }),
       call('fuel.withdrawResults', world.pick(FLEETS), { stations: [world.pick(stations)] }),
     ])
+    if (spansYears(driver)) {
+      const updated = someListing(world, `s${world.below(stations.length)}`)
+      await driver.block([call('fuel.listStations', 'watch', { region, stations: [updated] })])
+    }
     await driver.ask('fuel.stationRanking', rankingOf(world, region))
     await driver.ask('fuel.stationVerdict', { station: world.pick(stations), timeMs: someTime(world) })
     driver.timeMs = monthStart(driver.timeMs, world.between(1, 4)) + world.mostly(9 * DAY_MS, -1, 0)

@@ -10,9 +10,11 @@ import {
   result,
   runSurveys,
   SURVEY_RULES,
+  spansYears,
 } from '../generate/surveys.js'
 import { ODD_CHARACTERS, World } from '../generate/world.js'
 import { inspection, VERDICT_PARTS, withdrawal } from './fuel-verdicts.js'
+import { YEARS_PARTS } from './fuel-years.js'
 import { admit } from './governance.js'
 
 /** What fuel has from version 1.1.0 on. */
@@ -199,5 +201,6 @@ export async function fuelSurveys(driver: Driver): Promise<void> {
   await driver.must(listing([{ id: 'a' }, { id: 'b' }, { id: 'c' }]))
   for (const part of [...VERDICT_PARTS, registers, periods, reportInParts, fullStation, places, longRows, manyStations])
     await driver.aside(() => part(driver))
+  for (const part of spansYears(driver) ? YEARS_PARTS : []) await driver.aside(() => part(driver))
   for (const seed of [1, 2, 3]) await driver.aside(() => runSurveys(new World(driver, seed), 'years', 16))
 }

@@ -15,11 +15,14 @@ import { replay } from '../replay.js'
 const PINNED: Readonly<Record<string, string>> = {
   'fuel@1.0.0': '88ae084528eec6d8cdcad909c6781d610b60ee45950276cdf678876e0406c17d',
   'fuel@1.1.0': 'a154a793ec574cf698bd03e7a3dc137f162e1e4ad4575cf457e6ce8c0918cb1f',
+  'fuel@1.2.0': '52c204696d29693b39951af5022aa4e6d7ee5a3c3fb9066d4b10c053f3cc1d35',
   'governance@2.2.0': '02dcd1a6b41fecb38b1cf352c3a51560791906bbb1db8b154d7218da0aac7d26',
   'governance@2.3.0': '5dab588a0b1b0d4098e2c93196d9dd5b75299a7e6dfe3c288afaaad410b1fe09',
+  'governance@2.4.0': 'bb2732835725a0a804f9b6a4035eda850b8143e3e225721f542bc4e9ce8496cb',
   'identity@2.0.0': '042f6c18d913412bb142e702b02022b7c0962653f236e7ab384a8b431a6d5060',
   'logbook@2.0.0': '41c6ba27a325268792cfc2df3c7ed46dc82bf4777fb24bde6b1bc021d948554f',
   'measuring@1.0.0': '458ceebe54aeff7d599fd1616bebd3546bdb708b13b791a69f33d805c2559a33',
+  'measuring@1.1.0': '2aad7dfa36abb3bc7c2aeb9dcc5012ef87e21061f20a8f7b0a5202049965ee97',
   'pki@2.0.0': 'e3529eddb77cb4de122a6bed4fa894755582eb2ca582124c5e8e7f52a36329ab',
   'pki@2.1.0': '2c609e0f81325cbb18e150614b9420092cb4833fd7f139b1a9e8302a916dbc6f',
   'pki@2.2.0': '46c03393555e472f0ce1c87db51754ca0e10204459dca561f3b40fcae0925c97',
@@ -28,9 +31,13 @@ const PINNED: Readonly<Record<string, string>> = {
 }
 
 /** What a release declares and no input can produce, with the reason. */
-const UNREACHABLE: Readonly<Record<string, string>> = {
-  'runtime refuses identity/invalid-client': 'the codec rejects such a name before the runtime sees it',
-  'query measuring.reevaluate refuses measuring/other-code': 'a version of the contract never loses an algorithm',
+const UNREACHABLE: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+  'runtime@1e5742b': {
+    'runtime refuses identity/invalid-client': 'the codec rejects such a name before the runtime sees it',
+  },
+  'measuring@1.0.0': {
+    'query measuring.reevaluate refuses measuring/other-code': 'a version of the contract never loses an algorithm',
+  },
 }
 
 const HISTORIES = new Map(historyNames().map((name) => [name, readHistory(name)]))
@@ -74,7 +81,7 @@ describe.each(historyNames())('the history of %s', (name) => {
   it('reaches every method, query, event and refusal that the release declares', () => {
     const reached = reachedBy(entriesOf(name))
     expect(declared.length).toBeGreaterThan(10)
-    expect(declared.filter((fact) => !reached.has(fact))).toEqual(declared.filter((fact) => fact in UNREACHABLE))
+    expect(declared.filter((fact) => !reached.has(fact))).toEqual(Object.keys(UNREACHABLE[name] ?? {}))
   })
 
   if (code === null) return
@@ -137,6 +144,11 @@ describe('the histories', () => {
     expect(valuesOf('fuel/station-judged', 'earlierVerdict')).toEqual(new Set(['suspect', 'lead', null]))
     // A report that has expired is refused, so no event has that standing.
     expect(valuesOf('fuel/surveyed', 'standing')).toEqual(new Set(['counts', 'before-inspection', 'station-full']))
+  })
+
+  it('report results of every standing that fuel 1.2.0 added', () => {
+    const standings = new Set(eventsOf('fuel@1.2.0', 'fuel/surveyed').map(({ standing }) => standing))
+    expect([...standings]).toEqual(expect.arrayContaining(['expired', 'before-sale', 'older', 'thinner', 'copy']))
   })
 
   it('switch from fuel 1.0.0, which has no surveys, to 1.1.0', () => {
