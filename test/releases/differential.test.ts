@@ -1,8 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { releasesSince } from '../../scripts/releases.mjs'
 import { type Build, loadBuild, THIS_BUILD } from '../history/build.js'
 import { compareSeed, Tally } from '../history/compare.js'
-import { isCampaign, releaseFolder } from './builds.js'
+import { releaseFolder, testedSince } from './builds.js'
 
 /** Generated calls must have the same outcome on the released build and on this one. */
 
@@ -15,9 +14,7 @@ function count(name: string, usual: number): number {
 const FIRST_SEED = count('ETALON_FIRST_SEED', 1)
 const SEEDS = Array.from({ length: count('ETALON_SEEDS', 3) }, (_, index) => FIRST_SEED + index)
 
-const ALL = releasesSince('1e5742b')
-
-describe.each(isCampaign ? ALL.slice(0, -1) : ALL.slice(-1))('this build and the release %s', async (release) => {
+describe.each(testedSince('1e5742b'))('this build and the release %s', async (release) => {
   const released = await loadBuild(releaseFolder(release))
   const newest = new Map(released.BUILT_IN_CONTRACTS.map((it) => [it.name, it]))
   // The versions of a network that the release founds. 1e5742b names none in a genesis.

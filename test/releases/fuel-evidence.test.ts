@@ -2,18 +2,14 @@ import { execFile } from 'node:child_process'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { expect, it, onTestFinished } from 'vitest'
-import { releasesSince } from '../../scripts/releases.mjs'
 import { inProcess, lastJson, temporaryFolder } from '../cli/support.js'
 import { Nodes } from '../support/processes.js'
 import { surveyStations } from '../support/surveyed-stations.js'
-import { isCampaign, releaseFolder } from './builds.js'
+import { releaseFolder, testedSince } from './builds.js'
 
 const inFolder = temporaryFolder()
 
-const ALL = releasesSince('f2da1a4')
-const TESTED = isCampaign ? ALL.slice(0, -1) : ALL.slice(-1)
-
-it.each(TESTED)(
+it.each(testedSince('f2da1a4'))(
   'this build and %s verify the files that the other writes with `fuel verdict --out`',
   async (release) => {
     const at = (name: string): string => inFolder(`${release}-${name}`)

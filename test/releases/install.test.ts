@@ -2,12 +2,12 @@ import { cpSync, lstatSync, mkdtempSync, readFileSync, rmSync, writeFileSync } f
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
-import { RELEASES, releasesSince, unpackRelease } from '../../scripts/releases.mjs'
+import { RELEASES, unpackRelease } from '../../scripts/releases.mjs'
 import { buildCode } from '../../src/apps/code/build.js'
 import { LocalCluster } from '../../src/node/local-cluster.js'
 import { eventually } from '../support/processes.js'
 import { SHORT, statement } from '../support/statements.js'
-import { isCampaign } from './builds.js'
+import { isCampaign, testedSince } from './builds.js'
 import {
   fourPorts,
   type Installation,
@@ -160,7 +160,8 @@ describe.each(WAYS)('the package %s', (way) => {
     expect(await embedded.stop()).toBe(0)
   })
 
-  if (way !== 'from git as a dependency') return
+  // Programs cannot import a global package.
+  if (way === 'from git with -g') return
 
   describe("with the README's counter", () => {
     const counter = programIn('README.md', 'mjs')
@@ -200,7 +201,7 @@ describe.each(WAYS)('the package %s', (way) => {
   })
 
   // The format-2 release has no folder of examples.
-  it.each(releasesSince('1e5742b'))(
+  it.each(testedSince('1e5742b'))(
     'takes a record from the meter to the inspector with the examples of %s',
     async (release) => {
       const anchoring = release === '1e5742b' ? 'meter-gateway.mjs' : 'anchor-batch.mjs'
@@ -214,40 +215,62 @@ describe.each(WAYS)('the package %s', (way) => {
     },
   )
 
-  describe.each(releasesSince('26fc2e1'))('with the programs of %s', (release) => {
+  describe.each(testedSince('26fc2e1'))('with the programs of %s', (release) => {
     const home = (path = ''): string => join(here.app, `programs-${release}`, path)
+    // Since 0.5.0, the README starts a network of its own, and the how-to has the program that embeds a replica.
+    const hasCounter = release !== '26fc2e1'
 
     beforeAll(async () => {
       cpSync(join(at(release), 'examples'), home(), { recursive: true })
       writeFileSync(home('readme.mjs'), programIn(join(at(release), 'README.md'), 'mjs'))
-      writeFileSync(home('how-to.mjs'), programIn(join(at(release), 'docs/how-to/embed.md')))
+      writeFileSync(home('how-to.mjs'), programIn(join(at(release), 'docs/how-to/embed.md'), hasCounter ? 'mjs' : 'js'))
       await LocalCluster.prepare({ folder: home(), replicas: 1, organizations: 4 })
     })
 
-    // All three run the same replica, each from the folder in which it expects the files.
-    it.each([
-      ['readme.mjs', '', 'SIGINT'],
-      ['how-to.mjs', 'nmi', 'SIGTERM'],
-      ['embedded-node.mjs', '', 'SIGTERM'],
-    ] as const)('embeds a replica with %s', async (program, cwd, signal) => {
-      const embedded = await start(home(cwd), /./, node, home(program), '.')
-      onTestFinished(async () => void (await embedded.stop()))
-      const address = [
-        '--url',
-        `http://127.0.0.1:${JSON.parse(readFileSync(home('nmi/config.json'), 'utf8')).api.port}`,
-      ]
-      await etalon('status', '--wait', '5m', ...address)
-      const signer = ['--genesis', home('genesis.json'), '--key', home('maker/admin.key.json')]
-      const { height } = JSON.parse(await etalon('log', 'append', 'note', 'a', 'b', '--json', ...address, ...signer))
-      await eventually(() => new RegExp(`^final height ${height}\\b`, 'm').test(embedded.printed()), 'the final block')
-      expect(await embedded.stop(signal)).toBe(0)
-    })
+    // They all run the same replica, each from the folder in which it expects the files.
+    const embedding: readonly (readonly [program: string, cwd: string, signal: NodeJS.Signals])[] = hasCounter
+      ? [['how-to.mjs', '', 'SIGINT']]
+      : [
+          ['readme.mjs', '', 'SIGINT'],
+          ['how-to.mjs', 'nmi', 'SIGTERM'],
+        ]
+    it.each([...embedding, ['embedded-node.mjs', '', 'SIGTERM'] as const])(
+      'embeds a replica with %s',
+      async (program, cwd, signal) => {
+        const embedded = await start(home(cwd), /./, node, home(program), '.')
+        onTestFinished(async () => void (await embedded.stop()))
+        const address = [
+          '--url',
+          `http://127.0.0.1:${JSON.parse(readFileSync(home('nmi/config.json'), 'utf8')).api.port}`,
+        ]
+        await etalon('status', '--wait', '5m', ...address)
+        const signer = ['--genesis', home('genesis.json'), '--key', home('maker/admin.key.json')]
+        const { height } = JSON.parse(await etalon('log', 'append', 'note', 'a', 'b', '--json', ...address, ...signer))
+        const label = hasCounter && program === 'how-to.mjs' ? 'block' : 'final height'
+        await eventually(() => new RegExp(`^${label} ${height}\\b`, 'm').test(embedded.printed()), 'the final block')
+        expect(await embedded.stop(signal)).toBe(0)
+      },
+    )
+
+    if (hasCounter) {
+      it('runs the counter of its README', async () => {
+        expect(await run(home(), node, 'readme.mjs')).toMatch(/^add \{ by: 2 \}\n(.*\n)*the count is 2\n$/m)
+      })
+
+      it.each(['own-contract/upgrade.ts', 'taximeter/algorithm.ts'])('builds the source %s', async (path) => {
+        // The taximeter imports decimal.js, which its author installs.
+        cpSync('node_modules/decimal.js', home('node_modules/decimal.js'), { recursive: true })
+        const built = await run(home(), here.bin, 'code', 'build', path, '--out', 'built.js')
+        expect(built).toMatch(path.startsWith('taximeter') ? /^algorithm taximeter$/m : /^contract weights 1\.1\.0$/m)
+      })
+    }
 
     it('compiles the contract of their own as released, passes its tests, and runs it as a module', async () => {
       const project = home('own-contract')
       const types = ['--typeRoots', resolve('node_modules/@types')]
       await run(project, node, resolve('node_modules/typescript/bin/tsc'), ...types)
-      const tested = await run(project, node, '--test', '--test-reporter=tap', 'dist/contract.test.js')
+      const tests = ['dist/contract.test.js', ...(hasCounter ? ['dist/network.test.js'] : [])]
+      const tested = await run(project, node, '--test', '--test-reporter=tap', ...tests)
       expect(tested).toMatch(/^# pass [1-9]\d*\n# fail 0$/m)
       const options = ['--module', 'dist/contract.js', '--no-demo', '--port', `${await fourPorts()}`]
       const network = await start(project, /contract +weights 1\.0\.0/, here.bin, 'up', ...options)

@@ -13,6 +13,7 @@ export interface Acknowledged {
 }
 
 const PAUSE_MS = 100
+const WEIGHT = { nominalGram: 1_000, accuracyClass: 'F1' }
 /** What a call may end with while replicas stop. The first may have been executed, but nobody holds its receipt. */
 const INTERRUPTED = ['transaction/outcome-unknown', 'transaction/expired', 'client/unreachable']
 
@@ -33,6 +34,8 @@ export class AllContractsLoad {
   rounds = 0
   /** Calls of `logbook.stamp` that a replica refused, because the version in force lacked it. */
   unknownStamps = 0
+  /** Set it once the contract `weights` is deployed. Each later round then calls it. */
+  callsWeights = false
   failure: unknown
 
   /**
@@ -93,6 +96,7 @@ export class AllContractsLoad {
       this.#proposal(name),
       this.#stamp(),
       ...(this.#hasSurveys ? [this.#survey(name)] : []),
+      ...(this.callsWeights ? [this.#call('utility', 'weights.register', { ...WEIGHT, id: name })] : []),
       this.#call('notified', 'fuel.inspect', { dispenser: 'pump', ...inspection }),
       this.#call('maker', 'identity.enroll', {
         name,

@@ -47,6 +47,9 @@ const configOf = (id: number): string => join(folder, organization(id), 'config.
 /** Whether the release founds a network with a version of fuel that has surveys. */
 const hasSurveys = (): boolean => (processes.cluster.genesis.contracts?.fuel ?? '1.0.0') !== '1.0.0'
 
+/** Whether the release founds a network that can run code from the ledger. */
+const hasCode = (): boolean => (processes.cluster.genesis.contracts?.measuring ?? '1.0.0') !== '1.0.0'
+
 function configure(id: number, changes: object): void {
   writeFileSync(configOf(id), JSON.stringify({ ...JSON.parse(readFileSync(configOf(id), 'utf8')), ...changes }))
 }
@@ -178,13 +181,27 @@ async function built(source: string): Promise<string> {
   return out
 }
 
-/** Deploys the example of weights, calls it, and replaces it. No replica gets a file or restarts for that. */
-async function deployWeights(): Promise<void> {
+/** Deploys the example as the release built it. The load calls it from then on, through the whole upgrade. */
+async function deployReleasedWeights(release: string): Promise<void> {
+  await decide('code', resolve('test/fixtures', release, 'code/weights-1.0.0.js'))
+  const { height } = await load.submit('nmi', 'logbook', 'append', { category: 'load', subject: 'code', payload: '' })
+  for (const id of FOUNDERS) await processes.reaches(id, height)
+  load.callsWeights = true
+}
+
+/** Switches a network of an earlier release to the versions that run code, and deploys the example. */
+async function switchToCode(): Promise<void> {
   const first = await built('contract')
   expect((await org(1, 'propose', 'code', first)).stderr).toContain('code/needs-governance')
-  await decide('contract', 'governance', '2.4.0', '--from', '0')
-  for (const id of FOUNDERS) await until(() => isInForce(id, 'governance', '2.4.0'), 'governance 2.4.0')
+  for (const [name, version] of Object.entries({ governance: '2.4.0', measuring: '1.1.0' })) {
+    await decide('contract', name, version, '--from', '0')
+    for (const id of FOUNDERS) await until(() => isInForce(id, name, version), `${name} ${version}`)
+  }
   await decide('code', first)
+}
+
+/** Calls the deployed example, and replaces it. No replica gets a file or restarts for that. */
+async function replaceWeights(): Promise<void> {
   const maker = processes.client(1, 2)
   const register = (id: string) => maker.submit('weights', 'register', { id, nominalGram: 1_000, accuracyClass: 'F1' })
   expect((await register('kg-1')).result).toEqual({ id: 'kg-1' })
@@ -195,8 +212,6 @@ async function deployWeights(): Promise<void> {
 
 /** Approves and runs an algorithm as code, while the client of the release goes on with a built-in one. */
 async function measureWithCode(): Promise<void> {
-  await decide('contract', 'measuring', '1.1.0', '--from', '0')
-  for (const id of FOUNDERS) await until(() => isInForce(id, 'measuring', '1.1.0'), 'measuring 1.1.0')
   const code = join(folder, 'taximeter.js')
   expect((await spawned(['code', 'build', 'examples/taximeter/algorithm.ts', '--out', code])).exit).toBe(0)
   const measure = async (id: number, ...args: string[]) => {
@@ -342,6 +357,7 @@ export async function upgradeFrom(release: string): Promise<void> {
     rmSync(folder, { recursive: true, force: true })
   })
   await found(release)
+  if (hasCode()) await deployReleasedWeights(release)
   for (const id of [1, 2, 3]) await until(async () => (await status(id)).oldest > 1, `replica ${id} has pruned`)
   await replace(1, RELEASE)
   await floodFrom(2)
@@ -354,10 +370,19 @@ export async function upgradeFrom(release: string): Promise<void> {
   await joinBySnapshot()
   await replace(2, old)
   await replace(2, RELEASE)
+  if (hasCode()) {
+    // Replica 3 still runs the release, and must agree on the files that this build makes.
+    await replaceWeights()
+    await measureWithCode()
+    await settle()
+  }
   const proposal = await proposeVersion()
   await replace(3, RELEASE)
-  await deployWeights()
-  await measureWithCode()
+  if (!hasCode()) {
+    await switchToCode()
+    await replaceWeights()
+    await measureWithCode()
+  }
   await joinWithCode()
   const from = await switchVersion(proposal)
   await switchPki()
@@ -369,7 +394,7 @@ export async function upgradeFrom(release: string): Promise<void> {
   expect(load.unknownStamps).toBeGreaterThan(10)
   expect(stamps.length).toBeGreaterThan(0)
   expect(Math.min(...stamps.map(({ height }) => height))).toBeGreaterThanOrEqual(from)
-  expect(new Set(load.acknowledged.map(({ contract }) => contract)).size).toBe(7)
+  expect(new Set(load.acknowledged.map(({ contract }) => contract)).size).toBe(hasCode() ? 8 : 7)
   expect(load.acknowledged.some(({ method }) => method === 'reportSurvey')).toBe(!/^0\.[123]\./.test(old))
   await expectNothingLost()
 

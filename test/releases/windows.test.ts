@@ -2,6 +2,7 @@ import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } 
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { RELEASES } from '../../scripts/releases.mjs'
 import { buildCode } from '../../src/apps/code/build.js'
 import { eventually } from '../support/processes.js'
 import { SHORT, statement } from '../support/statements.js'
@@ -30,7 +31,7 @@ describe.skipIf(!hasWine)('the package under Wine', () => {
     writeFileSync(at('package.json'), '{ "type": "module" }')
     const options = ['--os=win32', '--cpu=x64', '--ignore-scripts', '--no-audit', '--no-fund', '--prefer-offline']
     await run(wine.work, 'npm', 'install', ...options, join(folder, packed.trim()))
-    cpSync('test/fixtures/26fc2e1', at('stored'), { recursive: true })
+    cpSync(`test/fixtures/${RELEASES.at(-1)}`, at('stored'), { recursive: true })
   })
 
   afterAll(() => {

@@ -1,12 +1,12 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, expect, it } from 'vitest'
-import { builtInCode } from '../../src/apps/operations/versions.js'
-import { freePorts } from '../../src/node/local-cluster.js'
-import { temporaryFolder } from '../cli/support.js'
-import { matches, stepsOf } from '../support/console.js'
-import { Terminal } from '../support/terminal.js'
-import { releaseFolder } from './builds.js'
+import { builtInCode } from '../../../src/apps/operations/versions.js'
+import { freePorts } from '../../../src/node/local-cluster.js'
+import { temporaryFolder } from '../../cli/support.js'
+import { matches, stepsOf } from '../../support/console.js'
+import { Terminal } from '../../support/terminal.js'
+import { releaseFolder } from '../builds.js'
 
 /** Follows the manual on a network that 0.4.0 has founded, and whose switch of governance lies far ahead. */
 
