@@ -241,6 +241,18 @@ tests:
           - exp_labels: { severity: warning, instance: a, job: etalon-timestamp }
             exp_annotations:
               summary: "etalon timestamp at a does not answer. See whether its process runs."
+  - name: a replica restarts without the sandbox
+    interval: 30s
+    input_series:
+      - { series: 'etalon_sandbox_available{instance="nmi"}', values: "1 1 0x4" }
+    alert_rule_test:
+      - { eval_time: 30s, alertname: EtalonSandboxUnavailable, exp_alerts: [] }
+      - eval_time: 1m
+        alertname: EtalonSandboxUnavailable
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: nmi }
+            exp_annotations:
+              summary: "The replica at nmi cannot run deployed code, and will halt at the first call."
   - name: an organization is about to get a new admin
     interval: 30s
     input_series:

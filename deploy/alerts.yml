@@ -35,6 +35,11 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "Votes have given {{ $labels.organization }} a new admin. `etalon status` shows when all its keys are retired."
+      - alert: EtalonSandboxUnavailable
+        expr: etalon_sandbox_available == 0
+        labels: { severity: warning }
+        annotations:
+          summary: "The replica at {{ $labels.instance }} cannot run deployed code, and will halt at the first call."
       - alert: EtalonReplicaBehind
         expr: etalon_finalized_height < on (instance) max by (instance) (etalon_peer_finalized_height) - 100
         for: 5m

@@ -67,6 +67,8 @@ export interface MissingVersion {
   readonly from: number
   readonly proposal: number
   readonly approved: boolean
+  /** Set for deployed code, which is missing where the sandbox cannot run. */
+  readonly engine?: number
   readonly lacking: readonly (Member & { readonly release?: string })[]
 }
 

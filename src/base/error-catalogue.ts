@@ -232,7 +232,7 @@ export const ERROR_GROUPS = {
           'For a built-in contract, install a release that has the version. For any other, name its module under `contracts` in the config, or with `--module` where a command has this option.',
       },
       'system/self-test': {
-        title: 'This machine computes other results than etalon expects, so a replica on it would diverge',
+        title: 'This machine computes other results than etalon expects, or cannot compute them at all',
         remedy: 'Install etalon again, and run it on an official build of Node. If the error remains, report it.',
       },
       'system/too-few-files': {

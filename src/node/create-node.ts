@@ -25,6 +25,7 @@ import {
 } from '../replica/index.js'
 import { createApi } from './api/index.js'
 import { warnOfDeployment } from './checkup/deployment-checkup.js'
+import { sandboxProblem, sandboxProblemText } from './checkup/sandbox-test.js'
 import { selfTest, slowCurvesText } from './checkup/self-test.js'
 import { unknownPeersText } from './checkup/unknown-peers.js'
 import type { NodeConfig } from './config/config.js'
@@ -96,6 +97,8 @@ export async function startNode(given: NodeConfig, tuned: TunedOptions): Promise
   refuseFormat2(given.genesisDocument)
   const slowCurves = selfTest()
   if (slowCurves.length > 0) options.logger.warn({}, slowCurvesText(slowCurves))
+  const noSandbox = sandboxProblem()
+  if (noSandbox !== undefined) options.logger.warn({}, sandboxProblemText(noSandbox))
   checkFoundingKeys(given, options.logger)
   const config = withWritableKeys(given)
   warnOfDeployment(given, options.logger)
@@ -187,6 +190,7 @@ export async function startNode(given: NodeConfig, tuned: TunedOptions): Promise
       },
       {
         abstains: votesLost,
+        sandboxProblem: noSandbox,
         start,
         // Random, so that two processes with one key never share the number.
         instance: randomInt(1, 2 ** 47),

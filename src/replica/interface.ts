@@ -50,6 +50,8 @@ export interface ReplicaStatus extends CoreStatus {
   readonly health: HealthState
   /** The reason why the replica halted or refuses its clients. */
   readonly problem?: string
+  /** Why the replica cannot run deployed code. It works until a block calls some. */
+  readonly sandboxProblem?: string
   /** Time of the network: that of most clocks, or of the newest block if it is later. Transactions expire by it. */
   readonly timeMs: TimeMs
   /** How far the clock of this replica is ahead of those of most peers, ms. */

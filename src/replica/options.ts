@@ -20,6 +20,8 @@ export interface ReplicaOptions {
   readonly abstains?: boolean
   /** Header that this replica accepted and its operator abandons (rule D3). */
   readonly abandonedHeader?: Digest
+  /** Why this process cannot run deployed code. The replica reports it, and tells its peers. */
+  readonly sandboxProblem?: string | undefined
   readonly snapshots?: SnapshotOptions
   /** Free disk space below which clients are refused, bytes. Default: 256 MiB. */
   readonly diskFreeBytesMin?: number

@@ -57,6 +57,7 @@ export function wire(
     context,
     report,
     rebase,
+    sandboxProblem: options.sandboxProblem,
     health: new Health(),
     store: new BatchStore(context),
     peers: new PeerStatuses(),

@@ -2,6 +2,7 @@ import { rmSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { withLedger } from '../../src/apps/operations/stopped-ledger.js'
 import type { Runtime } from '../../src/contracts/index.js'
+import { Machine } from '../../src/contracts/sandbox/machine.js'
 import { stateKey } from '../../src/ledger/keyspaces.js'
 import { storageOf } from '../../src/ledger/storage.js'
 import { readConfig } from '../../src/node/config/config.js'
@@ -46,6 +47,14 @@ describe('a ledger whose code was replaced and retired', () => {
   it('is valid with and without a replay', async () => {
     expect(await verify(files)).toMatchObject({ exit: 0, holds: true, replayed: false })
     expect(await verify(files, '--replay')).toMatchObject({ exit: 0, holds: true, replayed: true })
+  })
+
+  it('gets no verdict from a replay that cannot run the sandbox', async () => {
+    const begin = vi.spyOn(Machine.prototype, 'begin').mockImplementation(() => {
+      throw new RangeError('no memory')
+    })
+    onTestFinished(() => begin.mockRestore())
+    expect(await verify(files, '--replay')).toMatchObject({ error: { code: 'system/self-test' } })
   })
 
   it('is valid when it starts from a snapshot', async () => {

@@ -92,13 +92,27 @@ describe('the versions that members lack', () => {
   })
 })
 
+describe('the members that cannot run the sandbox', () => {
+  const WITHOUT: Release = { version: '0.6.0', contracts: [], lacksSandbox: true }
+  const lacking = [{ replica: 2, organization: 'body', release: '0.6.0' }]
+
+  it('are those that say so, and never an older release or a silent member', () => {
+    const chain = new Chain(BUILT_IN_CONTRACTS, genesisOf({ replicas: VIEW }))
+    expect(seenBy(chain, statusWith(READY), statusWith(WITHOUT))).toMatchObject({
+      withoutSandbox: lacking,
+      missingVersions: [],
+    })
+    expect(seenBy(chain, statusWith()).withoutSandbox).toEqual([])
+  })
+})
+
 describe('the release in a status', () => {
   const sent = (release?: Release) =>
     decodeFrame(nativeSuite.sha256, encodeFrame({ kind: 'status', status: statusWith(release) }))
 
   it('arrives as it was sent, up to its limit', () => {
     const full = { ...READY, contracts: Array(256).fill(VERSION) }
-    for (const release of [undefined, READY, full])
+    for (const release of [undefined, READY, full, { ...READY, lacksSandbox: true as const }])
       expect(sent(release)).toEqual({ kind: 'status', status: statusWith(release) })
   })
 

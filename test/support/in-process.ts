@@ -191,6 +191,7 @@ export class InProcessNetwork {
     }: {
       readonly abstains?: boolean
       readonly abandonedHeader?: string
+      readonly sandboxProblem?: string
       /** Instead of those of the network. */
       readonly timings?: CoreTimings
       readonly warn?: Logger['warn']

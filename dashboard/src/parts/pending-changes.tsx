@@ -6,9 +6,10 @@ import { t } from '../texts.js'
 export function PendingChanges({ status }: { readonly status: Status | undefined }) {
   if (status === undefined) return null
   const spareMembers = status.voting + status.silentMembers.length - status.votesNeeded
-  const missing = status.missingVersions.map(({ approved, lacking, ...version }) => {
+  const missing = status.missingVersions.map(({ approved, lacking, engine, ...version }) => {
     const members = lacking.map(({ organization, release }) => `${organization} (${release ?? '?'})`).join(', ')
-    const text = t(approved ? 'approvedMissing' : 'proposedMissing', {
+    const installed = approved ? 'approvedMissing' : 'proposedMissing'
+    const text = t(engine === undefined ? installed : 'sandboxMissing', {
       ...version,
       from: formatNumber(version.from),
       members,

@@ -198,6 +198,11 @@ export const NETWORK = {
     'Vorschlag {proposal} braucht {name} {version}. Diese Version fehlt bei {members}. Installieren Sie sie dort vor der Abstimmung: Ohne sie hält eine Replik beim Wechsel an.',
     'A proposta {proposal} precisa de {name} {version}, que falta em {members}. Instale essa versão antes de votar: sem ela, uma réplica para na troca.',
   ],
+  sandboxMissing: [
+    '{name} {version} (proposal {proposal}) needs the sandbox, which does not run at {members}. A replica without it halts at the first call.',
+    '{name} {version} (Vorschlag {proposal}) braucht die Sandbox, die bei {members} nicht läuft. Ohne sie hält eine Replik beim ersten Aufruf an.',
+    '{name} {version} (proposta {proposal}) precisa da sandbox, que não funciona em {members}. Sem ela, uma réplica para na primeira chamada.',
+  ],
   noQuorumHasIt: [
     'Without a quorum that has it, the whole network stops.',
     'Ohne ein Quorum, das sie hat, hält das ganze Netz an.',

@@ -3,7 +3,7 @@ import { EtalonError } from '../../base/errors.js'
 import type { EtalonClient } from '../../client/index.js'
 import type { Height } from '../../protocol/types/index.js'
 import type { ReplicaState } from './replica-states.js'
-import { missingIn, missingText } from './versions.js'
+import { isDeployed, missingIn, missingText } from './versions.js'
 
 /** Time between two calls, so that each gets a block of its own, ms. */
 const PACE_MS = 10
@@ -15,7 +15,9 @@ const NO_PROPOSAL = 99_999_999
  * @throws EtalonError `org/would-stop` if no quorum is known to have a version that starts on the way to a height
  */
 export function refuseStop(states: readonly ReplicaState[], height: Height, window: number): void {
-  const missing = missingIn(states).find((it) => it.approved && it.stopsNetwork && it.from <= height + 2 * window)
+  // Deployed code stops a replica when it is called, and not at a height.
+  const switches = missingIn(states).filter((it) => !isDeployed(it))
+  const missing = switches.find((it) => it.approved && it.stopsNetwork && it.from <= height + 2 * window)
   if (missing !== undefined) throw new EtalonError('org/would-stop', missingText(missing))
 }
 

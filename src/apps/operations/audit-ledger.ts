@@ -1,6 +1,7 @@
 import { nativeSuite } from '../../base/crypto/native.js'
 import { EtalonError } from '../../base/errors.js'
 import type { Runtime } from '../../contracts/index.js'
+import { SandboxFailed } from '../../contracts/sandbox/faults.js'
 import { type LedgerReport, linkedCopy, type VerifyProgress, verifyLedger } from '../../ledger/index.js'
 import { verifyWorkersDefault } from '../../node/config/config-defaults.js'
 import { loadContracts } from '../../node/config/contract-modules.js'
@@ -51,6 +52,7 @@ export async function auditLedger(
       onProgress: progress(say),
     },
   )
+    .catch(explainSandboxFailure)
     .finally(copy.remove)
     .finally(() => stages?.workers.close())
   const lost = lostBlocks(verified.blocks, witness)
@@ -63,6 +65,17 @@ export async function auditLedger(
   if (replay && isPruned) say('blocks were pruned, so no transaction is executed again')
   const replayed = replay && !isPruned && !audit.lacksContracts
   return { ...report, certified: audit.certified, replayed, witness }
+}
+
+/** @throws EtalonError `system/self-test` if a replay needs the sandbox and this machine cannot run it, else the error */
+function explainSandboxFailure(error: unknown): never {
+  if (!(error instanceof SandboxFailed)) throw error
+  const remedy =
+    'Remove any limit on the address space, such as `ulimit -v`, or install etalon again. Only --replay needs the sandbox.'
+  throw new EtalonError('system/self-test', `the replay calls deployed code, but ${error.message}`, {
+    remedy,
+    cause: error,
+  })
 }
 
 /**

@@ -1,8 +1,9 @@
 import { FIRST_RELEASE, RELEASE } from '../../base/release.js'
 import type { Finding } from '../../node/checkup/finding.js'
 import { peerFinding } from '../../node/checkup/peer-checkup.js'
+import { sandboxFindings } from '../../node/checkup/sandbox-test.js'
 import type { Member, ReplicaState } from './replica-states.js'
-import { MISSING_REMEDY, missingIn, missingText } from './versions.js'
+import { isDeployed, missingIn, missingRemedy, missingText } from './versions.js'
 
 export interface Status extends ReplicaState {
   readonly clockAheadMs: number
@@ -22,7 +23,12 @@ const BUSY: Finding = {
 }
 
 export const runningFindings = (status: Status | 'busy'): readonly Finding[] =>
-  status === 'busy' ? [BUSY] : [connections(status), ...replicaFindings(status), ...releaseFindings(status)]
+  status === 'busy'
+    ? [BUSY]
+    : [connections(status), ...replicaFindings(status), ...ownSandbox(status), ...releaseFindings(status)]
+
+const ownSandbox = ({ sandboxProblem, contractVersions = [] }: Status): readonly Finding[] =>
+  sandboxFindings(sandboxProblem, contractVersions.some(isDeployed))
 
 /** Returns the connections of the running replica. It knows the current view, and a peer may have only dialled it. */
 function connections({ peers, votesNeeded }: Status): Finding {
@@ -67,7 +73,7 @@ function releaseFindings(status: Status): readonly Finding[] {
       isGood: !missing.approved,
       isWarning: !missing.approved,
       text: missingText(missing),
-      remedy: MISSING_REMEDY,
+      remedy: missingRemedy(missing),
     })),
   ]
 }

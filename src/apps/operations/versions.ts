@@ -5,7 +5,7 @@ import { type Change, GOVERNANCE, type ProposalRecord } from '../../contracts/go
 import { versionsBefore } from '../../contracts/governance/switches.js'
 import { BUILT_IN_CONTRACTS, codeHashOf } from '../../contracts/index.js'
 import type { ContractVersion } from '../../protocol/types/index.js'
-import type { MissingVersion, Releases } from '../../replica/status/releases.js'
+import type { LackingMember, MissingVersion, Releases } from '../../replica/status/releases.js'
 import type { Say } from '../progress.js'
 import { runsGovernance } from './governance.js'
 import { type ReplicaState, statesIn, statusOf } from './replica-states.js'
@@ -16,17 +16,35 @@ interface Missing extends MissingVersion {
   readonly stopsNetwork: boolean
 }
 
+export const isDeployed = ({ engine }: ContractVersion): boolean => engine !== undefined
+
+const membersText = (members: readonly LackingMember[]): string =>
+  members.map(({ organization, release }) => `${organization} (${release ?? 'not heard from'})`).join(', ')
+
 /** Says which members lack a version, and what follows from it. */
-export function missingText({ name, version, from, proposal, approved, lacking, stopsNetwork }: Missing): string {
-  const members = lacking.map(({ organization, release }) => `${organization} (${release ?? 'not heard from'})`)
+export function missingText(missing: Missing): string {
+  const { name, version, from, proposal, approved, lacking, stopsNetwork } = missing
+  if (isDeployed(missing)) {
+    const state = approved ? 'is deployed' : `proposal ${proposal} would deploy`
+    return `${name} ${version}, which ${state}, needs the sandbox, but ${noSandboxText(lacking, stopsNetwork)}`
+  }
   const when = from === 0 ? 'as soon as possible' : `from height ${from} on`
   const effect = approved ? `runs ${when}` : `proposal ${proposal} would run ${when}`
   const stop = stopsNetwork ? '; without a quorum that has it, the network stops there' : ''
-  return `${name} ${version}, which ${effect}, is missing at ${members.join(', ')}${stop}`
+  return `${name} ${version}, which ${effect}, is missing at ${membersText(lacking)}${stop}`
+}
+
+function noSandboxText(lacking: readonly LackingMember[], stopsNetwork: boolean): string {
+  const stop = stopsNetwork ? '; without a quorum that can, the first call stops the network' : ''
+  return `${membersText(lacking)} cannot run deployed code${stop}`
 }
 
 export const MISSING_REMEDY =
   'A replica without the version stops at that height. Install the release or the module that has it before then, or cancel the switch.'
+const SANDBOX_REMEDY =
+  'A replica without the sandbox halts at the first call of deployed code. Its operator can see the cause with `etalon doctor`.'
+
+export const missingRemedy = (missing: Missing): string => (isDeployed(missing) ? SANDBOX_REMEDY : MISSING_REMEDY)
 
 /** Returns the states of the replicas that answer. Release 0.1.0 reports nothing about versions. */
 export async function reportedReleases(urls: readonly string[]): Promise<readonly ReplicaState[]> {
@@ -39,21 +57,42 @@ export function missingIn(reports: readonly ReplicaState[]): readonly Missing[] 
   const keyOf = ({ proposal, name, version }: MissingVersion): string => `${proposal} ${name} ${version}`
   return [...new Map(all.map((it) => [keyOf(it), it])).values()].map((it) => {
     const members = all.filter((other) => keyOf(other) === keyOf(it)).flatMap(({ lacking }) => lacking)
-    // A replica that has heard a member knows more than one that has not, so its entry comes last and stays.
-    const ordered = members.toSorted((a, b) => a.replica - b.replica || Number('release' in a) - Number('release' in b))
-    const lacking = [...new Map(ordered.map((member) => [member.replica, member])).values()]
-    return { ...it, lacking, stopsNetwork: reports.some((status) => lacking.length > spareMembers(status)) }
+    return { ...it, ...combined(members, reports) }
   })
+}
+
+/** Lists each member once, and says whether the others still make a quorum. */
+function combined(
+  members: readonly LackingMember[],
+  reports: readonly ReplicaState[],
+): Pick<Missing, 'lacking' | 'stopsNetwork'> {
+  // A replica that has heard a member knows more than one that has not, so its entry comes last and stays.
+  const ordered = members.toSorted((a, b) => a.replica - b.replica || Number('release' in a) - Number('release' in b))
+  const lacking = [...new Map(ordered.map((member) => [member.replica, member])).values()]
+  return { lacking, stopsNetwork: reports.some((status) => lacking.length > spareMembers(status)) }
+}
+
+/** Returns a warning and its remedy if any member reports that it cannot run deployed contracts and algorithms. */
+export function sandboxWarnings(reports: readonly ReplicaState[]): readonly string[] {
+  const members = reports.flatMap(({ withoutSandbox = [] }) => withoutSandbox)
+  if (members.length === 0) return []
+  const { lacking, stopsNetwork } = combined(members, reports)
+  return [`warning: ${noSandboxText(lacking, stopsNetwork)}`, SANDBOX_REMEDY]
+}
+
+/** Warns someone who is about to propose or approve code. */
+export async function warnOfMissingSandbox(urls: readonly string[], say: Say): Promise<void> {
+  for (const line of sandboxWarnings(await reportedReleases(urls))) say(line)
 }
 
 /** Returns how many members a quorum can do without. */
 const spareMembers = ({ voting, silentMembers, votesNeeded }: ReplicaState): number =>
   voting + silentMembers.length - votesNeeded
 
-/** Returns one warning for each missing version. */
+/** Returns one warning for each missing version of an installed contract. */
 export const missingWarnings = (reports: readonly ReplicaState[], proposal?: number): readonly string[] =>
   missingIn(reports)
-    .filter((it) => it.proposal === (proposal ?? it.proposal))
+    .filter((it) => !isDeployed(it) && it.proposal === (proposal ?? it.proposal))
     .map((it) => `warning: ${missingText(it)}`)
 
 /** Describes the approved switches that have not happened yet, and how far they are. */
@@ -124,6 +163,7 @@ export async function checkVersions(
   unseen: boolean,
   say: Say,
 ): Promise<void> {
+  if (changes.some(({ kind }) => kind === 'code')) await warnOfMissingSandbox(urls, say)
   const versions = changes.filter((change) => change.kind === 'contract')
   if (versions.length === 0) return
   const reports = await reportedReleases(urls)

@@ -1,11 +1,23 @@
 import { runningFindings, type Status } from '../../apps/operations/running-checkup.js'
 import { checkMachine, checkStart } from '../../node/checkup/checkup.js'
+import type { Finding } from '../../node/checkup/finding.js'
 import { ownStatus } from '../../node/checkup/own-api.js'
-import { readConfig } from '../../node/config/config.js'
+import { type NodeConfig, readConfig } from '../../node/config/config.js'
 import { FREE_BYTES_MIN } from '../../replica/index.js'
 import { command } from '../command.js'
 import { failUnless, printResult } from '../output.js'
 import { columns } from '../table.js'
+
+async function checkRunning(
+  config: NodeConfig,
+  freeBytesMin: number,
+  status: Status | 'busy',
+): Promise<readonly Finding[]> {
+  const machine = await checkMachine(config, freeBytesMin)
+  // The replica's own test of the sandbox counts, because its process may be bundled or have other limits than this one.
+  const hasOwnTest = status !== 'busy' && status.withoutSandbox !== undefined
+  return [...machine.filter(({ what }) => !hasOwnTest || what !== 'sandbox'), ...runningFindings(status)]
+}
 
 /** Checks what a replica needs of its machine, and the replica itself if it runs. */
 export const doctor = command('doctor')
@@ -15,9 +27,7 @@ export const doctor = command('doctor')
     const freeBytesMin = config.diskFreeBytesMin ?? FREE_BYTES_MIN
     const status = (await ownStatus(config)) as Status | 'busy' | undefined
     const findings =
-      status === undefined
-        ? await checkStart(config, freeBytesMin)
-        : [...(await checkMachine(config, freeBytesMin)), ...runningFindings(status)]
+      status === undefined ? await checkStart(config, freeBytesMin) : await checkRunning(config, freeBytesMin, status)
     const healthy = findings.every(({ isGood }) => isGood)
     const rows = findings.flatMap(({ what, isGood, isWarning = false, text, remedy = '' }) => [
       [isWarning ? 'WARNING' : isGood ? 'ok' : 'PROBLEM', what, text],

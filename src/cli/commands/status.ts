@@ -11,7 +11,7 @@ import {
   twinsIn,
   unansweredMember,
 } from '../../apps/operations/replica-states.js'
-import { MISSING_REMEDY, missingWarnings, pendingTexts } from '../../apps/operations/versions.js'
+import { MISSING_REMEDY, missingWarnings, pendingTexts, sandboxWarnings } from '../../apps/operations/versions.js'
 import { FIRST_RELEASE } from '../../base/release.js'
 import { timeText } from '../../base/time-text.js'
 import { shownAddress } from '../../client/connections.js'
@@ -51,6 +51,7 @@ export const status = reading('status')
     const decided = [...takeovers, ...pendingTexts(statesIn(rows)), ...missing]
     const lines = [table, ...limits, ...addedLines(rows), ...notes, ...decided]
     if (missing.length > 0) lines.push(MISSING_REMEDY)
+    lines.push(...sandboxWarnings(statesIn(rows)))
     const { archives, note } = await archivesOf(rows, options)
     printResult(options.json, { healthy, replicas, archives }, [...lines, ...archiveLines(archives)].join('\n'))
     if (note !== undefined) say(note)

@@ -1,8 +1,10 @@
 import type { StateReader } from '../../protocol/ports.js'
-import type { ContractVersion, Height, TimeMs } from '../../protocol/types/index.js'
+import type { ContractVersion, Digest, Height, TimeMs } from '../../protocol/types/index.js'
 import { viewOf } from '../engine/block-state.js'
 import type { StateView } from '../engine/contract.js'
-import { contractVersions, GOVERNANCE, proposals, register } from './records.js'
+import { ENGINE } from '../sandbox/engine.js'
+import { type Change, contractVersions, GOVERNANCE, proposals, register } from './records.js'
+import { deployedNow, inForceAt } from './v2-4/records.js'
 
 /** A version that replicas need, or will need if a proposal is approved. */
 export interface WantedVersion extends ContractVersion {
@@ -29,13 +31,34 @@ export function wantedVersions(
     const current = all.findLastIndex(({ from }) => from <= height)
     return all.slice(Math.max(0, current)).map((version) => ({ name, ...version, approved: true }))
   })
-  const open = register.get(state).open.filter(({ expiresMs }) => expiresMs >= timeMs)
-  const proposed = open.flatMap(({ id: proposal }) =>
-    (proposals.get(state, proposal)?.changes ?? []).flatMap((change) => {
-      if (change.kind !== 'contract') return []
-      const { contract: name, version, code, from } = change
-      return [{ name, version, code, from, proposal, approved: false }]
-    }),
-  )
+  const proposed = proposedChanges(state, timeMs).flatMap(({ change, proposal }) => {
+    if (change.kind !== 'contract') return []
+    const { contract: name, version, code, from } = change
+    return [{ name, version, code, from, proposal, approved: false }]
+  })
   return [...approved, ...proposed]
+}
+
+/** Returns the deployed contracts, and those in open proposals. Replicas need the sandbox for them. */
+export function wantedCode(reader: StateReader, timeMs: TimeMs): readonly WantedVersion[] {
+  const state = governanceState(reader)
+  const deployed = inForceAt(deployedNow.get(state), Number.MAX_SAFE_INTEGER)
+  const approved = deployed.map(({ contract: name, version, code, from, proposal }) => {
+    return { name, version, code: code as Digest, engine: ENGINE, from, proposal, approved: true }
+  })
+  const proposed = proposedChanges(state, timeMs).flatMap(({ change, proposal }) => {
+    if (change.kind !== 'code') return []
+    const { contract: name, version, code } = change
+    return [{ name, version, code, engine: ENGINE, from: 0, proposal, approved: false }]
+  })
+  return [...approved, ...proposed]
+}
+
+/** Returns the changes of the open proposals that have not expired. */
+function proposedChanges(
+  state: StateView,
+  timeMs: TimeMs,
+): readonly { readonly change: Change; readonly proposal: number }[] {
+  const open = register.get(state).open.filter(({ expiresMs }) => expiresMs >= timeMs)
+  return open.flatMap(({ id }) => (proposals.get(state, id)?.changes ?? []).map((change) => ({ change, proposal: id })))
 }

@@ -44,7 +44,7 @@ export function healthRoutes(app: FastifyInstance, modules: ApiModules): void {
 }
 
 function healthOf({ replica, context }: ApiModules) {
-  const { health, problem, connected } = replica.status()
+  const { health, problem, sandboxProblem, connected } = replica.status()
   const { voting, needed, silent, ...more } = replica.network()
   const behind = blocksBehind(replica)
   // Within the window, a replica still votes on the open heights.
@@ -55,6 +55,7 @@ function healthOf({ replica, context }: ApiModules) {
     healthy: health === 'running' && problem === undefined && more.quorum === 'present' && advice === undefined,
     health,
     problem,
+    sandboxProblem,
     connected: connected.length,
     needed: needed - 1,
     voting,

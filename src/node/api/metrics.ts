@@ -134,6 +134,9 @@ function replicaGauges(registry: Registry, { replica }: ApiModules): void {
       return keySinceMs === undefined ? undefined : keySinceMs / 1_000
     },
   )
+  gauge('sandbox_available', '1 if the replica can run deployed code, 0 if it would halt at the first call', () =>
+    Number(status().sandboxProblem === undefined),
+  )
   gauge('running', '1 while the replica works, 0 after it halted', () => (status().health === 'running' ? 1 : 0))
 }
 

@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path'
 import { nativeSuite } from '../../base/crypto/native.js'
 import { EtalonError } from '../../base/errors.js'
 import { MIB } from '../../base/units.js'
+import { wantedCode } from '../../contracts/governance/wanted-versions.js'
 import { decodeTransportKey, peerIdOf } from '../../p2p/keys.js'
 import { isOwnFile } from '../../platform/private-files.js'
 import { ViewSchedule } from '../../replica/index.js'
@@ -23,6 +24,7 @@ import type { Finding } from './finding.js'
 import { checkReads } from './open-reads.js'
 import { checkPeers } from './peer-checkup.js'
 import { platformFindings } from './platform-checkup.js'
+import { sandboxFindings, sandboxProblem } from './sandbox-test.js'
 import { selfTest, slowCurvesText } from './self-test.js'
 import { unknownPeersText } from './unknown-peers.js'
 
@@ -31,6 +33,7 @@ export async function checkMachine(
   config: NodeConfig,
   freeBytesMin: number,
   views = new ViewSchedule(nativeSuite.sha256, config.genesisDocument),
+  hasCode = false,
 ): Promise<readonly Finding[]> {
   return [
     await found('keys', 'the key file belongs to this replica', async () => {
@@ -40,6 +43,7 @@ export async function checkMachine(
       checkIdentity(config, views, peerIdOf(await decodeTransportKey(keys.transportSeed)))
     }),
     selfTestFinding(),
+    ...sandboxFindings(sandboxProblem(), hasCode),
     await found('contracts', 'all modules load, and no contract of the genesis is missing', async () => {
       await configuredRuntime(config)
     }),
@@ -56,8 +60,8 @@ export async function checkMachine(
 
 /** Checks everything that a replica needs before its start. */
 export async function checkStart(config: NodeConfig, freeBytesMin: number): Promise<readonly Finding[]> {
-  const { finding, views, isLocked } = await readLedger(config)
-  const machine = await checkMachine(config, freeBytesMin, views)
+  const { finding, views, isLocked, hasCode } = await readLedger(config)
+  const machine = await checkMachine(config, freeBytesMin, views, hasCode)
   // The process that holds the ledger also holds the ports.
   return [...machine, finding, await checkPeers(config, views), ...(isLocked ? [] : [await checkPorts(config)])]
 }
@@ -68,6 +72,8 @@ interface LedgerCheck {
   readonly views: ViewSchedule
   /** Whether another process has opened the ledger. */
   readonly isLocked: boolean
+  /** Whether the ledger has a deployed contract. */
+  readonly hasCode?: boolean
 }
 
 /** Reads the current view from the ledger, and so checks that the ledger belongs to the genesis. */
@@ -87,7 +93,8 @@ async function readLedger(config: NodeConfig): Promise<LedgerCheck> {
     try {
       loadViews(views, ledger)
       const text = `it belongs to this network, and has height ${ledger.tip().header.height} in view ${views.current.view.id}`
-      return { finding: { what, isGood: true, text }, views, isLocked: false }
+      const hasCode = wantedCode(ledger, ledger.tip().header.timeMs).some(({ approved }) => approved)
+      return { finding: { what, isGood: true, text }, views, isLocked: false, hasCode }
     } finally {
       await ledger.close()
     }

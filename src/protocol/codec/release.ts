@@ -13,14 +13,17 @@ export interface Release {
   readonly version: string
   /** Its versions of contracts, besides the built-in ones of release 0.1.0. */
   readonly contracts: readonly ContractVersion[]
+  /** It cannot run deployed code. Releases before 0.6.0 do not test that, and never set it. */
+  readonly lacksSandbox?: true
 }
 
 /** Terminals and pages show it. */
 const RELEASE_VERSION = /^[0-9][0-9A-Za-z.+-]*$/
 
-export const releaseToWire = ({ version, contracts }: Release): wire.Release.$Properties => ({
+export const releaseToWire = ({ version, contracts, lacksSandbox }: Release): wire.Release.$Properties => ({
   version,
   contracts: contracts.map((contract) => ({ ...contract, code: fromHex(contract.code) ?? null })),
+  ...(lacksSandbox && { lacksSandbox }),
 })
 
 export function releaseFromWire(carried: wire.Release.$Properties): Release | undefined {
@@ -33,5 +36,5 @@ export function releaseFromWire(carried: wire.Release.$Properties): Release | un
     if (!CONTRACT_NAME.test(name) || !isVersion(version, CONTRACT_VERSION)) return undefined
     contracts.push({ name, version, code: toHex(code) })
   }
-  return { version, contracts }
+  return { version, contracts, ...(carried.lacksSandbox === true ? { lacksSandbox: true } : {}) }
 }

@@ -1,7 +1,12 @@
 import { FIRST_RELEASE, RELEASE } from '../../base/release.js'
 import { isInEveryRelease } from '../../contracts/code-hashes.js'
 import { deployedNow, type Takeover, takeovers } from '../../contracts/governance/v2-4/records.js'
-import { governanceState, type WantedVersion, wantedVersions } from '../../contracts/governance/wanted-versions.js'
+import {
+  governanceState,
+  type WantedVersion,
+  wantedCode,
+  wantedVersions,
+} from '../../contracts/governance/wanted-versions.js'
 import type { Runtime } from '../../contracts/index.js'
 import type { Release } from '../../protocol/codec/release.js'
 import type { Ledger } from '../../protocol/ports.js'
@@ -18,7 +23,10 @@ export interface LackingMember {
   readonly release?: string
 }
 
-/** A proposed or approved version, with the members that would stop at its first height. */
+/**
+ * A proposed or approved version, with the members that would stop at its first height. Deployed code has an `engine`,
+ * and is missing at the members that cannot run the sandbox.
+ */
 export interface MissingVersion extends WantedVersion {
   readonly lacking: readonly LackingMember[]
 }
@@ -32,6 +40,8 @@ export interface Releases {
     readonly withoutInitialState?: true
   })[]
   readonly missingVersions: readonly MissingVersion[]
+  /** Members that report that they cannot run deployed contracts and algorithms. */
+  readonly withoutSandbox: readonly LackingMember[]
   /** Approved versions whose first height is not final yet. */
   readonly pendingSwitches: readonly WantedVersion[]
   /** Organizations that wait for a new admin. */
@@ -42,14 +52,19 @@ interface ReleasesInput {
   readonly context: ReplicaContext
   readonly peers: PeerStatuses
   readonly runtime: Runtime
+  readonly sandboxProblem?: string | undefined
   readonly ledger: Pick<Ledger, 'tip'>
   /** A voter who holds a receipt must see its effect, although the block may not be written yet. */
   readonly chain: Pick<Chain, 'final' | 'finalState'>
 }
 
-export const ownRelease = ({ versions }: Runtime): Release => ({
+export const ownRelease = ({
+  runtime,
+  sandboxProblem,
+}: Pick<ReleasesInput, 'runtime' | 'sandboxProblem'>): Release => ({
   version: RELEASE,
-  contracts: versions.filter((version) => !isInEveryRelease(version)),
+  contracts: runtime.versions.filter((version) => !isInEveryRelease(version)),
+  ...(sandboxProblem === undefined ? {} : { lacksSandbox: true }),
 })
 
 export const releaseIn = ({ status }: HeardStatus): Release =>
@@ -58,10 +73,12 @@ export const releaseIn = ({ status }: HeardStatus): Release =>
 const isSame = (a: ContractVersion, b: ContractVersion): boolean =>
   a.name === b.name && a.version === b.version && a.code === b.code
 
-export function releasesOf({ context, peers: { all: heard }, runtime, ledger, chain }: ReleasesInput): Releases {
+export function releasesOf(input: ReleasesInput): Releases {
+  const { context, runtime, ledger, chain } = input
+  const heard = input.peers.all
   const { self } = context
   const members = context.views.current.view.replicas
-  const releases = new Map([...heard].map(([id, status]) => [id, releaseIn(status)])).set(self, ownRelease(runtime))
+  const releases = new Map([...heard].map(([id, status]) => [id, releaseIn(status)])).set(self, ownRelease(input))
   const { final: height, finalState: state } = chain
   const { timeMs } = ledger.tip().header
   const known = [...runtime.versions, ...members.flatMap(({ id }) => releases.get(id)?.contracts ?? [])]
@@ -78,6 +95,11 @@ export function releasesOf({ context, peers: { all: heard }, runtime, ledger, ch
     })
     return lacking.length === 0 ? [] : [{ ...version, lacking }]
   })
+  const withoutSandbox = members.flatMap(({ id: replica, organization }): LackingMember[] => {
+    const release = releases.get(replica)
+    return release?.lacksSandbox === true ? [{ replica, organization, release: release.version }] : []
+  })
+  const missingCode = withoutSandbox.length === 0 ? [] : orNone(() => wantedCode(state, timeMs))
   const inForce = orNone(() => runtime.inForce(height + 1, state).versions)
   const wouldStartEmpty = (version: ContractVersion): boolean =>
     runtime.withoutInitialState?.some((it) => isSame(it, version)) === true &&
@@ -91,7 +113,8 @@ export function releasesOf({ context, peers: { all: heard }, runtime, ledger, ch
   return {
     release: RELEASE,
     contractVersions: [...contractVersions, ...deployed],
-    missingVersions,
+    missingVersions: [...missingVersions, ...missingCode.map((it) => ({ ...it, lacking: withoutSandbox }))],
+    withoutSandbox,
     pendingSwitches: wanted.filter(({ approved, from }) => approved && from > height),
     takeovers: orNone(() => takeovers.get(governanceState(state))),
   }

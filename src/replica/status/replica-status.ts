@@ -52,6 +52,7 @@ export function statusOf(parts: ReplicaParts): ReplicaStatus {
   }
   status.finalized = chain.final
   if (latencyMs !== undefined) status.latencyMs = latencyMs
+  if (parts.sandboxProblem !== undefined) status.sandboxProblem = parts.sandboxProblem
   if (pulling !== undefined) status.pulling = pulling
   if (keySinceMs !== undefined) status.keySinceMs = keySinceMs
   if (viewSinceMs !== undefined) status.viewSinceMs = viewSinceMs

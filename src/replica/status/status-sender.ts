@@ -20,6 +20,7 @@ export interface StatusSenderModules {
   readonly peers: PeerStatuses
   readonly readiness: Readiness
   readonly runtime: Runtime
+  readonly sandboxProblem: string | undefined
   readonly snapshots: SnapshotServer
   readonly transport: Transport
   readonly twins: TwinWatch
@@ -34,7 +35,7 @@ export class StatusSender {
   constructor(modules: StatusSenderModules, instance: number) {
     this.#modules = modules
     this.#instance = instance
-    this.#release = ownRelease(modules.runtime)
+    this.#release = ownRelease(modules)
   }
 
   /** @param core the status that the core reports */

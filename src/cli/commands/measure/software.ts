@@ -2,6 +2,7 @@ import { readBuiltFile } from '../../../apps/code/built-file.js'
 import type { CodeFile } from '../../../apps/code/proven-code.js'
 import { checkParameters } from '../../../apps/measuring/parameters.js'
 import { demandCode, readAlgorithm, readVersion } from '../../../apps/measuring/results.js'
+import { warnOfMissingSandbox } from '../../../apps/operations/versions.js'
 import { defined } from '../../../base/defined.js'
 import { eventsOfChain, measuringLog } from '../../../client/index.js'
 import { uploadCalls } from '../../../contracts/code/store.js'
@@ -10,6 +11,7 @@ import { refuseExisting, writeNewFile } from '../../../node/files/new-file.js'
 import { hashOfFile, readTextFile } from '../../../node/files/whole-file.js'
 import { readArguments } from '../../arguments.js'
 import { reading, type SubmitOptions, submitting } from '../../command.js'
+import { urlsOf } from '../../network.js'
 import { LISTED_MAX, printResult, readInteger, say, usage, wholeNumber } from '../../output.js'
 import { printReceipt, readerOf, submitCall, submittingClient } from '../../submit-call.js'
 import { card, columns } from '../../table.js'
@@ -62,6 +64,7 @@ function shippedAlgorithm(algorithm: string): { readonly algorithm: string; read
 async function upload({ text, hash, declaration }: CodeFile, options: SubmitOptions): Promise<void> {
   refuseExisting(options.out)
   const { client } = submittingClient(options)
+  await warnOfMissingSandbox(urlsOf(options), say)
   say(`uploading ${declaration.name}, code ${hash}`)
   for (const part of uploadCalls(text, hash)) {
     const receipt = await client.submit('measuring', 'upload', part)
@@ -109,6 +112,7 @@ export const approve = submitting('approve')
     const code = options.code === undefined ? undefined : readTextFile(options.code)
     demandCode(record, code)
     if (code !== undefined) checkParameters(code, parameters)
+    if (code !== undefined) await warnOfMissingSandbox(urlsOf(options), say)
     say(`approving ${algorithm}, code ${codeHash}`)
     say(`  with parameters ${parametersHash}: ${JSON.stringify(parameters)}`)
     await submitCall('measuring', 'approve', { software, version, codeHash, parametersHash }, options)

@@ -16,6 +16,7 @@ import {
   reportedCodes,
   reportedReleases,
   switchNotes,
+  warnOfMissingSandbox,
 } from '../../../apps/operations/versions.js'
 import { EtalonError } from '../../../base/errors.js'
 import { timeText } from '../../../base/time-text.js'
@@ -184,6 +185,7 @@ const code = proposing('code')
     // A wrong option must fail before the upload.
     readDuration(options.expires)
     refuseExisting(options.out)
+    await warnOfMissingSandbox(urlsOf(options), say)
     const change = await uploadContract(submittingClient(options).client, file, say)
     say(`uploaded ${path} with the hash ${file.hash}`)
     await submitProposal([change], { ...options, fields: { hash: file.hash } })

@@ -1331,6 +1331,9 @@ export namespace etalon {
         /** Release contracts. */
         contracts: etalon.ContractVersion.$Properties[];
 
+        /** Release lacksSandbox. */
+        lacksSandbox: boolean;
+
         /**
          * Encodes the specified Release message. Does not implicitly {@link etalon.Release.verify|verify} messages.
          * @param message Release message or plain object to encode
@@ -1360,6 +1363,9 @@ export namespace etalon {
 
             /** Release contracts */
             contracts?: (etalon.ContractVersion.$Properties[]|null);
+
+            /** Release lacksSandbox */
+            lacksSandbox?: (boolean|null);
 
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];

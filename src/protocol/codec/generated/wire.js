@@ -2115,6 +2115,7 @@ export const etalon = $root.etalon = (() => {
 
         Release.prototype.version = "";
         Release.prototype.contracts = $util.emptyArray;
+        Release.prototype.lacksSandbox = false;
 
         Release.encode = function (message, writer, _depth) {
             if (!writer)
@@ -2128,6 +2129,8 @@ export const etalon = $root.etalon = (() => {
             if (message.contracts != null && message.contracts.length)
                 for (let i = 0; i < message.contracts.length; ++i)
                     $root.etalon.ContractVersion.encode(message.contracts[i], writer.uint32(18).fork(), _depth + 1).ldelim();
+            if (message.lacksSandbox != null && $Object.hasOwnProperty.call(message, "lacksSandbox") && message.lacksSandbox !== false)
+                writer.uint32(24).bool(message.lacksSandbox);
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -2176,6 +2179,15 @@ export const etalon = $root.etalon = (() => {
                         if (!(message.contracts && message.contracts.length))
                             message.contracts = [];
                         message.contracts.push($root.etalon.ContractVersion.decode(reader, reader.size(), $undefined, _depth + 1));
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 0)
+                            break;
+                        if (value = reader.bool())
+                            message.lacksSandbox = value;
+                        else
+                            delete message.lacksSandbox;
                         continue;
                     }
                 }

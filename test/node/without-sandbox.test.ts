@@ -1,0 +1,130 @@
+import { execFile } from 'node:child_process'
+import { writeFileSync } from 'node:fs'
+import { promisify } from 'node:util'
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
+import { refuseStop } from '../../src/apps/operations/advance.js'
+import { reportedReleases } from '../../src/apps/operations/versions.js'
+
+import { formatCodeFile } from '../../src/contracts/code/code-file.js'
+import * as sandboxTest from '../../src/node/checkup/sandbox-test.js'
+import type { NodeParts } from '../../src/node/create-node.js'
+import { inProcess, lastJson, type Outcome } from '../cli/support.js'
+import { handWritten } from '../support/built-code.js'
+import { decide } from '../support/deploy.js'
+import { InProcessNetwork, silent, until } from '../support/in-process.js'
+import { RealNode } from '../support/real-node.js'
+
+const CAUSE = 'the engine of the sandbox is missing'
+
+describe.concurrent('the self-test of the sandbox', () => {
+  /** Returns the lines that a script prints in a new process with a limited address space. */
+  async function linesUnder(gibibytes: number, body: string): Promise<readonly string[]> {
+    const script = `import { sandboxProblem } from './dist/src/node/checkup/sandbox-test.js'\n${body}`
+    const node = [process.execPath, '--input-type=module', '-e', script]
+    const { stdout } = await promisify(execFile)('sh', ['-c', `ulimit -v ${gibibytes << 20}; exec "$@"`, 'sh', ...node])
+    return stdout.trimEnd().split('\n')
+  }
+
+  // Each WebAssembly memory reserves 8 to 10 GiB.
+  it('fails if there is room for calls but not for queries, and then holds no memory', async () => {
+    const body = `console.log(sandboxProblem())
+      console.log(new WebAssembly.Memory({ initial: 1 }).buffer.byteLength)`
+    expect(await linesUnder(14, body)).toEqual([expect.stringContaining('ulimit -v'), '65536'])
+  })
+
+  it('passes with room for both, unless the engine charges other fuel', async () => {
+    const body = `import { Machine } from './dist/src/contracts/sandbox/machine.js'
+      const { end } = Machine.prototype
+      Machine.prototype.end = () => undefined
+      console.log(sandboxProblem())
+      Machine.prototype.end = end
+      console.log(sandboxProblem())`
+    expect(await linesUnder(28, body)).toEqual([expect.stringContaining('wrong result'), 'undefined'])
+  })
+})
+
+it('a replica tells its peers that it cannot run the sandbox', async () => {
+  const network = new InProcessNetwork(2)
+  onTestFinished(() => network.close())
+  const [{ replica }] = await Promise.all([network.start(0), network.start(1, { sandboxProblem: CAUSE })])
+  await until(() => replica.peers()[0]?.release !== undefined, 'a status of the peer')
+  expect(replica.releases().withoutSandbox).toMatchObject([{ replica: 1, organization: 'org1' }])
+})
+
+/** The tests build on each other. */
+describe('a replica that cannot run the sandbox', () => {
+  const warnings: string[] = []
+  const WARNING = /warning: nmi \(.+\) cannot run deployed code; .* stops the network/
+  let files: RealNode
+  let node: NodeParts
+
+  const get = async (path: string): Promise<Response> => await fetch(node.url + path)
+  const etalon = (...args: readonly string[]): Promise<Outcome> =>
+    inProcess(...args, '--url', node.url, '--genesis', files.genesisPath)
+  const asAdmin = (...args: readonly string[]): Promise<Outcome> =>
+    etalon(...args, '--key', files.path('admin.key.json'))
+  const failTest = () => vi.spyOn(sandboxTest, 'sandboxProblem').mockReturnValue(CAUSE)
+
+  async function doctor(): Promise<readonly unknown[]> {
+    const outcome = await inProcess('doctor', files.path('config.json'), '--json')
+    const { findings = expect.fail(outcome.stdout + outcome.stderr) } = lastJson(outcome)
+    return (findings as readonly { readonly what: string }[]).filter(({ what }) => what === 'sandbox')
+  }
+
+  beforeAll(async () => {
+    files = await RealNode.create()
+    const failing = failTest()
+    node = await files.start({ logger: { ...silent, warn: (_, message) => warnings.push(message) } })
+    failing.mockRestore()
+  })
+  afterAll(async () => {
+    vi.restoreAllMocks()
+    await files.close()
+  })
+
+  it('says so in its log, health, status and metrics, and keeps working', async () => {
+    expect(warnings).toContainEqual(expect.stringMatching(`cannot run the sandbox.*${CAUSE}`))
+    expect((await files.append(node, 'entry')).status).toBe('done')
+    expect(await (await get('/v1/health')).json()).toMatchObject({ healthy: true, sandboxProblem: CAUSE })
+    expect(await (await get('/v1/status')).json()).toMatchObject({ sandboxProblem: CAUSE, missingVersions: [] })
+    expect(await (await get('/metrics')).text()).toContain('\netalon_sandbox_available 0\n')
+    expect(await etalon('status')).toMatchObject({ exit: 0, stdout: expect.stringMatching(WARNING) })
+    expect(await doctor()).toMatchObject([{ isGood: true, isWarning: true, text: expect.stringContaining(CAUSE) }])
+  })
+
+  it('is named to those who propose and approve a contract', async () => {
+    writeFileSync(files.path('probe.js'), handWritten(`return '["done",1]'`))
+    expect((await asAdmin('org', 'propose', 'code', files.path('probe.js'))).stderr).toMatch(WARNING)
+    const missing = { name: 'probe', engine: 1, proposal: 0, lacking: [{ organization: 'nmi' }] }
+    expect(node.replica.releases().missingVersions).toMatchObject([{ ...missing, approved: false }])
+    const vote = await asAdmin('org', 'vote', '0', '--approve')
+    expect(vote).toMatchObject({ exit: 0, stderr: expect.stringMatching(WARNING) })
+    expect(node.replica.releases().missingVersions).toMatchObject([{ ...missing, approved: true }])
+  })
+
+  it('is named to those who propose and approve an algorithm', async () => {
+    await decide(files.client(node), { kind: 'roles', organization: 'nmi', roles: ['manufacturer', 'nmi'] })
+    const script = `var etalon = () => '["done",{"values":[],"checks":[],"amounts":[]}]'\n`
+    writeFileSync(
+      files.path('scale.js'),
+      formatCodeFile({ engine: 1, kind: 'algorithm', name: 'scale', summary: '' }, script),
+    )
+    const code = ['--code', files.path('scale.js')]
+    const proposed = await asAdmin('measure', 'propose', 'scale', '1.0.0', '{}', '--certificate', 'c', ...code)
+    expect(proposed).toMatchObject({ exit: 0, stderr: expect.stringMatching(WARNING) })
+    expect((await asAdmin('measure', 'approve', 'scale', '1.0.0', ...code)).stderr).toMatch(WARNING)
+  })
+
+  it('may still advance its height, which calls no code', async () => {
+    const states = await reportedReleases([node.url])
+    expect(() => refuseStop(states, 100, 8)).not.toThrow()
+  })
+
+  it('fails `doctor` once a contract is deployed, whether it runs or not', async () => {
+    expect(await doctor()).toMatchObject([{ isGood: false }])
+    await files.stop()
+    expect(await doctor()).toEqual([])
+    failTest()
+    expect(await doctor()).toMatchObject([{ isGood: false }])
+  })
+})
