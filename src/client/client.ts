@@ -9,6 +9,7 @@ import type { Digest, Genesis, Height } from '../protocol/types/index.js'
 import { queryWith } from './ask.js'
 import { BlockStream, type BlocksOptions } from './block-stream.js'
 import { Blocks } from './blocks.js'
+import { retryWhileBusy } from './busy-retry.js'
 import type { Channel, WebSocketLike } from './channel.js'
 import { type ConfirmedQuery, confirmQuery } from './confirmed-query.js'
 import { type ContractCalls, type ContractHandle, handleOf } from './contract-handle.js'
@@ -271,7 +272,7 @@ export class EtalonClient {
 
   /**
    * Sends a query of a contract to one replica. The answer is not proven: `confirmedQuery` compares several, and `state`
-   * returns proven values.
+   * returns proven values. While the replicas are busy, it waits and tries again for up to `timeoutMs`.
    */
   async query<const C extends string, const Q extends string>(
     contract: C,
@@ -280,7 +281,11 @@ export class EtalonClient {
     options: ReadOptions = {},
   ): Promise<QueryResult<C, Q>> {
     const path = `/v1/query/${contract}/${query}${this.#minHeight(options).query}`
-    return this.#requests.ask(path, queryWith(args), (text) => (readJson(text) as { value: QueryResult<C, Q> }).value)
+    const read = (text: string) => (readJson(text) as { value: QueryResult<C, Q> }).value
+    const question = queryWith(args)
+    const answer = await retryWhileBusy(this.#requests, () => this.#requests.askAll(path, question, read))
+    if ('attempts' in answer) throw this.#requests.errorOf(answer.attempts)
+    return answer.value
   }
 
   /**

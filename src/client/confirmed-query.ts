@@ -2,6 +2,7 @@ import { EtalonError } from '../base/errors.js'
 import { isSameJson } from '../protocol/codec/same-json.js'
 import type { Height } from '../protocol/types/index.js'
 import { confirmedRefusal, type FailedAttempt } from './attempts.js'
+import { type Round, retryWhileBusy } from './busy-retry.js'
 import { gather } from './gather.js'
 import { type Answer, type Question, type Requests, readJson } from './requests.js'
 import { unproven } from './state-answer.js'
@@ -30,8 +31,7 @@ export function readQueryAnswer(text: string): QueryAnswer {
 }
 
 /**
- * Asks the preferred replica, and then all others for at least its height, so that the result is as fresh as that of a
- * plain query. If they disagree, because it lies or the state has changed meanwhile, the next replica takes its place.
+ * Returns a result that f + 1 replicas give alike. It waits while busy replicas prevent that.
  * @throws EtalonError `client/no-quorum`, or the refusal that f + 1 replicas gave
  */
 export async function confirmQuery(
@@ -40,6 +40,24 @@ export async function confirmQuery(
   question: Question,
   minHeight: Height,
 ): Promise<ConfirmedQuery> {
+  const round = await retryWhileBusy(requests, () => confirmOnce(requests, path, question, minHeight))
+  if ('value' in round) return round.value
+  const { witnesses, urls } = requests
+  const text = `fewer than ${witnesses} of ${urls.length} addresses gave the same answer`
+  const cause = round.attempts[0]?.error
+  throw confirmedRefusal(round.attempts, witnesses) ?? new EtalonError('client/no-quorum', text, { cause })
+}
+
+/**
+ * Asks the preferred replica, and then all others for at least its height, so that the result is as fresh as that of a
+ * plain query. If they disagree, because it lies or the state has changed meanwhile, the next replica takes its place.
+ */
+async function confirmOnce(
+  requests: Requests,
+  path: string,
+  question: Question,
+  minHeight: Height,
+): Promise<Round<ConfirmedQuery>> {
   const { witnesses } = requests
   const urls = await requests.ordered()
   const ask = async (url: string, least: Height, signal: AbortSignal | null): Promise<Word> => ({
@@ -63,10 +81,9 @@ export async function confirmQuery(
     const agreed = agreement([first, ...others], witnesses)
     if (agreed === undefined) continue
     requests.prefer(lead, failed)
-    return agreed
+    return { value: agreed }
   }
-  const text = `fewer than ${witnesses} of ${urls.length} addresses gave the same answer`
-  throw confirmedRefusal(failed, witnesses) ?? new EtalonError('client/no-quorum', text, { cause: failed[0]?.error })
+  return { attempts: failed }
 }
 
 function agreement(words: readonly Word[], needed: number): ConfirmedQuery | undefined {

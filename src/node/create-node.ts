@@ -118,12 +118,13 @@ export async function startNode(given: NodeConfig, tuned: TunedOptions): Promise
     )
   }
   const watchdog = new ContractWatchdog(info.id)
+  const queryTurns = new QueryTurns(counters)
   const runtime = createRuntime({
     contracts,
     suite: nativeSuite,
     genesis,
     checkContracts: config.checkContracts ?? DEFAULTS.checkContracts,
-    queryTurns: new QueryTurns(counters),
+    queryTurns,
     watch: (contract, method) => watchdog.watch(contract, method),
     ...contractReports(options.logger, counters),
   })
@@ -235,6 +236,7 @@ export async function startNode(given: NodeConfig, tuned: TunedOptions): Promise
     )
     run.serves(api.url)
     const close = async (): Promise<void> => {
+      queryTurns.close()
       await api.close().finally(() => replica.stop().finally(() => watchdog.close()))
       countStop(config)
       run.end()

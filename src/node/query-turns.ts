@@ -7,52 +7,101 @@ import type { Counters } from '../protocol/ports.js'
  */
 const TIME_PERCENT_MAX = 20
 /**
- * Queries of deployed code that wait at one replica.
- * @limit queries: `replica/busy`
+ * Queries that one replica holds for each deployed contract.
+ * @limit queries: `replica/busy` for that contract only
  */
 const WAITING_MAX = 64
 /** Time that queries may save up while there are none, ms. A burst of cheap ones then needs no timer. */
 const SAVED_MS_MAX = 250
 
-/** Anyone may send queries, and each one may burn all its fuel. They run one at a time, with pauses for everything else. */
+const STOPPING: Answer = { ok: false, code: 'replica/stopping', detail: 'the node is stopping' }
+
+interface Waiting {
+  readonly query: () => Promise<Answer>
+  readonly resolve: (answer: Answer | Promise<Answer>) => void
+}
+
+/** The queries of one contract. */
+interface Queue {
+  /** Oldest first. A query stays here until it has ended. */
+  readonly queries: Waiting[]
+  /** Run time that the contract has been charged, ms. */
+  usedMs: number
+}
+
+/**
+ * Schedules the queries of deployed code. Anyone may send them, and each one may burn all its fuel, so they run one at a
+ * time, with pauses for everything else. The contract that has used the least time goes next (start-time fair queuing).
+ */
 export class QueryTurns {
   readonly #counters: Counters
-  #last: Promise<unknown> = Promise.resolve()
-  #waiting = 0
+  /** Empty while no query waits or runs. */
+  readonly #queues = new Map<string, Queue>()
+  /** `usedMs` of the contract that started last. Others are raised to it, so that none saves up time while it is idle. */
+  #floorMs = 0
   /** The next query may begin at this monotonic time, ms. */
   #freeMs = Number.NEGATIVE_INFINITY
+  #isClosed = false
 
   constructor(counters: Counters) {
     this.#counters = counters
   }
 
-  async run(query: () => Promise<Answer>): Promise<Answer> {
-    if (this.#waiting >= WAITING_MAX) {
+  async run(contract: string, query: () => Promise<Answer>): Promise<Answer> {
+    if (this.#isClosed) return STOPPING
+    const queue = this.#queues.get(contract) ?? { queries: [], usedMs: 0 }
+    if (queue.queries.length >= WAITING_MAX) {
       this.#counters.add('refused.replica/busy')
-      return { ok: false, code: 'replica/busy', detail: 'too many queries of deployed code are waiting here' }
+      return { ok: false, code: 'replica/busy', detail: `too many queries of ${contract} are waiting here` }
     }
-    this.#waiting += 1
-    const answer = this.#last.then(() => this.#inTurn(query))
-    this.#last = answer.catch(() => undefined)
-    try {
-      return await answer
-    } finally {
-      this.#waiting -= 1
-    }
+    const wasIdle = this.#queues.size === 0
+    this.#queues.set(contract, queue)
+    queue.usedMs = Math.max(queue.usedMs, this.#floorMs)
+    const answer = new Promise<Answer>((resolve) => queue.queries.push({ query, resolve }))
+    if (wasIdle) void this.#drain()
+    return await answer
   }
 
-  async #inTurn(query: () => Promise<Answer>): Promise<Answer> {
+  /** Refuses all queries that have not started, so that they do not hold up a node that stops. */
+  close(): void {
+    this.#isClosed = true
+  }
+
+  async #drain(): Promise<void> {
+    while (this.#next() !== undefined) {
+      // The pause comes before the choice, so that a query that arrives meanwhile can go first.
+      await this.#pause()
+      await this.#runFirst(this.#next() as Queue)
+    }
+    this.#queues.clear()
+  }
+
+  #next(): Queue | undefined {
+    let next: Queue | undefined
+    for (const queue of this.#queues.values()) {
+      if (queue.queries.length > 0 && (next === undefined || queue.usedMs < next.usedMs)) next = queue
+    }
+    return next
+  }
+
+  async #pause(): Promise<void> {
     const pauseMs = this.#freeMs - performance.now()
-    if (pauseMs > 0) {
-      this.#counters.add('code-queries-delayed')
-      await new Promise((resolve) => setTimeout(resolve, pauseMs))
-    }
+    if (pauseMs <= 0 || this.#isClosed) return
+    this.#counters.add('code-queries-delayed')
+    await new Promise((resolve) => setTimeout(resolve, pauseMs))
+  }
+
+  async #runFirst(queue: Queue): Promise<void> {
+    const { query, resolve } = queue.queries[0] as Waiting
+    this.#floorMs = queue.usedMs
     const startMs = performance.now()
-    try {
-      return await query()
-    } finally {
-      const tookMs = performance.now() - startMs
-      this.#freeMs = Math.max(this.#freeMs, startMs - SAVED_MS_MAX) + (tookMs * 100) / TIME_PERCENT_MAX
-    }
+    const answer = this.#isClosed ? Promise.resolve(STOPPING) : query()
+    // Its caller gets the error.
+    await answer.catch(() => undefined)
+    const tookMs = performance.now() - startMs
+    this.#freeMs = Math.max(this.#freeMs, startMs - SAVED_MS_MAX) + (tookMs * 100) / TIME_PERCENT_MAX
+    queue.usedMs += tookMs
+    queue.queries.shift()
+    resolve(answer)
   }
 }

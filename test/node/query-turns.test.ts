@@ -1,4 +1,4 @@
-import { afterEach, expect, it, vi } from 'vitest'
+import { afterEach, describe, expect, it, vi } from 'vitest'
 import { CounterMap } from '../../src/node/monitoring/counters.js'
 import { QueryTurns } from '../../src/node/query-turns.js'
 
@@ -15,10 +15,76 @@ it('gives queries of deployed code a fifth of the time, and refuses those beyond
     if (answered === 2) throw new Error('the disk failed')
     return { ok: true, value: null } as const
   }
-  const answers = Array.from({ length: 65 }, () => turns.run(query).catch(() => 'failed'))
+  const answers = Array.from({ length: 65 }, () => turns.run('report', query).catch(() => 'failed'))
   expect(await answers.at(-1)).toMatchObject({ code: 'replica/busy' })
   await vi.advanceTimersByTimeAsync(10_000)
   expect(answered).toBe(21)
   await vi.runAllTimersAsync()
   expect([answered, await answers[1], counters.get('code-queries-delayed')]).toEqual([64, 'failed', 63])
+})
+
+describe('with a contract whose queries are heavy', () => {
+  /** `ran` lists the contracts in the order in which their queries started. */
+  function setUp() {
+    vi.useFakeTimers()
+    const turns = new QueryTurns(new CounterMap())
+    const ran: string[] = []
+    const ask = (contract: string, takesMs: number, count = 1) =>
+      Array.from({ length: count }, () =>
+        turns.run(contract, async () => {
+          ran.push(contract)
+          await new Promise((resolve) => setTimeout(resolve, takesMs))
+          return { ok: true, value: null }
+        }),
+      )
+    return { turns, ran, ask }
+  }
+
+  it('refuses only that contract, and runs another one next', async () => {
+    const { ran, ask } = setUp()
+    const heavy = ask('heavy', 100, 65)
+    expect(await heavy.at(-1)).toMatchObject({ code: 'replica/busy', detail: expect.stringContaining('heavy') })
+    await vi.advanceTimersByTimeAsync(150)
+    const [light] = ask('light', 1)
+    await vi.runAllTimersAsync()
+    expect([await light, ran.indexOf('light')]).toEqual([{ ok: true, value: null }, 1])
+  })
+
+  it('shares the time equally, so many light queries run for each heavy one', async () => {
+    const { ran, ask } = setUp()
+    ask('heavy', 100, 10)
+    ask('light', 5, 60)
+    await vi.runAllTimersAsync()
+    expect(ran.slice(0, ran.lastIndexOf('light')).filter((it) => it === 'heavy')).toHaveLength(3)
+  })
+
+  it('remembers its time when it sends one query after another', async () => {
+    const { ran, ask } = setUp()
+    ask('light', 5, 60)
+    void (async () => {
+      for (let i = 0; i < 10; i++) await Promise.all(ask('heavy', 100))
+    })()
+    await vi.runAllTimersAsync()
+    expect(ran.slice(0, ran.lastIndexOf('light')).filter((it) => it === 'heavy')).toHaveLength(3)
+  })
+
+  it('gives a newcomer no credit for the time before it arrived', async () => {
+    const { ran, ask } = setUp()
+    ask('heavy', 100, 20)
+    await vi.advanceTimersByTimeAsync(5_000)
+    ask('newcomer', 100, 10)
+    await vi.runAllTimersAsync()
+    expect(ran.join()).not.toContain('newcomer,newcomer,newcomer')
+  })
+
+  it('refuses the waiting queries when the node stops', async () => {
+    const { turns, ran, ask } = setUp()
+    const answers = ask('heavy', 100, 3)
+    await vi.advanceTimersByTimeAsync(150)
+    turns.close()
+    answers.push(...ask('light', 1))
+    await vi.runAllTimersAsync()
+    const codes = (await Promise.all(answers)).map((it) => (it.ok ? 'ok' : it.code))
+    expect([codes, ran]).toEqual([['ok', 'replica/stopping', 'replica/stopping', 'replica/stopping'], ['heavy']])
+  })
 })

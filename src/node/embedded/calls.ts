@@ -4,7 +4,7 @@ import { EtalonError } from '../../base/errors.js'
 import { OutcomeUnknownError } from '../../client/outcome-unknown.js'
 import { type EncodedTransaction, encodeCall, jsonOf } from '../../client/transaction.js'
 import { type VerifiedReceipt, verifiedReceipt } from '../../client/verified-receipt.js'
-import type { Runtime } from '../../contracts/index.js'
+import type { Answer, Runtime } from '../../contracts/index.js'
 import { validityMs } from '../../protocol/codec/genesis.js'
 import type { Ledger } from '../../protocol/ports.js'
 import { REPLICA_CLIENT } from '../../protocol/types/index.js'
@@ -19,6 +19,15 @@ import type { CallerOptions } from './types.js'
 const EMBEDDED_CLIENT = 'embedded'
 /** As for a client. A call waits for a busy replica for this time, ms. */
 const VALIDITY_MS = 45_000
+/**
+ * Time for which a query of an embedding program waits for a busy replica.
+ * @limit ms: `replica/busy`
+ */
+const QUERY_WAIT_MS_MAX = 45_000
+/** First pause before such a query is tried again, ms. */
+const RETRY_MS_MIN = 25
+/** The pause doubles up to this, ms. */
+const RETRY_MS_MAX = 1_000
 /** A replica may give these answers for a transaction that its peers have already. */
 const LEAVE_OUTCOME_OPEN: readonly string[] = ['replica/halted', 'replica/stopping', 'transaction/outcome-unknown']
 
@@ -87,21 +96,27 @@ function remedyOf(runtime: Runtime, code: string): string | undefined {
 }
 
 /**
- * Answers a query from a state that has all calls that are final here.
+ * Answers a query from a state that has all calls that are final here. Like a call, it waits while the replica is busy.
  * @throws EtalonError with the code of the refusal
  */
-export async function runQuery(
-  { ledger, runtime, tip }: CallModules,
-  { contract, method, args }: Call,
-): Promise<unknown> {
+export async function runQuery(modules: CallModules, call: Call): Promise<unknown> {
   // Arguments and answer are copied as by HTTP, so that program and contract share no object.
-  const sent: unknown = JSON.parse(jsonOf(args))
+  const sent = { ...call, args: JSON.parse(jsonOf(call.args)) as unknown }
+  const endMs = performance.now() + QUERY_WAIT_MS_MAX
+  for (let pauseMs = RETRY_MS_MIN; ; pauseMs = Math.min(2 * pauseMs, RETRY_MS_MAX)) {
+    const answer = await queryOnce(modules, sent)
+    if (answer.ok) return JSON.parse(JSON.stringify(answer.value))
+    const { code, detail, remedy = remedyOf(modules.runtime, code) } = answer
+    if (code !== 'replica/busy' || performance.now() >= endMs) throw EtalonError.reported(code, detail, remedy)
+    // Without jitter, queries that were refused together would return together, and leave the queue idle in between.
+    await setTimeout(pauseMs * (0.5 + Math.random()))
+  }
+}
+
+async function queryOnce({ ledger, runtime, tip }: CallModules, { contract, method, args }: Call): Promise<Answer> {
   await tip.final()
   if (tip.isClosed) throw stopped()
-  const answer = await runtime.query(contract, method, sent, ledger, tip.height).catch((error: unknown) => {
+  return await runtime.query(contract, method, args, ledger, tip.height).catch((error: unknown) => {
     throw tip.isClosed ? stopped() : error
   })
-  if (!answer.ok)
-    throw EtalonError.reported(answer.code, answer.detail, answer.remedy ?? remedyOf(runtime, answer.code))
-  return JSON.parse(JSON.stringify(answer.value))
 }
