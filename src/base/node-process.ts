@@ -9,6 +9,13 @@ export interface ChildProcess {
   unref(): void
 }
 
+/** Lines and columns count from 0. */
+interface SourceMapEntry {
+  readonly originalSource?: string | null
+  readonly originalLine?: number
+  readonly originalColumn?: number
+}
+
 /** The parts of Node's modules that code needs which also runs in browsers, and so cannot import them. */
 interface NodeModules {
   readonly 'node:child_process': { spawn(program: string, args: readonly string[], options: object): ChildProcess }
@@ -18,7 +25,10 @@ interface NodeModules {
     getDefaultResultOrder(): string
   }
   readonly 'node:fs': { readFileSync(path: string): Uint8Array }
-  readonly 'node:module': { createRequire(url: string): { resolve(name: string): string } }
+  readonly 'node:module': {
+    createRequire(url: string): { resolve(name: string): string }
+    readonly SourceMap: new (map: object) => { findEntry(line: number, column: number): SourceMapEntry }
+  }
   readonly 'node:util': { isDeepStrictEqual(a: unknown, b: unknown): boolean }
   readonly 'node:v8': {
     readonly promiseHooks: { createHook(hooks: Readonly<Record<'init' | 'before' | 'after', PromiseHook>>): () => void }

@@ -13,6 +13,8 @@ const EXCEPTIONS = [
   'base/node-process.ts',
   // It reads the engine of the sandbox, whose hash is then checked.
   'base/engine-file.ts',
+  // It reads source maps with Node's module, for stack traces in tests.
+  'base/source-map.ts',
   // It formats times, and reads no clock.
   'base/time-text.ts',
   // It needs the promise hooks of Node, so that no promise of a contract ends the process.

@@ -53,8 +53,12 @@ function filesOf(folder: string): string[] {
 }
 
 describe('src/contracts and src/metrology/formats are pure', () => {
-  /** These run only inside the sandbox: one removes its random numbers, and one adds to its globals. */
-  const inSandbox = ['src/contracts/sandbox/prelude.ts', 'src/contracts/sandbox/guest/globals.ts']
+  /** These run only inside the sandbox, where they remove its random numbers and replace its built-ins. */
+  const inSandbox = [
+    'src/contracts/sandbox/prelude.ts',
+    'src/contracts/debug/debug-prelude.ts',
+    ...filesOf('src/contracts/sandbox/guest/builtins'),
+  ]
   const all = [...filesOf('src/contracts'), ...filesOf('src/metrology/formats'), ...filesOf('src/sealed')]
   const files = all.filter((file) => !inSandbox.includes(file))
 

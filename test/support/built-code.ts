@@ -1,20 +1,26 @@
 import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
-import { buildCode } from '../../src/apps/code/build.js'
+import { type BuiltCode, buildCode } from '../../src/apps/code/build.js'
 import { type ContractDeclaration, formatCodeFile } from '../../src/contracts/code/code-file.js'
 
+const IMPORTS = "import { Count, cell, defineContract, Name, Type, table } from 'etalon/contracts'\n"
+
 /** Builds a source that can use all of `etalon/contracts` and the packages of this checkout. Returns the file. */
-export const built = (source: string): Promise<string> =>
-  builtAlone(`import { Count, cell, defineContract, Name, Type, table } from 'etalon/contracts'\n${source}`)
+export const built = (source: string): Promise<string> => builtAlone(IMPORTS + source)
 
 /** Like `built`, for a source that has all its imports. */
-export async function builtAlone(source: string): Promise<string> {
+export const builtAlone = async (source: string): Promise<string> => (await build(source)).text
+
+/** Like `built`, with the source map. The source begins in line 2 of source.js. */
+export const builtWithMap = (source: string): Promise<BuiltCode> => build(IMPORTS + source)
+
+async function build(source: string): Promise<BuiltCode> {
   const folder = mkdtempSync(join(tmpdir(), 'etalon-code-'))
   try {
     symlinkSync(resolve('node_modules'), join(folder, 'node_modules'))
     writeFileSync(join(folder, 'source.js'), source)
-    return (await buildCode(join(folder, 'source.js'))).text
+    return await buildCode(join(folder, 'source.js'))
   } finally {
     rmSync(folder, { recursive: true })
   }

@@ -4,15 +4,58 @@ export type HostFunction = (request: string) => string
 /** The function `etalon` of a file of code. */
 export type Entry = (request: string, host: HostFunction) => string
 
-function refuseNotFinite(_key: string, value: unknown): unknown {
-  if (typeof value === 'number' && !Number.isFinite(value)) throw new TypeError(`${value} cannot be stored`)
-  return value
+/** The host takes no deeper value, and the limit ends the check of a circular one. */
+const DEPTH_MAX = 40
+const { getPrototypeOf, prototype: PLAIN, values } = Object
+const { isArray } = Array
+
+/** The part of a value that JSON would lose or change. */
+interface Loss {
+  readonly what: string
+  readonly path: unknown[]
 }
 
-/** Encodes a value. JSON would turn a number that is not finite into `null`, and has no text for `undefined`. */
+const lost = (what: string): Loss => ({ what, path: [] })
+
+/** Returns whether instances can have data besides their own members: as a built-in, in private fields, or behind getters. */
+function hidesData(prototype: object | null): boolean {
+  if (prototype === PLAIN || prototype === null) return false
+  const hasGetter = Object.values(Object.getOwnPropertyDescriptors(prototype)).some(({ get }) => get !== undefined)
+  return hasGetter || /\[native code\]|\.#/.test(String(prototype.constructor)) || hidesData(getPrototypeOf(prototype))
+}
+
+function lossIn(value: unknown, depth: number): Loss | undefined {
+  if (typeof value !== 'object') {
+    if (typeof value === 'number') return value - value === 0 ? undefined : lost(`${value}`)
+    return typeof value === 'string' || typeof value === 'boolean'
+      ? undefined
+      : lost(`a value of the type ${typeof value}`)
+  }
+  if (value === null) return undefined
+  if (depth > DEPTH_MAX) return lost('a value that is circular or nested too deep')
+  const members = value as Record<string, unknown>
+  if (typeof members.toJSON === 'function') return lossIn(members.toJSON(), depth + 1)
+  const isList = isArray(value)
+  if (!isList && getPrototypeOf(value) !== PLAIN && hidesData(getPrototypeOf(value)))
+    return lost(`an instance of ${value.constructor?.name || 'a class'}`)
+  const items = isList ? value : values(members)
+  for (let i = 0; i < items.length; i++) {
+    const item = items[i]
+    // Most items are texts or numbers, and a call for each would double the fuel.
+    if (typeof item === 'string' || (typeof item === 'number' && item - item === 0)) continue
+    // An object without the member reads the same. A list would get `null`.
+    const loss = item === undefined && !isList ? undefined : lossIn(item, depth + 1)
+    if (loss === undefined) continue
+    loss.path.unshift(isList ? i : Object.keys(members)[i])
+    return loss
+  }
+  return undefined
+}
+
+/** Encodes a value. @throws TypeError if JSON would lose a part of it, such as the members of a Set */
 export function encodeJson(value: unknown): string {
-  if (value === null) return 'null'
-  const text: string | undefined = JSON.stringify(value)
-  if (text === undefined) throw new TypeError(`a value of the type ${typeof value} cannot be stored`)
-  return text.includes('null') ? JSON.stringify(value, refuseNotFinite) : text
+  const loss = lossIn(value, 0)
+  if (loss === undefined) return JSON.stringify(value)
+  const place = loss.path.length === 0 ? '' : `, in the field ${loss.path.slice(0, 8).join('.')}`
+  throw new TypeError(`${loss.what} cannot be stored${place}`)
 }

@@ -18,6 +18,7 @@ export function serveAlgorithm(algorithm: AlgorithmDefinition): Entry {
   return (request) => {
     const [inputs, parameters] = JSON.parse(request)
     const problem = ofParameters(parameters) ?? ofInputs(inputs) ?? algorithm.inputsProblem?.(inputs, parameters)
-    return encodeJson(problem === undefined ? ['done', algorithm.compute(inputs, parameters)] : ['problem', problem])
+    if (problem !== undefined) return JSON.stringify(['problem', problem])
+    return `["done",${encodeJson(algorithm.compute(inputs, parameters))}]`
   }
 }

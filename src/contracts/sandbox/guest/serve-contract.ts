@@ -31,7 +31,7 @@ function send<T>(request: string): T {
   return (text === '' ? undefined : JSON.parse(text)) as T
 }
 
-const ask = <T>(...request: readonly unknown[]): T => send(encodeJson(request))
+const ask = <T>(...request: readonly unknown[]): T => send(JSON.stringify(request))
 
 const facts: Record<string, unknown> = {}
 
@@ -53,6 +53,8 @@ const crypto = {
     verify('verifyEcdsa')(key, message, signature, scheme),
 }
 
+const copyOf = (value: unknown): unknown => JSON.parse(encodeJson(value ?? null))
+
 /** The context of methods and queries. The host refuses what the kind of the call does not permit. */
 const context = {
   crypto,
@@ -63,14 +65,13 @@ const context = {
     delete: (key: string): void => ask('delete', key),
   },
   other: (contract: string): StateView => ({ get: (key) => ask('get', key, contract) }),
-  emit: (name: string, data: Json): void => ask('emit', name, data),
+  emit: (name: string, data: Json): void => send(`["emit",${JSON.stringify(name)},${encodeJson(data)}]`),
   refuse(code: string, detail: string): never {
     const thrown = new Refusal(code, detail)
     refusal ??= thrown
     throw thrown
   },
-  run: (task: Task, input: unknown): unknown =>
-    structuredClone(task(args as never, structuredClone(input ?? null) as never, crypto) ?? null),
+  run: (task: Task, input: unknown): unknown => copyOf(task(args as never, copyOf(input) as never, crypto)),
   list: (prefix: string, limit: number, after?: string): Promise<unknown> =>
     new Promise((resolve) => pages.push({ request: ['list', prefix, limit, after], resolve })),
 }
@@ -129,6 +130,6 @@ export function serveContract(contract: Contract): Entry {
   return (request, hostFunction) => {
     host = hostFunction
     const message = answerTo(JSON.parse(request))
-    return message[0] === 'done' ? `["done",${encodeJson(message[1])}]` : encodeJson(message)
+    return message[0] === 'done' ? `["done",${encodeJson(message[1])}]` : JSON.stringify(message)
   }
 }

@@ -1,0 +1,66 @@
+/**
+ * Where the engine's built-ins differ from Node's. Loading costs fuel, so a code file bundles a replacement only if its
+ * source mentions the built-in. Otherwise the original is removed, so that code which computes its name throws.
+ */
+
+interface Replacement {
+  /** A module of src/contracts/sandbox/guest/builtins. */
+  readonly module: string
+  readonly neededBy: RegExp
+  /** What it replaces, if the engine has it. */
+  readonly originals: readonly string[]
+}
+
+const TYPED_ARRAY = 'Int8Array.prototype.__proto__'
+
+const replacement = (module: string, neededBy: RegExp, ...originals: readonly string[]): Replacement => ({
+  module,
+  neededBy,
+  originals,
+})
+
+export const REPLACEMENTS: readonly Replacement[] = [
+  replacement('console', /\bconsole\b/),
+  replacement('text-encoder', /\bTextEncoder\b/),
+  replacement('text-decoder', /\bTextDecoder\b/),
+  replacement('structured-clone', /\bstructuredClone\b/),
+  replacement('date', /\bDate\b/, 'globalThis.Date'),
+  replacement(
+    'locale-strings',
+    /\btoLocale(Date|Time)?String\b/,
+    ...['Object.prototype', 'Number.prototype', 'Array.prototype', TYPED_ARRAY].map((it) => `${it}.toLocaleString`),
+  ),
+  replacement(
+    'locale-text',
+    /\b(localeCompare|toLocaleLowerCase|toLocaleUpperCase)\b/,
+    ...['localeCompare', 'toLocaleLowerCase', 'toLocaleUpperCase'].map((it) => `String.prototype.${it}`),
+  ),
+  replacement(
+    'sort',
+    /\b(sort|toSorted)\b/,
+    ...['Array.prototype', TYPED_ARRAY].flatMap((it) => [`${it}.sort`, `${it}.toSorted`]),
+  ),
+  replacement('regexp-statics', /\.(\$[1-9_]|lastMatch|lastParen|leftContext|rightContext)\b|\bRegExp(\.input\b|\[)/),
+  replacement('regexp-escape', /\.escape\b|\bescape[,:} ]/, 'RegExp.escape'),
+  replacement('weak-ref', /\bWeakRef\b/, 'globalThis.WeakRef'),
+  // Only rewrite.ts introduces these names.
+  replacement('regexp-literal', /etalon\$regExp\(/),
+  replacement('comparisons', /etalon\$(less|atMost|greater|atLeast)\(/),
+]
+
+/** These have no replacement. The engine does not clear the bytes that it adds to a shared buffer. */
+const ALWAYS_REMOVED = ['SharedArrayBuffer.prototype.grow']
+
+export interface Builtins {
+  readonly modules: readonly string[]
+  /** Statements that remove the originals. */
+  readonly removals: string
+}
+
+/** Returns what must run before a bundled script. */
+export function builtinsFor(script: string): Builtins {
+  const needed = REPLACEMENTS.filter(({ neededBy }) => neededBy.test(script))
+  const unused = REPLACEMENTS.filter((it) => !needed.includes(it))
+  const removed = [...ALWAYS_REMOVED, ...unused.flatMap(({ originals }) => originals)]
+  return { modules: needed.map(({ module }) => module), removals: removed.map((it) => `delete ${it};\n`).join('') }
+}

@@ -1,0 +1,128 @@
+import { existsSync, readFileSync } from 'node:fs'
+import { createRequire, isBuiltin } from 'node:module'
+import { resolve } from 'node:path'
+import { stripVTControlCharacters } from 'node:util'
+import type { Plugin, RolldownLog } from 'rolldown'
+import { encodingOf } from '../../base/file-text.js'
+import { portablePath } from '../../platform/files.js'
+
+/** Bundles modules into one script for the sandbox. The script is the same in any folder and on any machine. */
+
+/** The sources cannot be bundled. The message is one line, and names the place. */
+export class NotBundled extends Error {}
+
+/** A script, and the fields of its source map. */
+export interface Bundle {
+  readonly script: string
+  readonly mappings: string
+  /** Absolute paths. `null` stands for a module of etalon itself. */
+  readonly sources: readonly (string | null)[]
+  readonly names: readonly string[]
+}
+
+const ENTRY = 'entry.js'
+/** The bundler names the variables of an index file after its folder. Under this name, the folder is not in the hash. */
+const INDEX_ALIAS = 'index__.'
+
+/** Returns the path of a compiled module of src/contracts/sandbox/guest. */
+export const guest = (name: string): string => createRequire(import.meta.url).resolve(`#sandbox-guest/${name}`)
+
+const isOwnModule = (path: string): boolean => path.startsWith(resolve(guest('library'), '../../../..'))
+
+/**
+ * @param entry text of the first module. If it has a default export, that becomes the global `etalon`
+ * @throws NotBundled
+ */
+export async function bundle(entry: string): Promise<Bundle> {
+  const { rolldown } = await import('rolldown')
+  try {
+    const build = await rolldown({
+      input: ENTRY,
+      platform: 'browser',
+      plugins: [pluginOf(entry)],
+      // A tsconfig.json in a folder above would change the hash.
+      tsconfig: false,
+      transform: { target: 'es2023' },
+      // The paths of the modules would tie the hash to this machine.
+      experimental: { attachDebugInfo: 'none' },
+      onLog(_level, { code, exporter, id }): void {
+        if (code === 'UNRESOLVED_IMPORT') throw new Error(`${nameOf(id)} imports ${exporter}, which is not installed`)
+      },
+    })
+    const { output } = await build.generate({
+      format: 'iife',
+      name: 'etalon',
+      // The directive goes inside, because a strict script would keep the name `etalon` to itself.
+      strict: false,
+      intro: "'use strict';",
+      codeSplitting: false,
+      // A class or function keeps its `name` if another module has one of the same name.
+      keepNames: true,
+      comments: { legal: true, annotation: false, jsdoc: false },
+      dir: '.',
+      sourcemap: 'hidden',
+    })
+    await build.close()
+    const [{ code: script, map }] = output
+    const { mappings = '', sources = [], names = [] } = map ?? {}
+    return { script, mappings, names, sources: sources.map(sourcePath) }
+  } catch (error) {
+    const [first = error as RolldownLog] = (error as { readonly errors?: readonly RolldownLog[] }).errors ?? []
+    throw new NotBundled(problemOf(first))
+  }
+}
+
+function sourcePath(source: string | null): string | null {
+  if (source === null || source === ENTRY) return null
+  const path = resolve(source.replace(INDEX_ALIAS, 'index.'))
+  return isOwnModule(path) ? null : path
+}
+
+const nameOf = (module = ENTRY): string => portablePath('.', module)
+
+/** Returns an error of the bundler in one line, with its place. */
+function problemOf({ code, message }: RolldownLog): string {
+  const text = stripVTControlCharacters(message).replaceAll(INDEX_ALIAS, 'index.')
+  const place = /─\[ (.+?) \]/.exec(text)?.[1]
+  const problem = (text.split('\n')[0] ?? '')
+    .replace(/^\[\w+\] /, '')
+    .replace(/by ".*guest.library\.js"\./, 'by etalon/contracts in the sandbox')
+  const said = code === 'INVALID_TLA_FORMAT' ? 'the sandbox has no top-level await' : problem
+  return place === undefined || place.startsWith(ENTRY) ? said : `${said}, at ${place}`
+}
+
+/** Returns a source as git and every editor would agree on it. */
+function sourceText(path: string): string {
+  const bytes = readFileSync(path)
+  try {
+    return new TextDecoder(encodingOf(bytes), { fatal: true }).decode(bytes).replace(/\r\n?/g, '\n')
+  } catch {
+    throw new Error(`${path} is not saved as UTF-8`)
+  }
+}
+
+function pluginOf(entry: string): Plugin {
+  return {
+    name: 'sandbox',
+    async resolveId(name, importer, { kind }) {
+      if (name === ENTRY) return name
+      if (name === 'etalon/contracts') return guest('library')
+      // The `browser` field of a package may replace a module of Node, or leave it out.
+      const found = /^etalon($|\/)/.test(name) ? undefined : await this.resolve(name, importer, { kind })
+      if (found === undefined || (isBuiltin(name) && (found === null || found.external !== false))) {
+        const rule = 'The sandbox has only etalon/contracts, and packages of plain JavaScript'
+        throw new Error(`${nameOf(importer)} imports ${name}. ${rule}`)
+      }
+      if (found === null || found.id.includes('node_modules')) return found
+      return { ...found, id: found.id.replace(/(?<=[/\\])index\.(?=\w+$)/, INDEX_ALIAS) }
+    },
+    load(id) {
+      if (id === ENTRY) return entry
+      const path = id.replace(INDEX_ALIAS, 'index.')
+      return /\.([cm]?[jt]s|json)$/.test(path) && existsSync(path) ? sourceText(path) : null
+    },
+    // What the contract does not use of etalon is left out. The replacements of built-ins work by their side effects.
+    transform: (_code, id) =>
+      isOwnModule(id) && !id.startsWith(resolve(guest('library'), '../builtins')) ? { moduleSideEffects: false } : null,
+  }
+}

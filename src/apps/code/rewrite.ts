@@ -1,0 +1,86 @@
+import type { ESTree } from 'rolldown/utils'
+import { assert } from '../../base/assert.js'
+import { NotBundled } from './bundle.js'
+
+/** Rewrites the parts of a bundled script that would compute something else in the sandbox. No line moves. */
+
+interface Edit {
+  readonly start: number
+  readonly end: number
+  readonly text: string
+}
+
+/** A code file has a `\u` escape in place of each such character. */
+const ESCAPED = /[^\t\n -~]/u
+const COMPARISONS: Readonly<Record<string, string>> = { '<': 'less', '<=': 'atMost', '>': 'greater', '>=': 'atLeast' }
+
+/** @throws NotBundled if a part cannot be rewritten */
+export async function rewrite(script: string): Promise<string> {
+  const { parseSync } = await import('rolldown/utils')
+  const nodes = nodesOf(parseSync('script.js', script).program)
+  const usesBigInt = /Big(Int|Uint)/.test(script) || nodes.some((node) => 'bigint' in node)
+  const edits = nodes.flatMap((node) => {
+    if (node.type === 'BinaryExpression')
+      return usesBigInt ? comparisonEdits(node as ESTree.BinaryExpression, script) : []
+    return escapeEdits(node, script)
+  })
+  let rewritten = ''
+  let copied = 0
+  // The sort is stable, so an outer expression opens before an inner one.
+  for (const { start, end, text } of edits.toSorted((a, b) => a.start - b.start || a.end - b.end)) {
+    assert(start >= copied, 'edits do not overlap')
+    rewritten += script.slice(copied, start) + text
+    copied = end
+  }
+  return rewritten + script.slice(copied)
+}
+
+/** Returns all nodes of a tree, each parent before its children. */
+function nodesOf(program: ESTree.Program): readonly ESTree.Node[] {
+  const values: object[] = [program]
+  for (const value of values) {
+    for (const child of Object.values(value)) if (typeof child === 'object' && child !== null) values.push(child)
+  }
+  return values.filter((value): value is ESTree.Node => 'type' in value)
+}
+
+/** Makes a literal mean the same once its characters are escaped. */
+function escapeEdits(node: ESTree.Node, script: string): readonly Edit[] {
+  if (node.type === 'TaggedTemplateExpression') refuseEscapesInTag(node)
+  if (node.type !== 'Literal' && node.type !== 'TemplateElement') return []
+  const { start, end } = node
+  const raw = script.slice(start, end)
+  if (!ESCAPED.test(raw)) return []
+  // In a pattern, an escape would show in `source`, and could combine with a backslash before it.
+  if ('regex' in node) {
+    const { pattern, flags } = node.regex
+    return [{ start, end, text: `etalon$regExp(${JSON.stringify(pattern)}, "${flags}")` }]
+  }
+  // A backslash before such a character means nothing, except before a line separator, which it removes.
+  const needless = [...raw.matchAll(/\\(.)/gsu)].filter(([, character = '']) => ESCAPED.test(character))
+  return needless.map(({ index, 1: character = '' }) => ({
+    start: start + index,
+    end: start + index + (/[\u2028\u2029]/.test(character) ? 2 : 1),
+    text: '',
+  }))
+}
+
+/** A tag such as `String.raw` would see the escapes. */
+function refuseEscapesInTag({ quasi }: ESTree.TaggedTemplateExpression): void {
+  const [character] = ESCAPED.exec(quasi.quasis.map((part) => part.value.raw).join('')) ?? []
+  if (character !== undefined)
+    throw new NotBundled(`it has ${JSON.stringify(character)} in a tagged template. Insert it there as a value`)
+}
+
+/** The engine's error needs two negative operands (guest/builtins/comparisons.ts), and a literal has no sign. */
+function comparisonEdits(node: ESTree.BinaryExpression, script: string): readonly Edit[] {
+  const { left, right, operator } = node
+  const name = COMPARISONS[operator]
+  if (name === undefined || left.type === 'Literal' || right.type === 'Literal') return []
+  const lineBreaks = script.slice(left.end, right.start).replace(/[^\n]/g, '')
+  return [
+    { start: node.start, end: node.start, text: `etalon$${name}(` },
+    { start: left.end, end: right.start, text: `, ${lineBreaks}` },
+    { start: node.end, end: node.end, text: ')' },
+  ]
+}

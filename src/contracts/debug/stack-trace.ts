@@ -1,0 +1,43 @@
+import { sourceFinder } from '../../base/source-map.js'
+import type { Digest } from '../../protocol/types/index.js'
+
+/** The file that `etalon code build` writes beside a code file. */
+export interface SourceMap {
+  readonly version: number
+  /** `null` stands for a module of etalon itself. */
+  readonly sources: readonly (string | null)[]
+  readonly names: readonly string[]
+  readonly mappings: string
+  /** The hash of the code file. */
+  readonly x_etalon_code: Digest
+}
+
+/** Returns the source map in a text, or `undefined` if `etalon code build` has not written it. */
+export function parseSourceMap(text: string): SourceMap | undefined {
+  try {
+    const map = JSON.parse(text.trim())
+    const isComplete = typeof map.x_etalon_code === 'string' && typeof map.mappings === 'string'
+    return isComplete && Array.isArray(map.sources) ? map : undefined
+  } catch {
+    return undefined
+  }
+}
+
+/** A place in a code file. Lines and columns count from 1. */
+export interface Frame {
+  /** Empty at the top level of a script. */
+  readonly name: string
+  readonly line: number
+  readonly column: number
+}
+
+/** Formats frames as Node does. With a source map it names the author's files, and leaves out etalon's own code. */
+export function stackText(frames: readonly Frame[], map: SourceMap | undefined): string {
+  const findSource = map === undefined ? undefined : sourceFinder(map)
+  const lines = frames.flatMap(({ name, line, column }) => {
+    const place = findSource === undefined ? `code file:${line}:${column}` : findSource(line, column)
+    if (place === undefined) return []
+    return name === '' ? `    at ${place}` : `    at ${name} (${place})`
+  })
+  return lines.join('\n')
+}

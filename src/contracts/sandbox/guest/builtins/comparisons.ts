@@ -1,0 +1,20 @@
+import { install } from './install.js'
+
+/**
+ * The engine compares a negative BigInt with a negative floating-point number as if both were positive. In a file that
+ * uses BigInt, these functions stand for the operators, and compare such a pair by its negation.
+ */
+
+const isMixedNegative = (a: number, b: number): boolean =>
+  ((typeof a === 'bigint' && typeof b === 'number') || (typeof a === 'number' && typeof b === 'bigint')) &&
+  a < 0 &&
+  b < 0
+
+install(globalThis, {
+  etalon$less: (a: number, b: number): boolean => (typeof a !== typeof b && isMixedNegative(a, b) ? -a > -b : a < b),
+  etalon$atMost: (a: number, b: number): boolean =>
+    typeof a !== typeof b && isMixedNegative(a, b) ? -a >= -b : a <= b,
+  etalon$greater: (a: number, b: number): boolean => (typeof a !== typeof b && isMixedNegative(a, b) ? -a < -b : a > b),
+  etalon$atLeast: (a: number, b: number): boolean =>
+    typeof a !== typeof b && isMixedNegative(a, b) ? -a <= -b : a >= b,
+})

@@ -1,0 +1,10 @@
+/** A replica discards what code logs. A debug run supplies a console of its own. */
+
+const METHODS =
+  'assert clear count countReset debug dir error group groupCollapsed groupEnd info log table time timeEnd timeLog trace warn'
+
+const ignore = (): void => undefined
+const silent: Record<string, () => void> = {}
+for (const method of METHODS.split(' ')) silent[method] = ignore
+
+globalThis.console ??= silent as unknown as Console

@@ -1,0 +1,33 @@
+import { install } from './install.js'
+import { parseDate } from './parse-date.js'
+
+const NativeDate = Date
+const { toString: dateText, toTimeString: timeText } = NativeDate.prototype
+
+const withZoneName = (text: string): string => (text === 'Invalid Date' ? text : `${text} (Coordinated Universal Time)`)
+
+/** Returns the only argument of `new Date` in a form that the engine does not have to parse. */
+function timeValueOf(value: unknown): unknown {
+  if (typeof value === 'string') return parseDate(value)
+  if (Object(value) !== value || value instanceof NativeDate) return value
+  const primitive = (value as object).valueOf()
+  return timeValueOf(Object(primitive) === primitive ? String(value) : primitive)
+}
+
+/** A proxy keeps the name, the prototype and the static methods of the constructor. */
+const CheckedDate = new Proxy(NativeDate, {
+  construct: (target, args, newTarget): object =>
+    Reflect.construct(target, args.length === 1 ? [timeValueOf(args[0])] : args, newTarget),
+})
+
+install(NativeDate, { parse: (text: unknown): number => parseDate(`${text}`) })
+install(NativeDate.prototype, {
+  constructor: CheckedDate,
+  toString(): string {
+    return withZoneName(dateText.call(this))
+  },
+  toTimeString(): string {
+    return withZoneName(timeText.call(this))
+  },
+})
+install(globalThis, { Date: CheckedDate })
