@@ -25,7 +25,7 @@ const SECTIONS = [
   ['PostgreSQL', /^apps\/postgres\//],
   ['Benchmark', /^apps\/benchmark\/|^cli\/commands\/bench\//],
   ['Any contract', /^contracts\/engine\//],
-  ['Code on the ledger', /^contracts\/(code|sandbox)\//],
+  ['Code on the ledger', /^contracts\/(code|debug|sandbox)\//],
   ...newestVersions(BUILT_IN_CONTRACTS).map(({ name }) => [`Contract ${name}`, new RegExp(`^contracts/${name}/`)]),
   ['Formats', /^(metrology|sealed|base\/crypto)\/|^apps\/verify\/loose-keys/],
   ['Calibration certificates', /^apps\/verify\/dcc\//],

@@ -1,5 +1,7 @@
 import type { CodeFile } from '../apps/code/proven-code.js'
 import type { Declaration, DeclaredMethod } from '../contracts/code/code-file.js'
+import { quantityText } from '../metrology/formats/quantity-text.js'
+import type { Computed } from '../sealed/contracts/measuring/algorithms/algorithm.js'
 import { card } from './table.js'
 
 /** What a file of code declares, formatted for its author and for voters. */
@@ -37,3 +39,10 @@ export const codeDocument = ({ text, hash, declaration }: CodeFile): object => (
   hash,
   bytes: text.length,
 })
+
+/** Formats what a measuring algorithm has computed. */
+export const resultRows = ({ values, checks, amounts }: Computed): readonly Row[] => [
+  ...values.map(({ name, ...text }): Row => [name, quantityText(text)]),
+  ...checks.map(({ rule, demand, holds }): Row => [holds ? 'holds' : 'VIOLATED', `${rule}: ${demand}`]),
+  ...amounts.map(({ name, amount, currency }): Row => [name, `${amount} ${currency}`]),
+]

@@ -7,7 +7,7 @@ import type { Runtime, RuntimeOptions } from './engine/interface.js'
 import { newestVersions } from './engine/next-version.js'
 import { declarationHash } from './engine/registry.js'
 import { createEngine } from './engine/runtime.js'
-import type { SystemContracts } from './engine/system-contracts.js'
+import type { DeployedCode, SystemContracts } from './engine/system-contracts.js'
 import { fuel } from './fuel/contract.js'
 import { fuel11 } from './fuel/v1-1/contract.js'
 import { fuel12 } from './fuel/v1-2/contract.js'
@@ -60,9 +60,14 @@ const SYSTEM: Omit<SystemContracts, 'deployed'> = {
  * const { receipts, changes } = runtime.execute({ height: 1, timeMs }, [transaction], state)
  */
 export function createRuntime(options: RuntimeOptions): Runtime {
+  return runtimeWith(options, new Deployments(options.suite))
+}
+
+/** Like `createRuntime`, with another source of the deployed contracts. */
+export function runtimeWith(options: RuntimeOptions, deployed: DeployedCode): Runtime {
   const contracts = withAllVersions(options.contracts)
   const initial = initialVersions(contracts, options.genesis)
-  const system = { ...SYSTEM, deployed: new Deployments(options.suite) }
+  const system = { ...SYSTEM, deployed }
   return createEngine({
     ...options,
     contracts,

@@ -35,6 +35,8 @@ export type {
 } from '../protocol/types/index.js'
 export type { Amount, Check, Computed, NamedQuantity } from '../sealed/contracts/measuring/algorithms/algorithm.js'
 export { BUILT_IN_CONTRACTS, codeHashOf, foundingVersions } from './built-in.js'
+export type { CodeRun, DebugOptions } from './debug/observer.js'
+export { runAlgorithm } from './debug/run-algorithm.js'
 export * from './deprecated.js'
 export { Count, Hash, Limit, Name, Time } from './engine/argument-types.js'
 export type { AuditEntry } from './engine/audit.js'
@@ -191,7 +193,7 @@ export {
 export type { ParametersOf } from './measuring/schemas.js'
 export { type AlgorithmDefinition, defineAlgorithm } from './measuring/v1-1/define-algorithm.js'
 export type { Origin } from './measuring/v1-1/origin.js'
-export { type AlgorithmRun, runAlgorithm } from './measuring/v1-1/run.js'
+export type { AlgorithmRun } from './measuring/v1-1/run.js'
 export { type InstrumentQuestion, type InstrumentStatus, instrumentStatus } from './pki/instrument-status.js'
 export type { ApprovalRecord, CountersRecord, LastRecord, RecordChain } from './pki/records.js'
 export {

@@ -22,18 +22,22 @@ import type {
   TimeMs,
   Transaction,
 } from '../protocol/types/index.js'
-import { BUILT_IN_CONTRACTS, createRuntime, foundingVersions } from './built-in.js'
+import { BUILT_IN_CONTRACTS, foundingVersions, runtimeWith } from './built-in.js'
 import { readCodeFile } from './code/code-file.js'
+import { Deployments } from './code/deployments.js'
 import { uploadCalls } from './code/store.js'
+import { ObservedDeployments } from './debug/observed-deployments.js'
+import { type DebugOptions, Observer } from './debug/observer.js'
 import type { RefusalInfo } from './engine/callers.js'
 import { faultText } from './engine/canonical.js'
 import type { Contract, Json } from './engine/contract.js'
-import type { Runtime, Warning } from './engine/interface.js'
+import type { Runtime, RuntimeOptions, Warning } from './engine/interface.js'
 import { assertNotAsync } from './engine/promises.js'
 import type { QueryReader } from './engine/query-context.js'
+import { SandboxFault } from './sandbox/faults.js'
 
 /** Options of {@link TestNetwork}. */
-export interface TestNetworkOptions {
+export interface TestNetworkOptions extends DebugOptions {
   /** By default those of `etalon up`: `nmi`, `notified`, `maker` and `utility`. Each one has a replica, and so a vote. */
   readonly organizations?: readonly { readonly id: string; readonly roles: readonly Role[] }[]
   /** Time at the start. By default the beginning of 2026 in UTC. */
@@ -62,7 +66,7 @@ export interface TestReceipt extends Pick<Receipt, 'transaction' | 'status' | 'c
   /** `null` if the call was refused. */
   readonly result: Json
   readonly events: readonly { readonly name: string; readonly data: Json }[]
-  /** The reason for a `runtime/contract-fault`. Its `cause` is what the handler threw. */
+  /** The reason for a `runtime/contract-fault`. Its `cause` is what the handler threw, and for deployed code its `stack` is that of the code. */
   readonly fault?: Error
   /** The fuel that code in the sandbox has used. Each unit of the cost of a method buys 10,000. */
   readonly fuel?: number
@@ -82,6 +86,7 @@ const { sha256 } = nobleSuite
  */
 export class TestNetwork {
   readonly #runtime: Runtime
+  readonly #observer: Observer
   readonly #networkId: Uint8Array
   readonly #founders: readonly string[]
   readonly #state = new MemoryState()
@@ -104,7 +109,8 @@ export class TestNetwork {
     this.#timeMs = genesis.createdMs
     this.#networkId = networkIdOf(sha256, genesis)
     this.#founders = genesis.organizations.map(({ id }) => id)
-    this.#runtime = createRuntime({
+    this.#observer = new Observer(options)
+    const runtimeOptions: RuntimeOptions = {
       contracts: all,
       suite: nobleSuite,
       genesis,
@@ -115,8 +121,10 @@ export class TestNetwork {
       },
       onFault: ({ error }) => {
         this.#fault = new Error(faultText(error), { cause: error })
+        if (error instanceof SandboxFault) this.#fault.stack = error.stack ?? error.message
       },
-    })
+    }
+    this.#runtime = runtimeWith(runtimeOptions, new ObservedDeployments(new Deployments(nobleSuite), this.#observer))
     this.#state.apply(this.#runtime.genesisState())
     for (const contract of contracts) if (typeof contract === 'string') this.deploy(contract)
   }
@@ -158,6 +166,7 @@ export class TestNetwork {
     const { receipts, changes } = this.#runtime.execute({ height, timeMs: this.#timeMs }, transactions, this.#state)
     this.#state.apply(changes)
     this.#height = height
+    this.#observer.report()
     return receipts
   }
 
@@ -202,6 +211,7 @@ export class TestNetwork {
    */
   async query<T = Json>(contract: string, query: string, args: unknown = {}): Promise<T> {
     const answer = await this.#runtime.query(contract, query, transmitted(args), this.#state, this.#height)
+    this.#observer.report()
     if (!answer.ok) throw this.#errorOf(answer)
     return transmitted(answer.value) as T
   }

@@ -44,6 +44,25 @@ describe('etalon code build', () => {
     expect(network.submit('maker', 'probe', 'run', {}).result).toBe(new Decimal(2).div(3).toFixed(4))
   })
 
+  it('honours the browser field of a package, with the same hash in any folder', async () => {
+    const hashes = []
+    for (const folder of ['here', 'else/where']) {
+      const browser = { crypto: false, os: './own-os.js', './node.js': './web.js' }
+      write(`${folder}/node_modules/sums/package.json`, JSON.stringify({ main: 'main.js', browser }))
+      const main = "exports.found = [typeof require('crypto').hash, require('os'), require('./node.js')]"
+      write(`${folder}/node_modules/sums/main.js`, main)
+      write(`${folder}/node_modules/sums/own-os.js`, "module.exports = 'own'")
+      write(`${folder}/node_modules/sums/node.js`, "module.exports = require('fs')")
+      write(`${folder}/node_modules/sums/web.js`, "module.exports = 'web'")
+      hashes.push(
+        lastJson(await build(`${folder}/a.ts`, probe("import { found } from 'sums'", 'handler: () => found'))).hash,
+      )
+    }
+    const network = new TestNetwork([readFileSync(at('built.js'), 'utf8')])
+    expect(network.submit('maker', 'probe', 'run', {}).result).toEqual(['undefined', 'own', 'web'])
+    expect(hashes).toEqual([hashes[0], readBuiltFile(at('built.js')).hash])
+  })
+
   it('gives the same hash in any folder, and however the source is saved', async () => {
     const source = probe('/*! A licence\n in two lines */\nconst text = `Größe\nzwei`', 'handler: () => text')
     write('two/tsconfig.json', '{ "extends": "absent" }')
@@ -54,9 +73,9 @@ describe('etalon code build', () => {
   })
 
   it.each<[string, string | Uint8Array]>([
-    ['it imports node:fs. The sandbox has only', probe("import 'node:fs'")],
-    ['it imports fs. The sandbox has only', probe("import 'reader'")],
-    ['it imports absent, which is not installed', probe("import 'absent'")],
+    ['bad.ts imports node:fs. The sandbox has only', probe("import 'node:fs'")],
+    ['node_modules/reader/index.js imports fs. The sandbox has only', probe("import 'reader'")],
+    ['bad.ts imports absent, which is not installed', probe("import 'absent'")],
     ["Could not resolve './absent.js'", probe("import './absent.js'")],
     [
       '"TestNetwork" is not exported by etalon/contracts in the sandbox, at ',
@@ -83,6 +102,11 @@ describe('etalon code build', () => {
     const source = write('kept.ts', probe(''))
     expect((await inProcess('code', 'build', source, '--out', source)).stderr).toContain('cli/exists')
     expect(readFileSync(source, 'utf8')).toBe(probe(''))
+    const notes = write('other.js.map', '{"version":3}')
+    expect((await inProcess('code', 'build', source, '--out', at('other.js'))).stderr).toContain(
+      'no source map was written',
+    )
+    expect(readFileSync(notes, 'utf8')).toBe('{"version":3}')
   })
 })
 

@@ -29,13 +29,14 @@ export const isBuiltFile = (path: string): boolean =>
  * Reads a file of `etalon code build`, and checks that it loads in the sandbox.
  * @throws EtalonError `cli/unreadable`, `code/invalid`
  */
-export function readBuiltFile<K extends Declaration['kind']>(path: string, kind: K): CodeFile<K> {
+export function readBuiltFile<K extends Declaration['kind']>(path: string, kind?: K): CodeFile<K> {
   const invalid = (problem: string): EtalonError => new EtalonError('code/invalid', `${path} ${problem}`)
   const text = builtText(path)
   if (!isCodeFile(text)) throw invalid('does not begin as a built file does; run `etalon code build` on its source')
   const declaration = readCodeFile(text)
   if ('problem' in declaration) throw invalid(`was changed after it was built: ${declaration.problem}`)
-  if (declaration.kind !== kind) throw invalid(`has the ${declaration.kind} ${declaration.name}, and no ${kind}`)
+  if (kind !== undefined && declaration.kind !== kind)
+    throw invalid(`has the ${declaration.kind} ${declaration.name}, and no ${kind}`)
   checkLoads(path, text)
   return { text, hash: hashText(nativeSuite, text), declaration } as CodeFile<K>
 }

@@ -12,7 +12,7 @@ import type { CodeFile } from './proven-code.js'
 export function sampleGenesisWarnings({ text, declaration }: CodeFile): readonly string[] {
   if (declaration.kind !== 'contract' || !declaration.genesis) return []
   try {
-    new TestNetwork([text])
+    new TestNetwork([text], { onRun: () => undefined })
     return []
   } catch (error) {
     if (!(error instanceof EtalonError)) throw error

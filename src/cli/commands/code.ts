@@ -1,6 +1,7 @@
 import { buildCode } from '../../apps/code/build.js'
 import { writeBuiltFile } from '../../apps/code/built-file.js'
 import { sampleGenesisWarnings } from '../../apps/code/initial-state.js'
+import { writeSourceMap } from '../../apps/code/source-map-file.js'
 import { findCode } from '../../apps/operations/deployment.js'
 import { refuseExisting, writeNewFile } from '../../node/files/new-file.js'
 import { codeCard, codeDocument } from '../code-text.js'
@@ -8,16 +9,19 @@ import { command, group, reading } from '../command.js'
 import { PROPOSAL_MAX } from '../org-change.js'
 import { printResult, say, usage, wholeNumber } from '../output.js'
 import { readerOf } from '../submit-call.js'
+import { run } from './code-run.js'
 
 const build = command('build')
   .description('bundle a contract or a measuring algorithm into one readable file for the sandbox')
   .argument('<source>', 'TypeScript or JavaScript file that exports it')
-  .requiredOption('--out <file>', 'file to write; an earlier build is replaced')
+  .requiredOption('--out <file>', 'file to write, with a source map in FILE.map; an earlier build is replaced')
   .action(async (source, { out, json }) => {
     const built = await buildCode(source)
     writeBuiltFile(out, built.text)
-    for (const warning of sampleGenesisWarnings(built)) say(warning)
-    printResult(json, { ...codeDocument(built), file: out }, codeCard(built, ['file', out]))
+    for (const warning of [...writeSourceMap(out, built.sourceMap), ...sampleGenesisWarnings(built)]) say(warning)
+    const { loadFuel } = built
+    const text = codeCard(built, ['loading', `${loadFuel} fuel`], ['file', out])
+    printResult(json, { ...codeDocument(built), loadFuel, file: out }, text)
   })
 
 const show = reading('show')
@@ -35,4 +39,4 @@ const show = reading('show')
     say(`proven by the signatures of a quorum${options.out === undefined ? '' : `; written to ${options.out}`}`)
   })
 
-export const code = group('code').addCommand(build).addCommand(show)
+export const code = group('code').addCommand(build).addCommand(run).addCommand(show)

@@ -6,7 +6,7 @@ import { rawDataStatement, type SignedRawData, type VerifiedReceipt } from '../.
 import { explain } from '../../../contracts/engine/schema.js'
 import { isCode, measuringKeys, type SoftwareRecord, type SystemRecord } from '../../../contracts/measuring/records.js'
 import { Inputs } from '../../../contracts/measuring/schemas.js'
-import { quantityText } from '../../../metrology/formats/quantity-text.js'
+import { resultRows } from '../../code-text.js'
 import { submitting } from '../../command.js'
 import { say, usage, wholeNumber } from '../../output.js'
 import { originRow } from '../../receipt-text.js'
@@ -79,11 +79,6 @@ function resultText({ result }: VerifiedReceipt): string {
 
 /** Formats a result for people. No name from an algorithm has a space, so none can pass for the row of the origin. */
 export function measuredText(measured: Measured): string {
-  const { values, checks, amounts, verdict, software, version } = measured.finding
-  return card(`${software} ${version}: ${verdict}`, [
-    ...values.map(({ name, ...text }) => [name, quantityText(text)] as const),
-    ...checks.map(({ rule, demand, holds }) => [holds ? 'holds' : 'VIOLATED', `${rule}: ${demand}`] as const),
-    ...amounts.map(({ name, amount, currency }) => [name, `${amount} ${currency}`] as const),
-    originRow(measured),
-  ])
+  const { verdict, software, version } = measured.finding
+  return card(`${software} ${version}: ${verdict}`, [...resultRows(measured.finding), originRow(measured)])
 }

@@ -121,12 +121,7 @@ export function evaluateCode(
 /** The output of an algorithm, or why it refuses the raw data, and the fuel that it has used. */
 export type AlgorithmRun = (Computed | { readonly problem: string }) & { readonly fuel: number }
 
-/**
- * Runs a file of `etalon code build` as a replica would, for tests. It needs no network.
- * @throws Error if the code throws, exceeds a limit or returns a malformed result
- * @example
- * const run = runAlgorithm(readFileSync('taximeter.js', 'utf8'), trip, tariff)
- */
+/** Runs a code file outside a block. @throws SandboxFault, SandboxFailed */
 export function runAlgorithm(file: string, inputs: object, parameters: object): AlgorithmRun {
   const code: Code = { hash: hashText(nobleSuite, file), text: () => file }
   let fuel = 0

@@ -22,7 +22,7 @@ import { canRun } from './software.js'
  * Raw data for an algorithm that is code, as JSON.
  * @limit characters: `runtime/invalid-arguments`
  */
-const INPUTS_LENGTH_MAX = 40_000
+export const INPUTS_LENGTH_MAX = 40_000
 /** It pays for the fuel of the algorithm, and for a signature. */
 const CODE_COST = 1_000
 

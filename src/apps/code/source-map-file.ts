@@ -1,0 +1,36 @@
+import { existsSync, statSync } from 'node:fs'
+import { dirname, resolve } from 'node:path'
+import { parseSourceMap, type SourceMap } from '../../contracts/debug/stack-trace.js'
+import { replaceFile } from '../../node/files/replace-file.js'
+import { FILE_BYTES_MAX, readTextFile } from '../../node/files/whole-file.js'
+import { portablePath } from '../../platform/files.js'
+import type { Digest } from '../../protocol/types/index.js'
+
+/** The source map beside a code file. It stays with the author, and is not part of the file's hash. */
+
+const mapPath = (codeFile: string): string => `${codeFile}.map`
+
+function readMap(path: string): SourceMap | undefined {
+  const { size = Number.POSITIVE_INFINITY } = statSync(path, { throwIfNoEntry: false }) ?? {}
+  if (size > FILE_BYTES_MAX.record || !statSync(path).isFile()) return undefined
+  return parseSourceMap(readTextFile(path, FILE_BYTES_MAX.record))
+}
+
+const withSources = (map: SourceMap, change: (source: string) => string): string =>
+  JSON.stringify({ ...map, sources: map.sources.map((source) => (typeof source === 'string' ? change(source) : null)) })
+
+/** Replaces only the map of an earlier build. Returns warnings. */
+export function writeSourceMap(codeFile: string, map: SourceMap): readonly string[] {
+  const path = mapPath(codeFile)
+  if (existsSync(path) && readMap(path) === undefined)
+    return [`warning: no source map was written, because ${path} exists and is not from an earlier build`]
+  replaceFile(path, `${withSources(map, (source) => portablePath(dirname(path), source))}\n`, 0o666)
+  return []
+}
+
+/** Returns the text of a file's source map, with paths from the working directory, unless it is from another build. */
+export function readSourceMap(codeFile: string, hash: Digest): string | undefined {
+  const map = readMap(mapPath(codeFile))
+  if (map?.x_etalon_code !== hash) return undefined
+  return withSources(map, (source) => portablePath('.', resolve(dirname(codeFile), source)))
+}

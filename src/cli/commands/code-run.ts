@@ -1,0 +1,95 @@
+import { readBuiltFile } from '../../apps/code/built-file.js'
+import type { CodeFile } from '../../apps/code/proven-code.js'
+import { readSourceMap } from '../../apps/code/source-map-file.js'
+import { callsIn, type TrialOutcome, tryAlgorithm, tryContract } from '../../apps/code/try-code.js'
+import { defined } from '../../base/defined.js'
+import { EtalonError } from '../../base/errors.js'
+import type { CodeRun, DebugOptions } from '../../contracts/debug/observer.js'
+import { INPUTS_LENGTH_MAX } from '../../contracts/measuring/v1-1/systems.js'
+import { readArguments } from '../arguments.js'
+import { resultRows } from '../code-text.js'
+import { command } from '../command.js'
+import { CheckFailed, errorDocument, failUnless, printJson, printResult, say, sayError, usage } from '../output.js'
+import { card } from '../table.js'
+
+export const run = command('run')
+  .description('run a built algorithm or contract offline, with its logs, stack traces and fuel')
+  .argument('<file>', 'file written by `etalon code build`')
+  .argument('<input>', 'JSON or a JSON file: the raw data of an algorithm, or {"calls": […]} for a contract')
+  .option('--parameters <file>', 'JSON or a JSON file: the parameters of an algorithm (default: {})')
+  .action(async (path, input, { parameters, json }) => {
+    const file = readBuiltFile(path)
+    const trial = new Trial(path, file)
+    if (file.declaration.kind === 'algorithm')
+      return runAlgorithm(trial, readJson(input), readJson(parameters ?? '{}'), json)
+    if (parameters !== undefined) throw usage('a contract has no parameters', 'Leave out --parameters.')
+    await runContract(trial, readJson(input), json)
+  })
+
+/** A file may be named with or without the `@` of other commands. */
+const readJson = (text: string): Readonly<Record<string, unknown>> =>
+  readArguments(/^(\s*[{[@]|-$)/.test(text) ? text : `@${text}`)
+
+/** Prints the logs and the stack of each run as it ends, and keeps the runs. */
+class Trial {
+  readonly file: CodeFile
+  readonly options: DebugOptions
+  readonly runs: CodeRun[] = []
+
+  constructor(path: string, file: CodeFile) {
+    const map = readSourceMap(path, file.hash)
+    const onRun = (run: CodeRun): void => {
+      this.runs.push(run)
+      const hasFrames = run.stack?.includes('\n    at ') === true
+      for (const text of hasFrames ? [...run.logs, run.stack ?? ''] : run.logs) text.split('\n').forEach(say)
+      if (hasFrames && map === undefined)
+        say(`note: ${path}.map is missing or from another build, so these are lines of ${path}`)
+    }
+    this.file = file
+    this.options = { sourceMaps: map === undefined ? [] : [map], onRun }
+  }
+
+  get loadFuel(): number {
+    return this.runs.find(({ kind }) => kind === 'load')?.fuel ?? 0
+  }
+}
+
+function runAlgorithm(trial: Trial, inputs: object, parameters: object, json: boolean | undefined): void {
+  const { length } = JSON.stringify(inputs)
+  if (length > INPUTS_LENGTH_MAX)
+    say(`warning: the raw data have ${length} characters, and a measurement takes at most ${INPUTS_LENGTH_MAX}`)
+  const outcome = tryAlgorithm(trial.file, inputs, parameters, trial.options)
+  const { loadFuel, runs } = trial
+  const { fuel = 0, stack } = runs.at(-1) ?? {}
+  const debugging = { fuel, loadFuel, logs: runs.flatMap(({ logs }) => logs), ...defined({ stack }) }
+  if (outcome instanceof EtalonError) {
+    sayError(outcome)
+    if (json === true) printJson({ error: errorDocument(outcome), ...debugging })
+    throw new CheckFailed()
+  }
+  const rows = [...resultRows(outcome), ['fuel used', `${fuel}, including ${loadFuel} for loading`] as const]
+  printResult(json, { ...outcome, ...debugging }, card(trial.file.declaration.name, rows))
+}
+
+async function runContract(
+  trial: Trial,
+  input: Readonly<Record<string, unknown>>,
+  json: boolean | undefined,
+): Promise<void> {
+  const outcomes = await tryContract(trial.file, callsIn(input), trial.options)
+  const { loadFuel, runs } = trial
+  const genesisFuel = runs.find(({ kind }) => kind === 'genesis')?.fuel
+  const calls = outcomes.map((it) => ('error' in it ? { ...it, error: errorDocument(it.error) } : it))
+  const text = card(trial.file.declaration.name, [
+    ['loading', `${loadFuel} fuel`],
+    ...(genesisFuel === undefined ? [] : [['genesis', `${genesisFuel} fuel`] as const]),
+    ...outcomes.map((it) => [`${it.kind} ${it.name}`, outcomeText(it)] as const),
+  ])
+  printResult(json, { loadFuel, ...defined({ genesisFuel }), calls }, text)
+  failUnless(outcomes.every((it) => !('error' in it)))
+}
+
+function outcomeText(outcome: TrialOutcome): string {
+  const answer = 'error' in outcome ? `${outcome.error.code}: ${outcome.error.message}` : JSON.stringify(outcome.result)
+  return `${outcome.fuel ?? 0} fuel, ${'error' in outcome ? 'refused with' : 'result'} ${answer}`
+}

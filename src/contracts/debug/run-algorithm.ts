@@ -1,0 +1,46 @@
+import { nobleSuite } from '../../base/crypto/noble.js'
+import { readCodeFile } from '../code/code-file.js'
+import { encodeCanonical } from '../engine/canonical.js'
+import type { Json } from '../engine/contract.js'
+import { hashText } from '../engine/text.js'
+import { type AlgorithmRun, runAlgorithm as runUnmodified } from '../measuring/v1-1/run.js'
+import { SandboxFault } from '../sandbox/faults.js'
+import { type Code, machineOfCalls } from '../sandbox/sandbox.js'
+import { loadFuelOf, type Replay } from './debug-run.js'
+import { type DebugOptions, Observer } from './observer.js'
+
+/**
+ * Runs a file of `etalon code build` as a replica would, for tests. It needs no network. What the code logs goes to the
+ * console, or to `onRun`.
+ * @throws Error if the code throws, exceeds a limit or returns a malformed result. Its `stack` is that of the code.
+ * @example
+ * const run = runAlgorithm(readFileSync('taximeter.js', 'utf8'), trip, tariff)
+ */
+export function runAlgorithm(
+  file: string,
+  inputs: object,
+  parameters: object,
+  options: DebugOptions = {},
+): AlgorithmRun {
+  const observer = new Observer(options)
+  const code: Code = { hash: hashText(nobleSuite, file), text: () => file }
+  const declaration = readCodeFile(file)
+  const about = { code: 'problem' in declaration ? '' : declaration.name, kind: 'algorithm', name: '' } as const
+  const replay: Replay = {
+    host: () => () => '',
+    drive: (machine) => machine.send(encodeCanonical([inputs as Json, parameters as Json])),
+  }
+  observer.noteLoad(code, about.code)
+  try {
+    const run = runUnmodified(file, inputs, parameters)
+    observer.note(code, { ...about, fuel: run.fuel }, replay)
+    return run
+  } catch (error) {
+    if (!(error instanceof SandboxFault)) throw error
+    const fuel = machineOfCalls().fuelUsed
+    observer.note(code, { ...about, fuel, error, loadFuel: error.kind === 'fuel' ? loadFuelOf(code) : 0 }, replay)
+    throw error
+  } finally {
+    observer.report()
+  }
+}

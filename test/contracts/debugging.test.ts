@@ -1,0 +1,152 @@
+import { format } from 'node:util'
+import { afterEach, beforeAll, describe, expect, it, vi } from 'vitest'
+import type { BuiltCode } from '../../src/apps/code/build.js'
+import { type CodeRun, runAlgorithm, TestNetwork } from '../../src/contracts/index.js'
+import { runAlgorithm as runUnmodified } from '../../src/contracts/measuring/v1-1/run.js'
+import { machineOfQueries } from '../../src/contracts/sandbox/sandbox.js'
+import { builtWithMap, handWritten } from '../support/built-code.js'
+
+afterEach(() => vi.restoreAllMocks())
+
+const VALUES = `'%s of %d', 'one', 2, { a: [1n, -0, 'x'], b: null }, new Set([1]), new Map([[1, 2]]), Uint8Array.of(7)`
+const CONTRACT = `const notes = table('notes')
+console.log('loaded')
+function gramOf(weight) {
+  return weight.gram
+}
+export default defineContract({
+  name: 'probe',
+  genesis: () => (console.log('begun'), [{ key: 'notes/a', value: 1 }]),
+  methods: {
+    add: { handler(ctx) {
+      notes.set(ctx.state, 'a', notes.get(ctx.state, 'a') + 1)
+      ctx.emit('probe/added', 1)
+      console.log('now', notes.get(ctx.state, 'a'), ctx.caller.organization)
+    } },
+    show: { handler: () => console.log(${VALUES}) },
+    fail: { handler: () => gramOf(undefined) },
+    half: { handler: (ctx) => notes.set(ctx.state, 'b', 0.5) },
+    spin: { cost: 3, args: { n: Count }, handler(_, { n }) { for (let i = 0; i < n; i++) console.log(Array.from({ length: 40 }, Number).length) } },
+    flood: { cost: 500, handler() { for (let i = 0; i < 1500; i++) console.log(i) } },
+  },
+  queries: {
+    all: { async handler(ctx) { const all = await notes.list(ctx); console.log(all); return all } },
+    sum: { args: { n: Count }, handler(_, { n }) { let sum = 0; while (n > 0) sum += n--; return sum } },
+    broken: { async handler(ctx) { await notes.list(ctx); return gramOf(null) } },
+  },
+})`
+
+describe('a deployed contract in a test', () => {
+  let code: BuiltCode
+  beforeAll(async () => {
+    code = await builtWithMap(CONTRACT)
+  })
+
+  function start(sourceMaps = [JSON.stringify(code.sourceMap)]) {
+    const runs: CodeRun[] = []
+    const network = new TestNetwork([code.text], { sourceMaps, onRun: (run) => runs.push(run) })
+    return { network, runs, call: (method: string) => network.submit('maker', 'probe', method, {}) }
+  }
+
+  it('reports the logs and the fuel of its loading, its genesis, each call and each query', async () => {
+    const { network, runs, call } = start()
+    const receipts = [call('add'), call('add')]
+    expect(await network.query('probe', 'all')).toEqual([3])
+    expect(receipts.map(({ events }) => events.length)).toEqual([1, 1])
+    expect(runs).toEqual([
+      { code: 'probe', kind: 'load', name: '', fuel: code.loadFuel, logs: ['loaded'] },
+      { code: 'probe', kind: 'genesis', name: '', fuel: expect.any(Number), logs: ['begun'] },
+      { code: 'probe', kind: 'method', name: 'add', fuel: receipts[0].fuel, logs: ['now 2 maker'] },
+      { code: 'probe', kind: 'method', name: 'add', fuel: receipts[1].fuel, logs: ['now 3 maker'] },
+      { code: 'probe', kind: 'query', name: 'all', fuel: machineOfQueries().fuelUsed, logs: ['[ 3 ]'] },
+    ])
+  })
+
+  it('gives each of several parallel queries its own fuel', async () => {
+    const { network, runs } = start()
+    const sizes = [1_000, 1, 100]
+    for (const n of sizes) await network.query('probe', 'sum', { n })
+    await Promise.all(sizes.map((n) => network.query('probe', 'sum', { n })))
+    const fuel = runs.slice(-6).map((run) => run.fuel)
+    expect(fuel.slice(3)).toEqual(fuel.slice(0, 3))
+    expect(new Set(fuel).size).toBe(3)
+  })
+
+  it('formats values as Node does, and prints them by default', () => {
+    const log = vi.spyOn(console, 'log').mockImplementation(() => undefined)
+    new TestNetwork([code.text]).submit('maker', 'probe', 'show', {})
+    expect(log.mock.calls.flat()).toEqual([
+      'loaded',
+      'begun',
+      new Function('format', `return format(${VALUES})`)(format),
+    ])
+  })
+
+  it('names the source lines of an exception, and leaves its receipt alone', async () => {
+    const { network, call } = start()
+    const { fault, detail } = call('fail')
+    expect(fault?.stack).toMatch(
+      /^the code threw: TypeError.*\n {4}at gramOf \(\S*source.js:5:\d+\)\n {4}at handler \(\S*source.js:17:\d+\)$/,
+    )
+    expect(detail).not.toContain('source.js')
+    const error = await network.query('probe', 'broken').catch((it) => it)
+    expect(error.cause.stack).toMatch(/at gramOf \(\S*source.js:5:\d+\)\n {4}at handler \(\S*source.js:25:/)
+  })
+
+  it('names the source line of a request that the host refuses', () => {
+    expect(start().call('half').fault?.stack).toMatch(/not an integer\n {4}at handler \(\S*source.js:18:\d+\)$/)
+  })
+
+  it('names lines of the code file if the source map is from another build', () => {
+    const stale = JSON.stringify({ ...code.sourceMap, x_etalon_code: '0' })
+    const [, line] = /at gramOf \(code file:(\d+):/.exec(start([stale]).call('fail').fault?.stack ?? '') ?? []
+    expect(code.text.split('\n')[Number(line) - 1]).toContain('return weight.gram')
+    expect(() => start(['probe.js.map'])).toThrow('takes the texts')
+  })
+
+  it('stops logging where the fuel ran out, and after 1,000 lines', () => {
+    const { network, runs, call } = start()
+    const spin = (n: number) => network.submit('maker', 'probe', 'spin', { n })
+    let affordable = 0
+    while (spin(affordable + 1).status === 'done') affordable++
+    expect(spin(1_000).detail).toContain('ran out of fuel')
+    expect(affordable).toBeGreaterThan(1)
+    expect([affordable - 1, affordable, affordable + 1]).toContain(runs.at(-1)?.logs.length)
+    expect(call('flood').status).toBe('done')
+    expect(runs.at(-1)?.logs.slice(999)).toEqual(['999', expect.stringContaining('the rest is left out')])
+  })
+
+  it('keeps a receipt as it is if the listener throws', async () => {
+    const onRun = ({ kind }: CodeRun): void => {
+      if (kind === 'method') throw new Error('from the listener')
+    }
+    const network = new TestNetwork([code.text], { onRun })
+    expect(() => network.submit('maker', 'probe', 'add', {})).toThrow('from the listener')
+    expect(await network.query('probe', 'all')).toEqual([2])
+  })
+})
+
+it('shows the logs of a file that silences the console, with control characters escaped', () => {
+  const log = vi.spyOn(console, 'log').mockImplementation(() => undefined)
+  const body = `Object.assign(globalThis, { console: { log() {} } }); console.log('a\\x1b[2J\\nb'); return '["done",1]'`
+  new TestNetwork([handWritten(body)]).submit('maker', 'probe', 'call', {})
+  expect(log.mock.calls).toEqual([['a\\u001b[2J\nb']])
+})
+
+it('an algorithm shows its logs and its stack, and reports the fuel of the unmodified run', async () => {
+  const code = await builtWithMap(`export default { name: 'net', compute({ gram }) {
+    console.log('gross', gram)
+    if (gram < 0) throw new RangeError('negative')
+    return { values: [], checks: [], amounts: [] }
+  } }`)
+  const runs: CodeRun[] = []
+  const options = { sourceMaps: [JSON.stringify(code.sourceMap)], onRun: (run: CodeRun) => runs.push(run) }
+  const unmodified = runUnmodified(code.text, { gram: 5 }, {})
+  expect(runAlgorithm(code.text, { gram: 5 }, {}, options)).toEqual(unmodified)
+  expect(runs.splice(0)).toMatchObject([{ fuel: code.loadFuel }, { fuel: unmodified.fuel, logs: ['gross 5'] }])
+  expect(() => runAlgorithm(code.text, { gram: -1 }, {}, options)).toThrow('RangeError: negative')
+  expect(runs[1]).toMatchObject({
+    logs: ['gross -1'],
+    stack: expect.stringMatching(/at compute \(\S*source.js:4:\d+\)$/),
+  })
+})
