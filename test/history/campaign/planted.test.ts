@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process'
-import { mkdtempSync, rmSync } from 'node:fs'
+import { cpSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve, sep } from 'node:path'
 import { promisify } from 'node:util'
@@ -18,6 +18,8 @@ async function replayWith(edits: readonly Edit[], names: readonly string[]): Pro
   const folder = mkdtempSync(join(tmpdir(), 'etalon-planted-'))
   onTestFinished(() => rmSync(folder, { recursive: true }))
   const file = join(folder, 'replay.mjs')
+  // The bundle finds the engine of the sandbox through the imports of the nearest package.json.
+  for (const path of ['package.json', 'dist/sandbox']) cpSync(path, join(folder, path), { recursive: true })
   const missing = new Set(edits)
   const transform = (code: string, id: string): string | undefined => {
     const own = id.startsWith(resolve('src') + sep) ? edits.filter(([anchor]) => code.includes(anchor)) : []
