@@ -298,7 +298,9 @@ type Generator = (pick: Pick) => Case
 const joined = (pick: Pick, parts: readonly string[], lengths: readonly number[]): string =>
   Array.from({ length: pick(lengths) }, () => pick(parts)).join('')
 
-function dateText(pick: Pick): string {
+function dateText(pickAny: Pick): string {
+  // Each list below begins with its valid entries.
+  const pick = pickAny<Pick>([pickAny, (list) => pickAny(list.slice(0, Math.ceil(0.6 * list.length)))])
   const year = pick(['2026', '2024', '1969', '0001', '0099', '9999', '26', '+275760', '-000001', '-000000'])
   const month = pick(['01', '02', '7', '12', '13', '00'])
   const day = pick(['01', '9', '29', '30', '31', '32', '00'])

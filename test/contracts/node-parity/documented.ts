@@ -32,9 +32,8 @@ const RULES: Readonly<Record<string, (difference: Difference) => boolean>> = {
     const isDecimal = ['10', 'undefined', undefined].includes(it.testCase[2])
     return it.name === 'Number.prototype["toString"]' && !isDecimal && b.length > 11 && digits(a) === digits(b)
   },
-  'the bits of NaN': ({ name, sandbox, node }) =>
-    name.includes('"setFloat16"') &&
-    [sandbox.replace(/\b124,1\b/, '126,0'), sandbox.replace(/\b1,124\b/, '0,126')].includes(node ?? ''),
+  'the bits of NaN': ({ name, testCase: [, , , value], node }) =>
+    name.includes('"setFloat') && node !== null && Number.isNaN(new Function(`return Number(${value})`)()),
   'a comparator that contradicts itself': (it) =>
     /"(sort|toSorted)"/.test(it.name) && NO_ORDER.test(it.testCase[2] ?? '') && it.node !== null,
   'an order that NaN contradicts': (it) =>

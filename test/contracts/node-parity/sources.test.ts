@@ -1,6 +1,6 @@
 import { beforeAll, describe, expect, it } from 'vitest'
 import { REPLACEMENTS } from '../../../src/apps/code/builtins.js'
-import { TestNetwork } from '../../../src/contracts/index.js'
+import { TestNetwork, table } from '../../../src/contracts/index.js'
 import { built } from '../../support/built-code.js'
 
 /** What a built source computes in the sandbox. slow/builtins.test.ts compares all built-ins with Node's. */
@@ -55,16 +55,17 @@ describe('a literal or an operator', () => {
     // biome-ignore lint/suspicious/noTemplateCurlyInString: this is source text
     "['😀\\°', `\\°${[].length}\\\\°\\😀`, `a\\\u2028${[].length}`]",
     '[-1234.5, -0.5, -(2 ** 60), -Infinity].flatMap((x) => [x < -1n, x <= -1n, -1n > x, -1n >= x, x < -1n < x + 1])',
-    '(() => { class Refusal {}; return [new Refusal().constructor.name, Table.name] })()',
+    "[Table.name, table('t').constructor.name]",
   ]
-  const before = 'class Table { static table = table }'
+  // The library has a class of this name too, so the bundler must rename one of them.
+  const before = 'class Table {}'
   let call: Awaited<ReturnType<typeof callerOf>>
   beforeAll(async () => {
-    call = await callerOf(SAME, `${before}; table('kept').key(1)`)
+    call = await callerOf(SAME, before)
   })
 
   it.each(SAME)('means what it means in Node: %s', (expression) => {
-    const result = new Function('table', `${before}; return ${expression}`)()
+    const result = new Function('table', `${before}; return ${expression}`)(table)
     expect(call(expression)).toMatchObject({ detail: '', result })
   })
 })

@@ -1,14 +1,17 @@
-import { beforeAll, describe, expect, it } from 'vitest'
+import { beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import { built } from '../../../support/built-code.js'
 import { shortOrLong } from '../../../support/search.js'
-import { type Case, casesOf, FOCUSED, type Member, OPERATORS, picker } from '../cases.js'
+import { type Case, casesOf, FOCUSED, type Member, OPERATORS, type Pick, picker } from '../cases.js'
 import { type Difference, isDocumented } from '../documented.js'
 import { node, OPERATORS_SOURCE, sandboxWith } from '../engines.js'
 
 /** Calls every built-in of the sandbox there and in Node. The sandbox must give the same outcome, or throw. */
 
 const CALLS_PER_MEMBER = shortOrLong(16, 400)
-const pick = picker(Number(process.env.ETALON_FIRST_SEED ?? 1))
+let pick: Pick
+beforeEach(() => {
+  pick = picker(Number(process.env.ETALON_FIRST_SEED ?? 1))
+})
 
 /** A source that mentions these gets every replacement. */
 const MENTIONS = `console TextEncoder TextDecoder structuredClone Date toLocaleString localeCompare sort RegExp.$1
@@ -75,7 +78,7 @@ describe('a file with all replacements', () => {
     const { undocumented, agreed } = compare(sandbox, named)
     expect(undocumented).toEqual([])
     const shareOf = (name: string): number => agreed.filter((it) => it === name).length / count(name)
-    const shareMin = (name: string): number => (name.includes('Date') ? 0.1 : OPERATORS.includes(name) ? 0.2 : 0.6)
+    const shareMin = (name: string): number => (name.includes('Date') || OPERATORS.includes(name) ? 0.2 : 0.6)
     expect(Object.keys(FOCUSED).filter((name) => shareOf(name) < shareMin(name))).toEqual([])
   })
 

@@ -83,8 +83,8 @@ class TextDecoder {
     this.#isAtStart = true
     const text = this.#textOf(binary, isStream)
     // Node takes such a character for the byte order mark, although the standard says otherwise.
-    if (wasAtStart && isResumed && /^\ufffd.*\ufeff/s.test(text))
-      throw new TypeError('the stream begins with a broken sequence, and then has a byte order mark')
+    if (wasAtStart && isResumed && text.includes('\ufeff', 1))
+      throw new TypeError('the stream splits its first character, and has a byte order mark after it')
     if (isStream) this.#isAtStart = wasAtStart && text === ''
     return wasAtStart && !this.#ignoreBOM && text.startsWith('\ufeff') ? text.slice(1) : text
   }
