@@ -4,11 +4,11 @@ import os
 import threading
 import urllib.request
 from collections.abc import Callable, Sequence
-from typing import Generic, TypeVar
+from typing import Any, Generic, TypeVar
 
 import httpx
 
-from ._names import AsyncBackend, Backend
+from ._transports import IDLE_CONNECTIONS_MAX, AsyncTransport, Transport
 from .errors import EtalonError
 
 Http = TypeVar("Http", httpx.Client, httpx.AsyncClient)
@@ -50,13 +50,17 @@ class Share:
             self._free -= 1
 
 
-def _proxy_variable(url: str) -> str:
-    """Returns the variable that sets a proxy for an address, or "". Its value may contain a password."""
+def _proxy_schemes(url: str) -> list[str]:
+    """Returns the schemes, such as "https" or "all", whose proxy settings apply to an address."""
     parsed = httpx.URL(url)
     if urllib.request.proxy_bypass(parsed.netloc.decode()) or urllib.request.proxy_bypass(parsed.host):
-        return ""
-    schemes = (it for it in (parsed.scheme, "all") if it in urllib.request.getproxies())
-    names = (name for it in schemes for name in (f"{it}_proxy", f"{it.upper()}_PROXY"))
+        return []
+    return [it for it in (parsed.scheme, "all") if it in urllib.request.getproxies()]
+
+
+def _proxy_variable(url: str) -> str:
+    """Returns the variable that sets a proxy for an address, or "". Its value may contain a password."""
+    names = (name for it in _proxy_schemes(url) for name in (f"{it}_proxy", f"{it.upper()}_PROXY"))
     return next((name for name in names if os.environ.get(name)), "")
 
 
@@ -74,18 +78,21 @@ class Connections(Generic[Http]):
 
 def _pools(kind: type[Http], urls: Sequence[str]) -> list[Http]:
     # One pool for each address, because a pool with many busy connections keeps no idle one.
-    context, limits = httpx.create_ssl_context(), httpx.Limits(max_connections=None, max_keepalive_connections=20)
+    context = httpx.create_ssl_context()
+    hosts = [httpx.URL(url).raw_host.decode() for url in urls if not _proxy_schemes(url)]
+
+    def pool(url: str) -> Http:
+        if _proxy_schemes(url):
+            # The proxy resolves the name. httpx ignores the proxy settings once it is given a transport.
+            limits = httpx.Limits(max_connections=None, max_keepalive_connections=IDLE_CONNECTIONS_MAX)
+            return kind(verify=context, limits=limits)
+        transport: Any = Transport(context, hosts) if issubclass(kind, httpx.Client) else AsyncTransport(context, hosts)
+        return kind(transport=transport)
+
     try:
-        pools = [kind(verify=context, limits=limits) for _ in urls]
+        return [pool(url) for url in urls]
     except (ImportError, ValueError, httpx.InvalidURL):
         names = ", ".join(sorted(it for it in os.environ if it.lower().endswith("_proxy")))
         error = EtalonError("client/unreachable", f"the proxy settings of the environment cannot be used ({names})")
         error.remedy = "Correct or unset them. A proxy with socks5:// needs `pip install 'httpx[socks]'`."
         raise error from None
-    hosts = [httpx.URL(url).raw_host.decode() for url in urls if not _proxy_variable(url)]
-    for pool in pools:
-        # httpx has no option for the backend of httpcore. Requests through a proxy use other transports.
-        connections = getattr(getattr(pool, "_transport", None), "_pool", None)
-        if connections is not None:
-            connections._network_backend = Backend(hosts) if isinstance(pool, httpx.Client) else AsyncBackend(hosts)
-    return pools
