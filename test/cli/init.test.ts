@@ -32,6 +32,13 @@ interface Founder {
   replica: { id: number; consensusKey: string; peerId: string; addresses: string[] }
 }
 
+it('founds a network whose organization has no metrology role', async () => {
+  const replica = ['--replica-id', '0', '--address', '/dns4/plain.example/tcp/4001']
+  await inProcess('init', 'organization', '--id', 'plain', '--name', 'Plain', ...replica, '--out', at('plain'))
+  expect((await genesis('plain.json', publicFile('plain'))).exit).toBe(0)
+  expect(parseGenesis(readFileSync(at('plain.json'), 'utf8')).organizations).toMatchObject([{ id: 'plain', roles: [] }])
+})
+
 describe('etalon init --dev', () => {
   it('creates all files needed to start the replicas', async () => {
     const made = await inProcess('init', '--dev', '--replicas', '2', '--out', at('dev'), '--api-port', '9100', '--json')

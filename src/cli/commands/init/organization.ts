@@ -10,15 +10,12 @@ import { columns, indent } from '../../table.js'
 const REPLICA_ID_MAX = 999_999_999
 
 const declared = command('organization')
-  .description('found a network, step 1: create the keys and files of one organization')
+  .description("found a network, step 1: create one organization's keys and files")
   .requiredOption('--id <id>', 'short name of the organization: a-z 0-9 . _ -')
   .requiredOption('--name <name>', 'full name of the organization')
-  .requiredOption('--roles <roles>', `roles, separated by commas: ${ROLES.join(', ')}`)
+  .option('--roles <roles>', `metrology roles, comma-separated: ${ROLES.join(', ')} (default: none)`)
   .option('--admin <name>', 'name of the first administrator', 'admin')
-  .option(
-    '--replica-id <n>',
-    'id of the replica, as agreed by the founders; without it, the organization runs no replica',
-  )
+  .option('--replica-id <n>', 'replica id agreed with the other founders; omit it to run no replica')
   .option(
     '--address <address>',
     'address at which peers reach the replica, e.g. /dns4/…/tcp/4001; may be repeated',
@@ -29,8 +26,8 @@ const declared = command('organization')
     'address on which the replica listens (default: port and IP version of --address, on all interfaces or on loopback)',
     collect,
   )
-  .option('--api-host <host>', 'host on which the API listens', '127.0.0.1')
-  .option('--api-port <port>', 'port of the API', '8001')
+  .option('--api-host <host>', 'API host', '127.0.0.1')
+  .option('--api-port <port>', 'API port', '8001')
   .option('--api-reads <who>', 'who may read through the API: members, or open to all (default: open)')
   .requiredOption('--out <dir>', 'output folder')
 
@@ -58,7 +55,7 @@ function checkOptions({ id, admin, name, roles: text, replicaId, address = [], l
   if (replicaId !== undefined && address.length === 0) {
     throw usage('--replica-id needs --address', `Add --address, such as ${ADDRESS_EXAMPLE}. Peers connect to it.`)
   }
-  return readRoles(text)
+  return text === undefined ? [] : readRoles(text)
 }
 
 /** Returns `undefined` for an organization without a replica. @throws EtalonError `cli/usage` */
