@@ -30,16 +30,16 @@ export const ERROR_GROUPS = {
     intro: 'Exit status 2. The command changed nothing.',
     errors: {
       'cli/usage': {
-        title: 'An option or argument is wrong, or they do not fit together',
-        remedy: 'Follow the message. `--help` after the command lists its options.',
+        title: 'An option or argument is invalid, or conflicts with another',
+        remedy: 'Follow the message. Add `--help` to the command to see its options.',
       },
       'cli/bad-arguments': {
-        title: 'The arguments of a contract call are not one JSON object',
+        title: "The call's arguments are not a single JSON object",
         remedy: 'Put the object in single quotes, or pass `@FILE`, or `-` for standard input.',
       },
       'cli/bad-table': {
         title: 'A table is ambiguous, has an impossible value, or exceeds a limit',
-        remedy: 'Follow the message, which names the cause and the line.',
+        remedy: 'Fix the line that the message names.',
       },
       'cli/unreadable': {
         title: 'A file named on the command line cannot be read',
@@ -58,7 +58,7 @@ export const ERROR_GROUPS = {
         remedy: 'Report it with the output on standard error.',
       },
       'export/other-network': {
-        title: 'The folder holds the tables of another network',
+        title: 'The folder holds tables from another network',
         remedy: 'Check the genesis file, or choose a new folder.',
       },
       'export/cannot-continue': {
@@ -67,7 +67,7 @@ export const ERROR_GROUPS = {
       },
       'export/busy': {
         title: 'Another export is writing to the folder',
-        remedy: 'Wait until it ends. If that process is not an export, remove the file `export.lock`.',
+        remedy: 'Wait for it to finish. If that process is not an export, delete `export.lock`.',
       },
       'keys/exists': {
         title: 'A key or token file already exists',
@@ -95,12 +95,11 @@ export const ERROR_GROUPS = {
         remedy: 'Use `public.json` exactly as the organization sent it.',
       },
       'init/founders-disagree': {
-        title:
-          "The founders' files contradict each other: an id or key occurs twice, or no organization runs a replica",
+        title: "The founders' files conflict: an id or key appears twice, or no organization runs a replica",
         remedy: 'Pass each file once. Agree on ids and replica numbers, and replace the file that is wrong.',
       },
       'genesis/invalid': {
-        title: 'The genesis document is not JSON, has the wrong structure, or contradicts itself',
+        title: 'The genesis file is not JSON, is malformed, or contradicts itself',
         remedy: 'Use the genesis file exactly as the founders published it.',
       },
       'genesis/wrong-admin-key': {
@@ -109,7 +108,7 @@ export const ERROR_GROUPS = {
           'Do not use this genesis: the holder of that key can act for your organization. Send your public.json again, and have the genesis created again. If you chose that key yourself, put it into your public.json, and correct `foundingAdminKey` in the config.',
       },
       'governance/bad-genesis': {
-        title: 'The list of founding replicas with their addresses is too long for a view',
+        title: 'The founding replicas and their addresses do not fit in a view',
         remedy: 'Give the replicas fewer or shorter addresses, and create the genesis again before the first start.',
       },
       'identity/bad-genesis': {
@@ -122,11 +121,11 @@ export const ERROR_GROUPS = {
     title: 'Data of other releases',
     errors: {
       'release/newer': {
-        title: 'A newer release wrote the file, in a format that this release does not know',
+        title: 'The file was written by a newer release, in a format this one cannot read',
         remedy: 'Upgrade etalon. Do not change or remove the data.',
       },
       'release/old-protocol': {
-        title: 'The network is of release 138621a, whose blocks were signed under another protocol',
+        title: 'The network was created by release 138621a, which signed blocks under a different protocol',
         remedy:
           'Keep the genesis file and the data folder. Check them with `etalon ledger verify --config FILE`, and save the evidence with `etalon export --config FILE --out FILE`. Found a new network in another folder for new records. See docs/how-to/keep-old-evidence.md.',
       },
@@ -136,27 +135,26 @@ export const ERROR_GROUPS = {
     title: 'Files and configuration of a replica',
     errors: {
       'config/unreadable': {
-        title: 'The config, or the genesis that it names, cannot be read',
-        remedy: 'Check path and permissions. Paths are relative to the config.',
+        title: 'The config file, or the genesis file it names, cannot be read',
+        remedy: 'Check the path and permissions. Paths are relative to the config file.',
       },
       'config/invalid': {
         title: 'The config is not JSON, or one of its fields is wrong',
         remedy: 'Compare it with docs/reference/configuration.md.',
       },
       'config/contract-module': {
-        title: 'A module of contracts cannot be loaded, or a contract in it is invalid',
+        title: 'A contract module cannot be loaded, or one of its contracts is invalid',
         remedy:
           '`--module` and `contracts` in the config name JavaScript files that export contracts, so compile TypeScript first. A path in the config is relative to it. `node --check FILE` shows the line of a syntax error.',
       },
       'code/invalid': {
-        title: 'The source cannot run in the sandbox, or the file is not one that `etalon code build` wrote',
-        remedy:
-          'Correct what the message names, and build the file again. docs/how-to/deploy-code.md says what code may do.',
+        title: 'The source cannot run in the sandbox, or the file was not written by `etalon code build`',
+        remedy: 'Fix the problem in the message, and rebuild. docs/reference/sandbox.md describes what code may do.',
       },
       'code/unknown': {
         title: 'The ledger has no code under this name, hash or proposal',
         remedy:
-          '`etalon org proposals` lists the proposed code. Built-in contracts and modules are not on the ledger. A file that is not approved is removed when its organization uploads four more.',
+          '`etalon org proposals` lists proposed code. Built-in contracts and modules are not on the ledger. An unapproved file is deleted once its organization uploads four more.',
       },
       'code/needs-governance': {
         title: 'The version of `governance` in force cannot deploy code',
@@ -173,12 +171,12 @@ export const ERROR_GROUPS = {
         remedy: 'Check `replica`, `organization` and `keys` in the config. Each replica has its own key file.',
       },
       'config/no-opentelemetry': {
-        title: 'The config asks for traces, but the package `@opentelemetry/api` is not installed',
+        title: 'The config enables tracing, but `@opentelemetry/api` is not installed',
         remedy: 'Run `npm install @opentelemetry/api` in the project that runs the replica, or remove `tracing`.',
       },
-      'keys/unreadable': { title: 'A key or token file cannot be read', remedy: 'Check path and permissions.' },
+      'keys/unreadable': { title: 'A key or token file cannot be read', remedy: 'Check the path and permissions.' },
       'keys/invalid': {
-        title: 'A file is damaged, or is not a key of the required kind',
+        title: 'The file is damaged, or holds the wrong kind of key',
         remedy: 'Pass the right file, or restore it from its backup.',
       },
       'keys/no-passphrase': {
@@ -191,13 +189,12 @@ export const ERROR_GROUPS = {
         remedy: 'Check the passphrase. Without it, the keys are lost: restore a backup, or create new ones.',
       },
       'keys/signer-failed': {
-        title: 'The command of ETALON_SIGNER made no valid signature',
-        remedy:
-          'Check the device, its PIN and the id of the key. The command must print only the bytes of the signature.',
+        title: 'The ETALON_SIGNER command did not produce a valid signature',
+        remedy: 'Check the device, its PIN and the key id. The command must print only the raw signature.',
       },
-      'keys/encrypted': { title: 'The key file is encrypted already', remedy: 'Use it as it is.' },
+      'keys/encrypted': { title: 'The key file is already encrypted', remedy: 'Use it as it is.' },
       'keys/read-only': {
-        title: 'The replica cannot write to the folder of its key file',
+        title: 'The replica cannot write to the folder that holds its key file',
         remedy: 'Set `stateDir` in the config to a folder that it can write to, and set `firstStartBefore`.',
       },
       'keys/too-open': {
@@ -210,12 +207,12 @@ export const ERROR_GROUPS = {
         remedy: 'Restore the key file from its backup, or create a new one and update the view with its peer id.',
       },
       'node/key-in-use': {
-        title: 'Another process uses the key of this replica, and answers at the address that the peers know',
+        title: "Another process is using this replica's key, and answers at the address its peers know",
         remedy:
           'Keep only one of them. To move the replica, stop the other process first, and take its newest key file and data folder with you.',
       },
       'p2p/port-in-use': {
-        title: 'Another process listens on the p2p address',
+        title: 'Another process is listening on the p2p address',
         remedy: 'Stop that process, or change `listen` in the config.',
       },
       'p2p/cannot-listen': {
@@ -223,25 +220,25 @@ export const ERROR_GROUPS = {
         remedy: 'Set `listen` to an address of this machine, such as `/ip4/0.0.0.0/tcp/4001`.',
       },
       'api/port-in-use': {
-        title: 'Another process listens on the port of the API',
+        title: 'Another process is listening on the API port',
         remedy: 'Stop that process, or change `api.port` in the config.',
       },
       'runtime/contract-missing': {
-        title: 'The network uses a contract or version that neither this release nor a module of the config has',
+        title: 'The network uses a contract version that is in neither this release nor a configured module',
         remedy:
           'For a built-in contract, install a release that has the version. For any other, name its module under `contracts` in the config, or with `--module` where a command has this option.',
       },
       'system/self-test': {
-        title: 'This machine computes other results than etalon expects, or cannot compute them at all',
-        remedy: 'Install etalon again, and run it on an official build of Node. If the error remains, report it.',
+        title: 'This machine computes different results than etalon expects, or cannot compute them',
+        remedy: 'Reinstall etalon, and run it on an official Node build. If the error persists, report it.',
       },
       'system/too-few-files': {
-        title: 'The limit for open files and connections of this process is too low',
+        title: "The process's open file limit is too low",
         remedy: 'Raise the limit: `ulimit -n 65536`, or `LimitNOFILE=65536` in the systemd unit.',
       },
       'system/refused': {
         title: 'The operating system refused to read or write a file',
-        remedy: 'Check path, permissions and free disk space.',
+        remedy: 'Check the path, permissions and free disk space.',
       },
     },
   },
@@ -250,15 +247,15 @@ export const ERROR_GROUPS = {
     intro: 'Reported when a replica starts or stops, and by `etalon ledger verify`.',
     errors: {
       'ledger/locked': {
-        title: 'Another process has opened the data folder',
-        remedy: 'This replica probably runs already: stop that process first. Never start a copy of its folder.',
+        title: 'Another process has the data folder open',
+        remedy: 'This replica is probably already running: stop that process first. Never start a copy of its folder.',
       },
       'ledger/unavailable': {
         title: 'The data folder cannot be opened',
         remedy: 'Check free disk space, and that this user may read and write the folder.',
       },
       'ledger/format': {
-        title: 'The ledger has the format of a newer release, or one that was never released',
+        title: "The ledger's format is from a newer release, or was never released",
         remedy:
           'For a newer format, upgrade etalon. For another one, start with an empty data folder and catch up from peers.',
       },
@@ -267,8 +264,8 @@ export const ERROR_GROUPS = {
         remedy: 'Check the data folder and the genesis file.',
       },
       'ledger/other-genesis': {
-        title: 'The first block that this version derives from the genesis differs from the one in the ledger',
-        remedy: 'Name the modules of the contracts that the network was started with under `contracts` in the config.',
+        title: 'The genesis block that this version computes differs from the one in the ledger',
+        remedy: 'Under `contracts` in the config, list the modules that the network was founded with.',
       },
       'ledger/corrupt': {
         title: 'A row is missing or damaged',
@@ -276,18 +273,17 @@ export const ERROR_GROUPS = {
       },
       'ledger/unreadable': {
         title:
-          'The replica crashed, and the disk cannot deliver a table of its ledger. Such a read error ends a process with SIGBUS. The exit status is 4',
+          'The replica crashed with SIGBUS because the disk could not read one of its ledger tables. The exit status is 4',
         remedy:
-          'A restart does not help. Look for I/O errors in the log of the kernel (`dmesg`), and replace the disk. Keep the key file. Then restore a backup, or start with an empty data folder: the replica fetches the blocks from its peers.',
+          'A restart does not help. Look for I/O errors in the kernel log (`dmesg`), and replace the disk. Keep the key file. Then restore a backup, or start with an empty data folder: the replica fetches the blocks from its peers.',
       },
       'ledger/lost-blocks': {
-        title: 'The ledger lost its newest blocks. The write-ahead log beside it shows that it had them',
+        title: 'The ledger is missing its newest blocks, which the write-ahead log shows it once had',
         remedy:
           'Keep a copy of the data folder if you need it as evidence. Then start the replica, which fetches the missing blocks from its peers. Check the disk.',
       },
       'ledger/state-damaged': {
-        title:
-          'The scrub found a damaged row of the state, so the replica halted before it could compute a wrong result',
+        title: 'The scrub found a corrupt state row, so the replica halted rather than compute a wrong result',
         remedy: REINSTALL_LEDGER,
       },
       'ledger/write-failed': {
@@ -309,7 +305,7 @@ export const ERROR_GROUPS = {
           'Start the replica. While it runs, it restores damaged pages of the index from its blocks. Check the disk.',
       },
       'ledger/wrong-body': {
-        title: 'The header or the receipts of a block do not follow from its transactions',
+        title: "A block's header or receipts do not follow from its transactions",
         remedy: `With \`--replay\`, first run the release that executed the block. ${REINSTALL_LEDGER}`,
       },
       'ledger/wrong-certificate': {
@@ -327,21 +323,21 @@ export const ERROR_GROUPS = {
           'Use another copy of the backup. Without one, start the replica or the gateway with an empty data folder.',
       },
       'backup/too-busy': {
-        title: 'The replica or the gateway replaces its files faster than the backup copies them',
-        remedy: 'Write the backup to a faster disk, repeat it under less load, or stop the process for it.',
+        title: 'The replica or gateway is replacing files faster than the backup can copy them',
+        remedy: 'Back up to a faster disk, retry under less load, or stop the process first.',
       },
       'backup/other-replica': {
         title: 'The backup belongs to another replica or network',
         remedy: 'Use the config of the replica that the backup names.',
       },
       'snapshot/invalid': {
-        title: 'The file is not a whole snapshot of this network, or it was changed',
+        title: 'The file is not a complete snapshot of this network, or was modified',
         remedy:
           'Use another copy of the file and the genesis of its network. Without one, start the replica with an empty data folder: it fetches a snapshot from the others.',
       },
       'node/votes-lost': {
         title:
-          'The data folder lacks the last votes of the key, and no other replica could prove when they no longer matter. The file `<keys>.used` shows that the key has voted before',
+          "The data folder is missing this key's latest votes, and no other replica could prove when they stop mattering. `<keys>.used` shows that the key has voted before",
         remedy:
           'Restore the data folder as it was when the replica last ran. Without it this key must not vote again, because it could contradict itself.',
       },
@@ -370,7 +366,7 @@ export const ERROR_GROUPS = {
         remedy: 'Use the file exactly as `etalon recovery` wrote it.',
       },
       'recovery/other-network': {
-        title: 'The file belongs to another network than the genesis',
+        title: 'The file and the genesis belong to different networks',
         remedy: 'Use the genesis file of the network that the file names.',
       },
       'recovery/not-proven': {
@@ -408,7 +404,7 @@ export const ERROR_GROUPS = {
         remedy: 'Use the key file to which `etalon recovery key` added the key.',
       },
       'recovery/other-block': {
-        title: 'The ledger has another block at the height of the base',
+        title: 'The ledger has a different block at the base height',
         remedy:
           'Keep the ledger and the statement. More replicas were faulty than the network tolerates, so the organizations must decide how to continue.',
       },
@@ -418,7 +414,7 @@ export const ERROR_GROUPS = {
           'Keep both files. Find out why administrators signed twice, and run all replicas with the applied statement.',
       },
       'replica/left-behind': {
-        title: 'The ledger continues above the base of a recovery, in the view that the recovery ended',
+        title: "The ledger has blocks above a recovery's base, from the view that the recovery ended",
         remedy: 'Move the folder `ledger` aside, keep it as evidence, and start with an empty one.',
       },
     },
@@ -433,18 +429,19 @@ export const ERROR_GROUPS = {
       },
       'replica/execution-changed': {
         title:
-          'This replica accepted a header for a value, and now computes a different one with another release. It accepts the new header when enough other replicas do',
+          'This replica accepted a header, but computes a different one under its new release. It accepts the new header once enough other replicas do',
         remedy:
           'Run the same release on all replicas. If the replica does not continue, follow docs/how-to/upgrade.md.',
       },
       'replica/other-contracts': {
-        title: 'The network was started with other contracts than this replica has. It halted before its first block',
-        remedy: 'Start it with the contracts of the other replicas and an empty data folder.',
+        title:
+          'The network was founded with different contracts than this replica has, so it halted before its first block',
+        remedy: 'Start it with the same contracts as the other replicas, and an empty data folder.',
       },
       'replica/diverged': {
         title:
-          'This replica computed another header than the one that a quorum certified. It halted and did not write its own block',
-        remedy: 'Install the release of the other replicas, and start this one again. Keep its data folder.',
+          'This replica computed a different header than the one a quorum certified. It halted without writing its block',
+        remedy: 'Install the same release as the other replicas, and restart this one. Keep its data folder.',
       },
     },
   },
@@ -453,26 +450,26 @@ export const ERROR_GROUPS = {
     intro: 'Reported by `etalon up`, tests and benchmarks.',
     errors: {
       'cluster/other-size': {
-        title: 'The folder contains a network with another number of replicas',
-        remedy: 'Pass its number of replicas, another folder, or `--fresh` to start over.',
+        title: 'The folder holds a network with a different number of replicas',
+        remedy: 'Pass the same number of replicas, choose another folder, or add `--fresh` to start over.',
       },
       'cluster/other-contracts': {
-        title: 'The folder contains a network with other contracts than those of the modules',
-        remedy: 'Pass `--fresh` to remove its data and start over, another folder, or the modules as they were.',
+        title: "The folder holds a network whose contracts differ from the modules'",
+        remedy:
+          'Add `--fresh` to delete its data and start over, choose another folder, or restore the original modules.',
       },
       'cluster/start-failed': {
-        title: 'The process of a replica exited or did not start in time',
-        remedy: 'Read the log named in the message, or run `etalon start` with the config of the replica.',
+        title: 'A replica process exited, or did not start in time',
+        remedy: "Read the log named in the message, or run `etalon start` with the replica's config.",
       },
       'cluster/host-failed': {
-        title: 'A machine of a benchmark could not be reached, or failed',
-        remedy: 'Check that `ssh HOST etalon --version` prints the version of this etalon, and asks for no password.',
+        title: 'A benchmark machine was unreachable, or failed',
+        remedy: 'Check that `ssh HOST etalon --version` prints this version of etalon without asking for a password.',
       },
       'cluster/load-failed': {
-        title:
-          'The network of a benchmark did not accept the transactions that prepare its load, or its workload failed',
+        title: 'The benchmark network rejected the set-up transactions, or the workload failed',
         remedy:
-          'Correct the workload if it is your own. Otherwise use fewer replicas on each machine, and check that the machines reach each other.',
+          'If the workload is your own, fix it. Otherwise run fewer replicas per machine, and check that the machines can reach each other.',
       },
       'cluster/no-port': { title: 'This machine has too few free ports', remedy: 'Stop the processes that use them.' },
       'cluster/no-relays': {
@@ -491,27 +488,27 @@ export const ERROR_GROUPS = {
     errors: {
       'client/unreachable': {
         title: 'No replica answered at the given addresses',
-        remedy: 'Check the addresses, and that the replicas run. Pass the addresses of several replicas.',
+        remedy: 'Check the addresses, and that the replicas are running. Pass the addresses of several replicas.',
       },
       'client/bad-arguments': {
-        title: 'The arguments of a call are wrong, or have no JSON form',
+        title: "The call's arguments are invalid, or cannot be encoded as JSON",
         remedy: 'Pass an object with finite numbers only.',
       },
       'client/unexpected-answer': {
         title: 'The server that answered is not a replica',
-        remedy: "Check that the address is that of a replica's API.",
+        remedy: "Check that the address points to a replica's API.",
       },
       'client/unproven': {
         title: 'The answer has no valid proof',
         remedy: 'Do not rely on it. Use another replica, and tell the operator of this one.',
       },
       'client/no-quorum': {
-        title: 'Too few replicas returned a proven answer, or the same one',
-        remedy: 'Pass the addresses of all replicas, and check which of them do not answer.',
+        title: 'Too few replicas returned a proven or matching answer',
+        remedy: 'Pass the addresses of all replicas, and check which ones are not responding.',
       },
       'block/left-behind': {
-        title: 'A recovery of the network has left behind a block that was read earlier',
-        remedy: 'Keep what you have read as evidence, and read again from the height of the recovery.',
+        title: 'A network recovery abandoned a block that was read earlier',
+        remedy: "Keep what you have read as evidence, and read again from the recovery's height.",
       },
       'client/no-identity': {
         title: 'A client without a key or name cannot submit',
@@ -523,21 +520,21 @@ export const ERROR_GROUPS = {
           'Use the file that `etalon keys` wrote with `--public`. To admit an organization, use `public.json` of `etalon init organization`.',
       },
       'org/needs-governance': {
-        title: 'The version of governance that the network runs lacks this kind of change',
+        title: "The network's governance version does not support this kind of change",
         remedy: 'Switch governance first: `etalon org propose contract governance 2.4.0`.',
       },
       'org/would-stop': {
-        title: 'On the way to the height, or just above it, a version starts that too few replicas have',
+        title: 'A version that too few replicas have would activate at or near that height',
         remedy: 'Install the version on the replicas that lack it, or cancel its switch.',
       },
       'org/no-initial-state': {
-        title: 'Votes would add a contract without its initial state',
+        title: 'The vote would add a contract without its initial state',
         remedy:
           'Write the contract with `defineContract`, or give it `genesisWhenAdded: true`, and restart the replicas. To add it with an empty state, pass `--without-initial-state`.',
       },
       'org/version-unseen': {
         title:
-          'This release lacks the contract version in the proposal, or has other code for it. Replicas without the version would stop, and could not vote to revert the change',
+          'This release lacks the proposed contract version, or has different code for it. Replicas without it would stop, and could not vote to revert',
         remedy: 'Install a release that has the version, and vote with it. To vote without it, pass `--unseen`.',
       },
       'proof/not-a-proof': {
@@ -545,7 +542,7 @@ export const ERROR_GROUPS = {
         remedy: 'Pass a file written by `etalon meter proof` or `etalon meter extract`.',
       },
       'proof/other-network': {
-        title: 'The proof belongs to another network than the genesis',
+        title: 'The proof and the genesis belong to different networks',
         remedy: 'Use the genesis file of the network that the proof names.',
       },
       'proof/not-proven': {
@@ -558,54 +555,54 @@ export const ERROR_GROUPS = {
           'Check --tsa-trust, and that the files are unchanged and belong to this evidence. If a certificate has expired, ask for renewed ones.',
       },
       'proof/not-stamped-in-time': {
-        title: 'Nothing proves that the file is older than the time after which keys are distrusted',
+        title: 'Nothing proves that the file predates the time from which keys are distrusted',
         remedy: 'Do not rely on the file, unless someone has an earlier time stamp for it.',
       },
       'proof/too-large': {
         status: 400,
-        title: 'The series is larger than a verifier reads',
-        remedy: 'Ask for the series of a shorter period.',
+        title: "The series exceeds the verifier's size limit",
+        remedy: 'Ask for a series that covers a shorter period.',
       },
       'proof/too-old': {
-        title: 'The proof of an instrument is older than the record that it is to judge',
+        title: "The instrument's proof is older than the record being checked",
         remedy: 'Write a new one with `etalon meter proof`.',
       },
       'records/invalid': {
-        title: 'A file of records cannot be read, or its counters do not increase',
+        title: 'A record file cannot be read, or its counters do not increase',
         remedy: 'Correct the line named in the message.',
       },
       'records/bad-signature': {
-        title: 'A record to be anchored is not signed by the key of its instrument',
+        title: "A record was not signed by its instrument's key",
         remedy: 'Find out who changed the record. Anchor only what the instrument has signed.',
       },
       'list/bad-row': {
-        title: 'A row of a list of instruments cannot be read, or has a value that the contract does not take',
+        title: 'A row in an instrument list cannot be read, or has a value that the contract rejects',
         remedy: 'Correct the row, and run the command again.',
       },
       'list/duplicate': {
-        title:
-          'Several rows of a list have the same public key, or the same instrument with other values. None of them was sent',
+        title: 'Several rows share a public key, or list one instrument with different values. None of them was sent',
         remedy: 'Find out which row is right, remove or correct the others, and run the command again.',
       },
       'list/conflict': {
-        title: 'The instrument of a row is registered with another key, with other values, or by another organization',
+        title:
+          "A row's instrument is already registered with a different key, different values or another organization",
         remedy: 'Compare the row with `etalon meter show`. Correct the row, or choose another id.',
       },
       'list/stopped': {
-        title: 'A command for a list was interrupted, or the network did not answer',
+        title: 'A bulk command was interrupted, or the network did not respond',
         remedy:
-          'Run the same command again when `etalon status` shows that the network works. It skips the rows that are done.',
+          'Run the same command again once `etalon status` shows a healthy network. It skips the rows that are done.',
       },
       'receipt/not-a-receipt': {
         title: 'The file is neither a receipt nor another kind of evidence',
         remedy: 'Pass a receipt, a proof, an export, signed meter records or a calibration certificate.',
       },
       'verify/bad-option': {
-        title: 'An option of `verifyEvidence` is missing, or does not apply to the kind of the file',
-        remedy: 'Check that this is the right file, and pass only the options of its kind.',
+        title: 'A `verifyEvidence` option is missing, or does not apply to this kind of file',
+        remedy: 'Check that this is the right file, and pass only the options that apply to it.',
       },
       'receipt/other-network': {
-        title: 'The receipt belongs to another network than the genesis',
+        title: 'The receipt and the genesis belong to different networks',
         remedy: 'Use the genesis file of the network that the receipt names.',
       },
       'receipt/not-proven': {
@@ -614,10 +611,10 @@ export const ERROR_GROUPS = {
       },
       'measure/unknown-version': {
         title: 'The software has no such version',
-        remedy: 'Check the names of software and version.',
+        remedy: 'Check the software name and version.',
       },
       'measure/other-code': {
-        title: 'This installation has no algorithm of that name, or has it with other code',
+        title: 'This installation has no such algorithm, or has different code for it',
         remedy: 'Use a version of etalon with the approved code. Do not approve anything else.',
       },
       'measure/input-differs': {
@@ -626,14 +623,14 @@ export const ERROR_GROUPS = {
       },
       'measure/no-result': {
         title: 'The receipt contains no result',
-        remedy: 'Pass a receipt of `etalon measure run` whose outcome is `measured`.',
+        remedy: 'Pass a receipt from `etalon measure run` whose outcome is `measured`.',
       },
       'log/not-proven': {
         title: 'The export was changed, lacks an entry, or has invalid proofs',
         remedy: 'Do not rely on it. Export the entries again.',
       },
       'dcc/too-large': {
-        title: 'The calibration certificate has more than 8 MiB of XML, or its file more than 16 MiB',
+        title: 'The calibration certificate exceeds 8 MiB of XML, or a file size of 16 MiB',
         remedy: ASK_LABORATORY,
       },
       'dcc/not-utf8': {
@@ -642,7 +639,7 @@ export const ERROR_GROUPS = {
           'Use the file as the laboratory sent it, without saving it in an editor. Otherwise ask for one in UTF-8.',
       },
       'dcc/document-type': {
-        title: 'The file declares a document type or entities. Certificates never do this, but attacks do',
+        title: 'The file declares a document type or entities, which real certificates never do',
         remedy: ASK_LABORATORY,
       },
       'dcc/bad-schema': {
@@ -664,9 +661,9 @@ export const ERROR_GROUPS = {
         remedy: ASK_LABORATORY,
       },
       'dcc/bad-signature': {
-        title: 'The signature of the certificate is not valid',
+        title: "The certificate's signature is invalid",
         remedy:
-          'Do not rely on the file. Request it from the laboratory again. `--unverified` registers it nonetheless, and the record says so.',
+          'Do not rely on the file. Request it from the laboratory again. `--unverified` registers it anyway, and the record notes that.',
       },
       'dcc/bad-trust-file': {
         title: 'A file of trusted root certificates or revocation lists cannot be read',
@@ -677,16 +674,16 @@ export const ERROR_GROUPS = {
         remedy: 'Ask the laboratory for a complete certificate.',
       },
       'sums/unknown-cohort': {
-        title: 'There is no cohort of this name',
+        title: 'No cohort has this name',
         remedy: 'Check the name with `etalon query privacy cohorts`.',
       },
       'confidential/unknown-recipient': {
-        title: 'The member has registered no encryption key',
+        title: 'The member has not registered an encryption key',
         remedy: 'Ask the member to run `etalon privacy recipient`.',
       },
       'confidential/bad-field': {
-        title: 'The name of a field contains a line break',
-        remedy: 'Use a name of one line.',
+        title: 'A field name contains a line break',
+        remedy: 'Use a single-line name.',
       },
       'confidential/malformed': {
         title: 'The file is not an envelope, or a key in it is damaged',
@@ -701,7 +698,7 @@ export const ERROR_GROUPS = {
         remedy: 'Do not rely on it. Ask the publisher for the envelope again.',
       },
       'confidential/not-a-disclosure': {
-        title: 'The file is not a disclosure of fields',
+        title: 'The file is not a field disclosure',
         remedy: 'Pass a file written by `etalon privacy disclose`.',
       },
       'confidential/not-proven': {
@@ -716,34 +713,34 @@ export const ERROR_GROUPS = {
       'Errors of [`etalon timestamp`](../how-to/prove-the-age.md). While it runs, it logs a task that fails, and tries it again.',
     errors: {
       'timestamp/no-stamp': {
-        title: 'An authority gave no usable time stamp',
+        title: 'An authority did not return a usable time stamp',
         remedy:
-          'Check its address, --tsa-trust and the clock of this machine. Add another authority with --tsa if this one does not recover.',
+          "Check its address, --tsa-trust and this machine's clock. If it does not recover, add another authority with --tsa.",
       },
       'timestamp/no-list': {
-        title: 'A renewal waits for a revocation list, until 7 days before the expiry',
+        title: 'A renewal is waiting for a revocation list, until 7 days before expiry',
         remedy:
           'Let this machine download the list, or pass it with --crl. `etalon timestamp renew --all` does not wait.',
       },
       'timestamp/not-stamped': {
-        title: 'A block of the file has no time stamp',
+        title: 'A block that the file depends on has no time stamp',
         remedy:
           'Try again after the next stamp. If the block was pruned before this folder got it, ask another organization.',
       },
       'timestamp/forked': {
-        title: 'The network has other final blocks than the folder, although no recovery replaced them',
+        title: "The network's final blocks differ from the folder's, and no recovery explains it",
         remedy: 'A quorum of keys has signed two histories. Keep the folder as evidence, and tell the organizations.',
       },
       'timestamp/other-folder': {
-        title: 'The folder does not have the time stamps of this network',
+        title: "The folder does not hold this network's time stamps",
         remedy: 'Check --data and the genesis. A new folder must be missing or empty.',
       },
       'timestamp/locked': {
-        title: 'Another process writes to the folder',
+        title: 'Another process is writing to the folder',
         remedy: 'Stop `etalon timestamp` first. Only `attach` works while it runs.',
       },
       'timestamp/damaged': {
-        title: 'A file of the folder is missing or damaged',
+        title: 'A file in the folder is missing or damaged',
         remedy: 'Restore that file from a backup.',
       },
     },
@@ -757,15 +754,15 @@ export const ERROR_GROUPS = {
         remedy: 'Name another database or --schema, or use the genesis file of that network.',
       },
       'feed/other-tables': {
-        title: 'The tables cannot be continued as they are',
-        remedy: 'Use the release and the --from that began them, or fill another --schema.',
+        title: 'The feed cannot resume the existing tables',
+        remedy: 'Use the release and the --from that created them, or fill another --schema.',
       },
       'feed/left-behind': {
-        title: 'The tables have blocks that a recovery of the network left behind',
+        title: 'The tables contain blocks that a network recovery abandoned',
         remedy: 'Keep them as evidence, and fill another --schema.',
       },
       'feed/refused': {
-        title: 'PostgreSQL refuses the feed',
+        title: 'PostgreSQL rejected the feed',
         remedy:
           'Check the URL, the password and the certificates. The database must exist in UTF8, and the user must be allowed to create the tables. If their names are taken, use --schema.',
       },
@@ -776,30 +773,29 @@ export const ERROR_GROUPS = {
     intro: 'Errors of [a gateway](../how-to/run-a-gateway.md), and reasons for which it sets a record aside.',
     errors: {
       'gateway/other-network': {
-        title: 'The data folder or the database of the gateway belongs to another network',
-        remedy: 'Name the data folder of this network, or an empty one, or use the genesis file of the other network.',
+        title: "The gateway's data folder or database belongs to another network",
+        remedy: "Use this network's data folder, an empty one, or the other network's genesis file.",
       },
       'gateway/store-failed': {
         status: 500,
-        title: 'The store of the gateway cannot be opened, read or written',
+        title: "The gateway's store cannot be opened, read or written",
         remedy:
           'Check the disk, its free space and the permissions, and start the gateway again. If files are lost, restore the data folder from a backup.',
       },
       'gateway/database-away': {
         status: 503,
-        title: 'The database of the gateway does not answer, or cannot take the transaction now',
-        remedy:
-          'Repeat the request later; the gateway keeps trying by itself. Check PostgreSQL, its standby and its locks.',
+        title: "The gateway's database is unreachable, or cannot take the transaction right now",
+        remedy: 'Retry later; the gateway keeps trying by itself. Check PostgreSQL, its standby and its locks.',
       },
       'gateway/database-refused': {
         status: 503,
-        title: 'PostgreSQL refuses the gateway',
+        title: 'PostgreSQL rejected the gateway',
         remedy:
           'Check the URL, the password and the certificates with psql. The role needs the right to create tables in its schema.',
       },
       'gateway/unauthorized': {
         status: 401,
-        title: 'The request may not use this route of the gateway',
+        title: 'The request is not authorized for this gateway route',
         remedy:
           'Send the header `Authorization: Bearer TOKEN`. If the gateway has no token, call it as localhost or by its loopback address.',
       },
@@ -810,40 +806,40 @@ export const ERROR_GROUPS = {
       },
       'gateway/busy': {
         status: 503,
-        title: 'The gateway cannot serve the request now',
-        remedy: 'Repeat it later. A record that is delivered twice is anchored once.',
+        title: 'The gateway is too busy to serve the request',
+        remedy: 'Retry later. A record that is delivered twice is anchored only once.',
       },
       'gateway/not-found': {
         status: 404,
         title: 'The gateway has no such route, record or entry',
-        remedy: 'A record may be unread yet, set aside or trimmed. See `/v1/health` and `/v1/aside`.',
+        remedy: 'The record may still be unread, or have been set aside or trimmed. See `/v1/health` and `/v1/aside`.',
       },
       'gateway/not-anchored': {
         status: 409,
-        title: 'The record is safe in the gateway, and has no proof yet',
+        title: 'The record is safely stored, but has no proof yet',
         remedy:
-          'Repeat the request later. After a recovery of the network, the gateway anchors lost records again. If this lasts, see `/v1/health`.',
+          'Retry later. After a network recovery, the gateway anchors lost records again. If this persists, see `/v1/health`.',
       },
       'gateway/not-closed': {
         status: 409,
-        title: 'No final closing has these records',
-        remedy: 'Check the id of the instrument. Wait for the next closing, or ask for one with `POST /v1/closings`.',
+        title: 'No final closing covers these records',
+        remedy: 'Check the instrument id. Wait for the next closing, or request one with `POST /v1/closings`.',
       },
       'gateway/other-archive': {
         status: 409,
-        title: 'Another gateway, or a lost data folder, has the current archive of the organization',
+        title: "The organization's current archive is in another gateway, or in a lost data folder",
         remedy:
           'Close at that gateway. If its folder is lost for good, open a new archive with `POST /v1/archive?replace=NUMBER`.',
       },
       'gateway/archive-behind': {
         status: 409,
-        title: 'The ledger has closings that the archive of the gateway lacks',
+        title: "The ledger has closings that the gateway's archive lacks",
         remedy:
           'Restore a backup that was made after the newest closing. If there is none, open a new archive with `POST /v1/archive?replace=NUMBER`.',
       },
       'gateway/held': {
         status: 409,
-        title: 'The records are held, and cannot be erased',
+        title: 'The records are under a hold, and cannot be erased',
         remedy: 'List the holds with `GET /v1/holds`, and release this one when the dispute is over.',
       },
       'gateway/ambiguous': {
@@ -852,15 +848,15 @@ export const ERROR_GROUPS = {
         remedy: 'Request the proof by the id of the record, or add the parameter `key` or `stream`.',
       },
       'gateway/no-answer': {
-        title: 'A command cannot reach the gateway, or something else answers',
-        remedy: 'Check that the gateway runs, and that --gateway has its address.',
+        title: 'The gateway is unreachable, or something else answered',
+        remedy: 'Check that the gateway is running, and that --gateway points to it.',
       },
       'gateway/unreadable': {
-        title: 'Set aside: the content is no record, or is damaged',
+        title: 'Set aside: the content is not a record, or is damaged',
         remedy: 'Correct the sender, deliver the record again, and discard the entry.',
       },
       'gateway/unknown-instrument': {
-        title: 'Set aside: no instrument on the ledger has the id, the serial number or the key of the record',
+        title: "Set aside: no instrument on the ledger matches the record's id, serial number or key",
         remedy:
           'Register the instrument with its serial number; the gateway then retries by itself. Or name the instrument in the URL or the topic.',
       },
@@ -880,13 +876,13 @@ export const ERROR_GROUPS = {
     errors: {
       'api/unauthorized': {
         status: 401,
-        title: 'The bearer token or signature is missing, unknown, or of somebody else',
+        title: 'The bearer token or signature is missing, unknown, or belongs to someone else',
         remedy:
           "Send the token that the replica's organization issued to this client, or sign with the key of a member. Commands take --token-file or --key.",
       },
       'api/invalid-request': {
         status: 400,
-        title: 'The request does not match its description',
+        title: 'The request does not match the API schema',
         remedy: 'Compare it with `/openapi.json`.',
       },
       'api/too-large': {
@@ -901,22 +897,22 @@ export const ERROR_GROUPS = {
       },
       'api/too-many-requests': {
         status: 429,
-        title: 'The client sends too many requests',
+        title: 'The client is sending too many requests',
         remedy: 'Wait as long as `retry-after` says. Use the streaming channel or batches for many transactions.',
       },
       'api/bad-certificate': {
-        title: 'The certificate or the key of the API cannot be used',
+        title: "The API's certificate or key cannot be used",
         remedy: 'Check `api.tls` in the config: both files in PEM, readable by the replica.',
       },
       'api/not-found': {
         status: 404,
-        title: 'No resource exists at this address',
+        title: 'No resource exists at this URL',
         remedy: 'See `/openapi.json` for all resources.',
       },
       'api/wrong-method': {
         status: 405,
-        title: 'The address exists, but not with this HTTP method',
-        remedy: 'Use a method that the header `allow` lists.',
+        title: 'The URL does not support this HTTP method',
+        remedy: 'Use a method listed in the `allow` header.',
       },
       'api/internal': {
         status: 500,
@@ -931,7 +927,7 @@ export const ERROR_GROUPS = {
       'block/pruned': { status: 410, title: 'This replica has pruned the block', remedy: ASK_ARCHIVE },
       'transaction/not-held': {
         status: 404,
-        title: 'The transaction is not in the blocks of this replica, which has pruned older blocks',
+        title: 'This replica has pruned older blocks, and the transaction is not in the remaining ones',
         remedy: ASK_ARCHIVE,
       },
       'state/not-final': {
@@ -946,8 +942,8 @@ export const ERROR_GROUPS = {
       },
       'read/overtaken': {
         status: 503,
-        title: 'The replica could not keep the state of one height until the query ended',
-        remedy: 'Send the query again. If it fails again, let it read less.',
+        title: 'The replica could not keep a consistent state until the query finished',
+        remedy: 'Retry the query. If it fails again, make it read less.',
       },
       'replica/following': {
         status: 503,
@@ -955,7 +951,7 @@ export const ERROR_GROUPS = {
         remedy: 'Submit to a member of the view. `etalon status` shows which replicas vote.',
       },
       'replica/clock-wrong': {
-        title: 'The clock of the replica differs too much from the others',
+        title: "The replica's clock differs too much from the others'",
         remedy:
           'Correct the clock and keep it synchronized (chrony, systemd-timesyncd). The replica resumes by itself.',
       },
@@ -966,7 +962,7 @@ export const ERROR_GROUPS = {
       },
       'replica/disk-full': {
         status: 503,
-        title: 'The disk of the replica is full or almost full',
+        title: "The replica's disk is full or nearly full",
         remedy:
           'Clients: use another replica. Operators: free space. The replica resumes by itself when `diskFreeBytesMin` (256 MiB by default) is free.',
       },
@@ -1000,11 +996,11 @@ export const ERROR_GROUPS = {
       'transaction/expired': {
         status: 422,
         title: 'The transaction has expired',
-        remedy: 'Submit a new one. If a new transaction expires immediately, correct the clock of the client.',
+        remedy: "Submit a new one. If that expires immediately too, correct the client's clock.",
       },
       'transaction/outcome-unknown': {
         status: 504,
-        title: 'The outcome of the transaction is unknown: it may have been executed, or may still be',
+        title: "The transaction's outcome is unknown: it may have been executed, or may still be",
         remedy:
           'Repeat the same `etalon` command, or use `etalon tx wait`: both continue with the same transaction. In the SDK, use `EtalonClient.outcome`.',
       },
@@ -1015,7 +1011,7 @@ export const ERROR_GROUPS = {
       },
       'transaction/over-cost': {
         status: 422,
-        title: 'The block had no room left for the cost of the transaction, or its cost exceeds `costMax`',
+        title: 'The block had no cost budget left for the transaction, or its cost exceeds `costMax`',
         remedy: 'Do less in one transaction. docs/reference/limits.md lists the bounds.',
       },
       'transaction/foreign-vouching': {

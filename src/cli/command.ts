@@ -12,11 +12,11 @@ export const SHARED = {
   submitter: 'Submitter options:',
 } as const
 
-const UP = ['--up <dir>', 'folder of a network of `etalon up` (default: .etalon/up, if it exists)'] as const
-const GENESIS = ['--genesis <file>', 'genesis file of the network (or ETALON_GENESIS)'] as const
+const UP = ['--up <dir>', 'folder created by `etalon up` (default: .etalon/up, if it exists)'] as const
+const GENESIS = ['--genesis <file>', 'genesis file (or ETALON_GENESIS)'] as const
 
 /** The option for contracts that are not built in. */
-export const MODULE = ['--module <file>', 'JavaScript module with further contracts, may be repeated'] as const
+export const MODULE = ['--module <file>', 'JavaScript module with custom contracts; may be repeated'] as const
 
 const help = new Help()
 
@@ -44,7 +44,7 @@ export const checking = (name: string) =>
 export const contacting = (name: string) =>
   command(name)
     .optionsGroup(SHARED.network)
-    .option('--url <url>', 'address of a replica, may be repeated (or ETALON_URL)', collect)
+    .option('--url <url>', 'replica URL; may be repeated (or ETALON_URL)', collect)
     .option(...UP)
     .optionsGroup('')
 
@@ -58,18 +58,18 @@ const withGenesis = (name: string) =>
 export const reading = (name: string) =>
   withGenesis(name)
     .optionsGroup(SHARED.reader)
-    .option('--key <file>', 'key file of the member who reads')
-    .option('--token-file <file>', 'file with the bearer token of the client who reads')
+    .option('--key <file>', 'member key file, for replicas that restrict reads')
+    .option('--token-file <file>', 'bearer token file, for replicas that restrict reads')
     .optionsGroup('')
 
 /** A command that acts for a member or a client. */
 export const submittingAs = (name: string) =>
   withGenesis(name)
     .optionsGroup(SHARED.submitter)
-    .option('--key <file>', 'key file of the member who signs')
-    .option('--organization <id>', 'organization of a client without a key')
-    .option('--client <name>', 'name of that client in the config of the replica')
-    .option('--token-file <file>', 'file with the bearer token of that client')
+    .option('--key <file>', 'member key file to sign with')
+    .option('--organization <id>', 'organization of a client that uses a token instead of a key')
+    .option('--client <name>', "that client's name in the replica's config")
+    .option('--token-file <file>', "file with that client's bearer token")
     .optionsGroup('')
 
 /** A command that submits a transaction and verifies its receipt. */

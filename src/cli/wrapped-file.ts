@@ -7,7 +7,7 @@ import { say } from './output.js'
 
 export const PART = [
   '--part <name>',
-  'file of a ZIP, attachment of a PDF or sheet of a workbook, if there are several',
+  'which ZIP entry, PDF attachment or worksheet to read, if there are several',
 ] as const
 
 /**

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { afterEach, describe, expect, it, vi } from 'vitest'
+import { COMMANDS } from '../../src/cli/program.js'
 import { inProcess, lastJson, spawned, temporaryFolder } from './support.js'
 
 const at = temporaryFolder()
@@ -19,6 +20,24 @@ describe('etalon', () => {
     expect([option.exit, option.stderr]).toEqual([2, expect.stringContaining('Did you mean --url?')])
     expect((await inProcess('verify')).exit).toBe(2)
     expect((await inProcess('verify', 'a', 'b')).exit).toBe(2)
+  })
+
+  it('lists every command once under a heading, the common ones first, each on one line', async () => {
+    const { stdout } = await inProcess('--help')
+    const groups = stdout
+      .slice(stdout.indexOf('Common commands:'), stdout.indexOf('\nFirst steps:'))
+      .trim()
+      .split('\n\n')
+    const names = groups.map((group) =>
+      group
+        .split('\n')
+        .slice(1)
+        .map((line) => line.trim().split(' ')[0]),
+    )
+    expect(names.flat()).toEqual([...Object.keys(COMMANDS), 'help'])
+    expect(names[0]).toEqual(['up', 'status', 'verify', 'init', 'start'])
+    expect(names.filter((group) => group.length > 9)).toEqual([])
+    expect(stdout).not.toContain('\nCommands:')
   })
 
   it('prints errors on standard error, and with --json as JSON', async () => {

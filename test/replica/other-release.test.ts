@@ -39,7 +39,7 @@ describe('one replica of four on another release', () => {
     expect(status(3).health).toBe('halted')
     expect(problem).toContain('replica/diverged: ')
     expect(problem).toContain(network.get(0).ledger.header(height)?.hash)
-    expect(problem).toContain('Install the release of the other replicas')
+    expect(problem).toContain('Install the same release as the other replicas')
     expect(network.get(3).ledger.tip().header.height).toBe(height - 1)
 
     await restart([3], 'stop')

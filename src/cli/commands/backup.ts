@@ -9,7 +9,7 @@ import { card } from '../table.js'
 
 /** Copies what is safe to restore: key file, its marker and the ledger, never the write-ahead log. */
 export const backup = command('backup')
-  .requiredOption('--config <file>', 'config file of the replica')
+  .requiredOption('--config <file>', "the replica's config file")
   .requiredOption('--out <folder>', 'folder to create')
   .addHelpText(
     'after',

@@ -25,7 +25,7 @@ const build = command('build')
   })
 
 const show = reading('show')
-  .description('show deployed or proposed code with a proof, and save it')
+  .description('show deployed or proposed code, verified by a proof, and optionally save it')
   .argument('[name]', 'name of a deployed contract, or hash of a file')
   .option('--proposal <number>', 'show the code that this proposal deploys')
   .option('--out <file>', 'write the code to a file')

@@ -14,8 +14,8 @@ interface Setting {
 }
 
 const show = command('show')
-  .description('show the configuration that a replica uses, with defaults and absolute paths')
-  .option('--config <file>', 'config file of the replica (default: of the first one in .etalon/up, if it exists)')
+  .description("show a replica's effective configuration, with defaults and absolute paths")
+  .option('--config <file>', "the replica's config file (default: the first replica in .etalon/up, if it exists)")
   .option('--origin', 'also show where each value comes from: file, environment or default')
   .addHelpText(
     'after',

@@ -12,14 +12,14 @@ import { columns } from '../table.js'
 const NAME = /^[a-z0-9][a-z0-9._-]{0,63}$/
 
 const add = command('add')
-  .description('name a network, and optionally who submits there')
+  .description('save a network under a name, optionally with a submitter')
   .argument('<name>', 'name of the context')
-  .requiredOption('--url <url>', 'address of a replica, may be repeated', collect)
+  .requiredOption('--url <url>', 'replica URL; may be repeated', collect)
   .requiredOption('--genesis <file>', 'genesis file of the network')
-  .option('--key <file>', 'key file of the member who signs')
-  .option('--organization <id>', 'organization of a client without a key')
-  .option('--client <name>', 'name of that client in the config of the replica')
-  .option('--token-file <file>', 'file with the bearer token of that client')
+  .option('--key <file>', 'member key file to sign with')
+  .option('--organization <id>', 'organization of a client that uses a token instead of a key')
+  .option('--client <name>', "that client's name in the replica's config")
+  .option('--token-file <file>', "file with that client's bearer token")
   .action((name, { json, ...options }) => {
     if (!NAME.test(name)) throw usage(`${name} cannot be a name`, 'Use lower-case letters, digits, dots and hyphens.')
     const { contexts, ...rest } = readContexts()
@@ -40,7 +40,7 @@ const add = command('add')
   })
 
 const use = command('use')
-  .description('select the context for commands without network or submitter options')
+  .description('choose the default context for network and submitter options')
   .argument('[name]', 'name of the context; without it, no context is used')
   .action((name, options) => {
     const { current: _, ...rest } = readContexts()
@@ -64,7 +64,7 @@ const list = command('list')
   })
 
 const remove = command('remove')
-  .description('remove a context; the files that it names are kept')
+  .description('remove a context, keeping the files it refers to')
   .argument('<name>', 'name of the context')
   .action((name, options) => {
     const { current, contexts, format } = readContexts()

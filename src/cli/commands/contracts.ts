@@ -24,7 +24,7 @@ import { columns, indent, wrap } from '../table.js'
 const declared = contacting('contracts')
   .argument('[contract]', 'contract to describe in full')
   .argument('[member]', 'one of its methods or queries')
-  .option('--config <file>', 'config file of a replica, for the modules that it names')
+  .option('--config <file>', "a replica's config file, to load its modules")
   .option(...MODULE, collect)
   .addHelpText(
     'after',

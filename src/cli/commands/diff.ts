@@ -8,10 +8,10 @@ import { card } from '../table.js'
 
 /** Finds the first height at which the blocks of two replicas differ. */
 export const diff = command('diff')
-  .argument('<url>', 'address of a replica')
-  .argument('<other>', 'address of another replica')
-  .option('--key <file>', 'key file of the member who reads, if a replica lets only members read')
-  .option('--genesis <file>', 'genesis file of the network (or ETALON_GENESIS), needed with a key')
+  .argument('<url>', 'replica URL')
+  .argument('<other>', 'URL of another replica')
+  .option('--key <file>', 'member key file, for replicas that restrict reads')
+  .option('--genesis <file>', 'genesis file (or ETALON_GENESIS); required with a key')
   .addHelpText(
     'after',
     `

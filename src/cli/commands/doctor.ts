@@ -21,7 +21,7 @@ async function checkRunning(
 
 /** Checks what a replica needs of its machine, and the replica itself if it runs. */
 export const doctor = command('doctor')
-  .argument('<config>', 'config file of the replica')
+  .argument('<config>', "the replica's config file")
   .action(async (path, options) => {
     const config = readConfig(path)
     const freeBytesMin = config.diskFreeBytesMin ?? FREE_BYTES_MIN

@@ -10,8 +10,8 @@ import { fieldsText } from '../value-text.js'
 
 /** Prints the events of final blocks, one line each. */
 export const events = reading('events')
-  .option('--follow', 'wait for further blocks until Ctrl-C, and resume after a lost connection')
-  .option('--contract <name>', 'print only events of this contract')
+  .option('--follow', 'follow new blocks until Ctrl-C, reconnecting as needed')
+  .option('--contract <name>', "print only this contract's events")
   .option('--from <height>', 'first block (default: the oldest one kept, or the next one with --follow)')
   .addHelpText(
     'after',

@@ -15,7 +15,7 @@ import { card } from '../table.js'
 import { printExport } from './verify/block-export.js'
 
 const verify = checking('verify')
-  .description('verify an exported file offline, against the genesis alone')
+  .description('verify an export offline, using only the genesis file')
   .argument('<file>', 'file written by `etalon export`')
   .action(async (path, options) => {
     const summary = await verifyExport(lightOf(options), () => linesOf(path), path)
@@ -27,13 +27,10 @@ const declared = reading('export')
   .option('--from <height>', 'first block (default: the oldest one kept)')
   .option('--to <height>', 'last block (default: the newest final one)')
   .option('--out <file>', 'file to write, or folder with --format (required)')
-  .option('--format <format>', 'write tables as parquet or csv, and continue an earlier export to the folder')
-  .option('--config <file>', 'config file of a stopped replica, to read its data folder instead of a network')
+  .option('--format <format>', 'write tables as parquet or csv, resuming any earlier export in the folder')
+  .option('--config <file>', "a stopped replica's config file, to read its data folder instead of the network")
   .option('--data <dir>', 'data folder of a stopped replica, together with --genesis')
-  .option(
-    '--unproven <file>',
-    'of release 138621a after a crash: file for the blocks that are not final, and the state',
-  )
+  .option('--unproven <file>', 'for release 138621a after a crash: file for the non-final blocks and the state')
   .addHelpText(
     'after',
     `

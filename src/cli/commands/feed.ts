@@ -22,11 +22,11 @@ const USUAL_LAG = 1_000
 /** Follows a network into PostgreSQL until it is stopped. */
 export const feed = reading('feed')
   .argument('<database>', 'postgres://USER@HOST:PORT/DATABASE; put the password into PGPASSWORD or ~/.pgpass')
-  .option('--schema <name>', 'schema of the tables; it is created if it is missing', 'public')
-  .option('--from <height>', 'first block of new tables (default: 1)')
-  .option('--once', 'end when the tables have all blocks that are final now')
+  .option('--schema <name>', 'database schema; created if missing', 'public')
+  .option('--from <height>', 'block at which new tables start (default: 1)')
+  .option('--once', 'exit once the tables have caught up')
   .option('--metrics-port <port>', 'serve GET /metrics on this port')
-  .option('--metrics-host <address>', 'address for it', '127.0.0.1')
+  .option('--metrics-host <address>', 'address to serve it on', '127.0.0.1')
   .addHelpText('after', '\ndocs/how-to/query-with-sql.md describes the tables and the guarantees.')
   .action(async (url, options) => {
     const { schema, json } = options

@@ -11,10 +11,10 @@ import { verificationPage } from '../verification-page.js'
 /** Shows the contents of a genesis file and its network id. Tells a founder whether it holds the founder's admin key. */
 export const genesis = command('genesis')
   .argument('[file]', 'genesis file (or ETALON_GENESIS, or that of .etalon/up)')
-  .option('--up <dir>', 'folder of a network of `etalon up`')
+  .option('--up <dir>', 'folder created by `etalon up`')
   .option(
     '--founder <dir>',
-    'folder of `etalon init organization` whose admin key the genesis must hold (default: that of the file, or the current one)',
+    "folder from `etalon init organization` whose admin key must be in the genesis (default: the file's folder, or the current one)",
   )
   .option('--page <file>', 'also write a verification page with this genesis built in, to publish for customers')
   .action((path, options) => {

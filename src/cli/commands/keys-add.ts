@@ -14,8 +14,8 @@ import { card } from '../table.js'
 
 /** Urgent rotation, step 1: the organizations then vote for the new key. */
 export const addKey = command('add')
-  .description('add a new consensus key to the key file of a stopped replica, for an urgent rotation')
-  .requiredOption('--config <file>', 'config file of the stopped replica')
+  .description("add a consensus key to a stopped replica's key file, for an emergency rotation")
+  .requiredOption('--config <file>', "the stopped replica's config file")
   .option('--public <file>', 'also write the public part to a file')
   .action(async (options) => {
     refuseExisting(options.public)

@@ -25,7 +25,7 @@ import { votingKey, votingKeyText } from '../voting-key.js'
 import { addKey } from './keys-add.js'
 
 export const replicaKey = command('replica')
-  .description('create the secret keys of a replica, and show their public part')
+  .description("create a replica's private keys, and show the public part")
   .requiredOption('--out <file>', 'key file to write')
   .option('--organization <id>', 'organization that runs the replica, for the public part')
   .option('--public <file>', 'also write the public part to a file')
@@ -43,9 +43,9 @@ export const replicaKey = command('replica')
   })
 
 export const memberKey = command('member')
-  .description('create a key with which a member of an organization signs transactions')
-  .requiredOption('--organization <id>', 'id of the organization')
-  .requiredOption('--name <name>', 'name of the member')
+  .description('create a member key for signing transactions')
+  .requiredOption('--organization <id>', 'organization id')
+  .requiredOption('--name <name>', 'member name')
   .requiredOption('--out <file>', 'key file to write')
   .option('--public <file>', 'also write the public part to a file')
   .action((options) => {
@@ -71,11 +71,11 @@ export const memberKey = command('member')
   })
 
 const adminKey = command('admin')
-  .description('create the key of a new admin, for an organization whose admin keys are lost or stolen')
-  .requiredOption('--organization <id>', 'id of the organization')
+  .description('create a replacement admin key, for an organization whose admin keys were lost or stolen')
+  .requiredOption('--organization <id>', 'organization id')
   .option('--name <name>', 'name of the admin', 'admin')
   .requiredOption('--out <file>', 'key file to write')
-  .requiredOption('--public <file>', 'file for the others, with the public key and the proof of its possession')
+  .requiredOption('--public <file>', 'file to send to the others, with the public key and proof of possession')
   .action(async (options) => {
     checkName('--organization', options.organization)
     checkName('--name', options.name)
@@ -118,7 +118,7 @@ export const showKey = reading('show')
   })
 
 export const token = command('token')
-  .description('create a bearer token for a client, and the entry for the config of the replica')
+  .description("create a client's bearer token, and its entry for the replica's config")
   .option('--name <name>', 'name of the client', 'client')
   .option('--out <file>', 'write the token to a file instead of showing it')
   .action((options) => {

@@ -4,8 +4,8 @@ import { command } from '../command.js'
 import { printResult, readInteger, say } from '../output.js'
 
 export const ledgerPrune = command('prune')
-  .description('remove old blocks of a stopped replica; a running one does so by itself if `retainBlocks` is set')
-  .requiredOption('--config <file>', 'config file of the stopped replica')
+  .description("delete a stopped replica's old blocks; a running replica does this itself if `retainBlocks` is set")
+  .requiredOption('--config <file>', "the stopped replica's config file")
   .requiredOption('--keep <n>', 'number of newest blocks to keep')
   .addHelpText(
     'after',

@@ -14,9 +14,9 @@ const PROBLEMS_SHOWN = 20
 /** Verifies the whole ledger of a stopped replica. */
 export const ledgerVerify = checking('verify')
   .description('verify a whole ledger: chain, certificates, transactions, receipts and state')
-  .option('--config <file>', 'config file of the replica')
+  .option('--config <file>', "the replica's config file")
   .option('--data <dir>', 'data folder of the replica, together with --genesis')
-  .option('--replay', 'also execute all transactions again, and compare the receipts')
+  .option('--replay', 'also re-execute every transaction, and compare the receipts')
   .option(...MODULE, collect)
   .action((options) => printLedger(options))
 

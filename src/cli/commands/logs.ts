@@ -11,9 +11,9 @@ const NAMES = new Map<unknown, string>(Object.entries(LEVELS).map(([name, level]
 
 /** Prints the log of a replica in a readable form. */
 export const logs = command('logs')
-  .argument('[file]', 'log of a replica; standard input if absent')
+  .argument('[file]', "a replica's log file (default: standard input)")
   .option('--level <level>', `lowest level: ${Object.keys(LEVELS).join(', ')}`, 'info')
-  .option('--follow', 'wait for further lines until Ctrl-C')
+  .option('--follow', 'follow the log until Ctrl-C')
   .addHelpText(
     'after',
     `

@@ -11,7 +11,7 @@ export const query = reading('query')
   .argument('<contract>', 'name of the contract')
   .argument('<query>', 'name of the query')
   .argument('[args]', 'arguments as JSON; @FILE reads a file, - standard input', '{}')
-  .option('--confirm', 'ask all replicas, and accept only a result that f + 1 of them give')
+  .option('--confirm', 'ask all replicas, and require f + 1 matching answers')
   .action(async (contract, name, argsText, options) => {
     const args = readArguments(argsText)
     if (options.confirm === true) {

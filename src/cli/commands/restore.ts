@@ -7,7 +7,7 @@ import { card } from '../table.js'
 /** Restores a backup into an empty data folder. The replica then abstains until its earlier votes cannot matter. */
 export const restore = command('restore')
   .argument('<folder>', 'folder that `etalon backup` created')
-  .requiredOption('--config <file>', 'config file of the replica')
+  .requiredOption('--config <file>', "the replica's config file")
   .addHelpText(
     'after',
     `

@@ -35,9 +35,9 @@ const list = contacting('list')
   })
 
 const exportSnapshot = command('export')
-  .description('write the state of a stopped replica to a file, for a new replica')
+  .description("write a stopped replica's state to a file, to seed a new replica")
   .argument('<file>', 'file to write')
-  .requiredOption('--config <file>', 'config file of the stopped replica')
+  .requiredOption('--config <file>', "the stopped replica's config file")
   .action(async (path, options) => {
     refuseExisting(path)
     const { sealed, bytes } = await writeSnapshot(readConfig(options.config), path, LOGGER)
@@ -46,9 +46,9 @@ const exportSnapshot = command('export')
   })
 
 const importSnapshot = command('import')
-  .description('start the ledger of a new replica from such a file, verified against the genesis')
+  .description("seed a new replica's ledger from a snapshot file, verified against the genesis")
   .argument('<file>', 'file written by `etalon snapshot export`')
-  .requiredOption('--config <file>', 'config file of the replica, which has no data yet')
+  .requiredOption('--config <file>', 'config file of the new, empty replica')
   .action(async (path, options) => {
     const config = readConfig(options.config)
     const sealed = await installSnapshot(config, path)

@@ -23,7 +23,7 @@ const DIGEST = /^[0-9a-f]{64}$/
 
 /** Runs one replica until it is stopped. Reports to the parent process, if there is one, and to the terminal. */
 export const start = command('start')
-  .argument('<config>', 'config file of the replica')
+  .argument('<config>', "the replica's config file")
   .option('--abandon-header <hash>', 'abandon a header that this replica accepted; see error replica/execution-changed')
   .action(async (path, options) => {
     const { abandonHeader } = options

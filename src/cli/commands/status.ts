@@ -27,7 +27,7 @@ const POLL_MS = 500
 
 /** Shows the state of replicas and archives. Succeeds if all replicas answer, vote, and see a quorum that votes. */
 export const status = reading('status')
-  .option('--wait <duration>', 'wait until all replicas vote, at most this long')
+  .option('--wait <duration>', 'wait up to this long for all replicas to be voting')
   .action(async (options) => {
     const urls = urlsOf(options)
     const endMs = Date.now() + (options.wait === undefined ? 0 : readDuration(options.wait))

@@ -26,7 +26,7 @@ const show = reading('show')
   })
 
 const wait = reading('wait')
-  .description('find the outcome of a transaction after the error transaction/outcome-unknown')
+  .description('find out what happened to a transaction after a transaction/outcome-unknown error')
   .argument('<id>', 'id of the transaction', readId)
   .option('--for <duration>', 'how long to wait', '60s')
   .option('--out <file>', 'write the receipt to a file')
@@ -45,7 +45,7 @@ const wait = reading('wait')
   })
 
 const content = reading('content')
-  .description('show the arguments of a final transaction, such as the text of a log entry')
+  .description("show a final transaction's arguments, such as a log entry's text")
   .argument('<id>', 'id of the transaction', readId)
   .addHelpText('after', '\nA replica answers only members and clients of its own organization.')
   .action(async (id, options) => {

@@ -31,12 +31,12 @@ const PORT_DEFAULT = 8_001
 
 const declared = command('up')
   .option('--replicas <n>', 'number of organizations', '4')
-  .option('--data <dir>', 'folder for files and data', '.etalon/up')
-  .option('--port <port>', 'first port of the APIs (default: 8001 if free, otherwise random ports)')
+  .option('--data <dir>', "folder for the network's files and data", '.etalon/up')
+  .option('--port <port>', 'first API port (default: 8001 if free, otherwise random ports)')
   .option('--for <duration>', 'stop after this time, e.g. 20s')
-  .option('--fresh', 'remove the data of earlier runs and start over')
-  .option('--no-demo', 'run no gateway, and submit no demo transactions')
-  .option(MODULE[0], 'JavaScript module with further contracts, or built code to deploy; may be repeated', collect)
+  .option('--fresh', 'delete data from earlier runs and start over')
+  .option('--no-demo', 'skip the gateway and the demo transactions')
+  .option(MODULE[0], 'JavaScript module with custom contracts, or a code file to deploy; may be repeated', collect)
 
 type UpOptions = OptionsOf<typeof declared>
 

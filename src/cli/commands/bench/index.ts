@@ -25,10 +25,10 @@ const agent = group('agent')
 
 /** Measures the throughput and the latency that a running network offers to one client process. */
 export const bench = submittingAs('bench')
-  .option('--clients <n>', 'number of transactions that wait at any time', '20')
+  .option('--clients <n>', 'number of transactions in flight', '20')
   .option('--for <duration>', 'how long to measure', '10s')
   .option('--length <n>', 'length of the text in each entry', '100')
-  .option('--yes', 'write the entries, which stay in the ledger for ever (required)')
+  .option('--yes', 'confirm writing the entries, which stay on the ledger permanently (required)')
   .addHelpText(
     'after',
     `

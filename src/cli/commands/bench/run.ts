@@ -43,19 +43,19 @@ const declared = command('run')
   .description('start throwaway networks, measure every combination of the settings, and plot the results')
   .optionsGroup('Settings that take a list, such as 4,7,10:')
   .option('--replicas <n>', 'number of replicas', '4')
-  .option('--rate <n>', 'open loop: transactions that are due each second')
+  .option('--rate <n>', 'open loop: offered transactions per second')
   .addOption(
     new Option('--clients <n>', 'closed loop: clients that wait for their receipts (default: 200)').conflicts('rate'),
   )
   .option('--payload <bytes>', 'size of the payload of `order` and `log`', '256')
-  .option('--batch <n>', 'most transactions in a block (default: the usual bounds of a network)')
-  .option('--window <n>', 'blocks that are in progress at once', '8')
+  .option('--batch <n>', 'maximum transactions per block (default: the standard network limits)')
+  .option('--window <n>', 'blocks in flight at once', '8')
   .option('--delay <ms>', 'added one-way delay between replicas', '0')
   .option('--dead <n>', 'replicas that never start', '0')
   .option('--pause <ms>', 'length of each pause of a slow leader (default: 200)')
   .optionsGroup('Settings of all runs:')
   .addOption(
-    new Option('--workload <name>', 'a contract that does nothing, entries of the logbook, or signed readings')
+    new Option('--workload <name>', 'a no-op contract, logbook entries, or signed readings')
       .choices(WORKLOADS)
       .default('order' as const),
   )
@@ -68,24 +68,24 @@ const declared = command('run')
   .addOption(
     new Option(
       '--delays <matrix>',
-      'one-way delays in ms between sites, which get the replicas in turn, e.g. "0,45;45,0"',
+      'one-way delays in ms between sites, with replicas assigned round-robin, e.g. "0,45;45,0"',
     ).conflicts('delay'),
   )
   .option('--meters <n>', 'meters that send the readings', '2000')
   .option('--signed', 'clients sign their transactions; by default, their replica vouches for them')
-  .option('--for <duration>', 'measured time of a run', '10s')
-  .option('--warm-up <duration>', 'load before the measured time; `steady` waits until the cost stops falling', '10s')
-  .option('--repeat <n>', 'runs of each combination', '1')
-  .option('--kill-leader-at <duration>', 'kill the leader at this point of the measured time, and plot a timeline')
+  .option('--for <duration>', 'measurement time per run', '10s')
+  .option('--warm-up <duration>', 'warm-up time; `steady` waits for JIT warm-up to finish', '10s')
+  .option('--repeat <n>', 'runs per combination', '1')
+  .option('--kill-leader-at <duration>', 'kill the leader this far into the measurement, and plot a timeline')
   .addOption(
     new Option(
       '--slow-leader-at <duration>',
-      'from then on, pause the leader again and again, and plot a timeline',
+      'pause the leader repeatedly from this point, and plot a timeline',
     ).conflicts('killLeaderAt'),
   )
-  .option('--out <dir>', 'folder for the results; a sweep continues after the runs that it has', 'bench-results')
+  .option('--out <dir>', 'results folder; an interrupted sweep resumes there', 'bench-results')
   .optionsGroup('Machines:')
-  .option('--hosts <list>', 'machines for the replicas, each as for ssh, or as DESTINATION=IP (default: this one)')
+  .option('--hosts <list>', 'replica machines, as ssh destinations or DESTINATION=IP (default: this one)')
   .option('--load-hosts <list>', 'machines for the load generators (default: those of --hosts)')
   .option('--generators <n>', 'load generators on each of those machines', '1')
   .option('--ssh <command>', 'the ssh program and its options, separated by spaces', 'ssh')

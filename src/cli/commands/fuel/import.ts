@@ -11,18 +11,18 @@ import { readerOf, submittingClient } from '../../submit-call.js'
 import { card } from '../../table.js'
 
 export const importRegister = submittingAs('import')
-  .description("list the stations of an authority's register, or update them")
+  .description("add or update stations from an authority's register")
   .argument('<register>', 'table (CSV or xlsx) with the name, the address and usually the id of each station')
   .requiredOption('--region <id>', 'name of the list, such as `it`; a station is then called REGION/ID')
-  .option('--close-missing', 'mark the listed stations that the file lacks as closed; their evidence stays')
-  .option('--same-owners', 'new tax numbers, names and addresses are corrections, and no station was sold')
-  .option('--dry-run', 'show what would change, and submit nothing')
+  .option('--close-missing', 'mark listed stations that are missing from the file as closed; their evidence is kept')
+  .option('--same-owners', 'treat new tax numbers, names and addresses as corrections, not as changes of owner')
+  .option('--dry-run', 'show what would change without submitting anything')
   .option(
     '--column <name=title>',
-    `title or number of a column, may be repeated: ${REGISTER_COLUMNS.join(', ')}`,
+    `header or number of a column, may be repeated: ${REGISTER_COLUMNS.join(', ')}`,
     collect,
   )
-  .option('--part <name>', 'sheet of a workbook (xlsx) or file of a ZIP, if there are several')
+  .option('--part <name>', 'which worksheet (xlsx) or ZIP entry to read, if there are several')
   .action(async (path, options) => {
     const { region, dryRun = false, closeMissing = false } = options
     const register = await readRegister(path, options)

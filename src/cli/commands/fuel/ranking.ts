@@ -30,7 +30,7 @@ const NO_STATIONS = ['fuel/unknown-register', 'runtime/unknown-query']
 const NO_DISPENSERS = ['fuel/unknown-region', 'fuel/not-analysed']
 
 const declared = reading('ranking')
-  .description('list stations and dispensers in the order in which to inspect them')
+  .description('rank stations and dispensers by inspection priority')
   .argument('[region]', 'id of the region; without it, all regions are listed')
   .option('--place <name>', 'only the listed stations in this city or area')
   .option('--limit <n>', 'maximum number of stations, and of dispensers', '20')

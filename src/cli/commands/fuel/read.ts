@@ -8,14 +8,14 @@ import { printResult, usage } from '../../output.js'
 import { card } from '../../table.js'
 
 export const read = command('read')
-  .description('show the refuels in a log of tank levels, without a network')
-  .argument('<log>', 'table (CSV) of an OBD app, or JSON with the lists `before` and `after`')
-  .option('--tank-litres <litres>', 'capacity of the tank, to compute volumes from per cent')
-  .option('--column <column>', 'title or number of the column with the level (default: found by its title)')
-  .option('--percent', 'levels are in per cent of the tank, if the header names no unit')
-  .option('--gallon <kind>', 'us or imperial: the gallon of the levels, if the header does not say which')
-  .option('--distance <column>', 'column of the table with the distance in km, to notice driving and a stuck sensor')
-  .option('--part <name>', 'sheet of a workbook (xlsx) or file of a ZIP, if there are several')
+  .description('show the refuels in a tank level log, offline')
+  .argument('<log>', 'CSV from an OBD app, or JSON with `before` and `after` arrays')
+  .option('--tank-litres <litres>', 'tank capacity, to convert percentages to volumes')
+  .option('--column <column>', 'header or number of the level column (default: detected from the header)')
+  .option('--percent', 'levels are percentages, if the header names no unit')
+  .option('--gallon <kind>', 'us or imperial: which gallon is meant, if the header does not say')
+  .option('--distance <column>', 'column with the distance in km, to detect driving and stuck sensors')
+  .option('--part <name>', 'which worksheet (xlsx) or ZIP entry to read, if there are several')
   .option('--dates <order>', 'dmy or mdy: whether 03/04/2026 has the day or the month first')
   .action(async (path, options) => {
     const tank = options.tankLitres === undefined ? undefined : readTank(options.tankLitres)

@@ -21,9 +21,13 @@ export const report = withStatementOptions(
     .description("match a fleet's stations to the ledger's list, show what would be published, and submit it")
     .argument(...STATEMENTS)
     .requiredOption('--region <id>', 'region in which an authority has listed the stations')
-    .option('--matches <file>', 'table of the matches, which the command writes and you correct', 'fuel-matches.csv')
+    .option(
+      '--matches <file>',
+      'table of station matches, which the command writes for you to correct',
+      'fuel-matches.csv',
+    )
     .option('--submit', 'publish the results; without it, nothing is sent')
-    .option('--replace', 'also replace your results with the same last month that rest on more refuels')
+    .option('--replace', 'also replace your earlier results for the same end month, even if they cover more refuels')
     .option('--out <file>', 'file to keep for an inspector (default: fuel-report-MONTH-HASH.json)'),
 ).action(async (paths, options) => {
   const { client, submitter } = submittingClient(options)
@@ -61,7 +65,7 @@ export const report = withStatementOptions(
 })
 
 export const repeat = reading('repeat')
-  .description("compute a fleet's report again from its statement, and compare it with the ledger")
+  .description("recompute a fleet's report from its statement, and compare it with the ledger")
   .argument('<report>', 'file that `etalon fuel report --submit` wrote')
   .argument(...STATEMENTS)
   .action(async (path, paths, options) => {

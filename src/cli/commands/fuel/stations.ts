@@ -22,10 +22,10 @@ function dayMs(text: string): number {
 export const inspect = submitting('inspect')
   .description('record an inspection of a listed station')
   .argument('<station>', 'REGION/ID of the station')
-  .option('--passed', 'the station measured correctly')
-  .option('--failed', 'it did not')
-  .option('--date <day>', 'day of the inspection, such as 2026-03-31 (default: now); it needs fuel 1.2.0')
-  .option('--note <text>', 'remark for all who can read the ledger, up to 200 characters')
+  .option('--passed', 'the station passed the inspection')
+  .option('--failed', 'the station failed the inspection')
+  .option('--date <day>', 'inspection date, such as 2026-03-31 (default: now); requires fuel 1.2.0')
+  .option('--note <text>', 'remark of up to 200 characters, visible to anyone who can read the ledger')
   .action(async (station, options) => {
     checkStation(station)
     const { passed = false, failed = false, note } = options

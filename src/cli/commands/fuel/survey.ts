@@ -22,7 +22,7 @@ import { card, columns, wrap } from '../../table.js'
 
 export const STATEMENTS = [
   '<files...>',
-  'statements of fuel cards and exports of telematics (CSV or xlsx); they may overlap',
+  'fuel-card statements and telematics exports (CSV or xlsx); they may overlap',
 ] as const
 
 export const withStatementOptions = addingOptions<Omit<StatementOptions, 'isFirstEdition'> & PeriodOptions>({
@@ -30,25 +30,25 @@ export const withStatementOptions = addingOptions<Omit<StatementOptions, 'isFirs
   to: ['--to <month>', 'last month'],
   column: [
     '--column <name=title>',
-    `title or number of a column, may be repeated: ${STATEMENT_COLUMNS.join(', ')}`,
+    `header or number of a column, may be repeated: ${STATEMENT_COLUMNS.join(', ')}`,
     collect,
   ],
   product: [
     '--product <name=kind>',
-    'what a product is, may be repeated: diesel, gasoline, ethanol, gas or other; a kind alone is for rows without a product',
+    'map a product to diesel, gasoline, ethanol, gas or other; a bare kind applies to rows without a product; may be repeated',
     collect,
   ],
   dates: ['--dates <order>', 'dmy or mdy: whether 03/04/2026 has the day or the month first'],
   part: [
     '--part <name>',
-    'sheet of a workbook (xlsx) or file of a ZIP, if there are several; may be repeated',
+    'which worksheet (xlsx) or ZIP entry to read, if there are several; may be repeated',
     collect,
   ],
 })
 
 export const survey = withStatementOptions(
   command('survey')
-    .description("find stations that deliver too little in a fleet's own statement, without a network")
+    .description("find stations that under-deliver in a fleet's statement, offline")
     .argument(...STATEMENTS)
     .option('--page <file>', 'write a web page with a plot of the stations')
     .option('--limit <n>', 'number of results to print; leads are always printed', '10'),

@@ -8,8 +8,8 @@ import { addressOf, SCHEMA_OPTION } from './data.js'
 
 /** Copies the data folder of a gateway. */
 export const backup = command('backup')
-  .description('back up the archive of a gateway, also while it runs')
-  .requiredOption('--data <dir>', 'data folder of the gateway, or the URL of its database')
+  .description("back up a gateway's archive, even while it runs")
+  .requiredOption('--data <dir>', "the gateway's data folder or database URL")
   .option(...SCHEMA_OPTION)
   .requiredOption('--out <folder>', 'folder to create')
   .addHelpText('after', '\nBack up after each closing: a backup that lacks one cannot continue the archive.')
@@ -22,8 +22,8 @@ export const backup = command('backup')
 
 /** Checks a backup, and makes a data folder of it. */
 export const restore = command('restore')
-  .description('restore the data folder of a gateway from a backup')
-  .argument('<backup>', 'folder of `etalon gateway backup`')
+  .description("restore a gateway's data folder from a backup")
+  .argument('<backup>', 'folder written by `etalon gateway backup`')
   .requiredOption('--data <dir>', 'data folder to create; it may exist if it is empty')
   .action((folder, { data, json }) => {
     if (isDatabase(data))

@@ -5,10 +5,7 @@ import { usage } from '../../output.js'
 
 /** The options that say where the archive of a gateway is. */
 
-export const SCHEMA_OPTION = [
-  '--schema <name>',
-  'schema of the tables in the database (default: that of the role)',
-] as const
+export const SCHEMA_OPTION = ['--schema <name>', "database schema (default: the role's)"] as const
 
 interface DataOptions {
   readonly data: string

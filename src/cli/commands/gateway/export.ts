@@ -11,8 +11,8 @@ import { addressOf, SCHEMA_OPTION } from './data.js'
 
 /** Adds the records of a gateway's batches to the table `readings`. */
 export const exportReadings = command('export')
-  .description('write the records that a gateway anchored in batches as Parquet files of the table readings')
-  .requiredOption('--data <dir>', 'data folder of the gateway, which may run meanwhile, or the URL of its database')
+  .description("export a gateway's batch-anchored records as Parquet files for the readings table")
+  .requiredOption('--data <dir>', "the gateway's data folder or database URL; the gateway may keep running")
   .option(...SCHEMA_OPTION)
   .requiredOption('--out <dir>', 'folder of `etalon export --format parquet`, or any other one')
   .option('--from <time>', 'only records from this signed time or date (UTC)')

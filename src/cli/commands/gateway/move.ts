@@ -9,7 +9,7 @@ const REPORT_MS = 10_000
 
 /** Moves the archive of a stopped gateway into PostgreSQL. */
 export const move = command('move')
-  .description('move the archive of a stopped gateway from its folder to PostgreSQL')
+  .description("move a stopped gateway's archive from its folder to PostgreSQL")
   .requiredOption('--data <dir>', 'data folder of the gateway')
   .requiredOption('--to <database>', 'postgres://USER@HOST:PORT/DATABASE, which has no archive yet')
   .option(...SCHEMA_OPTION)

@@ -15,8 +15,8 @@ export const dev = command('init')
   .option('--dev', 'create a development network with all private keys')
   .option('--replicas <n>', 'number of organizations', '4')
   .option('--out <dir>', 'output folder')
-  .option('--p2p-port <port>', 'first port for peers', '4001')
-  .option('--api-port <port>', 'first port of the APIs', '8001')
+  .option('--p2p-port <port>', 'first peer-to-peer port', '4001')
+  .option('--api-port <port>', 'first API port', '8001')
   .action(async (options) => {
     const { dev, out } = options
     if (dev !== true || out === undefined) {

@@ -26,10 +26,10 @@ const SIGNATURE_STATES = {
 
 const register = submitting('register')
   .description('register a certificate with the hash of its file')
-  .argument('<file>', 'XML file of the certificate, or signed container (.p7m), PDF or ZIP with it')
+  .argument('<file>', "the certificate's XML file, or a signed container (.p7m), PDF or ZIP that holds it")
   .option(...PART)
   .option('--supersedes <identifier>', 'certificate that it replaces (default: the one named in the file)')
-  .option('--unverified', 'register a certificate whose signature does not hold; the record says so')
+  .option('--unverified', 'register a certificate despite an invalid signature; the record notes this')
   .action(async (file, options) => {
     const { certificate, signature } = readCertificateFile(await readCertificateBytes(file, options.part))
     const { replaces, foreignUnits, items, ...fields } = certificate
@@ -52,7 +52,7 @@ const register = submitting('register')
 const revoke = submitting('revoke')
   .description('revoke a certificate')
   .argument('<identifier>', 'unique identifier of the certificate')
-  .argument('<reason>', 'why')
+  .argument('<reason>', 'reason for the revocation')
   .option('--issuer <organization>', 'organization that registered it (default: your own)')
   .action((identifier, reason, options) => {
     const issuer = options.issuer === undefined ? {} : { organization: options.issuer }
@@ -62,11 +62,11 @@ const revoke = submitting('revoke')
 /** Reads the records with proof and judges them here, without trusting a replica. */
 const check = reading('check')
   .description('check whether a certificate is valid, superseded, revoked, altered or unknown, and check its signature')
-  .argument('<file>', 'XML file of the certificate, or signed container (.p7m), PDF or ZIP with it')
+  .argument('<file>', "the certificate's XML file, or a signed container (.p7m), PDF or ZIP that holds it")
   .option(...PART)
   .option('--issuer <organization>', 'organization that must have registered it (default: any)')
-  .option('--trust <file>', 'trusted root certificates for the signer, X.509 in PEM or DER, may be repeated', collect)
-  .option('--crl <file>', 'certificate revocation list in PEM or DER, may be repeated', collect)
+  .option('--trust <file>', 'trusted root certificates for the signer, X.509 in PEM or DER; may be repeated', collect)
+  .option('--crl <file>', 'certificate revocation list in PEM or DER; may be repeated', collect)
   .option('--schema <file>', 'XML schema that the file must match, followed by those that it imports', collect)
   .action(async (file, options) => {
     const { certificate, signature: finding, xml } = readCertificateFile(await readCertificateBytes(file, options.part))

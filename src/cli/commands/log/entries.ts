@@ -28,10 +28,10 @@ export const append = submitting('append')
   .argument('[payload]', 'text of the entry; it is stored in the transaction')
   .option('--file <file>', 'file whose SHA-256 is recorded instead of a text')
   .option('--quantities <json>', 'D-SI quantities as a JSON list; @FILE reads a file')
-  .option('--reference <text>', 'reference to something else; may be repeated', collect)
+  .option('--reference <text>', 'external reference; may be repeated', collect)
   .option(
     '--unlisted',
-    'do not list the entry by subject and category; it uses no state and is found only by its transaction id',
+    'do not index the entry by subject and category; it uses no state, and can be found only by transaction id',
   )
   .action(async (category, subject, payload, options) => {
     const { file, quantities, reference, unlisted } = options

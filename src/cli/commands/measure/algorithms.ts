@@ -9,8 +9,8 @@ import { columns } from '../../table.js'
 
 /** Lists the algorithms of this installation. */
 export const algorithms = command('algorithms')
-  .description('list the algorithms of this installation and the hashes of their code')
-  .option('--verify', 'compute the hashes again from the installed source files')
+  .description('list the built-in algorithms and their code hashes')
+  .option('--verify', 'recompute the hashes from the installed source files')
   .action((options) => {
     if (options.verify === true) return verify(options.json)
     const shipped = [...ALGORITHMS].map(([algorithm, { codeHash, summary }]) => ({ algorithm, codeHash, summary }))

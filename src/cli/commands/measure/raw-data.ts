@@ -20,27 +20,27 @@ export const RAW_DATA =
 
 /** The options that settle what a table leaves open. */
 const TABLE_OPTIONS = {
-  part: ['--part <name>', 'sheet of a workbook (xlsx) or file of a ZIP, if there are several'],
+  part: ['--part <name>', 'which worksheet (xlsx) or ZIP entry to read, if there are several'],
   zone: ['--zone <zone>', 'time zone of a table whose times have no offset, such as Europe/Berlin or +01:00'],
   dates: ['--dates <order>', 'dmy or mdy: whether 03/04/2026 has the day or the month first'],
   decimal: ['--decimal <mark>', 'point or comma: the decimal mark, if the values do not show it'],
   column: [
     '--column <column>',
-    'title or number of the column with the energy, 2+3 for a sum, or the register of a series (default: found by its title)',
+    'header or number of the energy column, 2+3 for a sum, or a series register (default: detected from the header)',
   ],
-  timeColumn: ['--time-column <column>', 'title or number of the column with the time (default: found by its cells)'],
+  timeColumn: ['--time-column <column>', 'header or number of the time column (default: detected from its cells)'],
   where: ['--where <column=text>', 'read only these rows, such as those of one meter'],
   direction: [
     '--direction <direction>',
     'import for consumption, or export for feed-in (default: feed-in is not read)',
   ],
-  factor: ['--factor <number>', 'multiply the values, such as by the ratio of a transformer'],
+  factor: ['--factor <number>', 'multiply the values, for example by a transformer ratio'],
   unit: ['--unit <unit>', 'Wh, kWh or MWh, or W, kW or MW for mean power, if the table names no unit'],
-  times: ['--times <edge>', 'start or end: what a time marks of its interval'],
-  values: ['--values <kind>', 'intervals, or register for readings that add up'],
-  minutes: ['--minutes <length>', '1, 5, 10, 15, 30 or 60: the length of an interval (default: that of most rows)'],
-  from: ['--from <time>', 'start of the period, such as 2026-03-01, by the clock of the table'],
-  until: ['--until <time>', 'end of the period, such as 2026-04-01, which is not part of it'],
+  times: ['--times <edge>', 'start or end: which edge of its interval a time marks'],
+  values: ['--values <kind>', 'intervals, or register for cumulative readings'],
+  minutes: ['--minutes <length>', 'interval length: 1, 5, 10, 15, 30 or 60 (default: the most common one)'],
+  from: ['--from <time>', "start of the period, such as 2026-03-01, in the table's time zone"],
+  until: ['--until <time>', 'end of the period (exclusive), such as 2026-04-01'],
   round: ['--round', 'round to whole Wh, so that the total is off by at most half a Wh'],
 } as const satisfies Record<keyof (IntervalOptions & PartOptions), readonly [string, string]>
 
@@ -76,11 +76,8 @@ export async function readRawData(
 
 export const read = withTableOptions(
   checking('read')
-    .description('show how a table of interval data or a series is understood, without a network')
-    .argument(
-      '<table>',
-      'interval data as a utility exports them (CSV, xlsx, ZIP), or a series; - reads standard input',
-    )
+    .description('show how interval data or a series will be interpreted, offline')
+    .argument('<table>', "a utility's interval data export (CSV, xlsx, ZIP), or a series; - reads standard input")
     .option('--out <file>', 'write the raw data as JSON, as `etalon measure run` would send them'),
 ).action(async (argument, options) => {
   const source = nameOf(argument)

@@ -20,11 +20,11 @@ import { measuredText } from './systems.js'
  * hashes of the raw data, the parameters and the code, so these may come from anywhere.
  */
 export const reevaluate = withTableOptions(reading('reevaluate'))
-  .description('compute the result of a receipt again from its raw data on this machine')
+  .description("recompute a receipt's result locally from its raw data")
   .argument('<receipt>', 'receipt file of the result')
   .argument('<inputs>', RAW_DATA)
-  .option('--parameters <file>', 'parameters that `etalon measure show` saved; no replica is then asked')
-  .option('--code <file>', 'code that it saved, if the algorithm is on the ledger')
+  .option('--parameters <file>', 'parameters saved by `etalon measure show`, to work offline')
+  .option('--code <file>', 'code saved by `etalon measure show`, for a custom algorithm')
   .action(async (receiptFile, inputsText, options) => {
     const measured = measuredOf(lightOf(options), receiptFile)
     const { finding, origin = 'operator', signed = null } = measured

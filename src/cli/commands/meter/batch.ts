@@ -35,9 +35,9 @@ import { keyNumber, NUMBER } from './options.js'
 
 export const anchorBatch = submitting('anchor-batch')
   .description('check a file of signed records, and anchor them with one transaction')
-  .argument('<instrument>', 'id of the instrument')
+  .argument('<instrument>', 'instrument id')
   .argument('<records>', 'file with one record per line, as printed by `etalon meter sign`')
-  .option('--instrument-key <file>', 'private key of the instrument (PEM), to sign the batch')
+  .option('--instrument-key <file>', "the instrument's private key (PEM), to sign the batch")
   .option('--stream <counter>', 'counter of the records: record, ocmf-T or ocmf-F')
   .option(...NUMBER)
   .action(async (instrument, path, options) => {
@@ -57,12 +57,12 @@ const PROOF = 'file written by `etalon meter proof`'
 
 /** Extracts one record of a batch with its proof, for the person it concerns. */
 export const extract = reading('extract')
-  .description('extract one record of a batch with its proofs')
+  .description('extract one record from a batch, with its proofs')
   .argument('<records>', 'file of the anchored records')
   .argument('<position>', 'position of the record, starting at 1')
-  .requiredOption('--instrument <id>', 'id of the instrument')
+  .requiredOption('--instrument <id>', 'instrument id')
   .requiredOption('--receipt <file>', 'receipt of the batch')
-  .option('--proof <file>', `${PROOF} (default: ask a replica for the keys of the instrument)`)
+  .option('--proof <file>', `${PROOF} (default: fetch the keys from a replica)`)
   .requiredOption('--out <file>', 'output file')
   .action(async (path, indexText, options) => {
     const records = readRecords(path)
@@ -96,7 +96,7 @@ export const extract = reading('extract')
 
 /** Verifies a record of a batch against the genesis. */
 export const checkRecord = checking('check-record')
-  .description('verify offline a record of an anchored batch: its signature, the key, and the batch')
+  .description('verify a record from an anchored batch offline: its signature, its key and the batch')
   .argument('<file>', 'file written by `etalon meter extract`')
   .option('--proof <file>', `newer ${PROOF}, to learn of later revocations`)
   .option('--page <file>', 'also write a web page that verifies the record offline, in any browser')

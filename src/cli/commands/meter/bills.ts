@@ -19,19 +19,19 @@ const PROGRESS_MS = 5_000
 
 /** Checks all bills of a run before any is sent, and saves their series. */
 export const bills = checking('bills')
-  .description('save a series for each row of a table of bills, and list the bills that do not match')
+  .description('check a table of bills: save a series for each row, and list the mismatches')
   .argument(
     '<table>',
     'CSV or xlsx with the columns meter, from, to and billed, and optionally bill, register, serial, user and outlet',
   )
-  .requiredOption('--out <dir>', 'folder for the series and the results; an interrupted run continues in it')
+  .requiredOption('--out <dir>', 'folder for the series and results; an interrupted run resumes there')
   .option(...LIST_OPTIONS.zone)
-  .option('--end-excluded', 'a date as the end of a period is the first day after it, and not its last day')
-  .option('--charges', 'each row is one charging session, and from and to are its begin and its end')
+  .option('--end-excluded', 'treat end dates as exclusive: the first day after the period')
+  .option('--charges', 'each row is one charging session, with from and to as its start and end')
   .option(...LIST_OPTIONS.column)
   .option(...LIST_OPTIONS.part)
-  .option('--gateway <url>', 'address of the gateway', 'http://127.0.0.1:8100')
-  .option('--token-file <file>', 'file with the operator token of the gateway')
+  .option('--gateway <url>', 'gateway URL', 'http://127.0.0.1:8100')
+  .option('--token-file <file>', "file with the gateway's operator token")
   .action(async (path, options) => {
     const { out, column: columns, part, gateway } = options
     const light = lightOf(options)

@@ -19,13 +19,13 @@ const UNDATED =
 
 export const importList = withListOptions(
   submittingAs('import')
-    .description('register the instruments of a list, or endorse them; a second run continues the first')
+    .description('register or endorse a list of instruments; run it again to resume')
     .argument(
       '<file>',
       'table with the columns instrument and public-key, and others named like the options of `propose`; or the log of an OCPP backend',
     )
-    .option('--prepare <file>', 'only write the keys in a log as a list, for somebody who may register them')
-    .option('--type <type>', 'type of the instruments')
+    .option('--prepare <file>', "only extract a log's keys into a list, for someone authorized to register them")
+    .option('--type <type>', 'instrument type')
     .option('--operator <organization>', 'organization that operates the instruments (default: the manufacturer)')
     .option('--approval <id>', 'type approval of the instruments')
     .option(
@@ -33,16 +33,16 @@ export const importList = withListOptions(
       `what the keys may sign, may be repeated: ${KEY_USAGES.join(', ')} (default: measure)`,
       collect,
     )
-    .option('--valid-until <time>', 'end of the validity of the keys')
-    .option('--curve <name>', `curve of public keys that are only a point: ${KEY_CURVES.join(', ')}`)
-    .option('--format <format>', 'format of the records, if their content does not show it (default: ocmf)')
+    .option('--valid-until <time>', 'when the keys expire')
+    .option('--curve <name>', `curve, if the public keys are raw points: ${KEY_CURVES.join(', ')}`)
+    .option('--format <format>', 'record format, if it cannot be detected (default: ocmf)')
     .option('--endorse', 'endorse the keys for your organization, instead of registering them')
     .option(
       '--attest <source>',
       'endorse and attest the keys: read off the `instrument`, or taken from a public `register`',
     )
-    .option('--since <time>', 'for endorsements: time since when the instruments have used the keys')
-    .option('--number <n>', 'for endorsements: number of the key (default: the key in the row)'),
+    .option('--since <time>', 'for endorsements: when the instruments started using the keys')
+    .option('--number <n>', 'for endorsements: key number (default: the key in the row)'),
 ).action(async (path, options) => {
   const { type, operator, approval, curve, format, attest } = options
   const { asList, prepareList } = await import('./import-log.js')
@@ -93,8 +93,8 @@ function isoTime(option: string, text: string | undefined): string | undefined {
 export const forOneOrList = (name: string) =>
   withListOptions(
     submitting(name)
-      .argument('[instrument]', 'id of the instrument, unless --list is given')
-      .option('--list <file>', 'table of instruments, or one id per line; a second run continues the first'),
+      .argument('[instrument]', 'instrument id, unless --list is given')
+      .option('--list <file>', 'table of instruments, or one id per line; run it again to resume'),
   )
 
 /** Returns the action of such a command. @param one submits the call for one instrument */

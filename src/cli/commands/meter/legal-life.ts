@@ -7,12 +7,12 @@ import { keyNumber, REASON } from './options.js'
 
 /** Commands for the legal life of instruments. They need pki 2.2.0. */
 
-const NEEDED_REASON = ['--reason <text>', `reason as text (${NEEDED})`] as const
+const NEEDED_REASON = ['--reason <text>', `reason, in free text (${NEEDED})`] as const
 
 export const setVerification = forOneOrList('set-verification')
-  .description('set the period of verification, as an authority; later readings get a finding')
+  .description('set the verification period, as an authority; readings after it get a finding')
   .option('--until <time>', `first moment after the period (${NEEDED})`)
-  .option('--since <time>', 'time of the verification (default: time of the block)')
+  .option('--since <time>', 'when it was verified (default: the block time)')
   .option(...REASON)
   .action(
     oneOrList('setVerification', (instrument, options) => {
@@ -23,7 +23,7 @@ export const setVerification = forOneOrList('set-verification')
   )
 
 export const transfer = forOneOrList('transfer')
-  .description('pass an instrument to another operator, as its operator or an NMI')
+  .description('transfer an instrument to another operator, as its operator or an NMI')
   .option('--to <organization>', `the new operator (${NEEDED})`)
   .option(...REASON)
   .action(
@@ -40,7 +40,7 @@ function refuseForList(flag: string, value: string | undefined, list: string | u
 }
 
 export const exchange = forOneOrList('exchange')
-  .description('record that another instrument took the place of this one, and retire its keys for good')
+  .description('record that another instrument replaced this one, and permanently retire its keys')
   .option('--successor <instrument>', `id of the new instrument (${NEEDED})`)
   .option('--at <time>', `time of the exchange, at or after the final reading (${NEEDED})`)
   .option(...REASON)
@@ -54,8 +54,8 @@ export const exchange = forOneOrList('exchange')
   })
 
 export const correctSerial = forOneOrList('correct-serial')
-  .description('correct the serial number of an instrument, as an authority')
-  .option('--serial <text>', `the right serial number (${NEEDED})`)
+  .description("correct an instrument's serial number, as an authority")
+  .option('--serial <text>', `the correct serial number (${NEEDED})`)
   .option(...NEEDED_REASON)
   .action((id, options) => {
     refuseForList('--serial', options.serial, options.list)
@@ -67,8 +67,8 @@ export const correctSerial = forOneOrList('correct-serial')
 
 export const correctEndorsement = forOneOrList('correct-endorsement')
   .description("correct the --since of your organization's endorsement")
-  .option('--since <time>', `time since when the instrument has used the key (${NEEDED})`)
-  .option('--number <n>', 'number of the key (default: the last one that your organization endorsed)')
+  .option('--since <time>', `when the instrument started using the key (${NEEDED})`)
+  .option('--number <n>', 'key number (default: the last one your organization endorsed)')
   .option(...NEEDED_REASON)
   .action(
     oneOrList('correctEndorsement', (instrument, options) => {

@@ -33,14 +33,14 @@ const USAGE = [
 const withNewKey = (name: string) =>
   submitting(name)
     .argument(...INSTRUMENT)
-    .option('--instrument-key <file>', 'new private key of the instrument (PEM), to prove its possession')
-    .option('--public-key <file>', 'new public key in any form, if the instrument keeps the private key')
-    .option('--curve <name>', `curve of a public key that is only a point: ${KEY_CURVES.join(', ')}`)
-    .option('--possession <base64>', 'signature over the text of `etalon meter statement possession`')
-    .option('--record <file>', 'record that the instrument signed with the key, if it can sign nothing else')
+    .option('--instrument-key <file>', "the instrument's new private key (PEM), to prove possession")
+    .option('--public-key <file>', 'new public key in any format, if the private key stays in the instrument')
+    .option('--curve <name>', `curve, if the public key is a raw point: ${KEY_CURVES.join(', ')}`)
+    .option('--possession <base64>', 'signature over the output of `etalon meter statement possession`')
+    .option('--record <file>', 'a record signed with the key, if the instrument can sign nothing else')
     .option(...PART)
-    .option('--format <format>', 'format of this record, if its content does not show it', 'ocmf')
-    .option('--valid-until <time>', 'end of the validity of the key')
+    .option('--format <format>', "the record's format, if it cannot be detected", 'ocmf')
+    .option('--valid-until <time>', 'when the key expires')
 
 interface NewKeyOptions extends OptionsOf<ReturnType<typeof withNewKey>> {
   readonly usage?: readonly string[]
@@ -90,12 +90,12 @@ function registrable(key: PublicKey): CurveKey {
   throw usage('RSA keys cannot be registered', 'Their signatures can be verified: `etalon meter verify --public-key`.')
 }
 
-const SINCE = ['--since <time>', 'start of the event (default: time of the block)'] as const
+const SINCE = ['--since <time>', 'when it takes effect (default: the block time)'] as const
 const CHOICE = 'Use --instrument-key FILE, or --public-key FILE with --record FILE or --possession SIGNATURE.'
 
 const ATTEST = [
   '--attest <source>',
-  'attest the key of the instrument: read off the `instrument`, or taken from a public `register`',
+  "attest the key's source: read off the `instrument`, or taken from a public `register`",
 ] as const
 const UNPROVEN =
   'nothing proves yet that the instrument has this key; an authority must attest it: `etalon meter endorse --attest`'
@@ -103,11 +103,11 @@ const UNPROVEN =
 export const propose = withNewKey('propose')
   .description('register an instrument and propose its first key')
   .option(...USAGE)
-  .requiredOption('--type <type>', 'type of the instrument')
+  .requiredOption('--type <type>', 'instrument type')
   .option('--operator <organization>', 'organization that operates the instrument (default: the manufacturer)')
   .option('--approval <id>', 'type approval of the instrument')
-  .option('--serial <text>', 'serial number in the records of the instrument')
-  .option('--seal <number>', 'number of a seal; may be repeated', collect)
+  .option('--serial <text>', "serial number as it appears in the instrument's records")
+  .option('--seal <number>', 'seal number; may be repeated', collect)
   .action(async (instrument, options) => {
     const { type, operator, approval, serial, seal: seals } = options
     const args = {
@@ -147,15 +147,15 @@ function submitEvent(
 export const endorse = submitting('endorse')
   .description('endorse a proposed key for your organization')
   .argument(...INSTRUMENT)
-  .option('--number <n>', 'number of the key (default: the first key that needs endorsements)')
+  .option('--number <n>', 'key number (default: the first key that needs endorsements)')
   .option(...ATTEST)
-  .option('--since <time>', 'time since when the instrument has used the key (default: time of the block)')
+  .option('--since <time>', 'when the instrument started using the key (default: the block time)')
   .action((instrument, options) => submitEvent('endorse', instrument, options))
 
 export const suspend = forOneOrList('suspend')
-  .description('suspend a key, or without --number the instrument')
-  .option('--number <n>', 'number of the key')
-  .option('--reason <text>', `reason as text (${NEEDED})`)
+  .description('suspend an instrument, or one of its keys with --number')
+  .option('--number <n>', 'key number')
+  .option('--reason <text>', `reason, in free text (${NEEDED})`)
   .option(...SINCE)
   .action(
     oneOrList('suspend', (instrument, options) =>
@@ -164,29 +164,29 @@ export const suspend = forOneOrList('suspend')
   )
 
 export const resume = forOneOrList('resume')
-  .description('end the suspension of a key, or without --number of the instrument')
-  .option('--number <n>', 'number of the key')
+  .description('lift the suspension of an instrument, or of one key with --number')
+  .option('--number <n>', 'key number')
   .option(...REASON)
   .action(oneOrList('resume', (instrument, options) => submitEvent('resume', instrument, options)))
 
 export const retire = forOneOrList('retire')
-  .description('end the use of a key')
+  .description('retire a key')
   .option(...NUMBER)
   .option(...REASON)
   .action(oneOrList('retire', (instrument, options) => submitEvent('retire', instrument, options)))
 
 export const breakSeal = submitting('break-seal')
-  .description('record that the seal of an instrument is broken')
+  .description("record that an instrument's seal is broken")
   .argument(...INSTRUMENT)
   .requiredOption(...REASON)
   .option(...SINCE)
   .action((instrument, options) => submitEvent('breakSeal', instrument, options))
 
 export const revoke = forOneOrList('revoke')
-  .description('revoke a key from a past time on')
+  .description('revoke a key retroactively')
   .option(...NUMBER)
   .option('--since <time>', `time from which signatures are invalid (${NEEDED})`)
-  .option('--reason <text>', `reason as text (${NEEDED})`)
+  .option('--reason <text>', `reason, in free text (${NEEDED})`)
   .action(
     oneOrList('revoke', async (instrument, options) => {
       const invalidSinceMs = readTime('--since', demanded('--since', options.since))
@@ -196,10 +196,10 @@ export const revoke = forOneOrList('revoke')
   )
 
 export const rotate = withNewKey('rotate')
-  .description('replace a key with a new key that the old key has signed')
+  .description('replace a key with a new one signed by the old key')
   .option(...NUMBER)
   .option('--old-key <file>', 'old private key (PEM), to sign the new one')
-  .option('--co-signature <base64>', 'signature by the old key over the text of `etalon meter statement rotation`')
+  .option('--co-signature <base64>', "the old key's signature over the output of `etalon meter statement rotation`")
   .action(async (instrument, options) => {
     const fresh = await newKeyOf(instrument, options)
     const args = { instrument, ...fresh, coSignature: coSignatureOf(instrument, fresh.publicKey, options) }
@@ -221,7 +221,7 @@ function coSignatureOf(
 export const emergencyRotate = withNewKey('emergency-rotate')
   .description('replace a compromised key, as the authority')
   .option(...NUMBER)
-  .requiredOption('--since <time>', 'time from which signatures of the old key are invalid')
+  .requiredOption('--since <time>', "time from which the old key's signatures are invalid")
   .requiredOption(...REASON)
   .option(...ATTEST)
   .action(async (instrument, options) => {
@@ -234,7 +234,7 @@ export const emergencyRotate = withNewKey('emergency-rotate')
 export const renewSeal = submitting('renew-seal')
   .description('record the new seals after a re-verification')
   .argument(...INSTRUMENT)
-  .requiredOption('--seal <number>', 'number of a seal; may be repeated', collect)
+  .requiredOption('--seal <number>', 'seal number; may be repeated', collect)
   .option(...REASON)
   .action(async (instrument, options) => {
     const { seal: seals, reason } = options
@@ -244,10 +244,10 @@ export const renewSeal = submitting('renew-seal')
 export const approveType = submitting('approve-type')
   .description('record a type approval')
   .argument('<approval>', 'id of the type approval')
-  .argument('<certificate>', 'file of the certificate, whose SHA-256 is recorded')
-  .requiredOption('--type <type>', 'type of the instruments')
+  .argument('<certificate>', 'certificate file; its SHA-256 is recorded')
+  .requiredOption('--type <type>', 'instrument type')
   .requiredOption('--manufacturer <organization>', 'organization whose instruments the approval covers')
-  .option('--valid-until <time>', 'end of the validity')
+  .option('--valid-until <time>', 'expiry time')
   .action(async (approval, certificate, options) => {
     const { type, manufacturer, validUntil } = options
     const documentHash = hashOfFile(certificate)
@@ -272,9 +272,9 @@ export const statement = command('statement')
   .description('print the exact text that a key must sign')
   .argument('<what>', 'possession (signed by the new key) or rotation (signed by the old key)')
   .argument(...INSTRUMENT)
-  .argument('<public-key>', 'file with the new public key, in any form')
+  .argument('<public-key>', 'file with the new public key, in any format')
   .option('--organization <id>', 'organization that proposes the key, for possession')
-  .option('--curve <name>', 'curve of a public key that is only a point')
+  .option('--curve <name>', 'curve, if the public key is a raw point')
   .action((what, instrument, path, options) => {
     const { key } = readInstrumentPublicKey(path, options.curve as KeyCurve | undefined)
     const text = statementOf(what, instrument, key, options.organization)

@@ -2,9 +2,9 @@ import { wholeNumber } from '../../output.js'
 
 /** Arguments and options that several commands of `etalon meter` share. */
 
-export const INSTRUMENT = ['<instrument>', 'id of the instrument'] as const
-export const NUMBER = ['--number <n>', 'number of the key (default: the current measuring key)'] as const
-export const REASON = ['--reason <text>', 'reason as text'] as const
+export const INSTRUMENT = ['<instrument>', 'instrument id'] as const
+export const NUMBER = ['--number <n>', 'key number (default: the current measuring key)'] as const
+export const REASON = ['--reason <text>', 'reason, in free text'] as const
 
 /** Maximum number of keys of one instrument. */
 const KEY_NUMBER_MAX = 16

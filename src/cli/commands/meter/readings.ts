@@ -33,13 +33,13 @@ const FLEET_NOTE =
 /** Lists the anchored records of an instrument. */
 export const readings = reading('readings')
   .description(
-    'list the records of an instrument that were anchored alone, and its batches, newest first, with proofs and the current verdict on their keys',
+    "list an instrument's individually anchored records and its batches, newest first, with proofs and current key status",
   )
   .argument(...INSTRUMENT)
   .option('--signed-from <time>', 'earliest signed time of measurement, such as 2026-11-25 or 2026-11-25T10:00:00Z')
   .option('--signed-to <time>', 'latest signed time of measurement; a date includes the whole day')
-  .option('--from <time>', 'earliest time of anchoring, which can be long after the measurement')
-  .option('--to <time>', 'latest time of anchoring; a date includes the whole day')
+  .option('--from <time>', 'earliest anchoring time, which can be long after the measurement')
+  .option('--to <time>', 'latest anchoring time; a date includes the whole day')
   .option('--register <obis>', 'only readings of this register, such as 1-0:1.8.0, and batches')
   .option('--limit <n>', 'maximum number of records', '20')
   .addHelpText('after', HELP)

@@ -43,7 +43,7 @@ const RECORD_OPTIONS = {
   time: ['--time <time>', 'time of the record, signed by etalon-2'],
   clock: ['--clock <state>', `state of the clock: ${CLOCK_STATES.join(', ')}`],
   signature: ['--signature <base64>', 'signature, if the record does not contain it'],
-  instrumentKey: ['--instrument-key <file>', 'private key of the instrument (PEM), to sign the record'],
+  instrumentKey: ['--instrument-key <file>', "the instrument's private key (PEM), to sign the record"],
 }
 const withRecordOptions = addingOptions<RecordOptions>(RECORD_OPTIONS)
 
@@ -51,10 +51,7 @@ const withRecordOptions = addingOptions<RecordOptions>(RECORD_OPTIONS)
 const withRecord = <Options extends OptionValues>(command: Command<[], Options>) =>
   withRecordOptions(command)
     .argument(...INSTRUMENT)
-    .argument(
-      '<message>',
-      'message, or @FILE; the whole record or a container of records, if they contain their signatures',
-    )
+    .argument('<message>', 'message or @FILE; for embedded signatures, the whole record or a container of records')
 
 /** Reads the records that an argument holds or names. Only a container has several. */
 async function recordsOf(
@@ -100,7 +97,7 @@ function signatureOf(instrument: string, record: BareRecord, path: string | unde
 }
 
 export const anchor = withRecord(submitting('anchor'))
-  .description('anchor a signed record, or those of a container in the order of their counters')
+  .description("anchor a signed record, or a container's records in counter order")
   .option(...NUMBER)
   .addHelpText(
     'after',
@@ -175,13 +172,10 @@ async function offlineRecord(
 export const verifyRecord = withRecordOptions(
   reading('verify')
     .description('verify a signed record: cryptographic, legal and quality verdicts; offline without an instrument')
-    .argument(
-      '<instrument>',
-      'id of the instrument; or, to verify offline, the record, a container of records, or a file',
-    )
-    .argument('[message]', 'message, or @FILE; the whole record, if it contains its signature')
-    .option('--public-key <file>', 'verify offline with this public key (default: the key that the record states)')
-    .option('--curve <name>', `curve of a public key that is only a point: ${KEY_CURVES.join(', ')}`),
+    .argument('<instrument>', 'instrument id; or, to verify offline, a record, a container of records or a file')
+    .argument('[message]', 'message or @FILE; for an embedded signature, the whole record')
+    .option('--public-key <file>', 'verify offline with this public key (default: the key in the record)')
+    .option('--curve <name>', `curve, if the public key is a raw point: ${KEY_CURVES.join(', ')}`),
 )
   .option(...NUMBER)
   .option('--known-at <height>', 'use only what was known at this height')

@@ -13,16 +13,16 @@ import { readToken } from '../../submitter.js'
 import { printSeries } from '../verify/series.js'
 
 const declared = checking('series')
-  .description('save the records of a period from a gateway as one file, with which a customer checks a bill')
-  .argument('<instrument>', 'id of the instrument')
-  .requiredOption('--from <time>', 'begin of the period, such as 2026-03-01T00:00:00+01:00, or a date with --zone')
+  .description("download a period's records from a gateway as one file, so that a customer can check a bill")
+  .argument('<instrument>', 'instrument id')
+  .requiredOption('--from <time>', 'start of the period, such as 2026-03-01T00:00:00+01:00, or a date with --zone')
   .requiredOption('--to <time>', 'end of the period; a date includes the whole day')
   .option('--zone <zone>', 'time zone of dates and of times without an offset, such as Europe/Berlin or +01:00')
   .requiredOption('--out <file>', 'file to write')
-  .option('--user <id>', 'show only the records with this id of a user, and hide all others')
-  .option('--counter <n>', 'show only the record with this counter, and hide all others; may be repeated', collect)
-  .option('--gateway <url>', 'address of the gateway', 'http://127.0.0.1:8100')
-  .option('--token-file <file>', 'file with the operator token of the gateway')
+  .option('--user <id>', 'reveal only the records with this user id')
+  .option('--counter <n>', 'reveal only the record with this counter; may be repeated', collect)
+  .option('--gateway <url>', 'gateway URL', 'http://127.0.0.1:8100')
+  .option('--token-file <file>', "file with the gateway's operator token")
 
 /** Saves a series, and verifies it if a genesis is at hand. */
 export const series = declared.action(async (instrument, options) => {

@@ -51,7 +51,7 @@ export const status = withTime(reading('status'))
 
 /** Writes the record of an instrument with its proof to a file. */
 export const proof = reading('proof')
-  .description('write the record of an instrument and its proof to a file')
+  .description("save an instrument's record with its proof")
   .argument(...INSTRUMENT)
   .requiredOption('--out <file>', 'output file')
   .action(async (instrument, options) => {

@@ -79,14 +79,14 @@ function titleOf({ cryptographic: { verdict }, key }: OfflineVerdict, path: stri
 }
 
 export const verifyFile = command('verify-file')
-  .description('verify a detached signature over the bytes of a file, for formats that are not read (DLMS, COSE)')
+  .description('verify a detached signature over a file, for formats that etalon does not parse (DLMS, COSE)')
   .argument('<file>', 'file with exactly the signed bytes')
-  .requiredOption('--public-key <file>', 'public key in any form')
+  .requiredOption('--public-key <file>', 'public key in any format')
   .requiredOption(
     '--signature <text>',
-    'signature in hexadecimal or base64, or its file; of ECDSA, DER or r || s; of RSA, PKCS #1 v1.5',
+    'signature in hex or base64, or a file with it; DER or r || s for ECDSA, PKCS #1 v1.5 for RSA',
   )
-  .option('--curve <name>', `curve of a public key that is only a point: ${KEY_CURVES.join(', ')}`)
+  .option('--curve <name>', `curve, if the public key is a raw point: ${KEY_CURVES.join(', ')}`)
   .option('--hash <name>', `hash of an ECDSA or RSA signature: ${HASHES.join(', ')}`, 'sha256')
   .action((file, { publicKey, signature, curve, hash, json }) => {
     const known = HASHES.find((it) => it === hash)

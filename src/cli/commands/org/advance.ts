@@ -5,7 +5,7 @@ import { printResult, readInteger, say, WaitText } from '../../output.js'
 import { submittingClient } from '../../submit-call.js'
 
 export const advance = submittingAs('advance')
-  .description('make blocks until the ledger has a height, to reach an approved switch; signed by an admin')
+  .description('produce blocks up to a height, to reach an approved switch; signed by an admin')
   .argument('<height>', 'height to reach')
   .action(async (text, options) => {
     const to = readInteger('the height', text, 1, Number.MAX_SAFE_INTEGER)

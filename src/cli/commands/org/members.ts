@@ -11,7 +11,7 @@ const KINDS: readonly Member['kind'][] = ['admin', 'operator', 'client']
 
 export const enroll = submitting('enroll')
   .description('enroll a member of your organization; signed by an admin')
-  .argument('<name>', 'name of the member, which cannot be used again')
+  .argument('<name>', 'member name; it can never be reused')
   .requiredOption('--public <file>', 'public part of the key, written by `etalon keys member --public`')
   .requiredOption('--kind <kind>', 'admin, operator or client')
   .action(async (name, options) => {
@@ -21,8 +21,8 @@ export const enroll = submitting('enroll')
   })
 
 export const rotate = submitting('rotate')
-  .description('replace the key of a member; signed by an admin, or by the member with the old key')
-  .argument('<name>', 'name of the member')
+  .description("replace a member's key; signed by an admin, or by the member's old key")
+  .argument('<name>', 'member name')
   .requiredOption('--public <file>', 'public part of the new key, written by `etalon keys member --public`')
   .action((name, options) => submitCall('identity', 'rotate', { name, ...newKey(name, options) }, options))
 
@@ -31,5 +31,5 @@ const newKey = (name: string, options: SubmitOptions & { readonly public: string
 
 export const retire = submitting('retire')
   .description('retire a member of your organization permanently; signed by an admin')
-  .argument('<name>', 'name of the member')
+  .argument('<name>', 'member name')
   .action((name, options) => submitCall('identity', 'retire', { name }, options))

@@ -59,8 +59,8 @@ async function submitProposal(changes: readonly ProposedChange[], options: Propo
 }
 
 const admit = proposing('admit')
-  .description('propose to admit an organization')
-  .argument('<file>', 'file public.json written by `etalon init organization`')
+  .description('propose admitting an organization')
+  .argument('<file>', 'public.json from `etalon init organization`')
   .option('--with-replica', 'also add its replica')
   .action(async (path, options) => {
     const [{ possession, ...admit }, ...others] = admission(path, options.withReplica === true)
@@ -74,8 +74,8 @@ const admit = proposing('admit')
 
 /** Proposes to remove the replica of the organization as well. */
 const expel = proposing('expel')
-  .description('propose to expel an organization and remove its replica')
-  .argument('<organization>', 'id of the organization')
+  .description('propose expelling an organization and removing its replica')
+  .argument('<organization>', 'organization id')
   .action(async (organization, options) => {
     const { replicas } = await readerOf(options).query('governance', 'view', {})
     const own = replicas.filter((replica) => replica.organization === organization)
@@ -85,8 +85,8 @@ const expel = proposing('expel')
 
 const roles = proposing('roles')
   .description('propose new roles for an organization')
-  .argument('<organization>', 'id of the organization')
-  .argument('<roles>', 'all roles of the organization, separated by commas')
+  .argument('<organization>', 'organization id')
+  .argument('<roles>', "the organization's full list of roles, comma-separated")
   .action((organization, names, options) =>
     submitProposal([{ kind: 'roles', organization, roles: readRoles(names) }], options),
   )
@@ -100,10 +100,10 @@ const parameters = proposing('parameters')
   )
 
 const bounds = proposing('bounds')
-  .description('propose new bounds for proposals of the ordering protocol; omitted bounds do not change')
+  .description('propose new block size limits; omitted limits stay unchanged')
   .option('--transactions-max <count>', 'transactions, 512 to 32768')
-  .option('--bytes-max <bytes>', 'bytes of the batches, 524288 to 8388608')
-  .option('--cost-max <units>', 'cost units of the transactions, 1 to 1000000')
+  .option('--bytes-max <bytes>', 'total batch bytes, 524288 to 8388608')
+  .option('--cost-max <units>', 'total cost units, 1 to 1000000')
   .action(async (options) => {
     const names = { transactionsMax: '--transactions-max', bytesMax: '--bytes-max', costMax: '--cost-max' } as const
     const change: { -readonly [K in keyof ProposalBounds]?: number } = {}
@@ -117,12 +117,12 @@ const bounds = proposing('bounds')
   })
 
 const contract = proposing('contract')
-  .description('propose a version of a contract')
+  .description('propose switching a contract to another version')
   .argument('<contract>', 'name of the contract')
   .argument('<version>', 'version, such as 2.1.0')
-  .option('--code <hash>', 'SHA-256 of its code (default: as in this release, or else as the replicas report it)')
-  .option('--from <height>', 'first height at which it runs, or the earliest possible one if that is higher', '0')
-  .option('--without-initial-state', 'add a contract although it will not get the state of its genesis()')
+  .option('--code <hash>', 'SHA-256 of its code (default: from this release, or else as reported by the replicas)')
+  .option('--from <height>', 'activation height; raised to the earliest possible height if needed', '0')
+  .option('--without-initial-state', 'add the contract even though its genesis() will not run')
   .action(async (name, version, options) => {
     const from = readInteger('--from', options.from, 0, Number.MAX_SAFE_INTEGER)
     const shipped = builtInCode(name, version)
@@ -145,17 +145,17 @@ const contract = proposing('contract')
   })
 
 const cancelSwitch = proposing('cancel-switch')
-  .description('propose to cancel the approved switches of a contract that are more than a window ahead')
+  .description("propose cancelling a contract's approved switches that are more than a window ahead")
   .argument('<contract>', 'name of the contract')
   .action((name, options) => proposeUndoing({ kind: 'cancel-switch', contract: name }, options))
 
 const replaceAdmin = proposing('replace-admin')
-  .description('propose a new admin for an organization whose admin keys are lost or stolen; all its keys are retired')
-  .argument('<organization>', 'id of the organization')
+  .description('propose a new admin for an organization whose admin keys were lost or stolen; retires all its keys')
+  .argument('<organization>', 'organization id')
   .argument('<file>', 'public part of the new key, written by `etalon keys admin`')
   .option(
     '--delay <duration>',
-    'time from the approval to the takeover, in which a vote can cancel it; 10s to 90d',
+    'delay between approval and takeover, during which a vote can cancel it; 10s to 90d',
     '3d',
   )
   .action((organization, path, options) => {
@@ -166,8 +166,8 @@ const replaceAdmin = proposing('replace-admin')
   })
 
 const keepAdmins = proposing('keep-admins')
-  .description('propose to cancel the new admin of an organization, before the delay is over')
-  .argument('<organization>', 'id of the organization')
+  .description('propose cancelling a pending takeover')
+  .argument('<organization>', 'organization id')
   .action((organization, options) => proposeUndoing({ kind: 'keep-admins', organization }, options))
 
 /** An earlier version of governance would only say that the arguments do not match. */
@@ -178,7 +178,7 @@ async function proposeUndoing(change: ProposedChange, options: ProposalOptions):
 }
 
 const code = proposing('code')
-  .description('upload a contract, and propose to run it from the ledger, or to replace its earlier version')
+  .description('upload a contract, and propose deploying it or replacing its current version')
   .argument('<file>', 'file written by `etalon code build`')
   .action(async (path, options) => {
     const file = readBuiltFile(path, 'contract')
@@ -192,7 +192,7 @@ const code = proposing('code')
   })
 
 const retire = proposing('retire')
-  .description('propose to stop a deployed contract; its state and its code stay on the ledger')
+  .description('propose retiring a deployed contract; its state and code stay on the ledger')
   .argument('<contract>', 'name of the contract')
   .action(async (name, options) => {
     await lastDeployment(readerOf(options), name)
@@ -210,12 +210,12 @@ const addReplica = proposing('add-replica')
   .action((path, options) => submitProposal([replicaAddition(path, options.address ?? [])], options))
 
 const removeReplica = proposing('remove-replica')
-  .description('propose to remove a replica')
-  .argument('<replica>', 'id of the replica')
+  .description('propose removing a replica')
+  .argument('<replica>', 'replica id')
   .action((id, options) => submitProposal([{ kind: 'remove', replica: readReplica(id) }], options))
 
 const replaceReplica = proposing('replace-replica')
-  .description('propose a new replica in place of one whose key file is lost or stolen')
+  .description('propose replacing a replica whose key file was lost or stolen')
   .argument('<replica>', 'id of the replica to remove')
   .argument('<file>', 'public part of the new one, written by `etalon keys replica --public`')
   .option('--address <address>', 'address at which peers reach the new replica; may be repeated', collect)
@@ -227,12 +227,12 @@ const replaceReplica = proposing('replace-replica')
   )
 
 const rotateReplica = proposing('rotate-replica')
-  .description('propose a new consensus key for a replica whose key is lost or may be stolen')
-  .argument('<replica>', 'id of the replica')
+  .description('propose a new consensus key for a replica whose key is lost or compromised')
+  .argument('<replica>', 'replica id')
   .argument('[file]', 'public part of the new key, written by `etalon keys add --public`')
   .option(
     '--consensus-key <hex>',
-    'the new key, in place of the file; deprecated, because only a file shows whose key it is',
+    "the new key instead of the file; deprecated, because only the file identifies the key's owner",
   )
   .action(async (id, path, options) => {
     const replica = readReplica(id)
@@ -264,7 +264,7 @@ async function keyInFile(path: string, replica: number, options: NetworkOptions)
 const readReplica = (text: string): number => readInteger('the id of the replica', text, 0, REPLICA_MAX)
 
 export const propose = group('propose')
-  .description('propose a change to the organizations')
+  .description('propose a change for the organizations to vote on')
   .addCommand(admit)
   .addCommand(expel)
   .addCommand(roles)

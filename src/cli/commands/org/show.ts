@@ -33,7 +33,7 @@ export const list = reading('list')
 
 export const show = reading('show')
   .description('show an organization')
-  .argument('<organization>', 'id of the organization')
+  .argument('<organization>', 'organization id')
   .option('--members', 'also show its members, including retired ones')
   .action(async (id, options) => {
     const client = readerOf(options)
@@ -93,7 +93,7 @@ const LOGS = ['identity', 'governance'] as const
 
 /** Lists changes of rights and parameters, oldest first. */
 export const audit = reading('audit')
-  .description('list changes of rights and parameters, oldest first')
+  .description('list changes to rights and parameters, oldest first')
   .argument('[contract]', 'identity or governance (default: both)')
   .action(async (log, options) => {
     const logs = LOGS.filter((known) => log === undefined || known === log)

@@ -19,10 +19,10 @@ const readProposal = (text: string): number => readInteger('the number of the pr
 
 export const vote = submitting('vote')
   .description('vote on a proposal; signed by an admin of an organization with a replica')
-  .argument('<proposal>', 'number of the proposal')
+  .argument('<proposal>', 'proposal number')
   .option('--approve', 'vote for the proposal')
   .option('--reject', 'vote against the proposal')
-  .option('--unseen', 'approve a contract version that this release and some replicas lack')
+  .option('--unseen', 'approve a contract version even though this release and some replicas lack it')
   .action(async (id, options) => {
     const proposal = readProposal(id)
     const { approve = false, reject = false, unseen = false } = options
@@ -66,7 +66,7 @@ const waits = (replicas: readonly number[]): string =>
 
 export const withdraw = submitting('withdraw')
   .description('withdraw an open proposal of your organization; signed by an admin')
-  .argument('<proposal>', 'number of the proposal')
+  .argument('<proposal>', 'proposal number')
   .action((id, options) => submitCall('governance', 'withdraw', { proposal: readProposal(id) }, options))
 
 export const proposals = reading('proposals')

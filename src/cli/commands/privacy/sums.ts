@@ -31,7 +31,7 @@ export const registerKey = submitting('register-key')
   })
 
 export const contribute = submitting('contribute')
-  .description('encrypt the reading of a meter, sign it, and add it to a cohort')
+  .description('encrypt and sign a meter reading, and add it to a cohort')
   .argument('<cohort>', 'name of the cohort')
   .argument('<meter>', 'id of the meter')
   .argument('<value>', 'reading as an integer in the unit of the cohort')

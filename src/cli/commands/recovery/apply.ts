@@ -13,8 +13,8 @@ import { printStatement } from './text.js'
 export const apply = command('apply')
   .description('step 4, at each stopped replica: apply the recovery to its ledger')
   .argument('<file>', 'signed statement')
-  .requiredOption('--config <file>', 'config file of the replica')
-  .option('--yes', 'apply the recovery; without this option, only show its effect')
+  .requiredOption('--config <file>', "the replica's config file")
+  .option('--yes', 'apply the recovery; without this, only preview it')
   .action(async (path, options) => {
     const config = readConfig(options.config)
     const statement = openStatement(path, config.genesisDocument)

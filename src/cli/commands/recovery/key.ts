@@ -13,7 +13,7 @@ import { card } from '../../table.js'
  */
 export const key = command('key')
   .description("step 1, at each organization: create the replica's key for the new view, and prove its newest block")
-  .requiredOption('--config <file>', 'config file of the stopped replica')
+  .requiredOption('--config <file>', "the stopped replica's config file")
   .option('--out <file>', 'candidate file to write')
   .action(async (options) => {
     refuseExisting(options.out)

@@ -10,11 +10,11 @@ import { PART } from '../../wrapped-file.js'
 import { openEvidence } from '../verify/evidence-file.js'
 
 export const attach = checking('attach')
-  .description('write what proves the age of a file of evidence: stamped headers, each with its evidence record (.ers)')
-  .argument('<file>', 'receipt, proof of the state, record of a batch, series, or export of the logbook')
-  .requiredOption('--data <dir>', 'folder of `etalon timestamp`, which may run meanwhile; it has the genesis')
-  .requiredOption('--out <dir>', 'folder for the files; it may have those of other evidence')
-  .option('--proof <file>', 'newer file written by `etalon meter proof`, whose age is to be proven too')
+  .description("write the proof of an evidence file's age: stamped headers, each with its evidence record (.ers)")
+  .argument('<file>', 'receipt, state proof, batch record, series or logbook export')
+  .requiredOption('--data <dir>', 'folder of `etalon timestamp`, which may keep running; it includes the genesis')
+  .requiredOption('--out <dir>', 'output folder; it can be shared with other evidence')
+  .option('--proof <file>', 'newer file from `etalon meter proof` whose age should be proven too')
   .option(...PART)
   .action(async (path, options) => {
     const { data, out, proof, part, json } = options

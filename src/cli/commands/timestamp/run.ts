@@ -31,31 +31,31 @@ import { card } from '../../table.js'
 const DATA = ['--data <dir>', 'folder for the headers and their time stamps'] as const
 const TSA = [
   '--tsa <url>',
-  'time stamping authority (RFC 3161), may be repeated (or ETALON_TSA, separated by spaces)',
+  'time-stamp authority (RFC 3161); may be repeated (or ETALON_TSA, space-separated)',
   collect,
 ] as const
 const TRUST = [
   '--tsa-trust <file>',
-  'accept only stamps under these certificates, PEM or DER, may be repeated',
+  'accept only stamps under these certificates, PEM or DER; may be repeated',
   collect,
 ] as const
 const CRL = [
   '--crl <file>',
-  'revocation list to embed, if the certificates name none for HTTP, may be repeated',
+  'revocation list to embed, if the certificates have no HTTP URL for one; may be repeated',
   collect,
 ] as const
-const RENEW = ['--renew-before <duration>', 'time before the expiry of a stamp at which it is renewed', '180d'] as const
+const RENEW = ['--renew-before <duration>', 'how long before expiry to renew a stamp', '180d'] as const
 
 export const run = reading('timestamp')
   .option(DATA[0], `${DATA[1]} (required)`)
   .option(...TSA)
   .option(...TRUST)
   .option(...CRL)
-  .option('--every <duration>', 'time between two stamps of an authority', '1d')
+  .option('--every <duration>', 'interval between stamps from each authority', '1d')
   .option(...RENEW)
-  .option('--once', 'stamp the blocks that are final now, renew what is due, and end')
+  .option('--once', 'stamp the current final blocks, renew what is due, and exit')
   .option('--metrics-port <port>', 'serve GET /metrics and GET /health on this port')
-  .option('--metrics-host <address>', 'address for them', '127.0.0.1')
+  .option('--metrics-host <address>', 'address to serve them on', '127.0.0.1')
   .addHelpText('after', '\ndocs/how-to/prove-the-age.md describes what the stamps prove.')
   .action(async (flags) => {
     const { data, json } = flags
@@ -82,14 +82,14 @@ export const run = reading('timestamp')
   })
 
 export const renew = command('renew')
-  .description('renew the time stamps that expire soon, also if their network has ended')
+  .description('renew time stamps that expire soon, even if the network no longer exists')
   .requiredOption(...DATA)
   .option(...TSA)
   .option(...TRUST)
   .option(...CRL)
   .option(...RENEW)
-  .option('--all', 'renew all of them, such as before an authority closes')
-  .option('--rehash', 'hash all files and their stamps again with SHA-512, which later stamps then use too')
+  .option('--all', 'renew every stamp, for example before an authority shuts down')
+  .option('--rehash', 'rehash all files and stamps with SHA-512, and use it for later stamps too')
   .action(async (flags) => {
     const kind = flags.rehash === true ? 'rehash' : flags.all === true ? 'all' : 'due'
     await withStamper(new StampFolder(flags.data), stamperOptions(flags), flags.json, (stamper) => stamper.renew(kind))
