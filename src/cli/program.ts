@@ -5,7 +5,7 @@ import { runCommand } from './run-command.js'
 const AFTER_HELP = `
 First steps:
   etalon up                                   run a local network
-  etalon status                               check on their replicas
+  etalon status                               check on its replicas
   etalon contracts logbook                    see what a contract accepts
   etalon log append note meter-17 'seal replaced' \\
     --key .etalon/up/maker/admin.key.json --out receipt.json
