@@ -8,6 +8,7 @@ import { DemoWorld } from '../../../dist/src/apps/demo/world.js'
 import { inProcess } from '../../cli/support.js'
 import { isInstalled, launchBrowser, violations } from '../../support/browser.js'
 import { eventually, Processes } from '../../support/processes.js'
+import { overflowing, PHONE } from '../page-width.js'
 
 const PAGES = [
   ...['overview', 'blocks', 'block/1', 'instruments', 'organizations', 'contracts', 'api'],
@@ -478,23 +479,34 @@ test.skipIf(!isInstalled)('the overview shows the figures of its replica, and wh
   await close(page)
 })
 
+/** Moves to another page, and waits until all its parts have loaded. */
+async function show(page: Page, address: string): Promise<void> {
+  const previous = await page.locator('main').elementHandle()
+  await page.goto(`${processes.url(0)}/#/${address}`)
+  await previous?.waitForElementState('hidden')
+  await page.locator('.card').first().waitFor()
+  await page.locator('main').getByText(/ …$/).first().waitFor({ state: 'detached' })
+}
+
 test.skipIf(!isInstalled)(
   'no page is wider than a phone, no table hides a column there, and no name covers its value',
   async () => {
-    const page = await open('')
-    await page.setViewportSize({ width: 390, height: 800 })
-    for (const address of ['contracts/pki', ...PAGES]) {
-      await page.goto(`${processes.url(0)}/#/${address}`)
-      await page.locator('.card').first().waitFor()
+    const page = await open('api')
+    await page.setViewportSize(PHONE)
+    await page.locator('.card').first().waitFor()
+    await eventually(() => demo.lastReceipt !== undefined, 'a reading')
+    const { transaction, events } = demo.lastReceipt ?? expect.unreachable()
+    const details = [`instrument/${events[0]?.data.instrument}`, `transaction/${transaction}`]
+    const menu = await page.locator('#menu a').evaluateAll((links) => links.map((it) => it.getAttribute('href')))
+    expect(PAGES.map((address) => `#/${address}`)).toEqual(expect.arrayContaining(menu))
+    for (const address of ['contracts/pki', ...PAGES, ...details]) {
+      await show(page, address)
       if (address === 'contracts/pki') await page.getByText('correctEndorsement', { exact: true }).waitFor()
-      const wide = () =>
-        page.evaluate(() =>
-          [document.documentElement, ...document.querySelectorAll('.scroll:has(> .narrow-cards), dt')]
-            .filter(({ scrollWidth, clientWidth }) => scrollWidth > clientWidth)
-            .map((element) => element.getAttribute('aria-label') ?? element.textContent?.slice(0, 40)),
-        )
-      expect(await wide(), address).toEqual([])
+      expect.soft(await overflowing(page), address).toEqual([])
     }
+    await page.goto(`${processes.url(0)}/verify.html`)
+    await page.locator('.card').first().waitFor()
+    expect(await overflowing(page), 'verify.html').toEqual([])
     await close(page)
   },
 )

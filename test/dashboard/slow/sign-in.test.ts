@@ -6,6 +6,7 @@ import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { isInstalled, launchBrowser, violations } from '../../support/browser.js'
 import { Processes } from '../../support/processes.js'
+import { overflowing, PHONE } from '../page-width.js'
 
 const PREFIX = '/some/prefix'
 
@@ -79,6 +80,9 @@ describe.skipIf(!isInstalled)('under a path prefix, at a replica that lets only 
     await page.getByText('Not signed in: the bearer token is not known here').waitFor()
     expect(failed.splice(0)).toHaveLength(1)
     expect(await violations(page)).toEqual([])
+    await page.setViewportSize(PHONE)
+    expect(await overflowing(page)).toEqual([])
+    await page.setViewportSize({ width: 1_280, height: 720 })
     const following = page.waitForResponse(/v1\/events/)
     await signIn(processes.cluster.token('nmi'))
     await following
