@@ -71,7 +71,7 @@ export const CONTRACTS = {
     'O navegador calcula de novo um resultado com a versão aprovada. O recibo só tem o hash dos dados brutos; peça-os ao operador do sistema.',
   ],
   transactionOfResult: ['Transaction of the result', 'Transaktion des Ergebnisses', 'Transação do resultado'],
-  rawDataFile: ['Raw data, as a file', 'Rohdaten als Datei', 'Dados brutos, em arquivo'],
+  rawDataFile: ['Raw data file', 'Rohdaten als Datei', 'Dados brutos, em arquivo'],
   rawDataText: ['or as JSON text', 'oder als JSON-Text', 'ou em texto JSON'],
   noResult: [
     'The transaction is not the result of a measurement.',

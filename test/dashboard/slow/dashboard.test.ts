@@ -1,14 +1,16 @@
-import { readdirSync, readFileSync } from 'node:fs'
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { gzipSync } from 'node:zlib'
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { DemoWorld } from '../../../dist/src/apps/demo/world.js'
+import { surveyScene } from '../../../dist/src/apps/surveys/demo.js'
 import { inProcess } from '../../cli/support.js'
 import { isInstalled, launchBrowser, violations } from '../../support/browser.js'
 import { eventually, Processes } from '../../support/processes.js'
 import { overflowing, PHONE } from '../page-width.js'
+import { BROWSER_STEPS, COMMANDS, VERDICTS } from '../tour.js'
 
 const PAGES = [
   ...['overview', 'blocks', 'block/1', 'instruments', 'organizations', 'contracts', 'api'],
@@ -36,7 +38,7 @@ beforeAll(async () => {
 })
 
 function startDemo(): DemoWorld {
-  const started = new DemoWorld(processes.cluster, (problem) => demoProblems.push(problem))
+  const started = new DemoWorld(processes.cluster, (problem) => demoProblems.push(problem), [surveyScene])
   started.start()
   return started
 }
@@ -68,18 +70,66 @@ async function close(page: Page): Promise<void> {
   await page.close()
 }
 
-test.skipIf(!isInstalled)('a newcomer opens the dashboard and lets the browser verify a reading', async () => {
+async function keys(prefix: string): Promise<readonly string[]> {
+  const { entries } = await (await fetch(`${processes.url(0)}/v1/entries?prefix=${prefix}`)).json()
+  return entries.map(({ key }: { readonly key: string }) => key.slice(prefix.length))
+}
+
+const lastScene = (): Promise<void> =>
+  eventually(async () => (await keys('privacy/cohorts/')).length === 2, 'the last scene')
+
+/** Returns where this test keeps a file that the tour names. Leaves other words as they are. */
+const inDemo = (word: string): string =>
+  word.endsWith('.json') ? join(processes.cluster.folder, word.replace('.etalon/up/', '')) : word
+
+test.skipIf(!isInstalled)('a newcomer follows the tour in the browser', async () => {
+  expect(BROWSER_STEPS.map((names) => names.length)).toEqual([3, 2, 6])
+  const [reading = [], survey = [], brakeTest = []] = BROWSER_STEPS
+  await lastScene()
   const page = await open('')
+  const link = (name: string) => page.getByRole('link', { name, exact: true }).first()
   await page.getByText('Blocks become final').waitFor()
-  await page.getByRole('link', { name: 'Instruments' }).click()
+
+  const [instruments = '', prefix = '', proof = ''] = reading
+  await link(instruments).click()
   await page
-    .getByRole('link', { name: /^meter-/ })
+    .getByRole('link', { name: new RegExp(`^${prefix}`) })
     .first()
     .click()
   await page.getByText('may sign readings').waitFor()
-  await page.getByRole('link', { name: 'Proof' }).first().click()
+  await page.getByRole('region', { name: 'Readings' }).getByRole('link', { name: proof, exact: true }).first().click()
   await page.getByText('Your browser checked this receipt. Replicas that signed its block: 1').waitFor()
+
+  const [fuel = '', verdict = ''] = survey
+  await link(fuel).click()
+  const top = page.getByRole('region', { name: 'Which stations to inspect first' }).locator('tbody tr').first()
+  expect(await top.locator('[data-label=Verdict]').textContent()).toBe(verdict)
+  expect(await top.textContent()).toContain('organizations: 3')
+
+  const [measuring = '', version = '', choose = '', file = '', field = '', compute = ''] = brakeTest
+  await link(measuring).click()
+  const result = page.getByRole('row').filter({ has: page.getByRole('cell', { name: version, exact: true }) })
+  await result.getByRole('link', { name: choose, exact: true }).click()
+  await page.getByLabel(field, { exact: true }).setInputFiles(inDemo(file))
+  await page.getByRole('button', { name: compute, exact: true }).click()
+  await page.getByText('Your browser computed the same result.').waitFor()
   await close(page)
+})
+
+test.skipIf(!isInstalled)('a newcomer runs the commands of the tour, and changes the receipt', async () => {
+  expect([COMMANDS.length, VERDICTS.length]).toEqual([2, 2])
+  const [append = [], verify = []] = COMMANDS.map((words) => [...words.map(inDemo), '--up', processes.cluster.folder])
+  const appended = await inProcess(...append)
+  expect(appended.exit, appended.stderr).toBe(0)
+  expect((await inProcess(...verify)).stdout.split('\n')[0]).toBe(VERDICTS[0])
+
+  const [, receipt = ''] = verify
+  const changed = readFileSync(receipt, 'utf8').replace(/(?<="payloadHash": ?")\w/, (digit) =>
+    digit === '0' ? '1' : '0',
+  )
+  writeFileSync(receipt, changed)
+  const refused = await inProcess(...verify)
+  expect([refused.exit, refused.stdout + refused.stderr]).toEqual([1, expect.stringContaining(VERDICTS[1] ?? '')])
 })
 
 test.skipIf(!isInstalled)('a reader follows the list of blocks down to the first one', async () => {
@@ -143,7 +193,7 @@ test.skipIf(!isInstalled)('the page about measuring computes an old result again
   await page.getByLabel('or as JSON text').fill('{"brake":{}}')
   await compute.click()
   await page.getByText('These are not the raw data of this result').waitFor()
-  await page.getByLabel('Raw data, as a file').setInputFiles(join(processes.cluster.folder, 'brake-test.json'))
+  await page.getByLabel('Raw data file').setInputFiles(join(processes.cluster.folder, 'brake-test.json'))
   await compute.click()
   await page.getByText('Your browser computed the same result.').waitFor()
   await close(page)
@@ -181,7 +231,7 @@ test.skipIf(!isInstalled)('the page about measuring runs code from the ledger in
   const page = await open('measuring?system=taxi-7')
   const row = page.getByRole('row').filter({ hasText: 'only submitted by the operator' })
   await row.getByRole('link', { name: 'Compute again' }).click()
-  await page.getByLabel('Raw data, as a file').setInputFiles('examples/taximeter/trip.json')
+  await page.getByLabel('Raw data file').setInputFiles('examples/taximeter/trip.json')
   await page.getByRole('button', { name: 'Compute again' }).click()
   await page.getByText('Your browser computed the same result.').waitFor()
   await page.getByText('24.17 EUR').waitFor()
@@ -259,11 +309,7 @@ test.skipIf(!isInstalled)('the page about privacy lets the browser check a sum',
 })
 
 test.skipIf(!isInstalled)('a demo that is started again continues, and repeats nothing', async () => {
-  const keys = async (prefix: string): Promise<readonly string[]> => {
-    const { entries } = await (await fetch(`${processes.url(0)}/v1/entries?prefix=${prefix}`)).json()
-    return entries.map(({ key }: { readonly key: string }) => key.slice(prefix.length))
-  }
-  await eventually(async () => (await keys('privacy/cohorts/')).length === 2, 'the last scene')
+  await lastScene()
   await demo.stop()
   demo = startDemo()
   await eventually(() => demo.lastReceipt !== undefined, 'a reading')
