@@ -29,12 +29,17 @@ export function useAddress(): Address {
   return parse(hash)
 }
 
-/** Returns the address of this page with other filters. Empty ones are removed. */
+/** Returns the address of a page with filters. Empty ones are removed. */
+export function withFilters(path: string, filters: Filters): string {
+  const kept = Object.entries(filters).filter(([, value]) => value !== '')
+  return kept.length === 0 ? path : `${path}?${new URLSearchParams(kept)}`
+}
+
+/** Returns the address of this page with other filters. */
 export function filtered(changes: Filters): string {
   const { filters } = parse(location.hash)
-  const [path] = location.hash.split('?')
-  const kept = Object.entries({ ...filters, ...changes }).filter(([, value]) => value !== '')
-  return kept.length === 0 ? (path ?? '') : `${path}?${new URLSearchParams(kept)}`
+  const [path = ''] = location.hash.split('?')
+  return withFilters(path, { ...filters, ...changes })
 }
 
 /** Changes filters without a new entry in the history of the browser. */

@@ -29,7 +29,7 @@ const PAGES: Readonly<Record<string, (live: Live, argument: string) => JSX.Eleme
   transaction: (_, id) => <TransactionPage id={id} />,
   instruments: () => <InstrumentsPage />,
   instrument: (_, id) => <InstrumentPage id={id} />,
-  fuel: () => <FuelPage />,
+  fuel: (_, view) => <FuelPage view={view} />,
   measuring: () => <MeasuringPage />,
   logbook: () => <LogbookPage />,
   privacy: () => <PrivacyPage />,

@@ -2,7 +2,7 @@ import { formatPpm } from '../format.js'
 import { percentField, stateColumn, Time } from '../parts/cells.js'
 import { Moment } from '../parts/links.js'
 import { Mark } from '../parts/mark.js'
-import { type Column, Table } from '../parts/table.js'
+import { type Column, FIRST_ROWS, Table } from '../parts/table.js'
 import { t } from '../texts.js'
 import type { Dispenser } from './region.js'
 
@@ -37,5 +37,11 @@ function errorText({ inspection }: Dispenser): string {
 
 /** All dispensers of a region with their last inspection. */
 export const Dispensers = ({ dispensers }: { readonly dispensers: readonly Dispenser[] }) => (
-  <Table label={t('inspections')} rows={dispensers} keyOf={({ dispenser }) => dispenser} columns={COLUMNS} />
+  <Table
+    label={t('inspections')}
+    rows={dispensers}
+    first={FIRST_ROWS}
+    keyOf={({ dispenser }) => dispenser}
+    columns={COLUMNS}
+  />
 )

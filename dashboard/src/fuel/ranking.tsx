@@ -4,7 +4,7 @@ import { formatOdds, formatPpm } from '../format.js'
 import { percentField, stateColumn } from '../parts/cells.js'
 import { Choice, contains, TextFilter } from '../parts/filters.js'
 import { Mark } from '../parts/mark.js'
-import { type Column, Table } from '../parts/table.js'
+import { type Column, FIRST_ROWS, Table } from '../parts/table.js'
 import { type TextKey, t } from '../texts.js'
 import type { RankedDispenser, RegionData } from './region.js'
 
@@ -68,6 +68,7 @@ export function Ranking({ data }: { readonly data: RegionData }) {
       <Table
         label={t('ranking')}
         rows={rows}
+        first={FIRST_ROWS}
         isFiltered={data.ranking.length > 0}
         keyOf={({ dispenser }) => dispenser}
         columns={columns}

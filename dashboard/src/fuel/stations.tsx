@@ -10,8 +10,8 @@ import { Card } from '../parts/card.js'
 import { percentField, stateColumn } from '../parts/cells.js'
 import { TextFilter } from '../parts/filters.js'
 import { Loaded } from '../parts/loaded.js'
-import { type Column, Table } from '../parts/table.js'
-import { entries, query } from '../replica.js'
+import { type Column, FIRST_ROWS, Table } from '../parts/table.js'
+import { query } from '../replica.js'
 import { t } from '../texts.js'
 import {
   addressOf,
@@ -28,17 +28,11 @@ type Ranking = QueryResult<'fuel', 'stationRanking'>
 
 const RANKED_MAX = 25
 
-/** The ranking of listed stations, and one station of it. Shows nothing on a network without a register. */
-export function Stations() {
-  const registers = useCurrent(() => entries<StationRegister>('fuel/registers/'), '')
-  return (
-    <Loaded of={registers}>
-      {(found) => (found.length === 0 ? null : <Register registers={found.map(({ value }) => value)} />)}
-    </Loaded>
-  )
-}
+const needsAttention = ({ stationVerdict, inspection }: JudgedStation): boolean =>
+  stationVerdict === 'suspect' || stationVerdict === 'lead' || inspection?.passed === false
 
-function Register({ registers }: { readonly registers: readonly StationRegister[] }) {
+/** The ranking of listed stations, and one station of it. */
+export function Stations({ registers }: { readonly registers: readonly StationRegister[] }) {
   const { filters } = useAddress()
   const region = filters.register ?? registers.toSorted((a, b) => b.surveyed - a.surveyed)[0]?.region
   const place = filters.place?.trim() || undefined
@@ -106,9 +100,14 @@ function Ranked({ register, stations, complete, isFiltered }: Ranking & { readon
     stateColumn(({ station }) => `fuel/station-evidence/${station}`),
     { title: t('period'), cell: ({ finding }) => (finding === null ? '–' : periodText(finding)) },
   ]
+  // The ranking begins with the stations that need attention. A search shows its matches, whatever their verdict.
+  const lastFlagged = isFiltered ? -1 : stations.findLastIndex(needsAttention)
+  const first = lastFlagged < 0 ? FIRST_ROWS : Math.min(lastFlagged + 1, FIRST_ROWS)
   return (
     <>
+      {stations.length === 0 ? null : <p>{t('flaggedStations', { count: stations.filter(needsAttention).length })}</p>}
       <Table
+        first={first}
         label={t('stationRanking')}
         rows={stations}
         isFiltered={isFiltered}

@@ -1,111 +1,54 @@
-import { filtered, useAddress } from '../address.js'
-import { formatNumber } from '../format.js'
-import { Dispensers } from '../fuel/dispensers.js'
-import { Evidence } from '../fuel/evidence.js'
-import { Funnel } from '../fuel/funnel.js'
-import { OutlookOf } from '../fuel/outlook-card.js'
-import { Ranking } from '../fuel/ranking.js'
-import { loadReadings } from '../fuel/readings.js'
-import { allRegions, loadRegion, loadRegions, type RegionData, type RegionRow } from '../fuel/region.js'
+import type { JSX } from 'preact'
+import { useEffect } from 'preact/hooks'
+import type { StationRegister } from '../../../src/contracts/fuel/v1-1/records.js'
+import { type Filters, useAddress, withFilters } from '../address.js'
+import { Refuels } from '../fuel/refuels.js'
 import { Stations } from '../fuel/stations.js'
-import { useCurrent, useData } from '../live.js'
-import { Card } from '../parts/card.js'
-import { Count, stateColumn } from '../parts/cells.js'
-import { Moment } from '../parts/links.js'
+import { useCurrent } from '../live.js'
 import { Loaded } from '../parts/loaded.js'
-import { type Column, Table } from '../parts/table.js'
+import { entries } from '../replica.js'
 import { t } from '../texts.js'
 
-/** Which fuel stations and dispensers to inspect first, and why. */
-export const FuelPage = () => (
-  <>
-    <Stations />
-    <DispenserRegions />
-  </>
-)
+const VIEWS = ['stations', 'refuels'] as const
+type View = (typeof VIEWS)[number]
 
-function DispenserRegions() {
+const REFUEL_FILTERS = ['region', 'verdict', 'text', 'dispenser']
+
+/** Links from earlier releases name no view, so their filters decide. They scrolled to a station if they named one. */
+const impliedView = (filters: Filters): View =>
+  filters.station === undefined && REFUEL_FILTERS.some((name) => name in filters) ? 'refuels' : 'stations'
+
+/** Which fuel stations and dispensers to inspect first, and why. A network that lists no stations has only refuels. */
+export function FuelPage({ view }: { readonly view: string }): JSX.Element {
   const { filters } = useAddress()
-  const regions = useCurrent(loadRegions, '')
+  const registers = useCurrent(() => entries<StationRegister>('fuel/registers/'), '')
+  const shown = VIEWS.find((name) => name === view) ?? impliedView(filters)
+  // With the view in the address, clearing the last filter does not switch to the stations.
+  useEffect(() => {
+    if (shown === 'refuels' && view !== shown) location.replace(withFilters('#/fuel/refuels', filters))
+  }, [shown, view])
   return (
-    <Loaded of={regions}>
-      {(rows) => {
-        const chosen = rows.find(({ region }) => region.region === filters.region) ?? mostSuspect(rows)
-        return (
+    <Loaded of={registers}>
+      {(found) =>
+        found.length === 0 ? (
+          <Refuels />
+        ) : (
           <>
-            <Card title={t('regions')} note={t('regionsNote')}>
-              <Regions rows={rows} chosen={chosen} />
-            </Card>
-            {chosen === undefined ? null : <Region row={chosen} />}
+            <nav class="tabs views" aria-label={t('fuel')}>
+              {VIEWS.map((name) => (
+                <a
+                  key={name}
+                  href={withFilters(`#/fuel/${name}`, filters)}
+                  aria-current={name === shown ? 'page' : undefined}
+                >
+                  {t(`view-${name}`)}
+                </a>
+              ))}
+            </nav>
+            {shown === 'refuels' ? <Refuels /> : <Stations registers={found.map(({ value }) => value)} />}
           </>
         )
-      }}
+      }
     </Loaded>
-  )
-}
-
-/** Returns the region with the most suspects. One that is analysed comes before one that is not. */
-function mostSuspect(rows: readonly RegionRow[]): RegionRow | undefined {
-  const suspects = ({ analysis }: RegionRow): number => analysis?.suspects ?? -1
-  return rows.toSorted((a, b) => suspects(b) - suspects(a))[0]
-}
-
-function Regions(properties: { readonly rows: readonly RegionRow[]; readonly chosen: RegionRow | undefined }) {
-  const { rows, chosen } = properties
-  const columns: readonly Column<RegionRow>[] = [
-    {
-      title: t('region'),
-      cell: (row) => (
-        <a href={filtered({ region: row.region.region })} aria-current={row === chosen ? 'true' : undefined}>
-          {row.region.region}
-        </a>
-      ),
-    },
-    { title: t('country'), cell: ({ region }) => region.country.toUpperCase() },
-    { title: t('dispensers'), cell: ({ region }) => <Count of={region.dispensers} /> },
-    { title: t('suspects'), cell: ({ analysis }) => analysis?.suspects ?? '–' },
-    { title: t('readings'), cell: ({ analysis }) => (analysis === undefined ? '–' : <Count of={analysis.readings} />) },
-    { title: t('lastAnalysis'), cell: ({ analysis }) => (analysis === undefined ? '–' : <Moment at={analysis.at} />) },
-    stateColumn(({ region, analysis }) => `fuel/${analysis === undefined ? 'regions' : 'analyses'}/${region.region}`),
-  ]
-  return (
-    <Table label={t('regions')} rows={rows} keyOf={({ region }) => region.region} columns={columns} all={allRegions} />
-  )
-}
-
-function Region({ row }: { readonly row: RegionRow }) {
-  const { region, analysis } = row
-  const data = useData(() => loadRegion(row), `${region.region} ${analysis?.serial} ${region.dispensers}`)
-  return <Loaded of={data}>{(loaded) => <Analysis data={loaded} />}</Loaded>
-}
-
-function Analysis({ data }: { readonly data: RegionData }) {
-  const { region, analysis, settings, dispensers } = data
-  const series = useData(() => loadReadings(data), `${region.region} ${analysis?.serial}`)
-  const rate = `${formatNumber((settings.sequentialRatePpm + settings.posteriorRatePpm) / 10_000)} %`
-  return (
-    <>
-      {analysis === undefined ? (
-        <Card title={t('ranking')} note={t('notAnalysed', { region: region.region })} />
-      ) : (
-        <>
-          <Card title={t('ranking')} note={t('falseDiscoveries', { rate })}>
-            <Ranking data={data} />
-          </Card>
-          <Card title={t('outlook')} note={t('outlookNote')}>
-            <Loaded of={series}>{(loaded) => <OutlookOf data={data} series={loaded} />}</Loaded>
-          </Card>
-          <Card title={t('funnel')} note={t('funnelNote')}>
-            <Funnel {...data} />
-          </Card>
-          <Card title={t('sequentialTest')} note={t('sequentialTestNote')}>
-            <Loaded of={series}>{(loaded) => <Evidence data={data} series={loaded} />}</Loaded>
-          </Card>
-        </>
-      )}
-      <Card title={t('inspections')} note={t('inspectionsNote')}>
-        <Dispensers dispensers={dispensers} />
-      </Card>
-    </>
   )
 }

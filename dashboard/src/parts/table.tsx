@@ -1,4 +1,5 @@
 import { type ComponentChildren, render } from 'preact'
+import { useState } from 'preact/hooks'
 import type { CsvFields } from '../csv.js'
 import { t } from '../texts.js'
 import { Download } from './download.js'
@@ -17,6 +18,10 @@ interface Content<T> {
   readonly columns: readonly Column<T>[]
 }
 
+/** Rows with which a long table opens, and rows that each click adds. On a phone, a row fills half the screen. */
+export const FIRST_ROWS = 5
+const MORE_ROWS = 10
+
 /** A table that scrolls sideways and can be saved, or a note if it has no rows. */
 export function Table<T>(
   properties: Content<T> & {
@@ -25,11 +30,16 @@ export function Table<T>(
     readonly isFiltered?: boolean
     /** What to say if there are no rows and no search. */
     readonly empty?: string | undefined
+    /** Rows to show until the reader asks for more. The CSV file has the others too. */
+    readonly first?: number
     /** Loads all rows for the CSV file, if `rows` may be only some of them. */
     readonly all?: () => AsyncIterable<T>
   },
 ) {
-  const { label, isFiltered = false, empty = t('nothing'), all, ...content } = properties
+  const { label, isFiltered = false, empty = t('nothing'), first = Infinity, all, ...content } = properties
+  const [added, setAdded] = useState(0)
+  const shown = content.rows.slice(0, first + added)
+  const hidden = content.rows.length - shown.length
   if (content.rows.length === 0) return <p class="note">{isFiltered ? t('noMatch') : empty}</p>
   async function* source() {
     for await (const row of all?.() ?? content.rows) {
@@ -39,7 +49,12 @@ export function Table<T>(
   return (
     <Scroll label={label}>
       <Download name={label} source={source} />
-      <PlainTable {...content} />
+      <PlainTable {...content} rows={shown} />
+      {hidden === 0 ? null : (
+        <button type="button" class="more" onClick={() => setAdded(added + MORE_ROWS)}>
+          {t('moreRows', { count: hidden })}
+        </button>
+      )}
     </Scroll>
   )
 }

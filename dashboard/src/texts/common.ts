@@ -108,6 +108,7 @@ export const COMMON = {
   reason: ['Reason', 'Grund', 'Motivo'],
   all: ['all', 'alle', 'todas'],
   more: ['Show more', 'Mehr anzeigen', 'Mostrar mais'],
+  moreRows: ['Show more ({count} remaining)', 'Mehr anzeigen (noch {count})', 'Mostrar mais (restam {count})'],
   nothing: ['Nothing is registered yet.', 'Noch ist nichts registriert.', 'Ainda não há registros.'],
   noMatch: ['Nothing matches this search.', 'Zu dieser Suche passt nichts.', 'Nada corresponde a esta pesquisa.'],
   query: ['Query', 'Abfrage', 'Consulta'],

@@ -1,5 +1,7 @@
 /** Texts of the surveillance of fuel dispensers. */
 export const FUEL = {
+  'view-stations': ['Station surveys', 'Erhebungen', 'Levantamentos'],
+  'view-refuels': ['Declared refuels', 'Gemeldete Betankungen', 'Abastecimentos declarados'],
   measurementUncertainty: ['Uncertainty', 'Unsicherheit', 'Incerteza'],
   vehicles: ['Vehicles', 'Fahrzeuge', 'Veículos'],
   regions: ['Regions', 'Regionen', 'Regiões'],

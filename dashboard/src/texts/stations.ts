@@ -22,6 +22,11 @@ export const STATIONS = {
     'Erhoben oder geprüft: {surveyed} von {stations} Tankstellen.',
     'Levantados ou inspecionados: {surveyed} de {stations} postos.',
   ],
+  flaggedStations: [
+    'Stations in this ranking that need attention: {count}.',
+    'Auffällige Tankstellen in dieser Rangfolge: {count}.',
+    'Postos desta lista que exigem atenção: {count}.',
+  ],
   firstStations: ['These are the first {count}.', 'Das sind die ersten {count}.', 'Estes são os primeiros {count}.'],
   rankingIncomplete: [
     'The ranking is not complete. Enter a city or an area.',

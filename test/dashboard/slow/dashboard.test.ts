@@ -14,7 +14,7 @@ import { BROWSER_STEPS, COMMANDS, VERDICTS } from '../tour.js'
 
 const PAGES = [
   ...['overview', 'blocks', 'block/1', 'instruments', 'organizations', 'contracts', 'api'],
-  ...['fuel', 'measuring', 'logbook', 'privacy', 'governance', 'state/fuel%2Fanalyses%2Fnorth'],
+  ...['fuel', 'fuel/refuels', 'measuring', 'logbook', 'privacy', 'governance', 'state/fuel%2Fanalyses%2Fnorth'],
 ]
 const BUNDLE_BYTES_MAX = 200 * 1024
 const WAIT_MS = 120_000
@@ -156,8 +156,10 @@ test.skipIf(!isInstalled)('the browser rejects a receipt that was changed on its
   await close(page)
 })
 
-test.skipIf(!isInstalled)('the page about fuel opens on the cheating dispenser, and repeats the analysis', async () => {
+test.skipIf(!isInstalled)('the declared refuels open on the cheating dispenser, and repeat the analysis', async () => {
   const page = await open('fuel')
+  const refuels = page.getByRole('link', { name: 'Declared refuels' })
+  await refuels.click()
   await page
     .getByText('Your browser repeated the analysis and found the same evidence as this replica reports.')
     .waitFor()
@@ -168,7 +170,7 @@ test.skipIf(!isInstalled)('the page about fuel opens on the cheating dispenser, 
   expect(await ranking.nth(1).textContent()).toMatch(/market-2.*suspect/)
   await page.getByLabel('Verdict').selectOption('suspect')
   await expect.poll(() => ranking.count(), { timeout: WAIT_MS }).toBe(2)
-  expect(page.url()).toMatch(/#\/fuel\?dispenser=market-2&verdict=suspect$/)
+  expect(page.url()).toMatch(/#\/fuel\/refuels\?dispenser=market-2&verdict=suspect$/)
   await ranking.getByRole('link', { name: 'Proof' }).click()
   await page.getByText('Your browser checked the record against the state').waitFor()
 
@@ -177,10 +179,55 @@ test.skipIf(!isInstalled)('the page about fuel opens on the cheating dispenser, 
     const response = await route.fetch()
     await route.fulfill({ response, json: { entries: (await response.json()).entries.toReversed() } })
   })
-  await page.getByRole('link', { name: 'Fuel' }).click()
+  await page.getByRole('link', { name: 'Fuel', exact: true }).click()
+  await refuels.click()
   const regions = page.getByRole('region', { name: 'Regions' })
   expect(await regions.locator('[aria-current]').textContent()).toBe('north')
   expect(await regions.getByRole('link').first().textContent()).toBe('south')
+  await close(page)
+})
+
+test.skipIf(!isInstalled)('the page about fuel is short on a phone, and shows more stations on request', async () => {
+  const page = await open('fuel')
+  await page.setViewportSize(PHONE)
+  const ranking = page.getByRole('region', { name: 'Which stations to inspect first' })
+  const verdicts = ranking.locator('[data-label=Verdict]')
+  await page.getByText('Stations in this ranking that need attention: 1.').waitFor()
+  await page.getByRole('heading', { name: 'Station exampleton/1004' }).waitFor()
+  expect(await verdicts.allTextContents()).toEqual(['suspect'])
+  expect(await page.getByRole('heading', { name: 'Regions' }).count()).toBe(0)
+  expect(await page.evaluate(() => document.documentElement.scrollHeight)).toBeLessThan(5 * PHONE.height)
+
+  const download = page.waitForEvent('download')
+  await ranking.getByRole('button', { name: 'CSV' }).click()
+  expect(readFileSync(await (await download).path(), 'utf8').match(/"exampleton\/\d+"/g)).toHaveLength(24)
+  for (const remaining of [23, 13, 3])
+    await ranking.getByRole('button', { name: `Show more (${remaining} remaining)` }).click()
+  await expect.poll(() => verdicts.count(), { timeout: WAIT_MS }).toBe(24)
+  expect(await ranking.getByRole('button', { name: 'Show more' }).count()).toBe(0)
+  await close(page)
+})
+
+test.skipIf(!isInstalled)('links to the page about fuel from earlier releases show what they did', async () => {
+  const page = await open('fuel?verdict=suspect')
+  const dispensers = page.getByRole('region', { name: 'Which dispensers to inspect first' }).locator('tbody tr')
+  await page.waitForURL(/#\/fuel\/refuels\?verdict=suspect$/)
+  await expect
+    .poll(() => dispensers.allTextContents(), { timeout: WAIT_MS })
+    .toEqual([expect.stringContaining('market-2')])
+  await page.getByLabel('Verdict').selectOption('')
+  await expect.poll(() => dispensers.count(), { timeout: WAIT_MS }).toBe(5)
+
+  await page.goto(`${processes.url(0)}/#/fuel?region=south&station=exampleton/1007`)
+  await page.getByRole('heading', { name: 'Station exampleton/1007' }).waitFor()
+  await page.getByRole('link', { name: 'Declared refuels' }).click()
+  expect(await page.getByRole('region', { name: 'Regions' }).locator('[aria-current]').textContent()).toBe('south')
+
+  // A network that lists no stations.
+  await page.route('**/v1/entries?prefix=fuel%2Fregisters*', (route) => route.fulfill({ json: { entries: [] } }))
+  await show(page, 'fuel')
+  await dispensers.filter({ hasText: 'market-2' }).waitFor()
+  expect(await page.getByRole('link', { name: 'Declared refuels' }).count()).toBe(0)
   await close(page)
 })
 

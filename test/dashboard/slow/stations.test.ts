@@ -45,6 +45,10 @@ describe.skipIf(!isInstalled)('the dashboard of a network with listed stations',
     expect(await first.locator('svg.interval').count()).toBe(2)
     expect(await page.getByRole('heading', { level: 2 }).first().textContent()).toBe('Which stations to inspect first')
     const rows = rankingOf(page).locator('tbody tr')
+    await page.getByText('Stations in this ranking that need attention: 3.').waitFor()
+    expect(await rows.count()).toBe(3)
+    await page.getByRole('button', { name: 'Show more (2 remaining)' }).click()
+    await rows.nth(4).waitFor()
     expect((await rows.allInnerTexts()).map(oneLine)).toEqual([
       expect.stringMatching(/^1 Posto short Avenida Brasil 1, Santos, SP suspect diesel -9\.00 .*organizations: 2/),
       expect.stringMatching(/^2 Posto hilly .* lead /),
