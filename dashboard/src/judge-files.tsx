@@ -19,7 +19,8 @@ import { OriginFields, originText } from './parts/origin.js'
 import { type CheckedReceipt, Receipt } from './parts/receipt.js'
 import { receiptSentence } from './parts/receipt-verdict.js'
 import { Value } from './parts/value.js'
-import { problemText, t } from './texts.js'
+import { problemText } from './texts.js'
+import { t } from './verify-texts.js'
 
 /** Gives each file of the verification page its verdict. */
 

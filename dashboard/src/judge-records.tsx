@@ -12,7 +12,8 @@ import { type BillQuestion, choicesOf, selects } from './parts/bill-form.js'
 import { Card } from './parts/card.js'
 import { Fields } from './parts/fields.js'
 import { Sentences } from './parts/series.js'
-import { currentLanguage, t } from './texts.js'
+import { currentLanguage } from './texts.js'
+import { t } from './verify-texts.js'
 
 /** Gives the verdict on a plain file of signed records, as `etalon verify --billed` does. It needs no network. */
 

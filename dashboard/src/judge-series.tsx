@@ -14,7 +14,8 @@ import { type BillQuestion, choicesOf, type SessionChoice, selects } from './par
 import { originText } from './parts/origin.js'
 import { Series } from './parts/series.js'
 import type { Sentence } from './parts/verdict.js'
-import { currentLanguage, problemText, t } from './texts.js'
+import { currentLanguage, problemText } from './texts.js'
+import { t } from './verify-texts.js'
 import { checkSignatures } from './web-signatures.js'
 
 export interface JudgedSeries {

@@ -8,8 +8,11 @@ import { INSTRUMENTS } from './texts/instruments.js'
 import { NETWORK } from './texts/network.js'
 import { STATIONS } from './texts/stations.js'
 
-/** All texts of the dashboard, in the order of `LANGUAGES`. `{name}` is replaced by a value. */
-const TEXTS = {
+/** A text in the order of `LANGUAGES`. `{name}` is replaced by a value. */
+type Translations = readonly [string, string, string]
+
+/** All texts of the dashboard. */
+export const TEXTS = {
   ...COMMON,
   ...CONTRACTS,
   ...EVIDENCE,
@@ -17,7 +20,7 @@ const TEXTS = {
   ...INSTRUMENTS,
   ...NETWORK,
   ...STATIONS,
-} as const satisfies Record<string, readonly [string, string, string]>
+} as const satisfies Record<string, Translations>
 
 export type TextKey = keyof typeof TEXTS
 
@@ -37,10 +40,16 @@ export const chooseLanguage = (language: Language): void => store(STORED, langua
 
 const column = LANGUAGES.indexOf(currentLanguage())
 
-/** Returns a text in the current language. */
-export function t(key: TextKey, values: Readonly<Record<string, unknown>> = {}): string {
-  return (TEXTS[key][column] ?? key).replaceAll(/\{(\w+)\}/g, (_, name: string) => String(values[name] ?? ''))
+type Translate<Key> = (key: Key, values?: Readonly<Record<string, unknown>>) => string
+
+/** Returns a function that looks up these texts in the current language. */
+export function translator<Key extends string>(texts: Readonly<Record<Key, Translations>>): Translate<Key> {
+  return (key, values = {}) =>
+    (texts[key][column] ?? key).replaceAll(/\{(\w+)\}/g, (_, name: string) => String(values[name] ?? ''))
 }
+
+/** Returns a text in the current language. */
+export const t: Translate<TextKey> = translator(TEXTS)
 
 const PROBLEMS: readonly (readonly [code: RegExp, TextKey])[] = [
   [/other-network$/, 'ofOtherNetwork'],

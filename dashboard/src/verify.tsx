@@ -12,7 +12,8 @@ import { type Sentence, Verdict } from './parts/verdict.js'
 import { type Scanned, scanPicture } from './scan.js'
 import './plain-text.js'
 import './style.css'
-import { currentLanguage, t } from './texts.js'
+import { currentLanguage } from './texts.js'
+import { t } from './verify-texts.js'
 
 /**
  * The verification page: one file that checks receipts and series without a network. `etalon verify --page` and `etalon meter

@@ -5,7 +5,7 @@ import type { SeriesCharge } from '../../../src/client/series/energy.js'
 import type { Period } from '../../../src/client/series/findings.js'
 import type { SeriesOptions } from '../../../src/client/series/verdict.js'
 import { withDecimalPoint } from '../amount.js'
-import { t } from '../texts.js'
+import { t } from '../verify-texts.js'
 
 /** What the reader asks of a series. */
 export type BillQuestion = Pick<

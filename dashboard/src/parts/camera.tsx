@@ -1,6 +1,6 @@
 import { useEffect, useRef, useState } from 'preact/hooks'
 import { watchCamera } from '../scan.js'
-import { t } from '../texts.js'
+import { t } from '../verify-texts.js'
 
 /** A button that opens the camera, which closes as soon as it sees a receipt. */
 export function Camera({ onReceipt }: { readonly onReceipt: (receipt: string) => void }) {

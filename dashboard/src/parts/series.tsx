@@ -3,7 +3,7 @@ import { type BillReport, seriesReport } from '../../../src/apps/verify/bill/rep
 import type { Wording } from '../../../src/apps/verify/bill/wording.js'
 import type { SeriesVerdict } from '../../../src/client/series/verdict.js'
 import type { Origin } from '../origin.js'
-import { t } from '../texts.js'
+import { t } from '../verify-texts.js'
 import { Card } from './card.js'
 import { Fields } from './fields.js'
 import { OriginFields } from './origin.js'
