@@ -60,13 +60,27 @@ export const formatValue = (value: number): string => values.format(value)
 /** For example "120 GB". */
 export const formatBytes = (bytes: number): string => gigabytes.format(bytes / 1e9)
 
+const UNIT_SYMBOLS = { second: 's', minute: 'min', hour: 'h', day: 'd' } as const
+
+/** Returns the time since `ms`, in the largest unit of which two have passed. */
+function elapsed(ms: number, nowMs: number): readonly [count: number, unit: keyof typeof UNIT_SYMBOLS] {
+  const seconds = Math.max(0, Math.round((nowMs - ms) / 1_000))
+  if (seconds < 120) return [seconds, 'second']
+  if (seconds < 7_200) return [Math.round(seconds / 60), 'minute']
+  if (seconds < 172_800) return [Math.round(seconds / 3_600), 'hour']
+  return [Math.round(seconds / 86_400), 'day']
+}
+
 /** For example "5s ago". */
 export function formatAgo(ms: number, nowMs: number): string {
-  const seconds = Math.max(0, Math.round((nowMs - ms) / 1_000))
-  if (seconds < 120) return relative.format(-seconds, 'second')
-  if (seconds < 7_200) return relative.format(-Math.round(seconds / 60), 'minute')
-  if (seconds < 172_800) return relative.format(-Math.round(seconds / 3_600), 'hour')
-  return relative.format(-Math.round(seconds / 86_400), 'day')
+  const [count, unit] = elapsed(ms, nowMs)
+  return relative.format(-count, unit)
+}
+
+/** For example "44 s". */
+export function formatAge(ms: number, nowMs: number): string {
+  const [count, unit] = elapsed(ms, nowMs)
+  return `${formatNumber(count)} ${UNIT_SYMBOLS[unit]}`
 }
 
 /** Shortens a hash for display. */

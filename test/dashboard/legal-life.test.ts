@@ -44,8 +44,8 @@ describe.skipIf(!isInstalled)('the dashboard of a network with pki 2.2.0', () =>
     await page.getByRole('button', { name: 'Find' }).click()
     await page.getByRole('link', { name: 'old', exact: true }).waitFor({ state: 'detached' })
     await page.getByRole('link', { name: 'new', exact: true }).click()
-    await page.getByText('Its period of verification ended on').waitFor()
-    for (const text of ['Serial number 42 → S/<b>7', 'utility → nmi', 'the endorsement was since']) {
+    await page.getByText('Its verification period ended on').waitFor()
+    for (const text of ['Serial number 42 → S/<b>7', 'utility → nmi', 'previously endorsed since']) {
       await page.getByRole('cell', { name: text }).waitFor()
     }
     expect(await violations(page)).toEqual([])

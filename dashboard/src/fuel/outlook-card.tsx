@@ -12,7 +12,10 @@ const COLUMNS: readonly Column<AfterRefuels>[] = [
   { title: t('newRefuels'), cell: ({ refuels }) => formatNumber(refuels) },
   { title: t('verdict'), cell: ({ finding }) => <Verdict verdict={verdictOf(finding)} finding={finding} /> },
   { title: t('error'), cell: ({ finding }) => (finding === undefined ? '–' : errorText(finding)) },
-  { title: t('conformity'), cell: ({ finding }) => (finding === undefined ? '–' : formatPpm(finding.conformingPpm)) },
+  {
+    title: t('conformityHeading'),
+    cell: ({ finding }) => (finding === undefined ? '–' : formatPpm(finding.conformingPpm)),
+  },
 ]
 
 /** What one more refuel or inspection of a dispenser would change. Starts with the first one to inspect. */

@@ -40,6 +40,7 @@ export function Ranking({ data }: { readonly data: RegionData }) {
     },
     {
       title: t('conformity'),
+      heading: t('conformityHeading'),
       cell: ({ conformingPpm }) => formatPpm(conformingPpm),
       csv: ({ conformingPpm }) => percentField(t('conformity'), conformingPpm),
     },

@@ -100,7 +100,7 @@ function Ranked({ register, stations, complete, isFiltered }: Ranking & { readon
     stateColumn(({ station }) => `fuel/station-evidence/${station}`),
     { title: t('period'), cell: ({ finding }) => (finding === null ? '–' : periodText(finding)) },
   ]
-  // The ranking begins with the stations that need attention. A search shows its matches, whatever their verdict.
+  // Open with the stations that need attention. A search shows its matches, whatever their verdict.
   const lastFlagged = isFiltered ? -1 : stations.findLastIndex(needsAttention)
   const first = lastFlagged < 0 ? FIRST_ROWS : Math.min(lastFlagged + 1, FIRST_ROWS)
   return (

@@ -192,7 +192,7 @@ const CERTIFICATES: readonly Column<Certificate>[] = [
   { title: t('laboratory'), cell: ({ laboratory }) => laboratory },
   { title: t('items'), cell: ({ items }) => items.map(({ name }) => name).join(', ') },
   { title: t('registered'), cell: ({ registered }) => <Moment at={registered} /> },
-  { title: t('fileHash'), cell: ({ hash }) => <Hash value={hash} /> },
+  { title: t('fileHash'), heading: t('fileHashHeading'), cell: ({ hash }) => <Hash value={hash} /> },
   stateColumn(({ organization, identifier }) => logbookKeys.dcc(organization, identifier)),
 ]
 

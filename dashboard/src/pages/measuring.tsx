@@ -50,8 +50,16 @@ const SOFTWARE: readonly Column<SoftwareRecord>[] = [
   { title: t('versionName'), cell: ({ version }) => version },
   { title: t('status'), cell: statusOf },
   { title: t('algorithm'), cell: ({ algorithm }) => algorithm },
-  { title: t('codeHash'), cell: ({ codeHash }) => <code title={codeHash}>{short(codeHash)}</code> },
-  { title: t('parametersHash'), cell: ({ parametersHash: hash }) => <code title={hash}>{short(hash)}</code> },
+  {
+    title: t('codeHash'),
+    heading: t('codeHashHeading'),
+    cell: ({ codeHash }) => <code title={codeHash}>{short(codeHash)}</code>,
+  },
+  {
+    title: t('parametersHash'),
+    heading: t('parametersHashHeading'),
+    cell: ({ parametersHash: hash }) => <code title={hash}>{short(hash)}</code>,
+  },
   { title: t('certificate'), cell: ({ certificate }) => certificate },
   { title: t('approvedBy'), cell: ({ approvals }) => approvals.map(({ organization }) => organization).join(', ') },
   stateColumn(({ software, version }) => measuringKeys.software(software, version)),

@@ -77,7 +77,7 @@ const COHORTS: readonly Column<CohortRecord>[] = [
     cell: (record) => <strong>{sumText(record)}</strong>,
     csv: ({ opened, unit }) => ({ [t('sum')]: opened?.sum, [t('unit')]: unitSymbol(unit) }),
   },
-  { title: t('keyOwner'), cell: ({ organization }) => organization },
+  { title: t('keyOwner'), heading: t('keyOwnerHeading'), cell: ({ organization }) => organization },
   { title: t('created'), cell: ({ created }) => <Moment at={created} /> },
   {
     title: t('sumCheck'),
@@ -89,7 +89,7 @@ const COHORTS: readonly Column<CohortRecord>[] = [
 
 const KEYS: readonly Column<PaillierKeyRecord>[] = [
   { title: t('key'), cell: ({ key }) => key },
-  { title: t('keyOwner'), cell: ({ organization }) => organization },
+  { title: t('keyOwner'), heading: t('keyOwnerHeading'), cell: ({ organization }) => organization },
   { title: 'N', cell: ({ n }) => <code>{short(n)}</code>, csv: ({ n }) => ({ N: n }) },
   { title: t('registered'), cell: ({ registered }) => <Moment at={registered} /> },
   stateColumn(({ key }) => privacyKeys.key(key)),

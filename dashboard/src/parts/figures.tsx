@@ -1,4 +1,4 @@
-import { formatAgo, formatBytes, formatNumber } from '../format.js'
+import { formatAge, formatAgo, formatBytes, formatNumber } from '../format.js'
 import type { BlockEvent, Member, Status } from '../replica.js'
 import { t } from '../texts.js'
 
@@ -35,9 +35,7 @@ export function Figures(properties: {
       />
       {diskFreeBytes === undefined ? null : <Figure term={t('diskFree')} value={formatBytes(diskFreeBytes)} />}
       <Figure term={t('view')} value={formatNumber(view)} note={sinceNote(viewSinceMs, nowMs)} />
-      {keySinceMs === undefined ? null : (
-        <Figure term={t('votingKey')} value={formatAgo(keySinceMs, nowMs)} note={t('votingKeyNote')} />
-      )}
+      {keySinceMs === undefined ? null : <Figure term={t('votingKey')} value={formatAge(keySinceMs, nowMs)} />}
     </dl>
   )
 }

@@ -6,7 +6,10 @@ import { Download } from './download.js'
 import { Scroll } from './scroll.js'
 
 export interface Column<T> {
+  /** Also the header in a CSV file, where programs rely on it. */
   readonly title: string
+  /** Shown on the page instead of the title. */
+  readonly heading?: string
   readonly cell: (row: T) => ComponentChildren
   /** Fields of the column in a CSV file. Without it, the file has the text of the cell. */
   readonly csv?: (row: T) => CsvFields
@@ -64,9 +67,9 @@ export const PlainTable = <T,>({ rows, keyOf, columns }: Content<T>) => (
   <table class="narrow-cards">
     <thead>
       <tr>
-        {columns.map(({ title }) => (
+        {columns.map(({ title, heading = title }) => (
           <th key={title} scope="col">
-            {title}
+            {heading}
           </th>
         ))}
       </tr>
@@ -74,8 +77,8 @@ export const PlainTable = <T,>({ rows, keyOf, columns }: Content<T>) => (
     <tbody>
       {rows.map((row) => (
         <tr key={keyOf(row)}>
-          {columns.map(({ title, cell }) => (
-            <td key={title} data-label={title}>
+          {columns.map(({ title, heading = title, cell }) => (
+            <td key={title} data-label={heading}>
               {cell(row)}
             </td>
           ))}

@@ -6,7 +6,7 @@ export const FUEL = {
   vehicles: ['Vehicles', 'Fahrzeuge', 'Veículos'],
   regions: ['Regions', 'Regionen', 'Regiões'],
   regionsNote: [
-    'The dispensers of a region are analysed together. Choose a region.',
+    'Dispensers in the same region are analysed together. Choose a region.',
     'Die Zapfsäulen einer Region werden gemeinsam ausgewertet. Wählen Sie eine Region.',
     'As bombas de uma região são analisadas em conjunto. Escolha uma região.',
   ],
@@ -18,7 +18,7 @@ export const FUEL = {
   suspects: ['Suspects', 'Verdächtige', 'Suspeitas'],
   lastAnalysis: ['Last analysis', 'Letzte Auswertung', 'Última análise'],
   notAnalysed: [
-    'The region {region} has no analysis yet.',
+    'Region {region} has not been analysed yet.',
     'Die Region {region} wurde noch nicht ausgewertet.',
     'A região {region} ainda não foi analisada.',
   ],
@@ -28,7 +28,7 @@ export const FUEL = {
     'Que bombas inspecionar primeiro',
   ],
   falseDiscoveries: [
-    'Of the dispensers that are called suspect, at most {rate} measure correctly on average. A negative error means that a dispenser delivers less than it declares.',
+    'On average, at most {rate} of the dispensers flagged as suspect are actually accurate. A negative error means that a dispenser under-delivers.',
     'Von den Zapfsäulen, die verdächtig genannt werden, messen im Mittel höchstens {rate} richtig. Eine negative Abweichung bedeutet, dass eine Zapfsäule weniger abgibt als sie anzeigt.',
     'Das bombas consideradas suspeitas, em média no máximo {rate} medem corretamente. Um erro negativo significa que a bomba fornece menos do que declara.',
   ],
@@ -38,6 +38,11 @@ export const FUEL = {
   inconclusive: ['inconclusive', 'unentschieden', 'inconclusivo'],
   error: ['Error', 'Abweichung', 'Erro'],
   conformity: ['Probability that it conforms', 'Wahrscheinlichkeit der Konformität', 'Probabilidade de conformidade'],
+  conformityHeading: [
+    'Probability of conformity',
+    'Wahrscheinlichkeit der Konformität',
+    'Probabilidade de conformidade',
+  ],
   evidenceOdds: ['Evidence against it', 'Belege dagegen', 'Provas contra'],
   readingsBy: [
     '{readings} from {vehicles} vehicles of {organizations} organizations',
@@ -51,7 +56,7 @@ export const FUEL = {
     'O que mudaria com mais um abastecimento ou uma inspeção',
   ],
   outlookNote: [
-    'Your browser repeats the next analysis with more refuels by vehicles of the region, which measure what they measured before.',
+    'Your browser simulates the next analysis with extra refuels, assuming that the region’s vehicles keep measuring what they have so far.',
     'Ihr Browser wiederholt die nächste Auswertung mit weiteren Betankungen von Fahrzeugen der Region, die messen wie bisher.',
     'O navegador repete a próxima análise com mais abastecimentos de veículos da região, que medem como até agora.',
   ],
@@ -62,12 +67,12 @@ export const FUEL = {
     'Nem {count} abastecimentos mudariam o veredito.',
   ],
   inspectionDecides: [
-    'An inspection decides about {dispenser} itself. If it fails, it is condemned. Its earlier readings no longer count.',
+    'An inspection settles the verdict on {dispenser}: if it fails, the dispenser is condemned. Either way, its earlier readings no longer count.',
     'Eine Prüfung entscheidet über {dispenser} selbst. Besteht sie nicht, wird sie gesperrt. Die früheren Messwerte zählen dann nicht mehr.',
     'Uma inspeção decide sobre {dispenser}. Se for reprovada, é interditada. As leituras anteriores deixam de contar.',
   ],
   inspectionAnchors: [
-    'If it passes, the others are compared with it as soon as it has as many readings again.',
+    'If it passes, it becomes a reference for the others once it has collected as many readings again.',
     'Besteht sie, werden die anderen mit ihr verglichen, sobald sie wieder so viele Messwerte hat.',
     'Se for aprovada, as outras são comparadas com ela assim que tiver de novo tantas leituras.',
   ],
@@ -77,7 +82,7 @@ export const FUEL = {
     'A incerteza média delas seria {after} em vez de {before}.',
   ],
   sameUncertainty: [
-    'Their mean uncertainty would remain {after}.',
+    'Their mean uncertainty would stay at {after}.',
     'Deren mittlere Unsicherheit bliebe {after}.',
     'A incerteza média delas continuaria sendo {after}.',
   ],
@@ -88,32 +93,32 @@ export const FUEL = {
   ],
   funnel: ['Errors and their uncertainty', 'Abweichungen und ihre Unsicherheit', 'Erros e a sua incerteza'],
   funnelNote: [
-    'More readings move a dispenser to the right. At least 95 % of the correct dispensers lie inside the funnel, which ends at the permissible errors. Squares are suspects.',
+    'Dispensers move to the right as they collect readings. At least 95 % of accurate dispensers fall inside the funnel, which narrows to the maximum permissible error. Squares mark suspects.',
     'Mehr Messwerte schieben eine Zapfsäule nach rechts. Mindestens 95 % der richtigen Zapfsäulen liegen im Trichter, der bei den Fehlergrenzen endet. Quadrate sind verdächtig.',
     'Mais leituras deslocam uma bomba para a direita. Pelo menos 95 % das bombas corretas ficam dentro do funil, que termina nos erros admissíveis. Os quadrados são suspeitos.',
   ],
   uncertainty: ['Standard uncertainty', 'Standardunsicherheit', 'Incerteza padrão'],
   sequentialTest: ['Sequential test', 'Sequenzieller Test', 'Teste sequencial'],
   sequentialTestNote: [
-    'Each line is a dispenser. A line that crosses the bound makes its dispenser suspect, no matter how often the region is analysed.',
+    'Each line is a dispenser. It becomes suspect when its line crosses the threshold, however often the region is analysed.',
     'Jede Linie ist eine Zapfsäule. Überschreitet sie die Schranke, ist die Zapfsäule verdächtig, egal wie oft die Region ausgewertet wird.',
     'Cada linha é uma bomba. Se passar o limite, a bomba é suspeita, por mais vezes que a região seja analisada.',
   ],
   readingsInRegion: ['Readings in the region', 'Messwerte in der Region', 'Leituras na região'],
-  testBound: ['bound: {odds}', 'Schranke: {odds}', 'limite: {odds}'],
+  testBound: ['threshold: {odds}', 'Schranke: {odds}', 'limite: {odds}'],
   analysisRepeated: [
-    'Your browser repeated the analysis and found the same evidence as this replica reports.',
+    'Your browser reran the analysis and found the same evidence as this replica.',
     'Ihr Browser hat die Auswertung wiederholt und dieselben Belege gefunden wie diese Replik.',
     'O navegador repetiu a análise e obteve as mesmas provas que esta réplica.',
   ],
   analysisDiffers: [
-    'Your browser repeated the analysis with the readings that are still stored. The ledger used others as well.',
+    'Your browser reran the analysis on the readings that are still stored. The ledger’s analysis also included other readings.',
     'Ihr Browser hat die Auswertung mit den noch gespeicherten Messwerten wiederholt. Das Register nutzte auch andere.',
     'O navegador repetiu a análise com as leituras ainda guardadas. O registro usou também outras.',
   ],
   inspections: ['Dispensers and inspections', 'Zapfsäulen und Prüfungen', 'Bombas e inspeções'],
   inspectionsNote: [
-    'Recently inspected dispensers set the level that the others are compared with.',
+    'Recently inspected dispensers serve as the reference for the others.',
     'Kürzlich geprüfte Zapfsäulen bestimmen das Niveau, mit dem die anderen verglichen werden.',
     'As bombas inspecionadas há pouco definem o nível com que as outras são comparadas.',
   ],
@@ -135,7 +140,7 @@ export const FUEL = {
     'sem bomba inspecionada para comparar',
   ],
   'one-organization': [
-    'evidence of one organization only',
+    'evidence from only one organization',
     'Belege nur einer Organisation',
     'provas de uma só organização',
   ],

@@ -28,7 +28,8 @@ const demoProblems: string[] = []
 beforeAll(async () => {
   if (!isInstalled) return
   processes = await Processes.start(1, { organizations: 4 })
-  demo = startDemo()
+  // Without the survey, which would come before the refuels and could be what gets interrupted.
+  demo = startDemo([])
   const launched = launchBrowser()
   // All tests see a demo that was interrupted among the refuels, and then started again.
   await eventually(() => demo.transactions > 100, 'the first refuels')
@@ -37,8 +38,8 @@ beforeAll(async () => {
   browser = await launched
 })
 
-function startDemo(): DemoWorld {
-  const started = new DemoWorld(processes.cluster, (problem) => demoProblems.push(problem), [surveyScene])
+function startDemo(added = [surveyScene]): DemoWorld {
+  const started = new DemoWorld(processes.cluster, (problem) => demoProblems.push(problem), added)
   started.start()
   return started
 }
@@ -88,7 +89,7 @@ test.skipIf(!isInstalled)('a newcomer follows the tour in the browser', async ()
   await lastScene()
   const page = await open('')
   const link = (name: string) => page.getByRole('link', { name, exact: true }).first()
-  await page.getByText('Blocks become final').waitFor()
+  await page.getByText('Healthy: 1 of 1 replicas are voting (1 needed).').waitFor()
 
   const [instruments = '', prefix = '', proof = ''] = reading
   await link(instruments).click()
@@ -160,11 +161,9 @@ test.skipIf(!isInstalled)('the declared refuels open on the cheating dispenser, 
   const page = await open('fuel')
   const refuels = page.getByRole('link', { name: 'Declared refuels' })
   await refuels.click()
-  await page
-    .getByText('Your browser repeated the analysis and found the same evidence as this replica reports.')
-    .waitFor()
+  await page.getByText('Your browser reran the analysis and found the same evidence as this replica.').waitFor()
   await page.getByRole('combobox', { name: 'Dispenser' }).selectOption('market-1')
-  await page.getByText('An inspection decides about market-1 itself.').waitFor()
+  await page.getByText('An inspection settles the verdict on market-1:').waitFor()
   await page.getByRole('combobox', { name: 'Dispenser' }).selectOption('market-2')
   const ranking = page.getByRole('region', { name: 'Which dispensers to inspect first' }).getByRole('row')
   expect(await ranking.nth(1).textContent()).toMatch(/market-2.*suspect/)
@@ -237,9 +236,9 @@ test.skipIf(!isInstalled)('the page about measuring computes an old result again
   const faulty = page.getByRole('row').filter({ hasText: '1.0.0' }).filter({ hasText: 'measured' })
   await faulty.getByRole('link', { name: 'Compute again' }).click()
   const compute = page.getByRole('button', { name: 'Compute again' })
-  await page.getByLabel('or as JSON text').fill('{"brake":{}}')
+  await page.getByLabel('Or paste JSON').fill('{"brake":{}}')
   await compute.click()
-  await page.getByText('These are not the raw data of this result').waitFor()
+  await page.getByText('This raw data does not belong to the result').waitFor()
   await page.getByLabel('Raw data file').setInputFiles(join(processes.cluster.folder, 'brake-test.json'))
   await compute.click()
   await page.getByText('Your browser computed the same result.').waitFor()
@@ -276,7 +275,7 @@ test.skipIf(!isInstalled)('the page about measuring runs code from the ledger in
   await measure('utility', 'register', 'taxi-7', 'fare')
   await measure('utility', 'run', 'taxi-7', '1.0.0', '@examples/taximeter/trip.json')
   const page = await open('measuring?system=taxi-7')
-  const row = page.getByRole('row').filter({ hasText: 'only submitted by the operator' })
+  const row = page.getByRole('row').filter({ hasText: 'supplied by the operator only' })
   await row.getByRole('link', { name: 'Compute again' }).click()
   await page.getByLabel('Raw data file').setInputFiles('examples/taximeter/trip.json')
   await page.getByRole('button', { name: 'Compute again' }).click()
@@ -284,6 +283,7 @@ test.skipIf(!isInstalled)('the page about measuring runs code from the ledger in
   await page.getByText('24.17 EUR').waitFor()
   // The files begin with the columns of release 0.4.0.
   for (const [title, header] of [
+    ['Software', /^\W*Software\W+Version\W+Status\W+Algorithm\W+Hash of the code\W+Hash of the parameters\W/],
     ['Measuring systems', /^\W*System\W+Software\W+Operator\W+Registered\W[^\n]*Instrument\W*$/],
     ['Results of taxi-7', /^\W*Number\W+Time\W+Event\W+Version\W+Result\W+Transaction\W+Raw data\W*$/],
   ] as const) {
@@ -298,16 +298,16 @@ test.skipIf(!isInstalled)('the page about measuring runs code from the ledger in
 test.skipIf(!isInstalled)('the page about the logbook finds entries, and says how to read their text', async () => {
   const page = await open('logbook')
   await page.getByText('DCC-26-0017').waitFor()
-  await page.getByLabel('Search: start of the name').fill('weigh')
+  await page.getByLabel('Name starts with').fill('weigh')
   const entries = page.getByRole('region', { name: 'Entries of weighbridge-2' }).getByRole('row')
   await entries.getByRole('link', { name: 'calibration' }).click()
   const calibrations = page.getByRole('region', { name: 'Entries of calibration' }).getByRole('row')
   await calibrations.nth(3).waitFor()
-  await page.getByLabel('Search in the entries below').fill('20000 kg')
+  await page.getByLabel('Search these entries').fill('20000 kg')
   await expect.poll(() => calibrations.count(), { timeout: WAIT_MS }).toBe(2)
-  await page.getByLabel('Search in the entries below').fill('30000 kg')
+  await page.getByLabel('Search these entries').fill('30000 kg')
   await page.getByText(NO_MATCH).waitFor()
-  await page.getByLabel('Search: start of the name').fill('thermometer')
+  await page.getByLabel('Name starts with').fill('thermometer')
   await page.getByText(NO_MATCH).nth(1).waitFor()
   expect(await page.getByText('Nothing is registered yet.').count()).toBe(0)
 
@@ -329,7 +329,7 @@ test.skipIf(!isInstalled)('a reader saves a page with its filters, and opens it 
   page.once('dialog', (dialog) => void dialog.accept('What was approved'))
   const menu = page.getByRole('button', { name: 'Menu' })
   await menu.click()
-  await Promise.all([page.waitForEvent('load'), bookmarks.selectOption('Save this page …')])
+  await Promise.all([page.waitForEvent('load'), bookmarks.selectOption('Bookmark this page …')])
   await page.getByRole('link', { name: 'Blocks' }).click()
   await menu.click()
   await bookmarks.selectOption('What was approved')
@@ -340,7 +340,7 @@ test.skipIf(!isInstalled)('a reader saves a page with its filters, and opens it 
 
 test.skipIf(!isInstalled)('the page about governance shows missing votes, and links the given ones', async () => {
   const page = await open('governance')
-  await page.getByText('Approvals: 0 of 1 needed. Not voted yet: nmi.').waitFor()
+  await page.getByText('Approvals: 0 of 1 needed. Yet to vote: nmi.').waitFor()
   expect(await page.getByText('Approvals: ').count()).toBe(1)
   const proposal = page.getByRole('row').filter({ hasText: 'Every organization may enroll vehicles' })
   await proposal.getByRole('link', { name: 'nmi' }).click()
@@ -450,7 +450,7 @@ test.skipIf(!isInstalled)('no page stays green while its replica does not answer
       const styles = Array.from(document.querySelectorAll('main *'), (element) => getComputedStyle(element))
       return styles.filter((style) => [style.backgroundColor, style.borderLeftColor].includes(colour)).length
     })
-  await page.getByText('Blocks become final').waitFor()
+  await page.getByText('Healthy: 1 of 1 replicas are voting (1 needed).').waitFor()
   expect(await green()).toBeGreaterThan(0)
   // A replica that hangs, for a page whose time-outs pass at once.
   await page.route('**/v1/status', () => undefined)
@@ -458,7 +458,7 @@ test.skipIf(!isInstalled)('no page stays green while its replica does not answer
     const { timeout } = AbortSignal
     AbortSignal.timeout = (ms) => timeout.call(AbortSignal, ms / 100)
   })
-  const alert = page.getByRole('alert').filter({ hasText: 'This replica does not answer' })
+  const alert = page.getByRole('alert').filter({ hasText: 'This replica is not responding' })
   await alert.waitFor()
   expect(await green()).toBe(0)
   expect(await page.getByRole('region', { name: 'Replicas' }).textContent()).toContain('nmiunknown')
@@ -470,7 +470,7 @@ test.skipIf(!isInstalled)('no page stays green while its replica does not answer
 
 test.skipIf(!isInstalled)('the header is one row at any width, and its menu leads to every page', async () => {
   const page = await open('')
-  await page.getByText('Not proven').waitFor()
+  await page.getByText('As reported by the nmi replica').waitFor()
   for (const width of [1_440, 1_024, 700, 320]) {
     await page.setViewportSize({ width, height: 800 })
     const header = await page.locator('header').evaluate((it) => [it.clientHeight < 64, it.scrollWidth])
@@ -543,7 +543,7 @@ test.skipIf(!isInstalled)(
     await page.goto(`${processes.url(0)}/#/overview`)
     await page.getByText('Proposal 7 switches to fuel 9.0.0 at height 100,000, in 99,000 blocks.').waitFor()
     const alert = page.getByRole('alert').filter({ hasText: 'Proposal 8 gives utility a new admin' })
-    expect(await alert.textContent()).toMatch(/missing at maker \(0.4.0\)\. .* at height 100,000\.$/)
+    expect(await alert.textContent()).toMatch(/not installed at maker \(0.4.0\)\. .* at height 100,000\.$/)
     lacking.push({ replica: 2, organization: 'notified', release: '0.4.0' })
     await alert.getByText('the whole network stops').waitFor()
     await close(page)
@@ -563,12 +563,12 @@ test.skipIf(!isInstalled)('the overview shows the figures of its replica, and wh
   await figure('Time to receipt').getByText('99 % within 400 ms').waitFor()
   await figure('Round trip').getByText('clock 3 ms behind').waitFor()
   expect(await figure('Free disk space').textContent()).toMatch(/[0-9] ?GB$/)
-  expect(await figure('View').textContent()).toMatch(/^View0began .* ago$/)
-  expect(await figure('Voting key').textContent()).toMatch(/ agoentered the view$/)
-  const changes = page.getByRole('region', { name: 'Changes of the leader' })
+  expect(await figure('View').textContent()).toMatch(/^View0started .* ago$/)
+  expect(await figure('Voting key age').textContent()).toMatch(/^Voting key age\d+ (s|min)$/)
+  const changes = page.getByRole('region', { name: 'Leader changes' })
   expect(await changes.count()).toBe(0)
   leaderChanges = [{ regency: 4, leader: 0, timeMs: 1_790_000_000_000, cause: 'resign' }]
-  await changes.getByRole('row').filter({ hasText: 'the old leader stopped in order' }).waitFor()
+  await changes.getByRole('row').filter({ hasText: 'the previous leader shut down gracefully' }).waitFor()
   await close(page)
 })
 

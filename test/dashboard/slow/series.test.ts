@@ -156,7 +156,7 @@ describe.skipIf(!isInstalled)('a series in the browser', () => {
     await compare('18,432')
     await says(/^The bill matches: the meter signed 18.432 kWh for this charging session/)
     expect(await page.getByText('04A1A1A1A1').count()).toBe(1)
-    await page.getByLabel('Number of your card').fill('04B2')
+    await page.getByLabel('Your card number').fill('04B2')
     await compare('18,432')
     await says(/cannot be checked/)
   })
@@ -167,7 +167,7 @@ describe.skipIf(!isInstalled)('a series in the browser', () => {
     await choose('charge.ocmf')
     await says(/^Enter the public key/)
     const ask = async (key: number, billed: string) => {
-      await page.getByLabel('Public key of the meter').fill(meterKey(key).key)
+      await page.getByLabel('Meter public key').fill(meterKey(key).key)
       await compare(billed)
     }
     await ask(2, '18.43')

@@ -49,12 +49,12 @@ async function open(address: string): Promise<Page> {
 
 /** Expects that a new block appears by itself, and that the browser verifies its receipt. */
 async function expectToRead(page: Page): Promise<void> {
-  await page.getByText('Not proven: this is what the replica of nmi reports').waitFor()
+  await page.getByText('As reported by the nmi replica').waitFor()
   const { height, transaction } = await append()
   await page.getByRole('link', { name: String(height), exact: true }).click()
   await page.locator(`a[href$="${transaction}"]`).click()
   await page.getByText('Your browser checked this receipt').waitFor()
-  expect(await page.getByText('Not proven: ').count()).toBe(0)
+  expect(await page.getByText('As reported by ').count()).toBe(0)
 }
 
 describe.skipIf(!isInstalled)('under a path prefix, at a replica that lets only members read', () => {
@@ -103,7 +103,7 @@ describe.skipIf(!isInstalled)('under a path prefix, at a replica that lets only 
     const choose = (buffer: Buffer) =>
       page.getByLabel('key file').setInputFiles({ name: 'key.json', mimeType: 'application/json', buffer })
     await choose(Buffer.from('{}'))
-    await page.getByText('this is not the unencrypted key file of a member').waitFor()
+    await page.getByText('this is not an unencrypted member key file').waitFor()
     const file = readFileSync(processes.cluster.adminKeyFile('nmi'))
     await choose(file)
     await expectToRead(page)

@@ -52,7 +52,7 @@ describe.skipIf(!isInstalled)('the dashboard of a network with listed stations',
     expect((await rows.allInnerTexts()).map(oneLine)).toEqual([
       expect.stringMatching(/^1 Posto short Avenida Brasil 1, Santos, SP suspect diesel -9\.00 .*organizations: 2/),
       expect.stringMatching(/^2 Posto hilly .* lead /),
-      expect.stringMatching(/^3 .* lead Only nmi accuses it/),
+      expect.stringMatching(/^3 .* lead Only nmi reports a shortage/),
       expect.stringMatching(/^4 Posto visited .* inconclusive Earlier: suspect.*admin \(utility\), passed/),
       expect.stringMatching(/^5 Posto fair .* inconclusive .* 1 : \d/),
     ])
@@ -60,7 +60,7 @@ describe.skipIf(!isInstalled)('the dashboard of a network with listed stations',
     expect(await violations(page)).toEqual([])
 
     await page.getByRole('link', { name: 'Posto visited' }).click()
-    await cardOf(page, 'Station sp/visited').getByText('began before the inspection').first().waitFor()
+    await cardOf(page, 'Station sp/visited').getByText('started before the inspection').first().waitFor()
     await page.getByLabel('City or area').fill('campinas')
     await expect.poll(() => rows.allInnerTexts(), POLL).toEqual([expect.stringContaining('Posto hilly')])
     await rows.getByRole('link', { name: 'Proof' }).click()
@@ -107,7 +107,7 @@ describe.skipIf(!isInstalled)('the dashboard of a network with listed stations',
       Buffer.from(await network.client(0).stateFile('fuel/station-evidence/sp/short')),
     ].map((buffer, i) => ({ name: `${i}.json`, mimeType: 'application/json', buffer }))
     await page.locator('input[type=file]').first().setInputFiles(files)
-    expect(await shownIn(cardOf(page, 'Station sp/short'))).toMatch(/proves no fraud.* Verdict suspect /)
+    expect(await shownIn(cardOf(page, 'Station sp/short'))).toMatch(/does not prove fraud.* Verdict suspect /)
     expect(await page.getByRole('heading', { level: 1 }).textContent()).toMatch(/^Valid: /)
   })
 })

@@ -170,10 +170,10 @@ test.skipIf(!isInstalled)('the page recognizes each file that a reader chooses',
   await choose('old')
   await says(/^Valid/)
   await choose('note')
-  await says(/^The proof of the instrument cannot be used/)
+  await says(/^The instrument proof cannot be used/)
   writeFileSync(path('letter'), 'Dear inspector')
   await choose('letter')
-  await says(/^letter.json is no receipt/)
+  await says(/^letter.json is not a receipt/)
 })
 
 test.skipIf(!isInstalled)('the page verifies a single record of a batch', async () => {
@@ -200,7 +200,7 @@ test.skipIf(!isInstalled)('a page without a server verifies the record that it c
 test.skipIf(!isInstalled)('the page says that the counter of a record of a fleet batch was not checked', async () => {
   await openAlone(files.fleet)
   await says(/^Valid: this is a record of meter-7.*did not check its counter/)
-  await page.getByText('That no record of the instrument is replayed or missing').waitFor()
+  await page.getByText('That none of the instrument’s records were replayed or omitted').waitFor()
   await page.getByText('2 (not checked by the ledger)').waitFor()
   await openAlone(JSON.stringify({ ...JSON.parse(files.fleet), state: undefined }))
   await says(/^This record of meter-7 is in the batch, but its signature was not checked.*did not check its counter/)
@@ -237,7 +237,7 @@ test.skipIf(!isInstalled)('the page names the network and the signers of every k
     await page
       .getByText(`Network: ${network}, id ${id.slice(0, 16)}… Signed by: ${replicas[0]?.organization}.`)
       .waitFor()
-    expect([await field('Id of the network'), await field('Signed by')], name).toEqual([id, replicas[0]?.organization])
+    expect([await field('Network ID'), await field('Signed by')], name).toEqual([id, replicas[0]?.organization])
   }
 })
 
@@ -258,7 +258,11 @@ test.skipIf(!isInstalled)('the page judges each of several files, by the newest 
   await says(/^Not all files are valid/)
   await page.getByText('Valid: 1. Not valid: 2. Not decided: 0.').waitFor()
   expect(await page.locator('.file > h2').allTextContents()).toEqual(['changed.json', 'record.json', 'text.json'])
-  expect(await verdicts()).toEqual(['The record is not proven', 'Valid', expect.stringMatching(/^text.json is no/)])
+  expect(await verdicts()).toEqual([
+    'The record is not proven',
+    'Valid',
+    expect.stringMatching(/^text.json is not a receipt/),
+  ])
   expect(await violations(page)).toEqual([])
   await chooseFiles(...['reading', 'fleet'].map(path))
   await says(/^All 2 files are valid/)
@@ -299,11 +303,11 @@ test.skipIf(!isInstalled)('a photo of a printed receipt is enough to verify it',
   await chooseFiles(path('genesis'), printed)
   await says(/^Valid: .* key was entitled/)
   await chooseFiles(address)
-  await says(/^This code holds no receipt of etalon. It says: http:/)
+  await says(/^This code does not contain an etalon receipt. It says: http:/)
   const empty = join(folder, 'empty.png')
   await page.screenshot({ path: empty })
   await chooseFiles(empty)
-  await says(/^empty.png shows no readable QR code/)
+  await says(/^No readable QR code was found in empty.png/)
 })
 
 test.skipIf(!isInstalled)('a printed receipt says if its proof is too long for a code', async () => {
@@ -319,7 +323,7 @@ test.skipIf(!isInstalled)('a printed receipt says if its proof is too long for a
   await printed.emulateMedia({ media: 'print' })
   await printed.goto(ALONE)
   await printed.getByLabel('Choose files').setInputFiles([path('genesis'), path('note')])
-  await printed.getByText('The proof is too long for a QR code.').waitFor({ timeout: WAIT_MS })
+  await printed.getByText('The proof is too large for a QR code.').waitFor({ timeout: WAIT_MS })
   await printed.close()
 })
 
@@ -375,12 +379,12 @@ test.skipIf(!isInstalled)('the camera reads a printed receipt, and turns itself 
 test.skipIf(!isInstalled)('the camera says what other codes contain, until the reader closes it', async () => {
   await withCamera(/^http/, async (seeing) => {
     const opened = await openCamera(seeing, ALONE)
-    await opened.getByText('This code holds no receipt of etalon. It says: http').waitFor()
+    await opened.getByText('This code does not contain an etalon receipt. It says: http').waitFor()
     expect(await violations(opened)).toEqual([])
     await opened.getByRole('button', { name: 'Close the camera' }).click()
     await isOff(opened)
     const refused = await openCamera(seeing, ALONE, [])
-    await refused.getByText('The browser does not allow this page to use the camera.').waitFor()
+    await refused.getByText('Camera access is blocked for this page.').waitFor()
   })
 })
 
@@ -394,7 +398,7 @@ async function download(button: Locator, into = folder): Promise<string> {
 /** Saves every file that the page offers into an empty folder, and runs each command that it shows. */
 async function verdictsOfCommands(): Promise<readonly string[]> {
   const into = mkdtempSync(join(folder, 'downloads-'))
-  await page.getByRole('link', { name: 'Save with its proof' }).waitFor()
+  await page.getByRole('link', { name: 'Save with proof' }).waitFor()
   for (const link of await page.locator('a[download]').all()) await download(link, into)
   const verdicts: string[] = []
   for (const command of await page.locator('code', { hasText: /^etalon / }).allTextContents()) {

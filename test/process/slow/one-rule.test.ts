@@ -249,22 +249,22 @@ describe.skipIf(!isInstalled)('the dashboard', () => {
 
   it('draws readings in the order of their signed times, and those without one apart', async () => {
     await show('instrument/stolen')
-    await page
-      .getByRole('img', { name: /by signed time of measurement: 4, from 1012.5 kW h to 1036.5 kW h$/ })
-      .waitFor()
-    await page.getByRole('img', { name: /by time of anchoring.*: 2, from 1060.5/ }).waitFor()
+    await page.getByRole('img', { name: /by signed measurement time: 4, from 1012.5 kW h to 1036.5 kW h$/ }).waitFor()
+    await page.getByRole('img', { name: /by anchoring time.*: 2, from 1060.5/ }).waitFor()
   })
 
   it('does not say that a meter without single records has none', async () => {
     await show('instrument/in-fleet')
     await page
-      .getByText('No record was anchored alone or in a batch of this instrument. It may have records in fleet')
+      .getByText(
+        'This instrument has no individually anchored records and no batches of its own. Its records may be in fleet',
+      )
       .waitFor()
   })
 
   it('shows the signed time on the page of a receipt', async () => {
     await show(`transaction/${readings.at(-1)?.transaction}`)
     const measured = page.locator('dt:text-is("Measured") + dd')
-    expect(await measured.textContent()).toMatch(/^Mar 10, 2026, 10:00:00\sAMlocal time; its zone is not signed$/)
+    expect(await measured.textContent()).toMatch(/^Mar 10, 2026, 10:00:00\sAMlocal time; time zone not signed$/)
   })
 })
