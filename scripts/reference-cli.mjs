@@ -6,7 +6,7 @@ import { createProgram } from '../dist/src/cli/program.js'
 export async function cliPage(text) {
   const [intro, ...old] = text.split(/^(?=## )/m)
   const notes = new Map(old.map(readNotes))
-  const commands = commandsOf(await createProgram())
+  const commands = inPageOrder(commandsOf(await createProgram()), [...notes.keys()])
   const sections = [...sharedSections(commands), ...commands.map(commandSection)]
   const unknown = [...notes.keys()].filter((title) => !sections.some((section) => section.title === title))
   const lost = unknown.filter((title) => notes.get(title) !== '')
@@ -15,6 +15,18 @@ export async function cliPage(text) {
     [`## ${title}`, ...body, notes.get(title)].filter(Boolean).join('\n\n'),
   )
   return `${[intro.trimEnd(), ...parts].join('\n\n')}\n`
+}
+
+/**
+ * The examples on the page build on each other, so top-level commands keep their places there. New ones go last.
+ * @param {readonly { name: string }[]} commands
+ * @param {readonly string[]} titles of the current sections
+ */
+function inPageOrder(commands, titles) {
+  const topLevelOf = (name) => /etalon ([a-z-]+)/.exec(name)?.[1]
+  const order = [...titles, ...commands.map(({ name }) => name)].map(topLevelOf)
+  const rank = ({ name }) => order.indexOf(topLevelOf(name))
+  return commands.toSorted((a, b) => rank(a) - rank(b))
 }
 
 /** Splits a section into its title and the notes: all text below the generated description, usage and table. */
