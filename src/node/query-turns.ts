@@ -47,7 +47,7 @@ export class QueryTurns {
     this.#counters = counters
   }
 
-  async run(contract: string, query: () => Promise<Answer>): Promise<Answer> {
+  async run(query: () => Promise<Answer>, contract: string): Promise<Answer> {
     if (this.#isClosed) return STOPPING
     const queue = this.#queues.get(contract) ?? { queries: [], usedMs: 0 }
     if (queue.queries.length >= WAITING_MAX) {

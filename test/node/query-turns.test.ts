@@ -15,7 +15,7 @@ it('gives queries of deployed code a fifth of the time, and refuses those beyond
     if (answered === 2) throw new Error('the disk failed')
     return { ok: true, value: null } as const
   }
-  const answers = Array.from({ length: 65 }, () => turns.run('report', query).catch(() => 'failed'))
+  const answers = Array.from({ length: 65 }, () => turns.run(query, 'report').catch(() => 'failed'))
   expect(await answers.at(-1)).toMatchObject({ code: 'replica/busy' })
   await vi.advanceTimersByTimeAsync(10_000)
   expect(answered).toBe(21)
@@ -31,11 +31,11 @@ describe('with a contract whose queries are heavy', () => {
     const ran: string[] = []
     const ask = (contract: string, takesMs: number, count = 1) =>
       Array.from({ length: count }, () =>
-        turns.run(contract, async () => {
+        turns.run(async () => {
           ran.push(contract)
           await new Promise((resolve) => setTimeout(resolve, takesMs))
           return { ok: true, value: null }
-        }),
+        }, contract),
       )
     return { turns, ran, ask }
   }

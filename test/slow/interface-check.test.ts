@@ -66,7 +66,7 @@ const CHANGES: Readonly<Record<string, Plant>> = {
     '$& readonly why: string;',
     'types GovernanceMethods.vote(args).why: is now required',
   ],
-  'a lost command': ['cli/program.js', /^ {4}why: \{/m, 'explain: {', 'commands etalon why: is missing'],
+  'a lost command': ['cli/program.js', /^ {8}why: \{/m, 'explain: {', 'commands etalon why: is missing'],
   'a lost flag': [
     'cli/commands/org/propose.js',
     "'--with-replica'",

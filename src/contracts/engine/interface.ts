@@ -76,7 +76,7 @@ export interface RuntimeOptions {
   /** Called with the fuel that a call has used in the sandbox. @internal */
   readonly onFuel?: ((fuel: number) => void) | undefined
   /** Decides when a query of deployed code runs, or refuses it. @internal */
-  readonly queryTurns?: { run(contract: string, query: () => Promise<Answer>): Promise<Answer> }
+  readonly queryTurns?: { run(query: () => Promise<Answer>, contract: string): Promise<Answer> }
   /** Called for each call of a contract that is not built in. The result is told whether its code runs. @internal */
   readonly watch?: ((contract: string, method: string) => (isRunning: boolean) => void) | undefined
 }

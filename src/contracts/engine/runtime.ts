@@ -351,7 +351,7 @@ class ContractRuntime implements Runtime {
     }
     try {
       const turns = registered.engine === undefined ? undefined : this.#options.queryTurns
-      return await (turns?.run(contract, answer) ?? answer())
+      return await (turns?.run(answer, contract) ?? answer())
     } finally {
       pinned?.release()
     }

@@ -26,6 +26,7 @@ let otherFormats: readonly RegExp[] | undefined
 
 /** The calendar repeats every 400 years. */
 const CYCLE_MS = 146_097 * 86_400_000
+/** A date is invalid beyond this distance from 1970. */
 const TIME_MS_MAX = 8.64e15
 const { UTC } = Date
 
