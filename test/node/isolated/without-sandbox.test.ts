@@ -2,17 +2,16 @@ import { execFile } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { promisify } from 'node:util'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
-import { refuseStop } from '../../src/apps/operations/advance.js'
-import { reportedReleases } from '../../src/apps/operations/versions.js'
-
-import { formatCodeFile } from '../../src/contracts/code/code-file.js'
-import * as sandboxTest from '../../src/node/checkup/sandbox-test.js'
-import type { NodeParts } from '../../src/node/create-node.js'
-import { inProcess, lastJson, type Outcome } from '../cli/support.js'
-import { handWritten } from '../support/built-code.js'
-import { decide } from '../support/deploy.js'
-import { InProcessNetwork, silent, until } from '../support/in-process.js'
-import { RealNode } from '../support/real-node.js'
+import { refuseStop } from '../../../src/apps/operations/advance.js'
+import { reportedReleases } from '../../../src/apps/operations/versions.js'
+import { formatCodeFile } from '../../../src/contracts/code/code-file.js'
+import * as sandboxTest from '../../../src/node/checkup/sandbox-test.js'
+import type { NodeParts } from '../../../src/node/create-node.js'
+import { inProcess, lastJson, type Outcome } from '../../cli/support.js'
+import { handWritten } from '../../support/built-code.js'
+import { decide } from '../../support/deploy.js'
+import { InProcessNetwork, silent, until } from '../../support/in-process.js'
+import { RealNode } from '../../support/real-node.js'
 
 const CAUSE = 'the engine of the sandbox is missing'
 
@@ -25,11 +24,17 @@ describe.concurrent('the self-test of the sandbox', () => {
     return stdout.trimEnd().split('\n')
   }
 
-  // Each WebAssembly memory reserves 8 to 10 GiB.
+  // Each WebAssembly memory reserves 8 to 10 GiB. Newer versions of Node reserve less under a limit, and then both fit.
   it('fails if there is room for calls but not for queries, and then holds no memory', async () => {
     const body = `console.log(sandboxProblem())
       console.log(new WebAssembly.Memory({ initial: 1 }).buffer.byteLength)`
-    expect(await linesUnder(14, body)).toEqual([expect.stringContaining('ulimit -v'), '65536'])
+    const bootBoth = `import { machineOfCalls, machineOfQueries } from './dist/src/contracts/sandbox/sandbox.js'
+      machineOfCalls()
+      try { console.log(machineOfQueries() && 'both fit') } catch (error) { console.log(error.name) }`
+    const [room] = await linesUnder(14, bootBoth)
+    expect(['both fit', 'RangeError']).toContain(room)
+    const problem = room === 'both fit' ? 'undefined' : expect.stringContaining('ulimit -v')
+    expect(await linesUnder(14, body)).toEqual([problem, '65536'])
   })
 
   it('passes with room for both, unless the engine charges other fuel', async () => {
