@@ -7,7 +7,7 @@ import { noteUnshown } from './duty.js'
 import { acceptMessage } from './execution.js'
 import { fetchMissing } from './fetch-missing.js'
 import { dropDead, handOver } from './hand-over.js'
-import { eligibleDigest } from './instances.js'
+import { eligibleDigest, windowTop } from './instances.js'
 import type { Effect, Timer } from './interface.js'
 import { propose } from './propose.js'
 import { reviewRequest } from './regency.js'
@@ -75,7 +75,8 @@ function resend(state: CoreState, instance: Instance, out: Effect[]): void {
   if (state.time.nowMs - Math.max(instance.newsMs, instance.resentMs) < pauseMs) return
   instance.noteResent(state.time.nowMs)
   if (eligibleDigest(state, instance) !== undefined) scheduleFetch(state, out)
-  if (!mayVote(state)) return
+  // An orderly stop can leave WRITEs above the window, if the blocks that opened it did not reach the ledger (rule N2).
+  if (!mayVote(state) || instance.height > windowTop(state)) return
   for (const message of ownMessages(state, instance)) out.push({ kind: 'send', to: 'view', message })
   if (instance.height === state.heights.final + 1 && instance.resends > 1) relayOthers(state, instance, out)
 }

@@ -64,6 +64,22 @@ describe('L6: repetition', () => {
     expect(lock(1, 1, digest)).toMatchObject({ digest })
   })
 
+  it('holds back a WRITE from before an orderly stop until the window reaches it again (N2)', () => {
+    const one = new OneReplica(2)
+    const top = 1 + one.options.window
+    one.decide(1)
+    for (let height = 2; height <= top; height++) {
+      one.giveBatch(height)
+      expect(sent(one.propose(height), 'write')).toMatchObject([{ height }])
+    }
+    // Block 1 is final, but does not reach the ledger before the stop.
+    one.stopAndRestart(0)
+    const resentHeights = () => sent(one.wait(2_000), 'write').map(({ height }) => height)
+    expect(Math.max(...resentHeights())).toBe(top - 1)
+    one.decide(1)
+    expect(resentHeights()).toContain(top)
+  })
+
   it('ends when the height is final', () => {
     const one = new OneReplica(2)
     one.decide(1)
