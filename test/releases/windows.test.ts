@@ -1,10 +1,9 @@
 import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { RELEASES } from '../../scripts/releases.mjs'
 import { buildCode } from '../../src/apps/code/build.js'
-import { eventually } from '../support/processes.js'
 import { SHORT, statement } from '../support/statements.js'
 import { fourPorts, run } from './installs.js'
 import { hasWine, Wine } from './wine.js'
@@ -22,6 +21,12 @@ describe.skipIf(!hasWine)('the package under Wine', () => {
     const { exit, printed } = await attempt(line)
     expect(exit, printed).toBe(0)
     return printed
+  }
+
+  /** Starts a network that runs until the test ends. */
+  async function startUp(options: string) {
+    onTestFinished(() => wine.endPrograms())
+    return wine.start(MAIN, 'up', ...options.split(' '), '--port', `${await fourPorts()}`)
   }
 
   beforeAll(async () => {
@@ -69,8 +74,8 @@ describe.skipIf(!hasWine)('the package under Wine', () => {
     const source = 'examples/own-contract/contract.ts'
     const { hash } = await buildCode(source)
     expect(await etalon(`code build ${PACKAGE}/${source} --out weights.js`)).toContain(hash)
-    const up = wine.start(MAIN, 'up', '--module', 'weights.js', '--no-demo', '--port', `${await fourPorts()}`)
-    await Promise.race([eventually(() => /dashboard +\S+\n/.test(up.printed()), 'the network'), up.ended])
+    const up = await startUp('--module weights.js --no-demo')
+    await up.until(() => /dashboard +\S+\n/.test(up.printed()))
     const [, url] = /dashboard +(\S+)\n/.exec(up.printed()) ?? []
     expect(url, up.printed()).toBeDefined()
 
@@ -88,8 +93,8 @@ describe.skipIf(!hasWine)('the package under Wine', () => {
   })
 
   it('runs the demo, whose gateway gives a driver a file that verifies', async () => {
-    const up = wine.start(MAIN, 'up', '--replicas', '1', '--data', 'demo', '--port', `${await fourPorts()}`)
-    await Promise.race([eventually(() => existsSync(at('demo/session.json')), 'the session'), up.ended])
+    const up = await startUp('--replicas 1 --data demo')
+    await up.until(() => existsSync(at('demo/session.json')))
     const verdict = await etalon('verify demo\\session.json --genesis demo\\genesis.json --session --billed 18.432kWh')
     expect(verdict).toContain('the bill matches')
   })
