@@ -258,6 +258,15 @@ program
   })
 
 program
+  .command('import <version>')
+  .description('CPU time to import the library, against another version (a commit or the folder of a checkout)')
+  .option('--pairs <n>', 'pairs of runs', number(1, 100), 9)
+  .action(async (version: string, { pairs }: { readonly pairs: number }) => {
+    const { benchImport } = await import('./import-time.js')
+    process.stdout.write(`${JSON.stringify(await benchImport(version, pairs, say), undefined, 2)}\n`)
+  })
+
+program
   .command('delays')
   .description('time to finality in one-way delays, in the simulator')
   .option('--replicas <n>', 'replicas', number(4, 31), 4)

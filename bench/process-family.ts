@@ -22,6 +22,11 @@ export function familyMicros(pid: number): number {
   return ticksOf(stat, 13) === ended ? (ticks * 1_000_000) / ticksOfSecond() : familyMicros(pid)
 }
 
+/** Returns the last core that this process may use. */
+export function lastCore(): string {
+  return /^Cpus_allowed_list:.*?(\d+)$/m.exec(readFileSync('/proc/self/status', 'utf8'))?.[1] ?? '0'
+}
+
 /** Restricts all threads of a process to the first cores of the machine. Needs `taskset` of util-linux. */
 export function restrictToCores(pid: number, cores: number): void {
   execFileSync('taskset', ['--all-tasks', '--pid', '--cpu-list', `0-${cores - 1}`, `${pid}`])

@@ -1,12 +1,13 @@
 import { spawn } from 'node:child_process'
 import { hash } from 'node:crypto'
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { fileURLToPath } from 'node:url'
 import { VerifyProbe } from '../../src/apps/benchmark/verify-probe.js'
 import { V8_FLAGS } from '../../src/cli/commands/start.js'
+import { lastCore } from '../process-family.js'
 import { BenchError } from '../report/bench-error.js'
 import { type Checkout, otherCheckout, ownCheckout } from '../report/checkout.js'
 import { type Spread, spreadOf } from '../report/figures.js'
@@ -46,11 +47,6 @@ type Say = (text: string) => void
 
 const PROCESS = fileURLToPath(new URL('../../../dist/bench/steady/process.js', import.meta.url))
 const CALLED_CONTRACTS = ['fuel', 'logbook', 'pki']
-
-/** Returns the last core that this process may use. */
-function lastCore(): string {
-  return /^Cpus_allowed_list:.*?(\d+)$/m.exec(readFileSync('/proc/self/status', 'utf8'))?.[1] ?? '0'
-}
 
 /** Runs processes at once on one core, with the settings of a replica. Each continues when all are ready. Returns their output. */
 async function runTogether(jobs: readonly Job[]): Promise<readonly string[]> {
