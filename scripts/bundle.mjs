@@ -1,50 +1,94 @@
-// Bundles the program with its dependencies. Node loads a few large files several times faster than 1,500 small ones.
-import { chmodSync, rmSync, writeFileSync } from 'node:fs'
-import { dirname, join, resolve } from 'node:path'
+// Bundles the CLI and the library with their dependencies. Node loads a few large files several times faster than 2,000
+// small ones.
+import { chmodSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { basename, dirname, join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { rolldown } from 'rolldown'
+import { esmExternalRequirePlugin } from 'rolldown/plugins'
 import { portablePath } from '../dist/src/platform/files.js'
 import { licensesOf } from './licenses.mjs'
 import { leaveOutUnreached } from './unreached.mjs'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
-/** As deep as the folders of dist/src, so that URLs relative to a module remain valid. */
-const FOLDER = join(root, 'dist/bundle/cli')
 /** Packages that load native code or workers by their path. */
-const EXTERNAL = ['level', /^libxml2-wasm/, 'pino', 'rolldown', 'sodium-native']
+const EXTERNAL = ['level', /^libxml2-wasm/, /^rolldown/, 'sodium-native']
+/** pino is one of them too. Fastify's `require` of it becomes an import, which the bundler of a host program can follow. */
+const pinoOutside = () => esmExternalRequirePlugin({ external: ['pino'] })
+/** The host program decides what these resolve to: its platform's WebSocket, and its own copy of the tracing API. */
+const CHOSEN_BY_THE_HOST = ['#web-socket', '@opentelemetry/api']
 
-const SEALED = join(root, 'dist/src/sealed/')
+const COMPILED = join(root, 'dist/src/')
+const SEALED = join(COMPILED, 'sealed/')
+const SIGNATURE_WORKER = { 'signature-worker': 'dist/src/node/workers/signature-worker.js' }
 
-/** Leaves the measuring algorithms outside, so that the files which an auditor examines are those that run. */
-const sealedOutside = {
+/**
+ * Leaves the measuring algorithms outside, so that the files which an auditor examines are those that run.
+ * @param {string} folder of the bundle
+ * @returns {import('rolldown').Plugin}
+ */
+const sealedOutside = (folder) => ({
   name: 'sealed-outside',
-  /** @type {(path: string, importer?: string) => { id: string, external: true } | undefined} */
   resolveId(path, importer = root) {
     const file = resolve(dirname(importer), path)
-    return file.startsWith(SEALED) ? { id: portablePath(FOLDER, file), external: true } : undefined
+    return file.startsWith(SEALED) ? { id: portablePath(folder, file), external: true } : undefined
   },
+})
+
+/** Applies to etalon's own imports only. prom-client needs the tracing API even if the host has not installed it. */
+const hostChoosesOutside = {
+  name: 'host-chooses-outside',
+  /** @type {(name: string, importer?: string) => { id: string, external: true } | undefined} */
+  resolveId: (name, importer = root) =>
+    CHOSEN_BY_THE_HOST.includes(name) && importer.startsWith(COMPILED) ? { id: name, external: true } : undefined,
 }
 
-const bundle = await rolldown({
-  input: {
-    main: join(root, 'dist/src/cli/main.js'),
-    'signature-worker': join(root, 'dist/src/node/workers/signature-worker.js'),
-    'judge-worker': join(root, 'dist/src/apps/gateway/sorting/judge-worker.js'),
-  },
-  platform: 'node',
-  external: EXTERNAL,
-  plugins: [sealedOutside],
-  makeAbsoluteExternalsRelative: false,
-  // hdr-histogram-js looks for zlib with `eval`, and uses pako if that fails.
-  checks: { eval: false },
-})
-rmSync(FOLDER, { recursive: true, force: true })
-const { output } = await bundle.write({
-  dir: FOLDER,
-  chunkFileNames: '[name].js',
-  comments: { jsdoc: false, legal: true },
+/**
+ * Writes dist/bundle/NAME. Its entry points share their chunks, so each class exists once.
+ * @param {string} name
+ * @param {Record<string, string>} input the compiled module of each entry point
+ * @param {{ plugins?: readonly import('rolldown').Plugin[], keepNames?: boolean }} options
+ * @returns {Promise<string>} the licenses of the bundled packages
+ */
+async function writeBundle(name, input, { plugins = [], keepNames = false } = {}) {
+  // As deep as the folders of dist/src, so that URLs relative to a module remain valid.
+  const folder = join(root, 'dist/bundle', name)
+  const bundle = await rolldown({
+    cwd: root,
+    input,
+    platform: 'node',
+    external: EXTERNAL,
+    plugins: [pinoOutside(), sealedOutside(folder), ...plugins],
+    makeAbsoluteExternalsRelative: false,
+    // hdr-histogram-js looks for zlib with `eval`, and uses pako if that fails.
+    checks: { eval: false },
+  })
+  rmSync(folder, { recursive: true, force: true })
+  const comments = { jsdoc: false, legal: true }
+  const { output } = await bundle.write({ dir: folder, chunkFileNames: '[name].js', comments, keepNames })
+  return licensesOf(output)
+}
+
+/** @returns {Record<string, string>} the module behind each bundled entry point in `exports` */
+function libraryEntries() {
+  const { exports } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
+  return Object.fromEntries(Object.values(exports).map((entry) => [basename(entry.node, '.js'), entry.default]))
+}
+
+const libraryLicenses = await writeBundle(
+  'library',
+  { ...libraryEntries(), ...SIGNATURE_WORKER },
+  // Programs can read the names of exported classes and functions.
+  { plugins: [hostChoosesOutside], keepNames: true },
+)
+writeFileSync(join(root, 'dist/bundle/library/licenses.txt'), libraryLicenses)
+
+const cliLicenses = await writeBundle('cli', {
+  main: 'dist/src/cli/main.js',
+  'judge-worker': 'dist/src/apps/gateway/sorting/judge-worker.js',
+  ...SIGNATURE_WORKER,
 })
 leaveOutUnreached(root)
-writeFileSync(join(FOLDER, 'licenses.txt'), licensesOf(output))
 // npx sets this mode only when it first links the program.
-chmodSync(join(FOLDER, 'main.js'), 0o755)
+chmodSync(join(root, 'dist/bundle/cli/main.js'), 0o755)
+// The set-up takes this file as proof that both bundles are complete.
+writeFileSync(join(root, 'dist/bundle/cli/licenses.txt'), cliLicenses)

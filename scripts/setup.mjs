@@ -108,6 +108,7 @@ function bundle() {
     'dist/.tsbuildinfo',
     'src/protocol/codec/generated/wire.js',
     'node_modules/.etalon-lock',
+    'package.json',
     'scripts/bundle.mjs',
     'scripts/licenses.mjs',
     'scripts/unreached.mjs',

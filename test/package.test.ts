@@ -22,8 +22,8 @@ describe('the npm package', () => {
     expect([...files].filter((path) => /^dist\/src\/(cli|apps\/(gateway|operations))\//.test(path))).toEqual([])
   })
 
-  it('has the terms of the license of every bundled package', () => {
-    const entries = readFileSync('dist/bundle/cli/licenses.txt', 'utf8').split(`\n${'-'.repeat(80)}\n`)
+  it.each(['cli', 'library'])('has the terms of the license of every package in the %s bundle', (name) => {
+    const entries = readFileSync(`dist/bundle/${name}/licenses.txt`, 'utf8').split(`\n${'-'.repeat(80)}\n`)
     expect(entries.length).toBeGreaterThan(100)
     expect(entries.pop()).toContain(readFileSync('LICENSE', 'utf8'))
     expect(entries.filter((it) => it.length < 500 && !it.includes('whose text is at the end'))).toEqual([])
@@ -58,10 +58,10 @@ describe('the npm package', () => {
   it('contains the program, the entry points, and every file that its modules import', () => {
     const manifest = JSON.parse(readFileSync('package.json', 'utf8')) as {
       bin: { etalon: string }
-      exports: Record<string, { default: string }>
+      exports: Record<string, Record<string, string>>
     }
     expect(files).toContain(manifest.bin.etalon)
-    for (const entry of Object.values(manifest.exports)) expect(files).toContain(normalize(entry.default))
+    for (const path of Object.values(manifest.exports).flatMap(Object.values)) expect(files).toContain(normalize(path))
     const imported = [...files].filter((path) => path.endsWith('.js')).flatMap(relativeImports)
     expect(imported.length).toBeGreaterThan(1_000)
     expect(imported.filter((path) => !files.has(path))).toEqual([])

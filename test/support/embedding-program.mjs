@@ -3,8 +3,8 @@ import { once } from 'node:events'
 import { readdirSync, readFileSync } from 'node:fs'
 import { connect, createServer } from 'node:net'
 import { join } from 'node:path'
-import { EtalonClient, readMemberKey } from '../../dist/src/client/index.js'
-import { createLogger, createNode, LocalCluster, readConfig } from '../../dist/src/index.js'
+import { createLogger, createNode, LocalCluster, readConfig } from 'etalon'
+import { EtalonClient, readMemberKey } from 'etalon/client'
 
 const [task, folder] = process.argv.slice(2)
 const ENTRY = { category: 'c', subject: 's', payload: 'p' }

@@ -30,7 +30,7 @@ async function networkFiles(): Promise<RealNode> {
 it('a bundled program works, says what it lacks, and takes no file of its own for one of etalon', async () => {
   const folder = temporaryFolder()
   const file = join(folder, 'app/bin/program.mjs')
-  const external = (name: string): boolean => !isAbsolute(name) && !/^[.#]/.test(name)
+  const external = (name: string): boolean => !isAbsolute(name) && !/^([.#]|etalon\b)/.test(name)
   await build({
     input: PROGRAM,
     platform: 'node',
