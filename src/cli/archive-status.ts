@@ -42,7 +42,7 @@ export function archiveLines(archives: readonly ListedArchive[] = []): readonly 
     .filter(({ stopped }) => stopped)
     .map(
       ({ organization, archive, opened, last }) =>
-        `warning: archive ${archive} of ${organization} has had no closing since ${timeText((last ?? opened).timeMs)}; no series can prove its later records until its gateway closes again`,
+        `warning: archive ${archive} of ${organization} has had no closing since ${timeText((last ?? opened).timeMs)}; later records cannot be proven in a series until its gateway makes a new closing`,
     )
   return ['', columns([['archive', 'state', 'opened', 'closings', 'last closing'], ...rows]), ...warnings]
 }

@@ -51,7 +51,7 @@ export function readBillPeriod({ from, to, zone: name }: PeriodOptions): {
   const fromMs = from === undefined ? undefined : readBoundary('--from', from, zone)
   const toMs = to === undefined ? undefined : readBoundary('--to', to, zone)
   if (fromMs === undefined || toMs === undefined || fromMs < toMs) return { fromMs, toMs }
-  throw usage('--to is not after --from', 'Give the begin of the period with --from, and its end with --to.')
+  throw usage('--to must be after --from', 'Give the start of the period with --from, and its end with --to.')
 }
 
 function readBoundary(option: string, text: string, zone: LocalZone | undefined): number {

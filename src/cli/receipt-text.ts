@@ -19,7 +19,7 @@ function quantityRows(result: unknown): readonly (readonly [string, string])[] {
 
 /** Says who answers for the raw data of a measurement. */
 export function originRow({ signed = null }: Partial<Origin>): readonly [string, string] {
-  if (signed === null) return ['raw data', 'only submitted by the operator; no instrument signed them']
+  if (signed === null) return ['raw data', 'supplied by the operator, not signed by an instrument']
   const gap = signed.gap === 0 ? '' : `; counters without a result before it: ${signed.gap}`
   return [
     'raw data',

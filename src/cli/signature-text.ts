@@ -30,8 +30,11 @@ export function signatureRows(report: SignatureReport): readonly (readonly [stri
     case 'valid':
       return [
         ['signature', `valid for the whole file, by ${report.signer}`],
-        ['signer', report.certificateSigned ? 'the signature covers the certificate of the signer' : KEY_ONLY],
-        ['signed', report.signingTime === null ? 'at an unknown time' : `${report.signingTime}, as the signer states`],
+        ['signer', report.certificateSigned ? "the signature covers the signer's certificate" : KEY_ONLY],
+        [
+          'signed',
+          report.signingTime === null ? 'at an unknown time' : `${report.signingTime}, according to the signer`,
+        ],
         ['trust', trustText(report.trust)],
         ...(report.trust.state === 'not-checked' ? [] : ([['revocation', revocationText(report)]] as const)),
       ]
@@ -45,7 +48,7 @@ const REVOCATION = {
 } as const satisfies Record<TrustReport['revocation'], string>
 
 const KEY_ONLY =
-  'ONLY THE KEY IS PROVEN: the signature does not cover its certificate, so anyone can replace that by another one for the same key'
+  'ONLY THE KEY IS PROVEN: the signature does not cover its certificate, so anyone can swap in another certificate for the same key'
 
 function revocationText({ trust: { revocation, revocationWhy }, certificateSigned }: ValidSignature): string {
   const limit = certificateSigned || revocation !== 'not-revoked' ? '' : ', but another one for the same key may be'

@@ -34,7 +34,7 @@ export function verdictRows(it: Verdicts): readonly (readonly [string, string])[
   const signature = `${result}${problem === undefined ? '' : `: ${problem}`}`
   return [
     ['signature', problem === undefined && isChecked ? `${signature} (${named(key)})` : signature],
-    ['key', legal === null ? 'its status is not checked' : legalText(legal)],
+    ['key', legal === null ? 'status not checked' : legalText(legal)],
     ...(isChecked || quality.findings.length > 0 ? findingRows(quality.findings, verdict === 'good') : []),
     ['not known', unknownText(legal, knownAtHeight)],
   ]

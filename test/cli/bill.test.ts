@@ -57,7 +57,7 @@ describe('etalon verify SERIES', () => {
     expect((await verify(GOOD, at('next.json'), '--billed', '40 kWh')).exit).toBe(1)
     await verify(GOOD, at('next.json'), '--billed', '38.4 kWh', '--page', at('sum.html'))
     expect(readFileSync(at('sum.html'), 'utf8')).toMatch(/class="good"><h1>The bill matches .*38.4 kWh/)
-    expect((await verify(GOOD, at('next.json'), '--session')).stderr).toContain('several files take only')
+    expect((await verify(GOOD, at('next.json'), '--session')).stderr).toContain('with several files, you can use only')
   })
 
   it('says in its first line that a series is incomplete, and which records are missing', async () => {

@@ -74,7 +74,7 @@ describe('etalon meter verify', () => {
   })
 
   it.each([[[]], [KEY]])('says that a word is no file (%#)', async (options) => {
-    expect((await inProcess('meter', 'verify', 'absent', ...options)).stderr).toContain('no file of this name exists')
+    expect((await inProcess('meter', 'verify', 'absent', ...options)).stderr).toContain('no file with this name exists')
   })
 
   it('does not take the content of a file for the name of another', async () => {
@@ -84,7 +84,9 @@ describe('etalon meter verify', () => {
 
   it('says that a file is in no known format', async () => {
     writeFileSync(at('letter'), 'Dear customer')
-    expect((await inProcess('meter', 'verify', at('letter'))).stderr).toContain('letter is in no known format')
+    expect((await inProcess('meter', 'verify', at('letter'))).stderr).toContain(
+      'letter is not in a known signed record format',
+    )
   })
 
   it('says that a container has no records', async () => {

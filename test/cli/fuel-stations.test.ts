@@ -80,7 +80,7 @@ describe('etalon fuel ranking', () => {
     expect(stations).toMatchObject([{ station: 'sp/hilly', stationVerdict: 'lead' }])
     expect(rest).toMatchObject({ analysis: null, dispensers: [], register: { stations: 7 }, complete: true })
     expect((await fuel('ranking', 'sp', '--place', 'Rio')).stdout).toContain('no station with a current result in Rio')
-    expect((await fuel('ranking', 'sp', '--limit', '2')).stdout).toContain('These are the first 2')
+    expect((await fuel('ranking', 'sp', '--limit', '2')).stdout).toContain('Showing the first 2')
     expect((await fuel('ranking', '--place', 'Rio')).exit).toBe(2)
   })
 
@@ -123,7 +123,7 @@ describe('the evidence on a station', () => {
     expect(text).toMatch(/^valid The station sp\/short \(Posto short\) is SUSPECT: fleets report about 9\.0 % less/)
     expect(text).toMatch(/holds until \d{4}-\d\d-01.* as of \d{4}-.*Z, the time of block \d+/)
     expect(text).toMatch(/nmi diesel level \S+ to \S+ -10\.0 % \+\/- 1\.0 % over 1,000,000 to 1 10 30 yes utility/)
-    expect(text).toContain('A survey says where to inspect, and proves no fraud.')
+    expect(text).toContain('A survey shows where to inspect; it does not prove fraud.')
   })
 
   it.each([

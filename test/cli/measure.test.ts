@@ -158,9 +158,11 @@ describe('etalon measure', () => {
     expect((await run('1.0.0', '--counter', '1')).stderr).toContain('--signature or --instrument-key')
     expect((await run('1.0.0', '--counter', '1', '--signature', 'AA==')).stderr).toContain('measuring/no-instrument')
     expect((await run('1.0.0', '--out', receipt)).stdout).toMatch(
-      /net +500 g\n +raw data +only submitted by the operator/,
+      /net +500 g\n +raw data +supplied by the operator, not signed/,
     )
-    expect((await inProcess('verify', receipt, '--up', up)).stdout).toMatch(/raw data +only submitted by the operator/)
+    expect((await inProcess('verify', receipt, '--up', up)).stdout).toMatch(
+      /raw data +supplied by the operator, not signed/,
+    )
 
     // The command gets the genesis, and no address of a replica.
     writeFileSync(at('genesis.json'), JSON.stringify(cluster.genesis))

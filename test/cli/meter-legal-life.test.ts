@@ -83,7 +83,7 @@ it('lets in the earlier readings of a fleet that was endorsed without a time', a
 
 it('warns before the id of a user goes on the ledger, without repeating it', async () => {
   const { exit, stderr } = await anchor(reading(1, 2, { IS: true, IT: 'ISO14443', ID: '1F2D3A4F' }))
-  expect([exit, stderr]).toEqual([0, expect.stringMatching(/^warning: the record has the id of a user/)])
+  expect([exit, stderr]).toEqual([0, expect.stringMatching(/^warning: the record has a user id/)])
   expect(stderr).not.toContain('1F2D3A4F')
 })
 
@@ -92,7 +92,7 @@ it('reports a reading after the period of verification, anchored alone or in a b
   expect((await verify()).stdout).toContain('no findings')
   const periods = file('meter,since,until', `m-1,${iso(0)},${iso(100)}`, `m-2,${iso(0)},${iso(100)}`, 'm-3,,')
   const set = ['set-verification', '--list', periods]
-  expect((await by('notified', 'meter', ...set)).stderr).toContain('until is your own statement')
+  expect((await by('notified', 'meter', ...set)).stderr).toContain('until is your own declaration')
   const columns = ['--column', 'since=since', '--column', 'until=until']
   await twice('notified', 3, ...set, ...columns, '--until', '2099-01-01T00:00:00Z')
   const finding = { exit: 0, stdout: expect.stringContaining('verification-expired: The period') }
@@ -116,7 +116,7 @@ it('exchanges a meter, and corrects a serial number', async () => {
   const found = lastJson(await inProcess('meter', 'list', '--serial', 'S-01', '--json'))
   expect(found).toMatchObject({ instruments: [{ instrument: 'm-1', status: 'retired' }] })
   const shared = await by('nmi', 'meter', 'correct-serial', '--list', list, '--serial', 'S-9', '--reason', 'all')
-  expect(shared.stderr).toContain('--list excludes --serial')
+  expect(shared.stderr).toContain('--list cannot be used with --serial')
 })
 
 it('keeps the unsigned counters of the old operator valid, but only from before a transfer', async () => {

@@ -140,7 +140,7 @@ describe('records of other formats', () => {
     const unsigned = await offline(at('file.sml'), '--public-key', at('weak'))
     expect([unsigned.exit, unsigned.stdout]).toEqual([1, expect.stringMatching(/^signature not checked\n/)])
     expect(unsigned.stdout).toContain('the SML file contains no signature')
-    expect(unsigned.stdout).toMatch(/readings\s+as the record states them, without proof/)
+    expect(unsigned.stdout).toMatch(/readings\s+as stated in the record, without proof/)
     expect(unsigned.stdout).toMatch(/reading\s+unknown time {2}- {2}1234567.8 W h/)
     const keyless = await offline(edl40Sml(weak))
     expect([keyless.exit, keyless.stdout]).toEqual([1, expect.stringContaining('the record states no public key')])

@@ -76,7 +76,7 @@ describe.each(RELEASES)('the files of %s', (release) => {
 
     it.each([
       ['at least one of its records differs', whole.replace('"message":"43"', '"message":"44"'), ''],
-      ['it has 2 records, and 3 were anchored', lines.slice(0, 2).join('\n'), ''],
+      ['it has 2 records, but 3 were anchored', lines.slice(0, 2).join('\n'), ''],
       ['a batch of meter-77, not of meter-78', whole, '--instrument meter-78'],
       ['the receipt does not belong to a batch', whole, '--receipt /receipts/pki.json'],
       ['does not contain the keys of meter-77', whole, '--proof /files/absent.proof.json'],

@@ -129,7 +129,7 @@ export async function startGateway(options: GatewayOptions, network: Network, lo
           : connect(given)
       inputs.push(mqtt)
     }
-    if (options.keepMs === 0) logger.warn({}, 'a time of 0 for --keep means for ever, so nothing is deleted')
+    if (options.keepMs === 0) logger.warn({}, 'a --keep time of 0 means forever, so nothing is deleted')
     running = Promise.all([leadership.run(), new Sorter(options, modules).run(passMs, signal)])
     return { url, failed: store.engine.failed, stop }
   } catch (error) {

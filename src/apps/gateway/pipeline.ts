@@ -207,7 +207,7 @@ export class Pipeline implements PipelineStatus {
         health.withdraw('not-deleting')
       } catch (error) {
         if (!signal.aborted) {
-          health.warn('not-deleting', `--keep has failed, and is tried again: ${(error as Error).message}`)
+          health.warn('not-deleting', `--keep failed and will be retried: ${(error as Error).message}`)
         }
         await pause(TRIM_BACKOFF_PASSES * this.#passMs, signal)
       }

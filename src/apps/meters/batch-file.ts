@@ -73,6 +73,6 @@ export function demandAnchored(path: string, own: BatchStatement, { receipt }: P
 function differenceOf(own: BatchStatement, anchored: BatchStatement): string | undefined {
   if (own.instrument !== anchored.instrument)
     return `the receipt belongs to a batch of ${anchored.instrument}, not of ${own.instrument}`
-  if (own.count !== anchored.count) return `it has ${own.count} records, and ${anchored.count} were anchored`
+  if (own.count !== anchored.count) return `it has ${own.count} records, but ${anchored.count} were anchored`
   return own.root === anchored.root ? undefined : 'at least one of its records differs from the anchored ones'
 }

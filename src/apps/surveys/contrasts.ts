@@ -18,7 +18,7 @@ export interface Contrast {
   /** ln(delivered / billed) then, against the other times. */
   readonly deviationPpm: number
   readonly uncertaintyPpm: number
-  /** The odds are divided by the number of dates that were tried. */
+  /** ln(odds) in thousandths. For `since` and `before`, the odds are divided by the number of tests: two per date. */
   readonly evidenceMilli: number
 }
 

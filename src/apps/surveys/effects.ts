@@ -29,10 +29,10 @@ export async function readEvidence(
 
 const WARNINGS = {
   older: 'does not replace your newer result',
-  thinner: 'is thinner than your result with the same end, which stays unless you add --replace',
-  erases: 'replaces your result that is newer or rests on more refuels',
-  clears: 'replaces your result that shows a shortage, and shows none itself',
-  copy: 'has the same figures as that of another organization, which is no second opinion',
+  thinner: 'rests on less data than your result with the same end month, which is kept unless you add --replace',
+  erases: 'replaces one of yours that is newer or rests on more refuels',
+  clears: 'without a shortage replaces one of yours that shows a shortage',
+  copy: "has the same figures as another organization's, so it is not a second opinion",
   'before-inspection': 'began before the last inspection, and counts only as an earlier finding',
   'before-sale': 'began before the owner changed, and does not count for the new one',
 } as const

@@ -97,7 +97,7 @@ function correctionsOf(text: string, listings: readonly StationListing[], region
   // The file is written again, so it must not be any other table.
   if (Object.keys(columns.used).length < Object.keys(TITLES).length) {
     throw badTable(
-      'this is no table of matches',
+      'this is not a table of station matches',
       `Restore its columns ${Object.values(TITLES).join(', ')}, or name a new file.`,
     )
   }
@@ -111,7 +111,11 @@ function correctionsOf(text: string, listings: readonly StationListing[], region
     const listed = word.toLowerCase() === SKIP ? SKIP : word
     const isOfOtherRegion = listed.includes('/') && !listed.startsWith(`${region}/`)
     if (listed !== SKIP && !isOfOtherRegion && !stations.has(listed)) {
-      throw badTable(`${quoted(listed)} is no listed station`, `Write it as ${region}/ID, or write ${SKIP}.`, row.line)
+      throw badTable(
+        `${quoted(listed)} is not a listed station`,
+        `Write it as ${region}/ID, or write ${SKIP}.`,
+        row.line,
+      )
     }
     const place = {
       id: cell('id'),

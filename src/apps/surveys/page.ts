@@ -68,13 +68,13 @@ export function surveyPage(survey: Survey, period: Period, files: readonly State
   const tone = results.some(({ verdict }) => verdict === 'lead') ? 'bad' : 'open'
   const shown = (count: number): string =>
     results.length > count ? ` These are the first ${count} of ${results.length} results.` : ''
-  const legend = `<p class="note">Left of 0 %, a station delivered less than the fleet's other stations for the same bill. Each bar reaches two standard deviations to each side, and ends at the edge of the plot.${shown(PLOTTED_MAX)}</p>`
+  const legend = `<p class="note">Left of 0 %, a station delivered less than the fleet's other stations for the same bill. Each bar extends two standard deviations either way, and is cut off at the edge of the plot.${shown(PLOTTED_MAX)}</p>`
   const numbers = `<p class="note">The strongest sign of a shortage comes first.${shown(PAGE_RESULTS_MAX)}</p>${table(resultRows(results.slice(0, PAGE_RESULTS_MAX)))}`
-  return webPage('Survey of fuel stations', [
+  return webPage('Fuel station survey', [
     `<section class="${tone}"><h1>${html(headline(survey))}</h1></section>`,
     `<section>${fields(summaryRows(survey, period))}</section>`,
     ...(results.length === 0 ? [] : [section('Stations', plot(results.slice(0, PLOTTED_MAX)) + legend)]),
-    ...(contrasts.length === 0 ? [] : [section('Stations against themselves', list(contrasts))]),
+    ...(contrasts.length === 0 ? [] : [section('Stations compared with themselves', list(contrasts))]),
     section('What is not proven', list(NOT_PROVEN)),
     ...(results.length === 0 ? [] : [section('Numbers', numbers)]),
     ...files.map((file) => section(html(fileName(file)), fields(fileRows(file)))),

@@ -51,8 +51,8 @@ const ReportFile = Type.Object(
 export type ReportFile = Static<typeof ReportFile>
 
 const notAReport = (path: string, detail: string): EtalonError =>
-  new EtalonError('cli/bad-arguments', `${path} is no file of \`etalon fuel report\`: ${detail}`, {
-    remedy: 'Name the file that the fleet got when it submitted the report.',
+  new EtalonError('cli/bad-arguments', `${path} is not a report file from \`etalon fuel report\`: ${detail}`, {
+    remedy: 'Pass the file that was written when the fleet submitted the report.',
   })
 
 /** @throws EtalonError `cli/unreadable`, `cli/bad-arguments`, `release/newer` */

@@ -173,10 +173,10 @@ export async function repeatReport(
   const record = await recordOf(client, report)
   if (record === undefined) return failed('the ledger has no such report: the file was changed, or never submitted')
   if (report.calculation !== CALCULATION)
-    return failed(`this release lacks version ${report.calculation} of the calculation`)
+    return failed(`this release does not support version ${report.calculation} of the calculation`)
   const given = new Map(await Promise.all(paths.map(async (path) => [await hashOf(path), path] as const)))
   const other = [...given].find(([hash]) => !report.files.includes(hash))
-  if (other !== undefined) return failed(`${other[1]} is no file of the report, or was saved again since`)
+  if (other !== undefined) return failed(`${other[1]} is not part of the report, or has been saved again since`)
   const ordered = report.files.flatMap((hash) => given.get(hash) ?? [])
   if (ordered.length < report.files.length)
     return failed(`the report has ${report.files.length} files, and some are missing`)
@@ -191,7 +191,10 @@ export async function repeatReport(
   )
   const digest = digestAfter(nativeSuite, record.survey, results.slice(0, record.received))
   if (!isSameHead || record.digest !== digest) {
-    return { ...computed, problem: 'the fleet has published other results or another period than its statement gives' }
+    return {
+      ...computed,
+      problem: 'the results or the period that the fleet published differ from what its statement gives',
+    }
   }
   if (record.received < results.length) {
     return { ...computed, problem: `the fleet has published only ${record.received} of ${results.length} results` }

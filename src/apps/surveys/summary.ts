@@ -49,23 +49,20 @@ export function summaryRows(survey: Survey, { from, to }: Period): Row[] {
   const scatters = Object.entries(survey.scatterPpm).map(([method, ppm]) => `${percent(ppm)} by ${method}`)
   const compared: Row = [
     'compared',
-    `${counted(survey.refuels, 'refuel')} of ${counted(survey.vehicles, 'vehicle')}, ${from} to ${to}`,
+    `${counted(survey.refuels, 'refuel')} by ${counted(survey.vehicles, 'vehicle')}, ${from} to ${to}`,
   ]
   const { stations, litres, sharePpm } = survey.unjudged
-  const volume = `${litres.toLocaleString('en')} L, ${Math.round(sharePpm / 10_000)} % of all`
+  const volume = `${litres.toLocaleString('en')} L, ${Math.round(sharePpm / 10_000)} % of the total`
   const unjudged: Row[] =
     stations === 0
       ? []
-      : [['not judged', `${counted(stations, 'station')} with too few vehicles to compare, which billed ${volume}`]]
+      : [['not judged', `${counted(stations, 'station')} with too few vehicles to compare (${volume})`]]
   if (survey.results.length === 0) return [compared, ...unjudged]
   return [
     compared,
     ...unjudged,
-    [
-      'could show',
-      `a shortage of ${percent(bestPpm)} at the best-known station, and of ${percent(medianPpm)} at a typical one`,
-    ],
-    ['scatter', `honest stations differ by ${scatters.join(', and ')}`],
+    ['smallest detectable shortage', `${percent(bestPpm)} at best, ${percent(medianPpm)} at a typical station`],
+    ['spread between stations', `${scatters.join(', ')} (among honest stations)`],
   ]
 }
 
@@ -74,7 +71,7 @@ export const placeText = ({ place }: Pick<StationResult, 'place'>): string =>
 
 /** Returns a table with its titles. */
 export const resultRows = (results: readonly StationResult[]): string[][] => [
-  ['verdict', 'deviation', 'odds', 'could show', 'product', 'method', 'refuels', 'vehicles', 'station'],
+  ['verdict', 'deviation', 'odds', 'detectable', 'product', 'method', 'refuels', 'vehicles', 'station'],
   ...results.map((it) => [
     it.verdict,
     deviationText(it),
@@ -93,7 +90,7 @@ export const contrastTexts = (results: readonly StationResult[]): string[] =>
   results.flatMap(({ contrast, ...result }) => {
     if (contrast === undefined) return []
     const when = contrast.month === null ? 'at weekends' : `${contrast.when} ${contrast.month}`
-    const figures = `${deviationText(contrast)} against its other refuels, with odds of ${oddsText(contrast.evidenceMilli)}`
+    const figures = `${deviationText(contrast)} compared with its other refuels, with odds of ${oddsText(contrast.evidenceMilli)}`
     return `Lead ${when}: ${result.product} at ${placeText(result)} is ${figures}.`
   })
 
@@ -102,10 +99,7 @@ function joinedRows({ joined }: Pick<StatementFile, 'joined'>): Row[] {
   const minutes = Math.round(joined.aheadMs / 60_000)
   const clock = minutes === 0 ? '' : `; its clock is ${Math.abs(minutes)} min ${minutes > 0 ? 'ahead' : 'behind'}`
   return [
-    [
-      'joined',
-      `${joined.partners} of ${counted(joined.refuels, 'refuel')} found their partner in another file${clock}`,
-    ],
+    ['joined', `${joined.partners} of ${counted(joined.refuels, 'refuel')} matched a row in another file${clock}`],
   ]
 }
 
@@ -121,6 +115,6 @@ export function fileRows(file: Pick<StatementFile, 'columns' | 'leftOut' | 'join
 }
 
 export const NOT_PROVEN = [
-  'A lead says where to inspect, and proves no fraud. A driver who charges more to the card than the vehicle got gives the same sign. By odometer or counter, so do poor fuel and an attendant who tops up; by odometer also a hilly route.',
-  '"Inconclusive" clears no station. A smaller shortage than "could show" usually stays hidden, and so does fraud at one dispenser of several.',
+  'A lead shows where to inspect; it does not prove fraud. A driver who charges more to the card than the vehicle received looks the same. With the odometer or counter method, so do poor fuel and an attendant who tops up the tank; with the odometer, so does a hilly route.',
+  '"Inconclusive" does not clear a station. A shortage below the "detectable" figure usually goes unnoticed, as does fraud at only one of several dispensers.',
 ] as const

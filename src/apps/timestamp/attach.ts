@@ -50,10 +50,10 @@ export function attachments(
     )
   throw new EtalonError(
     'timestamp/not-stamped',
-    `the file rests on another block ${height} than the one that was stamped`,
+    `the file rests on a block ${height} that differs from the stamped one`,
     {
       remedy:
-        'Unless a recovery of the network replaced that block, the file is forged with stolen keys. Tell the organizations.',
+        'Unless a recovery of the network replaced that block, the file was forged with stolen keys. Tell the organizations.',
     },
   )
 }
@@ -63,7 +63,7 @@ export function writeAttachments(out: string, files: Readonly<Record<string, Uin
   const entries = Object.entries(files).map(([name, bytes]) => [join(out, name), bytes] as const)
   const [other] = entries.find(([name, bytes]) => existsSync(name) && !readFileSync(name).equals(bytes)) ?? []
   if (other !== undefined)
-    throw usage(`${other} exists with other content`, 'After a renewal, write into a new folder.')
+    throw usage(`${other} already exists with different content`, 'After a renewal, write into a new folder.')
   mkdirSync(out, { recursive: true })
   for (const [name, bytes] of entries) replaceFile(name, bytes, 0o666)
   return entries.map(([name]) => name)

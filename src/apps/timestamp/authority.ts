@@ -24,8 +24,8 @@ export class Authority {
     const url = URL.canParse(address) ? new URL(address) : undefined
     if (url === undefined || !/^https?:$/.test(url.protocol) || /%(?![\da-f]{2})/i.test(url.username + url.password)) {
       throw usage(
-        '--tsa is no address of HTTP',
-        'Write it like https://USER:PASSWORD@HOST/PATH, with % codes for special characters.',
+        '--tsa is not an HTTP or HTTPS URL',
+        'Write it like https://USER:PASSWORD@HOST/PATH, and percent-encode special characters.',
       )
     }
     this.name = url.origin + url.pathname
@@ -62,9 +62,9 @@ export class Authority {
     const opened = openToken(bytesOf(answer))
     const token = opened.embedding(opened)
     const { timeMs, covers, nonce: echoed } = readToken(token)
-    if (!covers(hash, root) || !echoed?.equals(nonce)) throw new Error('it answered another request')
+    if (!covers(hash, root) || !echoed?.equals(nonce)) throw new Error('its response is for a different request')
     if (Math.abs(timeMs - Date.now()) > CLOCK_SKEW_MS_MAX)
-      throw new Error(`its time is ${timeText(timeMs)}, and that of this machine ${timeText(Date.now())}`)
+      throw new Error(`its time is ${timeText(timeMs)}, but this machine's is ${timeText(Date.now())}`)
     return { token, timeMs }
   }
 }

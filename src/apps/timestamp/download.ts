@@ -59,8 +59,9 @@ function send(url: URL, request: RequestInit): Promise<Response> {
 
 function targetOf(location: string, from: URL): URL {
   const url = URL.canParse(location, from.href) ? new URL(location, from) : undefined
-  if (url === undefined || !/^https?:$/.test(url.protocol)) throw new Error('it redirects to no address of HTTP')
-  if (url.username !== '' || url.password !== '') throw new Error('it redirects to an address with a login')
+  if (url === undefined || !/^https?:$/.test(url.protocol))
+    throw new Error('it redirects to a URL that is not HTTP or HTTPS')
+  if (url.username !== '' || url.password !== '') throw new Error('it redirects to a URL with credentials')
   return url
 }
 

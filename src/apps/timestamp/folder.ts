@@ -130,7 +130,7 @@ export class StampFolder {
       const isEmpty =
         !existsSync(path) || readdirSync(path).every((it) => it === 'lost+found' || it.startsWith(MANIFEST))
       if (genesis === undefined || !isEmpty)
-        throw new EtalonError('timestamp/other-folder', `${path} is no folder of \`etalon timestamp\``)
+        throw new EtalonError('timestamp/other-folder', `${path} is not an \`etalon timestamp\` data folder`)
       mkdirSync(path, { recursive: true })
       replaceFile(manifest, `${JSON.stringify({ format: FORMAT, genesis }, undefined, 2)}\n`, 0o666)
     }

@@ -78,7 +78,7 @@ export async function renew(
   logger.info({ rounds, hash, authority: stamp.authority, expires: timeText(stamp.expiresMs) }, 'renewed time stamps')
   const left = prepared.filter((it) => !helps(stamp, it) && (kind !== 'due' || halfLifeMs(it.old) <= Date.now()))
   if (left.length > 0)
-    onFailure(new EtalonError('timestamp/no-stamp', `the new time stamp does not prolong ${left.length} rounds`))
+    onFailure(new EtalonError('timestamp/no-stamp', `the new time stamp does not extend ${left.length} rounds`))
   return rounds
 }
 
@@ -134,7 +134,7 @@ async function firstStamp(
     causes.push(
       typeof stamp === 'string'
         ? stamp
-        : `the stamp of ${authority.name} prolongs nothing: it is of ${timeText(stamp.timeMs)}, and expires at ${timeText(stamp.expiresMs)}`,
+        : `the stamp of ${authority.name} extends nothing: it is dated ${timeText(stamp.timeMs)}, and expires at ${timeText(stamp.expiresMs)}`,
     )
   }
   throw new EtalonError('timestamp/no-stamp', `no authority renewed the time stamps: ${causes.join('; ')}`)

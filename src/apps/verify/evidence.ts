@@ -67,7 +67,7 @@ async function verifyKind(kind: EvidenceKind, bytes: Uint8Array, options: Eviden
   if (genesis === undefined) throw badOption(`${KINDS[kind].name} needs the option genesis`)
   if (!asksAge) return await verifyProven(new LightClient(genesis, nativeSuite), kind, fileText(bytes), options)
   if (distrustAfterMs !== undefined && !Number.isFinite(distrustAfterMs))
-    throw badOption('the option distrustAfterMs is no time in milliseconds')
+    throw badOption('the option distrustAfterMs is not a time in milliseconds')
   const light = new NotingClient(genesis, nativeSuite)
   const verdict = await verifyProven(light, kind, fileText(bytes), options)
   const { judgeAge } = await import('./age/verdict.js')

@@ -45,15 +45,15 @@ const LINE = ['billed', 'register', 'serial', 'session', 'user', 'outlet'] as co
 export const KINDS: Readonly<Record<EvidenceKind, { readonly name: string; readonly options: readonly OptionName[] }>> =
   {
     receipt: { name: 'a receipt', options: ['genesis', 'proof', ...AGE] },
-    state: { name: 'a proof of the state', options: ['genesis', ...AGE] },
-    'batch-record': { name: 'a record of a batch', options: ['genesis', 'proof', ...AGE] },
-    'fleet-record': { name: 'a record of a fleet batch', options: ['genesis', 'proof', ...AGE] },
+    state: { name: 'a state proof', options: ['genesis', ...AGE] },
+    'batch-record': { name: 'a record from a batch', options: ['genesis', 'proof', ...AGE] },
+    'fleet-record': { name: 'a record from a fleet batch', options: ['genesis', 'proof', ...AGE] },
     series: {
       name: 'a series of meter records',
       options: ['genesis', 'proof', 'fromMs', 'toMs', 'offsetAt', ...LINE, ...AGE],
     },
-    'log-export': { name: 'an export of the logbook', options: ['genesis', ...AGE] },
-    'block-export': { name: 'an export of blocks', options: ['genesis'] },
+    'log-export': { name: 'a logbook export', options: ['genesis', ...AGE] },
+    'block-export': { name: 'a block export', options: ['genesis'] },
     records: { name: 'a file of signed meter records', options: ['publicKey', 'curve', ...LINE] },
     certificate: { name: 'a calibration certificate', options: ['trust', 'crl'] },
   }
@@ -156,5 +156,5 @@ function parsed(text: string): { readonly format?: unknown } | undefined {
 function unknownKind(name: string, cause: string): EtalonError {
   const names = Object.values(KINDS).map((kind) => kind.name)
   const remedy = `Pass ${names.slice(0, -1).join(', ')}, or ${names.at(-1)}.`
-  return new EtalonError('receipt/not-a-receipt', `${name} is of no known kind: ${cause}`, { remedy })
+  return new EtalonError('receipt/not-a-receipt', `${name} is not a recognized evidence file: ${cause}`, { remedy })
 }

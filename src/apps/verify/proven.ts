@@ -31,8 +31,8 @@ export async function headersOf(
     kind === 'block-export'
   ) {
     throw usage(
-      'this kind of file takes no time stamps',
-      'Pass a receipt, a proof, a series, or an export of the logbook.',
+      'time stamps do not apply to this kind of file',
+      'Pass a receipt, a proof, a series, or a logbook export.',
     )
   }
   const light = new NotingClient(genesis, nativeSuite)

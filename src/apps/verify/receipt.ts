@@ -77,7 +77,7 @@ function anchoredVerdicts(
 export function readInstrumentState(light: LightClient, { name, text }: NamedText, anchored: Height): ProvenState {
   const state = readStateFile(light, nativeSuite.sha256, text)
   if (state.height >= anchored) return state
-  const message = `${name} is of height ${state.height}, and the record was anchored later, at height ${anchored}`
+  const message = `${name} is from height ${state.height}, but the record was anchored later, at height ${anchored}`
   throw new EtalonError('proof/too-old', message)
 }
 
@@ -88,6 +88,6 @@ function notProven(text: string, networkId: string, problem: string): EtalonErro
   const named = typeof network === 'string' ? network.slice(0, 128) : '(none)'
   return new EtalonError(
     'receipt/other-network',
-    `the receipt belongs to network ${named}, the genesis to ${networkId}`,
+    `the receipt belongs to network ${named}, but the genesis file to ${networkId}`,
   )
 }

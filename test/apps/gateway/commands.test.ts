@@ -84,7 +84,7 @@ describe('etalon gateway backup and restore', () => {
       error: { code: 'backup/damaged' },
     })
     expect(await etalon('gateway', 'backup', '--data', world.newFolder(), '--out', target)).toMatchObject({
-      error: { message: expect.stringContaining('not the data folder') },
+      error: { message: expect.stringContaining('not a gateway data folder') },
     })
     expect(existsSync(target)).toBe(false)
   })

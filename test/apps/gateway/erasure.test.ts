@@ -126,7 +126,7 @@ describe('an erasure', () => {
     })
     let gateway = await start({ mode: 'single' })
     await gateway.deliver(record)
-    expect(await gateway.warning('personal-data')).toContain('id of a user')
+    expect(await gateway.warning('personal-data')).toContain('with a user id')
     await gateway.close()
     await gateway.stop()
     gateway = await start({ mode: 'single', waitMs: 3_600_000 })

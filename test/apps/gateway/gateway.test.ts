@@ -406,7 +406,7 @@ describe('the data folder', () => {
   it('belongs to one network and one process, and is not replaced if files are lost', async () => {
     const folder = world.newFolder()
     const { store, id } = await openStore(folder, 'aa')
-    await expect(openStore(folder, 'aa')).rejects.toThrow('another process uses')
+    await expect(openStore(folder, 'aa')).rejects.toThrow('another process is using')
     await store.update(() => undefined)
     await store.close()
     await expect(openStore(folder, 'bb')).rejects.toMatchObject({ code: 'gateway/other-network' })

@@ -68,10 +68,10 @@ describe('a download', () => {
       '/nowhere': (response) => response.writeHead(302).end(),
     })
     expect(await outcome(`${origin}/hop`)).toBe(
-      `after a redirect to ${origin}/data: it redirects to no address of HTTP`,
+      `after a redirect to ${origin}/data: it redirects to a URL that is not HTTP or HTTPS`,
     )
-    expect(await outcome(`${origin}/broken`)).toBe('it redirects to no address of HTTP')
-    expect(await outcome(`${origin}/login`)).toBe('it redirects to an address with a login')
+    expect(await outcome(`${origin}/broken`)).toBe('it redirects to a URL that is not HTTP or HTTPS')
+    expect(await outcome(`${origin}/login`)).toBe('it redirects to a URL with credentials')
     expect(await outcome(`${origin}/nowhere`)).toBe('the answer has the HTTP status 302')
   })
 

@@ -37,7 +37,7 @@ it('attaches again into the same folder, but replaces no file that has other con
   writeFileSync(record, 'an earlier record')
   expect(await attach()).toMatchObject({
     exit: 2,
-    stderr: expect.stringContaining(`${record} exists with other content`),
+    stderr: expect.stringContaining(`${record} already exists with different content`),
   })
   expect(readFileSync(record, 'utf8')).toBe('an earlier record')
 })

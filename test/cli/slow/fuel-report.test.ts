@@ -170,7 +170,7 @@ describe('etalon fuel report', () => {
     const correct = (listed: string) =>
       writeFileSync(at('b-matches.csv'), matches.replace(`"","1004","'=Comet"`, `${listed},1004,"'=Comet"`))
     correct('b/4004')
-    expect((await report('nmi', 'b', file(text))).stderr).toContain('"b/4004" is no listed station')
+    expect((await report('nmi', 'b', file(text))).stderr).toContain('"b/4004" is not a listed station')
     correct('b/1004')
     await refuelsAt(file(statement()))
     expect(await refuelsAt(file(text))).toEqual({ refuels: whole.refuels, unmatched: 0, corrected: ['b/1004'] })
@@ -199,9 +199,9 @@ describe('etalon fuel report', () => {
     const warnings = async (fleet: string, text: string, ...more: string[]) =>
       (lastJson(await report(fleet, 'e', file(text), ...more)).warnings as string[]).join()
     const thin = statement({ method: 'odometer', noise: 0.1, shortage: () => 0 })
-    expect(await warnings('nmi', thin)).toContain('stays unless you add --replace')
+    expect(await warnings('nmi', thin)).toContain('is kept unless you add --replace')
     expect(await warnings('nmi', thin, '--replace')).toBe(
-      `at e/${SHORT}, a result replaces your result that shows a shortage, and shows none itself`,
+      `at e/${SHORT}, a result without a shortage replaces one of yours that shows a shortage`,
     )
     expect(await warnings('nmi', statement({ untilMs: monthsAgoMs(1) }))).toContain(
       'does not replace your newer result',
@@ -220,7 +220,9 @@ describe('etalon fuel report', () => {
 
   it('overwrites no other table, and names a period that cannot be reported', async () => {
     const path = file(statement())
-    expect((await report('nmi', 'b', path, '--matches', path)).stderr).toContain('this is no table of matches')
+    expect((await report('nmi', 'b', path, '--matches', path)).stderr).toContain(
+      'this is not a table of station matches',
+    )
     expect(readFileSync(path, 'utf8')).toBe(statement())
     const old = file(statement({ fromMs: monthsAgoMs(20), untilMs: monthsAgoMs(14) }))
     expect((await report('nmi', 'b', old)).stderr).toMatch(/fuel\/bad-period: .*more than 12 months ago/)
@@ -242,7 +244,7 @@ describe('etalon fuel repeat', () => {
     ])
     expect(await repeat(at('c-nmi.json'), file(statement({}, 9)))).toEqual([
       1,
-      expect.stringContaining('is no file of the report'),
+      expect.stringContaining('is not part of the report'),
     ])
     const changed = file(readFileSync(at('c-nmi.json'), 'utf8').replace('c/1004', 'c/1005'))
     expect(await repeat(changed, path)).toEqual([1, expect.stringContaining('the ledger has no such report')])
@@ -252,12 +254,12 @@ describe('etalon fuel repeat', () => {
     [
       'changes a result',
       (all: ReportedResult[]) => all.map((it) => ({ ...it, deviationPpm: Math.max(it.deviationPpm, -50_000) })),
-      'other results',
+      'differ from what its statement gives',
     ],
     [
       'leaves out a result',
       (all: ReportedResult[]) => all.filter(({ station }) => !station.endsWith(SHORT)),
-      'other results',
+      'differ from what its statement gives',
     ],
     ['stops early', (all: ReportedResult[]) => all.slice(0, 3), 'only 3 of 16 results'],
   ])('exposes a fleet that %s', async (name, change, problem) => {

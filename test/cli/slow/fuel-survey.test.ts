@@ -361,10 +361,10 @@ describe('a file that cannot be surveyed', () => {
     [
       `${HEADER}a,45123,x,Diesel,31,500`,
       [],
-      'the usual reason is: no date, or one that is not formatted as a date (line 2)',
+      'the most common reason is: no date, or one that is not formatted as a date (line 2)',
     ],
     ['Vehicle,Date,Station,Product,Litres\na,2026-01-01,x,Diesel,31', [], 'no column for odometer or counter'],
-    [`${HEADER}a,03/04/2026,x,Diesel,31,500`, [], '"03/04/2026" may have the day or the month first'],
+    [`${HEADER}a,03/04/2026,x,Diesel,31,500`, [], '"03/04/2026" is ambiguous: the day or the month could come first'],
     [`${HEADER}a,2026-01-01,x,Diesel,31,500`, ['--column', 'plate=1'], '--column cannot be plate=1'],
     [`${HEADER}a,2026-01-01,x,Diesel,31,500`, ['--product', 'water'], '--product cannot be water'],
     [`${HEADER}a,2026-01-01,x,Diesel,31,500`, ['--from', '2026-13'], '--from cannot be 2026-13'],

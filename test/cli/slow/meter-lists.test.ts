@@ -342,12 +342,12 @@ describe('events for a list', () => {
 
   it.each([
     ['suspend m-1 --reason r --dry-run', '--dry-run needs --list'],
-    ['suspend m-1 --reason r --list LIST', '--list excludes the instrument'],
+    ['suspend m-1 --reason r --list LIST', '--list cannot be used with the instrument'],
     ['suspend --reason r', 'no instrument given'],
     ['suspend m-1', 'required option --reason'],
     ['revoke m-1 --reason r', 'required option --since'],
     ['revoke --list LIST --reason r', 'has no column since'],
-    ['retire --list LIST --out receipt.json', '--list excludes --out'],
+    ['retire --list LIST --out receipt.json', '--list cannot be used with --out'],
     ['retire --list LIST --column colour=x', '--column cannot be'],
     ['import LIST --type t', 'has no column public-key'],
     ['import LIST --endorse --valid-until 1', '--valid-until does not apply'],

@@ -102,8 +102,10 @@ describe('etalon meter readings', () => {
 
   it('says that it lacks the records of batches, and never calls a list complete', async () => {
     const [some, none] = [await run('stolen'), await run('in-fleet')]
-    expect(some.stderr).toMatch(/anchored alone: 6, .*\nbatches: 1, with 718 records that are not listed/)
-    expect(none.stdout).toBe('no records that were anchored alone\n')
+    expect(some.stderr).toMatch(
+      /individually anchored records: 6, .*\nbatches: 1, with 718 records that are not listed/,
+    )
+    expect(none.stdout).toBe('no individually anchored records\n')
     for (const { stderr } of [some, none]) {
       expect(stderr).toContain('records in fleet batches are not listed')
       expect(stderr).not.toContain('complete')
@@ -130,7 +132,7 @@ describe('etalon meter readings', () => {
     const february = ['--signed-from', '2026-02-11', '--signed-to', '2026-02-28']
     expect(await counters('stolen', ...february)).toEqual(['batch', 4, 2])
     expect(await counters('stolen', ...february, '--limit', '2')).toEqual(['batch', 4])
-    expect((await run('stolen', ...february)).stderr).toMatch(/left out, .*: 2\n/)
+    expect((await run('stolen', ...february)).stderr).toMatch(/records left out because .*: 2\n/)
     expect(await counters('stolen', '--to', '2026-02-28')).toEqual([])
     expect(await counters('local-new', '--signed-to', '2026-02-28T20:00:00Z')).toEqual([1])
     expect(await counters('local-new', '--signed-to', '2026-02-28T19:59:59Z')).toEqual([])

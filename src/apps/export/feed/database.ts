@@ -94,7 +94,7 @@ export class Database {
       const select = `SELECT *, current_setting('transaction_read_only')::boolean AS read_only FROM ${this.#named('etalon_feed')}`
       const [cursor] = (await client.query<Cursor>(select)).rows
       const position = this.#checked(cursor)
-      if (cursor?.read_only) throw new Error('the database takes no writes')
+      if (cursor?.read_only) throw new Error('the database is read-only')
       const { schema_version: version, first_height: first, filled_height: stored } = cursor as Cursor
       const isCurrent = version === SCHEMA_VERSION && stored !== undefined
       if (!isCurrent) await this.#upgrade(client, version)
@@ -154,7 +154,7 @@ export class Database {
     if (cursor.network !== network) {
       throw new EtalonError(
         'feed/other-network',
-        `the tables are of network ${cursor.network}, the genesis of ${network}`,
+        `the tables belong to network ${cursor.network}, but the genesis file to ${network}`,
       )
     }
     if (cursor.schema_version > SCHEMA_VERSION) {

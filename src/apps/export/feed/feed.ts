@@ -174,7 +174,7 @@ export class Feed {
       'block/pruned',
       `the feed needs block ${height}, but the replicas keep only those from ${oldest} on`,
       {
-        remedy: `Add the address of a replica that keeps all blocks, or begin empty tables with --from ${oldest}.`,
+        remedy: `Add the address of a replica that keeps all blocks, or start with empty tables and --from ${oldest}.`,
       },
     )
   }

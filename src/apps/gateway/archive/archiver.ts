@@ -151,7 +151,7 @@ export class Archiver {
       if (this.#signal.aborted) return
       health.warn(
         'not-purged',
-        `erased records may still be in the files, and their removal is tried again: ${(error as Error).message}`,
+        `erased records may still be in the files, and their removal will be retried: ${(error as Error).message}`,
       )
     }
   }
@@ -185,7 +185,10 @@ export class Archiver {
     }
     // A gateway that cannot close still anchors, which is all that release 0.2.0 did. So it stays healthy.
     health.clear('archive')
-    health.warn('not-closing', `the gateway does not close: ${isForeign ? message : 'the network lacks pki 2.2.0'}`)
+    health.warn(
+      'not-closing',
+      `the gateway is not making closings: ${isForeign ? message : 'the network lacks pki 2.2.0'}`,
+    )
   }
 
   async #publish(opens: boolean): Promise<void> {

@@ -40,7 +40,7 @@ export async function callGateway(
   if (ok) return text
   const { code, detail, remedy } = (parseJson(text) ?? {}) as Readonly<Record<string, unknown>>
   if (typeof code !== 'string' || typeof detail !== 'string') throw noAnswer(`it has the status ${status}`)
-  const advice = code === 'gateway/unauthorized' ? 'Pass the operator token of the gateway with --token-file.' : remedy
+  const advice = code === 'gateway/unauthorized' ? "Pass the gateway's operator token with --token-file." : remedy
   throw EtalonError.reported(code, detail, typeof advice === 'string' ? advice : undefined)
 }
 
@@ -49,7 +49,7 @@ function baseOf(gateway: string): string {
   if (url !== undefined && /^https?:$/.test(url.protocol) && url.href === `${url.origin}${url.pathname}`) {
     return url.href.replace(/\/+$/, '')
   }
-  throw usage('--gateway is not the address of a gateway', 'Write it like http://127.0.0.1:8100.')
+  throw usage('--gateway is not a valid gateway URL', 'Write it like http://127.0.0.1:8100.')
 }
 
 async function textOf({ body }: Response): Promise<string> {

@@ -34,7 +34,7 @@ export class RequestForwarder {
       await store.update(({ counts: { sharing } }) => {
         this.deleteAbandoned(sharing)
         if (Object.keys(sharing.orders).length >= FORWARDED_REQUESTS_MAX) {
-          throw busy(`${FORWARDED_REQUESTS_MAX} requests wait for the leader`)
+          throw busy(`${FORWARDED_REQUESTS_MAX} requests are waiting for the leader`)
         }
         sharing.orders[id] = { member: store.engine.member ?? '', duty: name, args }
       })

@@ -20,7 +20,7 @@ const JOBS_PER_WORKER = 3
 const LOOKS_PER_PASS = 20
 
 const USER_ON_LEDGER =
-  'records with the id of a user go on the ledger, where every organization keeps them for ever; run without --single'
+  'records with a user id go on the ledger, where every organization keeps them forever; run without --single'
 
 export interface SorterOptions {
   readonly mode: Mode

@@ -60,8 +60,8 @@ export async function openStore(folder: string, network?: string): Promise<DataF
   await level.open().catch((error: Error) => {
     const { code, message } = (error.cause ?? error) as NodeJS.ErrnoException
     if (code !== 'LEVEL_LOCKED') throw failed(`cannot open the store in ${folder}: ${message}`)
-    const remedy = 'Stop the other gateway, or give this one a data folder of its own.'
-    throw new EtalonError('gateway/store-failed', `another process uses ${folder}`, { remedy })
+    const remedy = 'Stop the other gateway, or give this one its own data folder.'
+    throw new EtalonError('gateway/store-failed', `another process is using ${folder}`, { remedy })
   })
   const write = (marker: Marker): void => replaceFile(path, `${JSON.stringify(marker)}\n`)
   const opened = (marker: Marker): DataFolder => ({
@@ -103,7 +103,7 @@ export function copyDataFolder(from: string, to: string): string {
 function demandFolder(folder: string): void {
   if (existsSync(join(folder, MARKER_FILE)) && existsSync(join(folder, STORE_FOLDER, 'CURRENT'))) return
   const remedy = 'Name the folder that `etalon gateway --data` uses.'
-  throw new EtalonError('gateway/store-failed', `${folder} is not the data folder of a gateway`, { remedy })
+  throw new EtalonError('gateway/store-failed', `${folder} is not a gateway data folder`, { remedy })
 }
 
 export const movedError = (folder: string): EtalonError =>

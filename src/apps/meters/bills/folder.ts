@@ -107,7 +107,7 @@ function progressIn(path: string, run: string): Progress {
   if (existsSync(file)) {
     const text = readFileSync(file, 'utf8')
     if (text.startsWith(`{"run":"${run}"`)) return JSON.parse(text) as Progress
-    throw usage(`${path} has a run with another table, network or options`, ANOTHER_FOLDER)
+    throw usage(`${path} contains a run with a different table, network or options`, ANOTHER_FOLDER)
   }
   if (readdirSync(path).some((name) => !name.startsWith(PROGRESS_FILE)))
     throw usage(`${path} is not empty`, ANOTHER_FOLDER)

@@ -22,7 +22,8 @@ export const register: Action<Registration> = {
   read(cells) {
     const { meter, key } = meterOf(cells)
     const record = recordOf(cells)
-    if (meter.possession !== undefined && record !== undefined) throw new BadRow('possession excludes record')
+    if (meter.possession !== undefined && record !== undefined)
+      throw new BadRow('possession and record cannot be used together')
     return { args: { ...meter, ...defined({ record }) }, key }
   },
 

@@ -89,7 +89,7 @@ export class Columns<Role extends string> {
   /** @throws EtalonError `cli/bad-table` unless the table has a column for one of the roles */
   need(...roles: readonly [Role, ...Role[]]): void {
     if (roles.some((role) => this.has(role))) return
-    const remedy = `Name it with --column ${roles[0]}=TITLE. The titles are: ${titleList(this.header.cells)}.`
+    const remedy = `Map it with --column ${roles[0]}=TITLE. The file's columns are: ${titleList(this.header.cells)}.`
     throw badTable(`no column for ${roles.join(' or ')} was found`, remedy, this.header.line)
   }
 }

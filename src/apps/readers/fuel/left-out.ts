@@ -28,6 +28,6 @@ export class LeftOut {
 
 /** Returns the error for a file of which nothing can be used, with the most frequent reason. */
 export function noRows(what: string, { reasons: [first] }: LeftOut): EtalonError {
-  const why = first === undefined ? '' : `; the usual reason is: ${first.reason} (line ${first.lines[0]})`
-  return badTable(`no row is ${what}${why}`, 'Check the file, or name its columns with --column NAME=TITLE.')
+  const why = first === undefined ? '' : `; the most common reason is: ${first.reason} (line ${first.lines[0]})`
+  return badTable(`no row is ${what}${why}`, 'Check the file, or map its columns with --column NAME=TITLE.')
 }

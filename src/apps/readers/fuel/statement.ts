@@ -122,7 +122,7 @@ class StatementReader {
     const files = read.map(({ file }) => file)
     if (!this.#isJoined) return { files, refuels: read.flatMap(({ refuels }) => refuels) }
     const [unused] = this.#unusedColumns
-    if (unused !== undefined) throw usage(`no file has the column of --column ${unused}`, 'Check its title.')
+    if (unused !== undefined) throw usage(`no file has the column given in --column ${unused}`, 'Check its title.')
     const all = read.map(({ columns }) => columns)
     if (!all.some(isBill)) for (const columns of all) needBill(columns)
     if (!all.some((it) => MEASURE_ROLES.some((role) => it.has(role)))) all[0]?.need(...MEASURE_ROLES)

@@ -80,5 +80,8 @@ function orderOf(days: readonly string[], usual: DateOrder | undefined): DateOrd
   const difference = fits('dmy') - fits('mdy')
   if (difference !== 0) return difference > 0 ? 'dmy' : 'mdy'
   if (usual !== undefined) return usual
-  throw badTable(`${quoted(first)} may have the day or the month first`, 'Add --dates dmy or --dates mdy.')
+  throw badTable(
+    `${quoted(first)} is ambiguous: the day or the month could come first`,
+    'Add --dates dmy or --dates mdy.',
+  )
 }

@@ -175,7 +175,7 @@ export function requireFields(
   const option = field in defaults ? `, or give all rows one value with --${field}` : ''
   const remedy = `Name its column with --column ${field}=TITLE${option}.`
   if (fields.named?.includes(field))
-    throw usage(`${field} is your own statement, so no column gives it unasked`, remedy)
+    throw usage(`${field} is your own declaration, so it is read from a column only if you ask`, remedy)
   throw usage(`${path} has no column ${field}, only ${titleList(titles)}`, remedy)
 }
 
@@ -214,7 +214,7 @@ function headerOf(head: readonly Row[], { found }: Fields, given: ReadonlyMap<Fi
   if (widthOf(widest) === 1 && given.size === 0) return undefined
   throw badTable(
     `no column has the title ${quoted(given.get('instrument') ?? 'instrument')}; found ${titleList(widest.cells)}`,
-    'Give every column a title. Name the column of the ids with --column instrument=TITLE.',
+    'Give every column a title. Name the id column with --column instrument=TITLE.',
     widest.line,
   )
 }
@@ -226,7 +226,7 @@ function columnsOf(titles: readonly string[], fields: Fields, given: ReadonlyMap
     const [index, ...others] = title === '' ? [] : matches(titles, field, title)
     if (index !== undefined && others.length > 0) {
       const all = titleList([index, ...others].map((i) => titles[i] ?? ''))
-      throw badTable(`several columns can be the ${field}: ${all}`, `Rename one, or use --column ${field}=TITLE.`)
+      throw badTable(`several columns could be the ${field}: ${all}`, `Rename one, or use --column ${field}=TITLE.`)
     }
     if (index !== undefined) columns.set(field, index)
     else if (title) throw usage(`the table has no column ${title}`, `Use one of: ${titleList(titles)}.`)

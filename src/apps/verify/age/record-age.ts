@@ -65,7 +65,7 @@ export class RecordVerifier {
           throw new Error(`${stamp} does not cover ${tokens.length === 0 ? 'the file' : 'what it renews'}`)
         if (token.timeMs < (tokens.at(-1)?.timeMs ?? 0))
           throw new Error(`${stamp} is older than the one that it renews`)
-        if (token.timeMs > this.#nowMs + CLOCK_SKEW_MS_MAX) throw new Error(`${stamp} lies in the future`)
+        if (token.timeMs > this.#nowMs + CLOCK_SKEW_MS_MAX) throw new Error(`${stamp} is in the future`)
         tokens.push({ ...token, id })
       }
     }

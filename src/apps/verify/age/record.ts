@@ -77,7 +77,7 @@ export function decodeRecord(bytes: Uint8Array): readonly StampChain[] {
     }
   })
   if (chains.length === 0 || chains.some(({ stamps }) => stamps.length === 0) || !encodeRecord(chains).equals(bytes)) {
-    throw new Error('it is no evidence record in the form that etalon writes')
+    throw new Error('it is not an evidence record in the form that etalon writes')
   }
   if (chains.flatMap(({ stamps }) => stamps).length > STAMPS_MAX)
     throw new Error(`it has more than ${STAMPS_MAX} time stamps`)

@@ -52,7 +52,7 @@ export const stampedFile = (block: FinalHeader, links: readonly ViewLinkDocument
 export function readFinal(document: FinalityDocument & { readonly header: string }): readonly [SealedHeader, Finality] {
   const sealed = decodeHeader(sha256, fromBase64(document.header) ?? new Uint8Array())
   const finality = sealed && readFinalityDocument(sha256, document, sealed)
-  if (sealed === undefined || finality === undefined) throw new Error('the file has no header of a block')
+  if (sealed === undefined || finality === undefined) throw new Error('the file contains no block header')
   return [sealed, finality]
 }
 
@@ -65,7 +65,7 @@ export function readStampedFile(genesis: Genesis, bytes: Uint8Array): SealedHead
   // A view that another file proves may have been forged after this file was stamped.
   const light = new LightClient(genesis, nativeSuite)
   if (document?.format !== FORMAT || document.network !== toHex(light.networkId))
-    throw new Error('the file is no stamped header of this network')
+    throw new Error('the file is not a stamped header from this network')
   const [sealed, finality] = readFinal(document)
   const links = document.views.flatMap((it) => readViewLink(sha256, it) ?? [])
   const isExact =
@@ -73,7 +73,7 @@ export function readStampedFile(genesis: Genesis, bytes: Uint8Array): SealedHead
     stampedFile(finalHeader(document.network, sealed, finality), links.map(viewLinkDocument)).equals(bytes)
   const problem = isExact
     ? (light.follow(links) ?? light.headerProblem(sealed, finality))
-    : 'its members do not fit together'
-  if (problem !== undefined) throw new Error(`the file proves no final block: ${problem}`)
+    : 'its fields are inconsistent'
+  if (problem !== undefined) throw new Error(`the file does not prove a final block: ${problem}`)
   return sealed
 }

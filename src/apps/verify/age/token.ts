@@ -82,8 +82,8 @@ export function readToken(bytes: Uint8Array): Token {
     throw new Error('the token does not list its digest')
   const signer = profileOf(signature.signer)
   if (signer === undefined || !signature.isCertificateSigned || !isNamed(signer, info))
-    throw new Error('the token does not name the certificate of its signer')
-  if (!signer.isForTimeStamps) throw new Error(`the certificate of ${signer.name} is not one for time stamps`)
+    throw new Error("the token does not name its signer's certificate")
+  if (!signer.isForTimeStamps) throw new Error(`the certificate of ${signer.name} was not issued for time stamping`)
   const { version, genTime, accuracy, messageImprint, nonce, extensions = [] } = AsnConvert.parse(content, TSTInfo)
   const flaw = version === 1 ? extensionFlawOf(extensions, []) : `has the version ${version}`
   if (flaw !== undefined) throw new Error(`the token ${flaw}`)

@@ -51,7 +51,7 @@ export function judgeAge(question: AgeQuestion): Age {
     ({ age }) => distrustAfterMs !== undefined && !(age !== undefined && age.timeMs <= distrustAfterMs),
   )
   if (late !== undefined) {
-    const earliest = late.age === undefined ? '' : `; its earliest one is of ${timeText(late.age.timeMs)}`
+    const earliest = late.age === undefined ? '' : `; its earliest one is from ${timeText(late.age.timeMs)}`
     throw new EtalonError(
       'proof/not-stamped-in-time',
       `block ${late.height} has no time stamp from before ${timeText(distrustAfterMs ?? 0)}${earliest}`,
@@ -100,7 +100,7 @@ function readRecords({ genesis, files, trust }: AgeQuestion): {
       const file = files[name.slice(0, -4)]
       if (file === undefined) throw new Error('the stamped file beside it is missing')
       if (file[0] !== 0x7b || file.indexOf(0x0a) !== file.length - 1 || file.includes(0x0d)) {
-        throw new Error('the stamped file has other line breaks or another encoding than it was written with')
+        throw new Error('the stamped file has had its line breaks or encoding changed since it was written')
       }
       const { hash, header } = readStampedFile(genesis, file)
       const tokens = verifier.tokensOf(file, files[name] as Uint8Array)

@@ -110,7 +110,7 @@ export const TEXTS = {
   inSeries: ['{energy} in {count} series', '{energy} in {count} Dateien', '{energy} em {count} arquivos'],
   notDecided: ['Not decided.', 'Ungeklärt.', 'Não determinada.'],
   noReading: [
-    'No record that counts has a reading of energy.',
+    'No usable record has an energy reading.',
     'Kein verwendbarer Datensatz enthält einen Energiewert.',
     'Nenhum registro utilizável tem uma leitura de energia.',
   ],
@@ -120,12 +120,12 @@ export const TEXTS = {
     'Indique um dos registradores do medidor: {list}.',
   ],
   gapAtBoundary: [
-    'Records are missing at the begin or the end of the period.',
+    'Records are missing at the start or end of the period.',
     'Am Anfang oder am Ende des Zeitraums fehlen Datensätze.',
     'Faltam registros no início ou no fim do período.',
   ],
   noBoundary: [
-    'The register has no reading for the begin or the end of the period.',
+    'The register has no reading for the start or end of the period.',
     'Das Register hat keinen Messwert für den Anfang oder das Ende des Zeitraums.',
     'O registrador não tem leitura para o início ou o fim do período.',
   ],

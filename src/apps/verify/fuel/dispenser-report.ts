@@ -14,15 +14,15 @@ export const errorText = ({ errorPpm, deviationPpm }: DispenserFinding): string 
   errorPpm === null ? 'unknown' : `${percent(errorPpm)} +/- ${percent(deviationPpm)}`
 
 export const readingsText = (it: Pick<DispenserFinding, 'readings' | 'vehicles' | 'organizations'>): string =>
-  `${it.readings} of ${it.vehicles} vehicles, ${it.organizations} organizations`
+  `${it.readings} from ${it.vehicles} vehicles, ${it.organizations} organizations`
 
 const TONES = { suspect: 'bad', inconclusive: 'open', conforming: 'good' } as const
 const TITLES = ['dispenser', 'verdict', 'error', 'odds', 'conforms', 'readings']
 
 const NOT_PROVEN = [
-  'That anybody cheats. An analysis says where to inspect, and proves no fraud.',
-  'At which station a dispenser stands, and when the analysis ran.',
-  'That the finding still holds. An inspection since the analysis ends it, and the next analysis replaces it.',
+  'That anyone is cheating. An analysis shows where to inspect; it does not prove fraud.',
+  'Which station a dispenser belongs to, or when the analysis ran.',
+  'That the finding still holds. A later inspection ends it, and the next analysis replaces it.',
 ]
 
 function tableOf(title: string, findings: readonly DispenserFinding[]): FuelReport['table'] {

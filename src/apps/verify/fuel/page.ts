@@ -14,7 +14,7 @@ export function fuelPage(report: FuelReport, { genesis, networkId }: LightClient
     section('What is not proven', list(notProven)),
     section(
       'Check it yourself',
-      `<p>This page is no proof: anyone can write such a page. The proof is the file that it was made from. Get the genesis file of the network from somebody you trust, and run:</p>
+      `<p>This page is not a proof: anyone could have written it. The proof is the evidence file that it was made from. Get the network's genesis file from someone you trust, and run:</p>
 <p><code>etalon verify FILE --genesis genesis.json</code></p>
 ${fields([['Network', `${genesis.network}, id ${toHex(networkId)}`]])}`,
     ),

@@ -108,10 +108,10 @@ const STANDINGS = {
 const TITLES = ['organization', 'product', 'method', 'period', 'deviation', 'odds', 'vehicles', 'refuels', 'counts']
 
 const NOT_PROVEN = [
-  'That anybody cheats. A survey says where to inspect, and proves no fraud.',
-  "That the fleets' figures are right. Drivers who charge more than they fill in, poor fuel or hilly routes can look like a shortage.",
-  'How probable a shortage is. The odds say how much better it explains the results than correct measure does.',
-  'That the station is honest, if it is inconclusive. One short dispenser of several, or fraud on some days, is easily missed.',
+  'That anyone is cheating. A survey shows where to inspect; it does not prove fraud.',
+  "That the fleets' figures are right. Drivers who charge more than they put in the tank, poor fuel or hilly routes can look like a shortage.",
+  'How likely a shortage is. The odds only say how much better it explains the results than correct delivery does.',
+  'That the station is honest, if it is inconclusive. Fraud at only one of several dispensers, or only on some days, is easily missed.',
 ]
 
 /** @param timeMs the time at which the station was judged */
@@ -146,7 +146,7 @@ export function stationReport(answer: StationWithResults, timeMs: number): FuelR
     tone: stationVerdict === 'suspect' || inspection?.passed === false ? 'bad' : 'open',
     sentence: sentenceOf(judged),
     summary,
-    table: { title: 'Result of each organization', rows: [TITLES, ...rows] },
+    table: { title: 'Results by organization', rows: [TITLES, ...rows] },
     notProven: NOT_PROVEN,
   }
 }

@@ -51,7 +51,7 @@ export const importRegister = submittingAs('import')
     if (newOwners.length > 0) {
       const ids = newOwners.slice(0, 10).map(({ id }) => `${region}/${id}`)
       const effect = knowsOwners
-        ? 'the evidence so far stays with the former ones'
+        ? 'the existing evidence stays with the former owners'
         : 'fuel 1.1.0 lets them inherit the evidence'
       say(`new owners at ${ids.join(', ')}${newOwners.length > ids.length ? ' and others' : ''}; ${effect}`)
     }

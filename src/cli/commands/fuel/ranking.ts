@@ -54,7 +54,7 @@ export const ranking = declared.action(async (region, options) => {
   const empty = { analysis: null, dispensers: [], register: null, stations: [], complete: true }
   const texts = [listed && stationsText(listed, limit, place), analysed && dispensersText(region, analysed)]
   printResult(options.json, { ...empty, ...analysed, ...listed }, texts.filter((it) => it !== undefined).join('\n\n'))
-  say('answer of one replica, without proof; `etalon fuel verdict --out` writes the evidence with its proof')
+  say('as reported by one replica, without proof; `etalon fuel verdict --out` writes the evidence with its proof')
 })
 
 const ignoring =
@@ -79,8 +79,8 @@ function stationsText(answer: QueryResult<'fuel', 'stationRanking'>, limit: numb
     lines.push(rows[i] ?? '', ...notesOn(station).map((note) => margin + escaped(note)))
   }
   if (!complete) lines.push('NOT COMPLETE: more urgent stations may be missing; narrow it with --place or --limit')
-  else if (stations.length === limit) lines.push(`These are the first ${limit}; --limit changes the number.`)
-  lines.push('A survey says where to inspect, and proves no fraud.')
+  else if (stations.length === limit) lines.push(`Showing the first ${limit}; use --limit to change that.`)
+  lines.push('A survey shows where to inspect; it does not prove fraud.')
   return lines.join('\n')
 }
 
@@ -136,5 +136,5 @@ async function listRegions(options: OptionsOf<typeof declared>): Promise<void> {
   const registers = await idsAfter('fuel/registers/')
   const all = [...new Set([...regions, ...registers])].sort()
   printResult(options.json, { regions, registers }, all.length === 0 ? 'no regions' : all.join('\n'))
-  say(`answer of ${url} without proof`)
+  say(`as reported by ${url}, without proof`)
 }

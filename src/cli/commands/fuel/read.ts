@@ -43,7 +43,7 @@ function fieldsOf({ column, unit, samples, refuels, dropped, notes }: TankLog): 
         ? `${((risePpm ?? 0) / 10_000).toFixed(1)} % of the tank`
         : `${(volumeMicrolitre / 1e6).toFixed(3)} L`
     const when = timeText === null ? '' : ` at ${time ?? quoted(timeText)}`
-    const how = moving ? `from ${count} samples of a moving vehicle` : `by medians of ${count} samples`
+    const how = moving ? `from ${count} samples of a moving vehicle` : `from the medians of ${count} samples`
     fields.push(['refuel', `${amount}${when}, ${how}${rows === null ? '' : `, rows ${rows}`}`])
   }
   return [...fields, ...droppedFields(dropped), ...notes.map((note): [string, string] => ['note', note])]

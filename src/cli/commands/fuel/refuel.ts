@@ -64,7 +64,7 @@ export const commit = submitting('commit')
     say(`opening saved to ${options.opening}; keep it secret until the dispenser has declared its volume`)
     const args = await commitArguments(opening, signer)
     const { volumeMicrolitre, samples } = opening.reading
-    const text = `${volumeMicrolitre} uL by medians of ${samples} samples, commitment ${opening.commitment}`
+    const text = `${volumeMicrolitre} uL from the medians of ${samples} samples, commitment ${opening.commitment}`
     await submitCall('fuel', 'commit', args, { ...options, fields: { warnings } }, () => text)
   })
 

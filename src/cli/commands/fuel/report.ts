@@ -40,11 +40,11 @@ export const report = withStatementOptions(
     for (const { reason, count } of unknown) say(`${fileName(file)}: ${counted(count, 'row')} left out: ${reason}`)
   }
   for (const warning of warnings) say(warning)
-  const what = `Of each result, the columns from "station" to "last 3 months" are published. The report adds its period and a salted hash of the statement. No vehicle, driver or time of a refuel leaves this machine.`
+  const what = `The report publishes the columns from "station" to "last 3 months", its period, and a salted hash of the statement. No vehicle, driver or refuelling time leaves this machine.`
   const text = `${reportText(prepared.report, prepared)}\n\n${wrap(what)}`
   if (options.submit === undefined || published.length === 0) {
     printResult(options.json, { ...json, submitted: false }, text)
-    if (unmatched.length > 0) say(`to match a station, write its id into the column "listed" of ${options.matches}`)
+    if (unmatched.length > 0) say(`to match a station, enter its id in the "listed" column of ${options.matches}`)
     say(
       published.length === 0 ? 'there is nothing to publish' : 'nothing was sent; check the matches, then add --submit',
     )
@@ -53,9 +53,9 @@ export const report = withStatementOptions(
   }
   const file = options.out ?? defaultPathOf(prepared.report)
   const kept = keepReport(file, prepared.report)
-  say(`keep ${file} and the statement unchanged; with them, an inspector repeats the report`)
+  say(`keep ${file} and the statement unchanged; an inspector needs them to repeat the report`)
   const sent = await submitReport(client, kept, prepared, atMostEvery(2_000, say))
-  const outcome = `${counted(sent.sent, 'result')} submitted, ${sent.already} were on the ledger before; report ${surveyIdOf(kept)}`
+  const outcome = `${counted(sent.sent, 'result')} submitted, ${sent.already} already on the ledger; report ${surveyIdOf(kept)}`
   printResult(
     options.json,
     { ...json, submitted: true, survey: surveyIdOf(kept), file, ...sent },

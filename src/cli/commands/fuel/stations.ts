@@ -15,7 +15,7 @@ function checkStation(id: string): void {
 
 function dayMs(text: string): number {
   const timeMs = /^\d{4}-\d\d-\d\d$/.test(text) ? readDate(text, 'dmy')?.ms : undefined
-  if (timeMs === undefined || timeMs < 0) throw usage(`--date cannot be ${text}`, 'Write a day like 2026-03-31.')
+  if (timeMs === undefined || timeMs < 0) throw usage(`--date cannot be ${text}`, 'Write a date like 2026-03-31.')
   return timeMs
 }
 
@@ -51,7 +51,7 @@ export const withdraw = submitting('withdraw')
     const stations = [...new Set(ids)]
     for (const station of stations) checkStation(station)
     if (stations.length > REPORTED_RESULTS_MAX) {
-      throw usage(`${stations.length} stations are too many`, `Name at most ${REPORTED_RESULTS_MAX} at a time.`)
+      throw usage(`too many stations: ${stations.length}`, `Name at most ${REPORTED_RESULTS_MAX} at a time.`)
     }
     await submitCall('fuel', 'withdrawResults', { stations }, options, () => `withdrawn at ${stations.join(', ')}`)
   })

@@ -60,7 +60,8 @@ export const survey = withStatementOptions(
   const found = surveyRefuels(refuels, period, { withContrasts: true })
   const { results, ...totals } = found
   const shown = results.filter(({ verdict }, i) => i < limit || verdict === 'lead')
-  const more = results.length > shown.length ? `\nand ${results.length - shown.length} more; --limit prints them` : ''
+  const more =
+    results.length > shown.length ? `\nand ${results.length - shown.length} more; raise --limit to see them` : ''
   const parts = [
     card(headline(found), summaryRows(found, period)),
     ...(shown.length === 0 ? [] : [columns(resultRows(shown)) + more]),

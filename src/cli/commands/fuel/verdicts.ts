@@ -21,7 +21,7 @@ export const verdict = reading('verdict')
     if (isStation) await printStation(client, id, options.json)
     else await printDispenser(client, id, options.json)
     if (options.out === undefined) {
-      say(`answer of one replica, without proof; for a proof: etalon fuel verdict ${id} --out evidence.json`)
+      say(`as reported by one replica, without proof; for a proof: etalon fuel verdict ${id} --out evidence.json`)
       return
     }
     const file = isStation ? await client.stateFile(`fuel/${stationEvidence.key(id)}`) : await findingsFile(client, id)
@@ -51,7 +51,7 @@ async function printDispenser(client: EtalonClient, dispenser: string, json: boo
   ]
   printResult(json, answer, card(dispenser, fields))
   if (inspection !== null && inspection.at.height > analysis.at.height) {
-    say('until the next analysis, a file of evidence shows the finding from before the last inspection')
+    say('until the next analysis, an evidence file shows the finding from before the last inspection')
   }
 }
 

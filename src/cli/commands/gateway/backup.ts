@@ -17,7 +17,7 @@ export const backup = command('backup')
     refuseExisting(out)
     const result = await writeBackup(out, () => copyGateway(addressOf({ data, schema }) ?? data, out))
     printResult(json, result, `backup of the gateway in ${out}: ${result.closing} closings, ${result.bytes} bytes`)
-    say('the backup contains the records of customers, and no later erasure reaches it')
+    say('the backup contains customer records, and later erasures do not apply to it')
   })
 
 /** Checks a backup, and makes a data folder of it. */
@@ -34,7 +34,5 @@ export const restore = command('restore')
       { network, closing, time, folder: data },
       `restored the gateway of ${time} in ${data}, with ${closing} closings`,
     )
-    say(
-      `repeat the erasures and holds since ${time}, which the log of the gateway names, and deliver the newer records again`,
-    )
+    say(`repeat the erasures and holds since ${time} (see the gateway's log), and deliver the newer records again`)
   })

@@ -42,5 +42,5 @@ archive, for which the temporary folder (TMPDIR) needs room.`,
       unlisten()
       remove()
     }
-    say('the files contain the readings of customers: export again after an erasure')
+    say('the files contain customer readings: export again after an erasure')
   })

@@ -25,7 +25,9 @@ export const move = command('move')
     const moved = await moveToDatabase(data, address, (rows) => report(`copied ${rows} rows`))
     printResult(json, moved, `moved the archive with ${moved.closings} closings in ${moved.rows} rows`)
     if (moved.mqttClientId !== null) {
-      say(`start one gateway with --mqtt-client-id ${moved.mqttClientId}, so that it takes the queue at the broker`)
+      say(
+        `start one gateway with --mqtt-client-id ${moved.mqttClientId}, so that it picks up the messages queued at the broker`,
+      )
     }
-    say(`delete ${data} when the database has a backup: no later erasure reaches the folder`)
+    say(`delete ${data} once the database is backed up: later erasures do not apply to the folder`)
   })

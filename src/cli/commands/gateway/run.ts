@@ -95,8 +95,7 @@ export const run = declared
 
 function gatewayOptions(options: Options): GatewayOptions {
   const { data, folder, keep } = options
-  if (data === undefined)
-    throw usage("required option '--data <dir>' not specified", 'Name the data folder of the gateway.')
+  if (data === undefined) throw usage("required option '--data <dir>' not specified", "Pass the gateway's data folder.")
   const mode = options.single === true ? 'single' : 'batch'
   return {
     data,
@@ -123,7 +122,7 @@ function closingInterval(text: string): number {
 /** The gateway moves the files of its folder, which must not happen to those of its store. */
 function ownFolder(folder: string, data: string): string {
   if (![resolve(data), resolve(data, 'store')].includes(resolve(folder))) return folder
-  throw usage('--folder is the folder of the store', 'Use a folder that holds only incoming records.')
+  throw usage("--folder is the gateway's own storage folder", 'Use a folder that holds only incoming records.')
 }
 
 function httpOptions(options: Options): GatewayOptions['http'] {
@@ -146,17 +145,17 @@ function mqttOptions(options: Options): GatewayOptions['mqtt'] {
   demandBoth('--mqtt', url, '--topic', topic)
   if (url === undefined || topic === undefined) {
     if (!Object.keys(options).some((name) => name.startsWith('mqtt'))) return undefined
-    throw usage('an option for MQTT is given, but no broker', 'Add --mqtt and --topic.')
+    throw usage('an MQTT option was given without a broker', 'Add --mqtt and --topic.')
   }
   const { protocol, hostname, username, password } = URL.canParse(url) ? new URL(url) : ({} as Partial<URL>)
   if (username || password) {
     throw usage('--mqtt contains credentials, which other users can see', 'Use --mqtt-user and --mqtt-password-file.')
   }
   if (!hostname || (protocol !== 'mqtt:' && protocol !== 'mqtts:')) {
-    throw usage('--mqtt is not the address of a broker', 'Write it like mqtt://127.0.0.1:1883, or mqtts:// for TLS.')
+    throw usage('--mqtt is not a valid broker URL', 'Write it like mqtt://127.0.0.1:1883, or mqtts:// for TLS.')
   }
   if (protocol === 'mqtt:' && (mqttCa ?? mqttCertificate) !== undefined) {
-    throw usage('certificates for MQTT need TLS', 'Write the address with mqtts://.')
+    throw usage('MQTT certificates require TLS', 'Write the address with mqtts://.')
   }
   if (!['5', '3.1.1'].includes(mqttVersion)) throw usage(`--mqtt-version cannot be ${mqttVersion}`, 'Use 5 or 3.1.1.')
   demandBoth('--mqtt-certificate', mqttCertificate, '--mqtt-key', mqttKey)

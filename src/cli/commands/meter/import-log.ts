@@ -29,8 +29,8 @@ function readLog(path: string): LogKeys {
   const keys = keysInLog(readTextFile(path))
   for (const note of keys.notes) say(note)
   if (keys.count > 0) return keys
-  const remedy = 'Use a log that has the start of the stations, or read the keys off the meters.'
-  throw usage(`${path} has no key of a meter`, remedy)
+  const remedy = "Use a log that covers the stations' start-up, or read the keys off the meters."
+  throw usage(`${path} contains no meter keys`, remedy)
 }
 
 export function prepareList(path: string, out: string, json: boolean | undefined): void {
@@ -44,7 +44,7 @@ export async function asList(path: string, use: (list: string) => Promise<void>)
   // The reader of tables explains a file that cannot be read.
   if (!(await isLog(path).catch(() => false))) return await use(path)
   const { list } = readLog(path)
-  say(`${path} was read as a log of OCPP; lines are those of the list that --prepare writes`)
+  say(`${path} was read as an OCPP log; line numbers refer to the list that --prepare writes`)
   const folder = mkdtempSync(join(tmpdir(), 'etalon-keys-'))
   try {
     writeFileSync(join(folder, 'keys.csv'), list)

@@ -15,7 +15,7 @@ const REGISTERING = ['type', 'operator', 'approval', 'usage', 'validUntil', 'for
 const ENDORSING = ['since', 'number'] as const
 
 const UNDATED =
-  'without --since, records from before this endorsement are not valid; `etalon meter correct-endorsement` can date it back'
+  'without --since, records from before this endorsement are not valid; `etalon meter correct-endorsement` can backdate it'
 
 export const importList = withListOptions(
   submittingAs('import')
@@ -106,8 +106,10 @@ export const oneOrList =
   async (instrument: string | undefined, options: Options): Promise<void> => {
     const { list, out } = options
     if (list !== undefined) {
-      if (instrument !== undefined) throw usage(`--list excludes the instrument ${instrument}`, 'Use one of them.')
-      if (out !== undefined) throw usage('--list excludes --out', 'A list has no single receipt. Use --report FILE.')
+      if (instrument !== undefined)
+        throw usage(`--list cannot be used with the instrument ${instrument}`, 'Use one of them.')
+      if (out !== undefined)
+        throw usage('--list cannot be used with --out', 'A list has no single receipt. Use --report FILE.')
       return await submitEvents(method, list, options)
     }
     if (instrument === undefined) throw usage('no instrument given', 'Name one, or use --list FILE.')

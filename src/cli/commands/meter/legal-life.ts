@@ -36,7 +36,7 @@ export const transfer = forOneOrList('transfer')
 /** An option that no two rows of a list can share. */
 function refuseForList(flag: string, value: string | undefined, list: string | undefined): void {
   if (value === undefined || list === undefined) return
-  throw usage(`--list excludes ${flag}`, `Give the list a column ${flag.slice(2)}.`)
+  throw usage(`--list cannot be used with ${flag}`, `Add the column ${flag.slice(2)} to the list.`)
 }
 
 export const exchange = forOneOrList('exchange')

@@ -213,7 +213,7 @@ function coSignatureOf(
 ): string {
   if (coSignature !== undefined && oldKey === undefined) return coSignature
   if (oldKey === undefined || coSignature !== undefined) {
-    throw usage('no signature of the old key given', 'Use either --old-key FILE or --co-signature SIGNATURE.')
+    throw usage('no signature by the old key given', 'Use either --old-key FILE or --co-signature SIGNATURE.')
   }
   return readInstrumentSigner(oldKey).signText(rotationStatement(instrument, key))
 }
@@ -284,7 +284,7 @@ export const statement = command('statement')
 
 function statementOf(what: string, instrument: string, key: string, organization: string | undefined): string {
   if (what === 'rotation') return rotationStatement(instrument, key)
-  if (what !== 'possession') throw usage(`there is no statement ${what}`, 'Use possession or rotation.')
+  if (what !== 'possession') throw usage(`unknown statement ${what}`, 'Use possession or rotation.')
   if (organization === undefined)
     throw usage('possession needs the organization that proposes the key', 'Use --organization ORG.')
   return possessionStatement(organization, instrument, key)

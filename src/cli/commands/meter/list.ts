@@ -7,7 +7,7 @@ import { columns } from '../../table.js'
 const LIMIT_MAX = 100
 
 const UNLISTED =
-  'an instrument that was registered before pki 2.2.0 is found once an authority sets its period of verification'
+  'an instrument registered before pki 2.2.0 is listed only once an authority sets its verification period'
 
 /** Lists the registered instruments. */
 export const list = reading('list')
@@ -27,5 +27,5 @@ export const list = reading('list')
     const rows = instruments.map(({ instrument, type, operator, status }) => [instrument, type, operator, status])
     const text = rows.length === 0 ? 'no instruments' : columns([['instrument', 'type', 'operator', 'status'], ...rows])
     printResult(options.json, { instruments }, text)
-    say('answer of one replica, without proof; `etalon meter show` reads one instrument with proof')
+    say('as reported by one replica, without proof; `etalon meter show` reads one instrument with proof')
   })

@@ -62,19 +62,19 @@ export const readings = reading('readings')
     printResult(
       options.json,
       { instrument, knownAtHeight, records: records.map(documentOf), coverage },
-      records.length === 0 ? 'no records that were anchored alone' : columns([HEAD, ...records.map(rowOf)]),
+      records.length === 0 ? 'no individually anchored records' : columns([HEAD, ...records.map(rowOf)]),
     )
     const rest = coverage.limitReached ? 'older ones may exist (--limit)' : 'the replica left none out'
-    say(`records anchored alone: ${coverage.single}, proven; ${rest}`)
+    say(`individually anchored records: ${coverage.single}, proven; ${rest}`)
     if (batches.length > 0) {
       const count = `${batches.length}, with ${coverage.recordsInBatches} records`
       say(`batches: ${count} that are not listed; \`etalon meter extract\` proves one of them`)
     }
-    if (undated > 0) say(`left out, because they do not sign a time or their clock was not set: ${undated}`)
+    if (undated > 0) say(`records left out because they have no signed time or the clock was not set: ${undated}`)
     say(FLEET_NOTE)
     for (const [verdict, title] of Object.entries(TITLES)) {
       const count = records.filter(({ legal }) => legal?.verdict === verdict).length
-      if (count > 0) say(`${count} ${title}, as is known at height ${knownAtHeight}`)
+      if (count > 0) say(`${count} ${title}, as of height ${knownAtHeight}`)
     }
   })
 

@@ -89,10 +89,10 @@ function signatureOf(instrument: string, record: BareRecord, path: string | unde
   if (format === 'fabpki') return signText(message)
   if (format !== 'etalon-1' && format !== 'etalon-2')
     throw usage(`a record of format ${format} contains its signature`, 'Omit --instrument-key.')
-  if (counter === undefined) throw usage(`the signature of ${format} covers a counter`, 'give --counter')
+  if (counter === undefined) throw usage(`the signature of ${format} covers a counter`, 'Add --counter.')
   if (format === 'etalon-1') return signText(recordStatement(instrument, counter, message))
   if (timeMs === undefined || clock === undefined)
-    throw usage('the signature of etalon-2 covers the time', 'give --time')
+    throw usage('the signature of etalon-2 covers the time', 'Add --time.')
   return signText(timedRecordStatement(instrument, counter, timeMs, clock, message))
 }
 
@@ -110,7 +110,7 @@ The unit is one of the D-SI. Any other text is anchored as well, but only as tex
     const records = await recordsOf(instrument, message, options)
     if (records.length > 1 && options.out !== undefined) {
       const remedy = 'Omit --out, and fetch each receipt with `etalon tx ID --out FILE`.'
-      throw usage(`--out takes one receipt, and the file has ${records.length} records`, remedy)
+      throw usage(`--out writes one receipt, but the file has ${records.length} records`, remedy)
     }
     const named = { instrument, ...defined({ key: keyNumber(options.number) }) }
     warnOfUsers(records)
@@ -137,7 +137,7 @@ function warnOfUsers(records: readonly Given[]): void {
       ? 'the record has'
       : `${length} of the ${records.length} records ${length === 1 ? 'has' : 'have'}`
   say(
-    `warning: ${which} the id of a user. This personal data goes on the ledger of every organization, where it cannot be erased. A batch keeps it off the ledger: see \`etalon meter anchor-batch\` and \`etalon gateway\`.`,
+    `warning: ${which} a user id. This personal data goes on every organization's ledger, where it cannot be erased. A batch keeps it off the ledger: see \`etalon meter anchor-batch\` and \`etalon gateway\`.`,
   )
 }
 
@@ -160,11 +160,11 @@ async function offlineRecord(
     if (options.publicKey === undefined) {
       const problem =
         text === record
-          ? 'no message given, and no file of this name exists'
-          : `${record} is in no known format of signed records`
+          ? 'no message given, and no file with this name exists'
+          : `${record} is not in a known signed record format`
       throw usage(problem, 'Pass an instrument and a message, or a signed record, or --public-key.')
     }
-    if (text === record && !isSigned) say('no file of this name exists, so the argument is read as a record')
+    if (text === record && !isSigned) say('no file with this name exists, so the argument is read as a record')
   }
   return recordWith('', text, { ...options, format: format ?? options.format })
 }
@@ -187,19 +187,21 @@ export const verifyRecord = withRecordOptions(
       printOffline(file, record, options.json)
       return
     }
-    if (publicKey !== undefined) throw usage('--public-key excludes an instrument', 'Pass the record only.')
+    if (publicKey !== undefined) throw usage('--public-key cannot be used with an instrument', 'Pass the record only.')
     const client = readerOf(options)
     const known = defined({ knownAtHeight: wholeNumber('--known-at', options.knownAt) })
     const [record, ...others] = await recordsOf(instrument, message, options)
     if (others.length > 0) {
       const remedy = 'Verify them offline: `etalon meter verify FILE --public-key KEY`.'
-      throw usage(`a replica verifies one record, and the file has ${others.length + 1}`, remedy)
+      throw usage(`a replica verifies one record at a time, but the file has ${others.length + 1}`, remedy)
     }
     const args = { instrument, ...defined({ key: keyNumber(options.number) }), ...known, ...record }
     const verdicts = await explainingFormat(record.format, () => client.query('pki', 'verify', args))
     printResult(options.json, verdicts, JSON.stringify(verdicts, undefined, 2))
     const { cryptographic, legal } = verdicts
-    say('answer of one replica, without proof; `etalon meter proof` and `etalon meter check` prove the legal verdict')
+    say(
+      'as reported by one replica, without proof; `etalon meter proof` and `etalon meter check` prove the legal verdict',
+    )
     failUnless(cryptographic.verdict === 'good' && legal.verdict === 'entitled')
   })
 

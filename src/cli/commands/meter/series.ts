@@ -47,7 +47,7 @@ export const series = declared.action(async (instrument, options) => {
   }
   writeNewFile(out, text)
   if (light === undefined) {
-    return printResult(json, { file: out }, `series written to ${out}; not verified, because no genesis file is given`)
+    return printResult(json, { file: out }, `series written to ${out}; not verified, because no genesis file was given`)
   }
   say(`series written to ${out}`)
   await printSeries(text, defined({ zone, json }), { light, finish: () => ({ file: out }) })

@@ -45,7 +45,7 @@ export async function submitList(
   const { roles, signed } = METHODS[action.method]
   await registry.demandRole(organization, roles)
   if (signed === true && submitting.submitter.token !== undefined) {
-    throw usage(`${action.method} needs the signature of a member`, 'Use --key FILE in place of the token.')
+    throw usage(`${action.method} needs a member's signature`, 'Use --key FILE instead of the token.')
   }
 
   const isDry = options.dryRun === true
@@ -119,7 +119,9 @@ function watch({ tally, stop, abandon, timeoutMs, obstacle }: Watched): () => vo
   const startMs = performance.now()
   const hide = showing((isTerminal) => {
     const line = tally.progress(performance.now() - startMs, isTerminal)
-    return stop.signal.aborted ? `stopping at ${tally.settled} rows; Ctrl-C again gives up the answers in flight` : line
+    return stop.signal.aborted
+      ? `stopping at ${tally.settled} rows; press Ctrl-C again to stop waiting for pending rows`
+      : line
   })
   // Time is counted in checks, so that a process that was paused does not blame the network.
   const checks = 10
@@ -128,7 +130,7 @@ function watch({ tally, stop, abandon, timeoutMs, obstacle }: Watched): () => vo
     idle = tally.settled === settled ? idle + 1 : 0
     settled = tally.settled
     if (idle < checks) return
-    const cause = obstacle() === undefined ? '' : `; the last obstacle was: ${obstacle()}`
+    const cause = obstacle() === undefined ? '' : `; last error: ${obstacle()}`
     stop.abort(new EtalonError('list/stopped', `the network answered no row for ${timeoutMs / 1_000} s${cause}`))
     abandon.abort()
   }, timeoutMs / checks)

@@ -66,10 +66,10 @@ function readingTime({ timeMs, localMs }: Pick<Reading, 'timeMs' | 'localMs'>): 
 
 const UNKNOWN_KEY = [
   'not proven',
-  'whose key it is: anyone can write a key into a record. Pass the key of the meter with --public-key, or use `etalon meter check-record`',
+  "whose key it is: anyone can write a key into a record. Pass the meter's key with --public-key, or use `etalon meter check-record`",
 ] as const
 
-const UNPROVEN = ['readings', 'as the record states them, without proof'] as const
+const UNPROVEN = ['readings', 'as stated in the record, without proof'] as const
 
 function titleOf({ cryptographic: { verdict }, key }: OfflineVerdict, path: string | undefined): string {
   if (verdict === 'not-checked') return 'signature not checked'

@@ -102,7 +102,7 @@ interface Flags extends Partial<Record<'tsa' | 'tsaTrust' | 'crl', readonly stri
 
 function stamperOptions({ tsa, tsaTrust, crl, every = '1d', renewBefore }: Flags): StamperOptions {
   const authorities = (tsa ?? process.env.ETALON_TSA?.match(/\S+/g) ?? []).map((it) => new Authority(it))
-  if (authorities.length === 0) throw usage('no time stamping authority given', 'Use --tsa URL. There is no default.')
+  if (authorities.length === 0) throw usage('no time-stamp authority given', 'Use --tsa URL. There is no default.')
   if (new Set(authorities.map(({ name }) => name)).size < authorities.length)
     throw usage('--tsa names an authority twice', 'Name each one once.')
   const everyMs = readDuration(every)

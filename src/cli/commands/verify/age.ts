@@ -41,9 +41,9 @@ export class AgeCheck implements Check {
         'revocation',
         revocation === 'unknown'
           ? revocation
-          : 'no certificate of an authority is revoked in a way that voids its stamp',
+          : "no time-stamp authority's certificate is revoked in a way that voids its stamp",
       ],
-      ['not covered', 'the signers and recoveries that the file names; those in the stamped files count'],
+      ['not covered', 'the signers and recoveries named in this file; rely on those in the stamped files'],
       ...notes.map((it) => ['note', it] as const),
     ])
     return age

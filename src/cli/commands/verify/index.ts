@@ -37,7 +37,7 @@ export const verify = declared.action(async (path, further, options) => {
 const ALL_KINDS = {
   ...KINDS,
   records: { ...KINDS.records, options: [...KINDS.records.options, 'strict'] },
-  ledger: { name: 'the data folder of a replica', options: ['genesis'] },
+  ledger: { name: "a replica's data folder", options: ['genesis'] },
 } as const
 
 /** Options that only the command has, and the option of the library that has the same kinds of files. */

@@ -52,8 +52,8 @@ function printReceipt(check: Check, text: string, { proof: name, page, json }: V
   const verdict = verifyReceipt(light, text, proof)
   const { valid, status, reformatted, verdicts } = verdict
   if (proof !== undefined && verdicts === undefined) {
-    const remedy = 'Omit it. Of a batch, use `etalon meter check-record`.'
-    throw usage('--proof belongs to receipts of anchored records', remedy)
+    const remedy = 'Omit it. For a record in a batch, use `etalon meter check-record`.'
+    throw usage('--proof applies only to receipts for anchored records', remedy)
   }
   const more = check.finish()
   const title = !valid

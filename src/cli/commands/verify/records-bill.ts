@@ -12,7 +12,7 @@ type Row = readonly [string, string]
 export const billCard = (bill: RecordsBill): string =>
   card(titleOf('the bill', bill), [
     ...energyRows(bill),
-    ['not proven', 'that the file has all transactions of the bill, and that they are yours'],
+    ['not proven', 'that the file contains every billed transaction, or that they are yours'],
   ])
 
 export function chargeDetailCard({ id, energy, times, wholeTransactions }: ChargeDetailVerdict): string {
@@ -27,7 +27,7 @@ export function chargeDetailCard({ id, energy, times, wholeTransactions }: Charg
     ...energyRows(energy),
     ...times.map((it): Row => [it.member, timeRow(it)]),
     ...(isAssumed
-      ? [['not proven', 'that the signed values are the begin and the end of one transaction'] as const]
+      ? [['not proven', 'that the signed values are the start and end of the same transaction'] as const]
       : []),
   ])
 }

@@ -18,15 +18,16 @@ const OPTIONS = ['billed', 'register', 'user', 'from', 'to', 'zone', 'page', 'la
 export async function printSum(paths: readonly string[], flags: VerifyOptions): Promise<void> {
   if (Object.keys(flags).some((name) => !OPTIONS.includes(name))) {
     throw usage(
-      `several files take only ${OPTIONS.map((name) => `--${name}`).join(', ')}`,
-      'Verify each file by itself for the rest.',
+      `with several files, you can use only ${OPTIONS.map((name) => `--${name}`).join(', ')}`,
+      'To use other options, verify each file separately.',
     )
   }
   refuseExisting(flags.page)
   const texts: string[] = []
   for (const path of paths) {
     const evidence = await openEvidence(path)
-    if (evidence.kind !== 'series') throw usage(`${path} is no series, and only series add up`, 'Verify it by itself.')
+    if (evidence.kind !== 'series')
+      throw usage(`${path} is not a series, and only series can be added up`, 'Verify it separately.')
     texts.push(fileText(evidence.bytes))
   }
   const light = lightOf(flags)

@@ -21,7 +21,10 @@ export function printState(check: Check, text: string, { json, page }: VerifyOpt
   const present = value !== undefined
   const fuel = fuelEvidenceOf(nativeSuite.sha256, state, text)
   if (fuel === undefined && page !== undefined) {
-    throw usage(`--page does not apply to a proof of ${key}`, 'Omit it, or pass a file of `etalon fuel verdict --out`.')
+    throw usage(
+      `--page does not apply to a proof of ${key}`,
+      'Omit it, or pass a file written by `etalon fuel verdict --out`.',
+    )
   }
   const result = { valid: true, key, present, ...(present ? { value } : {}), height, fuel, ...check.finish() }
   if (fuel === undefined) {
@@ -30,7 +33,7 @@ export function printState(check: Check, text: string, { json, page }: VerifyOpt
     return
   }
   const own = reportOf(fuel)
-  const asOf = `${timeText(fuel.timeMs)}, the time of block ${height}; the file knows nothing later`
+  const asOf = `${timeText(fuel.timeMs)}, the time of block ${height}; later events are not covered`
   const report: FuelReport = { ...own, summary: [...own.summary, ['as of', asOf]] }
   if (page !== undefined) {
     writeNewFile(page, fuelPage(report, check.light))

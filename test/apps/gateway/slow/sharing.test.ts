@@ -311,7 +311,7 @@ describe.skipIf(!hasPostgres)('etalon gateway move', () => {
     await before.close()
     await before.deliver(hourly(meter, 21, 22))
     const proof = await before.proof(at(meter.instrument, 2))
-    expect(await move()).toMatchObject(refused('another process uses'))
+    expect(await move()).toMatchObject(refused('another process is using'))
     await before.stop()
 
     const spy = vi.spyOn(Statements.prototype, 'write').mockImplementationOnce(async () => {

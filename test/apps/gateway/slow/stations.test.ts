@@ -313,6 +313,6 @@ R7;${id};01.01.2025;05.01.2025;120;
       3,
     ])
     const other = await run(gateway, table.replace('24', '25'), out)
-    expect([other.exit, other.stderr]).toEqual([2, expect.stringContaining('another table')])
+    expect([other.exit, other.stderr]).toEqual([2, expect.stringContaining('a different table')])
   })
 })

@@ -186,7 +186,7 @@ describe.skipIf(!hasFaketime)('the age of evidence', () => {
     expect(await verdictOn(genuine, options)).toMatchObject({ valid: true, existedBy: day(0) })
     expect(await verdictOn(forged, distrust)).toEqual(error('not-stamped-in-time', day(50)))
     expect(await verdictOn(forged, options)).toEqual(error('bad-time-stamp', 'is not the one on which'))
-    expect(() => stamps.filesFor(forged)).toThrow('than the one that was stamped')
+    expect(() => stamps.filesFor(forged)).toThrow('that differs from the stamped one')
     const timestamps = (await stamps.stamp(authority, [forged])).filesFor(genuine, forged)
     expect(await verdictOn(forged, { ...options, timestamps })).toEqual(error('not-stamped-in-time', day(100)))
     expect(await verdictOn(forged, { genesis: robbed, tsaTrust, timestamps })).toMatchObject({
@@ -200,7 +200,7 @@ describe.skipIf(!hasFaketime)('the age of evidence', () => {
     const timestamps = (await folderOf(robbed).stamp(authority, [invented])).filesFor(signed)
     const options = { genesis: robbed, tsaTrust, timestamps, distrustAfterMs: dayMs(50) }
     goTo(100)
-    expect(await verdictOn(signed, options)).toEqual(error('bad-time-stamp', 'proves no final block'))
+    expect(await verdictOn(signed, options)).toEqual(error('bad-time-stamp', 'does not prove a final block'))
     const [name, file] = Object.entries((await folderOf(robbed).stamp(authority, [signed])).filesFor(signed))[0] as [
       string,
       Buffer,
@@ -326,7 +326,7 @@ describe.skipIf(!hasFaketime)('the age of evidence', () => {
     for (const wrong of [{ tsaTrust: undefined, distrustAfterMs: dayMs(1) }, { distrustAfterMs: Number.NaN }])
       await expect(verifyEvidence(state, { ...stamped, ...wrong })).rejects.toMatchObject({ code: 'verify/bad-option' })
     goTo(-1)
-    expect(await verdictOn(state, stamped)).toEqual(error('bad-time-stamp', 'lies in the future'))
+    expect(await verdictOn(state, stamped)).toEqual(error('bad-time-stamp', 'is in the future'))
   })
 
   it('takes the command no more checks of headers than the library', async () => {
@@ -383,7 +383,7 @@ describe.skipIf(!hasFaketime)('the age of evidence', () => {
     const [name = ''] = Object.keys(stamped.timestamps)
     const timestamps = { ...stamped.timestamps, [name]: save(stamped.timestamps[name]) }
     expect(await verdictOn(state, { ...stamped, timestamps })).toEqual(
-      error('bad-time-stamp', 'other line breaks or another encoding'),
+      error('bad-time-stamp', 'line breaks or encoding changed'),
     )
   })
 })

@@ -172,7 +172,7 @@ describe.skipIf(!hasFaketime)('the stamper', () => {
           return earlier
         },
       ],
-      ['another request', () => earlier],
+      ['a different request', () => earlier],
     ]
     network.finalized = 2
     for (const [why, intercept] of answers) {
@@ -285,7 +285,7 @@ describe.skipIf(!hasFaketime)('the stamper', () => {
     expect(tsa.requests).toBe(2)
     await pass(186)
     expect([healthOf(stamper).failures, metric('renewal_overdue_seconds')]).toEqual([
-      [expect.stringContaining('prolongs nothing')],
+      [expect.stringContaining('extends nothing')],
       86_400,
     ])
     tsa.newCertificate(1_000)
@@ -434,7 +434,7 @@ describe.skipIf(!hasFaketime)('the stamper', () => {
 
   it('refuses the folder of another network, one with other files, and a damaged manifest', () => {
     expect(() => new StampFolder(folder.path, genesisOf('1e5742b'))).toThrow('another network')
-    expect(() => start([a], at('.'))).toThrow('is no folder of')
+    expect(() => start([a], at('.'))).toThrow('is not an `etalon timestamp` data folder')
     writeFileSync(join(folder.path, 'timestamps.json'), '{')
     expect(() => start()).toThrow('cannot read')
   })

@@ -65,7 +65,7 @@ export async function moveToDatabase(
   const counts = unshared(store.counts)
   const run = randomUUID()
   const demandOwn = ({ moving }: Header): void => {
-    if (moving !== run) throw refused('another move into this database has begun', 'Wait for its end.')
+    if (moving !== run) throw refused('another move into this database has begun', 'Wait for it to finish.')
   }
   try {
     await database.transaction('write', async (client, header) => {
