@@ -53,6 +53,6 @@ describe('the key of a replica', () => {
     close = () => node.close()
     const clients = [{ name: 'replica', tokenHash: '00'.repeat(32) }]
     writeFileSync(node.path('config.json'), JSON.stringify({ ...node.config(), clients }))
-    expect(() => readConfig(node.path('config.json'))).toThrow(/no client can have the name replica/)
+    expect(() => readConfig(node.path('config.json'))).toThrow(/the client name replica is reserved/)
   })
 })

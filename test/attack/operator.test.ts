@@ -84,7 +84,7 @@ describe('the config', () => {
       { tokens: [] },
     ]) {
       write(JSON.stringify({ ...whole, ...wrong }))
-      await expectRefusal('config/invalid', /wrong at|unknown field/)
+      await expectRefusal('config/invalid', /invalid value at|unknown field/)
     }
     for (const wrong of ['null', '[]', '1', '"config"']) {
       write(wrong)

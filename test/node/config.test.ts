@@ -22,7 +22,7 @@ function withPeers(addresses: readonly string[]) {
 it('refuses addresses of peers that have no effect', () => {
   expect(withPeers(['/dns4/b.example/tcp/4001'])().peers).toEqual({ 1: ['/dns4/b.example/tcp/4001'] })
   for (const addresses of [[], ['127.0.0.1:4001'], ['/ip4/127.0.0.1'], ['b.example']]) {
-    expect(withPeers(addresses)).toThrow(/wrong at \/peers/)
+    expect(withPeers(addresses)).toThrow(/invalid value at \/peers/)
   }
 })
 

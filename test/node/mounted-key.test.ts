@@ -51,7 +51,7 @@ describe('a key file that never changes', () => {
 
   it.each(['tomorrow', '2026-07-01', '2026-07-01T12:00:00'])('is not protected by the time %s', async (time) => {
     const files = await create({ firstStartBefore: time })
-    expect(() => readConfig(files.path('config.json'))).toThrow('must be a time with its zone')
+    expect(() => readConfig(files.path('config.json'))).toThrow('must be a time with a time zone')
   })
 })
 

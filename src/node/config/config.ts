@@ -202,10 +202,13 @@ export function readStoredConfig(path: string): NodeConfig {
   refuseNewer(newerFormat(document, path))
   if (!check.Check(document)) throw fail(path, problemOf(check.Errors(document)))
   if (document.clients?.some(({ name }) => name === REPLICA_CLIENT) === true) {
-    throw fail(path, `no client can have the name ${REPLICA_CLIENT}: under it the replica speaks for itself`)
+    throw fail(path, `the client name ${REPLICA_CLIENT} is reserved for the replica itself`)
   }
   if (document.firstStartBefore !== undefined && parseTime(document.firstStartBefore) === undefined) {
-    throw fail(path, 'wrong at /firstStartBefore: must be a time with its zone, such as 2026-07-01T12:00:00Z')
+    throw fail(
+      path,
+      'invalid value at /firstStartBefore: must be a time with a time zone, such as 2026-07-01T12:00:00Z',
+    )
   }
   const base = dirname(resolve(path))
   const genesisPath = resolve(base, document.genesis)
@@ -247,10 +250,10 @@ function problemOf(errors: readonly TLocalizedValidationError[]): string {
     return meant === undefined ? unknown : `${unknown}; did you mean ${meant}?`
   }
   const [first] = errors
-  return `wrong at ${first?.instancePath || '/'}: ${first?.message ?? 'unknown'}`
+  return `invalid value at ${first?.instancePath || '/'}: ${first?.message ?? 'unknown'}`
 }
 
-const NO_GENESIS = 'Copy the genesis file of the network there. Any other organization has it.'
+const NO_GENESIS = "Copy the network's genesis file to that path. You can get it from any other organization."
 
 function readText(path: string, remedy?: string): string {
   try {

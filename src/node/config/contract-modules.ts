@@ -35,7 +35,10 @@ export async function importModule(path: string): Promise<Readonly<Record<string
   if (!existsSync(path)) throw unusable(path, 'does not exist')
   // Imported, a stranger's code would run outside the sandbox.
   if (statSync(path).isFile() && isCodeFile(withoutMark(readFileSync(path, 'utf8'))))
-    throw unusable(path, 'is built for the sandbox, and is no module. Deploy it with `etalon org propose code`')
+    throw unusable(
+      path,
+      'is a code file for the sandbox, not a trusted module. Deploy it with `etalon org propose code`',
+    )
   lendPackage(path)
   try {
     return (await import(pathToFileURL(path).href)) as Readonly<Record<string, unknown>>
@@ -69,7 +72,7 @@ function contractsIn(path: string, exported: Readonly<Record<string, unknown>>):
   if (exported.default !== undefined) {
     const listed: readonly unknown[] = [exported.default].flat()
     if (listed.length > 0 && listed.every(isContract)) return listed
-    throw unusable(path, 'has a default export that is neither a contract nor a list of contracts')
+    throw unusable(path, 'has a default export that is neither a contract nor an array of contracts')
   }
   const named = [...new Set(Object.values(exported))].filter(isContract)
   if (named.length === 0) throw unusable(path, 'exports no contract')

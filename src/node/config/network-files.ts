@@ -75,7 +75,7 @@ export function developmentOrganization(index: number) {
 export async function createDevelopmentNetwork(options: DevelopmentOptions): Promise<DevelopmentNetwork> {
   const genesisPath = join(options.folder, 'genesis.json')
   if (existsSync(genesisPath)) {
-    throw new EtalonError('init/exists', `${genesisPath} exists`)
+    throw new EtalonError('init/exists', `${genesisPath} already exists`)
   }
   createPrivateFolder(options.folder)
   const made = []

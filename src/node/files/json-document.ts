@@ -14,5 +14,5 @@ export function readDocument<T extends TObject>(
   if (document === undefined) throw fail(path, 'it is not JSON')
   if (Value.Check(schema, document)) return document
   const first = Value.Errors(schema, document)[0]
-  throw fail(path, `wrong at ${first?.instancePath || '/'}: ${first?.message ?? 'unknown'}`)
+  throw fail(path, `invalid value at ${first?.instancePath || '/'}: ${first?.message ?? 'unknown'}`)
 }

@@ -19,7 +19,7 @@ export function refuseExisting(...paths: readonly (string | undefined)[]): void 
 }
 
 function exists(path: string): EtalonError {
-  return new EtalonError('cli/exists', `${path} exists`)
+  return new EtalonError('cli/exists', `${path} already exists`)
 }
 
 export const writeNewJson = (path: string, value: object): void =>

@@ -50,6 +50,6 @@ export function decryptSecret({ salt, nonce, data }: EncryptedSecret, passphrase
     decipher.setAuthTag(bytes.subarray(-TAG_BYTES))
     return Buffer.concat([decipher.update(bytes.subarray(0, -TAG_BYTES)), decipher.final()]).toString('utf8')
   } catch (cause) {
-    throw new EtalonError('keys/wrong-passphrase', 'the passphrase is wrong for this key file', { cause })
+    throw new EtalonError('keys/wrong-passphrase', 'wrong passphrase for this key file', { cause })
   }
 }

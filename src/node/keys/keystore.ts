@@ -101,7 +101,7 @@ export function writeSecretText(path: string, text: string): void {
     createFile(path, text, OWNER_ONLY)
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error
-    throw new EtalonError('keys/exists', `${path} exists`, { cause: error })
+    throw new EtalonError('keys/exists', `${path} already exists`, { cause: error })
   }
 }
 
@@ -113,7 +113,7 @@ export function readReplicaKeys(path: string): ReplicaKeys {
   const document = readSecretFile(path)
   if (!check.Check(document)) {
     throw new EtalonError('keys/invalid', `${path} is not a replica's key file`, {
-      remedy: 'make one with `etalon keys replica`',
+      remedy: 'Create one with `etalon keys replica`.',
     })
   }
   return {
@@ -146,7 +146,7 @@ export function parseSecret(path: string): unknown {
   try {
     return JSON.parse(text)
   } catch {
-    throw new EtalonError('keys/invalid', `${path} is not JSON`, { remedy: 'restore the key file from its backup' })
+    throw new EtalonError('keys/invalid', `${path} is not JSON`, { remedy: 'Restore the key file from its backup.' })
   }
 }
 

@@ -17,7 +17,7 @@ export function readPassphrase(): string {
   const passphrase = known.get(source) ?? fromFile() ?? fromTerminal()
   if (passphrase !== undefined) known.set(source, passphrase)
   if (passphrase !== undefined && passphrase !== '') return passphrase
-  throw new EtalonError('keys/no-passphrase', 'a key file is encrypted, and there is no passphrase')
+  throw new EtalonError('keys/no-passphrase', 'a key file is encrypted, but no passphrase was given')
 }
 
 function fromFile(): string | undefined {
@@ -35,5 +35,5 @@ function fromFile(): string | undefined {
 }
 
 function fromTerminal(): string | undefined {
-  return process.stdin.isTTY ? readHiddenLine('Passphrase of the key file: ') : undefined
+  return process.stdin.isTTY ? readHiddenLine('Passphrase for the key file: ') : undefined
 }

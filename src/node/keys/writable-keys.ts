@@ -21,9 +21,13 @@ export function refuseReadOnlyKeys(config: NodeConfig): void {
   try {
     accessSync(dirname(path), constants.W_OK)
   } catch (cause) {
-    throw new EtalonError('keys/read-only', `${dirname(path)} is read-only for this user, but ${path} changes`, {
-      cause,
-    })
+    throw new EtalonError(
+      'keys/read-only',
+      `${dirname(path)} is read-only for this user, but the replica needs to update ${path}`,
+      {
+        cause,
+      },
+    )
   }
 }
 
