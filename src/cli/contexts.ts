@@ -33,7 +33,7 @@ export function readContexts(): Contexts {
   const document = parseJson(readTextFile(path)) as Contexts | null | undefined
   if (document?.format === 'etalon-contexts-1' && typeof document.contexts === 'object') return document
   const remedy = 'Remove the file, and add the contexts again.'
-  throw new EtalonError('cli/unreadable', `${path} is not a file of contexts`, { remedy })
+  throw new EtalonError('cli/unreadable', `${path} is not a valid contexts file`, { remedy })
 }
 
 export function writeContexts(contexts: Contexts): void {

@@ -18,7 +18,7 @@ function readUrl(url: string): Settings {
   try {
     return settingsOf(url)
   } catch (error) {
-    const remedy = 'Write it like postgres://etalon@127.0.0.1:5432/etalon, with special characters percent-encoded.'
+    const remedy = 'Use a URL such as postgres://etalon@127.0.0.1:5432/etalon, with special characters percent-encoded.'
     throw usage((error as Error).message, `${remedy} See docs/reference/postgres.md.`)
   }
 }

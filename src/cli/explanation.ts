@@ -11,18 +11,18 @@ import { timeText } from '../base/time-text.js'
 /** Why a member does not vote, and what ends this. */
 const SILENCE: Readonly<Record<string, readonly [reason: string, end: string]>> = {
   asking: [
-    'it has just started, and asks the others for its earlier votes',
-    'it votes within a second of their answers',
+    'it has just started and is asking its peers for its earlier votes',
+    'it will vote within a second of their replies',
   ],
-  away: ['the others do not hear from it', 'start it, and check that the others reach it'],
-  barred: ['it crashed in this regency', 'it votes again under the next leader'],
-  following: ['it catches up, or its key file lacks its key of this view', 'its own status says which'],
-  lost: ['its disk was lost or replaced', 'it votes again when its earlier votes no longer matter'],
+  away: ['its peers are not hearing from it', 'start it and check that they can reach it'],
+  barred: ['it crashed in this regency', 'it will vote again after the next leader change'],
+  following: ['it is catching up, or its key file has no key for this view', 'its own status shows which'],
+  lost: ['its disk was lost or replaced', 'it will vote again once its earlier votes no longer matter'],
   'other-network': [
-    'it runs another network or protocol version',
-    'compare its network id (`etalon genesis`) and its release with those of the others',
+    'it is on a different network or protocol version',
+    'compare its network id (`etalon genesis`) and release with those of its peers',
   ],
-  twin: ['two processes use its key', 'stop both, and start the one with the newest data folder'],
+  twin: ['two processes are using its key', 'stop both, and start the one with the newest data folder'],
 }
 
 /** State of the network in sentences, as its replicas report it. */
@@ -42,9 +42,9 @@ export function explain(rows: readonly Row[]): Explanation {
   )
   const best = seen && withTwins(seen, twins)
   const unanswered = rows.flatMap((row) => ('status' in row ? [] : [row]))
-  const silentUrls = unanswered.map(({ url, error }) => `${url} does not answer (${error}).`)
+  const silentUrls = unanswered.map(({ url, error }) => `${url} is not responding (${error}).`)
   if (seen === undefined || best === undefined)
-    return { isWell: false, sentences: ['No replica answers.', ...silentUrls] }
+    return { isWell: false, sentences: ['No replica is responding.', ...silentUrls] }
   const problems = states.flatMap(({ organization, health, problem }) =>
     problem === undefined ? [] : [`${organization} ${health === 'halted' ? 'halted' : 'has a problem'}: ${problem}`],
   )
@@ -63,13 +63,14 @@ export function explain(rows: readonly Row[]): Explanation {
   if (cannotTell(seen)) return { isWell: false, sentences: [uncertainty(seen), ...troubles] }
   const told = areAway(unanswered.length, best, states) ? silentUrls : []
   const silentMembers = best.silentMembers.filter((member) => !explainsItself(member, states))
+  const isWell = best.quorum === 'present' && troubles.length === 0 && twins.length === 0
   const sentences = [
-    verdict(best),
+    verdict(best, isWell && best.silentMembers.length === 0),
     ...silentMembers.map((member) => silence(member, best)),
     leadership(best),
     ...troubles.filter((text) => !told.includes(text)).flatMap((text) => newIn(text, best)),
   ]
-  return { isWell: best.quorum === 'present' && troubles.length === 0 && twins.length === 0, sentences }
+  return { isWell, sentences }
 }
 
 /** Whether silent addresses belong to members that the others do not hear either, so that these were named already. */
@@ -91,8 +92,8 @@ const cannotTell = ({ noQuorumSinceMs, quorum }: ReplicaState): boolean =>
   quorum === 'forming' && noQuorumSinceMs === undefined
 
 function uncertainty({ organization, replica, silent }: ReplicaState): string {
-  const why = silent === 'following' ? 'only follows' : 'has just started'
-  return `Replica ${replica} of ${organization} ${why}, so it cannot tell whether blocks become final. Ask another one with --url.`
+  const why = silent === 'following' ? 'is only following the network' : 'has just started'
+  return `Replica ${replica} of ${organization} ${why}, so it cannot tell whether blocks are being finalized. Use --url to ask another replica.`
 }
 
 /** Adds the twins that other replicas have noticed. They do not count as voting. */
@@ -109,25 +110,28 @@ function withTwins(state: ReplicaState, twins: readonly Member[]): ReplicaState 
 const explainsItself = ({ replica, why }: SilentMember, states: readonly ReplicaState[]): boolean =>
   why === 'following' && states.some((state) => state.replica === replica && state.advice !== undefined)
 
-function verdict({ finalized, noQuorumSinceMs, peers, quorum, voting, votesNeeded, waiting }: ReplicaState): string {
-  const votes = `${voting} of ${peers.length + 1} replicas vote, and ${votesNeeded} must.`
+function verdict(
+  { finalized, noQuorumSinceMs, peers, quorum, voting, votesNeeded, waiting }: ReplicaState,
+  isHealthy: boolean,
+): string {
+  const votes = `${voting} of ${peers.length + 1} replicas are voting (${votesNeeded} needed).`
   if (quorum === 'present') {
-    const queue = waiting === 0 ? 'No client waits.' : `${waiting} transactions wait for their block.`
-    return `Blocks become final: ${votes} The final height is ${finalized}. ${queue}`
+    const queue = waiting === 0 ? 'No transactions are pending.' : `Pending transactions: ${waiting}.`
+    return `${isHealthy ? 'Healthy' : 'Blocks are being finalized'}: ${votes} The final height is ${finalized}. ${queue}`
   }
   const since = noQuorumSinceMs === undefined ? '' : ` since ${timeText(noQuorumSinceMs)}`
-  return `No block can become final${since}: ${votes} The final height stays at ${finalized}.`
+  return `No quorum${since}: ${votes} No blocks can be finalized after height ${finalized}.`
 }
 
 function silence({ replica, organization, why, until }: SilentMember, { quorum }: ReplicaState): string {
   const [reason, end] = SILENCE[why] ?? [why, 'see its status']
   // Its votes cease to matter at a later height, which is never reached.
-  if (quorum === 'lost' && why === 'lost') return `Replica ${replica} of ${organization} does not vote: ${reason}.`
+  if (quorum === 'lost' && why === 'lost') return `Replica ${replica} of ${organization} is not voting: ${reason}.`
   const height = until === undefined ? '' : `, at the latest when height ${until + 1} is final`
-  return `Replica ${replica} of ${organization} does not vote: ${reason}; ${end}${height}.`
+  return `Replica ${replica} of ${organization} is not voting: ${reason}; ${end}${height}.`
 }
 
 function leadership({ leader, organization, peers, regency, replica }: ReplicaState): string {
   const name = leader === replica ? organization : peers.find((peer) => peer.replica === leader)?.organization
-  return `Replica ${leader}${name === undefined ? '' : ` of ${name}`} leads regency ${regency}.`
+  return `Replica ${leader}${name === undefined ? '' : ` of ${name}`} is the leader (regency ${regency}).`
 }

@@ -26,7 +26,7 @@ export async function exportTables(source: BlockSource, genesis: Genesis, option
   const { out, format, json } = options
   const range = await source.range()
   const { finalized } = range
-  if (finalized === 0) throw usage('the ledger has no block yet', 'Export it after the first transaction.')
+  if (finalized === 0) throw usage('the ledger has no blocks yet', 'Export it after the first transaction.')
   const from = wholeNumber('--from', options.from, 1, finalized)
   const to = options.to === undefined ? finalized : readInteger('--to', options.to, from ?? 1, finalized)
   const progress = new WaitText()
@@ -37,5 +37,5 @@ export async function exportTables(source: BlockSource, genesis: Genesis, option
   const counts = TABLE_NAMES.map((name) => [name, tables[name].rows] as const)
   const result = { folder: out, format, schemaVersion, from: first, to: last, added, rows: Object.fromEntries(counts) }
   const lines = counts.map(([name, rows]) => [name, String(rows)] as const)
-  printResult(json, result, card(`${out} has the blocks ${first} to ${last}, of which ${added} are new`, lines))
+  printResult(json, result, card(`${out} contains blocks ${first} to ${last} (${added} new)`, lines))
 }

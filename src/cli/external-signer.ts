@@ -23,13 +23,12 @@ export function externalSigner(command: string, keyType: KeyType, publicKey: str
         ? nativeSuite.verifyP256(key, statement, withLowS(output))
         : nativeSuite.verifyEd25519(key, statement, output)
     if (isGood) return output
-    throw failed(`printed ${output.length} bytes that are no signature by the key ${publicKey}`)
+    throw failed(`printed ${output.length} bytes that are not a valid signature for key ${publicKey}`)
   }
   return { keyType, publicKey, sign }
 }
 
-const failed = (what: string): EtalonError =>
-  new EtalonError('keys/signer-failed', `the command of ETALON_SIGNER ${what}`)
+const failed = (what: string): EtalonError => new EtalonError('keys/signer-failed', `the ETALON_SIGNER command ${what}`)
 
 function outputOf(command: string, input: Uint8Array): Promise<Uint8Array> {
   return new Promise((resolve, reject) => {
@@ -37,8 +36,8 @@ function outputOf(command: string, input: Uint8Array): Promise<Uint8Array> {
       if (error === null) return resolve(stdout)
       // The message of the error has the command, which may contain a PIN.
       const how = error.killed
-        ? `gave no signature within ${SIGNER_MS_MAX / 1_000} s`
-        : `ended with ${error.signal ?? error.code}`
+        ? `returned no signature within ${SIGNER_MS_MAX / 1_000} s`
+        : `exited with ${error.signal ?? error.code}`
       reject(failed(stderr.length === 0 ? how : `${how}: ${stderr.toString().trim()}`))
     })
     // A command that ends without reading is judged by its status and its output.

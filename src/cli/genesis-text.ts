@@ -62,11 +62,11 @@ export function genesisText(summary: GenesisSummary): string {
     ['created', created],
     ...(summary.release === undefined
       ? []
-      : [['release', `${summary.release}; its evidence verifies, but its replicas do not start`] as const]),
+      : [['release', `${summary.release}; its evidence can be verified, but its replicas cannot be started`] as const]),
     [
       'replicas',
       faultsMax === 0
-        ? `${replicas}, tolerates no fault; 4 replicas tolerate one`
+        ? `${replicas}, tolerates no faults; 4 replicas tolerate one`
         : `${replicas}, tolerates ${faultsMax} Byzantine`,
     ],
     ['parameters', pairsText(parameters)],

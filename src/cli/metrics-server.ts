@@ -27,7 +27,7 @@ export async function serveMetrics(
     else response.writeHead(404).end()
   })
   await once(server.listen(port, host).unref(), 'listening').catch(({ message }: Error) => {
-    throw usage(`the metrics cannot be served: ${message}`, 'Choose another --metrics-port or --metrics-host.')
+    throw usage(`cannot serve metrics: ${message}`, 'Choose another --metrics-port or --metrics-host.')
   })
   return `http://${host.includes(':') ? `[${host}]` : host}:${(server.address() as AddressInfo).port}/metrics`
 }

@@ -13,7 +13,7 @@ export function readRoles(text: string): Role[] {
 export function checkName(option: string, text: string): void {
   if (isName(text)) return
   throw usage(
-    `${option} ${text} is not a name`,
+    `${option} ${text} is not a valid name`,
     'Use 1 to 64 of the characters a-z 0-9 . _ -, and begin with a letter or a digit.',
   )
 }

@@ -51,7 +51,7 @@ export function genesisOf({ genesis, up }: NetworkOptions): Genesis {
   if (existsSync(path)) return readGenesisFile(path)
   throw usage(
     'no genesis file given',
-    'Use --genesis FILE, set ETALON_GENESIS, or use --up with a folder of `etalon up`.',
+    'Use --genesis FILE, set ETALON_GENESIS, or use --up with a folder created by `etalon up`.',
   )
 }
 
@@ -76,7 +76,7 @@ function readUrls(text: string): readonly Endpoint[] {
 function readUrl(text: string): string {
   const url = URL.canParse(text) ? new URL(text) : undefined
   if (url === undefined || !['http:', 'https:'].includes(url.protocol)) {
-    throw usage(`${text} is not the address of a replica`, 'Write it like http://127.0.0.1:8001.')
+    throw usage(`${text} is not a replica URL`, 'Use a URL such as http://127.0.0.1:8001.')
   }
   return url.href.replace(/\/+$/, '')
 }
@@ -89,7 +89,7 @@ function endpointsOfFolder(folder: string): readonly Endpoint[] {
     return api === undefined ? [] : [{ url: `${api.scheme}://${api.host}:${api.port}`, organization }]
   })
   if (endpoints.length > 0) return endpoints
-  throw usage(`${folder} contains no config with the address of a replica`, 'Use --url http://HOST:PORT.')
+  throw usage(`${folder} contains no config with a replica address`, 'Use --url http://HOST:PORT.')
 }
 
 function apiOf(text: string): { readonly scheme: string; readonly host: string; readonly port: number } | undefined {

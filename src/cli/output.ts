@@ -69,7 +69,7 @@ export function sayError(error: unknown): void {
   if (known !== undefined) {
     say(`error ${known.code}: ${refusalText(known.message)}`)
     say(`  what to do: ${known.remedy}`)
-    if (known.unconfirmed === true) say('  unconfirmed: too few replicas said so to rule out a faulty one')
+    if (known.unconfirmed === true) say('  unconfirmed: too few replicas reported this to rule out a faulty one')
     return
   }
   const trace = error instanceof Error ? (error.stack ?? error.message) : String(error)
@@ -131,7 +131,7 @@ export function readDuration(text: string): number {
   const match = /^([0-9]+(?:\.[0-9]+)?)(ms|s|m|h|d)$/.exec(text)
   const unit = UNITS[match?.[2] ?? '']
   if (match === null || unit === undefined)
-    throw usage(`${text} is not a duration`, 'Write it like 500ms, 20s, 2m or 7d.')
+    throw usage(`${text} is not a duration`, 'Use a duration such as 500ms, 20s, 2m or 7d.')
   return Math.round(Number(match[1]) * unit)
 }
 

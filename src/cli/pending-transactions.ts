@@ -85,7 +85,8 @@ function remember(intent: Intent, transaction: EncodedTransaction, progress: Pro
     createPrivateFolder(folder())
     replaceFile(path, `${text}\n`)
   } catch {
-    if (!existsSync(path)) say?.(`${folder()} cannot be written: the same command would submit a second transaction`)
+    if (!existsSync(path))
+      say?.(`cannot write to ${folder()}: repeating this command would submit a second transaction`)
   }
 }
 
@@ -131,14 +132,14 @@ async function continueWith(
 ): Promise<VerifiedReceipt | undefined> {
   try {
     if (refused === true) return await send(client, intent, transaction, say)
-    say(`the outcome of the same command is still unknown; continuing with its transaction ${transaction.id}`)
+    say(`the outcome of an earlier run of this command is still unknown; resuming transaction ${transaction.id}`)
     const receipt = await client.outcome(transaction)
     forget(transaction.id)
     if (receipt === undefined) say('it has expired and was not executed; submitting a new one')
     return receipt
   } catch (error) {
     if (error instanceof EtalonError && error.code === 'transaction/expired') return undefined
-    if (error instanceof OutcomeUnknownError) say(`to risk a second execution, delete ${path}`)
+    if (error instanceof OutcomeUnknownError) say(`to submit it again and risk executing it twice, delete ${path}`)
     throw error
   }
 }

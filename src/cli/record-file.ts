@@ -35,7 +35,7 @@ async function recordsOfFile(path: string, part: string | undefined): Promise<st
   if (text.trim() === '') say(`${path} is empty`)
   for (const [name, mark] of EDITS) {
     if (!mark.test(text) || !payloadsOf(text).some((it) => mark.test(it))) continue
-    say(`a signed payload in ${path} has ${name}; if an editor or a transfer made them, its signature is bad`)
+    say(`a signed payload in ${path} has ${name}; if an editor or a file transfer added them, its signature is invalid`)
   }
   return text
 }
@@ -43,7 +43,7 @@ async function recordsOfFile(path: string, part: string | undefined): Promise<st
 /** Traces that editors leave in a payload, and that meters rarely write. */
 const EDITS = [
   ['CR LF line breaks', /\r/],
-  ['blanks at the ends of lines', /[ \t]\r?\n/],
+  ['trailing whitespace', /[ \t]\r?\n/],
   ['no-break spaces', /\u00a0/],
 ] as const
 

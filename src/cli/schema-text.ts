@@ -18,7 +18,7 @@ function words(schema: Schema): string {
     case 'integer':
       return `integer${range(schema.minimum, schema.maximum === Number.MAX_SAFE_INTEGER ? undefined : schema.maximum)}`
     case 'array':
-      return `list of ${words(schema.items ?? {})}, ${range(schema.minItems, schema.maxItems).trim()}`
+      return `array of ${words(schema.items ?? {})}, ${range(schema.minItems, schema.maxItems).trim()}`
     case 'object':
       return `object { ${Object.entries(schema.properties ?? {})
         .map(
@@ -31,7 +31,7 @@ function words(schema: Schema): string {
 }
 
 function textWords({ minLength = 0, maxLength, pattern }: Schema): string {
-  const length = minLength === maxLength ? `text of ${maxLength} characters` : `text${range(minLength, maxLength)}`
+  const length = minLength === maxLength ? `string of ${maxLength} characters` : `string${range(minLength, maxLength)}`
   return pattern === undefined ? length : `${length}, ${pattern}`
 }
 

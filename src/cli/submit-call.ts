@@ -120,7 +120,7 @@ export function printReceipt(
 function sayClock(aheadMs: number): void {
   if (aheadMs === 0) return
   const difference = `${Math.round(Math.abs(aheadMs) / 1_000)} s ${aheadMs > 0 ? 'ahead of' : 'behind'}`
-  say(`the clock of this machine is ${difference} the network; the time of the network is used`)
+  say(`this machine's clock is ${difference} the network; using the network's time`)
 }
 
 /** Returns only the organization's own replica for a client with a token, because only that replica vouches for it. */

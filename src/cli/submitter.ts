@@ -28,7 +28,7 @@ export function submitterOf(options: SubmitOptions): Submitter {
   const { key, organization, client, tokenFile } = hasOptions(options) ? options : (currentContext() ?? options)
   if (key !== undefined) {
     if ([organization, client, tokenFile].some((option) => option !== undefined)) {
-      throw usage('--key excludes --organization, --client and --token-file', CHOICE)
+      throw usage('--key cannot be used with --organization, --client or --token-file', CHOICE)
     }
     return { identity: memberIdentity(key) }
   }
@@ -45,7 +45,8 @@ export function submitterOf(options: SubmitOptions): Submitter {
  */
 export function optionalReader(options: SubmitOptions): Partial<Submitter> {
   const { key, tokenFile } = options
-  if (key !== undefined && tokenFile !== undefined) throw usage('--key excludes --token-file', 'Use one of them.')
+  if (key !== undefined && tokenFile !== undefined)
+    throw usage('--key cannot be used with --token-file', 'Use one of them.')
   if (tokenFile !== undefined) return { token: readToken(tokenFile) }
   if (key !== undefined) return { identity: memberIdentity(key) }
   return hasOptions(options) ? {} : contextReader()
@@ -114,7 +115,7 @@ export function memberIdentity(path: string): MemberKey {
   const member = readMemberKey(JSON.stringify(document), nativeSigner)
   if (member !== undefined) return member
   const { format } = (document ?? {}) as { readonly format?: unknown }
-  const what = format === 'etalon-keys-1' ? "is a replica's key file, not a member's" : 'is not a key file of a member'
+  const what = format === 'etalon-keys-1' ? "is a replica's key file, not a member's" : 'is not a member key file'
   throw new EtalonError('keys/invalid', `${path} ${what}`, {
     remedy:
       'Create one with `etalon keys member`, and have an admin enroll it. For a key in a device, set ETALON_SIGNER.',

@@ -39,14 +39,14 @@ export async function resumedContracts(folder: string, given?: readonly string[]
   const own = await ownContracts(modules)
   const inForce = await versionsInForce({ ...config, contracts: modules }).catch((error: unknown) => {
     if (!(error instanceof EtalonError && OTHER_CONTRACTS.includes(error.code))) throw error
-    const message = `the network in ${folder} began with other contracts: one is new, is missing, or has another version or declaration`
+    const message = `the network in ${folder} was created with different contracts: one was added or removed, or its version or declaration changed`
     throw new EtalonError('cluster/other-contracts', message, { cause: error })
   })
   return own.map(({ name, version }) => {
     const running = inForce.find((it) => it.name === name)?.version
     return running === version
       ? `${name} ${version}`
-      : `${name} ${running ?? 'is not in force'}; ${version} needs votes, or --fresh`
+      : `${name} ${running ?? 'is not in force'}; ${version} requires a vote or --fresh`
   })
 }
 

@@ -7,14 +7,14 @@ import { runCommand } from './run-command.js'
 
 export function run(args: readonly string[]): Promise<number> {
   return runCommand(
-    verify.name('etalon-verify').description('verify a file of evidence offline').version(RELEASE),
+    verify.name('etalon-verify').description('verify a receipt, proof or bill offline').version(RELEASE),
     args,
   )
 }
 
 export function printLedger({ data }: { readonly data: string }): never {
   throw usage(
-    `${data} is the data folder of a replica, which etalon-verify cannot read`,
-    'Install the package etalon, and run `etalon verify`.',
+    `${data} is a replica's data folder, which etalon-verify cannot read`,
+    'Install the etalon package and run `etalon verify`.',
   )
 }

@@ -39,8 +39,8 @@ async function votingKeyAt(ask: Ask, url: string, { consensusSeeds }: ReplicaKey
 }
 
 export function votingKeyText(found: VotingKey | string): string {
-  if (typeof found === 'string') return `unknown: ${found}; name a running replica with --url`
+  if (typeof found === 'string') return `unknown: ${found}; use --url to specify a running replica`
   const { key, network, replica, view } = found
   const where = `in view ${view} of ${network}`
-  return key === undefined ? `no key of this file votes ${where}` : `${key} votes as replica ${replica} ${where}`
+  return key === undefined ? `no key in this file votes ${where}` : `${key} votes as replica ${replica} ${where}`
 }

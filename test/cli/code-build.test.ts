@@ -73,8 +73,8 @@ describe('etalon code build', () => {
   })
 
   it.each<[string, string | Uint8Array]>([
-    ['bad.ts imports node:fs. The sandbox has only', probe("import 'node:fs'")],
-    ['node_modules/reader/index.js imports fs. The sandbox has only', probe("import 'reader'")],
+    ['bad.ts imports node:fs. The sandbox supports only', probe("import 'node:fs'")],
+    ['node_modules/reader/index.js imports fs. The sandbox supports only', probe("import 'reader'")],
     ['bad.ts imports absent, which is not installed', probe("import 'absent'")],
     ["Could not resolve './absent.js'", probe("import './absent.js'")],
     [
@@ -119,5 +119,5 @@ it('a built file keeps its hash after git or an editor on Windows, and other dam
   expect(() => read(text.replaceAll('\n', ' \n'))).toThrow('was changed after it was built')
   expect(() => read(text.slice(0, -100))).toThrow('SyntaxError')
   expect(() => read(probe(''))).toThrow('run `etalon code build` on its source')
-  expect(() => readBuiltFile(at('built.js'), 'algorithm')).toThrow('has the contract probe, and no algorithm')
+  expect(() => readBuiltFile(at('built.js'), 'algorithm')).toThrow('contains the contract probe, but no algorithm')
 })

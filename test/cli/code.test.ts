@@ -61,7 +61,7 @@ it('proposes a file whose line endings git has changed, and warns of a method th
   writeFileSync(at('windows.js'), `\ufeff${readFileSync(at('notes.js'), 'utf8').replaceAll('\n', '\r\n')}`)
   const outcome = await by('maker', 'org', 'propose', 'code', at('windows.js'), '--json')
   expect(lastJson(outcome)).toMatchObject({ hash, result: { proposal: 0 } })
-  expect(outcome.stderr).toContain('warning: sweep costs 400, but a block holds 300')
+  expect(outcome.stderr).toContain('warning: sweep costs 400, but the block limit is 300')
 })
 
 it('shows voters the hash, the callers and the costs, and saves the code for them', async () => {
@@ -143,5 +143,7 @@ it('retires it, and a backup replays without any file', async () => {
 })
 
 it('never imports a built file as a trusted module', async () => {
-  await expect(loadContracts([at('windows.js')])).rejects.toThrow('is built for the sandbox, and is no module')
+  await expect(loadContracts([at('windows.js')])).rejects.toThrow(
+    'is a code file for the sandbox, not a trusted module',
+  )
 })

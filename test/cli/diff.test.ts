@@ -46,7 +46,7 @@ it('finds the first block that differs, and the fields of its header', async () 
   expect(different.exit).toBe(1)
   expect(lastJson(different)).toMatchObject({ equal: false, height: 4, fields: expect.arrayContaining(['value']) })
   const text = await inProcess('diff', node.url, copy.url)
-  expect(text.stdout).toMatch(/^the blocks differ from height 4 on\n {2}meaning +the replicas ordered different/)
+  expect(text.stdout).toMatch(/^the ledgers diverge at height 4\n {2}meaning +the replicas ordered different/)
 })
 
 it('rejects anything but two addresses', async () => {

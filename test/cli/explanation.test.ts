@@ -12,8 +12,8 @@ it('explains a network that works', () => {
   expect(explain([0, 1, 2, 3].map((id) => stateOf(id)))).toEqual({
     isWell: true,
     sentences: [
-      'Blocks become final: 4 of 4 replicas vote, and 3 must. The final height is 40. No client waits.',
-      'Replica 1 of notified leads regency 5.',
+      'Healthy: 4 of 4 replicas are voting (3 needed). The final height is 40. No transactions are pending.',
+      'Replica 1 of notified is the leader (regency 5).',
     ],
   })
 })
@@ -22,8 +22,8 @@ it('explains who does not vote, and what ends this', () => {
   const { isWell, sentences } = explain([stateOf(0, { voting: 3, silentMembers: [lost], waiting: 2 })])
   expect(isWell).toBe(true)
   expect(sentences.slice(0, 2)).toEqual([
-    'Blocks become final: 3 of 4 replicas vote, and 3 must. The final height is 40. 2 transactions wait for their block.',
-    'Replica 1 of notified does not vote: its disk was lost or replaced; it votes again when its earlier votes no longer matter, at the latest when height 57 is final.',
+    'Blocks are being finalized: 3 of 4 replicas are voting (3 needed). The final height is 40. Pending transactions: 2.',
+    'Replica 1 of notified is not voting: its disk was lost or replaced; it will vote again once its earlier votes no longer matter, at the latest when height 57 is final.',
   ])
 })
 
@@ -34,18 +34,18 @@ it('explains since when a network stands still, and names silent addresses and h
   const { isWell, sentences } = explain(rows)
   expect(isWell).toBe(false)
   expect(sentences).toContain(
-    'No block can become final since 1970-01-01T00:00:00.000Z: 2 of 4 replicas vote, and 3 must. The final height stays at 40.',
+    'No quorum since 1970-01-01T00:00:00.000Z: 2 of 4 replicas are voting (3 needed). No blocks can be finalized after height 40.',
   )
   expect(sentences).toContain('utility halted: replica/disk-full: The disk is full.')
-  expect(sentences).toContain('http://maker does not answer (client/unreachable).')
+  expect(sentences).toContain('http://maker is not responding (client/unreachable).')
 })
 
 describe('says nothing twice', () => {
   const also: SilentMember = { replica: 3, organization: 'utility', why: 'away' }
   const unanswered = (id: number): Row => ({ url: `http://127.0.0.1:800${id}`, error: 'client/unreachable' })
   const silence = ({ replica, organization }: SilentMember) =>
-    `Replica ${replica} of ${organization} does not vote: the others do not hear from it; start it, and check that the others reach it.`
-  const leads = 'Replica 1 of notified leads regency 5.'
+    `Replica ${replica} of ${organization} is not voting: its peers are not hearing from it; start it and check that they can reach it.`
+  const leads = 'Replica 1 of notified is the leader (regency 5).'
 
   it('if one replica is away, and its address does not answer', () => {
     const seen = { voting: 3, silentMembers: [away] }
@@ -71,19 +71,19 @@ describe('says nothing twice', () => {
 
   it('but names an address that does not answer although its replica votes', () => {
     const { sentences } = explain([stateOf(0), stateOf(1), stateOf(2), unanswered(3)])
-    expect(sentences).toContain('http://127.0.0.1:8003 does not answer (client/unreachable).')
+    expect(sentences).toContain('http://127.0.0.1:8003 is not responding (client/unreachable).')
   })
 })
 
 it('concludes nothing from a replica that has just started or only follows', () => {
   const early = { voting: 1, silentMembers: [lost, away], quorum: 'forming' } as const
   const uncertain = (why: string) =>
-    `Replica 0 of nmi ${why}, so it cannot tell whether blocks become final. Ask another one with --url.`
+    `Replica 0 of nmi ${why}, so it cannot tell whether blocks are being finalized. Use --url to ask another replica.`
   expect(explain([stateOf(0, early)])).toEqual({ isWell: false, sentences: [uncertain('has just started')] })
   const advice = 'This replica does not vote yet: it is not in view 2.'
   const { sentences } = explain([stateOf(0, { ...early, silent: 'following', advice })])
-  expect(sentences).toEqual([uncertain('only follows'), advice])
-  expect(explain([stateOf(0, early), stateOf(1)]).sentences[0]).toContain('Blocks become final')
+  expect(sentences).toEqual([uncertain('is only following the network'), advice])
+  expect(explain([stateOf(0, early), stateOf(1)]).sentences[0]).toContain('Healthy: 4 of 4 replicas are voting')
 })
 
 describe('a replica that only follows', () => {
@@ -94,8 +94,8 @@ describe('a replica that only follows', () => {
   it('gives the reason itself, and nobody guesses another one', () => {
     const own = stateOf(3, { ...seen, advice })
     expect(explain([own]).sentences).toEqual([
-      'Blocks become final: 3 of 4 replicas vote, and 3 must. The final height is 40. No client waits.',
-      'Replica 1 of notified leads regency 5.',
+      'Blocks are being finalized: 3 of 4 replicas are voting (3 needed). The final height is 40. No transactions are pending.',
+      'Replica 1 of notified is the leader (regency 5).',
       advice,
     ])
     const { sentences } = explain([stateOf(0, seen), own])
@@ -106,7 +106,7 @@ describe('a replica that only follows', () => {
 
   it('has two possible reasons if only the others answer', () => {
     expect(explain([stateOf(0, seen)]).sentences).toContain(
-      'Replica 3 of utility does not vote: it catches up, or its key file lacks its key of this view; its own status says which.',
+      'Replica 3 of utility is not voting: it is catching up, or its key file has no key for this view; its own status shows which.',
     )
   })
 })
@@ -115,18 +115,18 @@ it('reports two processes with one key if any replica has noticed, and ignores w
   const misled = { voting: 1, quorum: 'forming', advice: 'Start the absent replicas.' } as const
   const { sentences } = explain([stateOf(0), stateOf(1, { twins: [2] }), stateOf(2, misled), stateOf(3)])
   expect(sentences).toEqual([
-    'Blocks become final: 3 of 4 replicas vote, and 3 must. The final height is 40. No client waits.',
-    'Replica 2 of maker does not vote: two processes use its key; stop both, and start the one with the newest data folder.',
-    'Replica 1 of notified leads regency 5.',
+    'Blocks are being finalized: 3 of 4 replicas are voting (3 needed). The final height is 40. No transactions are pending.',
+    'Replica 2 of maker is not voting: two processes are using its key; stop both, and start the one with the newest data folder.',
+    'Replica 1 of notified is the leader (regency 5).',
   ])
 })
 
 it('promises no end of the silence if too many disks are lost', () => {
   const { sentences } = explain([stateOf(0, { voting: 2, silentMembers: [lost], quorum: 'lost' })])
-  expect(sentences).toContain('Replica 1 of notified does not vote: its disk was lost or replaced.')
+  expect(sentences).toContain('Replica 1 of notified is not voting: its disk was lost or replaced.')
 })
 
 it('says so if no replica answers', () => {
   const { isWell, sentences } = explain([{ url: 'http://maker', error: 'client/unreachable' }])
-  expect([isWell, sentences[0]]).toEqual([false, 'No replica answers.'])
+  expect([isWell, sentences[0]]).toEqual([false, 'No replica is responding.'])
 })

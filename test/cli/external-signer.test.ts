@@ -112,8 +112,8 @@ describe('the command of ETALON_SIGNER', () => {
   })
 
   it.each([
-    ['PIN=secret; echo wrong PIN >&2; exit 3', 'ended with 3: wrong PIN'],
-    ['echo text', 'printed 5 bytes that are no signature'],
+    ['PIN=secret; echo wrong PIN >&2; exit 3', 'exited with 3: wrong PIN'],
+    ['echo text', 'printed 5 bytes that are not a valid signature'],
   ])('is named as the cause of a failure: %s', async (command, text) => {
     const { exit, stdout, stderr } = await submit(command)
     expect([exit, stdout + stderr]).toEqual([1, expect.stringContaining(text)])

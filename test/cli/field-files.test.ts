@@ -32,7 +32,7 @@ describe('files from other programs', () => {
 
   it.each([
     ['CR LF line breaks', '\r\n'],
-    ['blanks at the ends of lines', ' \n'],
+    ['trailing whitespace', ' \n'],
     ['no-break spaces', '\n\u00a0'],
   ])('are told apart from forgeries if an editor gave them %s', async (trace, lineBreak) => {
     const { exit, stdout, stderr } = await verify(trace, record.replace('\n', lineBreak))

@@ -112,7 +112,7 @@ describe('the admin key in a genesis', () => {
     const stderr = async (id: string) => (await inProcess('genesis', at('two.json'), '--founder', at(id))).stderr
     expect(await stderr('host')).toContain('holds the admin key that host created')
     expect(await stderr('guest')).toContain('error genesis/wrong-admin-key')
-    expect(await stderr('empty')).toContain('is not the folder of a founder')
+    expect(await stderr('empty')).toContain('does not belong to a founder')
   })
 })
 

@@ -94,7 +94,7 @@ describe('etalon init organization', () => {
     ['an invalid port', ['--address', '/ip4/10.0.0.1/tcp/99999'], 'is not an address'],
     ['a replica without an address', ['--replica-id', '4'], '--replica-id needs --address'],
     ['an address without a replica', ['--address', '/ip4/10.0.0.1/tcp/1'], '--address and --listen need --replica-id'],
-    ['a malformed id', ['--id', 'P T B'], '--id P T B is not a name'],
+    ['a malformed id', ['--id', 'P T B'], '--id P T B is not a valid name'],
   ])('refuses %s', async (_, args, message) => {
     const refused = await organization('wrong', undefined, ...args)
     expect(refused.exit).toBe(2)

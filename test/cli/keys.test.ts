@@ -38,7 +38,7 @@ describe('etalon keys encrypt', () => {
     expect(readReplicaKeys(at('secret.json')).consensusSeeds).toHaveLength(2)
     expect((await inProcess('keys', 'encrypt', at('secret.json'))).stderr).toContain('keys/encrypted')
     const encrypted = encryptSecret('{}', 'one')
-    expect(() => decryptSecret(encrypted, 'two')).toThrow(/passphrase is wrong/)
+    expect(() => decryptSecret(encrypted, 'two')).toThrow(/wrong passphrase/)
     vi.unstubAllEnvs()
   })
 })
@@ -109,7 +109,7 @@ describe('etalon keys member', () => {
   it('rejects an invalid name', async () => {
     const refused = await inProcess('keys', 'member', '--organization', 'PTB', '--name', 'anna', '--out', at('x.json'))
     expect(refused.exit).toBe(2)
-    expect(refused.stderr).toContain('--organization PTB is not a name')
+    expect(refused.stderr).toContain('--organization PTB is not a valid name')
   })
 })
 

@@ -22,7 +22,7 @@ const command = (...args: readonly string[]) =>
 it('keeps the blocks of the dedup window, which other replicas may need', async () => {
   const kept = await command('--keep', '2', '--json')
   expect([kept.exit, lastJson(kept)]).toMatchObject([0, { removed: 0, oldest: 1 }])
-  expect((await command('--keep', '2')).stdout).toBe('no block can be removed\n')
+  expect((await command('--keep', '2')).stdout).toBe('no blocks can be removed\n')
   expect((await command('--keep', '0')).exit).toBe(2)
 })
 

@@ -235,7 +235,7 @@ describe('etalon log dcc', () => {
     expect([refused.exit, refused.stderr]).toEqual([1, expect.stringContaining('error dcc/bad-signature')])
     expect((await log('dcc', 'register', broken, '--unverified', '--key', key)).exit).toBe(0)
     const told = await log('dcc', 'check', broken)
-    expect([told.exit, told.stdout]).toEqual([1, expect.stringContaining('although its signature does not hold')])
+    expect([told.exit, told.stdout]).toEqual([1, expect.stringContaining('despite an invalid signature')])
     expect(told.stdout).toContain('LAB-7: NOT VALID')
     await log('dcc', 'revoke', 'LAB-7', 'not genuine', '--key', key)
     expect((await log('dcc', 'register', genuine, '--key', key)).exit).toBe(0)

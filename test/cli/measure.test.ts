@@ -126,7 +126,7 @@ describe('etalon measure', () => {
     for (const inputs of [[table, ...zone], [`@${json}`]]) {
       expect((await measure('reevaluate', receipt, ...inputs)).stderr).toContain('identical to the receipt')
     }
-    expect((await measure('reevaluate', receipt, `@${json}`, ...zone)).stderr).toContain('need a table')
+    expect((await measure('reevaluate', receipt, `@${json}`, ...zone)).stderr).toContain('require a table')
   })
 
   it('approves only the file that was examined, and computes again only with the recorded code and parameters', async () => {

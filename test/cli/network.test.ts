@@ -159,7 +159,7 @@ describe('etalon tx submit', () => {
     const noGenesis = await submit(...args, '--url', url, '--genesis', at('nowhere.json'))
     expect([noGenesis.exit, noGenesis.stderr]).toEqual([2, expect.stringContaining('error cli/unreadable')])
     const noUrl = await submit(...args, '--url', 'localhost', '--genesis', genesis)
-    expect([noUrl.exit, noUrl.stderr]).toEqual([2, expect.stringContaining('is not the address of a replica')])
+    expect([noUrl.exit, noUrl.stderr]).toEqual([2, expect.stringContaining('is not a replica URL')])
   })
 })
 
@@ -177,7 +177,7 @@ describe('etalon query', () => {
     )
     expect(answer.exit).toBe(0)
     expect(JSON.parse(answer.stdout)).toMatchObject({ id: 'nmi' })
-    expect(answer.stderr).toContain(`answer of ${url} without proof`)
+    expect(answer.stderr).toContain(`answer from ${url} without proof`)
   })
 
   it.each([

@@ -89,7 +89,7 @@ describe('members', () => {
     expect(await append(second.key)).toMatchObject({ exit: 0 })
     const { publicKey } = JSON.parse(readFileSync(second.public, 'utf8')) as { publicKey: string }
     const shown = await org('show', 'maker', '--members')
-    expect(shown.stdout).toMatch(/^ {2}anna +operator +ed25519 [0-9a-f]{64} +acts$/m)
+    expect(shown.stdout).toMatch(/^ {2}anna +operator +ed25519 [0-9a-f]{64} +active$/m)
     expect(shown.stdout).toContain(publicKey)
     await done('maker', 'retire', 'anna')
     expectRefused(await append(second.key), 1, 'identity/unknown-key')
@@ -165,7 +165,7 @@ describe('organizations', () => {
 
   it('are rejected if the file has another member or no replica', async () => {
     const { public: path } = await founder('bare')
-    expectRefused(await by('maker', 'propose', 'admit', path, '--with-replica'), 1, 'bare runs no replica')
+    expectRefused(await by('maker', 'propose', 'admit', path, '--with-replica'), 1, 'bare has no replica')
     const two = edited(path, 'two.json', (it) => {
       const { members } = it.organization as { members: object[] }
       members.push({ ...members[0], name: 'second' })
@@ -197,7 +197,7 @@ describe('replicas', () => {
     const wrong = await by('maker', 'propose', 'add-replica', at('r.json'), '--address', 'localhost')
     expectRefused(wrong, 2, 'localhost is not an address')
     const second = await by('maker', 'propose', 'add-replica', at('r.json'), '--address', '/dns4/r.example/tcp/4001')
-    expect(second.stdout).toMatch(/^set in the config of the new replica: "replica": \d+$/m)
+    expect(second.stdout).toMatch(/^set this in the new replica's config: "replica": \d+$/m)
     const { proposals } = lastJson(await org('proposals', '--open', '--json')) as { proposals: { id: number }[] }
     await done('maker', 'withdraw', String(proposals.at(-1)?.id))
     const peer = edited(at('r.json'), 'peer.json', (it) => {
@@ -207,7 +207,7 @@ describe('replicas', () => {
   })
 
   it('are removed and get new keys by their id', async () => {
-    expectRefused(await by('maker', 'propose', 'remove-replica', 'nmi'), 2, 'the id of the replica cannot be nmi')
+    expectRefused(await by('maker', 'propose', 'remove-replica', 'nmi'), 2, 'the replica id cannot be nmi')
     expectRefused(await by('maker', 'propose', 'remove-replica', '0'), 1, 'governance/no-view')
     // The key file of another replica cannot connect as this one.
     expectRefused(await by('maker', 'propose', 'rotate-replica', '0', at('r.json')), 1, 'org/bad-public')
@@ -240,7 +240,7 @@ describe('rules', () => {
     const known = await by('maker', 'propose', 'contract', 'privacy', version, '--from', '100000')
     expect([known.exit, known.stderr]).toEqual([0, expect.stringMatching(/^height 100000 is \d+ blocks away, .*\n$/)])
     const named = ['contract', 'privacy', '9.0.0', '--from', '100000', '--code', '0'.repeat(64)]
-    expect((await by('maker', 'propose', ...named)).stderr).toContain('this release lacks the version')
+    expect((await by('maker', 'propose', ...named)).stderr).toContain('this release does not include the version')
     expectRefused(await by('maker', 'propose', ...named.slice(0, -1), 'x'), 2, '--code cannot be x')
     const { stdout } = await org('proposals', '--open')
     expect(stdout).toContain(`run privacy ${version} from height 100000, code ${code}`)
@@ -289,7 +289,7 @@ describe('votes', () => {
     expect(stdout).toContain(stop)
     expectRefused(await by('nmi', 'advance', '99999990'), 1, stop)
     const { stderr } = await by('maker', 'propose', 'contract', 'privacy', '1.0.0')
-    expect(stderr).toContain('an approval replaces the switch to privacy 9.0.0 at height 99999999\n')
+    expect(stderr).toContain('approving this replaces the switch to privacy 9.0.0 at height 99999999\n')
     await decided('cancel-switch', 'privacy')
     expect((await inProcess('status')).stdout).not.toContain('privacy')
   })

@@ -120,7 +120,7 @@ describe('etalon privacy, documents', () => {
       fails('privacy/document-exists'),
     )
     const read = await privacy('unseal', later, '--secret', own)
-    expect([read.exit, read.stderr]).toEqual([1, expect.stringContaining('the ledger contains ANOTHER document')])
+    expect([read.exit, read.stderr]).toEqual([1, expect.stringContaining('the ledger contains a DIFFERENT document')])
   })
 
   it('rejects wrong usage and wrong files', async () => {

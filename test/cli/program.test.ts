@@ -80,7 +80,7 @@ describe('etalon', () => {
     const config = at('nmi', 'config.json')
     expect((await inProcess('start', at('nmi'))).stderr).toContain(`what to do: Use ${config}.`)
     expect((await inProcess('doctor', config)).stderr).toContain(
-      'what to do: Copy the genesis file of the network there.',
+      "what to do: Copy the network's genesis file to that path.",
     )
   })
 

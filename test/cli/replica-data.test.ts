@@ -146,7 +146,7 @@ describe('etalon ledger verify', () => {
     expect(short.exit).toBe(1)
     expect(short.stdout).toMatch(/^the ledger is invalid\n/)
     expect(short.stdout).toMatch(
-      /ledger\/lost-blocks at height 2: the ledger ends at height 1, but the log beside it knows height 2: at least 1 block is missing/,
+      /ledger\/lost-blocks at height 2: the ledger ends at height 1, but its write-ahead log reached height 2: at least 1 block is missing/,
     )
     expect(stateOfFiles(at('shortened'))).toBe(before)
     expect((await inProcess('ledger', 'verify', ...args)).exit).toBe(1)

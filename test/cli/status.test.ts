@@ -25,7 +25,7 @@ it('reports two processes with one key if any replica has noticed', async () => 
   const urls = await Promise.all([serve(0), serve(1, { twins: [2] }), serve(2), serve(3)])
   const { exit, stdout } = await status(urls)
   expect(exit).toBe(1)
-  expect(stdout).toContain('two processes use the key of replica 2 of maker: stop both')
+  expect(stdout).toContain('two processes are using the key of replica 2 of maker: stop both')
 })
 
 it('names the only replica that does not answer', async () => {
@@ -44,6 +44,6 @@ it('says what it waits for, once for each reason', async () => {
 it('does not call a network down that one replica sees working, and names whose advice it is', async () => {
   const late = { quorum: 'forming', voting: 1, noQuorumSinceMs: 0, advice: 'This replica catches up.' } as const
   const { stdout } = await status(await Promise.all([serve(0), serve(1), serve(3, late)]))
-  expect(stdout).not.toContain('stood still')
+  expect(stdout).not.toContain('been stalled')
   expect(stdout).toContain('\nutility: This replica catches up.')
 })

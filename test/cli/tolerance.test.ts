@@ -6,7 +6,7 @@ const remove = (replica) => ({ kind: 'remove', replica })
 const TWO_GO = [remove(0), remove(1)]
 const fewer = (text) => `warning: the network would tolerate ${text}`
 const STOPS =
-  'warning: the network would stop, because it would need 4 of 5 replicas, and these do not vote now: org5, org6'
+  'warning: the network would stop, because it would need 4 of 5 replicas, and these are not voting: org5, org6'
 
 it.each([
   ['one of five goes', 5, [remove(4)], [], []],

@@ -27,9 +27,9 @@ it('names the key that votes in the current view, or says that nobody can tell',
   expect(await votes(own, url)).toEqual([{ network, view: 0, replica: 0, key }, `${key} votes as replica 0 ${where}`])
 
   await inProcess('keys', 'replica', '--out', at('other.json'))
-  expect(await votes(at('other.json'), url)).toEqual([{ network, view: 0 }, `no key of this file votes ${where}`])
+  expect(await votes(at('other.json'), url)).toEqual([{ network, view: 0 }, `no key in this file votes ${where}`])
 
   const silent = 'http://127.0.0.1:1'
-  const reason = `unknown: ${silent} does not answer; name a running replica with --url`
+  const reason = `unknown: ${silent} does not answer; use --url to specify a running replica`
   expect(await votes(own, silent)).toEqual([null, reason])
 })

@@ -89,7 +89,7 @@ describe('the package etalon-verify', () => {
 
   it('says that a data folder needs the whole program', () => {
     const { exit, stderr } = packed(`${RELEASE}/network/nmi/data`, ...GENESIS)
-    expect([exit, stderr]).toEqual([2, expect.stringContaining('Install the package etalon')])
+    expect([exit, stderr]).toEqual([2, expect.stringContaining('Install the etalon package')])
   })
 
   it('has the library, whose types need no missing package', () => {

@@ -43,7 +43,7 @@ export async function buildCode(source: string): Promise<BuiltCode> {
   const text = formatCodeFile(declared, script)
   const declaration = readCodeFile(text)
   if ('problem' in declaration)
-    throw invalid(source, `gives a file that the ledger would refuse: ${declaration.problem}`)
+    throw invalid(source, `builds to a file that the ledger would refuse: ${declaration.problem}`)
   const hash = hashText(nativeSuite, text)
   const mappings = linesAbove(formatCodeFile(declared, '')) + map.mappings
   const sourceMap = { version: 3, ...map, mappings, x_etalon_code: hash }

@@ -32,11 +32,11 @@ export const isBuiltFile = (path: string): boolean =>
 export function readBuiltFile<K extends Declaration['kind']>(path: string, kind?: K): CodeFile<K> {
   const invalid = (problem: string): EtalonError => new EtalonError('code/invalid', `${path} ${problem}`)
   const text = builtText(path)
-  if (!isCodeFile(text)) throw invalid('does not begin as a built file does; run `etalon code build` on its source')
+  if (!isCodeFile(text)) throw invalid('is not a built code file; run `etalon code build` on its source')
   const declaration = readCodeFile(text)
   if ('problem' in declaration) throw invalid(`was changed after it was built: ${declaration.problem}`)
   if (kind !== undefined && declaration.kind !== kind)
-    throw invalid(`has the ${declaration.kind} ${declaration.name}, and no ${kind}`)
+    throw invalid(`contains the ${declaration.kind} ${declaration.name}, but no ${kind}`)
   checkLoads(path, text)
   return { text, hash: hashText(nativeSuite, text), declaration } as CodeFile<K>
 }

@@ -110,7 +110,7 @@ function pluginOf(entry: string): Plugin {
       // The `browser` field of a package may replace a module of Node, or leave it out.
       const found = /^etalon($|\/)/.test(name) ? undefined : await this.resolve(name, importer, { kind })
       if (found === undefined || (isBuiltin(name) && (found === null || found.external !== false))) {
-        const rule = 'The sandbox has only etalon/contracts, and packages of plain JavaScript'
+        const rule = 'The sandbox supports only etalon/contracts and plain JavaScript packages'
         throw new Error(`${nameOf(importer)} imports ${name}. ${rule}`)
       }
       if (found === null || found.id.includes('node_modules')) return found

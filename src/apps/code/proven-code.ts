@@ -27,5 +27,5 @@ export async function provenCode(client: EtalonClient, contract: string, hash: D
   const text = parts.map((part) => part.value).join('')
   const declaration = readCodeFile(text)
   if (hashText(nobleSuite, text) === hash && !('problem' in declaration)) return { text, hash, declaration }
-  throw new EtalonError('code/unknown', `the parts in the state are not the file ${hash}`)
+  throw new EtalonError('code/unknown', `the parts in the state do not match the hash ${hash}`)
 }

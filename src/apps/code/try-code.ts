@@ -42,7 +42,7 @@ export function tryAlgorithm(
     return EtalonError.reported('measuring/bad-input', run.problem, 'Correct the raw data or the parameters.')
   } catch (error) {
     if (!(error instanceof SandboxFault)) throw error
-    return EtalonError.reported('runtime/contract-fault', error.message, 'Correct the source, and build it again.')
+    return EtalonError.reported('runtime/contract-fault', error.message, 'Fix the source and rebuild it.')
   }
 }
 

@@ -69,7 +69,8 @@ export class DemoWorld {
     if (!this.#running) return
     const { folder } = this.#cluster
     if (await saveSeries(gateway, all, folder)) await saveSession(gateway, station, folder)
-    else this.#say('there is no series, because the network runs an earlier version of pki; --fresh starts over')
+    else
+      this.#say('no series was written, because the network runs an earlier version of pki; use --fresh to start over')
     while (this.#running) {
       await deliver(gateway, all)
       await setTimeout(PAUSE_MS)

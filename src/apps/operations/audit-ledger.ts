@@ -62,7 +62,7 @@ export async function auditLedger(
   const report = { ...verified, problems }
   // Execution needs the state before the first block, which a pruned ledger lacks.
   const isPruned = report.oldest !== 1
-  if (replay && isPruned) say('blocks were pruned, so no transaction is executed again')
+  if (replay && isPruned) say('skipping the replay, because blocks were pruned')
   const replayed = replay && !isPruned && !audit.lacksContracts
   return { ...report, certified: audit.certified, replayed, witness }
 }
@@ -71,7 +71,7 @@ export async function auditLedger(
 function explainSandboxFailure(error: unknown): never {
   if (!(error instanceof SandboxFailed)) throw error
   const remedy =
-    'Remove any limit on the address space, such as `ulimit -v`, or install etalon again. Only --replay needs the sandbox.'
+    'Remove any limit on the address space, such as `ulimit -v`, or reinstall etalon. Only --replay needs the sandbox.'
   throw new EtalonError('system/self-test', `the replay calls deployed code, but ${error.message}`, {
     remedy,
     cause: error,

@@ -54,7 +54,7 @@ export class BlockReader {
     const silent = urls.filter((url) => !edges.some((edge) => edge.url === url))
     if (oldest === 1 || silent.length === 0) return { oldest, finalized }
     const message = `the blocks below ${oldest} may still be at ${silent.join(', ')}, which gave no usable answer`
-    const remedy = `Try again when all replicas answer. To do without those blocks, begin with --from ${oldest}.`
+    const remedy = `Try again when all replicas are responding. To skip those blocks, use --from ${oldest}.`
     return { oldest, finalized, doubt: new EtalonError('client/unreachable', message, { remedy }) }
   }
 

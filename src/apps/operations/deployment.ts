@@ -33,7 +33,7 @@ export async function checkDeployment(client: EtalonClient, file: CodeFile): Pro
 async function costWarnings(client: EtalonClient, { declaration }: CodeFile): Promise<readonly string[]> {
   const { costMax } = (await client.query(GOVERNANCE, 'view', {})).bounds
   const methods = declaration.kind === 'contract' ? declaration.methods : []
-  const remedy = `a block holds ${costMax}. Nobody can call it before \`etalon org propose bounds --cost-max\` raises that`
+  const remedy = `the block limit is ${costMax}. It cannot be called until the limit is raised with \`etalon org propose bounds --cost-max\``
   return methods.filter(({ cost }) => cost > costMax).map((it) => `warning: ${it.name} costs ${it.cost}, but ${remedy}`)
 }
 

@@ -33,7 +33,7 @@ export async function findFork(
 ): Promise<{ height: Height | undefined; oldest: Height; newest: Height; finalized: readonly Height[] }> {
   const statuses = await both<ReplicaState>(replicas, '/v1/status')
   if (statuses[0].network !== statuses[1].network) {
-    throw usage('the replicas belong to different networks', 'Pass two replicas of one network.')
+    throw usage('the replicas belong to different networks', 'Pass two replicas of the same network.')
   }
   const oldest = Math.max(...statuses.map((status) => status.oldest))
   const finalized = statuses.map((status) => status.finalized)

@@ -53,6 +53,6 @@ export function lostBlocks(blocks: Height, { reached = 0 }: LogWitness): DataPro
   const missing = reached - blocks
   if (missing <= 0) return undefined
   const count = `at least ${missing} ${missing === 1 ? 'block is' : 'blocks are'}`
-  const detail = `the ledger ends at height ${blocks}, but the log beside it knows height ${reached}: ${count} missing`
+  const detail = `the ledger ends at height ${blocks}, but its write-ahead log reached height ${reached}: ${count} missing`
   return { code: 'ledger/lost-blocks', height: blocks + 1, detail }
 }

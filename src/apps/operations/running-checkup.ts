@@ -18,8 +18,8 @@ const BUSY: Finding = {
   what: 'replica',
   isGood: true,
   isWarning: true,
-  text: 'the replica runs, but was not examined: clients on this machine have used up their rate limit',
-  remedy: 'Repeat the command. If a reverse proxy runs here, name it in `api.trustedProxies`.',
+  text: 'the replica is running but was not checked: clients on this machine have used up their rate limit',
+  remedy: 'Try again. If a reverse proxy runs on this machine, add it to `api.trustedProxies`.',
 }
 
 export const runningFindings = (status: Status | 'busy'): readonly Finding[] =>
@@ -51,7 +51,7 @@ function replicaFindings({ advice, clockAheadMs, health, organization, problem, 
     {
       what: 'clock',
       isGood: isClockRight,
-      text: `the clock is ${difference} those of most peers`,
+      text: `the clock is ${difference} most peers' clocks`,
       remedy: 'Synchronize it, for example with chrony or systemd-timesyncd.',
     },
   ]
@@ -62,9 +62,9 @@ function releaseFindings(status: Status): readonly Finding[] {
   const others = peers.map((peer) => `${peer.organization} ${peer.release ?? 'unknown'}`).join(', ')
   const text = `the replica runs ${release}${others === '' ? '' : `; peers: ${others}`}`
   const restart = {
-    text: `${text}; this command is ${RELEASE}`,
+    text: `${text}; this command is from release ${RELEASE}`,
     isWarning: true,
-    remedy: 'Restart the replica, if it should run this release.',
+    remedy: 'Restart the replica if it should run this release.',
   }
   return [
     { what: 'release', isGood: true, text, ...(release === RELEASE ? {} : restart) },

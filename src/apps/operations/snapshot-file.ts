@@ -26,7 +26,7 @@ export async function writeSnapshot(
   requireLedger(config)
   return await withLedger(config, async (ledger) => {
     const sealed = ledger.tip()
-    if (sealed.header.height === 0) throw new EtalonError('cli/no-ledger', 'the ledger has no block yet')
+    if (sealed.header.height === 0) throw new EtalonError('cli/no-ledger', 'the ledger has no blocks yet')
     return { sealed, bytes: await writeReplies(path, snapshotReplies(contextIn(config, ledger), { ledger, logger })) }
   })
 }
@@ -66,7 +66,7 @@ async function install(config: NodeConfig, path: string): Promise<SealedHeader> 
 }
 
 const invalid = (path: string): EtalonError =>
-  new EtalonError('snapshot/invalid', `${path} is not a whole snapshot of this network`)
+  new EtalonError('snapshot/invalid', `${path} is not a complete snapshot of this network`)
 
 /** Writes the frames that a peer would receive. @returns size of the file */
 async function writeReplies(path: string, replies: AsyncIterable<SnapshotReply>): Promise<number> {

@@ -63,8 +63,8 @@ export async function refuseData(config: NodeConfig): Promise<void> {
   // An old log or counter of starts could let the replica vote although it has forgotten votes.
   const found = ['ledger', 'wal', 'starts'].map((name) => join(data, name)).find((path) => existsSync(path))
   if (found === undefined) return
-  throw new EtalonError('cli/exists', `${found} exists`, {
-    remedy: `Move ${data} aside. If its disk is intact, start the replica with it instead: no vote is then forgotten.`,
+  throw new EtalonError('cli/exists', `${found} already exists`, {
+    remedy: `Move ${data} aside. If its disk is intact, start the replica with it instead, so that no votes are lost.`,
   })
 }
 
@@ -119,9 +119,9 @@ export async function checkedFolder(place: Omit<DataFolder, 'ledger'>): Promise<
   if (network === undefined || network === networkId) return { ...place, ledger }
   throw new EtalonError(
     'ledger/other-network',
-    `the ledger belongs to network ${network}, the genesis to ${networkId}`,
+    `the ledger belongs to network ${network}, but the genesis file is for ${networkId}`,
     {
-      remedy: 'Use the genesis file of the network of this ledger.',
+      remedy: "Use the genesis file of this ledger's network.",
     },
   )
 }

@@ -34,7 +34,7 @@ export function toleranceWarnings(
   if (count - silent.length < after.votes) {
     const names = silent.map(({ organization }) => organization).join(', ')
     warnings.push(
-      `warning: the network would stop, because it would need ${after.votes} of ${count} replicas, and these do not vote now: ${names}`,
+      `warning: the network would stop, because it would need ${after.votes} of ${count} replicas, and these are not voting: ${names}`,
     )
   }
   return warnings

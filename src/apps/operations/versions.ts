@@ -120,11 +120,11 @@ export async function switchNotes(
     .filter((it) => it.from >= earliest)
     .map((it) => {
       const pending = `the switch to ${change.contract} ${it.version} at height ${it.from}`
-      if (!kept.includes(it) && replaces) return `an approval replaces ${pending}`
+      if (!kept.includes(it) && replaces) return `approving this replaces ${pending}`
       if (it.from < from) return `${pending} stays, and comes first`
       return `only governance 2.4.0 can replace ${pending}; \`etalon org advance ${it.from}\` reaches that height`
     })
-  const far = `height ${from} is ${from - height} blocks away, and an idle network makes none; omit --from to switch at once`
+  const far = `height ${from} is ${from - height} blocks away, and an idle network produces none; omit --from to switch as soon as possible`
   return from > earliest ? [...notes, far] : notes
 }
 
@@ -177,7 +177,7 @@ export async function checkVersions(
     if (haveIt.length > 0 && haveIt.length === reports.length && warnings.length === 0) continue
     throw new EtalonError(
       'org/version-unseen',
-      `this release lacks ${name} ${version} with code ${code}, and not all replicas have it; replicas without it stop at ${from === 0 ? 'the switch' : `height ${from}`}`,
+      `this release does not include ${name} ${version} with code ${code}, and not all replicas have it; replicas without it stop at ${from === 0 ? 'the switch' : `height ${from}`}`,
     )
   }
 }

@@ -28,5 +28,5 @@ The replica may run meanwhile. The command only reads its files.`,
       ['files', `${result.files}, ${result.bytes} bytes`],
     ] as const
     printResult(options.json, result, card(`backup of replica ${config.replica} in ${options.out}`, rows))
-    say('the backup contains the secret keys of the replica: keep it as safe as the key file')
+    say("the backup contains the replica's secret keys: protect it like the key file")
   })

@@ -43,7 +43,7 @@ class Trial {
       const hasFrames = run.stack?.includes('\n    at ') === true
       for (const text of hasFrames ? [...run.logs, run.stack ?? ''] : run.logs) text.split('\n').forEach(say)
       if (hasFrames && map === undefined)
-        say(`note: ${path}.map is missing or from another build, so these are lines of ${path}`)
+        say(`note: ${path}.map is missing or from another build, so line numbers refer to ${path}`)
     }
     this.file = file
     this.options = { sourceMaps: map === undefined ? [] : [map], onRun }
@@ -57,7 +57,7 @@ class Trial {
 function runAlgorithm(trial: Trial, inputs: object, parameters: object, json: boolean | undefined): void {
   const { length } = JSON.stringify(inputs)
   if (length > INPUTS_LENGTH_MAX)
-    say(`warning: the raw data have ${length} characters, and a measurement takes at most ${INPUTS_LENGTH_MAX}`)
+    say(`warning: the raw data has ${length} characters, but a measurement accepts at most ${INPUTS_LENGTH_MAX}`)
   const outcome = tryAlgorithm(trial.file, inputs, parameters, trial.options)
   const { loadFuel, runs } = trial
   const { fuel = 0, stack } = runs.at(-1) ?? {}

@@ -21,10 +21,11 @@ const add = command('add')
   .option('--client <name>', "that client's name in the replica's config")
   .option('--token-file <file>', "file with that client's bearer token")
   .action((name, { json, ...options }) => {
-    if (!NAME.test(name)) throw usage(`${name} cannot be a name`, 'Use lower-case letters, digits, dots and hyphens.')
+    if (!NAME.test(name))
+      throw usage(`${name} is not a valid context name`, 'Use lower-case letters, digits, dots and hyphens.')
     const { contexts, ...rest } = readContexts()
     if (Object.hasOwn(contexts, name)) {
-      throw new EtalonError('cli/exists', `the context ${name} exists`, { remedy: 'Remove it first.' })
+      throw new EtalonError('cli/exists', `the context ${name} already exists`, { remedy: 'Remove it first.' })
     }
     readGenesisFile(options.genesis)
     const { key, organization, client, tokenFile } = options
@@ -57,7 +58,7 @@ const list = command('list')
       name === current ? '*' : '',
       name,
       url.join(' '),
-      key ?? client ?? 'reads only',
+      key ?? client ?? 'read-only',
     ])
     const text = rows.length === 0 ? 'no contexts' : columns(rows)
     printResult(options.json, { current, contexts }, text)
@@ -76,7 +77,8 @@ const remove = command('remove')
 
 /** @throws EtalonError `cli/usage` */
 function checkName(name: string, contexts: Readonly<Record<string, Context>>): void {
-  if (!Object.hasOwn(contexts, name)) throw usage(`there is no context ${name}`, '`etalon context list` shows all.')
+  if (!Object.hasOwn(contexts, name))
+    throw usage(`there is no context ${name}`, 'List the contexts with `etalon context list`.')
 }
 
 export const context = group('context').addCommand(add).addCommand(use).addCommand(list).addCommand(remove)

@@ -52,7 +52,7 @@ export const contracts = declared.action(async (name, member, options) => {
     const names = all.map((candidate) => candidate.name).join(', ')
     throw usage(
       `there is no contract ${name} here, or its module is missing`,
-      `The contracts are: ${names}. For another one, pass --config, --module, or the --url of a replica that has it.`,
+      `The contracts are: ${names}. For any other, pass --config, --module, or the --url of a replica that has it.`,
     )
   }
   const chosen = member === undefined ? contract : narrowed(contract, member)
@@ -102,10 +102,10 @@ function overview(all: readonly ContractDescription[]): string {
   })
   const refusals = columns(refusalMeanings(RUNTIME_REFUSALS).map(({ code, text }) => [code, text]))
   const hint = '`etalon contracts CONTRACT` shows arguments, roles and refusals'
-  return [...parts, `every method can be refused with\n${indent(refusals)}`, hint].join('\n\n')
+  return [...parts, `any call can be refused with\n${indent(refusals)}`, hint].join('\n\n')
 }
 
-const LEGEND = 'NAME? is optional; text lengths are in characters'
+const LEGEND = 'NAME? is optional; string lengths are in characters'
 
 function inFull(contract: ContractDescription, code: string, versions: readonly ContractVersion[]): string {
   const others = versions.filter(({ version }) => version !== contract.version)

@@ -37,7 +37,7 @@ transaction with another receipt. It does not name state keys, because the API d
 
 function differenceText({ blocks, fields, transaction }: Difference, isOldest: boolean): string {
   const [a, b] = blocks
-  return card(`the blocks differ from height ${a.height} on${isOldest ? ' or earlier; older ones were pruned' : ''}`, [
+  return card(`the ledgers diverge at height ${a.height}${isOldest ? ' or earlier; older blocks were pruned' : ''}`, [
     ['meaning', meaningOf(fields)],
     ...(transaction === undefined ? [] : [['transaction', `${transaction} has different receipts`] as const]),
     ...(['hash', ...fields] as const).map((name) => [name, `${a[name]}  ${b[name]}`] as const),
@@ -48,11 +48,11 @@ function differenceText({ blocks, fields, transaction }: Difference, isOldest: b
 function pairOf(...given: Pair<string>): Pair<string> {
   const [first, second, ...more] = urlsOf({ url: given })
   if (first !== undefined && second !== undefined && more.length === 0) return [first, second]
-  throw usage('expected two addresses', 'Write each like http://127.0.0.1:8001.')
+  throw usage('expected two addresses', 'Use URLs such as http://127.0.0.1:8001.')
 }
 
 function meaningOf([first]: readonly Field[]): string {
-  if (first === 'previous') return 'the blocks below differ too'
+  if (first === 'previous') return 'earlier blocks differ too'
   if (first === 'value' || first === 'timeMs') return 'the replicas ordered different transactions'
   if (first === 'contracts') return 'the replicas run different versions of the contracts'
   return 'the replicas executed the same transactions with different results'

@@ -64,7 +64,7 @@ export const exportBlocks = declared
       refuseFormat2(genesis)
       return await write(new BlockReader(genesis, urlsOf(options), optionalReader(options)), genesis)
     }
-    if (url !== undefined) throw usage('both a replica and a data folder are given', 'Use only one of them.')
+    if (url !== undefined) throw usage('cannot export from both a replica and a data folder', 'Use only one of them.')
     // An export from a network needs no LevelDB.
     const { dataFolderOf } = await import('../data-folder.js')
     const { withStoredBlocks } = await import('../../apps/export/stored-blocks.js')
@@ -92,7 +92,7 @@ async function writeRange(source: BlockSource, options: Options & { readonly out
   if (from > to) throw usage(`there are no blocks from ${from} to ${to}`, 'Pass a lower --from or a higher --to.')
   // Another replica of a network may still have older blocks.
   if (from < oldest && !(source instanceof BlockReader)) {
-    throw new EtalonError('block/pruned', `the ledger keeps the blocks from height ${oldest} on`)
+    throw new EtalonError('block/pruned', `blocks below height ${oldest} were pruned`)
   }
   const written = await writeExport(source, { from, to }, out, say)
   const { transactions, stateKeys } = written
@@ -103,7 +103,7 @@ async function writeRange(source: BlockSource, options: Options & { readonly out
   ] as const
   printResult(options.json, { file: out, from, to, ...written }, card(`exported to ${out}`, rows))
   if (stateKeys === undefined) await explainState(source, finalized, options.unproven)
-  else if (options.unproven !== undefined) say(`${options.unproven} is not written, because all blocks are final`)
+  else if (options.unproven !== undefined) say(`${options.unproven} was not written, because all blocks are final`)
 }
 
 /**

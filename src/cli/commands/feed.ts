@@ -55,8 +55,8 @@ export const feed = reading('feed')
     else
       say(
         position.hash === null
-          ? 'the feed has written no block'
-          : `the tables have the blocks up to ${position.height}`,
+          ? 'the feed has not written any blocks'
+          : `the tables contain blocks up to ${position.height}`,
       )
     // PostgreSQL rolls back what is not committed.
     process.exit(isCutShort ? EXIT.failed : EXIT.ok)

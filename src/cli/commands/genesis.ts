@@ -36,7 +36,7 @@ function compareKeys(genesis: Genesis, founder?: string, path?: string): KeyComp
   const comparison = compareFolder(genesis, founder)
   if (comparison !== undefined) return comparison
   throw usage(
-    `${founder} is not the folder of a founder of this genesis`,
-    'Name the folder that `etalon init organization` created. If it is the right one, the genesis lacks your organization or its replica.',
+    `${founder} does not belong to a founder in this genesis file`,
+    'Pass the folder created by `etalon init organization`. If this is that folder, your organization or its replica is missing from the genesis file.',
   )
 }

@@ -32,7 +32,7 @@ export const addKey = command('add')
       ...(current === undefined ? [] : [['view', viewText(current, config)] as const]),
     ] as const
     const view = current === undefined ? {} : { view: current.view, currentKey: current.key ?? null }
-    const title = `new key of replica ${id} of ${organization} in ${config.keys}`
+    const title = `new key for replica ${id} of ${organization} in ${config.keys}`
     printResult(options.json, { file: config.keys, replica: id, ...part, ...view }, card(title, rows))
     const file = options.public ?? 'PUBLIC-FILE'
     say(`start the replica, and propose the key: etalon org propose rotate-replica ${id} ${file} --key ADMIN-KEY`)
@@ -42,6 +42,6 @@ function viewText({ view, key }: CurrentKey, { keys, replica }: NodeConfig): str
   if (key === undefined) return `replica ${replica} is not in view ${view}, so its key cannot be rotated`
   const isHeld = readReplicaKeys(keys).consensusSeeds.some((seed) => toHex(ed25519PublicKey(seed)) === key)
   return isHeld
-    ? `the replica votes with its key of view ${view} until the rotation`
-    : `the key of view ${view} is missing here, so the replica votes again only after the rotation`
+    ? `the replica keeps voting with its key for view ${view} until the rotation`
+    : `the key for view ${view} is missing, so the replica cannot vote until the rotation`
 }

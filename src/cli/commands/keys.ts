@@ -37,7 +37,7 @@ export const replicaKey = command('replica')
     writeReplicaKeys(out, keys)
     const part = { ...(organization === undefined ? {} : { organization }), ...(await publicPartOfReplica(keys)) }
     if (options.public !== undefined) writeNewJson(options.public, part)
-    printResult(options.json, { file: out, ...part }, card(`secret keys of a replica: ${out}`, Object.entries(part)))
+    printResult(options.json, { file: out, ...part }, card(`secret replica keys: ${out}`, Object.entries(part)))
     say('keep the file secret and make a backup: anyone who has it can vote as this replica')
     say(UNENCRYPTED)
   })
@@ -60,12 +60,12 @@ export const memberKey = command('member')
     printResult(
       options.json,
       { file: options.out, ...part },
-      card(`secret key of a member: ${options.out}`, Object.entries(part)),
+      card(`secret member key: ${options.out}`, Object.entries(part)),
     )
     say(UNENCRYPTED)
     const file = options.public ?? 'PUBLIC-FILE'
     say(
-      `an admin of ${organization} enrolls the member with: etalon org enroll ${name} --public ${file} --kind operator --key ADMIN-KEY`,
+      `an admin of ${organization} can enroll the member with: etalon org enroll ${name} --public ${file} --kind operator --key ADMIN-KEY`,
     )
     if (options.public === undefined) say('to write the public part to a file, use `etalon keys show --public`')
   })
@@ -87,11 +87,11 @@ const adminKey = command('admin')
     const possession = toHex(await signer.sign(utf8(takeoverStatement(organization, key))))
     const part = { organization, name, keyType, publicKey }
     writeNewJson(options.public, { ...part, possession })
-    const text = card(`secret key of a new admin: ${options.out}`, Object.entries(part))
+    const text = card(`new secret admin key: ${options.out}`, Object.entries(part))
     printResult(options.json, { file: options.out, ...part, possession }, text)
     say(UNENCRYPTED)
     say(
-      `another organization proposes it with: etalon org propose replace-admin ${organization} ${options.public} --key ADMIN-KEY`,
+      `another organization can propose it with: etalon org propose replace-admin ${organization} ${options.public} --key ADMIN-KEY`,
     )
   })
 
@@ -132,10 +132,8 @@ export const token = command('token')
       ['config', JSON.stringify(client)],
     ]
     const result = out === undefined ? { ...client, token: secret } : { ...client, file: out }
-    printResult(options.json, result, card(`bearer token of client ${name}`, shown))
-    say(
-      'add the config entry to `clients` of the replica, send SIGHUP to the replica, and send the token to the client',
-    )
+    printResult(options.json, result, card(`bearer token for client ${name}`, shown))
+    say("add the config entry to the replica's `clients`, send the replica SIGHUP, and give the token to the client")
   })
 
 export const encrypt = command('encrypt')
@@ -143,10 +141,10 @@ export const encrypt = command('encrypt')
   .argument('<file>', 'key file of a replica or a member')
   .action((path, options) => {
     const document = parseSecret(path)
-    if (isEncrypted(document)) throw new EtalonError('keys/encrypted', `${path} is encrypted already`)
+    if (isEncrypted(document)) throw new EtalonError('keys/encrypted', `${path} is already encrypted`)
     replaceSecretFile(path, encryptSecret(JSON.stringify(document), readPassphrase()))
     printResult(options.json, { file: path }, `${path} is encrypted`)
-    say('keep the passphrase elsewhere than the file; without it, the keys are lost')
+    say('store the passphrase separately from the file; without it, the keys are lost')
   })
 
 const UNENCRYPTED = 'the file is not encrypted; use `etalon keys encrypt FILE`'

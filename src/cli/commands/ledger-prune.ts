@@ -21,7 +21,7 @@ removed blocks are gone: export them first with \`etalon export\`, or ask a repl
       const from = ledger.oldest()
       const oldest = await prune(ledger, config.genesisDocument, keep)
       const removed = oldest - from
-      const text = removed === 0 ? 'no block can be removed' : `blocks ${from} to ${oldest - 1} removed`
+      const text = removed === 0 ? 'no blocks can be removed' : `blocks ${from} to ${oldest - 1} removed`
       printResult(options.json, { removed, oldest, newest: ledger.tip().header.height }, text)
       say(`the oldest block is now ${oldest}`)
     })

@@ -56,7 +56,7 @@ async function verifyFormat2(
     progress(say),
   )
   if (replay === true)
-    say('no transaction is executed again, because this release lacks the contracts of release 138621a')
+    say('skipping the replay, because this release does not include the contracts of release 138621a')
   const { blocks, finalized, problems } = report
   const result = {
     holds: problems.length === 0,
@@ -68,7 +68,7 @@ async function verifyFormat2(
   }
   const open = `up to block ${finalized}; no quorum signed the later results, or the state`
   const rows = [
-    ['release', '138621a; transactions are not executed again'],
+    ['release', '138621a; transactions are not replayed'],
     ...(finalized === blocks ? [] : [['final', open] as const]),
   ] as const
   printResult(json, result, reportText(result, rows))
@@ -87,7 +87,7 @@ function reportText(report: Report, rows: readonly (readonly [string, string])[]
     ['blocks', `${blocks}, ${certified} with their own certificate`],
     ...(oldest === 1 ? [] : [['kept', `from block ${oldest} on; older blocks were pruned`] as const]),
     ...rows,
-    ['transactions', `${transactions}${replayed ? ', executed again' : ''}`],
+    ['transactions', `${transactions}${replayed ? ', replayed' : ''}`],
     ['state', `${stateKeys} keys`],
     ['problems', problems.length === 0 ? 'none' : String(problems.length)],
   ])
@@ -104,7 +104,7 @@ export const ledger = group('ledger').addCommand(ledgerVerify).addCommand(ledger
 
 function witnessText({ accepted = 0, problem, reached }: LogWitness): string {
   if (problem !== undefined) return 'damaged'
-  if (reached === undefined) return 'none, so a loss of the newest blocks would not show'
+  if (reached === undefined) return 'none, so losing the newest blocks would go undetected'
   const votes = accepted > reached ? `, and has votes up to height ${accepted}` : ''
-  return `knows height ${reached}${votes}`
+  return `reached height ${reached}${votes}`
 }

@@ -22,7 +22,8 @@ A replica writes its log to standard error, one JSON object per line. With --jso
   .action(async (file, options) => {
     const least = LEVELS[options.level as keyof typeof LEVELS]
     if (least === undefined) throw usage(`--level cannot be ${options.level}`, `Use ${Object.keys(LEVELS).join(', ')}.`)
-    if (options.follow === true && file === undefined) throw usage('--follow needs a file', 'Name the log.')
+    if (options.follow === true && file === undefined)
+      throw usage('--follow needs a file', 'Pass the path of the log file.')
     const chunks =
       file === undefined ? process.stdin.setEncoding('utf8') : chunksOf(file, () => options.follow === true)
     for await (const line of linesOf(chunks as AsyncIterable<string>)) {

@@ -30,5 +30,7 @@ export const query = reading('query')
     const { url, answer } = await askFirst(urlsOf(options), (base) => ask(base, path, queryWith(args)))
     const { height, value } = answer as { readonly height: number; readonly value: unknown }
     printResult(options.json, { url, height, value }, JSON.stringify(value, undefined, 2))
-    say(`height ${height}, answer of ${url} without proof; --confirm asks more replicas, \`etalon state\` proves`)
+    say(
+      `height ${height}, answer from ${url} without proof; use --confirm to ask more replicas, or \`etalon state\` for a proof`,
+    )
   })

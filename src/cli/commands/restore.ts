@@ -20,7 +20,7 @@ more than 2 × \`window\` further blocks are final. Never run it while another p
     const { replica, height, hash, kept } = await restoreReplica(folder, config)
     const rows = [
       ['newest block', `${height}, header ${hash}`],
-      ['key file', kept ? 'kept, because it exists' : 'restored'],
+      ['key file', kept ? 'existing file kept' : 'restored'],
     ] as const
     const result = { replica, height, hash, data: config.data, keys: kept ? 'kept' : 'restored' }
     printResult(options.json, result, card(`replica ${replica} restored to ${config.data}`, rows))

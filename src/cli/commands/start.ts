@@ -28,8 +28,8 @@ export const start = command('start')
   .action(async (path, options) => {
     const { abandonHeader } = options
     if (abandonHeader !== undefined && !DIGEST.test(abandonHeader)) {
-      const remedy = 'Copy the 64 hexadecimal digits from `advice` in the status of this replica.'
-      throw usage(`--abandon-header ${abandonHeader} is not the hash of a header`, remedy)
+      const remedy = "Copy the 64 hexadecimal digits from `advice` in this replica's status."
+      throw usage(`--abandon-header ${abandonHeader} is not a header hash`, remedy)
     }
     guardStandardStreams()
     const whenStopped = handleSignals()

@@ -13,7 +13,7 @@ export const state = reading('state')
   .action(async (key, options) => {
     const client = readerOf(options)
     if (options.out !== undefined) {
-      if (options.quorum === true) throw usage('--out and --quorum exclude each other', 'Use one of them.')
+      if (options.quorum === true) throw usage('--out cannot be used with --quorum', 'Use one of them.')
       writeNewFile(options.out, await client.stateFile(key))
       say(`written to ${options.out}; verify it with: etalon verify ${options.out}`)
     }
@@ -23,13 +23,13 @@ export const state = reading('state')
     const result = { key, present, ...(present ? { value } : {}), height, ...of, network: client.light.genesis.network }
     printResult(options.json, result, present ? JSON.stringify(value, undefined, 2) : 'absent')
     const proof = height === 0 ? 'by the genesis' : 'by the signatures of a quorum'
-    const newest = replicas === undefined ? '' : `; newest answer of replicas ${replicas.join(', ')}`
+    const newest = replicas === undefined ? '' : `; newest answer from replicas ${replicas.join(', ')}`
     say(`${present ? 'present' : 'absent'} at height ${height}, proven ${proof}${newest}`)
   })
 
 async function read(client: EtalonClient, key: string, minHeight: string | undefined, quorum = false) {
   if (quorum) {
-    if (minHeight !== undefined) throw usage('--quorum and --min-height exclude each other', 'Use one of them.')
+    if (minHeight !== undefined) throw usage('--quorum cannot be used with --min-height', 'Use one of them.')
     return await client.quorumState(key)
   }
   if (minHeight !== undefined && !/^[0-9]{1,15}$/.test(minHeight)) {

@@ -42,7 +42,7 @@ export const status = reading('status')
     const healthy = areHealthy(rows)
     const replicas = rows.map((row) => ('status' in row ? { url: row.url, ...row.status } : row))
     const bounds = [...new Set(rows.flatMap((row) => ('status' in row ? boundsText(row.status.bounds) : [])))]
-    const limits = bounds.map((limit) => `limits of a proposal: ${limit}`)
+    const limits = bounds.map((limit) => `proposal limits: ${limit}`)
     const unanswered = unansweredMember(rows)
     const table = columns([HEADINGS, ...rows.map((row) => cells(row, unanswered))])
     const missing = missingWarnings(statesIn(rows))
@@ -67,7 +67,7 @@ function standstill(rows: readonly Row[]): readonly string[] {
   const since = states.flatMap(({ noQuorumSinceMs }) => noQuorumSinceMs ?? [])
   return since.length === 0 || states.some(({ quorum }) => quorum === 'present')
     ? []
-    : [`the network has stood still since ${timeText(Math.min(...since))}`]
+    : [`the network has been stalled since ${timeText(Math.min(...since))}`]
 }
 
 /** Organizations that the text names with their bytes. `--json` has all. */
@@ -106,14 +106,14 @@ function adviceIn(rows: readonly Row[]): readonly string[] {
 }
 
 const twinText = ({ replica, organization }: Member): string =>
-  `two processes use the key of replica ${replica} of ${organization}: stop both, and start the one with the newest data folder`
+  `two processes are using the key of replica ${replica} of ${organization}: stop both, and start the one with the newest data folder`
 
 /** Says what is missing until all replicas vote. */
 function reasons(rows: readonly Row[]): readonly string[] {
   const all = rows
     .filter((row) => !isHealthy(row))
     .map((row) => {
-      if ('error' in row) return `${shownAddress(row.url)} does not answer`
+      if ('error' in row) return `${shownAddress(row.url)} is not responding`
       const { organization, quorum, voting, votesNeeded } = row.status
       const health = healthOf(row.status)
       if (health !== 'running')

@@ -55,12 +55,12 @@ const content = reading('content')
     const result = { transaction: id, organization, contract, method, args, validUntil: timeText(validUntilMs) }
     const text = `${contract} ${method}, submitted by ${who} of ${organization}\n${JSON.stringify(args, undefined, 2)}`
     printResult(options.json, { ...result, ...authentication }, text)
-    say('verified: the id of the transaction is a hash of this content')
+    say('verified: the transaction id is a hash of this content')
   })
 
 function readId(text: string): string {
   if (/^[0-9a-f]{64}$/.test(text)) return text
-  throw usage(`${text} is not the id of a transaction`, 'It has 64 hexadecimal digits.')
+  throw usage(`${text} is not a transaction id`, 'A transaction id has 64 hexadecimal digits.')
 }
 
 export const tx = group('tx').addCommand(submit).addCommand(show).addCommand(content).addCommand(wait)

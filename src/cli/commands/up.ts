@@ -86,7 +86,7 @@ async function prepareFolder(
   const contracts = await foundingContracts(modules ?? [])
   if (hasNetwork) {
     const lost = given?.find((path) => realpathSync(path).startsWith(realpathSync(data) + sep))
-    if (lost !== undefined) throw usage(`--fresh would remove ${lost}`, 'Keep the module outside the folder of --data.')
+    if (lost !== undefined) throw usage(`--fresh would remove ${lost}`, 'Keep the module outside the --data folder.')
     rmSync(data, { recursive: true })
   }
   createPrivateFolder(data)
@@ -110,7 +110,7 @@ async function run(
   welcome(cluster, started, options, gateway?.url)
   for (const line of [...contracts, ...deployed]) say(`  contract   ${line}`)
   if (restarted > 0) say(`resumed at height ${restarted}`)
-  if (restarted > 0 && contracts.length > 0) say('the state stays as earlier code wrote it; --fresh starts over')
+  if (restarted > 0 && contracts.length > 0) say('keeping the state from earlier runs; use --fresh to start over')
   const demo = options.demo ? new DemoWorld(cluster, say, [surveyScene]) : undefined
   demo?.start(gateway?.url)
   const receiptPath = join(options.data, 'last-receipt.json')
@@ -164,12 +164,12 @@ function welcome(
   if (options.demo) say(`  receipt    ${join(options.data, 'last-receipt.json')}, updated every few seconds`)
   if (options.demo) {
     const statement = join(options.data, 'maker', DEMO_STATEMENT)
-    say(`  survey     ${statement}, a fleet's fuel card; see \`etalon fuel ranking ${DEMO_REGION}\``)
+    say(`  survey     ${statement}, a fleet's fuel card statement; see \`etalon fuel ranking ${DEMO_REGION}\``)
   }
   if (gateway !== undefined) {
-    say(`  gateway    ${gateway}, of ${HOUSEHOLD_OPERATOR}, with a charging station and three households`)
-    say(`  session    ${join(options.data, SESSION_FILE)}, a driver's charging session, in a few seconds`)
-    say(`  series     ${join(options.data, SERIES_FILE)}, a household's last week`)
+    say(`  gateway    ${gateway}, run by ${HOUSEHOLD_OPERATOR}, with a charging station and three households`)
+    say(`  session    ${join(options.data, SESSION_FILE)}, a driver's charging session, ready in a few seconds`)
+    say(`  series     ${join(options.data, SERIES_FILE)}, a household's readings for the last week`)
   }
 }
 

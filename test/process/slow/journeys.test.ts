@@ -113,7 +113,7 @@ it('two processes with one key: all replicas tell it, and neither process votes'
   await terminal.run('cp maker/keys.json genesis.json twin; start twin')
   const [first, twin, other] = ['8003', '8008', '8001'].map((port) => `--url http://127.0.0.1:${port}`)
   await expectOutput(`etalon why ${first}`, /Another process uses the key of this replica/)
-  await expectOutput(`etalon why ${other}`, /Replica 2 of maker does not vote: two processes use its key/)
+  await expectOutput(`etalon why ${other}`, /Replica 2 of maker is not voting: two processes are using its key/)
   await expectOutput(`etalon why ${twin}`, /Probably another\s+process\s+uses\s+its\s+key/)
   await expectOutput(`etalon status ${first} ${twin}`, /^2 +maker +abstains .*\n2 +maker +(abstains|follows) /m)
   for (const name of ['maker', 'twin', 'nmi']) {
@@ -133,7 +133,7 @@ it('a network of one rotates its key', async () => {
   await run('export ETALON_URL=http://127.0.0.1:8009 ETALON_GENESIS=solo/genesis.json; start solo', /^$/)
   await run('etalon status --wait 3m', /^0 +solo +running/m)
   await run('stop solo', /^$/)
-  await run('etalon keys add --config solo/config.json --public solo/new-key.json', /new key of replica 0/)
+  await run('etalon keys add --config solo/config.json --public solo/new-key.json', /new key for replica 0/)
   await run('start solo', /^$/)
   await run('etalon status --wait 3m', /^0 +solo +running/m)
   await run('etalon org propose rotate-replica 0 solo/new-key.json --key solo/admin.key.json', /proposal 0/)

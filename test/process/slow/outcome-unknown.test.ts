@@ -41,7 +41,7 @@ test('a command whose transaction has no outcome says so, and its repetition exe
   // On a slow machine, the outcome may need more than one repetition.
   while (found.exit === 3) found = await submit()
   expect(found.exit, found.stderr).toBe(0)
-  expect(found.stderr).toContain('continuing with its transaction')
+  expect(found.stderr).toContain('resuming transaction')
   expect(lastJson(found)).toMatchObject({ transaction: error.transaction, status: 'done' })
   for (const command of ['wait', 'show']) {
     const shown = await inProcess('tx', command, error.transaction ?? '', ...network)

@@ -132,7 +132,7 @@ describe('a module that cannot be used', () => {
     ['absent', undefined, 'does not exist'],
     ['syntax', 'export default {', 'cannot be loaded: '],
     ['empty', 'export const answer = 42', 'exports no contract'],
-    ['default', 'export default [1]', 'neither a contract nor a list'],
+    ['default', 'export default [1]', 'neither a contract nor an array'],
     ['twice', `${contract}export default [weightRegistry, weightRegistry]`, 'duplicate contract weights 1.0.0'],
     ['partial', "export default { name: 'a', version: '1.0.0', methods: {} }", 'a field is missing or wrong'],
   ])('is reported with its path and the cause: %s', async (name, text, cause) => {

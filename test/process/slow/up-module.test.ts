@@ -133,7 +133,7 @@ describe('`etalon up` on the folder of an earlier run', () => {
 
   it('says that a further version is not in force', async () => {
     const { exit, stderr } = await up(edited('[tally]', "[tally, nextVersion(tally, { version: '1.1.0' })]"))
-    expect([exit, stderr]).toEqual([0, expect.stringContaining('tally 1.0.0; 1.1.0 needs votes, or --fresh')])
+    expect([exit, stderr]).toEqual([0, expect.stringContaining('tally 1.0.0; 1.1.0 requires a vote or --fresh')])
   })
 
   it.each([

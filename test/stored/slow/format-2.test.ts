@@ -36,7 +36,7 @@ describe('ledger verify on a ledger of the format-2 release', () => {
   it('says that --replay executes nothing', async () => {
     const { exit, json, stderr } = await etalon(copy('138621a'), `${VERIFY} --replay`)
     expect([exit, json]).toMatchObject([0, { holds: true, replayed: false, release: '138621a', finalized: TIP }])
-    expect(stderr).toContain('no transaction is executed again')
+    expect(stderr).toContain('skipping the replay, because this release does not include')
   })
 
   // Block 2 has an entry of the logbook. Block 28 is of the second view.

@@ -64,7 +64,7 @@ export function checkFiles(folder: string, files: readonly BackupFile[], require
     return a === undefined || b === undefined || a.sha256 !== b.sha256 || a.bytes !== b.bytes
   })
   if (wrong === undefined) return
-  throw new EtalonError('backup/damaged', `${join(folder, String(wrong))} differs from the manifest`)
+  throw new EtalonError('backup/damaged', `${join(folder, String(wrong))} does not match the manifest`)
 }
 
 /** Copies a folder file by file. Only the owner can read the copies, and they are synced. */

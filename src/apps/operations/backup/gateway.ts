@@ -38,7 +38,9 @@ export function restoreGateway(folder: string, data: string): Omit<GatewayManife
   const found = existsSync(data) ? readdirSync(data).map((name) => join(data, name)) : []
   const other = found.find((path) => ![unfinished, join(data, 'lost+found')].includes(path))
   if (other !== undefined) {
-    throw new EtalonError('cli/exists', `${other} exists`, { remedy: `Stop the gateway, and move ${data} aside.` })
+    throw new EtalonError('cli/exists', `${other} already exists`, {
+      remedy: `Stop the gateway, and move ${data} aside.`,
+    })
   }
   checkFiles(folder, files, [MARKER_FILE, `${STORE_FOLDER}/CURRENT`])
   createPrivateFolder(data)
@@ -55,7 +57,7 @@ function readManifest(folder: string): GatewayManifest {
   const text = existsSync(path) ? readTextFile(path, 2 ** 28) : ''
   const manifest = parseJson(text) as Partial<GatewayManifest> | null | undefined
   if (manifest?.format === FORMAT && Array.isArray(manifest.files)) return manifest as GatewayManifest
-  throw new EtalonError('backup/damaged', `${path} is not the manifest of a gateway's backup`, {
-    remedy: 'Name a folder that `etalon gateway backup` wrote.',
+  throw new EtalonError('backup/damaged', `${path} is not a gateway backup manifest`, {
+    remedy: 'Pass a folder created by `etalon gateway backup`.',
   })
 }

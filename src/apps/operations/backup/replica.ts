@@ -62,7 +62,7 @@ function readManifest(folder: string): Manifest {
   const path = join(folder, BACKUP.manifest)
   const manifest = parseJson(readTextFile(path)) as Manifest | null | undefined
   if (manifest?.format === 'etalon-backup-1' && Array.isArray(manifest.files)) return manifest
-  throw new EtalonError('backup/damaged', `${path} is not the manifest of a backup`)
+  throw new EtalonError('backup/damaged', `${path} is not a backup manifest`)
 }
 
 /** @throws EtalonError `backup/other-replica` */
@@ -71,7 +71,7 @@ function checkOwner({ network, replica }: Manifest, config: NodeConfig): void {
   if (network === expected && replica === config.replica) return
   throw new EtalonError(
     'backup/other-replica',
-    `the backup is of replica ${replica} of network ${network}, the config of replica ${config.replica} of ${expected}`,
+    `the backup is for replica ${replica} of network ${network}, but the config is for replica ${config.replica} of ${expected}`,
   )
 }
 

@@ -58,7 +58,7 @@ export function replicaAddition(path: string, addresses: readonly string[]): Pro
 }
 
 function addition(path: string, { organization, replica }: Founder, addresses: readonly string[]): ProposedChange {
-  if (replica === undefined) throw badPublic(path, `${organization.id} runs no replica according to the file`)
+  if (replica === undefined) throw badPublic(path, `${organization.id} has no replica in this file`)
   const { consensusKey, peerId } = replica
   const part = { organization: organization.id, consensusKey, peerId }
   return addressed(part, addresses.length > 0 ? addresses : replica.addresses)
@@ -66,7 +66,7 @@ function addition(path: string, { organization, replica }: Founder, addresses: r
 
 function addressed(part: ReplicaPart, addresses: readonly string[]): ProposedChange {
   const wrong = addresses.find((address) => portOfAddress(address) === undefined)
-  if (wrong !== undefined) throw usage(`${wrong} is not an address`, `Write it like ${ADDRESS_EXAMPLE}.`)
+  if (wrong !== undefined) throw usage(`${wrong} is not an address`, `Use an address such as ${ADDRESS_EXAMPLE}.`)
   if (addresses.length === 0) throw usage('the replica has no address', `Use --address, such as ${ADDRESS_EXAMPLE}.`)
   return { kind: 'add', ...part, addresses: [...addresses] }
 }

@@ -23,7 +23,7 @@ const AdminPart = Type.Object(
 /** Reads the file of `etalon keys admin`. @throws EtalonError `cli/unreadable`, `org/bad-public` */
 export const readAdminPart = (path: string): Static<typeof AdminPart> =>
   readDocument(path, AdminPart, (file, detail) =>
-    badPublic(file, `${detail}; expected a file that \`etalon keys admin --public\` wrote`),
+    badPublic(file, `${detail}; expected a file written by \`etalon keys admin --public\``),
   )
 
 /** Reads the public key of a member of any organization. @throws EtalonError `cli/unreadable`, `org/bad-public` */

@@ -53,7 +53,10 @@ export function lightFor(path: string, network: string, genesis: Genesis): Light
   const light = new LightClient(genesis, nativeSuite)
   const own = toHex(light.networkId)
   if (network === own) return light
-  throw new EtalonError('recovery/other-network', `${path} belongs to network ${network}, the genesis to ${own}`)
+  throw new EtalonError(
+    'recovery/other-network',
+    `${path} belongs to network ${network}, but the genesis file is for ${own}`,
+  )
 }
 
 /** @throws EtalonError `recovery/not-proven` */

@@ -39,7 +39,8 @@ As soon as its receipt is verified, the next one is sent. The measurement includ
     const clients = readInteger('--clients', options.clients, 1, CLIENTS_MAX)
     const length = readInteger('--length', options.length, 1, PAYLOAD_LENGTH_MAX)
     const forMs = readDuration(options.for)
-    if (options.yes !== true) throw usage('the entries stay in the ledger for ever', 'Add --yes to write them.')
+    if (options.yes !== true)
+      throw usage("the benchmark's entries stay on the ledger permanently", 'Add --yes to write them.')
     const { client } = submittingClient(options)
     say(`${clients} transactions at a time for ${options.for}`)
     const measured = await measure(client, clients, forMs, 'x'.repeat(length))
@@ -57,7 +58,7 @@ As soon as its receipt is verified, the next one is sent. The measurement includ
       ['final', String(transactions)],
       ['refused', String(refused)],
       ['unanswered', String(unanswered)],
-      ['latency', `${latencyMs.p50} ms median, ${latencyMs.p99} ms for 99 %, ${latencyMs.max} ms longest`],
+      ['latency', `${latencyMs.p50} ms median, ${latencyMs.p99} ms p99, ${latencyMs.max} ms max`],
     ])
     printResult(options.json, result, text)
   })

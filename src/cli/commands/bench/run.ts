@@ -115,7 +115,7 @@ export const run = declared.action(async (options) => {
   }
   const interrupt = new AbortController()
   const stopListening = onceStopped(() => {
-    say('stopping; the same command continues the sweep')
+    say('stopping; run the same command to resume the sweep')
     interrupt.abort(new CheckFailed(INTERRUPTED))
   })
   await runSweep(combinations, placement, folder, progress, interrupt.signal).finally(stopListening)
@@ -144,10 +144,10 @@ function remarksOn({ figures, refusal }: Run): readonly string[] {
   const { refused, unanswered, leaderChanges = 0, divergent } = figures
   const remarks = [
     [divergent > 0, `the ledgers of ${divergent} replicas DIFFER or could not be read`],
-    [isIdle(figures), 'nothing became final'],
+    [isIdle(figures), 'nothing was finalized'],
     [refused > 0, `${refused} refused (${refusal})`],
     [unanswered > 0, `${unanswered} unanswered`],
-    [leaderChanges > 0, leaderChanges === 1 ? '1 change of the leader' : `${leaderChanges} changes of the leader`],
+    [leaderChanges > 0, leaderChanges === 1 ? '1 leader change' : `${leaderChanges} leader changes`],
   ] as const
   // The counts already say what the mark of refusals would.
   const marks = marksOf([figures]).filter(({ letter }) => letter !== 'r')
@@ -177,14 +177,17 @@ function readDelays(text: string): string {
   )
   if (rows.length > 0 && rows.every(({ length }) => length === rows.length))
     return rows.map((row) => row.join(' ')).join('/')
-  throw usage('--delays is no square matrix', 'Give each site a row with the delay to every site, such as "0,45;45,0".')
+  throw usage(
+    '--delays is not a square matrix',
+    'Give each site a row with the delay to every site, such as "0,45;45,0".',
+  )
 }
 
 function sweepOf(options: Options, generators: number): Sweep {
   const { rate, clients = '200', batch, killLeaderAt, slowLeaderAt, delays, module } = options
   const workload = module === undefined ? options.workload : 'module'
   if (options.pause !== undefined && slowLeaderAt === undefined)
-    throw usage('--pause needs --slow-leader-at', 'Say when the leader becomes slow.')
+    throw usage('--pause needs --slow-leader-at', 'Specify when the leader should slow down.')
   const untilSteady = options.warmUp === 'steady'
   const list = (option: string, text: string, min: number, max: number): readonly number[] => [
     ...new Set(text.split(',').map((value) => readInteger(option, value.trim(), min, max))),
@@ -235,13 +238,13 @@ function runnable(sweep: Sweep): readonly Settings[] {
   const kept = all.filter(canFinish)
   const rule = 'A network needs 3f + 1 replicas to survive the loss of f.'
   if (kept.length === 0) throw usage('too many replicas would be dead or killed', rule)
-  if (kept.length < all.length) say(`Combinations in which too many replicas are dead are left out. ${rule}`)
+  if (kept.length < all.length) say(`Skipping combinations with too many dead replicas. ${rule}`)
   return kept
 }
 
 function placementOf({ hosts, loadHosts, generators, ssh, remoteEtalon, module }: Options): Placement {
   if (hosts === undefined && loadHosts !== undefined)
-    throw usage('--load-hosts needs --hosts', 'Name the machines of the replicas too.')
+    throw usage('--load-hosts needs --hosts', 'Specify the replica machines too.')
   const replicas = hosts === undefined ? [{}] : placesOf(hosts)
   const each = readInteger('--generators', generators, 1, 64)
   const machines = loadHosts === undefined ? replicas : placesOf(loadHosts)
@@ -253,7 +256,7 @@ function placesOf(list: string): readonly Place[] {
   return list.split(',').map((text) => {
     const [, destination, address] = /^([^\s=-][^\s=]*)(?:=(.+))?$/.exec(text.trim()) ?? []
     if (destination === undefined || (address !== undefined && isIP(address) === 0)) {
-      throw usage(`"${text}" names no machine`, 'Write it as for ssh, such as node1, me@node1 or node1=10.0.0.1.')
+      throw usage(`"${text}" is not a valid host`, 'Use an ssh destination, such as node1, me@node1 or node1=10.0.0.1.')
     }
     return address === undefined ? { destination } : { destination, address }
   })

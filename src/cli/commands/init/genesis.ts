@@ -38,7 +38,7 @@ export const genesis = declared.action(async (paths, options) => {
   refuseExisting(options.out)
   const createdMs = options.created === undefined ? Date.now() : parseTime(options.created)
   if (createdMs === undefined)
-    throw usage(`--created ${options.created} is not a time`, 'Write it like 2026-07-01T12:00:00Z.')
+    throw usage(`--created ${options.created} is not a time`, 'Use a time such as 2026-07-01T12:00:00Z.')
   const contracts = await loadContracts(options.module)
   const founders = paths.map(readFounder)
   const settings = { network: options.network, createdMs, parameters: parametersOf(options) }
@@ -48,8 +48,8 @@ export const genesis = declared.action(async (paths, options) => {
   writeNewFile(options.out, text)
   const summary = genesisSummary(genesis)
   printResult(options.json, { file: options.out, ...summary }, `wrote ${options.out}\n${genesisText(summary)}`)
-  say('compare the network id with the other founders over another channel, such as the telephone')
-  say(`with the same release, other founders get the same file with: --created ${summary.created}`)
+  say('compare the network id with the other founders over a separate channel, for example by phone')
+  say(`other founders on the same release can reproduce this file with: --created ${summary.created}`)
 })
 
 function parametersOf(options: Options): Genesis['parameters'] {

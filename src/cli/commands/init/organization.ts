@@ -48,7 +48,7 @@ function checkOptions({ id, admin, name, roles: text, replicaId, address = [], l
   if (name.length < 1 || name.length > 200) throw usage('--name', 'Use a name of 1 to 200 characters.')
   const wrong = [...address, ...listen].find((candidate) => portOfAddress(candidate) === undefined)
   if (wrong !== undefined)
-    throw usage(`${wrong} is not an address`, `Write it like ${ADDRESS_EXAMPLE} or /ip6/2001:db8::1/tcp/4001.`)
+    throw usage(`${wrong} is not an address`, `Use an address such as ${ADDRESS_EXAMPLE} or /ip6/2001:db8::1/tcp/4001.`)
   if (replicaId === undefined && address.length + listen.length > 0) {
     throw usage('--address and --listen need --replica-id', 'Add --replica-id with the id that the founders agreed on.')
   }
@@ -74,16 +74,16 @@ function readSettings({ replicaId, apiHost, apiPort, apiReads: reads }: Options)
 
 function report({ id, out, json }: Options, files: FounderFiles, replica: boolean): void {
   const rows = [
-    ...(replica ? [[files.keys, 'secret: keys that sign the votes of the replica']] : []),
-    [files.adminKey, 'secret: key of the administrator, signs transactions'],
-    ...(replica ? [[files.config, 'configuration of the replica']] : []),
+    ...(replica ? [[files.keys, "secret: the replica's keys, for signing votes"]] : []),
+    [files.adminKey, 'secret: admin key, for signing transactions'],
+    ...(replica ? [[files.config, 'replica configuration']] : []),
     [files.public, 'public: send it to the other founders'],
   ]
   const { adminKey } = files
   const made = { organization: id, public: files.public, adminKey }
   const result = replica ? { ...made, keys: files.keys, config: files.config } : made
   printResult(json, result, `organization ${id}\n${indent(columns(rows))}`)
-  say('to found a network: collect public.json of all founders, and run `etalon init genesis`')
+  say("to found a network: collect every founder's public.json and run `etalon init genesis`")
   say('to join one: send public.json to a member, who runs `etalon org propose admit`')
   if (replica) say(`then: copy genesis.json to ${out}, and run \`etalon start ${files.config}\``)
 }

@@ -121,7 +121,7 @@ function reportText(
       ? []
       : ([['registered', `by ${record.organization}, ${time(record.registered)}`]] as const)),
     ...(record?.signature === 'invalid'
-      ? ([['UNVERIFIED', `${record.organization} registered it although its signature does not hold`]] as const)
+      ? ([['UNVERIFIED', `${record.organization} registered it despite an invalid signature`]] as const)
       : []),
     ...(flaw === 'altered' ? ([['registered file', `sha256 ${record?.hash}`]] as const) : []),
     ...(record?.supersededBy == null

@@ -36,7 +36,7 @@ export const append = submitting('append')
   .action(async (category, subject, payload, options) => {
     const { file, quantities, reference, unlisted } = options
     if (file !== undefined && payload !== undefined)
-      throw usage('a text and --file exclude each other', 'Use one of them.')
+      throw usage('a payload cannot be used with --file', 'Use one of them.')
     if (unlisted === true && quantities !== undefined) {
       throw usage('unlisted entries cannot have quantities', 'Omit --unlisted.')
     }
@@ -82,7 +82,7 @@ export const list = chained('list')
     printEntries(options.json, chain, entries)
     const isCut = entries.length === limit
     say(`${entries.length} entries, proven${isCut ? '; older ones may exist (--limit)' : ' and complete'}`)
-    if (entries.length === 0) say('unlisted entries are found only by the id of their transaction')
+    if (entries.length === 0) say('unlisted entries can only be found by transaction id')
   })
 
 function printEntries(

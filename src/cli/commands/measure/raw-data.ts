@@ -69,7 +69,7 @@ export async function readRawData(
     return { energy: intervals.energy }
   }
   if (Object.keys(options).some((name) => name in TABLE_OPTIONS)) {
-    throw usage(`${source}: the options for tables need a table with a header and rows`, 'Leave them out for JSON.')
+    throw usage(`${source}: table options require a table with a header and rows`, 'Leave them out for JSON.')
   }
   return parseArguments(text, source)
 }
@@ -97,7 +97,7 @@ function totalsOf({ energy: { startMs, intervalMinutes, energyWattHour } }: Inte
   }
 }
 
-const TIMES = { start: 'start of each interval', end: 'end of each interval', reading: 'readings of a register' }
+const TIMES = { start: 'start of each interval', end: 'end of each interval', reading: 'register readings' }
 
 function intervalsText(source: string, intervals: Intervals): string {
   const { energy, column, unit, direction, timeColumns, times, dropped, notes } = intervals

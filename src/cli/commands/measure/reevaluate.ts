@@ -45,7 +45,7 @@ export const reevaluate = withTableOptions(reading('reevaluate'))
     printResult(
       options.json,
       { same, software, version, recorded: finding, again, origin, signed },
-      again === null ? 'the raw data have no result' : measuredText({ ...measured, finding: again }),
+      again === null ? 'the raw data produces no result' : measuredText({ ...measured, finding: again }),
     )
     say(same ? 'identical to the receipt' : 'DIFFERENT from the receipt')
     failUnless(same)

@@ -40,7 +40,7 @@ export const propose = submitting('propose')
     if (algorithm !== undefined && code === undefined)
       return submitCall('measuring', 'propose', { ...terms, ...shippedAlgorithm(algorithm), parameters }, options)
     if (algorithm !== undefined || code === undefined)
-      throw usage('a version has one algorithm', 'Give either --algorithm or --code.')
+      throw usage('a version needs exactly one algorithm', 'Give either --algorithm or --code.')
     const file = readBuiltFile(code, 'algorithm')
     checkParameters(file.text, parameters)
     await upload(file, options)
@@ -86,7 +86,10 @@ export const show = reading('show')
     if (options.code !== undefined) {
       const code = await readAlgorithm(client, record)
       if (code === undefined)
-        throw usage(`${algorithm} is not on the ledger`, '`etalon measure algorithms --verify` names its sources.')
+        throw usage(
+          `${algorithm} is not on the ledger`,
+          '`etalon measure algorithms --verify` shows where its source files are.',
+        )
       writeNewFile(options.code, code)
     }
     if (options.parameters !== undefined)

@@ -40,7 +40,7 @@ export const run = withTableOptions(submitting('run'))
     const used = record && (await client.state(measuringKeys.software(record.software, version))).value
     const about = { network: toHex(client.light.networkId), instrument: record?.instrument ?? '', system, inputs }
     const args = { system, version, ...defined({ signed: signedOf(options, about) }) }
-    say('warning: the raw data go on the ledger, where all organizations can read them and nobody can erase them')
+    say('warning: the raw data goes on the ledger, where every organization can read it and nobody can erase it')
     // Without a version, only this method takes raw data of any shape, so that the log can record the attempt.
     const isOwnShape = used === undefined ? explain(Inputs, inputs) !== undefined : isCode(used as SoftwareRecord)
     if (isOwnShape)
@@ -65,7 +65,7 @@ function signedOf(
   if (counter !== undefined && signature !== undefined) return { counter, signature }
   if (counter === undefined || instrumentKey === undefined)
     throw usage(
-      'signed raw data have a counter and a signature',
+      'signed raw data needs both a counter and a signature',
       'Give --counter, and --signature or --instrument-key.',
     )
   return { counter, signature: readInstrumentSigner(instrumentKey).signText(rawDataStatement({ ...about, counter })) }
@@ -74,7 +74,7 @@ function signedOf(
 function resultText({ result }: VerifiedReceipt): string {
   const { outcome, reason } = result as { outcome: string; reason?: string }
   if (outcome === 'measured') return measuredText(result as Measured)
-  return `${outcome}: the version is ${reason}; the log of the system records the attempt`
+  return `${outcome}: the version is ${reason}; the attempt is recorded in the system's log`
 }
 
 /** Formats a result for people. No name from an algorithm has a space, so none can pass for the row of the origin. */

@@ -16,8 +16,8 @@ export const advance = submittingAs('advance')
     const from = Math.max(0, ...states.map(({ finalized }) => finalized))
     const progress = new WaitText()
     const height = await makeBlocks(client, { from, to }, (final) =>
-      progress.show(`${Math.floor((100 * (final - from)) / (to - from))} % of the blocks are made`),
+      progress.show(`${Math.floor((100 * (final - from)) / (to - from))} % of blocks produced`),
     )
     progress.end()
-    printResult(options.json, { height }, `the ledger has height ${height}`)
+    printResult(options.json, { height }, `the ledger is at height ${height}`)
   })

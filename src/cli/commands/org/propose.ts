@@ -52,7 +52,7 @@ async function submitProposal(changes: readonly ProposedChange[], options: Propo
   await sayTolerance(readerOf(options), changes, urlsOf(options), say)
   await submitCall('governance', 'propose', { title, changes, expiresMs }, options, ({ result }) => {
     const { proposal, replicas } = result as { readonly proposal: number; readonly replicas: readonly number[] }
-    const numbers = replicas.map((id) => `\nset in the config of the new replica: "replica": ${id}`).join('')
+    const numbers = replicas.map((id) => `\nset this in the new replica's config: "replica": ${id}`).join('')
     const vote = `etalon org vote ${proposal} --approve --key ADMIN-KEY`
     return `proposal ${proposal}: ${title}\nopen until ${timeText(expiresMs)}; vote with: ${vote}${numbers}`
   })
@@ -68,7 +68,7 @@ const admit = proposing('admit')
     await submitProposal([isProven ? { ...admit, possession } : admit, ...others], options)
     if (!isProven)
       say(
-        'a member can void this proposal by enrolling the key; governance 2.3.0 and a file of release 0.3.0 prevent that',
+        'a member can void this proposal by enrolling the key; preventing that requires governance 2.3.0 and a file from release 0.3.0',
       )
   })
 
@@ -112,7 +112,7 @@ const bounds = proposing('bounds')
       const text = options[name]
       if (text !== undefined) change[name] = readInteger(names[name], text, minimum, maximum)
     }
-    if (Object.keys(change).length === 0) throw usage('no bound given', `Use ${Object.values(names).join(', ')}.`)
+    if (Object.keys(change).length === 0) throw usage('no limit given', `Use ${Object.values(names).join(', ')}.`)
     await submitProposal([{ kind: 'bounds', ...change }], options)
   })
 
@@ -133,11 +133,12 @@ const contract = proposing('contract')
     if (code === undefined) {
       throw usage(
         `this release has no ${name} ${version}, and ${known.length === 0 ? 'no replica reports it' : 'the replicas report different code for it'}`,
-        'Use --code with the hash that a release with this version shows.',
+        'Use --code with the hash shown by a release that includes this version.',
       )
     }
     if (!/^[0-9a-f]{64}$/.test(code)) throw usage(`--code cannot be ${code}`, 'Use 64 lower-case hexadecimal digits.')
-    if (!known.includes(code)) say(`this release lacks the version; replicas without it stop at its first height`)
+    if (!known.includes(code))
+      say(`this release does not include the version; replicas without it will stop at its activation height`)
     const change = { kind: 'contract', contract: name, version, code, from } as const
     for (const note of await switchNotes(readerOf(options), change, reports)) say(note)
     await submitProposal([change], options)
@@ -257,11 +258,11 @@ async function keyInFile(path: string, replica: number, options: NetworkOptions)
   const { replicas } = await readerOf(options).query('governance', 'view', {})
   const known = replicas.find((member) => member.id === replica)
   if (known === undefined || known.peerId === peerId) return consensusKey
-  const detail = `its transport key is not that of replica ${replica}; use \`etalon org propose replace-replica\``
+  const detail = `its transport key does not match replica ${replica}; use \`etalon org propose replace-replica\``
   throw badPublic(path, detail)
 }
 
-const readReplica = (text: string): number => readInteger('the id of the replica', text, 0, REPLICA_MAX)
+const readReplica = (text: string): number => readInteger('the replica id', text, 0, REPLICA_MAX)
 
 export const propose = group('propose')
   .description('propose a change for the organizations to vote on')

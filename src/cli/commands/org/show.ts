@@ -63,7 +63,7 @@ function membersText(members: readonly MemberRecord[]): string {
     name,
     kind,
     `${keyType} ${publicKey}`,
-    retired === null ? 'acts' : `retired at height ${retired.height}`,
+    retired === null ? 'active' : `retired at height ${retired.height}`,
   ])
   return columns([['member', 'kind', 'key', 'status'], ...rows])
 }

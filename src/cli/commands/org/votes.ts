@@ -15,7 +15,7 @@ import { printResult, readInteger, say, usage } from '../../output.js'
 import { readerOf, submitCall } from '../../submit-call.js'
 import { card } from '../../table.js'
 
-const readProposal = (text: string): number => readInteger('the number of the proposal', text, 0, PROPOSAL_MAX)
+const readProposal = (text: string): number => readInteger('the proposal number', text, 0, PROPOSAL_MAX)
 
 export const vote = submitting('vote')
   .description('vote on a proposal; signed by an admin of an organization with a replica')
@@ -33,7 +33,9 @@ export const vote = submitting('vote')
       await checkVersions(record, urlsOf(options), unseen, say)
       await sayTolerance(client, record.changes, urlsOf(options), say)
       for (const change of record.changes.filter(({ kind }) => kind === 'replace-admin'))
-        say(`warning: you vote to ${changeDetail(change)}. Confirm this key with the organization by another channel`)
+        say(
+          `warning: you are voting to ${changeDetail(change)}. Confirm this key with the organization over a separate channel`,
+        )
       await sayCode(client, record)
     }
     await submitCall('governance', 'vote', { proposal, approve }, options, ({ result }) => {
@@ -62,7 +64,7 @@ type Counted = Readonly<Record<'approvals' | 'rejections' | 'needed', number>> &
 }
 
 const waits = (replicas: readonly number[]): string =>
-  `waits until replica ${replicas.join(', ')} runs with its proposed key and has caught up`
+  `waiting for replica ${replicas.join(', ')} to run with its proposed key and catch up`
 
 export const withdraw = submitting('withdraw')
   .description('withdraw an open proposal of your organization; signed by an admin')

@@ -65,7 +65,7 @@ export const unseal = reading('unseal')
     say(
       published
         ? `published by ${record.organization}/${record.member}`
-        : 'the ledger contains ANOTHER document with this name',
+        : 'the ledger contains a DIFFERENT document with this name',
     )
     failUnless(published)
   })

@@ -75,7 +75,7 @@ export const verifySum = reading('verify-sum')
         ? 'no sum published'
         : `${quantityText({ value: sum, unit })}, sum of ${contributions} meters\n${indent(table)}`
     printResult(options.json, { cohort: name, holds, sum, unit, contributions, height, members }, text)
-    if (sum !== null && members.length < contributions) say(`only the first ${members.length} meters are named`)
+    if (sum !== null && members.length < contributions) say(`only the first ${members.length} meters are listed`)
     if (sum !== null) say(`height ${height}; the sum ${holds ? 'matches' : 'does NOT match'} the encrypted readings`)
     failUnless(holds)
   })

@@ -34,10 +34,10 @@ export const apply = command('apply')
       }
       await ledger.recover(link)
       const result = { applied: true, known: isKnown, height, leftBehind: behind }
-      printStatement(options.json, statement, `the recovery was applied${isKnown ? ' before' : ''}`, result, rows)
+      printStatement(options.json, statement, `the recovery was applied${isKnown ? ' earlier' : ''}`, result, rows)
       say(`start the replica: etalon start ${options.config}`)
     })
   })
 
 const behindRows = (heights: readonly number[]): readonly (readonly [string, string])[] =>
-  heights.length === 0 ? [] : [['discarded', `votes of this replica for height ${heights.join(', ')}`]]
+  heights.length === 0 ? [] : [['discarded', `this replica's votes for height ${heights.join(', ')}`]]

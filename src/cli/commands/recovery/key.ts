@@ -30,7 +30,7 @@ export const key = command('key')
     printResult(
       options.json,
       options.out === undefined ? candidate : summary(candidate, options.out),
-      card('candidate for a recovery', rows),
+      card('recovery candidate', rows),
     )
     if (options.out === undefined) say('use --out FILE to write the file for `etalon recovery draft`')
   })

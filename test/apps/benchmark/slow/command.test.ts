@@ -60,7 +60,7 @@ it('applies a delay, a dead replica and a size of batches, with signing clients 
   ]
   const { exit, stderr } = await bench(...settings, '--workload', 'log', ...SHORT).ended
   expect(exit, stderr).toBe(0)
-  expect(stderr).toContain('too many replicas are dead')
+  expect(stderr).toContain('too many dead replicas')
   const [row, ...others] = rowsOf(out)
   expect(others).toEqual([])
   expect(row).toMatchObject({ dead: '1', refused: '0', divergent: '0' })
@@ -98,7 +98,7 @@ it('replaces a leader that is slow', async () => {
   const slow = ['--slow-leader-at', '0s', '--pause', '5000', '--for', '12s', '--warm-up', '0s']
   const { exit, stdout, stderr } = await bench('--rate', '20', ...slow).ended
   expect(exit, stderr).toBe(0)
-  expect(stdout).toMatch(/\d changes? of the leader/)
+  expect(stdout).toMatch(/\d leader changes?/)
   expect(rowsOf(out)).toMatchObject([{ slowLeaderAtMs: '0', pauseMs: '5000', divergent: '0' }])
   expect(readFileSync(join(out, 'timeline.svg'), 'utf8')).toContain('the leader is slow')
   expect(processesIn(folder)).toEqual([])
@@ -139,10 +139,10 @@ it.each([
   [['--dead', '2'], '3f + 1'],
   [['--kill-leader-at', '1m'], '--kill-leader-at cannot be 1m'],
   [['--workload', 'log', '--payload', '5000'], 'from 1 to 4096'],
-  [['--delays', '0,5;5'], 'no square matrix'],
+  [['--delays', '0,5;5'], 'not a square matrix'],
   [['--delays', '0,5;5,0.5'], 'cannot be 0.5'],
   [['--pause', '100'], 'needs --slow-leader-at'],
-  [['--hosts=-oProxyCommand=x'], 'names no machine'],
+  [['--hosts=-oProxyCommand=x'], 'is not a valid host'],
   [['--load-hosts', 'a'], 'needs --hosts'],
   [['--repeat', '1000', '--window', '1,2,3,4', '--delay', '0,1,2'], 'has 12000 runs'],
 ])('refuses %j before it starts anything', async (args, cause) => {
