@@ -109,7 +109,7 @@ describe('the evidence in interval data', () => {
     [/feed-in.*line 2 says "Active Export".*--direction export/, day('Zeit;kWh;Read Type', '0.4;Active Export')],
     [/feed-in in "Energy Produced.*--direction export/, day('Zeit;Energy Produced (Wh)', '100')],
     [/feed-in.*line 1 says "Einspeisung"/, day('Energierichtung;Einspeisung\nZeit;kWh', '0,4')],
-    [/which is no consumption/, day('Energierichtung;Einspeisung\nZeit;kWh', '0,4'), { direction: 'import' }],
+    [/which is not consumption/, day('Energierichtung;Einspeisung\nZeit;kWh', '0,4'), { direction: 'import' }],
     [/may be consumption or feed-in: line 2 says "Z7"/, day('Zeit;kWh;Direction', '0,4;Z7')],
     [/46036,25 is a day number/, 'Zeit;kWh\n46036,25;0,4\n46036,5;0,4'],
     [

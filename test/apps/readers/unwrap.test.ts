@@ -142,7 +142,7 @@ describe('merged cells', () => {
     const rows = hours((_, time) => `2026-02-17 ${time};W;0.5;W;2`)
     const bytes = sheet('A1:A2 B1:C1 D1:E1', 'Start;Consumption;;Feed-in;', ';Status;kWh;Status;kWh', ...rows)
     expect([await totalOf(bytes), await totalOf(bytes, { direction: 'export' })]).toEqual([12_000, 48_000])
-    await expect(totalOf(bytes, { column: '5', direction: 'import' })).rejects.toThrow('which is no consumption')
+    await expect(totalOf(bytes, { column: '5', direction: 'import' })).rejects.toThrow('which is not consumption')
   })
 
   it('give each meter of a list its type, and no default takes their place', async () => {

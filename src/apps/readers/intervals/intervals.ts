@@ -139,7 +139,7 @@ function descriptionOf(
 }
 
 function checkRegister(readings: readonly Value[], unit: Unit, minutes: number, { rows }: ValueDescription): void {
-  const ask = 'If the values are no readings of a register, state their kind with --values.'
+  const ask = 'If the values are not register readings, state their kind with --values.'
   if (isPower(unit)) throw badTable(`a register cannot be in ${unit}`, ask, readings[0]?.line)
   const fall = firstFall(readings)
   if (fall !== undefined) {

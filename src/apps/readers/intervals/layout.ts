@@ -55,8 +55,7 @@ export function layoutOf(text: string, notes: string[]): Layout {
       filled(row) >= titles &&
       !row.cells[0]?.startsWith('#'),
   )
-  if (second !== undefined)
-    throw badTable('a second table begins', 'Save each table as a file of its own.', second.line)
+  if (second !== undefined) throw badTable('a second table begins', 'Save each table as a separate file.', second.line)
   if (headerRow !== undefined && days === undefined) refuseShifted(headerRow, rows)
   const width = rows.reduce(
     (most, row) => Math.max(most, widthOf(row)),

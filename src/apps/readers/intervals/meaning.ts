@@ -86,7 +86,7 @@ export function refuseOtherQuantity({ titles, rows, remarks }: ValueDescription,
   const other = [...titles, ...rows, ...above].find(
     ({ text }) => isNotActive(text) && !isActiveToo(text) && !/\d ?kva/i.test(text),
   )
-  if (other !== undefined) throw badTable(`${cited(other)}, which is no active energy`, 'Export the active energy.')
+  if (other !== undefined) throw badTable(`${cited(other)}, which is not active energy`, 'Export the active energy.')
   const stated = labelled([...rows, ...remarks], LABELS.factor).find(
     ({ text }) => /\d/.test(text) && !possibleNumbers(text).includes(1),
   )
@@ -139,7 +139,7 @@ export function directionOf(
     const isMixed = new Set(titles.map(({ text }) => directionsIn(text).join())).size > 1
     if (against === undefined || (imported !== undefined && exported !== undefined && !isMixed)) return given
     throw badTable(
-      `${cited(against.it)}, which is no ${DIRECTION_NAMES[given]}`,
+      `${cited(against.it)}, which is not ${DIRECTION_NAMES[given]}`,
       'Check the file, --column and --direction.',
     )
   }

@@ -57,7 +57,7 @@ export function measureLevels(levels: TankLevels, full: number, motions: readonl
   const rise = to - from
   const scatter = 2 * Math.hypot(low.error, high.error)
   const isNoisy = plain > 0 && scatter > UNSEEN_SHARE_MAX * rise
-  const notes = isNoisy ? [`the levels scatter, so the volume is uncertain by ${percent(scatter / rise)}`] : []
+  const notes = isNoisy ? [`the levels are noisy, so the volume is uncertain by ${percent(scatter / rise)}`] : []
   if (plain <= 0 || rise - plain <= NEGLIGIBLE_SHARE * rise) {
     const isDriving = motions.some(({ kilometres, isStationary }) => kilometres !== undefined || isStationary === false)
     return { ...levels, rise: plain, scatter, isMoving: isDriving || (low.sloshes ?? high.sloshes ?? false), notes }

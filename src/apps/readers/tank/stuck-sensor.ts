@@ -32,7 +32,7 @@ export function stuckCheck(
       return new EtalonError(
         'cli/bad-arguments',
         `line ${first}: the level sensor showed ${sample.text} over ${Math.round(kilometres)} km (rows ${first - rowZeroLine} to ${last - rowZeroLine}), so it was stuck`,
-        { remedy: 'Leave this refuel out. The level at its begin or its end is not known.' },
+        { remedy: 'Leave this refuel out. The level at its start or end is unknown.' },
       )
     }
     return undefined

@@ -130,7 +130,7 @@ const FINDINGS: Readonly<Record<SeriesFindingCode, readonly [Weight, ...Translat
   ],
   'other-meter': [
     'serious',
-    'The bill names the serial number {serial}, but this file is of another meter.',
+    'The bill names the serial number {serial}, but this file is for another meter.',
     'Die Rechnung nennt die Seriennummer {serial}, aber diese Datei gehört zu einem anderen Zähler.',
     'A conta indica o número de série {serial}, mas este arquivo é de outro medidor.',
   ],
@@ -160,7 +160,7 @@ const FINDINGS: Readonly<Record<SeriesFindingCode, readonly [Weight, ...Translat
   ],
   'begin-missing': [
     'limiting',
-    'A transaction ends with {record}{register}, but its begin or a record after that is not shown.',
+    'A transaction ends with {record}{register}, but its start or a later record is not shown.',
     'Ein Ladevorgang endet mit {record}{register}, aber sein Beginn oder ein Datensatz danach fehlt.',
     'Uma recarga termina no {record}{register}, mas falta o início dela ou um registro posterior.',
   ],
@@ -172,13 +172,13 @@ const FINDINGS: Readonly<Record<SeriesFindingCode, readonly [Weight, ...Translat
   ],
   'register-changed': [
     'limiting',
-    'The meter signed {record} with another register than the compared one{register}. Name the register of the bill.',
+    'The meter signed {record} with a different register from the one compared{register}. Name the billed register.',
     'Der Zähler hat {record} mit einem anderen Register signiert als dem verglichenen{register}. Nennen Sie das Register der Rechnung.',
     'O medidor assinou o {record} com outro registrador que o comparado{register}. Indique o registrador da conta.',
   ],
   'boundary-apart': [
     'limiting',
-    'The reading that counts for the begin or the end of the period is more than an hour away from it: {record}{register}.',
+    'The reading used for the start or end of the period is more than an hour away from it: {record}{register}.',
     'Der Messwert für den Anfang oder das Ende des Zeitraums liegt mehr als eine Stunde davon entfernt: {record}{register}.',
     'A leitura que vale para o início ou o fim do período está a mais de uma hora dele: {record}{register}.',
   ],
@@ -235,7 +235,7 @@ const BY_OPERATOR: Translated = [
   'Considera-se que o relógio dele está no fuso horário informado pelo operador.',
 ]
 const MIXED_METERS: Translated = [
-  'The reading in {record} is of another meter than the one before{register}.',
+  'The reading in {record} is from a different meter than the one before{register}.',
   'Der Messwert in {record} stammt von einem anderen Zähler als der vorige{register}.',
   'A leitura no {record} é de outro medidor que a anterior{register}.',
 ]

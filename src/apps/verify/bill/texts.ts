@@ -178,7 +178,7 @@ export const TEXTS = {
   ],
   addFile: ['Add the file of {meters}.', 'Fügen Sie die Datei von {meters} hinzu.', 'Adicione o arquivo de {meters}.'],
   offBoundary: [
-    'The meter has no reading exactly at the begin or the end of the period.',
+    'The meter has no reading exactly at the start or end of the period.',
     'Der Zähler hat keinen Messwert genau am Anfang oder am Ende des Zeitraums.',
     'O medidor não tem leitura exatamente no início ou no fim do período.',
   ],
