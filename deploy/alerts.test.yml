@@ -14,7 +14,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, instance: nmi }
             exp_annotations:
-              summary: "2 replicas vote, which is no quorum. `etalon status` names the missing organizations."
+              summary: "No quorum: only 2 replicas are voting. `etalon status` lists the missing organizations."
   - name: transactions wait while no block becomes final
     interval: 30s
     input_series:
@@ -26,7 +26,7 @@ tests:
         alertname: EtalonClientsAreNotServed
         exp_alerts:
           - exp_labels: { severity: critical, instance: nmi }
-            exp_annotations: { summary: "5 transactions wait at nmi, and no block becomes final." }
+            exp_annotations: { summary: "5 transactions are pending at nmi, and no blocks are being finalized." }
   - name: an idle network raises no alert
     interval: 30s
     input_series:
@@ -48,7 +48,7 @@ tests:
         alertname: EtalonClockWrong
         exp_alerts:
           - exp_labels: { severity: warning, instance: nmi }
-            exp_annotations: { summary: "The clock of nmi differs by 3 s from those of most peers." }
+            exp_annotations: { summary: "The clock of nmi differs from most of its peers by 3 s." }
   - name: a replica far behind its peers
     interval: 30s
     input_series:
@@ -74,7 +74,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, instance: nmi, replica: 3, organization: lab }
             exp_annotations:
-              summary: "nmi gets no votes of replica 3 of lab. Its newest one is for height 100."
+              summary: "nmi is receiving no votes from replica 3 of lab. The latest vote was for height 100."
   - name: the first proof of misbehaviour, and the first damaged row
     interval: 30s
     input_series:
@@ -87,14 +87,14 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, instance: nmi, kind: equivocation }
             exp_annotations:
-              summary: "nmi has a proof that a replica broke the protocol (equivocation). See GET /v1/evidence."
+              summary: "nmi has proof that a replica violated the protocol (equivocation). See GET /v1/evidence."
       - { eval_time: 90m, alertname: EtalonPeerMisbehaves, exp_alerts: [] }
       - eval_time: 5m
         alertname: EtalonLedgerDamaged
         exp_alerts:
           - exp_labels: { severity: warning, instance: nmi, kind: damaged }
             exp_annotations:
-              summary: "The disk of nmi returned wrong data. Blocks are repaired from peers; replace the disk."
+              summary: "The disk of nmi returned corrupt data. Blocks are repaired from peers; replace the disk."
   - name: a process that does not answer, and a disk that fills up
     interval: 30s
     input_series:
@@ -106,12 +106,12 @@ tests:
         alertname: EtalonReplicaDown
         exp_alerts:
           - exp_labels: { severity: critical, instance: nmi, job: etalon }
-            exp_annotations: { summary: "The replica at nmi does not answer. See whether its process runs." }
+            exp_annotations: { summary: "The replica at nmi is not responding. Check that its process is running." }
       - eval_time: 4m
         alertname: EtalonDiskNearlyFull
         exp_alerts:
           - exp_labels: { severity: warning, instance: bev }
-            exp_annotations: { summary: "512MiB are free on the disk of bev. Clients are refused soon." }
+            exp_annotations: { summary: "512MiB of disk space is left on bev. Client requests will soon be rejected." }
   - name: a gateway whose broker has lost the session, and that sets records aside
     interval: 30s
     input_series:
@@ -124,7 +124,7 @@ tests:
         alertname: EtalonGatewayWarning
         exp_alerts:
           - exp_labels: { severity: warning, instance: depot, kind: session-lost }
-            exp_annotations: { summary: "The gateway at depot warns of session-lost. GET /v1/health has the details." }
+            exp_annotations: { summary: "The gateway at depot reports a warning: session-lost. GET /v1/health has the details." }
       - eval_time: 2m
         alertname: EtalonGatewaySetsAside
         exp_alerts:
@@ -156,7 +156,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, instance: depot, code: counter-gap }
             exp_annotations:
-              summary: "The gateway at depot lacks records, so some series are incomplete. GET /v1/findings lists the gaps."
+              summary: "The gateway at depot is missing records, so some series are incomplete. GET /v1/findings lists the gaps."
   - name: gateways that change their leader and then lose it, beside those of another archive
     interval: 1m
     input_series:
@@ -173,12 +173,12 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, job: etalon-gateway }
             exp_annotations:
-              summary: "No gateway of the job etalon-gateway leads. See whether they reach their database."
+              summary: "No gateway in job etalon-gateway is the leader. Check that the gateways can reach their database."
       - eval_time: 10m
         alertname: EtalonGatewayDown
         exp_alerts:
           - exp_labels: { severity: critical, job: etalon-gateway, instance: b }
-            exp_annotations: { summary: "The gateway at b does not answer. See whether its process runs." }
+            exp_annotations: { summary: "The gateway at b is not responding. Check that its process is running." }
   - name: a database that has lost commits and records raises only the critical alert
     interval: 1m
     input_series:
@@ -218,7 +218,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, instance: a }
             exp_annotations:
-              summary: "The renewal of the time stamps at a is overdue."
+              summary: "Time stamp renewal at a is overdue."
       - { eval_time: 0m, alertname: EtalonTimestampExpires, exp_alerts: [] }
       - { eval_time: 1m, alertname: EtalonTimestampExpires, exp_alerts: [] }
       - eval_time: 2m
@@ -226,21 +226,21 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, instance: a }
             exp_annotations:
-              summary: "A time stamp at a expires within 14 days, and then proves nothing."
+              summary: "A time stamp at a expires within 14 days, after which it proves nothing."
       - { eval_time: 15m, alertname: EtalonTimestampFailing, exp_alerts: [] }
       - eval_time: 16m
         alertname: EtalonTimestampFailing
         exp_alerts:
           - exp_labels: { severity: warning, instance: a, task: network }
             exp_annotations:
-              summary: "The task network of etalon timestamp at a fails. GET /health has the details."
+              summary: "The task network of etalon timestamp at a is failing. GET /health has the details."
       - { eval_time: 15m, alertname: EtalonTimestampDown, exp_alerts: [] }
       - eval_time: 16m
         alertname: EtalonTimestampDown
         exp_alerts:
           - exp_labels: { severity: warning, instance: a, job: etalon-timestamp }
             exp_annotations:
-              summary: "etalon timestamp at a does not answer. See whether its process runs."
+              summary: "etalon timestamp at a is not responding. Check that its process is running."
   - name: a replica restarts without the sandbox
     interval: 30s
     input_series:
@@ -264,4 +264,4 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, instance: nmi, organization: utility }
             exp_annotations:
-              summary: "Votes have given utility a new admin. `etalon status` shows when all its keys are retired."
+              summary: "A vote has given utility a new admin. `etalon status` shows when all its keys are retired."

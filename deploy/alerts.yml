@@ -7,19 +7,19 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $value }} replicas vote, which is no quorum. `etalon status` names the missing organizations."
+          summary: "No quorum: only {{ $value }} replicas are voting. `etalon status` lists the missing organizations."
       - alert: EtalonClientsAreNotServed
         expr: etalon_waiting_transactions > 0 and increase(etalon_finalized_height[1m]) == 0
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $value }} transactions wait at {{ $labels.instance }}, and no block becomes final."
+          summary: "{{ $value }} transactions are pending at {{ $labels.instance }}, and no blocks are being finalized."
       - alert: EtalonReplicaDown
         expr: up{job="etalon"} == 0
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "The replica at {{ $labels.instance }} does not answer. See whether its process runs."
+          summary: "The replica at {{ $labels.instance }} is not responding. Check that its process is running."
       - alert: EtalonReplicaHalted
         expr: etalon_running == 0
         labels: { severity: critical }
@@ -29,12 +29,12 @@ groups:
         expr: etalon_twins > 0
         labels: { severity: critical }
         annotations:
-          summary: "Two processes use the key of one replica. Stop both."
+          summary: "Two processes are using the same replica key. Stop both."
       - alert: EtalonTakeover
         expr: etalon_takeover_due_seconds
         labels: { severity: critical }
         annotations:
-          summary: "Votes have given {{ $labels.organization }} a new admin. `etalon status` shows when all its keys are retired."
+          summary: "A vote has given {{ $labels.organization }} a new admin. `etalon status` shows when all its keys are retired."
       - alert: EtalonSandboxUnavailable
         expr: etalon_sandbox_available == 0
         labels: { severity: warning }
@@ -57,25 +57,25 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} gets no votes of replica {{ $labels.replica }} of {{ $labels.organization }}. Its newest one is for height {{ $value }}."
+          summary: "{{ $labels.instance }} is receiving no votes from replica {{ $labels.replica }} of {{ $labels.organization }}. The latest vote was for height {{ $value }}."
       - alert: EtalonClockWrong
         expr: abs(etalon_clock_ahead_seconds) > 1
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: "The clock of {{ $labels.instance }} differs by {{ $value }} s from those of most peers."
+          summary: "The clock of {{ $labels.instance }} differs from most of its peers by {{ $value }} s."
       - alert: EtalonDiskSlow
         expr: rate(etalon_wal_sync_seconds_total[5m]) / rate(etalon_wal_syncs_total[5m]) > 0.1
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "One sync of the disk of {{ $labels.instance }} takes {{ $value }} s."
+          summary: "A disk sync on {{ $labels.instance }} takes {{ $value }} s."
       - alert: EtalonDiskNearlyFull
         expr: etalon_disk_free_bytes < 1e9
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $value | humanize1024 }}B are free on the disk of {{ $labels.instance }}. Clients are refused soon."
+          summary: "{{ $value | humanize1024 }}B of disk space is left on {{ $labels.instance }}. Client requests will soon be rejected."
       - alert: EtalonCertificateExpires
         expr: etalon_certificate_expiry_seconds - time() < 14 * 86400
         labels: { severity: warning }
@@ -85,7 +85,7 @@ groups:
         expr: sum by (instance) (increase(etalon_rejected_total[10m])) > 10
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} rejects messages of a peer, which is faulty or runs another version. The log names it."
+          summary: "{{ $labels.instance }} is rejecting messages from a peer that is faulty or runs a different version. The log identifies the peer."
       # A counter appears with its first event, which `increase` does not see.
       - alert: EtalonLedgerDamaged
         expr: >
@@ -93,14 +93,14 @@ groups:
           or (etalon_scrub_total{kind="damaged"} unless etalon_scrub_total{kind="damaged"} offset 1h) > 0
         labels: { severity: warning }
         annotations:
-          summary: "The disk of {{ $labels.instance }} returned wrong data. Blocks are repaired from peers; replace the disk."
+          summary: "The disk of {{ $labels.instance }} returned corrupt data. Blocks are repaired from peers; replace the disk."
       - alert: EtalonPeerMisbehaves
         expr: >
           increase(etalon_misbehaviour_total[1h]) > 0
           or (etalon_misbehaviour_total unless etalon_misbehaviour_total offset 1h) > 0
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} has a proof that a replica broke the protocol ({{ $labels.kind }}). See GET /v1/evidence."
+          summary: "{{ $labels.instance }} has proof that a replica violated the protocol ({{ $labels.kind }}). See GET /v1/evidence."
   # docs/how-to/run-a-gateway.md explains these.
   - name: etalon-gateway
     rules:
@@ -109,13 +109,13 @@ groups:
         for: 2m
         labels: { severity: critical }
         annotations:
-          summary: "The part {{ $labels.part }} of the gateway at {{ $labels.instance }} fails. GET /v1/health says why."
+          summary: "The {{ $labels.part }} component of the gateway at {{ $labels.instance }} is failing. GET /v1/health shows why."
       - alert: EtalonGatewayFull
         expr: etalon_gateway_full == 1
         for: 5m
         labels: { severity: critical }
         annotations:
-          summary: "The gateway at {{ $labels.instance }} takes no records, because its backlog or its disk is full."
+          summary: "The gateway at {{ $labels.instance }} is not accepting records because its backlog or its disk is full."
       - alert: EtalonGatewayNotClosing
         expr: time() - (etalon_gateway_closed_timestamp_seconds > 0) > 26 * 3600
         labels: { severity: critical }
@@ -131,12 +131,12 @@ groups:
         for: 6h
         labels: { severity: warning }
         annotations:
-          summary: "The gateway at {{ $labels.instance }} lacks records, so some series are incomplete. GET /v1/findings lists the gaps."
+          summary: "The gateway at {{ $labels.instance }} is missing records, so some series are incomplete. GET /v1/findings lists the gaps."
       - alert: EtalonGatewayWarning
         expr: etalon_gateway_warning{kind!~"lost-commits|missing-records"} == 1
         labels: { severity: warning }
         annotations:
-          summary: "The gateway at {{ $labels.instance }} warns of {{ $labels.kind }}. GET /v1/health has the details."
+          summary: "The gateway at {{ $labels.instance }} reports a warning: {{ $labels.kind }}. GET /v1/health has the details."
       - alert: EtalonGatewaySetsAside
         expr: etalon_gateway_aside > min_over_time(etalon_gateway_aside[1h])
         labels: { severity: warning }
@@ -153,13 +153,13 @@ groups:
         for: 2m
         labels: { severity: critical }
         annotations:
-          summary: "No gateway of the job {{ $labels.job }} leads. See whether they reach their database."
+          summary: "No gateway in job {{ $labels.job }} is the leader. Check that the gateways can reach their database."
       - alert: EtalonGatewayDown
         expr: up{job=~"etalon-gateway.*"} == 0
         for: 2m
         labels: { severity: critical }
         annotations:
-          summary: "The gateway at {{ $labels.instance }} does not answer. See whether its process runs."
+          summary: "The gateway at {{ $labels.instance }} is not responding. Check that its process is running."
   - name: etalon-timestamp
     rules:
       - alert: EtalonTimestampOverdue
@@ -171,21 +171,21 @@ groups:
         expr: etalon_timestamp_renewal_overdue_seconds > 86400
         labels: { severity: warning }
         annotations:
-          summary: "The renewal of the time stamps at {{ $labels.instance }} is overdue."
+          summary: "Time stamp renewal at {{ $labels.instance }} is overdue."
       - alert: EtalonTimestampExpires
         expr: (etalon_timestamp_expiry_timestamp_seconds > 0) - time() < 14 * 86400
         labels: { severity: critical }
         annotations:
-          summary: "A time stamp at {{ $labels.instance }} expires within 14 days, and then proves nothing."
+          summary: "A time stamp at {{ $labels.instance }} expires within 14 days, after which it proves nothing."
       - alert: EtalonTimestampFailing
         expr: etalon_timestamp_failing == 1
         for: 15m
         labels: { severity: warning }
         annotations:
-          summary: "The task {{ $labels.task }} of etalon timestamp at {{ $labels.instance }} fails. GET /health has the details."
+          summary: "The task {{ $labels.task }} of etalon timestamp at {{ $labels.instance }} is failing. GET /health has the details."
       - alert: EtalonTimestampDown
         expr: up{job=~"etalon-timestamp.*"} == 0
         for: 15m
         labels: { severity: warning }
         annotations:
-          summary: "etalon timestamp at {{ $labels.instance }} does not answer. See whether its process runs."
+          summary: "etalon timestamp at {{ $labels.instance }} is not responding. Check that its process is running."

@@ -63,8 +63,8 @@ export function errorOf(attempts: readonly FailedAttempt[]): EtalonError {
   if (answered !== undefined) return answered.error
   const urls = attempts.map(({ url }) => shownAddress(url))
   if (urls.length === 0) {
-    return new EtalonError('client/unreachable', 'no address was given', { remedy: 'Name at least one replica.' })
+    return new EtalonError('client/unreachable', 'no address was given', { remedy: 'Specify at least one replica.' })
   }
-  const text = urls.length === 1 ? `${urls[0]} does not answer` : `none of these replicas answers: ${urls.join(', ')}`
+  const text = urls.length === 1 ? `${urls[0]} does not answer` : `none of these replicas answered: ${urls.join(', ')}`
   return new EtalonError('client/unreachable', text, { cause: attempts.at(-1)?.error.cause })
 }

@@ -314,7 +314,7 @@ export class EtalonClient {
     const { least, query } = this.#minHeight(options)
     return this.#requests.ask(`/v1/state/${encodeURIComponent(key)}${query}`, {}, (text) => {
       const { height, value } = this.#state(key, text)
-      if (height < least) throw unproven(`the answer is of height ${height}, older than was asked for`)
+      if (height < least) throw unproven(`the answer is from height ${height}, which is older than requested`)
       return { height, value }
     })
   }
@@ -343,7 +343,7 @@ export class EtalonClient {
     const { least, query } = this.#minHeight(options)
     const answer = await this.#requests.ask(`/v1/state/${encodeURIComponent(key)}${query}`, {}, (text) => {
       const { height, document } = fileAnswer(this.light, this.#suite.sha256, key, readJson(text))
-      if (height < least) throw unproven(`the answer is of height ${height}, older than was asked for`)
+      if (height < least) throw unproven(`the answer is from height ${height}, which is older than requested`)
       return document
     })
     const { view = 0 } = (answer.certificate ?? {}) as { view?: number }

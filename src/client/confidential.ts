@@ -108,7 +108,7 @@ export function sealDocument(
   readonly ciphertext: string
 } {
   if (fields.some(({ name }) => name.includes('\n'))) {
-    throw new EtalonError('confidential/bad-field', 'the name of a field has a line break')
+    throw new EtalonError('confidential/bad-field', 'a field name contains a line break')
   }
   const salted = fields.map(({ name, value }): SaltedField => ({ name, value, salt: toHex(random(32)) }))
   const root = toHex(treeOf(salted).root)
@@ -144,7 +144,7 @@ function sealKey(place: DocumentPlace, recipient: Recipient, contentKey: Uint8Ar
   const ephemeral = x25519.utils.randomSecretKey()
   const own = x25519.getPublicKey(ephemeral)
   const theirs = fromHex(publicKey, 32)
-  if (theirs === undefined) throw malformed('a key of a recipient has not 32 bytes')
+  if (theirs === undefined) throw malformed('a recipient key is not 32 bytes long')
   const key = sealingKey(place, recipient, x25519.getSharedSecret(ephemeral, theirs), own, theirs)
   const sealed = xchacha20poly1305(key, NONCE_ONCE).encrypt(contentKey)
   return { organization, member, version, ephemeral: toHex(own), key: toHex(sealed) }

@@ -27,7 +27,7 @@ export type ContractHandle<C extends ContractCalls, MethodOptions = never, Query
 export function needDefinition(definition: ContractCalls): void {
   if (definition?.methods !== undefined) return
   const remedy = 'Pass what `defineContract` returns, or a contract that `etalon/contracts` exports.'
-  throw new EtalonError('client/bad-arguments', `${definition} is not the definition of a contract`, { remedy })
+  throw new EtalonError('client/bad-arguments', `${definition} is not a contract definition`, { remedy })
 }
 
 type Send<O> = (name: string, args: unknown, options: O | undefined) => Promise<unknown>

@@ -196,7 +196,7 @@ export class Requests {
     try {
       return { value: await this.#readFollowing(url, text, read) }
     } catch (thrown) {
-      const error = thrown instanceof EtalonError ? thrown : unproven(`${url} gave an answer of another form`)
+      const error = thrown instanceof EtalonError ? thrown : unproven(`${url} returned a malformed response`)
       return { url, error, elsewhere: true }
     }
   }

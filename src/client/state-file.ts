@@ -47,7 +47,7 @@ export function readStateFile(light: LightClient, sha256: CryptoSuite['sha256'],
   const { format, network, key, answer, views = [] } = file
   if (format !== 'etalon-state-1' || typeof key !== 'string' || typeof answer !== 'object' || answer === null) {
     throw new EtalonError('proof/not-a-proof', 'this is not a state file', {
-      remedy: 'Name a file that was written by `etalon state --out` or `etalon meter proof`.',
+      remedy: 'Pass a file written by `etalon state --out` or `etalon meter proof`.',
     })
   }
   const own = toHex(light.networkId)

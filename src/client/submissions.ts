@@ -146,7 +146,7 @@ export class Submissions {
       const votes = `${voting} replicas vote, and ${votesNeeded} must`
       return voting < votesNeeded ? votes : `no replica reported the outcome in time, although ${votes}`
     } catch {
-      return 'no replica answers any more'
+      return 'all replicas have stopped responding'
     }
   }
 }
@@ -154,5 +154,5 @@ export class Submissions {
 /** Causes of an unknown outcome that waiting does not remove. */
 const REASONS: Readonly<Record<string, string | undefined>> = {
   'block/pruned': 'these replicas have pruned the blocks of its time; ask one that keeps all blocks',
-  'api/unauthorized': 'these replicas let only members read; pass a key or a token',
+  'api/unauthorized': 'these replicas restrict reads to members; pass a key or a token',
 }

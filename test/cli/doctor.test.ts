@@ -70,7 +70,7 @@ it('finds what is missing on the machine of a replica that does not run', async 
 
   const alone = await examine(path)
   expect(alone.exit).toBe(1)
-  expect(alone.bad).toEqual(['peers: 0 of 3 peers answer, and 2 are needed; no answer from notified, maker, utility'])
+  expect(alone.bad).toEqual(['peers: 0 of 3 peers answer (2 needed); no answer from notified, maker, utility'])
 
   for (const { p2p } of pairs.slice(1, 3)) await listen(p2p)
   expect(await examine(path)).toMatchObject({ exit: 0, bad: [], result: { healthy: true, running: false } })
@@ -82,8 +82,8 @@ it('finds what is missing on the machine of a replica that does not run', async 
   expect(bad).toHaveLength(3)
   expect(bad).toEqual([
     expect.stringMatching(/^keys: config\/wrong-key/),
-    expect.stringMatching(/^disk: .* 1073741824 MiB are needed/),
-    `ports: another program uses ${config.api.port}`,
+    expect.stringMatching(/^disk: .* \(1073741824 MiB needed\)/),
+    `ports: another program is using ${config.api.port}`,
   ])
 })
 
@@ -184,10 +184,7 @@ it('counts the members of the current view, not those of the genesis', async () 
   views.put({ id: 1, from: 10, replicas, bounds: genesisBounds(genesis.parameters) })
   views.enter(10)
   const { isGood, text } = await checkPeers(config, views)
-  expect([isGood, text]).toEqual([
-    false,
-    expect.stringMatching(/^2 of 4 peers answer, and 3 are needed; no answer from/),
-  ])
+  expect([isGood, text]).toEqual([false, expect.stringMatching(/^2 of 4 peers answer \(3 needed\); no answer from/)])
 })
 
 it('says that a process has the data folder if the replica does not answer', async () => {
@@ -195,7 +192,7 @@ it('says that a process has the data folder if the replica does not answer', asy
   const ledger = await openConfiguredLedger(readConfig(files.path('config.json')))
   try {
     const { bad } = await examine(files.path('config.json'))
-    expect(bad).toEqual([expect.stringMatching(/^replica: a process uses the data folder, but does not answer/)])
+    expect(bad).toEqual([expect.stringMatching(/^replica: a process is using the data folder but is not responding/)])
   } finally {
     await ledger.close()
     await files.close()

@@ -59,7 +59,7 @@ describe('says nothing twice', () => {
     const { advice = '' } = networkView(view, own, { statuses: new Map() }, 0)
     const seen = { voting: 2, silentMembers: [away, also], quorum: 'forming', noQuorumSinceMs: 0, advice } as const
     const { sentences } = explain([stateOf(0, seen), stateOf(1, seen), unanswered(2), unanswered(3)])
-    expect(advice).toContain('Start the absent replicas')
+    expect(advice).toContain('Start the missing replicas')
     expect(sentences.slice(1)).toEqual([silence(away), silence(also), leads])
   })
 
@@ -88,7 +88,7 @@ it('concludes nothing from a replica that has just started or only follows', () 
 
 describe('a replica that only follows', () => {
   const following: SilentMember = { replica: 3, organization: 'utility', why: 'following' }
-  const advice = 'This replica does not vote yet: it catches up with the others.'
+  const advice = 'This replica does not vote yet: it is still catching up.'
   const seen = { voting: 3, silentMembers: [following] }
 
   it('gives the reason itself, and nobody guesses another one', () => {
@@ -112,7 +112,7 @@ describe('a replica that only follows', () => {
 })
 
 it('reports two processes with one key if any replica has noticed, and ignores what these say', () => {
-  const misled = { voting: 1, quorum: 'forming', advice: 'Start the absent replicas.' } as const
+  const misled = { voting: 1, quorum: 'forming', advice: 'Start the missing replicas.' } as const
   const { sentences } = explain([stateOf(0), stateOf(1, { twins: [2] }), stateOf(2, misled), stateOf(3)])
   expect(sentences).toEqual([
     'Blocks are being finalized: 3 of 4 replicas are voting (3 needed). The final height is 40. No transactions are pending.',

@@ -35,7 +35,7 @@ describe('the error of several attempts', () => {
 
   it('names all addresses, if none answers', () => {
     const text = errorOf([silent, { ...silent, url: 'http://b' }]).message
-    expect(text).toBe('none of these replicas answers: http://a, http://b')
+    expect(text).toBe('none of these replicas answered: http://a, http://b')
     expect(errorOf([silent]).message).toBe('http://a does not answer')
     expect(errorOf([]).message).toBe('no address was given')
   })

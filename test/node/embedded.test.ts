@@ -144,7 +144,7 @@ describe('a network in this process', () => {
       () => clientOf('maker').contract(name),
       () => node.blocks({ contract: name }),
     ])
-      expect(use).toThrow('counter is not the definition of a contract')
+      expect(use).toThrow('counter is not a contract definition')
   })
 
   it('tells a node and a client to ask for a smaller page of an answer that is too large', async () => {

@@ -34,5 +34,5 @@ it('gives no advice to start others that this replica may not have heard yet', (
   const advice = (isStarting: boolean) =>
     networkView({ id: 0, replicas }, { id: 0, silentUntil: 0, isStarting }, heard, 0).advice
   expect(advice(true)).toBeUndefined()
-  expect(advice(false)).toContain('Start the absent replicas')
+  expect(advice(false)).toContain('Start the missing replicas')
 })

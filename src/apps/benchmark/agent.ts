@@ -179,7 +179,7 @@ export class Agent {
 
   async #start(config: NodeConfigFile, keys: string): Promise<void> {
     if (!IS_LINUX) {
-      const remedy = 'Run the benchmark on Linux, or name machines with Linux in `--hosts`.'
+      const remedy = 'Run the benchmark on Linux, or list Linux machines in `--hosts`.'
       throw new EtalonError('cluster/start-failed', 'the benchmark reads the CPU time of replicas from /proc', {
         remedy,
       })

@@ -116,7 +116,7 @@ export class Load {
     while (this.#pending.size > 0 && performance.now() < endMs) await pause(10)
     if (this.#failure !== undefined) throw this.#failure
     if (this.#pending.size === 0) return
-    const message = `${this.#pending.size} transactions of the warm-up had no answer after ${WARM_UP_DRAIN_MS_MAX / 1_000} s`
+    const message = `${this.#pending.size} warm-up transactions were still unanswered after ${WARM_UP_DRAIN_MS_MAX / 1_000} s`
     throw new EtalonError('cluster/load-failed', message)
   }
 

@@ -16,13 +16,13 @@ export async function readWorkload(path: string): Promise<OwnWorkload> {
   const { workload } = (await importModule(path)) as { readonly workload?: Partial<OwnWorkload> }
   if (typeof workload?.next === 'function') return workload as OwnWorkload
   throw new EtalonError('config/contract-module', `${path} exports no \`workload\` with a function \`next\``, {
-    remedy: 'Write it as docs/how-to/benchmark.md shows.',
+    remedy: 'See docs/how-to/benchmark.md for an example.',
   })
 }
 
 function checked(call: Call): Call {
   if (typeof call?.contract === 'string' && typeof call.method === 'string') return { ...call, args: call.args ?? {} }
-  throw new EtalonError('cluster/load-failed', 'the workload must return { contract, method, args }, and no promise')
+  throw new EtalonError('cluster/load-failed', 'the workload must return { contract, method, args }, not a promise')
 }
 
 /** @param generator its number. Only the first one prepares. */

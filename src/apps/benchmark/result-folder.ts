@@ -37,7 +37,8 @@ export class ResultFolder {
     const text = readFileSync(file, 'utf8')
     refuseNewer(newerText(text, file))
     const { format, setup, runs } = parse(text)
-    if (format !== FORMAT || !Array.isArray(runs)) throw usage(`${file} is no result of etalon bench run`, OTHER_FOLDER)
+    if (format !== FORMAT || !Array.isArray(runs))
+      throw usage(`${file} is not a result file from etalon bench run`, OTHER_FOLDER)
     if (!isDeepStrictEqual(setup, this.#setup)) {
       throw usage(`${file} has the results of another version of etalon, or of other hosts or generators`, OTHER_FOLDER)
     }

@@ -34,7 +34,7 @@ export function measuredOf(light: LightClient, path: string): Measured {
   const isMeasured = receipt.events.some(({ name }) => name === 'measuring/measured')
   const result: unknown = isMeasured ? JSON.parse(fromUtf8(receipt.result) ?? 'null') : null
   if (result === null) {
-    throw new EtalonError('measure/no-result', `${path} is not the receipt of a measurement`)
+    throw new EtalonError('measure/no-result', `${path} is not a measurement receipt`)
   }
   return result as Measured
 }

@@ -37,7 +37,7 @@ export async function recipientsOf(client: EtalonClient, names: readonly string[
 function readSecret(path: string): string {
   const { format, secretKey } = (readSecretFile(path) ?? {}) as Readonly<Record<string, unknown>>
   if (format === FORMAT && typeof secretKey === 'string') return secretKey
-  throw new EtalonError('keys/invalid', `${path} is not the key of a recipient`, {
+  throw new EtalonError('keys/invalid', `${path} is not a recipient key`, {
     remedy: 'Create one with `etalon privacy recipient`.',
   })
 }

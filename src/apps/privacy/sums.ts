@@ -84,7 +84,7 @@ export async function openSum(
     'keys/invalid',
     `${path} is not the secret of the key ${cohort.key}, which cohort ${name} uses`,
     {
-      remedy: 'Pass the file with which `etalon privacy register-key` registered that key.',
+      remedy: 'Pass the key file that was used with `etalon privacy register-key`.',
     },
   )
 }

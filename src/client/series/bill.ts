@@ -42,8 +42,7 @@ export function parseBilled(text: string): Billed {
   const [, whole, mark, fraction = '', unit = ''] = AMOUNT.exec(text.trim()) ?? []
   const bad = (cause: string): EtalonError =>
     new EtalonError('verify/bad-option', `the billed amount ${JSON.stringify(text.slice(0, 64))} ${cause}`, {
-      remedy:
-        "Write it like '1234.5 kWh': with a decimal point, without separators of thousands, and in Wh, kWh or MWh.",
+      remedy: "Write it like '1234.5 kWh': with a decimal point, without thousands separators, and in Wh, kWh or MWh.",
     })
   if (whole === undefined) throw bad('is not a number with a unit of energy')
   const maySeparateThousands = fraction.length === 3 && /^[1-9]\d{0,2}$/.test(whole)

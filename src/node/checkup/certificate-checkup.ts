@@ -12,7 +12,7 @@ export function checkCertificate({ api }: Pick<NodeConfig, 'api'>): readonly Fin
     const expiryMs = new TlsCertificate(api.tls, () => undefined).expirySeconds * 1_000
     const text = `the certificate matches its key, and is valid until ${timeText(expiryMs)}`
     if (expiryMs > Date.now()) return [{ what, isGood: true, text }]
-    const remedy = 'Renew it. The replica needs no restart.'
+    const remedy = 'Renew it. You do not need to restart the replica.'
     return [{ what, isGood: false, text: `the certificate expired at ${timeText(expiryMs)}`, remedy }]
   } catch (error) {
     if (!(error instanceof EtalonError)) throw error

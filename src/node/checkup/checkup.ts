@@ -44,10 +44,10 @@ export async function checkMachine(
     }),
     selfTestFinding(),
     ...sandboxFindings(sandboxProblem(), hasCode),
-    await found('contracts', 'all modules load, and no contract of the genesis is missing', async () => {
+    await found('contracts', 'all modules load, and every contract in the genesis file is available', async () => {
       await configuredRuntime(config)
     }),
-    await found('files', 'enough files may be open', () => void divideOpenFiles()),
+    await found('files', 'the open-file limit is high enough', () => void divideOpenFiles()),
     await diskFinding(config, freeBytesMin),
     ...platformFindings(),
     ...unknownPeers(config, views),
@@ -82,17 +82,17 @@ async function readLedger(config: NodeConfig): Promise<LedgerCheck> {
   const folder = join(config.data, 'ledger')
   const what = 'ledger'
   const unread = (text: string): LedgerCheck => ({ finding: { what, isGood: true, text }, views, isLocked: false })
-  if (!existsSync(join(folder, 'CURRENT'))) return unread('there is none yet')
+  if (!existsSync(join(folder, 'CURRENT'))) return unread('not created yet')
   // LevelDB creates files whenever it opens a ledger. Those of another user would keep the replica from starting.
   if (!isOwnFile(folder)) {
-    return unread('not checked, because it belongs to another user; the genesis names the peers below')
+    return unread('not checked, because it belongs to another user; the peers below are taken from the genesis file')
   }
   try {
     await refuseUnreadable(config.data)
     const ledger = await openConfiguredLedger(config)
     try {
       loadViews(views, ledger)
-      const text = `it belongs to this network, and has height ${ledger.tip().header.height} in view ${views.current.view.id}`
+      const text = `belongs to this network, at height ${ledger.tip().header.height} in view ${views.current.view.id}`
       const hasCode = wantedCode(ledger, ledger.tip().header.timeMs).some(({ approved }) => approved)
       return { finding: { what, isGood: true, text }, views, isLocked: false, hasCode }
     } finally {
@@ -108,8 +108,9 @@ async function readLedger(config: NodeConfig): Promise<LedgerCheck> {
 const SILENT_PROCESS: Finding = {
   what: 'replica',
   isGood: false,
-  text: 'a process uses the data folder, but does not answer as this replica: it is starting, or it hangs',
-  remedy: 'Wait a few seconds. If it still does not answer, read its log, then end the process and start the replica.',
+  text: 'a process is using the data folder but is not responding as this replica: it is either starting or hung',
+  remedy:
+    'Wait a few seconds. If it still does not respond, check its log, then stop the process and start the replica.',
 }
 
 async function found(what: string, text: string, check: () => void | Promise<void>): Promise<Finding> {
@@ -134,7 +135,7 @@ function selfTestFinding(): Finding {
   try {
     const curves = selfTest()
     if (curves.length === 0)
-      return { what, isGood: true, text: 'signatures, hashes and receipts have the known results' }
+      return { what, isGood: true, text: 'signatures, hashes and receipts match the known answers' }
     const remedy = 'If many instruments use these curves, run an official build of Node.'
     return { what, isGood: true, isWarning: true, text: slowCurvesText(curves), remedy }
   } catch (error) {
@@ -150,20 +151,20 @@ async function diskFinding({ data }: NodeConfig, freeBytesMin: number): Promise<
   try {
     accessSync(folder, constants.W_OK)
   } catch {
-    const remedy = 'Give the user of the replica the right to write there.'
+    const remedy = 'Give the user that runs the replica write access to it.'
     return { what, isGood: false, text: `${folder} is read-only for this user`, remedy }
   }
   const freeBytes = await diskOf(folder).freeBytes()
-  const text = `${Math.floor(freeBytes / MIB)} MiB are free for ${data}, and ${Math.ceil(freeBytesMin / MIB)} MiB are needed`
+  const text = `${Math.floor(freeBytes / MIB)} MiB free for ${data} (${Math.ceil(freeBytesMin / MIB)} MiB needed)`
   return freeBytes >= freeBytesMin
     ? { what, isGood: true, text }
-    : { what, isGood: false, text, remedy: 'Free space, or use a larger disk.' }
+    : { what, isGood: false, text, remedy: 'Free up space or use a larger disk.' }
 }
 
 /** Replicas that will join are unknown as well, so this is no problem. */
 function unknownPeers(config: NodeConfig, views: ViewSchedule): readonly Finding[] {
   const text = unknownPeersText(config, views.peers())
-  const remedy = 'Correct the number, unless this replica will join.'
+  const remedy = 'Correct the replica id, unless that replica has yet to join.'
   return text === undefined ? [] : [{ what: 'config', isGood: true, isWarning: true, text, remedy }]
 }
 
@@ -179,7 +180,7 @@ async function checkPorts({ api, listen }: NodeConfig): Promise<Finding> {
   for (const { host, port } of [api, ...ofPeers])
     if (!taken.includes(port) && (await isTaken(host, port))) taken.push(port)
   if (taken.length === 0) return { what: 'ports', isGood: true, text: `${ports.join(', ')} are free` }
-  const text = `another program uses ${taken.join(', ')}`
+  const text = `another program is using ${taken.join(', ')}`
   return { what: 'ports', isGood: false, text, remedy: 'Stop that program, or change `listen` or `api` in the config.' }
 }
 

@@ -38,7 +38,7 @@ export async function checkPeers(config: NodeConfig, views: ViewSchedule): Promi
       what: 'peers',
       isGood: false,
       text: `${strangers.length} of ${others.length} peers run another network or protocol version: ${names.join(', ')}`,
-      remedy: 'Compare the network id, which `etalon genesis` shows, and the release with those of the others.',
+      remedy: 'Check that all replicas have the same network id (shown by `etalon genesis`) and run the same release.',
     }
   }
   const missing = others.filter((_, i) => !reached[i]).map(({ organization }) => organization)
@@ -56,8 +56,9 @@ export function peerFinding(
   return {
     what: 'peers',
     isGood: count >= needed,
-    text: `${count} of ${others} peers ${verb}, and ${needed} are needed${names}`,
-    remedy: 'Check that these replicas run, their addresses in the view or under `peers`, and the firewalls.',
+    text: `${count} of ${others} peers ${verb} (${needed} needed)${names}`,
+    remedy:
+      'Check that these replicas are running, that their addresses in the view or under `peers` are correct, and that no firewall blocks them.',
   }
 }
 

@@ -27,7 +27,7 @@ export async function* followBlocks(
   contract?: string,
 ): AsyncGenerator<NodeBlock, void> {
   if (!Number.isSafeInteger(from) || from < 1 || !Number.isSafeInteger(to ?? 0)) {
-    const remedy = 'Pass whole numbers. Blocks begin at 1, so continue from the last height that you have plus 1.'
+    const remedy = 'Pass whole numbers. Heights start at 1; to resume, pass the last height you received plus 1.'
     throw new EtalonError('client/bad-arguments', `\`from\` is ${from}, and \`to\` is ${to}`, { remedy })
   }
   const { tip } = modules
@@ -50,7 +50,7 @@ export async function* followBlocks(
 function readBlock({ context, ledger }: BlockModules, height: Height, only: string | undefined): NodeBlock {
   const whole = ledger.whole(height)
   if (whole === undefined) {
-    const message = `this replica lacks block ${height}, because it has pruned it or has caught up by a snapshot; its oldest one is ${ledger.oldest()}`
+    const message = `this replica does not have block ${height}, because it pruned the block or caught up from a snapshot; its oldest block is ${ledger.oldest()}`
     throw new EtalonError('block/pruned', message)
   }
   const { header, hash } = whole.record.sealed

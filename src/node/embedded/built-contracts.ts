@@ -16,8 +16,8 @@ export function contractFileOf(text: string): ContractFile {
   const declaration = readCodeFile(text)
   if ('problem' in declaration || declaration.kind !== 'contract') {
     const problem = 'problem' in declaration ? declaration.problem : 'it is an algorithm'
-    const remedy = 'Pass the text of a file that `etalon code build` wrote for a contract, not its path.'
-    throw new EtalonError('code/invalid', `the text is no built contract: ${problem}`, { remedy })
+    const remedy = 'Pass the contents of a contract file written by `etalon code build`, not its path.'
+    throw new EtalonError('code/invalid', `the string is not a built contract: ${problem}`, { remedy })
   }
   return { text, hash: hashText(nativeSuite, text), declaration }
 }

@@ -52,7 +52,7 @@ interface Call {
 export async function submitCall(modules: CallModules, call: Call, caller: CallerOptions): Promise<VerifiedReceipt> {
   const { context, replica, runtime } = modules
   if ('key' in caller && caller.key === undefined) {
-    const remedy = '`readMemberKey` returns `undefined` for a text that is no key file of a member. Check the file.'
+    const remedy = '`readMemberKey` returns `undefined` if its input is not a member key file. Check the file.'
     throw new EtalonError('client/no-identity', 'the option `key` is undefined', { remedy })
   }
   const { client = EMBEDDED_CLIENT, key = { organization: context.organization, client } } = caller
@@ -89,7 +89,7 @@ function submitOnce(
 const stopped = (): EtalonError => new EtalonError('replica/stopping', 'the node has stopped')
 
 function remedyOf(runtime: Runtime, code: string): string | undefined {
-  if (code === 'runtime/signature-required') return 'Pass the key of a member: `node.contract(definition, { key })`.'
+  if (code === 'runtime/signature-required') return 'Pass a member key: `node.contract(definition, { key })`.'
   // A contract need not describe its refusals, and the reference of errors does not have them.
   const fallback = code in ERRORS ? undefined : 'See the documentation of the contract.'
   return runtime.explain(code)?.remedy ?? fallback

@@ -17,7 +17,7 @@ export function programServices(modules: CallModules): Pick<Node, 'contract' | '
   const blocks = (options: NodeBlocksOptions & { readonly contract?: ContractCalls } = {}) => {
     if (typeof options !== 'object') {
       const remedy = `Write \`node.blocks({ from: ${options} })\`.`
-      throw new EtalonError('client/bad-arguments', '`blocks` takes an object of options', { remedy })
+      throw new EtalonError('client/bad-arguments', '`blocks` takes an options object', { remedy })
     }
     if (options.contract !== undefined) needDefinition(options.contract)
     // A generator would find the next height only when it is first read.

@@ -15,7 +15,7 @@ interface FollowingParts {
 }
 
 const ADMISSION =
-  'The others accept it once the organizations have approved it: etalon org proposals --open (docs/how-to/change-replicas.md).'
+  'The other replicas will accept it once the organizations have approved it: etalon org proposals --open (docs/how-to/change-replicas.md).'
 
 /** Explains to the operator why this replica only follows, and what to do. Returns nothing if it is a voter. */
 export function followingText(parts: Omit<FollowingParts, 'logger'>): string | undefined {
@@ -32,18 +32,18 @@ export function followingText(parts: Omit<FollowingParts, 'logger'>): string | u
     return `This replica does not vote yet: it has not heard from any other replica.${isMember ? '' : ` ${ADMISSION}`}`
   }
   if (peers.highest() > chain.final + genesis.parameters.window) {
-    return 'This replica does not vote yet: it catches up with the others.'
+    return 'This replica does not vote yet: it is still catching up.'
   }
   const { id } = views.current.view
   const member = views.current.members.get(self)
   if (member !== undefined) {
-    return `This replica does not vote: its key file lacks the key ${member.info.consensusKey} of view ${id}. Restore the newest copy of the key file. If there is none, replace the key: etalon keys add (docs/how-to/rotate-keys.md).`
+    return `This replica does not vote: its key file lacks the key ${member.info.consensusKey} of view ${id}. Restore the latest backup of the key file. If there is none, replace the key: etalon keys add (docs/how-to/rotate-keys.md).`
   }
   const last = views.lastViewOf(self)
   if (last !== undefined) {
     return `This replica does not vote: it was removed after view ${last}. It follows the network and serves blocks until you stop it.`
   }
-  return `This replica does not vote yet: it is not in view ${id}. It joins when the organizations have approved it: etalon org proposals --open (docs/how-to/change-replicas.md).`
+  return `This replica does not vote yet: it is not in view ${id}. It will join once the organizations have approved it: etalon org proposals --open (docs/how-to/change-replicas.md).`
 }
 
 /** Logs why this replica only follows, whenever the reason changes. */

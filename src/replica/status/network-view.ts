@@ -103,8 +103,8 @@ function adviceOf({ voting, needed, silent, quorum }: NetworkView, own: OwnState
   }
   if (quorum === 'present' || (quorum === 'forming' && own.isStarting === true)) return undefined
   const fact = `${voting} of ${needed} needed replicas may vote; ${whoAbstains(silent)}.`
-  if (quorum === 'forming') return `${fact} Start the absent replicas, and check that they reach each other.`
-  return `${fact} This cannot end by itself: bring back a data folder that was not lost, or begin a new view by a statement of the organizations: etalon recovery (docs/how-to/back-up-and-recover.md).`
+  if (quorum === 'forming') return `${fact} Start the missing replicas and check that they can reach each other.`
+  return `${fact} This will not resolve itself: bring back a surviving data folder, or have the organizations sign a statement that starts a new view: etalon recovery (docs/how-to/back-up-and-recover.md).`
 }
 
 /** A member that nobody hears does not abstain: its process may have stopped. */

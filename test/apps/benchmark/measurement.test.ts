@@ -80,7 +80,7 @@ it('fails a warm-up whose transactions get no answer', async () => {
   const { load } = await connect((nowMs) => nowMs + 1e9)
   load.setClients(3)
   const failure = load.drain().catch(({ message }) => message)
-  expect(await settled(failure)).toContain('3 transactions of the warm-up had no answer')
+  expect(await settled(failure)).toContain('3 warm-up transactions were still unanswered')
 })
 
 it('marks a backlog that grows, and one that shrinks', async () => {

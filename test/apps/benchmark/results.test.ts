@@ -152,8 +152,8 @@ describe('a folder of results', () => {
 
   it.each([
     ['results.csv', 'a,b\n', 'already has'],
-    ['results.json', '{"cut', 'no result of etalon bench run'],
-    ['results.json', 'null', 'no result of etalon bench run'],
+    ['results.json', '{"cut', 'not a result file from etalon bench run'],
+    ['results.json', 'null', 'not a result file from etalon bench run'],
     ['results.json', '{"format":"etalon-benchmark-2"}', 'newer release'],
   ])('leaves a foreign %s alone: %s', (name, text, cause) => {
     const file = join(temporary(), name)
