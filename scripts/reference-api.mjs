@@ -8,15 +8,15 @@ import { registerRoutes } from '../dist/src/node/api/routes.js'
 
 const HTTP_HEADER = `# HTTP API
 
-Each replica serves this API at \`api.host\` and \`api.port\` of its [configuration](configuration.md). \`GET /openapi.json\` returns the full description
-with all schemas. Clients in JavaScript should use \`etalon/client\`, which encodes transactions and verifies proofs ([write a client](../how-to/write-a-client.md)).
+Each replica serves this API at the \`api.host\` and \`api.port\` in its [configuration](configuration.md). \`GET /openapi.json\` returns the full description
+with all schemas. JavaScript clients should use \`etalon/client\`, which encodes transactions and verifies proofs ([write a client](../how-to/write-a-client.md)).
 
-- An error has the content type \`application/problem+json\` and a stable \`code\` ([errors](errors.md)). [Rules for clients](clients.md) says which may be retried.
+- Errors have the content type \`application/problem+json\` and a stable \`code\` ([errors](errors.md)). [Rules for clients](clients.md) says which may be retried.
 - \`authorization: Bearer TOKEN\` identifies a client that the replica vouches for. Signed transactions need no token.
-- The content of a transaction may name people. Members read it with a signature: \`authorization: Etalon key=PUBLICKEY, type=ed25519, until=MS, signature=HEX\`. It signs \`etalon/read/1\`, a zero byte, the 32 bytes of the network id, and the text \`MS PATH\`. The time is that of the network (\`timeMs\` of the status), and the path is percent-encoded and includes the query.
-- [Reads](../explanation/reads.md) explains who vouches for the answer of each route.
+- Transaction content may name people, so members sign requests for it: \`authorization: Etalon key=PUBLICKEY, type=ed25519, until=MS, signature=HEX\`. The signature covers \`etalon/read/1\`, a zero byte, the 32-byte network id, and the string \`MS PATH\`. MS is network time (\`timeMs\` in the status), and the path is percent-encoded and includes the query.
+- [Reads](../explanation/reads.md) explains who vouches for each route's response.
 - \`/v1/channel\` is a WebSocket that carries many transactions at a time. \`etalon/client\` uses it through \`Channel\`.
-- \`/v1/events\` sends an event \`block\` for each final block. A listener that sends the last id as \`Last-Event-ID\`, as browsers do, resumes after it. With \`contract\`, only blocks with events of that contract are sent. Ids without data come in between, so that a listener need not resume at its last match.
+- \`/v1/events\` sends a \`block\` event for each final block. To resume, send the last id as \`Last-Event-ID\`, as browsers do. With \`contract\`, only blocks with that contract's events are sent. Ids without data are sent in between, so a listener need not resume from its last match.
 
 Any HTTP client can submit a call as JSON. While \`npm start\` runs:
 
@@ -26,14 +26,14 @@ curl http://127.0.0.1:8001/v1/calls/logbook/append \\
   -d '{"category":"note","subject":"first","payload":"hello"}'
 \`\`\`
 
-The answer is the receipt with its proof; \`etalon verify\` checks it. The replica vouches for the client, so this works only at the replica of its
-own organization. To retry safely, send an \`Idempotency-Key\` and \`validUntil\`, and repeat both: the network executes equal requests once.
+The response is the receipt with its proof; \`etalon verify\` checks it. The replica vouches for the client, so this works only at its own organization's replica.
+To retry safely, send an \`Idempotency-Key\` and \`validUntil\`, and repeat both: the network executes identical requests only once.
 
 `
 
 const METRICS_HEADER = `# Metrics
 
-\`GET /metrics\` returns these metrics in the format of Prometheus, together with the default metrics of the process, such as
+\`GET /metrics\` returns these metrics in Prometheus format, along with the default process metrics, such as
 \`etalon_process_cpu_seconds_total\` and \`etalon_nodejs_eventloop_lag_p99_seconds\`. [Monitor a replica](../how-to/monitor.md) explains what to alert on.
 
 `
@@ -41,21 +41,21 @@ const METRICS_HEADER = `# Metrics
 const GATEWAY_HEADER = `
 ## Gateway
 
-[A gateway](../how-to/run-a-gateway.md) serves these at its own \`GET /metrics\`, also with the default metrics of the process.
+[A gateway](../how-to/run-a-gateway.md) serves these at its own \`GET /metrics\`, along with the default process metrics.
 
 `
 
 const FEED_HEADER = `
 ## Feed
 
-[\`etalon feed --metrics-port PORT\`](../how-to/query-with-sql.md) serves these, also with the default metrics of the process.
+[\`etalon feed --metrics-port PORT\`](../how-to/query-with-sql.md) serves these, along with the default process metrics.
 
 `
 
 const TIMESTAMP_HEADER = `
 ## Time stamps
 
-[\`etalon timestamp --metrics-port PORT\`](../how-to/prove-the-age.md) serves these, also with the default metrics of the process.
+[\`etalon timestamp --metrics-port PORT\`](../how-to/prove-the-age.md) serves these, along with the default process metrics.
 
 `
 

@@ -39,13 +39,13 @@ export function errorsPage(page) {
     [`## ${title}`, ...(intro === undefined ? [] : [intro]), table(rowsOf(errors))].join('\n\n'),
   )
   const runtime = [
-    '## Refusals of any contract',
-    'The transaction changed nothing. A refusal that was ordered has a receipt with a proof.',
+    '## Refusals by any contract',
+    'The transaction changed nothing. If it was ordered, its refusal has a receipt with a proof.',
     table(rowsOf(RUNTIME_REFUSALS)),
   ].join('\n\n')
   const contracts = newestVersions(BUILT_IN_CONTRACTS).map(({ name, refusals }) => {
     const own = Object.entries(refusals).filter(([code]) => !(code in RUNTIME_REFUSALS))
-    return [`## Refusals of the contract ${name}`, table(rowsOf(Object.fromEntries(own)))].join('\n\n')
+    return [`## Refusals by the ${name} contract`, table(rowsOf(Object.fromEntries(own)))].join('\n\n')
   })
   const peers = page.slice(page.indexOf('## Reasons between replicas'))
   return [HEADER.trimEnd(), ...groups, runtime, ...contracts, peers.trimEnd()].join('\n\n').concat('\n')

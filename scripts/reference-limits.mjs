@@ -12,7 +12,7 @@ const SOURCES = new URL('../src/', import.meta.url)
 
 const HEADER = `# Limits
 
-These are the limits that an operator, a client or a contract can reach. [Errors](errors.md) explains the codes. The genesis sets further limits, the
+These are the limits that an operator, a client or a contract can reach. [Errors](errors.md) explains the codes. The genesis file sets further limits, the
 [network parameters](configuration.md#network-parameters). \`npm run codegen\` generates this page from the code.`
 
 /** A limit belongs to the first section that matches its file. */
@@ -30,7 +30,7 @@ const SECTIONS = [
   ['Formats', /^(metrology|sealed|base\/crypto)\/|^apps\/verify\/loose-keys/],
   ['Calibration certificates', /^apps\/verify\/dcc\//],
   ['Signers and time stamps', /^apps\/(timestamp|verify\/(age|x509))\//],
-  ['Files and tables of the command line', /^(cli|apps|node\/files)\//],
+  ['Command-line files and tables', /^(cli|apps|node\/files)\//],
 ]
 
 /** Comments for constants of src/sealed, whose files never change. */
@@ -117,13 +117,13 @@ function costs() {
     .filter((cost) => cost > 1)
     .sort((a, b) => b - a)
     .map((cost) => [methods.flatMap((it) => (it.cost === cost ? it.name : [])).join(', '), cost.toLocaleString('en')])
-  return `## Costs of methods
+  return `## Method costs
 
 A block executes at most \`proposalCostMax\` cost units, and skips further transactions with \`transaction/over-cost\`. A method that costs more cannot be
-called. The methods of \`governance\` cost 1, so that no bound can prevent the vote that changes it.
+called. The \`governance\` methods cost 1, so no limit can block the vote that changes it.
 
-A transaction is not interrupted. The longest one, \`fuel.analyse\` of the largest region, holds the thread of a replica for up to 0.8 s. A contract
-outside this repository must bound the time of its own methods.
+Transactions are never interrupted. The longest, \`fuel.analyse\` on the largest region, blocks a replica's thread for up to 0.8 s. A contract
+outside this repository must limit its own methods' running time.
 
 ${table(['methods', 'cost units'], [...rows, ['all others', '1']])}`
 }
@@ -135,9 +135,9 @@ function budgets() {
     checks.toLocaleString('en'),
     amount(bytes, 'bytes'),
   ])
-  return `## Budget of a peer
+  return `## Peer budgets
 
-These budgets hold per second, with four replicas and the default window. The checks grow with both. A peer can save up ${burstSeconds} seconds. Beyond that,
+These budgets are per second, with four replicas and the default window. The check budgets grow with both. A peer can save up ${burstSeconds} seconds' worth. Beyond that,
 the replica pauses reading from it, which \`etalon_peers_total{kind="paused.CLASS"}\` counts.
 
 ${table(['class', 'signature checks', 'bytes'], rows)}`

@@ -20,9 +20,9 @@ export async function manPage() {
     ...[
       ['0', 'Success.'],
       ['1', 'A check failed, a contract refused the transaction, or an error occurred.'],
-      ['2', 'Wrong usage, a missing input file, or an existing output file.'],
-      ['3', 'It is unknown whether the transaction was executed.'],
-      ['4', 'The disk cannot deliver a file of the ledger. A restart does not help.'],
+      ['2', 'A usage error, a missing input file, or an existing output file.'],
+      ['3', 'The transaction outcome is unknown.'],
+      ['4', 'A ledger file cannot be read from disk. Restarting will not help.'],
     ].flatMap(([status, text]) => item(status, text)),
   ]
   return `${parts.join('\n')}\n`

@@ -4,18 +4,18 @@ import type { TimeMs } from '../protocol/types/index.js'
 /** The archives of all organizations, as `etalon status` and the dashboard show them. */
 
 /**
- * Time without a closing after which an archive counts as stopped. A gateway closes once a day.
+ * Time without a closing before an archive counts as stopped. Gateways close once a day.
  * @limit ms: `etalon status` and the dashboard warn.
  */
 export const CLOSING_PAUSE_MS_MAX = 172_800_000
 /**
- * Ended archives of one organization in `etalon status` and the dashboard.
- * @limit archives: The query `archive` of pki returns the older ones.
+ * Ended archives per organization in `etalon status` and the dashboard.
+ * @limit archives: The pki query `archive` returns older ones.
  */
 const ENDED_ARCHIVES_MAX = 8
 /**
  * Organizations whose archives `etalon status` and the dashboard show.
- * @limit organizations: The query `archives` of pki returns the others.
+ * @limit organizations: The pki query `archives` returns the rest.
  */
 const ARCHIVE_OWNERS_MAX = 1_000
 

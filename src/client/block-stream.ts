@@ -26,12 +26,12 @@ export interface BlocksOptions {
 
 const AHEAD = 8
 /**
- * Blocks that `client.blocks` requests at the same time.
+ * Blocks that `client.blocks` requests concurrently.
  * @limit blocks: `client/bad-arguments`
  */
 const AHEAD_MAX = 64
 /**
- * Time for which a reader of blocks waits for a rate limit to admit one request.
+ * Time a block reader waits for the rate limit to admit a request.
  * @limit ms: `api/too-many-requests`
  */
 export const LIMITED_MS_MAX = 30_000

@@ -66,7 +66,7 @@ export interface ReadOptions {
 }
 
 /**
- * Default validity of a transaction of the SDK, or three quarters of `dedupWindowMs` if that is less.
+ * Default validity of an SDK transaction, or three quarters of `dedupWindowMs` if that is less.
  * @limit ms: `transaction/expired`
  */
 const VALIDITY_MS = 45_000

@@ -20,7 +20,7 @@ export interface Environment {
 }
 
 /**
- * Default time for which the SDK waits for one replica.
+ * Default time the SDK waits for one replica.
  * @limit ms: It tries the next replica.
  */
 export const DEFAULT_TIMEOUT_MS = 8_000

@@ -83,7 +83,7 @@ export async function* listLog(
 
 const FORMAT = 'etalon-log-export-1'
 /**
- * Entries in one export of the logbook.
+ * Entries per logbook export.
  * @limit entries: The SDK throws a `RangeError`. Export a shorter period.
  */
 export const EXPORT_ENTRIES_MAX = 100_000

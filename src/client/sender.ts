@@ -8,7 +8,7 @@ import type { EncodedTransaction } from './transaction.js'
 /** Sends many calls over one channel, at the speed that the replica accepts. */
 
 /**
- * Transactions of a list that are in flight.
+ * Transactions in flight from one list.
  * @limit transactions: Further rows wait.
  */
 export const IN_FLIGHT_MAX = 1_024

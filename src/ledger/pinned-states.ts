@@ -12,7 +12,7 @@ import { openRow } from './rows.js'
 
 /**
  * Overwritten state that a replica keeps for all its open queries.
- * @limit bytes: The oldest queries end with `read/overtaken`.
+ * @limit bytes: The oldest queries fail with `read/overtaken`.
  */
 const KEPT_BYTES_MAX = 64 * 1024 * 1024
 /** Memory of one kept key besides its text and its value. */

@@ -22,7 +22,7 @@ import { type Databases, type LedgerLocation, reading, storageOf } from './stora
 import { TransactionIndex } from './transaction-index.js'
 
 /**
- * Problems that the verification of a ledger lists. For a ruined ledger the first ones suffice.
+ * Problems listed by ledger verification. For a badly damaged ledger, the first ones are enough.
  * @limit problems: Further ones are only counted.
  */
 export const PROBLEMS_MAX = 1000

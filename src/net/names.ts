@@ -6,24 +6,24 @@ const FRESH_MS = 1_000
 /** The same for a name that is avoided, because it does not resolve, ms. */
 const AVOIDED_MS = 10_000
 /**
- * Wait for a lookup while there is another way: the last addresses of the name, or another replica.
- * @limit ms: The other way is taken, and the lookup continues.
+ * Wait for a lookup when there is a fallback: the name's last addresses, or another replica.
+ * @limit ms: The fallback is used, and the lookup continues.
  */
 export const DETOUR_MS_MAX = 500
 /**
- * Wait of a connection to a replica for a name without known addresses. It is shorter than the default timeout of the
- * SDK, which thus knows that it has sent nothing.
- * @limit ms: Connections to the name fail at once until the lookup ends.
+ * Time a connection to a replica waits for a name with no known addresses. It is below the SDK's default timeout, so
+ * the SDK knows that nothing was sent.
+ * @limit ms: Connections to the name fail immediately until the lookup ends.
  */
 const UNKNOWN_NAME_MS_MAX = 7_000
 /**
- * Time for which a name that does not resolve keeps its last addresses.
- * @limit ms: They are not dialled any more.
+ * Time an unresolvable name keeps its last addresses.
+ * @limit ms: They are no longer dialled.
  */
 export const LAST_ADDRESSES_MS_MAX = 3 * DAY_MS
 /**
- * Time for which one address of a name may take to accept a connection, if the name has further ones. Node's 250 ms are
- * less than a round trip between continents.
+ * Connection timeout per address, if the name has more addresses. Node's 250 ms is less than an intercontinental round
+ * trip.
  * @limit ms: The next address is tried.
  */
 export const ADDRESS_MS_MAX = 1_500

@@ -1,7 +1,7 @@
 import { type ChildProcess, nodeProcess } from '../base/node-process.js'
 
 /**
- * Duration of one lookup of a name.
+ * Duration of one name lookup.
  * @limit ms: The lookup fails.
  */
 export const LOOKUP_MS_MAX = 60_000

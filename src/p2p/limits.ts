@@ -93,15 +93,15 @@ export const PRICES_MS = { connection: 10, smallChunk: 0.009, message: 0.001, lo
 export const SMALL_CHUNK_BYTES = 4 * KIB
 
 /**
- * Processor time for a peer's new connections, and for frames that it abandons or sends past a pause.
- * @limit ms per second: The peer is banned until it has paid, for at least 5 s.
+ * CPU time for a peer's new connections, and for frames it abandons or sends while paused.
+ * @limit ms per second: The peer is banned until its budget recovers, for at least 5 s.
  */
 export const CHURN_MS_PER_SECOND = 20
 /** The part of it that a peer can save up, ms. */
 export const CHURN_MS_MAX = 1_000
 
 /**
- * Handshakes from the host of a peer, after a burst of 256.
+ * Handshakes from a peer's host, after a burst of 256.
  * @limit per second: Further sockets are closed. The replica still dials the peer.
  */
 export const PEER_HOST_HANDSHAKES_PER_SECOND = 8

@@ -42,7 +42,7 @@ interface Reply {
 
 const HEARTBEAT_MS = 1_000
 /**
- * Silence after which `etalon bench run` and its agents take their connection for lost.
+ * Silence after which `etalon bench run` and its agents consider their connection lost.
  * @limit seconds: `cluster/host-failed`, and the agent stops its replicas.
  */
 const SILENT_SECONDS_MAX = 30

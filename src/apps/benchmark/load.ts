@@ -32,14 +32,14 @@ export interface Workload {
 /** Clients of a warm-up and of an open loop. One client alone would need half an hour until V8 has compiled the replica. */
 export const USUAL_CLIENTS = 100
 /**
- * Unanswered transactions of one load generator.
+ * Unanswered transactions per load generator.
  * @limit transactions: Further ones wait in the generator, and that time counts as latency.
  */
 const PENDING_MAX = 200_000
 /** How long the load waits for the last answers, ms. */
 const DRAIN_MS = 5_000
 /**
- * Wait for the last answers of a warm-up. It is longer than the validity of its transactions.
+ * Wait for a warm-up's last responses. It exceeds the validity of its transactions.
  * @limit ms: `cluster/load-failed`
  */
 const WARM_UP_DRAIN_MS_MAX = 120_000

@@ -15,13 +15,13 @@ import {
 import type { Change } from './store/store.js'
 
 /**
- * Open gaps in the counters of one key that a gateway follows.
+ * Open counter gaps that a gateway tracks per key.
  * @limit gaps: The oldest stays in the list even if it is filled, and conflicts below it show only in a series.
  */
 const GAPS_MAX = 256
 /**
- * Registers of one key whose last value a gateway remembers.
- * @limit registers: A decrease of a further one shows only in a series.
+ * Registers per key whose last value a gateway remembers.
+ * @limit registers: A decrease in any other register shows only in a series.
  */
 const WATCHED_REGISTERS_MAX = 16
 

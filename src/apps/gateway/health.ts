@@ -28,7 +28,7 @@ export const WARNINGS = [
 export type Warning = (typeof WARNINGS)[number]
 
 /**
- * Time for which a warning of a gateway stands after its cause was last seen.
+ * Time a gateway warning stays active after its cause was last seen.
  * @limit ms: It remains only in the log.
  */
 export const WARNING_MS = 43_200_000

@@ -18,8 +18,8 @@ const RECHECK_MS = 250
 /** Pause after a write that the database did not take, ms. */
 const RETRY_MS = 1_000
 /**
- * Free space on the disk of a gateway.
- * @limit bytes: Below it, the inputs take nothing: `gateway/busy`.
+ * Free disk space on a gateway.
+ * @limit bytes: Below this, inputs are paused: `gateway/busy`.
  */
 const DISK_FREE_BYTES_MIN = 256 * 1024 * 1024
 /**

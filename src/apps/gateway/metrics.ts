@@ -53,7 +53,7 @@ export const GATEWAY_METRICS: readonly MetricFamily<CommonModules>[] = [
   },
   {
     name: 'etalon_gateway_records_total',
-    help: 'Records that were accepted, recognized as a duplicate, anchored, or dropped because their period is erased.',
+    help: 'Records accepted, recognized as duplicates, anchored, or dropped because their period was erased.',
     label: 'outcome',
     read: ({ totals }) => totals.records,
   },
@@ -70,12 +70,12 @@ export const GATEWAY_METRICS: readonly MetricFamily<CommonModules>[] = [
   },
   {
     name: 'etalon_gateway_left_behind_total',
-    help: 'Anchored records whose block a recovery left behind. The gateway judges and anchors them again.',
+    help: 'Anchored records whose block was left behind by a recovery. The gateway rechecks and re-anchors them.',
     read: ({ totals }) => totals.leftBehind,
   },
   {
     name: 'etalon_gateway_deleted_total',
-    help: 'What the gateway deleted: records by `--keep`, entries that were set aside, and records that were erased.',
+    help: 'Items deleted: records past `--keep`, set-aside entries, and erased records.',
     label: 'kind',
     read: ({ totals }) => totals.deleted,
   },
@@ -87,7 +87,7 @@ export const GATEWAY_METRICS: readonly MetricFamily<CommonModules>[] = [
   },
   {
     name: 'etalon_gateway_findings',
-    help: 'Entries in the list of findings. A gap leaves it when its records arrive.',
+    help: 'Current findings. A gap is removed when its records arrive.',
     label: 'code',
     read: ({ store }) => store.counts.findings,
   },
@@ -98,33 +98,33 @@ export const GATEWAY_METRICS: readonly MetricFamily<CommonModules>[] = [
   },
   {
     name: 'etalon_gateway_waiting_files',
-    help: 'Files that the gateway has found in its folder and not read yet.',
+    help: "Files found in the gateway's folder but not yet read.",
     read: ({ inbox }) => inbox.waitingFiles?.count ?? 0,
   },
   {
     name: 'etalon_gateway_backlog',
-    help: 'Records that are safe, and neither anchored nor set aside. An unread container counts as one.',
+    help: 'Records safely stored but not yet anchored or set aside. An unread container counts as one.',
     read: ({ store }) => store.backlog,
   },
   {
     name: 'etalon_gateway_aside',
-    help: 'Entries in the list of what was set aside.',
+    help: 'Entries in the set-aside list.',
     read: ({ store }) => store.counts.aside,
   },
   {
     name: 'etalon_gateway_full',
-    help: '1 while the inputs take nothing, because the backlog or the disk is full.',
+    help: '1 while inputs are paused because the backlog or the disk is full.',
     read: async ({ inbox }) => Number((await inbox.whyFull()) !== undefined),
   },
   {
     name: 'etalon_gateway_failing',
-    help: '1 while a part fails. The health route says why.',
+    help: '1 while a component is failing. The health route says why.',
     label: 'part',
     read: ({ health }) => Object.fromEntries(PARTS.map((part) => [part, Number(health.problems.has(part))])),
   },
   {
     name: 'etalon_gateway_warning',
-    help: '1 while a warning stands, such as that of a lost session at the broker. The health route has its text.',
+    help: '1 while a warning is active, such as a lost broker session. The health route has its text.',
     label: 'kind',
     read: ({ health: { warnings } }) => Object.fromEntries(WARNINGS.map((kind) => [kind, Number(kind in warnings)])),
   },
@@ -140,7 +140,7 @@ export const GATEWAY_METRICS: readonly MetricFamily<CommonModules>[] = [
   },
   {
     name: 'etalon_gateway_leader',
-    help: '1 if this gateway anchors and closes. Of those that share a database, one does.',
+    help: '1 if this gateway anchors and closes. Only one gateway per shared database does.',
     read: (it) => Number(roleOf(it).leader),
   },
   {
@@ -150,7 +150,7 @@ export const GATEWAY_METRICS: readonly MetricFamily<CommonModules>[] = [
   },
   {
     name: 'etalon_gateway_write_lock_seconds_total',
-    help: 'Time for which this gateway kept the others from writing to their database. The sum of all rates cannot exceed 1.',
+    help: "Time this gateway held the shared database's write lock. The sum of all rates cannot exceed 1.",
     read: ({ store }) => (store.engine.lockedMs ?? 0) / 1_000,
   },
 ]

@@ -18,8 +18,8 @@ import { formatOf } from '../verify/signatures.js'
 /** Cuts a text that is too large for `readContainer` into pieces, each of which can be read alone. */
 
 /**
- * Damaged places in one large file or delivery of a gateway.
- * @limit places: The rest is not read, and the entry that is set aside says so.
+ * Damaged spots in one large file or delivery to a gateway.
+ * @limit places: The rest is not read, and the set-aside entry says so.
  */
 const DAMAGED_MAX = 100
 

@@ -3,7 +3,7 @@ import { unescape as decode } from 'node:querystring'
 import { Refused } from './permanent-errors.js'
 
 /**
- * Default time to connect to one host of PostgreSQL; `connect_timeout` changes it.
+ * Default connection timeout per PostgreSQL host; `connect_timeout` overrides it.
  * @limit s: The next host is tried.
  */
 const CONNECT_SECONDS = 10

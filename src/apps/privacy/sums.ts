@@ -37,8 +37,8 @@ export async function readCohort(
 export type CohortMember = Pick<InstrumentRecord, 'instrument' | 'type' | 'operator'>
 
 /**
- * Members of a cohort that `etalon privacy verify-sum` names. Each takes two reads with a proof.
- * @limit meters: It names the first ones, and says so.
+ * Cohort members that `etalon privacy verify-sum` lists. Each takes two reads with a proof.
+ * @limit meters: It lists the first ones, and says so.
  */
 export const MEMBERS_NAMED_MAX = 10_000
 

@@ -17,8 +17,8 @@ import type { StationResult, Survey } from './survey.js'
 /** A fleet's survey as one web page. It names no vehicle and no driver. */
 
 /**
- * Results on the page of a survey.
- * @limit results: The page says how many more there are. `--json` has all.
+ * Results on a survey's page.
+ * @limit results: The page says how many more there are. `--json` lists all.
  */
 const PAGE_RESULTS_MAX = 200
 /** Results in the plot. */

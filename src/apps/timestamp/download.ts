@@ -1,16 +1,16 @@
 /**
- * Time for the answer of an authority, or for a certificate or a revocation list that its token names, with all redirects.
- * @limit ms: The request is repeated later.
+ * Time to fetch an authority's response, or a certificate or revocation list named in its token, including redirects.
+ * @limit ms: The request is retried later.
  */
 const TIMEOUT_MS = 30_000
 /**
- * Size of such an answer. Every evidence record contains the lists.
+ * Size of such a response. Every evidence record contains the lists.
  * @limit bytes: It is not used.
  */
 const ANSWER_BYTES_MAX = 1_048_576
 /**
- * Redirects on the way to such an answer.
- * @limit redirects: The request is repeated later.
+ * Redirects for such a response.
+ * @limit redirects: The request is retried later.
  */
 const REDIRECTS_MAX = 20
 

@@ -21,7 +21,7 @@ export const TIMESTAMP_METRICS: readonly MetricFamily<Stamper>[] = [
   },
   {
     name: 'etalon_timestamp_overdue_seconds',
-    help: 'Time since the next stamp of an authority was due, at most since the start. 0 without new blocks.',
+    help: "Time since an authority's next stamp was due, counted from startup at the earliest. 0 without new blocks.",
     label: 'authority',
     read: (it) => each(namesOf(it), (name) => secondsSince(it.dueMs(name))),
   },
@@ -32,7 +32,7 @@ export const TIMESTAMP_METRICS: readonly MetricFamily<Stamper>[] = [
   },
   {
     name: 'etalon_timestamp_expiry_timestamp_seconds',
-    help: 'Time at which the first time stamp expires unless it is renewed. 0 without stamps.',
+    help: 'When the first time stamp expires unless renewed. 0 without stamps.',
     read: ({ summary: { expiresMs } }) => (Number.isFinite(expiresMs) ? expiresMs / 1_000 : 0),
   },
   {
@@ -42,13 +42,13 @@ export const TIMESTAMP_METRICS: readonly MetricFamily<Stamper>[] = [
   },
   {
     name: 'etalon_timestamp_failing',
-    help: '1 while a task fails: `network`, `renewal`, `folder`, or the stamp of an authority.',
+    help: "1 while a task is failing: `network`, `renewal`, `folder`, or an authority's stamp.",
     label: 'task',
     read: (it) => each(['network', 'renewal', 'folder', ...namesOf(it)], (task) => Number(it.failures.has(task))),
   },
   {
     name: 'etalon_timestamp_revocation_data_missing',
-    help: '1 if the last stamp of an authority, or the last renewal, lacks a chain or a revocation list.',
+    help: "1 if an authority's last stamp, or the last renewal, lacks a chain or revocation list.",
     label: 'task',
     read: (it) => each(['renewal', ...namesOf(it)], (task) => Math.min(1, it.lacks.get(task)?.length ?? 0)),
   },

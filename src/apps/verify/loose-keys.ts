@@ -3,7 +3,7 @@ import { isProblem } from '../../metrology/formats/frozen/problem.js'
 import type { KeyCurve, PublicKey } from '../../metrology/formats/frozen/public-key.js'
 
 /**
- * Signatures that are checked in one file to find the keys that it does not assign to its records.
+ * Signature checks per file to find the keys of records that have none assigned.
  * @limit signatures: The remaining records are `not checked`.
  */
 const KEY_TRIALS_MAX = 4_096

@@ -13,13 +13,13 @@ export interface RsaScheme {
 }
 
 /**
- * Shortest RSA modulus of an instrument: 2,048 bits.
- * @limit bytes: The key is refused.
+ * Shortest RSA modulus for an instrument: 2,048 bits.
+ * @limit bytes: The key is rejected.
  */
 export const RSA_BYTES_MIN = 256
 /**
- * Longest RSA modulus of an instrument: 4,096 bits.
- * @limit bytes: The key is refused.
+ * Longest RSA modulus for an instrument: 4,096 bits.
+ * @limit bytes: The key is rejected.
  */
 export const RSA_BYTES_MAX = 512
 

@@ -26,7 +26,7 @@ export interface Charge {
 }
 
 /**
- * Charges of one meter that are open at once, or that share a reading.
+ * Charges on one meter that are open at once, or that share a reading.
  * @limit charges: The oldest one gets no further readings.
  */
 const PARALLEL_CHARGES_MAX = 16

@@ -10,12 +10,12 @@ import { entryProblem } from '../fleet-batch.js'
 /** The form of a series: one file with the records of an instrument in a period, and the proof that none is left out. */
 
 /**
- * Length of a series. A year of readings, one every 15 minutes, has about half of it.
+ * Length of a series. A year of 15-minute readings takes about half of this.
  * @limit characters: `proof/too-large`
  */
 export const SERIES_LENGTH_MAX = 33_554_432
 /**
- * Entries of a series, shown or hidden.
+ * Entries in a series, shown or hidden.
  * @limit entries: `proof/too-large`
  */
 export const SERIES_ENTRIES_MAX = 131_072

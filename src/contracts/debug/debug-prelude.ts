@@ -1,11 +1,11 @@
 /**
  * Lines that `console` prints in one run.
- * @limit lines: The rest is left out, and a last line says so.
+ * @limit lines: The rest is omitted, and a final line says so.
  */
 const LOG_LINES_MAX = 1_000
 /**
  * One call of `console.log` in the sandbox.
- * @limit characters: The rest is cut off.
+ * @limit characters: The rest is truncated.
  */
 const LOG_LENGTH_MAX = 4_000
 

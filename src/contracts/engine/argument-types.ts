@@ -22,7 +22,7 @@ export const PublicKey = {
 }
 
 /**
- * Entries on one page of a list.
+ * Entries per page of a list.
  * @limit entries: Request the next page.
  */
 export const PAGE_MAX = 100

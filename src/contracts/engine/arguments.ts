@@ -6,7 +6,7 @@ import { numberProblem } from './canonical.js'
 import { shown } from './schema.js'
 
 /**
- * Nesting of the arguments of a call.
+ * Nesting of call arguments.
  * @limit levels: `runtime/invalid-arguments`
  */
 export const ARGS_DEPTH_MAX = 8

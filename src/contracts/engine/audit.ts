@@ -37,7 +37,8 @@ export function announce<E extends string>(ctx: MethodContext<string, E>, event:
 }
 
 export const audit = defineQuery({
-  summary: 'Changes of rights and settings, in chronological order. `after` is the last index of the previous page.',
+  summary:
+    'Changes to permissions and settings, in chronological order. `after` is the last index of the previous page.',
   args: object({
     limit: Type.Optional(Limit),
     after: Type.Optional(Type.Integer({ minimum: 0, maximum: 9_999_999_999 })),

@@ -5,17 +5,17 @@ import type { Json, StateView } from './contract.js'
 import { ContractMistake } from './mistakes.js'
 
 /**
- * Key of the state in UTF-8, with the name of the contract.
+ * State key in UTF-8, including the contract name.
  * @limit bytes: `runtime/contract-fault`
  */
 export const STATE_KEY_BYTES_MAX = 512
 /**
- * Value of the state, as canonical JSON.
+ * State value, as canonical JSON.
  * @limit characters: `runtime/contract-fault`
  */
 export const STATE_VALUE_LENGTH_MAX = 65_536
 /**
- * Keys that one transaction changes.
+ * Keys changed per transaction.
  * @limit keys: `runtime/contract-fault`
  */
 export const STATE_CHANGES_MAX = 256

@@ -21,7 +21,7 @@ import { type InForce, type Settings, settingsOf } from './settings.js'
 import { inputText, type PreparedCall, runTask } from './task.js'
 
 /**
- * Events of one transaction.
+ * Events per transaction.
  * @limit events: `runtime/contract-fault`
  */
 export const EVENTS_MAX = 64
@@ -31,8 +31,8 @@ export const EVENTS_MAX = 64
  */
 export const OUTPUT_LENGTH_MAX = 65_536
 /**
- * Text of a refusal.
- * @limit characters: The rest is cut off.
+ * Refusal message.
+ * @limit characters: The rest is truncated.
  */
 export const DETAIL_LENGTH_MAX = 512
 

@@ -108,16 +108,16 @@ export const RUNTIME_REFUSALS = {
     remedy: 'Run `etalon contracts CONTRACT` to list the queries.',
   },
   'runtime/invalid-arguments': {
-    title: 'The arguments do not match the schema. The detail names the place and the expected value',
-    remedy: 'Correct the argument that the detail names.',
+    title: 'The arguments do not match the schema. The detail gives the path and the expected value',
+    remedy: 'Correct the argument named in the detail.',
   },
   'runtime/signature-required': {
-    title: "The method requires a signature by the member's own key",
-    remedy: 'Submit with the key of a member (`--key`), not with a token.',
+    title: "The method requires a signature from the member's own key",
+    remedy: 'Submit with a member key (`--key`), not a token.',
   },
   'runtime/contract-fault': {
     title: 'The contract failed in the same way on every replica. Nothing was changed',
-    remedy: "Give the cause to the contract's author. The log of a replica has it, and `etalon up` prints it.",
+    remedy: "Send the cause to the contract's author. It is in the replica's log, and `etalon up` prints it.",
   },
   'runtime/answer-too-large': {
     title: 'The answer to the query is too large',
@@ -128,11 +128,11 @@ export const RUNTIME_REFUSALS = {
     remedy: 'Check the id with `etalon org list`.',
   },
   'identity/organization-expelled': {
-    title: 'The organization was expelled by votes. Nobody can act for it any more',
-    remedy: 'Let another organization act.',
+    title: 'The organization was expelled by vote. Nobody can act for it any more',
+    remedy: 'Submit as another organization.',
   },
   'identity/keys-frozen': {
-    title: 'Votes have given the organization a new admin. Until it takes over, no key can be enrolled or rotated',
+    title: 'A vote gave the organization a new admin. No key can be enrolled or rotated until the takeover',
     remedy:
       'Wait for the new admin. If you did not ask for one, have the others vote on `etalon org propose keep-admins`.',
   },
@@ -141,15 +141,15 @@ export const RUNTIME_REFUSALS = {
     remedy: 'Use another key, or have an admin enroll this one.',
   },
   'identity/wrong-organization': {
-    title: 'The key belongs to another organization than the one in the transaction',
-    remedy: 'Name the organization of the key.',
+    title: 'The key does not belong to the organization named in the transaction',
+    remedy: "Name the key's organization.",
   },
   'identity/invalid-client': {
-    title: 'The name of the vouched client is empty or too long',
+    title: "The vouched client's name is empty or too long",
     remedy: 'Choose a client name of 1 to 64 characters.',
   },
   'identity/not-authorized': {
-    title: 'The caller does not have the role or the kind that the method requires',
+    title: 'The caller lacks the role or kind that the method requires',
     remedy: 'Run `etalon contracts CONTRACT METHOD` to see who may call the method.',
   },
 } as const satisfies Refusals

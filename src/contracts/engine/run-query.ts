@@ -9,7 +9,7 @@ import { GuardedReader, type QueryEnvironment, type QueryReader, queryContext } 
 import type { Entry } from './registry.js'
 
 /**
- * Answer to a query of `defineContract`, as canonical JSON. That of any other query has the limit of a result.
+ * Result of a `defineContract` query, as canonical JSON. Other queries have the same limit as method results.
  * @limit characters: `runtime/answer-too-large`
  */
 const ANSWER_LENGTH_MAX = 1_048_576

@@ -22,14 +22,14 @@ import { settings } from './settings.js'
 export const fuel = {
   name: 'fuel',
   version: '1.0.0',
-  summary: 'Field surveillance of fuel dispensers by the vehicles that refuel at them.',
+  summary: 'Field surveillance of fuel dispensers, using the vehicles that refuel at them.',
   reads: ['pki'],
   events: {
     'fuel/registered': 'An organization registered a region, station, dispenser or vehicle.',
     'fuel/status-changed': 'A dispenser was condemned, returned to service, or withdrawn.',
     'fuel/key-rotated': 'A vehicle has a new pseudonym key.',
     'fuel/refuelled': 'A refuel was settled: the declared volume, the measured volume, and whether it counts.',
-    'fuel/inspected': 'Result of an inspection on site, and whether it cleared or confirmed a suspicion.',
+    'fuel/inspected': 'The result of an on-site inspection, and whether it cleared or confirmed a suspicion.',
     'fuel/analysed': 'A region was analysed: number of readings, noise, share of fraud, number of suspects.',
     'fuel/verdict-changed': 'Dispensers whose verdict changed since the previous analysis.',
   },

@@ -70,7 +70,7 @@ export const queries = {
   }),
 
   ranking: defineQuery({
-    summary: 'Dispensers of a region in the order in which to inspect them: the least likely to conform first.',
+    summary: "A region's dispensers by inspection priority, least likely to conform first.",
     args: object({ region: Id, limit: Type.Optional(Limit) }),
     refusals: ['fuel/unknown-region', 'fuel/not-analysed'],
     handler(ctx, { region: id, limit = 20 }) {
@@ -132,8 +132,7 @@ export const queries = {
   }),
 
   refuel: defineQuery({
-    summary:
-      'A refuel that is not settled. For settled ones see the event fuel/refuelled in the receipt of their reveal.',
+    summary: 'An unsettled refuel. For a settled one, see the fuel/refuelled event in the receipt of its reveal.',
     args: object({ commitment: Hash }),
     refusals: ['fuel/not-committed'],
     handler(ctx, { commitment }): RefuelRecord {
@@ -152,7 +151,7 @@ export const queries = {
   }),
 
   parameters: defineQuery({
-    summary: 'The current settings, including the limits of each country.',
+    summary: "The current settings, including each country's limits.",
     args: object({}),
     refusals: [],
     handler: (ctx): Settings => ctx.settings<Settings>(),

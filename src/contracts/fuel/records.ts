@@ -5,7 +5,7 @@ import { cell, table } from '../engine/table.js'
 /** State of the contract. Dispensers are numbered within their region, vehicles within the network. */
 
 /**
- * Dispensers of one region. The cost of an analysis limits them.
+ * Dispensers per region, limited by the cost of an analysis.
  * @limit dispensers: `fuel/region-full`
  */
 export const REGION_DISPENSERS_MAX = 192
@@ -15,22 +15,22 @@ export const REGION_DISPENSERS_MAX = 192
  */
 export const ENROLLERS_MAX = 64
 /**
- * Unsettled refuels of one vehicle.
+ * Unsettled refuels per vehicle.
  * @limit refuels: `fuel/too-many-open`
  */
 export const OPEN_REFUELS_MAX = 4
 /**
- * Dispensers for which a vehicle votes in one window.
+ * Dispensers that a vehicle votes on in one window.
  * @limit dispensers: The reading does not count (`many-visits`).
  */
 export const VISITS_MAX = 32
 /**
- * Readings on one page of a dispenser.
- * @limit readings: The next page begins.
+ * Readings per page for a dispenser.
+ * @limit readings: A new page begins.
  */
 export const PAGE_READINGS_MAX = 32
 /**
- * Pages of readings of one dispenser.
+ * Pages of readings per dispenser.
  * @limit pages: The newest page replaces the oldest.
  */
 export const PAGES_MAX = 16

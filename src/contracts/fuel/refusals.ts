@@ -23,8 +23,8 @@ export const refusals = {
     remedy: 'Check the id, or register the vehicle first.',
   },
   'fuel/unknown-instrument': {
-    title: 'The pulser has no active key in the contract pki',
-    remedy: 'Register the key of the pulser in the contract pki, and have it endorsed.',
+    title: 'The pulser has no active key in the pki contract',
+    remedy: "Register the pulser's key in the pki contract, and have it endorsed.",
   },
   'fuel/already-registered': {
     title: 'The id is already in use. Records cannot be overwritten',
@@ -32,7 +32,7 @@ export const refusals = {
   },
   'fuel/region-full': {
     title: 'The region has reached the maximum number of dispensers',
-    remedy: 'Open another region for further dispensers.',
+    remedy: 'Open another region for additional dispensers.',
   },
   'fuel/too-many-enrollers': {
     title: 'The network has reached the maximum number of enrolling organizations',
@@ -40,11 +40,11 @@ export const refusals = {
   },
   'fuel/foreign-organization': {
     title: 'The station, dispenser or vehicle belongs to another organization',
-    remedy: 'Submit the call as the organization that the detail names.',
+    remedy: 'Submit as the organization named in the detail.',
   },
   'fuel/not-in-service': {
     title: 'The dispenser is condemned or withdrawn',
-    remedy: 'Have a condemned dispenser inspected. A withdrawn one cannot return.',
+    remedy: 'Have a condemned dispenser inspected. Withdrawal is permanent.',
   },
   'fuel/withdrawn': {
     title: 'The dispenser is permanently withdrawn',
@@ -52,10 +52,10 @@ export const refusals = {
   },
   'fuel/bad-signature': {
     title: 'The vehicle or the dispenser did not sign the documented text',
-    remedy: 'Sign the text of docs/explanation/contracts/fuel.md with the current key.',
+    remedy: 'Sign the text specified in docs/explanation/contracts/fuel.md with the current key.',
   },
   'fuel/key-expired': {
-    title: 'The pseudonym key of the vehicle has expired and must be rotated',
+    title: "The vehicle's pseudonym key has expired and must be rotated",
     remedy: 'Replace the key with `rotateKey`.',
   },
   'fuel/key-in-use': {
@@ -63,11 +63,11 @@ export const refusals = {
     remedy: 'Generate a new key.',
   },
   'fuel/sequence-replayed': {
-    title: 'The sequence number is not greater than that of the last refuel',
-    remedy: 'Use a greater number. `etalon query fuel vehicle` shows the last one.',
+    title: "The sequence number is not higher than the last refuel's",
+    remedy: 'Use a higher number. `etalon query fuel vehicle` shows the last one.',
   },
   'fuel/commitment-reused': {
-    title: 'There already is an open refuel with this commitment',
+    title: 'An open refuel with this commitment already exists',
     remedy: 'Commit with a new nonce.',
   },
   'fuel/too-many-open': {
@@ -79,8 +79,8 @@ export const refusals = {
     remedy: 'Commit before the dispenser declares the volume.',
   },
   'fuel/already-declared': {
-    title: 'The volume of this refuel is already declared',
-    remedy: 'Do nothing. A declaration cannot be changed.',
+    title: "This refuel's volume is already declared",
+    remedy: 'No action is needed. A declaration cannot be changed.',
   },
   'fuel/not-declared': {
     title: 'The dispenser has not declared the volume yet. The reading must stay secret until then',
@@ -95,8 +95,8 @@ export const refusals = {
     remedy: 'Do not commit to a refuel without a volume.',
   },
   'fuel/beyond-tank': {
-    title: 'The volume is greater than the tank of the vehicle',
-    remedy: 'Check the unit (microlitres) and the registered capacity of the tank.',
+    title: "The volume exceeds the vehicle's tank capacity",
+    remedy: 'Check the unit (microlitres) and the registered tank capacity.',
   },
   'fuel/commitment-mismatch': {
     title: 'The revealed reading does not match the commitment',
@@ -104,19 +104,19 @@ export const refusals = {
   },
   'fuel/other-dispenser': {
     title: 'The refuel belongs to another dispenser',
-    remedy: 'Declare the volume at the dispenser that the detail names.',
+    remedy: 'Declare the volume at the dispenser named in the detail.',
   },
   'fuel/bad-expiry': {
     title: 'The anchor must expire after the block time and within the limit in the settings',
-    remedy: 'Choose a time after now and within `anchorMs` of the settings.',
+    remedy: 'Choose a future time within the `anchorMs` setting.',
   },
   'fuel/inconsistent-inspection': {
     title: 'An inspection must pass if the error is within the maximum permissible error, and fail otherwise',
-    remedy: 'Check the sign of the error and the argument `passed`.',
+    remedy: 'Check the sign of the error and the `passed` argument.',
   },
   'fuel/too-soon': {
-    title: 'The last analysis of the region is too recent',
-    remedy: 'Wait for `analysisMs` of the settings.',
+    title: 'The region was analysed too recently',
+    remedy: 'Wait until the `analysisMs` interval has passed.',
   },
   'fuel/not-analysed': {
     title: 'The region has not been analysed yet',

@@ -4,17 +4,17 @@ import { Hash, HeightArgument, Name, PublicKey } from '../engine/argument-types.
 import { object, type Schema, Type } from '../engine/type.js'
 
 /**
- * Settings of a contract in a proposal.
+ * Contract settings in a proposal.
  * @limit characters: `runtime/invalid-arguments`
  */
 export const PARAMETERS_LENGTH_MAX = 16_384
 /**
- * Addresses of a replica in a proposal.
+ * Addresses per replica in a proposal.
  * @limit addresses: `runtime/invalid-arguments`
  */
 const ADDRESSES_MAX = 2
 /**
- * Address of a replica in a proposal.
+ * Replica address in a proposal.
  * @limit characters: `runtime/invalid-arguments`
  */
 const ADDRESS_LENGTH_MAX = 128
@@ -24,12 +24,12 @@ const ADDRESS_LENGTH_MAX = 128
  */
 const ORGANIZATION_NAME_LENGTH_MAX = 200
 /**
- * Shortest delay from the approval of a new admin to its takeover.
+ * Shortest delay between a new admin's approval and takeover.
  * @limit ms: `runtime/invalid-arguments`
  */
 export const TAKEOVER_DELAY_MS_MIN = 10_000
 /**
- * Longest delay from the approval of a new admin to its takeover.
+ * Longest delay between a new admin's approval and takeover.
  * @limit ms: `runtime/invalid-arguments`
  */
 export const TAKEOVER_DELAY_MS_MAX = 90 * 24 * 3_600_000

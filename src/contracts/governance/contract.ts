@@ -13,7 +13,7 @@ export const governance = {
   name: GOVERNANCE,
   version: '2.2.0',
   summary:
-    'Votes of the organizations that operate replicas. They change replicas, organizations, bounds of proposals, and settings and versions of contracts.',
+    'Voting by replica operators on replicas, organizations, proposal bounds, and contract settings and versions.',
   reads: ['identity'],
   writes: ['identity'],
   events: {

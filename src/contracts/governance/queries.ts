@@ -8,8 +8,7 @@ import { candidateList, contractSettings, contractVersions, proposals, register,
 /** Queries of the contract. */
 export const queries = {
   view: defineQuery({
-    summary:
-      'One view with its replicas, the bounds of its proposals, and its first height. The newest one if no id is given.',
+    summary: 'One view with its replicas, proposal bounds and first height. Defaults to the newest.',
     args: object({ id: Type.Optional(ProposalId) }),
     refusals: ['governance/unknown-view'],
     handler(ctx, { id }) {
@@ -42,14 +41,14 @@ export const queries = {
   }),
 
   candidates: defineQuery({
-    summary: 'Replicas that open proposals would add or give a new key. Members already let them fetch blocks.',
+    summary: 'Replicas that open proposals would add or rekey. Members already let them fetch blocks.',
     args: object({}),
     refusals: [],
     handler: (ctx) => candidateList.get(ctx.state),
   }),
 
   parameters: defineQuery({
-    summary: 'Settings of a contract that organizations voted for, with the proposal; null if the defaults apply.',
+    summary: "A contract's approved settings, with their proposal; null if the defaults apply.",
     args: object({ contract: Name }),
     refusals: [],
     handler: (ctx, { contract }) => contractSettings.get(ctx.state, contract) ?? null,

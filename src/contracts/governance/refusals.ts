@@ -3,11 +3,11 @@ import type { Refusals } from '../engine/contract.js'
 /** Refusals of the contract, with their remedies. */
 export const refusals = {
   'governance/bad-key': {
-    title: 'The key is malformed, not canonical, not a point of its curve, or did not sign its announcement',
+    title: 'The key is malformed, not canonical, not on its curve, or did not sign its announcement',
     remedy: 'Use the public key that `etalon keys show` prints.',
   },
   'governance/key-used': {
-    title: 'The key was announced for a replica or enrolled for a member before',
+    title: 'The key has already been announced for a replica or enrolled for a member',
     remedy: 'Generate a new key. Keys cannot be reused.',
   },
   'governance/unknown-organization': {
@@ -15,7 +15,7 @@ export const refusals = {
     remedy: 'Check the id with `etalon org list`.',
   },
   'governance/organization-known': {
-    title: 'There is or was an organization with this id',
+    title: 'This organization id is or was in use',
     remedy: 'Choose another id. Ids cannot be reused.',
   },
   'governance/runs-a-replica': {
@@ -24,7 +24,7 @@ export const refusals = {
   },
   'governance/bad-parameters': {
     title: 'The contract has no settings, or the values do not match their schema',
-    remedy: 'Correct the value that the detail names. `etalon contracts CONTRACT` shows the schema.',
+    remedy: 'Correct the value named in the detail. `etalon contracts CONTRACT` shows the schema.',
   },
   'governance/bad-version': {
     title: 'Another version of the contract starts at this height or later, or the contract has too many versions',
@@ -35,7 +35,7 @@ export const refusals = {
     remedy: 'Compare the changes with the current view (`etalon query governance view`).',
   },
   'governance/bad-expiry': {
-    title: 'The expiry of the proposal is in the past or too far in the future',
+    title: "The proposal's expiry is in the past or too far in the future",
     remedy: 'Choose a time within the range in the detail.',
   },
   'governance/too-many-open': {
@@ -56,11 +56,11 @@ export const refusals = {
   },
   'governance/no-vote': {
     title: 'The organization does not operate a replica, so it has no vote and no key to announce',
-    remedy: 'Let an organization that operates a replica vote.',
+    remedy: 'Only organizations that operate a replica can vote.',
   },
   'governance/not-a-replica': {
     title: 'Only the replica itself can announce its next key',
-    remedy: 'Do nothing. Replicas announce their keys themselves.',
+    remedy: 'No action is needed. Replicas announce their keys automatically.',
   },
   'governance/unknown-candidate': {
     title: 'No open proposal would add a replica with this id or replace its key',
@@ -72,15 +72,15 @@ export const refusals = {
   },
   'governance/not-level': {
     title: 'The block in the statement is too old, or newer than the current one',
-    remedy: 'Do nothing. The replica sends a newer statement itself.',
+    remedy: 'No action is needed. The replica sends a newer statement automatically.',
   },
   'governance/ready-before': {
-    title: 'There already is a statement of the replica for this block or a later one',
-    remedy: 'Do nothing. The statement is already recorded.',
+    title: 'The replica already has a statement for this block or a later one',
+    remedy: 'No action is needed. The statement is already recorded.',
   },
   'governance/voted-before': {
     title: 'The organization has already voted on the proposal',
-    remedy: 'Do nothing. A vote cannot be changed.',
+    remedy: 'No action is needed. A vote cannot be changed.',
   },
   'governance/not-yours': {
     title: 'The proposal belongs to another organization',

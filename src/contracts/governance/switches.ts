@@ -10,7 +10,7 @@ import { deployments } from './v2-4/records.js'
 type SwitchChange = Extract<Change, { readonly kind: 'contract' | 'cancel-switch' }>
 
 /**
- * Approved versions of one contract.
+ * Approved versions per contract.
  * @limit versions: `governance/bad-version`
  */
 export const VERSIONS_MAX = 64

@@ -17,7 +17,7 @@ export const identity = {
   events: {
     'identity/enrolled': 'A member with a key was added to an organization.',
     'identity/retired': 'A member can no longer act for its organization.',
-    'identity/key-rotated': 'The key of a member was replaced.',
+    'identity/key-rotated': "A member's key was replaced.",
   },
   refusals,
   methods: { enroll, retire, rotate },

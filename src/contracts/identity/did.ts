@@ -52,7 +52,7 @@ function documentOf(id: string, controller: string, keys: readonly MemberRecord[
 
 export const did = defineQuery({
   summary:
-    'Resolves the DID of an organization or member. Returns its document with the current keys, and whether it is deactivated. If there are more keys, `next` is the `after` of the next page.',
+    'Resolves the DID of an organization or member. Returns its document with the current keys, and whether it is deactivated. If there are more keys, pass `next` as `after` to get the next page.',
   args: object({
     id: Type.String({ minLength: 1, maxLength: DID_LENGTH_MAX }),
     limit: Type.Optional(Limit),

@@ -34,7 +34,7 @@ export const enroll = defineMethod({
 })
 
 export const retire = defineMethod({
-  summary: "Retires a member of the caller's organization permanently. The last admin cannot be retired.",
+  summary: "Permanently retires a member of the caller's organization. The last admin cannot be retired.",
   args: object({ name: Name }),
   roles: 'any',
   kinds: ['admin'],
@@ -65,7 +65,7 @@ export const retire = defineMethod({
 
 export const rotate = defineMethod({
   summary:
-    'Replaces the key of a member. Admins can do this for all members of their organization, others for themselves only. The old key is retired permanently.',
+    "Replaces a member's key. Admins can do this for anyone in their organization, other members only for themselves. The old key is retired permanently.",
   args: object({ name: Name, ...PublicKey }),
   roles: 'any',
   signed: true,

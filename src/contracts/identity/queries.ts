@@ -17,7 +17,7 @@ export const queries = {
   }),
 
   organizations: defineQuery({
-    summary: 'Organizations in ascending order of their ids. `after` is the last id of the previous page.',
+    summary: 'Organizations sorted by id. `after` is the last id of the previous page.',
     args: object({ limit: Type.Optional(Limit), after: Type.Optional(Name) }),
     refusals: [],
     handler: (ctx, page) => organizations.list(ctx, page),
@@ -33,7 +33,7 @@ export const queries = {
   }),
 
   members: defineQuery({
-    summary: 'Members of an organization in ascending order of their names, including retired ones.',
+    summary: "An organization's members sorted by name, including retired ones.",
     args: object({ organization: Name, limit: Type.Optional(Limit), after: Type.Optional(Name) }),
     refusals: ['identity/unknown-organization'],
     handler(ctx, { organization, ...page }) {

@@ -4,7 +4,7 @@ import { RUNTIME_REFUSALS } from '../engine/describe.js'
 /** Refusals of the contract, with their remedies. */
 export const refusals = {
   'identity/bad-key': {
-    title: 'The public key is malformed, not canonical, or not a point of its curve',
+    title: 'The public key is malformed, not canonical, or not on its curve',
     remedy: 'Use the public key that `etalon keys show` prints.',
   },
   'identity/key-taken': {
@@ -20,15 +20,15 @@ export const refusals = {
     remedy: 'Check the name with `etalon org show ORG --members`.',
   },
   'identity/already-retired': {
-    title: 'The member is retired already',
-    remedy: 'Do nothing. The member is already retired.',
+    title: 'The member is already retired',
+    remedy: 'No action is needed.',
   },
   'identity/not-yourself': {
-    title: 'Only admins can replace the key of another member',
-    remedy: 'Have an admin of the organization replace the key.',
+    title: "Only admins can replace another member's key",
+    remedy: "Ask one of the organization's admins to replace the key.",
   },
   'identity/last-admin': {
-    title: 'The last admin of an organization cannot be retired',
+    title: "An organization's last admin cannot be retired",
     remedy: 'Enroll another admin first.',
   },
   'identity/bad-did': {

@@ -17,7 +17,7 @@ export const logbook = {
   events: {
     'logbook/appended': 'An entry: category, subject, SHA-256 of the payload, references, organization and member.',
     'logbook/recorded':
-      'A listed entry: the same fields, with quantities and its positions in the chains of subject and category.',
+      'A listed entry: the same fields, plus quantities and its positions in the subject and category chains.',
     'logbook/dcc-registered': 'A digital calibration certificate: identifier, SHA-256 of the file, organization.',
     'logbook/dcc-superseded': 'A certificate was replaced by another one.',
     'logbook/dcc-revoked': 'A certificate was revoked, with the organization and the reason.',

@@ -23,14 +23,14 @@ async function chainsOf(ctx: QueryContext, chains: typeof subjects, limit: numbe
 /** Queries of the contract. */
 export const queries = {
   subjects: defineQuery({
-    summary: 'Subjects of listed entries in ascending order, with the number of their entries and the last one.',
+    summary: 'Subjects of listed entries in ascending order, each with its entry count and latest entry.',
     args: object({ limit: Type.Optional(Limit), after: Type.Optional(Subject) }),
     refusals: [],
     handler: (ctx, { limit = PAGE_MAX, after }) => chainsOf(ctx, subjects, limit, after),
   }),
 
   categories: defineQuery({
-    summary: 'Categories of listed entries in ascending order, with the number of their entries and the last one.',
+    summary: 'Categories of listed entries in ascending order, each with its entry count and latest entry.',
     args: object({ limit: Type.Optional(Limit), after: Type.Optional(Category) }),
     refusals: [],
     handler: (ctx, { limit = PAGE_MAX, after }) => chainsOf(ctx, categories, limit, after),
@@ -38,7 +38,7 @@ export const queries = {
 
   dcc: defineQuery({
     summary:
-      'Digital calibration certificates with an identifier, one for each organization that registered it, and the status of the file: valid, superseded, revoked, altered or unknown.',
+      "Digital calibration certificates with this identifier, one per registering organization, and the file's status: valid, superseded, revoked, altered or unknown.",
     args: object({ identifier: DccIdentifier, organization: Type.Optional(Name), hash: Type.Optional(Hash) }),
     refusals: [],
     async handler(ctx, { identifier, organization, hash }) {
@@ -69,7 +69,7 @@ export const queries = {
 
   dccs: defineQuery({
     summary:
-      'Certificates in ascending order of organization and identifier. `after` is the last identifier of the previous page, with `organization`, or ORGANIZATION/IDENTIFIER.',
+      'Certificates sorted by organization and identifier. `after` is the last identifier of the previous page if `organization` is given, otherwise ORGANIZATION/IDENTIFIER.',
     args: object({
       limit: Type.Optional(Limit),
       organization: Type.Optional(Name),

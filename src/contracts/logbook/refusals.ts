@@ -3,16 +3,16 @@ import type { Refusals } from '../engine/contract.js'
 /** Refusals of the contract, with their remedies. */
 export const refusals = {
   'logbook/empty': {
-    title: 'The entry has no payload, no hash of a payload, and no quantities',
-    remedy: 'Add a payload, the hash of a payload, or quantities.',
+    title: 'The entry has no payload, payload hash or quantities',
+    remedy: 'Add a payload, a payload hash, or quantities.',
   },
   'logbook/hash-mismatch': {
     title: 'The hash is not the SHA-256 of the payload',
     remedy: 'Hash the exact bytes of the payload, or omit the hash.',
   },
   'logbook/bad-quantity': {
-    title: 'A quantity does not conform to the D-SI: its value, unit or uncertainty',
-    remedy: 'Correct the quantity that the detail names. Units have the form `\\kilo\\watt\\hour`.',
+    title: "A quantity's value, unit or uncertainty does not conform to the D-SI",
+    remedy: 'Correct the quantity named in the detail. Units have the form `\\kilo\\watt\\hour`.',
   },
   'logbook/dcc-exists': {
     title: 'The organization has already registered a certificate with this identifier',
@@ -20,14 +20,14 @@ export const refusals = {
   },
   'logbook/dcc-same-file': {
     title: 'The organization has already registered the file',
-    remedy: 'Check the identifier. If it is correct, do nothing.',
+    remedy: 'Check the identifier. If it is correct, no action is needed.',
   },
   'logbook/dcc-long-identifier': {
-    title: 'The identifier has more than 400 bytes',
+    title: 'The identifier is longer than 400 bytes',
     remedy: 'Ask the laboratory for a shorter identifier.',
   },
   'logbook/dcc-replaced-too-often': {
-    title: 'The identifier had the maximum number of files',
+    title: 'The identifier has reached the maximum number of files',
     remedy: 'Ask the laboratory for a certificate with a new identifier.',
   },
   'logbook/dcc-unknown': {
@@ -35,7 +35,7 @@ export const refusals = {
     remedy: 'Check the identifier with `etalon query logbook dccs`.',
   },
   'logbook/dcc-bad-dates': {
-    title: 'The dates of the calibration are invalid, or it ends before it begins',
+    title: 'The calibration dates are invalid, or the end is before the start',
     remedy: 'Correct the dates.',
   },
   'logbook/dcc-not-issuer': {
@@ -43,11 +43,11 @@ export const refusals = {
     remedy: 'Ask that organization or an NMI to revoke it.',
   },
   'logbook/dcc-superseded': {
-    title: 'The certificate is already superseded by another one',
+    title: 'The certificate has already been superseded',
     remedy: 'Supersede the newest certificate instead.',
   },
   'logbook/dcc-revoked': {
     title: 'The certificate is revoked',
-    remedy: 'Do nothing. The certificate is already revoked.',
+    remedy: 'No action is needed. The certificate is already revoked.',
   },
 } as const satisfies Refusals

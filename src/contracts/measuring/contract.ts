@@ -15,16 +15,15 @@ export const measuring = {
   summary: 'Approved measuring software, the systems that use it, and reproducible results.',
   reads: ['identity'],
   events: {
-    'measuring/proposed': 'A version of software was proposed: algorithm, hashes, certificate, organization.',
-    'measuring/vote': 'An authority approved a version by the hashes that it examined.',
-    'measuring/approved': 'A version has all its approvals.',
+    'measuring/proposed': 'A software version was proposed: algorithm, hashes, certificate, organization.',
+    'measuring/vote': 'An authority approved a version, citing the hashes it examined.',
+    'measuring/approved': 'A version is fully approved.',
     'measuring/withdrawn': 'A version was withdrawn and cannot be used for new measurements.',
     'measuring/registered': 'A measuring system was registered. This is the first event of its log.',
     'measuring/retired': 'A measuring system was retired.',
-    'measuring/measured':
-      'A result with software, version, hashes of raw data and finding, verdict, and the counter of the log.',
+    'measuring/measured': 'A result: software, version, hashes of the raw data and finding, verdict, and log counter.',
     'measuring/version-refused':
-      'Raw data were submitted under a version that is not allowed, with the reason, the organization and the counter of the log.',
+      'Raw data was submitted under a version that is not allowed: reason, organization and log counter.',
   },
   refusals,
   methods: { propose, approve, withdraw, register, retire, measure },

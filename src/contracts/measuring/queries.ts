@@ -11,7 +11,7 @@ import { Inputs } from './schemas.js'
 /** WELMEC 7.2, P1/U2: the software identifies itself on request. */
 export const identifyWith = (canRun: (state: StateView, record: SoftwareRecord) => boolean) =>
   defineQuery({
-    summary: 'Software of a system: versions, hashes, approvals, and which version may be used at a height.',
+    summary: "A system's software: versions, hashes, approvals, and which version may be used at a given height.",
     args: object({ system: System, height: HeightArgument }),
     refusals: ['measuring/unknown-system'],
     async handler(ctx, { system: name, height }) {
@@ -37,7 +37,7 @@ export const identifyWith = (canRun: (state: StateView, record: SoftwareRecord) 
 /** Queries of the contract. */
 export const queries = {
   algorithms: defineQuery({
-    summary: 'Algorithms of this release with the hashes of their code.',
+    summary: "This release's algorithms and their code hashes.",
     args: object({}),
     refusals: [],
     handler: () =>
@@ -45,7 +45,7 @@ export const queries = {
   }),
 
   version: defineQuery({
-    summary: 'One version of a software.',
+    summary: 'One software version.',
     args: object({ software: Name, version: Version }),
     refusals: ['measuring/unknown-version'],
     handler(ctx, { software, version: name }) {
@@ -55,7 +55,7 @@ export const queries = {
   }),
 
   versions: defineQuery({
-    summary: 'Versions of a software in ascending order of their names.',
+    summary: "The software's versions, sorted by name.",
     args: object({ software: Name, limit: Type.Optional(Limit), after: Type.Optional(Version) }),
     refusals: [],
     handler: (ctx, { software, ...page }) => softwareVersions.list(ctx, { ...page, within: software }),
@@ -72,7 +72,7 @@ export const queries = {
   }),
 
   systems: defineQuery({
-    summary: 'Measuring systems in ascending order of their names.',
+    summary: 'Measuring systems sorted by name.',
     args: object({ limit: Type.Optional(Limit), after: Type.Optional(System) }),
     refusals: [],
     handler: (ctx, page) => systems.list(ctx, page),
@@ -81,7 +81,7 @@ export const queries = {
   identify: identifyWith((_state, record) => isShipped(record)),
 
   reevaluate: defineQuery({
-    summary: 'Computes an old result again from its raw data, with the version that was used.',
+    summary: 'Recomputes an earlier result from its raw data, using the original version.',
     args: object({ software: Name, version: Version, inputs: Inputs, inputHash: Hash, findingHash: Hash }),
     refusals: ['measuring/unknown-version', 'measuring/other-code', 'measuring/input-differs', 'measuring/bad-input'],
     handler(ctx, { software, version: name, inputs, inputHash: expectedInput, findingHash: expected }) {

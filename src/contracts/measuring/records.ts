@@ -62,7 +62,7 @@ export type SystemRecord = {
 export type LogRecord = Moment & { readonly counter: number; readonly last: string }
 
 /**
- * Approvals of one version.
+ * Approvals per version.
  * @limit approvals: `measuring/already-approved`
  */
 export const APPROVALS_MAX = 100

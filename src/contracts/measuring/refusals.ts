@@ -7,16 +7,16 @@ export const refusals = {
     remedy: 'Run `etalon measure algorithms` to list the algorithms.',
   },
   'measuring/other-code': {
-    title: 'The hash does not match the code of the algorithm',
-    remedy: 'Examine the shipped code, and use its hash. `etalon measure algorithms` shows it.',
+    title: "The hash does not match the algorithm's code",
+    remedy: 'Review the built-in code, and use the hash that `etalon measure algorithms` shows.',
   },
   'measuring/other-parameters': {
-    title: 'The hash does not match the parameters of the version',
-    remedy: 'Examine the parameters in the record of the version, and use their hash.',
+    title: "The hash does not match the version's parameters",
+    remedy: "Review the parameters in the version's record, and use their hash.",
   },
   'measuring/bad-parameters': {
     title: 'The parameters do not match the algorithm or contradict each other',
-    remedy: 'Correct the parameter that the detail names.',
+    remedy: 'Correct the parameter named in the detail.',
   },
   'measuring/version-exists': {
     title: 'The version was already proposed. Versions cannot be overwritten',
@@ -28,10 +28,10 @@ export const refusals = {
   },
   'measuring/already-superseded': {
     title: 'Another approved version already supersedes that version',
-    remedy: 'Let the new version supersede the newest one.',
+    remedy: 'Supersede the newest version instead.',
   },
   'measuring/not-maker': {
-    title: 'Only the organization that proposed the first version of a software can propose others',
+    title: "Only the organization that proposed the software's first version can propose others",
     remedy: 'Choose another name for the software.',
   },
   'measuring/own-proposal': {
@@ -39,8 +39,8 @@ export const refusals = {
     remedy: 'Have another organization approve the version.',
   },
   'measuring/already-approved': {
-    title: 'The version already has all its approvals, or the approval of this organization',
-    remedy: 'Do nothing. The approval is already recorded.',
+    title: 'The version is fully approved, or this organization has already approved it',
+    remedy: 'No action is needed. The approval is already recorded.',
   },
   'measuring/withdrawn': {
     title: 'The version is withdrawn',
@@ -63,8 +63,8 @@ export const refusals = {
     remedy: 'Check the id with `etalon org list`.',
   },
   'measuring/not-operator': {
-    title: 'Only the operator of a measuring system can submit its raw data',
-    remedy: 'Submit the raw data as the operator of the system.',
+    title: "Only a measuring system's operator can submit its raw data",
+    remedy: "Submit the raw data as the system's operator.",
   },
   'measuring/not-keeper': {
     title: 'Only an NMI and the organizations that registered or operate a system can retire it',
@@ -75,11 +75,11 @@ export const refusals = {
     remedy: 'Register a new measuring system.',
   },
   'measuring/bad-input': {
-    title: 'The raw data do not match the algorithm, or no result can be computed from them',
-    remedy: 'Correct the raw data according to the detail.',
+    title: 'The raw data does not match the algorithm, or no result can be computed from it',
+    remedy: 'Correct the raw data as described in the detail.',
   },
   'measuring/input-differs': {
     title: 'The hash does not match the raw data',
-    remedy: 'Use the raw data whose hash the result contains.',
+    remedy: 'Use the raw data whose hash is in the result.',
   },
 } as const satisfies Refusals

@@ -4,37 +4,37 @@ import { object, type Static, Type } from '../engine/type.js'
 /** Inputs and parameters of the algorithms: integers in named units. */
 
 /**
- * Passages of one measurement of speed.
+ * Passages per speed measurement.
  * @limit passages: `runtime/invalid-arguments`
  */
 export const PASSAGES_MAX = 16
 /**
- * Axles of one brake test.
+ * Axles per brake test.
  * @limit axles: `runtime/invalid-arguments`
  */
 export const AXLES_MAX = 8
 /**
- * Tariffs for energy.
+ * Energy tariffs.
  * @limit tariffs: `runtime/invalid-arguments`
  */
 export const TARIFFS_MAX = 8
 /**
- * Time bands of the tariffs.
+ * Tariff time bands.
  * @limit bands: `runtime/invalid-arguments`
  */
 export const BANDS_MAX = 32
 /**
- * Offsets of the local time from UTC.
+ * UTC offsets of local time.
  * @limit offsets: `runtime/invalid-arguments`
  */
 export const OFFSETS_MAX = 32
 /**
- * Intervals of one measurement of energy: the quarter hours of an October in which summer time ends.
+ * Intervals per energy measurement: the quarter hours of an October in which summer time ends.
  * @limit intervals: `runtime/invalid-arguments`
  */
 export const INTERVALS_MAX = 2_980
 /**
- * Time of a sensor. About 104 days fit into an integer.
+ * Sensor time. About 104 days fit in an integer.
  * @limit ns: `runtime/invalid-arguments`
  */
 export const SENSOR_NANOSECOND_MAX = Number.MAX_SAFE_INTEGER

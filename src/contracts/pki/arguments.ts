@@ -9,22 +9,22 @@ import { object, Type } from '../engine/type.js'
 /** Longest base64 of a signature: DER on P-521, 139 bytes. */
 export const SIGNATURE_LENGTH_MAX = 188
 /**
- * Reason for a change of status.
+ * Reason for a status change.
  * @limit characters: `runtime/invalid-arguments`
  */
 export const REASON_LENGTH_MAX = 128
 /**
- * Keys of one instrument over its whole life.
+ * Keys per instrument over its lifetime.
  * @limit keys: `pki/too-many-keys`
  */
 export const KEYS_MAX = 16
 /**
- * Seals of one instrument.
+ * Seals per instrument.
  * @limit seals: `runtime/invalid-arguments`
  */
 export const SEALS_MAX = 8
 /**
- * Number of a seal.
+ * Seal number.
  * @limit characters: `runtime/invalid-arguments`
  */
 export const SEAL_LENGTH_MAX = 32

@@ -27,12 +27,12 @@ import { examineKey } from './tasks.js'
  */
 
 /**
- * Events of one instrument. Each has up to about 400 characters, and all must fit into one value of the state.
+ * Events per instrument. Each takes up to about 400 characters, and all must fit in one state value.
  * @limit events: `pki/history-full`
  */
 export const HISTORY_MAX = 120
 /**
- * Last events of an instrument, which are reserved for revocations.
+ * An instrument's last events, reserved for revocations.
  * @limit events: `pki/history-full`
  */
 export const REVOCATIONS_RESERVE_MAX = 32

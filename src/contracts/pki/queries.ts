@@ -63,8 +63,7 @@ export const queries = {
   instrument: instrumentIn(seriesApart),
 
   instruments: defineQuery({
-    summary:
-      'Instruments in ascending order of their ids, with their status. `after` is the last id of the previous page.',
+    summary: 'Instruments sorted by id, with their status. `after` is the last id of the previous page.',
     args: object({ limit: Type.Optional(Limit), after: Type.Optional(Instrument) }),
     refusals: [],
     async handler(ctx, page) {
@@ -80,7 +79,7 @@ export const queries = {
   }),
 
   keyOwner: defineQuery({
-    summary: 'The instrument of a public key, in any supported form.',
+    summary: 'The instrument that owns a public key, given in any supported form.',
     args: object({ publicKey: Key, curve: Type.Optional(Curve) }),
     refusals: ['pki/bad-key', 'pki/unknown-key'],
     handler(ctx, { publicKey, curve }) {
@@ -105,8 +104,7 @@ export const queries = {
   }),
 
   statusAt: defineQuery({
-    summary:
-      'Whether a key was entitled to sign at a time, according to current knowledge or to the knowledge at a height.',
+    summary: 'Whether a key was entitled to sign at a given time, as known now or at a given height.',
     args: object({
       instrument: Instrument,
       key: Type.Optional(KeyNumber),

@@ -3,26 +3,25 @@ import type { Refusals } from '../engine/contract.js'
 /** Refusals of the contract, with their remedies. */
 export const refusals = {
   'pki/bad-key': {
-    title: 'The key cannot be parsed, or is not a point of a supported curve',
+    title: 'The key cannot be parsed, or is not on a supported curve',
     remedy: 'Write the key as PEM, as did:key, or as a point with its curve.',
   },
   'pki/bad-possession': {
     title:
-      'The proof of possession is neither a signature by the key over the documented text nor a record that the key signed',
+      "The proof of possession is neither the key's signature over the documented text nor a record signed with the key",
     remedy:
-      'Sign the text of `etalon meter statement possession` with the new private key, or pass a record of the instrument (`--record`).',
+      "Sign the text from `etalon meter statement possession` with the new private key, or pass one of the instrument's records (`--record`).",
   },
   'pki/not-attested': {
-    title: 'Nothing proves that the instrument has the key. An authority must attest it with its endorsement',
-    remedy:
-      'Endorse with `etalon meter endorse --attest instrument` or `--attest register` after you have compared the key.',
+    title: 'There is no proof that the instrument holds the key. An authority must attest to it when endorsing',
+    remedy: 'Compare the key, then endorse with `etalon meter endorse --attest instrument` or `--attest register`.',
   },
   'pki/bad-co-signature': {
-    title: 'The co-signature is not a signature by the old key over the documented text',
-    remedy: 'Sign the text of `etalon meter statement rotation` with the old private key.',
+    title: "The co-signature is not the old key's signature over the documented text",
+    remedy: 'Sign the text from `etalon meter statement rotation` with the old private key.',
   },
   'pki/bad-validity': {
-    title: 'The end of the validity is not after the block time',
+    title: 'The expiry is not after the block time',
     remedy: 'Choose a later time, or omit it.',
   },
   'pki/already-registered': {
@@ -42,7 +41,7 @@ export const refusals = {
     remedy: 'Register the instrument under another id.',
   },
   'pki/history-full': {
-    title: 'The record of the instrument has reached the maximum number of events',
+    title: "The instrument's history has reached the maximum number of events",
     remedy: 'Register the instrument under another id. Revocations are still possible.',
   },
   'pki/unknown-organization': {
@@ -66,8 +65,8 @@ export const refusals = {
     remedy: 'Have another organization endorse the key.',
   },
   'pki/already-active': {
-    title: 'The key already has all its endorsements',
-    remedy: 'Do nothing. The key is already active.',
+    title: 'The key is already fully endorsed',
+    remedy: 'No action is needed. The key is already active.',
   },
   'pki/already-revoked': {
     title: 'The key is already revoked as of this time or an earlier one',
@@ -75,19 +74,19 @@ export const refusals = {
   },
   'pki/already-suspended': {
     title: 'The key or the instrument is already suspended',
-    remedy: 'Do nothing. The suspension is already recorded.',
+    remedy: 'No action is needed. The suspension is already recorded.',
   },
   'pki/not-suspended': {
     title: 'The key or the instrument is not suspended',
-    remedy: 'Check whether the key or the instrument is suspended, with `etalon meter show`.',
+    remedy: 'Check the status with `etalon meter show`.',
   },
   'pki/seal-already-broken': {
-    title: 'The seal of the instrument is already broken',
-    remedy: 'Do nothing. The broken seal is already recorded.',
+    title: "The instrument's seal is already broken",
+    remedy: 'No action is needed. The broken seal is already recorded.',
   },
   'pki/wrong-state': {
-    title: 'The status of the key does not permit this',
-    remedy: 'Check the status of the key with `etalon meter show`.',
+    title: "The key's status does not allow this",
+    remedy: "Check the key's status with `etalon meter show`.",
   },
   'pki/not-endorsed': {
     title: 'The key did not have enough endorsements',
@@ -95,10 +94,10 @@ export const refusals = {
   },
   'pki/suspended': {
     title: 'The key or the instrument was suspended',
-    remedy: 'Wait until an authority ends the suspension.',
+    remedy: 'Wait until an authority lifts the suspension.',
   },
   'pki/seal-broken': {
-    title: 'The seal of the instrument was broken',
+    title: "The instrument's seal was broken",
     remedy: 'Have a notified body verify the instrument and renew the seal.',
   },
   'pki/expired': {
@@ -135,22 +134,22 @@ export const refusals = {
   },
   'pki/bad-record': {
     title: 'The record does not conform to its format, or contradicts other arguments',
-    remedy: 'Correct the record according to the detail. docs/explanation/contracts/pki.md describes the formats.',
+    remedy: 'Correct the record as described in the detail. docs/explanation/contracts/pki.md describes the formats.',
   },
   'pki/bad-signature': {
-    title: 'The signature of the record does not belong to the key',
-    remedy: 'Check key, message, counter and format. docs/explanation/contracts/pki.md has the signed text.',
+    title: "The record's signature does not match the key",
+    remedy: 'Check the key, message, counter and format. docs/explanation/contracts/pki.md specifies the signed text.',
   },
   'pki/counter-missing': {
     title: 'Neither the record nor the call contains a counter',
-    remedy: 'Add the argument `counter`.',
+    remedy: 'Add the `counter` argument.',
   },
   'pki/counter-replayed': {
-    title: 'The counter is not greater than that of the last anchored record of the key',
-    remedy: 'Anchor each record once, in the order of the counters.',
+    title: "The counter is not higher than that of the key's last anchored record",
+    remedy: 'Anchor each record once, in counter order.',
   },
   'pki/bad-batch': {
-    title: 'The range of counters is too small for the records of the batch',
+    title: "The counter range is too small for the batch's records",
     remedy: 'Check the number of records and their first and last counter.',
   },
   'pki/unknown-approval': {
@@ -158,16 +157,16 @@ export const refusals = {
     remedy: 'Check the id, or have an authority record the type approval.',
   },
   'pki/approval-exists': {
-    title: 'There already is a type approval with this id',
+    title: 'A type approval with this id already exists',
     remedy: 'Choose another id.',
   },
   'pki/approval-not-valid': {
     title: 'The type approval is withdrawn or expired, or it covers another type or manufacturer',
-    remedy: 'Name a valid approval of this type and manufacturer.',
+    remedy: 'Specify a valid approval for this type and manufacturer.',
   },
   'pki/approval-required': {
-    title: 'The settings of the contract make a type approval mandatory',
-    remedy: 'Name the type approval.',
+    title: "The contract's settings require a type approval",
+    remedy: 'Specify the type approval.',
   },
 } as const satisfies Refusals
 

@@ -17,17 +17,17 @@ export const privacy = {
   reads: ['pki'],
   events: {
     'privacy/key-registered': 'A public Paillier key was registered with a valid proof.',
-    'privacy/key-rejected': 'The proof of a key was invalid. The key was not registered.',
+    'privacy/key-rejected': "A key's proof was invalid, so the key was not registered.",
     'privacy/cohort-created': 'A cohort was created: key, minimum number of contributions, unit.',
     'privacy/contributed':
       'A meter contributed an encrypted value: SHA-256 of the ciphertext, number of contributions.',
     'privacy/cohort-closed': 'A cohort was closed: SHA-256 of the product.',
-    'privacy/opened': 'The sum of a cohort was published with a valid proof.',
+    'privacy/opened': "A cohort's sum was published with a valid proof.",
     'privacy/opening-rejected': 'The sum did not match the ciphertexts. It was not recorded.',
     'privacy/recipient-registered': 'A member registered an encryption key.',
     'privacy/published':
       'A confidential document was published: hash of the ciphertext, root of the fields, recipients.',
-    'privacy/key-destroyed': 'A holder stated that it destroyed its key of a document.',
+    'privacy/key-destroyed': 'A holder stated that it destroyed its key to a document.',
     'privacy/erased': 'All holders of a document stated that they destroyed their keys.',
   },
   refusals,

@@ -18,7 +18,7 @@ export const queries = {
   }),
 
   keys: defineQuery({
-    summary: 'Public Paillier keys in ascending order of their names.',
+    summary: 'Public Paillier keys sorted by name.',
     args: object({ limit: Type.Optional(Limit), after: Type.Optional(Name) }),
     refusals: [],
     handler: (ctx, page) => paillierKeys.list(ctx, page),
@@ -34,21 +34,21 @@ export const queries = {
   }),
 
   cohorts: defineQuery({
-    summary: 'Cohorts in ascending order of their names.',
+    summary: 'Cohorts sorted by name.',
     args: object({ limit: Type.Optional(Limit), after: Type.Optional(Cohort) }),
     refusals: [],
     handler: (ctx, page) => cohorts.list(ctx, page),
   }),
 
   contribution: defineQuery({
-    summary: 'The contribution of a meter to a cohort with the hash of its ciphertext, or null.',
+    summary: "A meter's contribution to a cohort with its ciphertext hash, or null.",
     args: object({ cohort: Cohort, meter: Meter }),
     refusals: [],
     handler: (ctx, { cohort: name, meter }) => contributions.get(ctx.state, [name, meter]) ?? null,
   }),
 
   recipient: defineQuery({
-    summary: 'The encryption key of a member.',
+    summary: "A member's encryption key.",
     args: object({ organization: Name, member: Name }),
     refusals: ['privacy/unknown-recipient'],
     handler(ctx, { organization, member }) {
@@ -67,7 +67,7 @@ export const queries = {
   }),
 
   documents: defineQuery({
-    summary: 'Confidential documents in ascending order of their names.',
+    summary: 'Confidential documents sorted by name.',
     args: object({ limit: Type.Optional(Limit), after: Type.Optional(DocumentName) }),
     refusals: [],
     async handler(ctx, page) {

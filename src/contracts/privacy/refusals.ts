@@ -3,15 +3,15 @@ import type { Refusals } from '../engine/contract.js'
 /** Refusals of the contract, with their remedies. */
 export const refusals = {
   'privacy/bad-key': {
-    title: 'N must be odd and have 2048 bits',
+    title: 'N must be odd and 2048 bits long',
     remedy: 'Generate a key with `etalon privacy keygen`.',
   },
   'privacy/key-inconsistent': {
-    title: 'G or N² do not match N',
+    title: 'G or N² does not match N',
     remedy: 'Omit G and N², or compute them from N.',
   },
   'privacy/key-exists': {
-    title: 'There already is a key with this name',
+    title: 'A key with this name already exists',
     remedy: 'Choose another name.',
   },
   'privacy/key-in-use': {
@@ -24,22 +24,22 @@ export const refusals = {
   },
   'privacy/not-owner': {
     title: 'Only the organization that owns the key can do this',
-    remedy: 'Have the owner of the key submit the call.',
+    remedy: "Have the key's owner submit the call.",
   },
   'privacy/busy': {
     title: 'The block has reached the limit for expensive checks. Submit again',
     remedy: 'Submit the call again.',
   },
   'privacy/minimum-too-small': {
-    title: 'The minimum number of contributions is below the one in the settings',
-    remedy: 'Choose a greater minimum. The detail names the lowest one.',
+    title: 'The minimum number of contributions is lower than the settings allow',
+    remedy: 'Choose a higher minimum. The detail gives the lowest allowed.',
   },
   'privacy/bad-unit': {
     title: 'The unit is not a D-SI unit',
     remedy: 'Use the form `\\kilo\\watt\\hour`.',
   },
   'privacy/cohort-exists': {
-    title: 'There already is a cohort with this name',
+    title: 'A cohort with this name already exists',
     remedy: 'Choose another name.',
   },
   'privacy/unknown-cohort': {
@@ -55,40 +55,40 @@ export const refusals = {
     remedy: 'Close the cohort first.',
   },
   'privacy/cohort-opened': {
-    title: 'The sum of the cohort is already published',
-    remedy: 'Do nothing. `etalon query privacy cohort` shows the sum.',
+    title: "The cohort's sum is already published",
+    remedy: 'No action is needed. `etalon query privacy cohort` shows the sum.',
   },
   'privacy/cohort-too-small': {
     title: 'The cohort does not have enough contributions',
     remedy: 'Wait for more contributions.',
   },
   'privacy/implausible-sum': {
-    title: 'The sum is greater than the contributions can add up to',
-    remedy: 'Decrypt the product in the record of the closed cohort.',
+    title: 'The sum exceeds what the contributions can add up to',
+    remedy: "Decrypt the product stored in the closed cohort's record.",
   },
   'privacy/unknown-meter': {
-    title: 'The meter is not registered in the contract pki',
+    title: 'The meter is not registered in the pki contract',
     remedy: 'Check the id with `etalon query pki instruments`.',
   },
   'privacy/meter-not-entitled': {
     title: 'The meter has no active measuring key',
-    remedy: 'Check the status of the key with `etalon meter show`.',
+    remedy: "Check the key's status with `etalon meter show`.",
   },
   'privacy/bad-signature': {
     title: 'The meter did not sign the contribution',
-    remedy: 'Sign the text of docs/explanation/contracts/privacy.md with the key of the meter.',
+    remedy: "Sign the text specified in docs/explanation/contracts/privacy.md with the meter's key.",
   },
   'privacy/duplicate': {
     title: 'The meter has already contributed to the cohort',
-    remedy: 'Do nothing. A meter contributes once to each cohort.',
+    remedy: 'No action is needed. A meter can contribute only once per cohort.',
   },
   'privacy/ciphertext-out-of-range': {
     title: 'The ciphertext is not between 0 and N²',
-    remedy: 'Encrypt with the key of the cohort.',
+    remedy: "Encrypt with the cohort's key.",
   },
   'privacy/ciphertext-not-a-unit': {
     title: 'The ciphertext has a common factor with N',
-    remedy: 'Encrypt with the key of the cohort.',
+    remedy: "Encrypt with the cohort's key.",
   },
   'privacy/bad-recipient-key': {
     title: 'The key is not a valid X25519 key',
@@ -103,7 +103,7 @@ export const refusals = {
     remedy: 'Encrypt the document for the newest key.',
   },
   'privacy/document-exists': {
-    title: 'There already is a document with this name',
+    title: 'A document with this name already exists',
     remedy: 'Choose another name.',
   },
   'privacy/unknown-document': {
@@ -112,7 +112,7 @@ export const refusals = {
   },
   'privacy/ciphertext-mismatch': {
     title: 'The hash does not match the ciphertext',
-    remedy: 'Hash the bytes of the ciphertext, not their base64 text.',
+    remedy: "Hash the ciphertext's bytes, not their base64 encoding.",
   },
   'privacy/not-holder': {
     title: 'The caller is neither the publisher nor a recipient of the document',
@@ -120,6 +120,6 @@ export const refusals = {
   },
   'privacy/already-destroyed': {
     title: 'The caller has already stated that it destroyed its key',
-    remedy: 'Do nothing. The statement is already recorded.',
+    remedy: 'No action is needed. The statement is already recorded.',
   },
 } as const satisfies Refusals

@@ -7,7 +7,7 @@ import { ProblemError } from './problems.js'
 import { RequestCounts } from './request-counts.js'
 
 /**
- * Default rate of one client, which is identified by its bearer token or else its address.
+ * Default rate per client, identified by its bearer token or else its address.
  * @limit requests per second: `api/too-many-requests`
  */
 export const REQUESTS_PER_SECOND_MAX = 2_000

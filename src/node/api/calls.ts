@@ -24,13 +24,13 @@ const Name = Type.String({ pattern: '^[a-z0-9][a-zA-Z0-9._-]{0,63}$' })
 const CallQuery = Type.Object({
   wait: Type.Optional(
     Type.Union([Type.Literal('final'), Type.Literal('accepted')], {
-      description: '`final` returns the receipt; `accepted` returns 202 and the transaction id at once',
+      description: '`final` returns the receipt; `accepted` immediately returns 202 and the transaction id',
     }),
   ),
   validUntil: Type.Optional(
     Type.String({
       pattern: '^[0-9]{1,15}$',
-      description: 'time until which the call may be executed, ms since 1970; 45 s from now by default',
+      description: 'deadline for executing the call, in ms since 1970; defaults to 45 s from now',
     }),
   ),
 })
@@ -93,7 +93,7 @@ export function callRoutes(app: FastifyInstance, modules: RouteModules): void {
     '/v1/calls/:contract/:method',
     {
       schema: {
-        summary: 'Submits a call for a client of this organization; the body contains its arguments as JSON',
+        summary: "Submits a call for one of this organization's clients, with JSON arguments in the body",
         params: Type.Object({ contract: Name, method: Name }),
         querystring: CallQuery,
         headers: Type.Object({

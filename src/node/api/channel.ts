@@ -18,23 +18,23 @@ import { ProblemError } from './problems.js'
 import type { TrustedProxies } from './proxies.js'
 
 /**
- * Pending transactions of one channel.
+ * Pending transactions per channel.
  * @limit transactions: `replica/busy`
  */
 export const CHANNEL_PENDING_MAX = 16_384
 /**
- * Answers that the client of a channel has not read.
+ * Responses that a channel's client has not read.
  * @limit bytes: The replica stops reading from the channel.
  */
 const UNREAD_BYTES_MAX = 8 * 1024 * 1024
 /**
- * Channels of one address. All addresses together have twice as many.
+ * Channels per address. The total across addresses is twice this.
  * @limit channels: Status 503.
  */
 export const CHANNELS_MAX = 256
 export const CHANNEL_PING_MS = 10_000
 /**
- * Pings in a row that the client of a channel leaves unanswered.
+ * Consecutive unanswered pings on a channel.
  * @limit pings: The channel is closed.
  */
 export const MISSED_PINGS_MAX = 2

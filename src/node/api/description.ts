@@ -75,9 +75,9 @@ export function described(operation: Operation, answer: Answer, everywhere: read
   ])
   if (accepted !== undefined) {
     const content = { 'application/json': { schema: accepted } }
-    responses.push(['202', { description: 'The request was accepted, and its outcome is still open', content }])
+    responses.push(['202', { description: 'The request was accepted, and its outcome is pending', content }])
   }
-  if (kept === true) responses.push(['304', { description: 'The client has the answer already' }])
+  if (kept === true) responses.push(['304', { description: "The client's cached response is still current" }])
   const parameters = operation.parameters?.map((it) => (it.name === '*' ? { ...it, name: 'key' } : it))
   return {
     ...operation,

@@ -11,18 +11,18 @@ import { isStillReader } from './readers.js'
 import { StreamPlaces } from './stream-places.js'
 
 /**
- * Event streams of one address. All addresses together have twice as many.
- * @limit streams: The oldest stream is cut, or `replica/busy` if all are new.
+ * Event streams per address. The total across addresses is twice this.
+ * @limit streams: The oldest stream is closed, or `replica/busy` if all are new.
  */
 export const EVENT_STREAMS_MAX = 256
 /**
- * Unread events of one stream.
- * @limit bytes: A stream that then reads nothing is cut. It can resume with `Last-Event-ID`.
+ * Unread events per stream.
+ * @limit bytes: A stream that then reads nothing is closed. It can resume with `Last-Event-ID`.
  */
 export const EVENT_BACKLOG_BYTES_MAX = 256 * 1024
 /**
- * Unread events of all streams.
- * @limit bytes: The stream with the most unread bytes is cut.
+ * Unread events across all streams.
+ * @limit bytes: The stream with the most unread bytes is closed.
  */
 export const EVENT_BACKLOGS_BYTES_MAX = 64 * 1024 * 1024
 /** Maximum number of encoded blocks that are kept for other listeners. */
@@ -57,13 +57,13 @@ export function eventRoutes(app: FastifyInstance, modules: RouteModules): void {
           contract: Type.Optional(
             Type.String({
               maxLength: 64,
-              description: 'return only blocks with events of this contract, and only these events',
+              description: "return only this contract's events, and only blocks that contain them",
             }),
           ),
           from: Type.Optional(
             Type.String({
               pattern: '^[0-9]{1,15}$',
-              description: 'height of the first block; the next final one by default',
+              description: 'first block height; defaults to the next final block',
             }),
           ),
         }),

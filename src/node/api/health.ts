@@ -10,7 +10,7 @@ export const PROBES: readonly string[] = ['/v1/health', '/v1/live', '/v1/ready']
 export function healthRoutes(app: FastifyInstance, modules: ApiModules): void {
   app.get(
     '/v1/live',
-    { schema: { summary: 'Returns 200 unless the replica has halted, whatever the network does; otherwise 503' } },
+    { schema: { summary: "Returns 503 if the replica has halted, otherwise 200, regardless of the network's state" } },
     async (_request, reply) => {
       const { health, problem } = modules.replica.status()
       return health === 'halted' ? reply.code(503).send({ live: false, reason: problem }) : { live: true }
@@ -32,8 +32,7 @@ export function healthRoutes(app: FastifyInstance, modules: ApiModules): void {
     '/v1/health',
     {
       schema: {
-        summary:
-          'Returns 200 while the replica works, is not far behind, and sees enough voting replicas for a quorum, otherwise 503',
+        summary: 'Returns 200 if the replica is running, is not far behind, and sees a voting quorum, otherwise 503',
       },
     },
     async (_request, reply) => {

@@ -4,12 +4,12 @@ import type { Replica } from '../../replica/index.js'
 import { ProblemError } from './problems.js'
 
 /**
- * Reads that wait for a height.
+ * Reads waiting for a height.
  * @limit reads: `replica/busy`
  */
 export const WAITING_READS_MAX = 4_096
 /**
- * Time for which a read waits for a height.
+ * Time a read waits for a height.
  * @limit ms: `read/behind` or `state/not-final`
  */
 const FINAL_WAIT_MS = 5_000

@@ -13,7 +13,7 @@ export function metricsOf(modules: ApiModules, tls?: TlsCertificate): Metrics {
   const registry = new Registry()
   const submissions = new Histogram({
     name: 'etalon_submission_seconds',
-    help: 'Time from the submission of a transaction to its receipt (final) or refusal',
+    help: 'Time from submitting a transaction to its final receipt or refusal',
     labelNames: ['outcome'],
     buckets: LATENCY_SECONDS,
     registers: [registry],
@@ -47,7 +47,7 @@ export function addProcessMetrics(registry: Registry): void {
 function phaseHistogram(registry: Registry, { onWritten }: ApiModules): void {
   const phases = new Histogram({
     name: 'etalon_block_phase_seconds',
-    help: 'Time that blocks spend in each phase: execute, accept (until they are final), write',
+    help: 'Time blocks spend in each phase: execute, accept (until final), write',
     labelNames: ['phase'],
     buckets: LATENCY_SECONDS,
     registers: [registry],
@@ -66,7 +66,7 @@ function phaseHistogram(registry: Registry, { onWritten }: ApiModules): void {
 function certificateGauge(registry: Registry, tls: TlsCertificate | undefined): void {
   new Gauge({
     name: 'etalon_certificate_expiry_seconds',
-    help: 'Time at which the TLS certificate of the API expires, in seconds since 1970; absent without TLS',
+    help: "Unix time when the API's TLS certificate expires; absent without TLS",
     labelNames: ['certificate'],
     registers: [registry],
     collect() {
@@ -113,22 +113,22 @@ function replicaGauges(registry: Registry, { replica }: ApiModules): void {
   const status = () => replica.status()
   gauge('finalized_height', 'Highest final height', () => status().finalized)
   gauge('executed_height', 'Highest executed height', () => status().executed)
-  gauge('regency', 'Current regency; it grows with each change of the leader', () => status().regency)
+  gauge('regency', 'Current regency; increases with each leader change', () => status().regency)
   gauge('connected_peers', 'Peers with an open connection', () => status().connected.length)
-  gauge('voting_replicas', 'Replicas that vote, as this replica sees it', () => replica.network().voting)
-  gauge('votes_needed', 'Replicas that must vote for blocks to become final', () => replica.network().needed)
-  gauge('twins', 'Replicas whose key is used by two processes, as this replica sees it', () => status().twins.length)
+  gauge('voting_replicas', 'Voting replicas, as seen by this replica', () => replica.network().voting)
+  gauge('votes_needed', 'Votes needed to finalize a block', () => replica.network().needed)
+  gauge('twins', 'Replicas whose key is used by two processes, as seen by this replica', () => status().twins.length)
   gauge(
     'clock_ahead_seconds',
-    'How far the clock of this replica is ahead of those of most peers; warn from 1 on, in either direction',
+    "How far this replica's clock is ahead of most peers; alert at 1 or more in either direction",
     () => status().clockAheadMs / 1_000,
   )
-  gauge('disk_free_bytes', 'Free space on the disk of the data folder', () => status().diskFreeBytes)
-  gauge('pending_batches', 'Batches that are not ordered yet', () => status().pendingBatches)
-  gauge('waiting_transactions', 'Transactions whose outcome clients await here', () => status().waiting)
+  gauge('disk_free_bytes', "Free space on the data folder's disk", () => status().diskFreeBytes)
+  gauge('pending_batches', 'Batches not yet ordered', () => status().pendingBatches)
+  gauge('waiting_transactions', 'Transactions that clients are waiting for at this replica', () => status().waiting)
   gauge(
     'consensus_key_since_seconds',
-    'Time since which the view has the consensus key of this replica, in seconds since 1970; absent if it is no member',
+    "Unix time when this replica's consensus key entered the view; absent if it is not a member",
     () => {
       const { keySinceMs } = status()
       return keySinceMs === undefined ? undefined : keySinceMs / 1_000
@@ -137,7 +137,9 @@ function replicaGauges(registry: Registry, { replica }: ApiModules): void {
   gauge('sandbox_available', '1 if the replica can run deployed code, 0 if it would halt at the first call', () =>
     Number(status().sandboxProblem === undefined),
   )
-  gauge('running', '1 while the replica works, 0 after it halted', () => (status().health === 'running' ? 1 : 0))
+  gauge('running', '1 while the replica is running, 0 once it has halted', () =>
+    status().health === 'running' ? 1 : 0,
+  )
 }
 
 /** Metrics with one value for each other member of the view. */
@@ -158,15 +160,15 @@ function peerGauges(registry: Registry, { replica }: ApiModules): void {
     })
   }
   const seconds = (ms: number | undefined): number | undefined => (ms === undefined ? undefined : ms / 1_000)
-  gauge('connected', '1 while a connection with the peer is open', ({ connected }) => Number(connected))
-  gauge('silent_seconds', 'Time since the last status of the peer', ({ silentForMs }) => seconds(silentForMs))
-  gauge('finalized_height', 'Highest final height of the peer, as it reports', ({ finalized }) => finalized)
+  gauge('connected', '1 while connected to the peer', ({ connected }) => Number(connected))
+  gauge('silent_seconds', "Time since the peer's last status message", ({ silentForMs }) => seconds(silentForMs))
+  gauge('finalized_height', 'Highest final height reported by the peer', ({ finalized }) => finalized)
   gauge(
     'accepted_height',
-    'Highest height for which a vote (ACCEPT) of the peer arrived, also a late one; 0 if none has since the start',
+    "Highest height for which the peer's vote (ACCEPT) arrived, even late; 0 if none since startup",
     ({ accepted }) => accepted,
   )
-  gauge('round_trip_seconds', 'Median round trip to the peer', ({ roundTripMs }) => seconds(roundTripMs))
+  gauge('round_trip_seconds', 'Median round-trip time to the peer', ({ roundTripMs }) => seconds(roundTripMs))
 }
 
 /** Metrics with one value for each organization that they concern. */
@@ -183,13 +185,11 @@ function organizationGauges(registry: Registry, { added, replica }: ApiModules):
       },
     })
   }
-  gauge('added_bytes', 'Transactions, receipts and state that the organization has added, before compression', () =>
+  gauge('added_bytes', 'Bytes of transactions, receipts and state added by the organization, before compression', () =>
     Object.entries(added?.().bytes ?? {}),
   )
-  gauge(
-    'takeover_due_seconds',
-    'Time at which a new admin replaces all keys of the organization, in seconds since 1970',
-    () => replica.releases().takeovers.map(({ organization, dueMs }) => [organization, dueMs / 1_000]),
+  gauge('takeover_due_seconds', "Unix time when a new admin replaces all of the organization's keys", () =>
+    replica.releases().takeovers.map(({ organization, dueMs }) => [organization, dueMs / 1_000]),
   )
 }
 
@@ -212,7 +212,7 @@ function counter(registry: Registry, { counters }: ApiModules, family: string, h
 function allCounters(registry: Registry, { counters }: ApiModules): void {
   new Counter({
     name: 'etalon_events_total',
-    help: 'Deprecated: every count under its name; each has a metric of its own',
+    help: 'Deprecated: all counters by name; each also has its own metric',
     labelNames: ['name'],
     registers: [registry],
     collect() {

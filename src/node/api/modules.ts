@@ -88,7 +88,7 @@ export const MinHeight = Type.Object({
   minHeight: Type.Optional(
     Type.String({
       pattern: '^[0-9]{1,15}$',
-      description: 'wait until this height is final here, for a few seconds at most',
+      description: 'wait up to a few seconds for this replica to finalize this height',
     }),
   ),
 })

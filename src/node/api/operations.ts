@@ -7,7 +7,7 @@ import type { RouteModules } from './modules.js'
 export function operationRoutes(app: FastifyInstance, modules: RouteModules): void {
   const { replica, context } = modules
 
-  app.get('/v1/status', { schema: { summary: 'Returns the state of this replica' } }, async () => {
+  app.get('/v1/status', { schema: { summary: "Returns this replica's status" } }, async () => {
     const { voting, needed, silent: silentMembers, ...more } = replica.network()
     return {
       ...replica.status(),
@@ -36,7 +36,7 @@ export function operationRoutes(app: FastifyInstance, modules: RouteModules): vo
 
   const { registry } = modules.metrics
   addProcessMetrics(registry)
-  app.get('/metrics', { schema: { summary: 'Returns metrics in the format of Prometheus' } }, async (_request, reply) =>
+  app.get('/metrics', { schema: { summary: 'Returns metrics in Prometheus format' } }, async (_request, reply) =>
     reply.type(registry.contentType).send(await registry.metrics()),
   )
 }

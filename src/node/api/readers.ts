@@ -8,7 +8,7 @@ import { atLeast, clientOf, type RouteModules } from './modules.js'
 import { ProblemError } from './problems.js'
 
 /**
- * Validity of the signature of a read.
+ * Validity of a read signature.
  * @limit ms: `api/unauthorized`
  */
 export const SIGNED_READ_MS_MAX = 120_000

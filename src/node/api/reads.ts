@@ -10,17 +10,17 @@ import { ProblemError } from './problems.js'
 import { clientHas, markUnchanging } from './unchanged.js'
 
 /**
- * View links in one answer.
+ * View links per response.
  * @limit links: Request the rest with `after`.
  */
 const LINKS_MAX = 100
 /**
- * Entries of the state in one answer.
+ * State entries per response.
  * @limit entries: Request the rest with `after`.
  */
 const ENTRIES_MAX = 100
 /**
- * Key of the state in a request.
+ * State key in a request.
  * @limit characters: `api/invalid-request`
  */
 const KEY_LENGTH_MAX = 512
@@ -44,7 +44,7 @@ export function readRoutes(app: FastifyInstance, modules: RouteModules): void {
           settled: Type.Optional(
             Type.Literal('true', {
               description:
-                'wait until every block executed here is final, for a few seconds at most; used by quorum reads',
+                'wait up to a few seconds until every block this replica has executed is final; used by quorum reads',
             }),
           ),
         }),
@@ -62,7 +62,7 @@ export function readRoutes(app: FastifyInstance, modules: RouteModules): void {
     '/v1/query/:contract/:query',
     {
       schema: {
-        summary: 'Runs a query of a contract; the body contains its arguments as JSON',
+        summary: 'Runs a contract query, with JSON arguments in the body',
         params: Type.Object({ contract: Type.String({ maxLength: 64 }), query: Type.String({ maxLength: 64 }) }),
         querystring: MinHeight,
       },
@@ -82,17 +82,12 @@ export function readRoutes(app: FastifyInstance, modules: RouteModules): void {
     { schema: { summary: 'Describes all contracts: methods, queries, schemas, roles and refusal codes' } },
     async () => runtime.describe(modules.replica.releases().contractVersions.filter(({ inForce }) => inForce)),
   )
-  app.get(
-    '/v1/genesis',
-    { schema: { summary: 'Returns the genesis document of the network' } },
-    async () => context.genesis,
-  )
+  app.get('/v1/genesis', { schema: { summary: "Returns the network's genesis file" } }, async () => context.genesis)
   app.get<{ Querystring: { after?: string } }>(
     '/v1/views',
     {
       schema: {
-        summary:
-          'Returns the links from view to view; the previous view or a recovery signed by administrators proves each of them',
+        summary: 'Returns the view links, each proven by the previous view or by a recovery signed by administrators',
         querystring: Type.Object({
           after: Type.Optional(
             Type.String({ pattern: '^[0-9]{1,9}$', description: 'return only links after this view' }),
@@ -106,7 +101,7 @@ export function readRoutes(app: FastifyInstance, modules: RouteModules): void {
       return { view: view.id, links: links.slice(0, LINKS_MAX).map(viewLinkDocument) }
     },
   )
-  app.get('/v1/evidence', { schema: { summary: 'Returns contradicting messages that replicas signed' } }, async () => ({
+  app.get('/v1/evidence', { schema: { summary: 'Returns conflicting messages signed by replicas' } }, async () => ({
     evidence: modules.replica.evidence().map(({ replica, reason, messages }) => ({
       replica,
       reason,
@@ -123,7 +118,7 @@ function blockRoute(app: FastifyInstance, modules: RouteModules): void {
       schema: {
         summary: 'Returns a final block: header, certificate and the status of each transaction',
         params: Type.Object({
-          height: Type.String({ pattern: '^(latest|[0-9]{1,15})$', description: 'a height or `latest`' }),
+          height: Type.String({ pattern: '^(latest|[0-9]{1,15})$', description: 'block height or `latest`' }),
         }),
       },
     },
@@ -162,7 +157,7 @@ function provenBlockRoute(app: FastifyInstance, modules: RouteModules): void {
     {
       schema: {
         summary: 'Returns a final block with all its receipts, their events, and a proof',
-        params: Type.Object({ height: Type.String({ pattern: '^[0-9]{1,15}$', description: 'a height' }) }),
+        params: Type.Object({ height: Type.String({ pattern: '^[0-9]{1,15}$', description: 'block height' }) }),
         querystring: MinHeight,
       },
     },
@@ -190,7 +185,7 @@ const EntriesQuerySchema = Type.Object({
   prefix: Type.String({
     pattern: '^[a-z0-9][a-z0-9._-]*/',
     maxLength: KEY_LENGTH_MAX,
-    description: 'start of the keys, with the name of the contract, such as `fuel/regions/`',
+    description: 'key prefix, including the contract name, such as `fuel/regions/`',
   }),
   after: Type.Optional(Type.String({ maxLength: KEY_LENGTH_MAX, description: 'last key of the previous page' })),
   limit: Type.Optional(
@@ -205,7 +200,7 @@ function entriesRoute(app: FastifyInstance, modules: RouteModules): void {
     '/v1/entries',
     {
       schema: {
-        summary: 'Lists keys of the state with their values, in ascending order and without proofs',
+        summary: 'Lists state keys and their values in ascending order, without proofs',
         querystring: EntriesQuerySchema,
       },
     },

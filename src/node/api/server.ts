@@ -22,7 +22,7 @@ export interface Api {
 }
 
 /**
- * Body of a request, unless its route sets a lower limit.
+ * Request body, unless the route sets a lower limit.
  * @limit bytes: `api/too-large`
  */
 export const REQUEST_BYTES_MAX = 4 * 1024 * 1024

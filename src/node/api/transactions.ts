@@ -22,7 +22,7 @@ const Settle = Type.Object({
   settle: Type.Optional(
     Type.Literal('true', {
       description:
-        'order an expired transaction if no block is later than its expiry, so that one proves it has expired',
+        'order an expired transaction if no block is later than its expiry, so that a block proves the expiry',
     }),
   ),
 })
@@ -133,7 +133,7 @@ export function transactionRoutes(app: FastifyInstance, modules: RouteModules): 
     '/v1/transactions/:id',
     {
       schema: {
-        summary: 'Returns the receipt of a final transaction with its proof',
+        summary: "Returns a final transaction's receipt with its proof",
         params: Type.Object({ id: Id }),
         querystring: MinHeight,
         response: { 200: ReceiptDocument },

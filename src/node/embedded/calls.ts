@@ -20,7 +20,7 @@ const EMBEDDED_CLIENT = 'embedded'
 /** As for a client. A call waits for a busy replica for this time, ms. */
 const VALIDITY_MS = 45_000
 /**
- * Time for which a query of an embedding program waits for a busy replica.
+ * Time an embedding program's query waits for a busy replica.
  * @limit ms: `replica/busy`
  */
 const QUERY_WAIT_MS_MAX = 45_000

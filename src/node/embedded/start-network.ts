@@ -48,7 +48,7 @@ export interface Network {
 /** As in `etalon up`, so that every role has a key also in a smaller network. */
 const ORGANIZATIONS_MIN = 4
 /**
- * Time in which the replicas of `startNetwork` must connect.
+ * Time for the replicas of `startNetwork` to connect.
  * @limit ms: `cluster/start-failed`
  */
 const CONNECT_MS_MAX = 120_000

@@ -18,7 +18,7 @@ export const FILE_BYTES_MAX = {
   /** The longest string of Node, about 512 MiB. Every export or batch that etalon can write is within it. */
   text: constants.MAX_STRING_LENGTH,
   /**
-   * File that is only hashed. A text file, such as an export, may have about 512 MiB.
+   * File that is only hashed. A text file, such as an export, may be about 512 MiB.
    * @limit bytes: `cli/unreadable`
    */
   binary: 2048 * MIB - 1,

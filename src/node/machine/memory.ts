@@ -3,7 +3,7 @@ import { MIB } from '../../base/units.js'
 import { cgroupMemoryBytes } from './cgroup.js'
 
 /**
- * Least memory for a replica under overload, with its mapped files.
+ * Minimum memory for an overloaded replica, including mapped files.
  * @limit bytes: The log and `doctor` warn.
  */
 export const REPLICA_MEMORY_BYTES_MIN = 512 * MIB

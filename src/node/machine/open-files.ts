@@ -17,12 +17,12 @@ const LEDGER_MAX = 1_000
 /** Fewest connections of clients with which a replica starts. */
 const API_MIN = 64
 /**
- * Connections of clients, or fewer with a low `ulimit -n`. One address gets half of them.
+ * Client connections, or fewer with a low `ulimit -n`. One address may use half.
  * @limit connections: The connection is closed. Behind a trusted proxy: `replica/busy`
  */
 const API_MAX = 8_192
 /**
- * Lowest limit of open files (`ulimit -n`).
+ * Minimum open-file limit (`ulimit -n`).
  * @limit files: `system/too-few-files`
  */
 export const OPEN_FILES_MIN = RESERVED + LEDGER_MIN + API_MIN

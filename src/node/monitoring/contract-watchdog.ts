@@ -2,8 +2,8 @@ import { Worker } from 'node:worker_threads'
 import type { Watcher } from '../../base/foreign-code.js'
 
 /**
- * Time for which a method or query of a user's contract may run.
- * @limit ms: The replica names it in its log. It cannot end the call.
+ * Running time of a custom contract's method or query.
+ * @limit ms: The replica logs the call, but cannot stop it.
  */
 export const RETURN_MS_MAX = 5_000
 /** The thread counts its own checks, so that a paused process is not taken for a stuck one. */

@@ -1,5 +1,5 @@
 /**
- * Log lines that wait for a slow reader.
+ * Log lines buffered for a slow reader.
  * @limit bytes: The oldest are dropped and counted.
  */
 export const LOG_BACKLOG_BYTES_MAX = 1024 * 1024

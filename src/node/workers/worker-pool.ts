@@ -11,7 +11,7 @@ const WORKER_JOBS_MIN = 4
 /** Young generation of a worker, MiB. Imported keys hold memory outside the heap until it is collected. */
 const YOUNG_MIB = 8
 /**
- * Time for a worker thread to end when its replica stops.
+ * Time for a worker thread to exit when its replica stops.
  * @limit ms: It is terminated.
  */
 const WORKER_END_MS_MAX = 10_000

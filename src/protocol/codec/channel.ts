@@ -46,12 +46,12 @@ export interface ChannelAnswer {
 }
 
 /**
- * Message of a channel, in either direction.
+ * Channel message, in either direction.
  * @limit bytes: The channel is closed.
  */
 export const CHANNEL_MESSAGE_BYTES_MAX = 4 * 1024 * 1024
 /**
- * Transactions in one message of a channel.
+ * Transactions per channel message.
  * @limit transactions: The channel is closed.
  */
 export const CHANNEL_SUBMISSIONS_MAX = 4_096

@@ -12,7 +12,7 @@ export type RecoveryStatement = Pick<ViewLink, 'view' | 'sealed'> & {
 }
 
 /**
- * Reason in the statement of a recovery.
+ * Reason in a recovery statement.
  * @limit characters: The statement is invalid.
  */
 export const RECOVERY_REASON_LENGTH_MAX = 1_000

@@ -78,12 +78,12 @@ export interface ContractVersion {
 export const CONTRACT_NAME = /^[a-z][a-z0-9-]{0,31}$/
 export const CONTRACT_VERSION = /^\d+\.\d+\.\d+$/
 /**
- * Version of a contract or of a release.
+ * Contract or release version.
  * @limit characters: `config/contract-module` or `genesis/invalid`
  */
 export const VERSION_LENGTH_MAX = 64
 /**
- * Versions of all contracts in one replica.
+ * Contract versions in one replica.
  * @limit versions: `config/contract-module`
  */
 export const CONTRACT_VERSIONS_MAX = 256

@@ -5,7 +5,7 @@
 export const LIMITS = {
   /**
    * Replicas in a view.
-   * @limit replicas: The genesis or the change of the view is refused.
+   * @limit replicas: The genesis file or view change is rejected.
    */
   replicasMax: 100,
   /** W, the number of open heights. It also bounds the headers between a block and its certificate in a proof. */
@@ -16,19 +16,19 @@ export const LIMITS = {
    */
   transactionBytesMax: 64 * 1024,
   /**
-   * Arguments of a transaction, as JSON in UTF-8.
+   * Transaction arguments, as UTF-8 JSON.
    * @limit bytes: `transaction/malformed`
    */
   argsBytesMax: 48 * 1024,
   /** Levels of lists and objects in arguments. The engine of the contracts enforces it. */
   argsDepthMax: 8,
   /**
-   * Shortest nonce of a transaction.
+   * Shortest transaction nonce.
    * @limit bytes: `transaction/malformed`
    */
   nonceBytesMin: 8,
   /**
-   * Longest nonce of a transaction.
+   * Longest transaction nonce.
    * @limit bytes: `transaction/malformed`
    */
   nonceBytesMax: 32,
@@ -52,7 +52,7 @@ export const LIMITS = {
   /** Size at which the answer to a fetch is cut; the requester asks for the rest. */
   fetchReplyBytesMax: 4 * 1024 * 1024,
   /**
-   * Chunks of one snapshot, each with up to 1 MiB of state.
+   * Chunks per snapshot, each with up to 1 MiB of state.
    * @limit chunks: The snapshot is not served.
    */
   snapshotChunksMax: 65_536,

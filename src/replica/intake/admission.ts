@@ -2,14 +2,14 @@ import type { Clock } from '../../protocol/ports.js'
 import type { Digest } from '../../protocol/types/index.js'
 
 /**
- * Transactions whose outcome clients await at one replica.
+ * Transactions that clients are waiting for at one replica.
  * @limit transactions: `replica/busy`
  */
 export const WAITING_MAX = 32_768
 /** Number of waiting transactions that is accepted at any speed, so that a burst after a quiet time is accepted. */
 const WAITING_MIN = 1_024
 /**
- * Time that a new transaction would wait behind the others.
+ * Time a new transaction would have to queue.
  * @limit ms: `replica/busy`
  */
 const QUEUE_MS_MAX = 500

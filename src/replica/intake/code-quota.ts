@@ -1,5 +1,5 @@
 /**
- * Share of the cost of a block that the calls of code from one organization may have while they wait at one replica.
+ * Share of a block's cost that one organization's code calls may take while queued at one replica.
  * @limit percent: `replica/busy`
  */
 const WAITING_PERCENT_MAX = 25

@@ -10,32 +10,32 @@ type Work = FrameClass | 'tasks'
 
 export const WASTE_MS_PER_SECOND = {
   /**
-   * Processor time for a peer's votes, except the first ones of each height.
+   * CPU time for a peer's votes, except the first ones at each height.
    * @limit ms per second: The replica pauses reading from the peer.
    */
   votes: 25,
   /**
-   * Processor time for a peer's certificates, STOPDATA, SYNCs and evidence.
+   * CPU time for a peer's certificates, STOPDATA, SYNCs and evidence.
    * @limit ms per second: The replica pauses reading from the peer.
    */
   proofs: 15,
   /**
-   * Processor time for a peer's batches that do not become final.
+   * CPU time for a peer's batches that are never finalized.
    * @limit ms per second: The replica pauses reading from the peer.
    */
   batches: 70,
   /**
-   * Processor time for a peer's repeated fetches and useless answers.
+   * CPU time for a peer's repeated fetches and useless replies.
    * @limit ms per second: The replica pauses reading from the peer.
    */
   pulls: 50,
   /**
-   * Processor time for a peer's statuses.
+   * CPU time for a peer's status messages.
    * @limit ms per second: The replica pauses reading from the peer.
    */
   status: 20,
   /**
-   * Processor time of worker threads for the tasks of a peer's batches that do not become final.
+   * Worker thread CPU time for tasks in a peer's batches that are never finalized.
    * @limit ms per second: The tasks run only when their block is executed.
    */
   tasks: 10,

@@ -4,8 +4,8 @@ import type { Clock, Counters, Logger } from '../../protocol/ports.js'
 import type { ReplicaId, TimeMs } from '../../protocol/types/index.js'
 
 /**
- * Difference between the local clock and those of most peers.
- * @limit ms: The log warns. From `clockDriftMsMax` on, the replica is not healthy.
+ * Clock difference from most peers.
+ * @limit ms: The log warns. At `clockDriftMsMax` or more, the replica is unhealthy.
  */
 export const CLOCK_WARN_MS = 1_000
 /** Time for which a sample counts, ms. */

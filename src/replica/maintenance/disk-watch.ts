@@ -2,7 +2,7 @@ import { EtalonError } from '../../base/errors.js'
 import type { Counters, Disk, Logger } from '../../protocol/ports.js'
 
 /**
- * Least free disk space, unless `diskFreeBytesMin` sets another.
+ * Minimum free disk space, unless `diskFreeBytesMin` overrides it.
  * @limit bytes: `replica/disk-full`
  */
 export const FREE_BYTES_MIN = 256 * 1024 * 1024

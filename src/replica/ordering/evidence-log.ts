@@ -7,7 +7,7 @@ import type { Evidence } from '../../protocol/types/index.js'
  */
 const EVIDENCE_MAX = 64
 /**
- * Evidence against one replica, which therefore cannot displace that against others.
+ * Evidence against one replica, so that it cannot displace evidence against others.
  * @limit pieces: Further evidence is only counted.
  */
 const EVIDENCE_PER_REPLICA_MAX = 8

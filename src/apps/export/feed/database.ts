@@ -19,18 +19,18 @@ import {
 import { copyText, type Position, type Run } from './copy-text.js'
 
 /**
- * Time for one transaction of a feed.
- * @limit ms: The feed connects again, and repeats it.
+ * Duration of one feed transaction.
+ * @limit ms: The feed reconnects and retries it.
  */
 const COMMIT_MS_MAX = 120_000
 /**
  * Time for a feed to read its cursor, which it does every second.
- * @limit ms: The feed reports that the database is away, and connects again.
+ * @limit ms: The feed reports the database as unavailable, and reconnects.
  */
 const LOOK_MS_MAX = 15_000
 /**
- * Time for which a feed waits for a lock in PostgreSQL.
- * @limit ms: The feed reports it, and repeats the transaction.
+ * Time a feed waits for a PostgreSQL lock.
+ * @limit ms: The feed reports it, and retries the transaction.
  */
 const LOCK_MS_MAX = 5_000
 /** Events from which one transaction fills the later tables. A block is never divided. */

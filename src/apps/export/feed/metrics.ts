@@ -8,7 +8,7 @@ export const FEED_METRICS: readonly MetricFamily<Progress>[] = [
   { name: 'etalon_feed_height', help: 'Height of the last block in the database.', read: (it) => it.position.height },
   {
     name: 'etalon_feed_lag_blocks',
-    help: 'Final blocks that the database lacks, as far as the feed knows.',
+    help: 'Final blocks not yet in the database, as far as the feed knows.',
     read: lagOf,
   },
   {
@@ -18,13 +18,13 @@ export const FEED_METRICS: readonly MetricFamily<Progress>[] = [
   },
   {
     name: 'etalon_feed_unfilled_blocks',
-    help: 'Blocks that an earlier release copied, and whose rows the newer tables may still lack.',
+    help: 'Blocks copied by an earlier release that may still need backfilling into newer tables.',
     read: (it) => it.unfilled,
   },
   { name: 'etalon_feed_rows_total', help: 'Rows committed.', label: 'table', read: ({ rows }) => rows },
   {
     name: 'etalon_feed_failing',
-    help: '1 while the feed waits for the network or the database. Without the network, the lag is unknown.',
+    help: '1 while the feed is waiting for the network or database. Without the network, the lag is unknown.',
     label: 'side',
     read: ({ failing }) => ({ network: Number(failing.network), database: Number(failing.database) }),
   },

@@ -45,23 +45,23 @@ export const json = columnOf('json')
 /** Returns the columns of a measured number: one to compute with, and one that keeps its resolution. */
 export const decimal = (name: string, from: string | readonly string[], about: string): readonly Column[] => [
   columnOf('decimal')(name, from, about),
-  text(`${name}_text`, from, 'the same number as it was written'),
+  text(`${name}_text`, from, 'the same number, as written'),
 ]
 
 export const OF_BLOCK = [
-  integer('height', 'header.height', 'height of the block'),
-  time('block_time', 'header.timeMs', 'time of the block'),
+  integer('height', 'header.height', 'block height'),
+  time('block_time', 'header.timeMs', 'block time'),
 ]
 
 export const OF_TRANSACTION = [
   ...OF_BLOCK,
-  integer('transaction_index', 'transactionIndex', 'position of the transaction in its block, from 0'),
-  text('transaction_id', 'transaction.id', 'id of the transaction'),
+  integer('transaction_index', 'transactionIndex', 'zero-based position of the transaction in its block'),
+  text('transaction_id', 'transaction.id', 'transaction id'),
 ]
 
 export const OF_EVENT = [
   ...OF_TRANSACTION,
-  integer('event_index', 'eventIndex', 'position of the event in its transaction, from 0'),
+  integer('event_index', 'eventIndex', 'zero-based position of the event in its transaction'),
 ]
 
 export const EVENT_KEY = ['height', 'transaction_index', 'event_index']
@@ -71,6 +71,6 @@ type EventTable = Omit<Table, 'key'> & { readonly events: readonly string[] }
 /** Adds the columns that lead from a row to its event. */
 export function eventTable(table: EventTable): Table {
   if (table.items === undefined) return { ...table, columns: [...OF_EVENT, ...table.columns], key: EVENT_KEY }
-  const item = integer('item_index', 'itemIndex', 'position in the list, from 0')
+  const item = integer('item_index', 'itemIndex', 'zero-based position in the list')
   return { ...table, columns: [...OF_EVENT, item, ...table.columns], key: [...EVENT_KEY, item.name] }
 }

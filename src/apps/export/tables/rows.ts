@@ -19,7 +19,7 @@ interface Source {
   result?: unknown
   eventIndex?: number
   name?: string
-  /** The name of the event without its contract. */
+  /** The event name without its contract. */
   shortName?: string
   data?: unknown
   itemIndex?: number

@@ -22,20 +22,20 @@ export type { Column, Table } from './columns.js'
 /** Grows with every change of the rows that a block gives. Tables and columns are only added. */
 export const SCHEMA_VERSION: number = 4
 
-const INSTRUMENT = text('instrument', 'data.instrument', 'id of the instrument')
-const ORGANIZATION = text('organization', 'data.organization', 'organization of the caller')
-const SIGNING_KEY = integer('key_number', 'data.key', 'number of the key of the instrument')
+const INSTRUMENT = text('instrument', 'data.instrument', 'instrument id')
+const ORGANIZATION = text('organization', 'data.organization', "caller's organization")
+const SIGNING_KEY = integer('key_number', 'data.key', "instrument's key number")
 const COUNTER_SIGNED = boolean('counter_signed', 'data.counterSigned', 'whether the instrument signed the counter')
-const GAP = integer('gap', 'data.gap', 'counters that were skipped since the previous record or batch')
-const ROOT = text('root', 'data.root', 'root of the Merkle tree of the records')
+const GAP = integer('gap', 'data.gap', 'counters skipped since the previous record or batch')
+const ROOT = text('root', 'data.root', 'Merkle root of the records')
 const RECORDS = integer('records', 'data.count', 'number of records')
-const DISPENSER = text('dispenser', 'data.dispenser', 'id of the dispenser')
-const SYSTEM = text('measuring_system', 'data.system', 'id of the measuring system')
-const CATEGORY = text('category', 'data.category', 'category of the entry')
-const SUBJECT = text('subject', 'data.subject', 'subject of the entry')
+const DISPENSER = text('dispenser', 'data.dispenser', 'dispenser id')
+const SYSTEM = text('measuring_system', 'data.system', 'measuring system id')
+const CATEGORY = text('category', 'data.category', 'entry category')
+const SUBJECT = text('subject', 'data.subject', 'entry subject')
 
 const QUANTITY = [
-  text('name', 'item.name', 'name of the quantity'),
+  text('name', 'item.name', 'quantity name'),
   ...decimal('value', 'item.value', 'its value'),
   text('unit', 'item.unit', 'unit in the D-SI'),
   ...decimal('uncertainty', 'item.uncertainty', 'expanded uncertainty, in the same unit'),
@@ -48,9 +48,9 @@ const CHAIN = {
     key: ['height'],
     columns: [
       ...OF_BLOCK,
-      text('hash', 'hash', 'hash of the header'),
+      text('hash', 'hash', 'header hash'),
       text('previous_hash', 'header.previous', 'hash of the previous header'),
-      text('state_root', 'header.stateRoot', 'root of the state after the block'),
+      text('state_root', 'header.stateRoot', 'state root after the block'),
       integer('transactions', 'header.transactions', 'number of transactions'),
     ],
   },
@@ -60,15 +60,15 @@ const CHAIN = {
     columns: [
       ...OF_TRANSACTION,
       text('status', 'transaction.status', '`done` or `refused`'),
-      text('code', 'transaction.code', 'code of the refusal; empty if done'),
-      text('detail', 'transaction.detail', 'detail of the refusal; empty if done'),
-      json('result', 'result', 'result of the method'),
+      text('code', 'transaction.code', 'refusal code; empty if done'),
+      text('detail', 'transaction.detail', 'refusal detail; empty if done'),
+      json('result', 'result', "the method's result"),
     ],
   },
   events: {
-    about: "One row per event of any contract, including a network's own.",
+    about: 'One row per event from any contract, including custom contracts.',
     key: EVENT_KEY,
-    columns: [...OF_EVENT, text('name', 'name', 'such as `pki/anchored`'), json('data', 'data', 'data of the event')],
+    columns: [...OF_EVENT, text('name', 'name', 'such as `pki/anchored`'), json('data', 'data', 'event data')],
   },
 } satisfies Record<string, Table>
 
@@ -79,14 +79,14 @@ const PKI = {
     only: ['data.number', 1],
     columns: [
       INSTRUMENT,
-      text('instrument_type', 'data.type', 'type of the instrument'),
+      text('instrument_type', 'data.type', 'instrument type'),
       text('manufacturer', 'data.organization', 'organization that registered it'),
-      text('operator', 'data.operator', 'organization that operated it at first; `instrument_life` has transfers'),
+      text('operator', 'data.operator', 'original operator; see `instrument_life` for transfers'),
     ],
   }),
   instrument_history: eventTable({
     about:
-      'One row per change of the keys or seals of an instrument. `rotated` activates a new key and ends the use of the one that it replaces.',
+      "One row per change to an instrument's keys or seals. `rotated` activates a new key and ends the use of the one it replaces.",
     events: [
       'pki/proposed',
       'pki/endorsed',
@@ -101,16 +101,16 @@ const PKI = {
     ],
     columns: [
       INSTRUMENT,
-      text('change', 'shortName', 'name of the event without `pki/`'),
-      integer('key_number', 'data.number', 'number of the key; null if the change concerns the whole instrument'),
+      text('change', 'shortName', 'event name without `pki/`'),
+      integer('key_number', 'data.number', 'key number; null if the change applies to the whole instrument'),
       time(
         'effective_time',
         ['data.invalidSinceMs', 'data.sinceMs', 'header.timeMs'],
-        'time from which the change holds. A revocation, suspension, broken seal or the retirement by an exchange can precede its block',
+        'when the change takes effect. For a revocation, suspension, broken seal or retirement by exchange, this can precede its block',
       ),
       ORGANIZATION,
-      text('member', 'data.by', 'member who called'),
-      text('reason', 'data.reason', 'reason that the caller gave'),
+      text('member', 'data.by', 'calling member'),
+      text('reason', 'data.reason', 'reason given by the caller'),
       text('public_key', 'data.key', 'a new key, in hexadecimal'),
       text('curve', 'data.curve', 'curve of a new key'),
       integer('replaces', 'data.replaces', 'number of the key that a rotation replaces'),
@@ -119,30 +119,30 @@ const PKI = {
   }),
   readings: eventTable({
     about:
-      'One row per record that was anchored alone. Of a record with several readings, such as OCMF, the receipt has the first and the last. Records in batches are not on the ledger, but [a gateway can add its own](../how-to/query-with-sql.md#add-the-records-of-a-gateway).',
+      'One row per individually anchored record. For a record with several readings, such as OCMF, the receipt has the first and last. Records in batches are not on the ledger, but [a gateway can add its own](../how-to/query-with-sql.md#add-the-records-of-a-gateway).',
     events: ['pki/anchored'],
     columns: [
       INSTRUMENT,
       SIGNING_KEY,
-      integer('counter', 'data.counter', 'counter of the record'),
+      integer('counter', 'data.counter', 'record counter'),
       COUNTER_SIGNED,
       GAP,
-      text('format', 'data.format', 'format of the record'),
+      text('format', 'data.format', 'record format'),
       text('message_hash', 'data.messageHash', 'SHA-256 of the message'),
       ORGANIZATION,
-      time('signed_time', 'result.quality.timeMs', 'time of measurement that the record states; null if it signs none'),
-      text('clock', 'result.quality.clock', 'state of the clock of the instrument'),
+      time('signed_time', 'result.quality.timeMs', 'measurement time in the record; null if none is signed'),
+      text('clock', 'result.quality.clock', "instrument's clock status"),
       time(
         'judged_time',
         'result.legal.timeMs',
-        'time for which the key was judged: the stated one, or that of the block',
+        "time at which the key's status was evaluated: the stated time, or the block time",
       ),
       text(
         'legal_verdict',
         'result.legal.verdict',
         '`entitled` or `undecided`, as known at this height. A later revocation can overturn it',
       ),
-      json('findings', 'data.findings', 'list of the findings on the quality of the record'),
+      json('findings', 'data.findings', "array of findings on the record's quality"),
       ...decimal('value', ['result.quantity.value', 'result.readings.last.value'], 'the quantity, or the last reading'),
       text('unit', ['result.quantity.unit', 'result.readings.last.unit'], 'its unit in the D-SI'),
       text('obis', ['result.quantity.obis', 'result.readings.last.obis'], 'its OBIS code'),
@@ -155,14 +155,14 @@ const PKI = {
     ],
   }),
   instrument_batches: eventTable({
-    about: 'One row per batch of records of one instrument.',
+    about: 'One row per batch of records from one instrument.',
     events: ['pki/batch-anchored'],
     columns: [
       INSTRUMENT,
       SIGNING_KEY,
       ROOT,
       RECORDS,
-      text('stream', 'data.stream', 'which counter of the instrument the records use'),
+      text('stream', 'data.stream', "which of the instrument's counters the records use"),
       integer('first_counter', 'data.firstCounter', 'counter of the first record'),
       integer('last_counter', 'data.lastCounter', 'counter of the last record'),
       COUNTER_SIGNED,
@@ -172,7 +172,7 @@ const PKI = {
     ],
   }),
   fleet_batches: eventTable({
-    about: 'One row per batch of records of any instruments.',
+    about: 'One row per batch of records from any instruments.',
     events: ['pki/records-anchored'],
     columns: [ROOT, RECORDS, ORGANIZATION],
   }),
@@ -184,8 +184,8 @@ const FUEL = {
     events: ['fuel/refuelled'],
     columns: [
       DISPENSER,
-      text('vehicle', 'data.vehicle', 'pseudonym of the vehicle'),
-      text('commitment', 'data.commitment', 'commitment of the vehicle to its reading'),
+      text('vehicle', 'data.vehicle', 'vehicle pseudonym'),
+      text('commitment', 'data.commitment', "vehicle's commitment to its reading"),
       integer('declared_microlitre', 'data.declaredMicrolitre', 'volume that the station declared'),
       integer('measured_microlitre', 'data.volumeMicrolitre', 'volume that the vehicle measured'),
       integer('log_ratio_ppm', 'data.logRatioPpm', 'natural logarithm of measured to declared volume'),
@@ -194,12 +194,12 @@ const FUEL = {
   }),
   verdicts: eventTable({
     about:
-      'One row per verdict on a dispenser that an analysis changed. A dispenser is `inconclusive` at first, and again after each row in `inspections`.',
+      'One row per dispenser verdict changed by an analysis. A dispenser starts as `inconclusive`, and returns to that after each row in `inspections`.',
     events: ['fuel/verdict-changed'],
     items: 'data.changes',
     columns: [
-      text('region', 'data.region', 'id of the region'),
-      text('dispenser', 'item.dispenser', 'id of the dispenser'),
+      text('region', 'data.region', 'region id'),
+      text('dispenser', 'item.dispenser', 'dispenser id'),
       text('previous_verdict', 'item.from', 'verdict before the analysis'),
       text('verdict', 'item.to', 'verdict after it'),
     ],
@@ -221,15 +221,15 @@ const FUEL = {
 
 const MEASURING = {
   measuring_results: eventTable({
-    about: 'One row per measurement, and per attempt with a version of the software that was not allowed.',
+    about: 'One row per measurement, and per attempt with a software version that was not allowed.',
     events: ['measuring/measured', 'measuring/version-refused'],
     columns: [
       SYSTEM,
-      integer('counter', 'data.counter', 'position in the log of the system'),
-      text('software', 'data.software', 'name of the software'),
+      integer('counter', 'data.counter', "position in the system's log"),
+      text('software', 'data.software', 'software name'),
       text('version', 'data.version', 'its version'),
       ORGANIZATION,
-      text('member', 'data.by', 'member who called'),
+      text('member', 'data.by', 'calling member'),
       text('outcome', 'result.outcome', '`measured` or `refused-version`'),
       text('reason', 'data.reason', 'why the version was not allowed'),
       text('verdict', 'data.verdict', '`conforming`, `not-conforming` or `none`'),
@@ -255,9 +255,9 @@ const LOGBOOK = {
       CATEGORY,
       SUBJECT,
       ORGANIZATION,
-      text('member', 'data.member', 'member who called'),
+      text('member', 'data.member', 'calling member'),
       text('payload_hash', 'data.payloadHash', 'SHA-256 of the payload'),
-      json('refers_to', 'data.references', 'list of the references'),
+      json('refers_to', 'data.references', 'array of references'),
     ],
   }),
   logbook_quantities: eventTable({
@@ -267,39 +267,40 @@ const LOGBOOK = {
     columns: [CATEGORY, SUBJECT, ...QUANTITY],
   }),
   certificates: eventTable({
-    about: 'One row per change of a digital calibration certificate. Issuer and identifier name a certificate.',
+    about:
+      'One row per change to a digital calibration certificate. A certificate is identified by its issuer and identifier.',
     events: ['logbook/dcc-registered', 'logbook/dcc-superseded', 'logbook/dcc-revoked'],
     columns: [
       text('issuer', ['data.issuer', 'data.organization'], 'organization that registered the certificate'),
       text('identifier', 'data.identifier', 'its identifier'),
-      text('change', 'shortName', 'name of the event without `logbook/`'),
+      text('change', 'shortName', 'event name without `logbook/`'),
       text('file_hash', 'data.hash', 'SHA-256 of a registered file'),
       text('supersedes', 'data.supersedes', 'identifier of the certificate that a registered one supersedes'),
       text('superseded_by', 'data.by', 'identifier of the successor of a superseded one'),
       ORGANIZATION,
-      text('member', 'data.member', 'member who called'),
-      text('reason', 'data.reason', 'reason of a revocation'),
+      text('member', 'data.member', 'calling member'),
+      text('reason', 'data.reason', 'reason for a revocation'),
     ],
   }),
 }
 
 const LEGAL_LIFE = {
   instrument_life: eventTable({
-    about: 'One row per period of verification, transfer and correction, and two per exchange. They need pki 2.2.0.',
+    about: 'One row per verification period, transfer and correction, and two per exchange. Requires pki 2.2.0.',
     added: 2,
     events: ['pki/verified', 'pki/transferred', 'pki/exchanged', 'pki/installed', 'pki/corrected'],
     columns: [
       INSTRUMENT,
-      text('change', 'shortName', 'name of the event without `pki/`'),
-      time('effective_time', ['data.sinceMs', 'header.timeMs'], 'time from which the change holds'),
+      text('change', 'shortName', 'event name without `pki/`'),
+      time('effective_time', ['data.sinceMs', 'header.timeMs'], 'when the change takes effect'),
       ORGANIZATION,
-      text('member', 'data.by', 'member who called'),
-      text('reason', 'data.reason', 'reason that the caller gave'),
-      time('verified_until', 'data.untilMs', 'first moment after a period of verification'),
+      text('member', 'data.by', 'calling member'),
+      text('reason', 'data.reason', 'reason given by the caller'),
+      time('verified_until', 'data.untilMs', 'end of a verification period (exclusive)'),
       text('operator', 'data.to', 'operator after a transfer'),
       text('previous_operator', 'data.from', 'operator before it'),
-      text('successor', 'data.successor', 'instrument that took the place of an exchanged one'),
-      text('predecessor', 'data.predecessor', 'instrument whose place an installed one took'),
+      text('successor', 'data.successor', 'instrument that replaced an exchanged one'),
+      text('predecessor', 'data.predecessor', 'instrument that an installed one replaced'),
       text('serial', 'data.serial', 'serial number after a correction'),
       text('previous_serial', 'data.previousSerial', 'serial number before it'),
       integer('key_number', 'data.number', 'number of the key whose endorsement was corrected'),
@@ -309,7 +310,7 @@ const LEGAL_LIFE = {
   }),
   instrument_serials: eventTable({
     about:
-      'One row per serial number. The newest row of an instrument counts. An instrument that was registered before pki 2.2.0 gets its row with its first one in `instrument_life`.',
+      "One row per serial number. An instrument's newest row applies. Instruments registered before pki 2.2.0 appear here once they have a row in `instrument_life`.",
     added: 2,
     events: ['pki/serial-listed'],
     columns: [INSTRUMENT, text('serial', 'data.serial', 'serial number')],
@@ -325,10 +326,10 @@ const SIGNED_MEASURING = {
     only: ['data.origin', 'instrument'],
     columns: [
       SYSTEM,
-      text('instrument', 'data.signed.instrument', 'id of the instrument'),
-      integer('key_number', 'data.signed.key', 'number of the key of the instrument'),
+      text('instrument', 'data.signed.instrument', 'instrument id'),
+      integer('key_number', 'data.signed.key', "instrument's key number"),
       integer('counter', 'data.signed.counter', 'counter that the instrument signed'),
-      integer('gap', 'data.signed.gap', 'counters that were skipped since its previous result'),
+      integer('gap', 'data.signed.gap', 'counters skipped since its previous result'),
     ],
   }),
 }

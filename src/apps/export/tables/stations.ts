@@ -3,16 +3,16 @@ import { boolean, eventTable, integer, text, time } from './columns.js'
 /** The tables of listed fuel stations and their surveys. */
 
 const STATION = text('station', 'data.station', 'id of the listed station, `REGION/ID`')
-const ORGANIZATION = text('organization', 'data.organization', 'organization of the caller')
+const ORGANIZATION = text('organization', 'data.organization', "caller's organization")
 
 export const STATIONS = {
   station_listings: eventTable({
-    about: 'One row per listed or updated station. The newest row of a station counts. Stations need fuel 1.1.0.',
+    about: "One row per listed or updated station. A station's newest row applies. Requires fuel 1.1.0.",
     added: 3,
     events: ['fuel/station-listed'],
     columns: [
       STATION,
-      text('region', 'data.region', 'id of the region'),
+      text('region', 'data.region', 'region id'),
       text('name', 'data.name', 'name in the register'),
       text('address', 'data.address', 'street and number'),
       text('city', 'data.city', 'city'),
@@ -30,7 +30,7 @@ export const STATIONS = {
     columns: [
       STATION,
       ORGANIZATION,
-      text('survey', 'data.survey', 'id of the report'),
+      text('survey', 'data.survey', 'report id'),
       text('product', 'data.product', '`diesel`, `gasoline` or `ethanol`'),
       text('method', 'data.method', '`level`, `counter` or `odometer`'),
       text('first_month', 'data.from', 'first month of the period, such as `2026-01`'),
@@ -45,7 +45,7 @@ export const STATIONS = {
         'data.standing',
         'at this height: `counts`, or [why not](../explanation/contracts/fuel.md#over-the-years)',
       ),
-      time('valid_until', 'data.untilMs', 'time at which the result expires'),
+      time('valid_until', 'data.untilMs', 'when the result expires'),
     ],
   }),
   station_withdrawals: eventTable({
@@ -61,27 +61,27 @@ export const STATIONS = {
     columns: [
       STATION,
       ORGANIZATION,
-      text('inspector', 'data.inspector', 'member who called'),
+      text('inspector', 'data.inspector', 'calling member'),
       boolean('passed', 'data.passed', 'whether the station measured correctly'),
-      text('note', 'data.note', 'remark of the inspector, or empty'),
+      text('note', 'data.note', "inspector's note, or empty"),
     ],
   }),
   station_verdicts: eventTable({
     about:
-      'One row per change of the evidence on a station, and one for each later time at which a part of it expires. [The newest row whose time has come](../how-to/query-with-sql.md#rank-the-fuel-stations) counts.',
+      'One row per change to the evidence on a station, and one for each later time when part of it expires. [The newest row whose time has come](../how-to/query-with-sql.md#rank-the-fuel-stations) counts.',
     added: 3,
     events: ['fuel/station-judged'],
     items: 'data.outlook',
     columns: [
       STATION,
-      time('valid_from', 'item.fromMs', 'time from which the row holds, unless the evidence changes before'),
+      time('valid_from', 'item.fromMs', 'when the row takes effect, unless the evidence changes first'),
       text('verdict', 'item.stationVerdict', '`suspect`, `lead` or `inconclusive`'),
-      text('sort_key', 'item.rank', 'sorts stations in the order in which to inspect them; null if nothing ranks it'),
+      text('sort_key', 'item.rank', 'sorts stations by inspection priority; null if unranked'),
       text('product', 'item.product', 'product with the worst results; null, like the figures, if no result counts'),
       integer('deviation_ppm', 'item.deviationPpm', 'natural logarithm of delivered to billed volume, as the median'),
       integer('uncertainty_ppm', 'item.uncertaintyPpm', 'its standard uncertainty'),
       integer('evidence_milli', 'item.evidenceMilli', 'as in `station_results`, for all but the strongest accusers'),
-      text('lone_accuser', 'item.loneAccuser', 'organization on whose word alone a lead rests'),
+      text('lone_accuser', 'item.loneAccuser', 'organization that is the sole source of a lead'),
       integer('organizations', 'item.organizations', 'number of organizations whose results count'),
       integer('vehicles', 'item.vehicles', 'number of their vehicles'),
       integer('refuels', 'item.refuels', 'number of their refuels'),
@@ -99,10 +99,10 @@ export const STATIONS = {
       text('last_month', 'item.to', 'their last month'),
       time('inspected_at', 'data.inspectedMs', 'date of the last inspection'),
       boolean('failed_inspection', 'data.failedInspection', 'whether the station failed it'),
-      time('earlier_until', 'data.earlierUntilMs', 'time at which `earlier_verdict` expires'),
+      time('earlier_until', 'data.earlierUntilMs', 'when `earlier_verdict` expires'),
       text('former_name', 'data.former.name', 'name under a former owner'),
       text('former_verdict', 'data.former.finding.stationVerdict', '`suspect` or `lead` under that owner'),
-      time('former_until', 'data.former.finding.untilMs', 'time at which that verdict expires'),
+      time('former_until', 'data.former.finding.untilMs', 'when that verdict expires'),
     ],
   }),
 }

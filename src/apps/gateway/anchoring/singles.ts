@@ -15,7 +15,7 @@ import { addPages } from './batches.js'
 
 /**
  * Instruments for which a gateway has a single record in flight.
- * @limit instruments: The others wait for their turn.
+ * @limit instruments: The others wait their turn.
  */
 const IN_FLIGHT_MAX = 256
 

@@ -10,7 +10,7 @@ import {
 } from './archive-store.js'
 
 /**
- * Records on one page of an instrument's list. Those with the time of the last one are added.
+ * Records per page of an instrument's list, plus any with the same time as the last.
  * @limit records: Request the next page.
  */
 const RECORDS_LISTED_MAX = 5_000

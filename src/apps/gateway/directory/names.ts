@@ -10,7 +10,7 @@ import type { ReadRecord } from '../unpack.js'
 /** The directory: a copy of the instruments on the ledger, and the names by which a record leads to them. */
 
 /**
- * Instruments with the same serial number or key in the directory of a gateway.
+ * Instruments with the same serial number or key in a gateway's directory.
  * @limit instruments: Further ones are found only by another name, such as their id.
  */
 const SAME_NAME_MAX = 32

@@ -9,13 +9,13 @@ import type { AskLeader } from '../leader.js'
 import { demandOnly, isoTime, type OfPeriod, selectionOf, wholeNumber } from './values.js'
 
 /**
- * Instruments on one page of the list of erasures.
+ * Instruments per page of the erasure list.
  * @limit instruments: Request the next page.
  */
 const ERASURES_LISTED_MAX = 1_000
 /**
- * Time by which an erased period may end in the future.
- * @limit ms: The erasure ends at the present time instead.
+ * How far in the future an erased period may end.
+ * @limit ms: The erasure ends at the current time instead.
  */
 const ERASED_AHEAD_MS_MAX = DAY_MS
 

@@ -4,12 +4,12 @@ import { parseJson } from '../../../metrology/formats/containers/json-span.js'
 /** Calls the HTTP routes of a running gateway. */
 
 /**
- * Time in which a gateway must answer a command.
+ * Time for a gateway to answer a command.
  * @limit ms: `gateway/no-answer`
  */
 export const GATEWAY_CALL_MS_MAX = 300_000
 /**
- * Answer of a gateway to a command.
+ * A gateway's response to a command.
  * @limit bytes: `gateway/no-answer`
  */
 export const GATEWAY_ANSWER_BYTES_MAX = 67_108_864

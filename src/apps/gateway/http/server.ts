@@ -11,7 +11,7 @@ import { DELIVERY_BYTES_MAX } from '../inbox.js'
 import { demandAccess, type Tokens } from './access.js'
 
 /**
- * Connections to a gateway. One address gets half of them.
+ * Connections to a gateway. One address may use half.
  * @limit connections: Further ones are closed.
  */
 const CONNECTIONS_MAX = 1_024

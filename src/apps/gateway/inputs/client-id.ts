@@ -4,12 +4,12 @@ import type { DataFolder } from '../store/open-store.js'
 import type { SessionNote } from '../store/rows.js'
 
 /**
- * Time after its first connection in which a new gateway gives way to another one with the same default client id.
+ * Time after first connecting during which a new gateway yields to another with the same default client id.
  * @limit ms: It keeps the id, and both gateways report the conflict.
  */
 const PROVISIONAL_MS = 30_000
 /**
- * Gateways with the same options that each find a default client id of their own.
+ * Gateways with identical options that each get their own default client id.
  * @limit gateways: Further ones need `--mqtt-client-id`.
  */
 const SIDE_BY_SIDE_MAX = 16

@@ -9,18 +9,18 @@ import { fileDeliveries } from './file-deliveries.js'
 import type { Input, InputModules } from './input.js'
 
 /**
- * Time for which a file in the folder of a gateway must be unchanged.
+ * Time a file in a gateway's folder must stay unchanged.
  * @limit ms: Until then, the file is not read.
  */
 const SETTLED_MS = 2_000
 /**
- * Time for which a gateway watches a file after reading it, in case that its writer had only paused.
- * @limit ms: The file moves to `done`. What is appended later is not read.
+ * Time a gateway watches a file after reading it, in case its writer only paused.
+ * @limit ms: The file moves to `done`. Anything appended later is not read.
  */
 const WATCHED_MS = 600_000
 /**
- * Files that a gateway takes after one look at its folder, oldest first.
- * @limit files: Newer ones wait for the next look.
+ * Files that a gateway picks up per folder scan, oldest first.
+ * @limit files: Newer ones wait for the next scan.
  */
 const SCAN_SIZE = 50_000
 /** One scan in so many also checks the files that were read already. */

@@ -7,7 +7,7 @@ import type { ForwardedRequest, Sharing } from '../store/counts.js'
 import type { Term } from './term.js'
 
 /**
- * Closings, erasures and holds that other gateways have passed on to their leader, and that are not answered yet.
+ * Unanswered closings, erasures and holds that other gateways have forwarded to their leader.
  * @limit requests: `gateway/busy`
  */
 const FORWARDED_REQUESTS_MAX = 64

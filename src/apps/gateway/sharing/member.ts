@@ -11,13 +11,13 @@ import { noteKeep, warnOfKeep } from './retention.js'
 import { Term } from './term.js'
 
 /**
- * Heartbeats of a gateway, one each second, during which another one writes nothing to their database.
+ * Heartbeats, one per second, during which another gateway writes nothing to the shared database.
  * @limit heartbeats: The others take over its work.
  */
 const SILENT_BEATS_MAX = 10
 /**
- * Heartbeats for which a leader of several gateways fails to use the replicas.
- * @limit heartbeats: It passes the lead on, because the others may reach them.
+ * Heartbeats during which the leading gateway cannot use the replicas.
+ * @limit heartbeats: It steps down, since other gateways may reach them.
  */
 const FAILING_BEATS_MAX = 30
 /** Shortest time between two heartbeats, whatever the time of a pass, ms. */

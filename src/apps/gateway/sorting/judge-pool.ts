@@ -2,8 +2,8 @@ import { Worker } from 'node:worker_threads'
 import { type Judged, type Judging, judgeAll } from './judge.js'
 
 /**
- * Memory in which each thread of a gateway that checks signatures keeps imported keys, about 36,000.
- * @limit bytes: The keys of further instruments are imported for each record, which costs more than its signature.
+ * Cache of imported keys (about 36,000) in each gateway thread that checks signatures.
+ * @limit bytes: Other instruments' keys are imported for every record, which costs more than checking its signature.
  */
 export const GATEWAY_KEY_BYTES_MAX = 96 * 1024 * 1024
 

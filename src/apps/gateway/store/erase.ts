@@ -30,7 +30,7 @@ import { type Change, need, type Rows, type Store } from './store.js'
 /** Erases records from the store. The first write notes the task, so the next start completes an interrupted one. */
 
 /**
- * Separate periods that are erased of one instrument.
+ * Separate erased periods per instrument.
  * @limit periods: `gateway/invalid-request`. Erase a period that spans several of them.
  */
 const ERASED_PERIODS_MAX = 4_096

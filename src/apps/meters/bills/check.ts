@@ -43,8 +43,8 @@ export interface Checker {
 }
 
 /**
- * Meters whose series a billing run adds up for one bill, because they replaced each other.
- * @limit meters: The bill is not decided.
+ * Successive meters whose series a billing run adds up for one bill.
+ * @limit meters: The bill is undecided.
  */
 const METERS_OF_BILL_MAX = 8
 

@@ -7,7 +7,7 @@ import type { FileRefuels, Refuel } from './refuel.js'
 /** No two time zones of one fleet are further apart. */
 const ZONES_MS = 14.5 * HOUR_MS
 /**
- * Difference between the times of one refuel in two files, beyond that of their clocks. It allows for summer time.
+ * Difference between one refuel's times in two files, beyond their clock offset. It allows for summer time.
  * @limit ms: The rows count as two refuels.
  */
 const JOINED_APART_MS_MAX = 90 * 60_000

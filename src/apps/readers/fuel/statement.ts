@@ -16,13 +16,13 @@ import { cachedByText, DateColumn, dateOrderOption, numbersOf } from './values.j
 /** Statements of fuel cards, and exports of telematics: one row for each refuel. */
 
 /**
- * Refuels in all files of one survey.
+ * Refuels across all files in a survey.
  * @limit rows: `cli/bad-table`
  */
 export const STATEMENT_ROWS_MAX = 3_000_000
 
 /**
- * One file of a statement.
+ * One statement file.
  * @limit bytes: `cli/bad-table`
  */
 const STATEMENT_BYTES_MAX = 2 * 1024 * 1024 * 1024

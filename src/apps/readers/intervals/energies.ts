@@ -21,7 +21,7 @@ import { FACTORS, isPower, splitUnit, type Unit } from './units.js'
 /** The values of interval data, and their exact energy. */
 
 /**
- * Energy of one interval, as the contract bounds it.
+ * Energy per interval, as limited by the contract.
  * @limit W h: `cli/bad-table`
  */
 const WATT_HOURS_MAX = 1_000_000_000n

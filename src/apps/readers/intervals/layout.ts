@@ -81,7 +81,7 @@ export function layoutOf(text: string, notes: string[]): Layout {
  */
 const COLUMNS_MAX = 2_000
 /**
- * Columns of interval data times their rows, with one row for each interval.
+ * Columns times rows of interval data, with one row per interval.
  * @limit cells: `cli/bad-table`
  */
 const CELLS_MAX = 32_000_000

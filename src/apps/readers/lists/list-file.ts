@@ -8,13 +8,13 @@ import { hasAllDigits, INVISIBLE, isErrorCell } from './damage.js'
 /** A list of instruments: a table whose columns have the names of the options of the single commands. */
 
 /**
- * Rows of a list of instruments.
+ * Rows in an instrument list.
  * @limit rows: `cli/bad-table`, before anything is sent
  */
 export const LIST_ROWS_MAX = 1_048_576
 /**
- * Keys of the state that the dry run of a list remembers.
- * @limit keys: It forgets the older half, and with it what those rows would have changed.
+ * State keys that a list's dry run remembers.
+ * @limit keys: It forgets the older half, including those rows' changes.
  */
 export const DRY_RUN_KEYS_MAX = 65_536
 

@@ -5,8 +5,8 @@ import { MERGED_NUMBER } from '../unwrap/merged-cells.js'
 export type DecimalMark = '.' | ','
 
 /**
- * Cell of a table with a number or a date.
- * @limit characters: The cell counts as text.
+ * Table cell holding a number or date.
+ * @limit characters: The cell is treated as text.
  */
 export const VALUE_LENGTH_MAX = 64
 

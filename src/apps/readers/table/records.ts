@@ -11,22 +11,22 @@ import { possibleNumbers } from './numbers.js'
 /** From the bytes of a file to rows of cells: encoding, separator and quotes. */
 
 /**
- * Table, also within a ZIP archive or a workbook, and anything that a pipe gives as a table.
+ * Table, even inside a ZIP archive or workbook, and any table read from a pipe.
  * @limit bytes: `cli/unreadable`
  */
 export const TABLE_BYTES_MAX = 32 * 1_048_576
 /**
- * Lines of a table.
+ * Lines in a table.
  * @limit lines: `cli/bad-table`
  */
 export const TABLE_LINES_MAX = 500_000
 /**
- * Line of a table.
+ * Length of a table line.
  * @limit characters: `cli/bad-table`
  */
 export const LINE_LENGTH_MAX = 65_536
 /**
- * Filled lines at the start of a table that are searched for separator and header.
+ * Non-empty leading lines of a table that are searched for the separator and header.
  * @limit lines: The header is not found.
  */
 export const HEAD_LINES_MAX = 100

@@ -22,8 +22,8 @@ export const FULL_PPM = 1_000_000
 /** Levels that all stay below this are per cent, litres or raw bytes, and not ppm. */
 export const LEVEL_PPM_MIN = 1_000
 /**
- * Capacity of the largest tank that the contract registers.
- * @limit litres: The log is refused.
+ * Largest tank capacity that the contract registers.
+ * @limit litres: The log is rejected.
  */
 export const TANK_LITRES_MAX = 2_000
 

@@ -6,12 +6,12 @@ import { median, type SideMotion, sideLevel } from './side-level.js'
 /** Measures a refuel. Fuel that was burnt around it lowers the rise, and would count against the dispenser. */
 
 /**
- * Fuel that may have been burnt unseen between the two sides of a refuel. The contract finds shortages from twice as much.
+ * Fuel that may have been burnt unobserved during a refuel. The contract detects shortages of twice this or more.
  * @limit of the refuel: The refuel is dropped.
  */
 export const UNSEEN_SHARE_MAX = 0.01
 /**
- * Pause of a log during a refuel, unless a distance shows that the vehicle stood, or all its steps are that long.
+ * Gap in a log during a refuel, unless the distance shows the vehicle was stationary, or all steps are that long.
  * @limit ms: The refuel is dropped.
  */
 export const PAUSE_MS_MAX = 900_000

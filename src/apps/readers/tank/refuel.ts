@@ -6,13 +6,13 @@ import type { Timeline } from './timeline.js'
 /** The types and limits for finding and measuring refuels. A side of a refuel is the samples just before it or just after it. */
 
 /**
- * Smallest rise that is a refuel, as a share of the tank. Fuel that sloshes moves the sensor by almost as much.
- * @limit of the tank: A smaller refuel is not found in a log.
+ * Smallest rise that counts as a refuel. Sloshing fuel moves the sensor almost as much.
+ * @limit of the tank: A smaller refuel is not detected in a log.
  */
 export const RISE_SHARE_MIN = 0.1
 /**
- * Fewest samples on each side of a refuel in a log.
- * @limit samples: The refuel is not found.
+ * Minimum samples on each side of a refuel in a log.
+ * @limit samples: The refuel is not detected.
  */
 export const SIDE_SAMPLES_MIN = 3
 /** Most samples that are used on each side of a refuel. The contract counts a reading from this number on. */

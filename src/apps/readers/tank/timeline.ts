@@ -8,7 +8,7 @@ import type { Log, Sample } from './log.js'
 /** The times of a log, and the order of its samples. */
 
 /**
- * How far the dates of a log may step back, as clocks do at the end of summer time.
+ * How far a log's dates may step back, as clocks do when summer time ends.
  * @limit ms: `cli/bad-table`
  */
 export const STEP_BACK_MS_MAX = 3_600_000

@@ -3,8 +3,8 @@ import { overLimit } from './part.js'
 /** A workbook stores the value of merged cells only in the first of them, although people read it in all. */
 
 /**
- * Cells of a sheet that are merged with others.
- * @limit cells: The file is refused.
+ * Merged cells in a sheet.
+ * @limit cells: The file is rejected.
  */
 const MERGED_CELLS_MAX = 8_000_000
 

@@ -2,17 +2,17 @@
 
 /**
  * ZIP archive, workbook or PDF document.
- * @limit bytes: The file is refused.
+ * @limit bytes: The file is rejected.
  */
 export const WRAPPER_BYTES_MAX = 128 * 1_048_576
 /**
- * Everything that is unpacked from one such file, including the XML of a workbook.
- * @limit bytes: The file is refused.
+ * Total unpacked from one such file, including a workbook's XML.
+ * @limit bytes: The file is rejected.
  */
 export const UNPACKED_BYTES_MAX = 256 * 1_048_576
 /**
- * Entries of a ZIP archive, sheets of a workbook, or attachments of a PDF document.
- * @limit parts: The file is refused.
+ * ZIP archive entries, workbook sheets, or PDF attachments.
+ * @limit parts: The file is rejected.
  */
 export const PARTS_MAX = 4_096
 

@@ -3,8 +3,8 @@ import { PDF, PdfArray, PdfDict, PdfName, PdfNumber, type PdfObject, type PdfRef
 import { type Budget, bufferOf, encrypted, overLimit, PARTS_MAX, type Part, Refusal } from './part.js'
 
 /**
- * Objects of a PDF document, in all its revisions.
- * @limit objects: The file is refused.
+ * Objects in a PDF document, across all revisions.
+ * @limit objects: The file is rejected.
  */
 const PDF_OBJECTS_MAX = 1_000_000
 

@@ -7,7 +7,7 @@ import type { SheetOptions } from './sheet.js'
 
 /**
  * Wrappers around a file. A workbook in a ZIP archive has two.
- * @limit levels: The file is refused.
+ * @limit levels: The file is rejected.
  */
 const WRAPPER_DEPTH_MAX = 3
 

@@ -8,8 +8,8 @@ import { eachElement } from './xml-elements.js'
 /** The sheets of a workbook in the format xlsx (ECMA-376, part 1, section 18). */
 
 /**
- * Cell styles of a workbook.
- * @limit styles: The file is refused.
+ * Cell styles in a workbook.
+ * @limit styles: The file is rejected.
  */
 const STYLES_MAX = 65_536
 

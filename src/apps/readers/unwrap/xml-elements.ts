@@ -10,8 +10,8 @@ export interface Element {
 }
 
 /**
- * Nesting of the XML of a workbook.
- * @limit levels: The file is refused as damaged.
+ * XML nesting in a workbook.
+ * @limit levels: The file is rejected as damaged.
  */
 const WORKBOOK_DEPTH_MAX = 64
 

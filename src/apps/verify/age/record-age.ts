@@ -8,8 +8,8 @@ import { damageOf, readToken, type Token } from './token.js'
 /** What an evidence record proves about the age of its file (RFC 4998, section 5.3). */
 
 /**
- * Time by which the clock of an authority may differ from that of this machine.
- * @limit ms: Its answer is refused, and a time stamp that lies further in the future is not valid.
+ * Clock difference between an authority and this machine.
+ * @limit ms: Its response is rejected, and a time stamp further in the future is invalid.
  */
 export const CLOCK_SKEW_MS_MAX = 600_000
 

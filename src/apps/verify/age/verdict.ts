@@ -9,7 +9,7 @@ import { readStampedFile } from './stamped-file.js'
 /** The verdict on the age of a file of evidence, from the time stamps of the headers on which it rests. */
 
 /**
- * Evidence records for one file of evidence.
+ * Evidence records per evidence file.
  * @limit records: `proof/too-large`
  */
 export const RECORDS_MAX = 20_000

@@ -33,7 +33,8 @@ export interface ChargeDetailVerdict {
 }
 
 /**
- * Difference between a time in a charge detail record and the signed one. The station and its meter have a clock each.
+ * Difference between a time in a charge detail record and the signed one. The station and its meter have separate
+ * clocks.
  * @limit ms: The charge detail record differs.
  */
 export const CHARGE_TIME_APART_MS_MAX = 300_000

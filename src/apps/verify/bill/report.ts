@@ -103,8 +103,8 @@ export function sumReport(sum: SeriesSum, wording: Wording): BillReport {
 }
 
 /**
- * Cards, and outlets, that the verdict on a bill lists.
- * @limit names: The others are only counted. `--json` has all.
+ * Cards, and outlets, listed in the verdict on a bill.
+ * @limit names: The others are only counted. `--json` lists all.
  */
 const PARTIES_LISTED_MAX = 8
 
@@ -138,8 +138,8 @@ export const billRows = ({ bill, kWh }: Outcome, wording: Wording): readonly Row
   bill === null ? [] : [[wording.text('bill'), billText(bill, kWh, wording)]]
 
 /**
- * Findings with the same code that the text and the pages of a series list.
- * @limit findings: The others are only counted. `--json` has all.
+ * Findings with the same code listed in a series' text and pages.
+ * @limit findings: The others are only counted. `--json` lists all.
  */
 export const SERIES_FINDINGS_LISTED_MAX = 10
 

@@ -25,7 +25,7 @@ export const DCC_NAMESPACE = 'https://ptb.de/dcc'
 export const SI_NAMESPACE = 'https://ptb.de/si'
 const VERSIONS = /^(2\.[1-4]|3\.[0-4])\.\d+(-[0-9A-Za-z.-]{1,16})?$/
 /**
- * Units outside the D-SI that a report names.
+ * Non-D-SI units named in a report.
  * @limit units: Further ones are not named.
  */
 const FOREIGN_UNITS_MAX = 16

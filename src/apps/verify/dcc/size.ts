@@ -1,7 +1,7 @@
 import { EtalonError } from '../../../base/errors.js'
 
 /**
- * File of a certificate. It has room for the longest XML text in a signed container in PEM.
+ * Certificate file. It fits the longest XML text in a signed PEM container.
  * @limit bytes: `dcc/too-large`
  */
 export const CERTIFICATE_BYTES_MAX = 16 * 1024 * 1024

@@ -14,12 +14,12 @@ import { xmlText } from './xml-encoding.js'
  */
 export const XML_BYTES_MAX = 8 * 1024 * 1024
 /**
- * Nesting of the XML.
+ * XML nesting.
  * @limit levels: `dcc/too-complex`
  */
 export const XML_DEPTH_MAX = 64
 /**
- * Elements of the XML.
+ * XML elements.
  * @limit elements: `dcc/too-complex`
  */
 export const XML_ELEMENTS_MAX = 200_000
@@ -29,12 +29,12 @@ export const XML_ELEMENTS_MAX = 200_000
  */
 export const XML_TAG_LENGTH_MAX = 65_536
 /**
- * Attributes of an element. Canonicalization takes quadratic time in their number.
+ * Attributes per element. Canonicalization time is quadratic in their number.
  * @limit attributes: `dcc/too-complex`
  */
 export const XML_ATTRIBUTES_MAX = 128
 /**
- * Namespaces in scope. Canonicalization takes quadratic time in their number.
+ * Namespaces in scope. Canonicalization time is quadratic in their number.
  * @limit declarations: `dcc/too-complex`
  */
 export const XML_NAMESPACES_MAX = 64

@@ -23,7 +23,7 @@ import { onceStopped } from '../../signals.js'
 import { columns } from '../../table.js'
 
 /**
- * Runs of one `etalon bench run`.
+ * Runs per `etalon bench run`.
  * @limit runs: `cli/usage`
  */
 const RUNS_MAX = 10_000
@@ -31,7 +31,7 @@ const RUNS_MAX = 10_000
 const DURATION_MS_MAX = DAY_MS
 /**
  * Warm-up of `etalon bench run --warm-up steady`.
- * @limit ms: The measurement begins, and is marked if the cost is still falling.
+ * @limit ms: Measurement begins, and is flagged if the cost per transaction is still falling.
  */
 const STEADY_WARM_UP_MS_MAX = 900_000
 /** Largest payloads, bytes. The arguments of a transaction must also hold the other fields. */

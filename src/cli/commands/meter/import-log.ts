@@ -12,7 +12,7 @@ import { printResult, say, usage } from '../../output.js'
 /** Lets `etalon meter import` take the log of an OCPP backend in place of a list. */
 
 /**
- * Beginning of a file in which `etalon meter import` looks for a message of OCPP.
+ * Leading part of a file that `etalon meter import` searches for an OCPP message.
  * @limit bytes: The file is read as a table, unless `--prepare` is given.
  */
 const LOG_HEAD_BYTES_MAX = 1_048_576

@@ -32,7 +32,7 @@ import { findingOf } from './inspect.js'
 const ANALYSIS_COST = 2_000
 
 export const analyse = defineMethod({
-  summary: 'Judges all dispensers of a region by their readings: estimates, evidence, and verdicts.',
+  summary: "Computes estimates, evidence and verdicts for all of a region's dispensers from their readings.",
   args: object({ region: Id }),
   roles: ['nmi', 'notified-body', 'surveillance'],
   cost: ANALYSIS_COST,

@@ -16,14 +16,14 @@ import {
 import { limitsOf, type Settings } from '../settings.js'
 
 /**
- * Error that an inspection finds, in either direction.
+ * Error found by an inspection, in either direction.
  * @limit ppm: `runtime/invalid-arguments`
  */
 const ERROR_PPM_MAX = 500_000
 
 export const inspect = defineMethod({
   summary:
-    'Records the result of an inspection on site. It clears or confirms a suspicion, and is an anchor until it expires.',
+    'Records an on-site inspection. It clears or confirms a suspicion, and makes the dispenser a reference (anchor) until it expires.',
   args: object({
     dispenser: Id,
     errorPpm: Type.Integer({ minimum: -ERROR_PPM_MAX, maximum: ERROR_PPM_MAX }),

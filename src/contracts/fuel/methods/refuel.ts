@@ -150,7 +150,7 @@ function tankfulOf({ tankMicrolitre }: VehicleRecord, marginPpm: number): number
 
 export const reveal = defineMethod({
   summary:
-    'Reveals the reading of a vehicle after the declaration. The refuel is settled, and its reading counts if it meets the conditions.',
+    "Reveals a vehicle's reading after the declaration. This settles the refuel, and the reading counts if it meets the conditions.",
   args: object({
     commitment: Hash,
     volumeMicrolitre: Volume,

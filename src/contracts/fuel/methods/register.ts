@@ -21,7 +21,7 @@ import {
 import { Country, limitsOf, type Settings } from '../settings.js'
 
 export const openRegion = defineMethod({
-  summary: 'Opens a region. Its dispensers are analysed together, with the limits of one country.',
+  summary: "Opens a region. Its dispensers are analysed together, under one country's limits.",
   args: object({ region: Id, country: Country }),
   roles: ['nmi', 'surveillance'],
   events: ['fuel/registered'],
@@ -40,7 +40,7 @@ export const openRegion = defineMethod({
 })
 
 export const registerStation = defineMethod({
-  summary: "Registers a station of the caller's organization in a region.",
+  summary: "Registers one of the calling organization's stations in a region.",
   args: object({ station: Id, region: Id }),
   roles: ['owner'],
   events: ['fuel/registered'],
@@ -63,7 +63,7 @@ export const registerStation = defineMethod({
 
 export const registerDispenser = defineMethod({
   summary:
-    'Registers a dispenser at a station of the owner. If the pulser has a key in pki, it must sign the declarations.',
+    "Registers a dispenser at one of the owner's stations. If the pulser has a key in pki, it must sign declarations.",
   args: object({ dispenser: Id, station: Id, instrument: Type.Optional(Instrument) }),
   roles: ['owner'],
   events: ['fuel/registered'],
@@ -173,7 +173,7 @@ export const registerVehicle = defineMethod({
 })
 
 export const rotateKey = defineMethod({
-  summary: 'Replaces the pseudonym key of a vehicle. Commitments with the old key stay valid.',
+  summary: "Replaces a vehicle's pseudonym key. Commitments made with the old key stay valid.",
   args: object({ vehicle: Id, key: Ed25519Key }),
   roles: ['enroller'],
   events: ['fuel/key-rotated'],

@@ -13,20 +13,20 @@ const refusals = {
     remedy: 'Check the region with `etalon fuel ranking`, or have an authority run `etalon fuel import`.',
   },
   'fuel/foreign-register': {
-    title: 'Another authority keeps the list of this region',
-    remedy: 'Have the authority that the detail names update it, or choose another region.',
+    title: "Another authority maintains this region's station list",
+    remedy: 'Ask the authority named in the detail to update it, or choose another region.',
   },
   'fuel/unlisted-station': {
     title: 'No authority has listed a station with this id',
     remedy: 'Write the id as REGION/ID, or have the authority list the station.',
   },
   'fuel/bad-period': {
-    title: 'A report covers 3 to 12 whole months that have ended, and is not older than `lifeMonths` of the settings',
+    title: 'A report must cover 3 to 12 whole past months, and be no older than the `lifeMonths` setting',
     remedy: 'Choose another period, or use a newer statement.',
   },
   'fuel/survey-mismatch': {
     title: 'The results do not continue the report with this id',
-    remedy: 'Read the report with `etalon query fuel survey`, and continue after the results that it has received.',
+    remedy: 'Read the report with `etalon query fuel survey`, and resume after the results already received.',
   },
   'fuel/unknown-survey': {
     title: 'The organization has no report with this id',
@@ -41,8 +41,7 @@ const refusals = {
 /** @internal The types of calls are generated from this export. */
 export const changes = {
   version: '1.1.0',
-  summary:
-    "Surveillance of fuel stations by fleets' statements, and of dispensers by the vehicles that refuel at them.",
+  summary: "Monitors fuel stations using fleets' statements, and dispensers using the vehicles that refuel at them.",
   reads: [...fuel.reads, IDENTITY],
   methods: { listStations, reportSurvey, withdrawResults, inspectStation },
   queries: { stationRanking, stationVerdict, listedStations, survey },

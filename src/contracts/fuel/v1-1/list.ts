@@ -8,7 +8,7 @@ import { listings, registers, type StationInspection, type StationListing, stati
 /** What an authority does: it lists stations, and inspects them. */
 
 /**
- * Stations in one call of `listStations`.
+ * Stations per `listStations` call.
  * @limit stations: `runtime/invalid-arguments`
  */
 export const LISTED_STATIONS_MAX = 16
@@ -57,7 +57,8 @@ export function storeListings<T extends Listed>(
 }
 
 export const listStations = defineMethod({
-  summary: 'Lists stations of an official register, or updates them. Their owners take no part, and evidence stays.',
+  summary:
+    'Adds or updates stations from an official register. Their owners are not involved, and existing evidence is kept.',
   args: object({ region: Id, stations: Type.Array(object(LISTING), { minItems: 1, maxItems: LISTED_STATIONS_MAX }) }),
   roles: ['nmi', 'surveillance'],
   cost: 128,

@@ -5,12 +5,12 @@ import { daysOf } from '../../../metrology/formats/frozen/civil-time.js'
 
 export const MONTH_PATTERN = '^2[0-9]{3}-(?:0[1-9]|1[0-2])$'
 /**
- * Shortest period of a report. A shorter one would show when a fleet refuelled.
+ * Shortest report period. A shorter one would reveal when a fleet refuelled.
  * @limit months: `fuel/bad-period`
  */
 export const PERIOD_MONTHS_MIN = 3
 /**
- * Longest period of a report.
+ * Longest report period.
  * @limit months: `fuel/bad-period`
  */
 export const PERIOD_MONTHS_MAX = 12

@@ -49,12 +49,12 @@ export interface Judge {
 }
 
 /**
- * Stations that one ranking judges.
+ * Stations judged by one ranking.
  * @limit stations: The ranking has `complete: false`.
  */
 const JUDGED_STATIONS_MAX = 1_000
 /**
- * Surveyed stations among which one ranking looks for those of a place.
+ * Surveyed stations that one ranking searches when filtering by place.
  * @limit stations: The ranking has `complete: false`.
  */
 const SEARCHED_STATIONS_MAX = 50_000
@@ -112,7 +112,7 @@ async function mostUrgent(ctx: QueryContext, { region, timeMs, limit, place }: S
 
 export const rankingBy = (judge: Judge) =>
   defineQuery({
-    summary: 'Listed stations of a region in the order in which to inspect them, optionally those of one city or area.',
+    summary: "A region's listed stations by inspection priority, optionally filtered by city or area.",
     args: object({
       region: Id,
       timeMs: Time,
@@ -143,7 +143,7 @@ export const stationVerdict = defineQuery({
 })
 
 export const listedStations = defineQuery({
-  summary: 'The next page of the stations that an authority has listed in a region. An empty page ends the list.',
+  summary: "The next page of a region's listed stations. An empty page marks the end.",
   args: object({ region: Id, after: Type.Optional(ListedStation) }),
   refusals: ['fuel/unknown-register'],
   async handler(ctx, { region, after }) {
@@ -155,7 +155,7 @@ export const listedStations = defineQuery({
 })
 
 export const survey = defineQuery({
-  summary: 'A report of a fleet: its period, how much of it has arrived, and the hash of its results.',
+  summary: "A fleet's report: its period, how much of it has arrived, and the hash of its results.",
   args: object({ organization: Name, survey: Hash }),
   refusals: ['fuel/unknown-survey'],
   handler: (ctx, args): SurveyRecord => surveys.need(ctx, [args.organization, args.survey], 'fuel/unknown-survey'),

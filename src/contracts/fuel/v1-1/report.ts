@@ -16,17 +16,17 @@ import type { SurveySettings } from './settings.js'
 /** What a fleet does: it reports a survey, and withdraws a result that it matched to the wrong station. */
 
 /**
- * Results in one call of `reportSurvey`, or stations in one of `withdrawResults`.
+ * Results per `reportSurvey` call, or stations per `withdrawResults` call.
  * @limit results: `runtime/invalid-arguments`
  */
 export const REPORTED_RESULTS_MAX = 16
 /**
- * Current results at one station. Each organization has at most one for each product.
+ * Current results per station. Each organization has at most one per product.
  * @limit results: The result does not count (`station-full`).
  */
 export const STATION_RESULTS_MAX = 144
 /**
- * Fewest vehicles behind a result. A result of fewer would show where one driver refuels.
+ * Minimum vehicles behind a result. Fewer would reveal where one driver refuels.
  * @limit vehicles: The result is not published.
  */
 export const RESULT_VEHICLES_MIN = 3
@@ -128,7 +128,7 @@ export const reportSurvey = defineMethod({
 })
 
 export const withdrawResults = defineMethod({
-  summary: "Withdraws the results of the caller's organization at some stations, for example after a wrong match.",
+  summary: "Withdraws the calling organization's results at the given stations, for example after a wrong match.",
   args: object({ stations: Type.Array(ListedStation, { minItems: 1, maxItems: REPORTED_RESULTS_MAX }) }),
   roles: 'any',
   signed: true,

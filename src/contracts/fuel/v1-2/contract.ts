@@ -37,8 +37,9 @@ const stationVerdict = defineQuery({
 
 const refusals = {
   'fuel/bad-date': {
-    title: 'The date of an inspection lies in the future, or before the last inspection',
-    remedy: 'Check the date, and the last inspection with `etalon fuel verdict`. Enter inspections in their order.',
+    title: 'The inspection date is in the future, or before the last inspection',
+    remedy:
+      'Check the date against the last inspection in `etalon fuel verdict`. Enter inspections in chronological order.',
   },
 } as const satisfies Refusals
 

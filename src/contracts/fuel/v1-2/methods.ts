@@ -16,7 +16,7 @@ const plainTaxId = ({ taxId }: StationListing): string => taxId.replaceAll(/[^0-
 
 export const listStations = defineMethod({
   summary:
-    'Lists stations of an official register, or updates them. After a new tax number or with `newOwner`, the evidence so far is that on the former owner.',
+    'Adds or updates stations from an official register. With a new tax number or `newOwner`, existing evidence is attributed to the former owner.',
   args: object({
     region: Id,
     stations: Type.Array(object({ ...list.LISTING, newOwner: Type.Optional(Type.Boolean()) }), {
@@ -75,7 +75,7 @@ const Result = object({
 
 export const reportSurvey = defineMethod({
   summary:
-    "Reports the next results of a fleet's survey. Each replaces the organization's result for that station and product, unless that is the better evidence.",
+    "Reports the next results of a fleet's survey. Each replaces the organization's result for that station and product, unless the existing one is better evidence.",
   args: object({
     ...report.REPORT,
     results: Type.Array(Result, { minItems: 1, maxItems: report.REPORTED_RESULTS_MAX }),
@@ -113,7 +113,7 @@ export const reportSurvey = defineMethod({
 })
 
 export const withdrawResults = defineMethod({
-  summary: "Withdraws the results of the caller's organization at some stations, also from earlier accusations.",
+  summary: "Withdraws the calling organization's results at the given stations, including from earlier accusations.",
   args: report.withdrawResults.args,
   roles: 'any',
   signed: true,

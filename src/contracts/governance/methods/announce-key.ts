@@ -12,7 +12,7 @@ import { nextKeys, usedKeys } from '../records.js'
 
 export const announceKey = defineMethod({
   summary:
-    "Announces the key with which the caller's replica will vote from the next view on. Replicas call it automatically and erase the old key then.",
+    "Announces the key that the caller's replica will vote with from the next view. Replicas call this automatically, and erase the old key when that view begins.",
   args: object({ consensusKey: Hash, signature: Signature }),
   roles: 'any',
   events: ['governance/key-announced'],

@@ -21,27 +21,27 @@ import {
  */
 export const CHANGES_MAX = 8
 /**
- * Open proposals of one organization.
+ * Open proposals per organization.
  * @limit proposals: `governance/too-many-open`
  */
 export const OPEN_PROPOSALS_PER_ORGANIZATION_MAX = 4
 /**
- * Open proposals of all organizations without a replica, which therefore cannot crowd out the voters.
+ * Open proposals from all organizations without a replica, so that they cannot crowd out the voters.
  * @limit proposals: `governance/too-many-open`
  */
 export const OPEN_PROPOSALS_OF_OTHERS_MAX = 16
 /**
- * Replicas that the open proposals of one organization would add or give a new key.
+ * Replicas that one organization's open proposals would add or rekey.
  * @limit replicas: `governance/too-many-open`
  */
 export const CANDIDATES_PER_ORGANIZATION_MAX = 8
 /**
- * Replicas that all open proposals would add or give a new key. They share one value of the state.
+ * Replicas that all open proposals would add or rekey. They share one state value.
  * @limit replicas: `governance/too-many-open`
  */
 export const CANDIDATES_MAX = 96
 /**
- * Time for which a proposal is open.
+ * Time a proposal stays open.
  * @limit ms: `governance/bad-expiry`
  */
 export const PROPOSAL_DURATION_MAX_MS = 90 * 24 * 3_600_000
@@ -54,7 +54,7 @@ export const proposeWith = <const More extends LaterRefusal = never>(
 ) =>
   defineMethod({
     summary:
-      'Proposes changes of replicas, organizations, bounds of proposals, settings and versions of contracts. They are applied together or not at all.',
+      'Proposes changes to replicas, organizations, proposal bounds, or contract settings and versions. They are applied atomically.',
     args: object({
       title: Type.String({ minLength: 1, maxLength: 200 }),
       changes: Type.Array(Changes, { minItems: 1, maxItems: CHANGES_MAX }),

@@ -10,7 +10,7 @@ import { candidateList, proposals } from '../records.js'
 
 export const ready = defineMethod({
   summary:
-    'Submits the statement of a replica that it has caught up and holds its proposed key. Members forward it automatically. A proposal with enough approvals is then applied.',
+    "Submits a replica's statement that it has caught up and holds its proposed key. Members forward it automatically. A proposal with enough approvals is then applied.",
   args: object({ replica: ReplicaId, height: HeightArgument, timeMs: Time, header: Hash, signature: Signature }),
   roles: 'any',
   events: ['governance/ready', 'governance/closed', 'governance/view'],

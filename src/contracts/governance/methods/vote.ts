@@ -7,7 +7,7 @@ import { type ProposalRecord, proposals, VIEW_EVENT } from '../records.js'
 
 export const vote = defineMethod({
   summary:
-    'Votes on a proposal. Each organization that operates a replica has one vote. A quorum of approvals applies the changes: organizations and settings immediately, views and contracts a window later. A proposal that adds replicas waits until they have caught up.',
+    'Votes on a proposal. Each replica operator has one vote. Once a quorum approves, changes to organizations and settings apply immediately, and changes to views and contracts one window later. A proposal that adds replicas waits until they have caught up.',
   args: object({ proposal: ProposalId, approve: Type.Boolean() }),
   roles: 'any',
   kinds: ['admin'],
@@ -44,7 +44,7 @@ function counted(proposal: ProposalRecord, organization: string, approve: boolea
 }
 
 export const withdraw = defineMethod({
-  summary: "Withdraws an open proposal of the caller's organization.",
+  summary: "Withdraws one of the calling organization's open proposals.",
   args: object({ proposal: ProposalId }),
   roles: 'any',
   kinds: ['admin'],

@@ -14,19 +14,19 @@ const added = {
   ...uploadRefusals('governance'),
   'governance/bad-deployment': {
     title: 'The code cannot be deployed under this name and version, or the contract cannot be retired',
-    remedy: 'Correct what the detail names. A new file needs a higher version than the last one of its name.',
+    remedy: 'Fix the problem in the detail. A new file needs a higher version than the last one with that name.',
   },
   'governance/bad-takeover': {
-    title: 'The organization cannot get this new admin, or has no takeover that can be cancelled',
-    remedy: 'Correct what the detail names. `etalon keys admin` writes the file of a new admin.',
+    title: 'The organization cannot be given this admin, or has no takeover to cancel',
+    remedy: 'Fix the problem in the detail. `etalon keys admin` creates the file for a new admin.',
   },
   'governance/not-due': {
-    title: 'The organization has no approved new admin, or the delay is not over',
-    remedy: 'Do nothing. Replicas retire the old keys themselves.',
+    title: 'The organization has no approved new admin, or the delay has not elapsed',
+    remedy: 'No action is needed. Replicas retire the old keys automatically.',
   },
   'governance/unknown-code': {
-    title: 'The ledger has no file of code with this hash',
-    remedy: 'Check the hash. A file that is not approved is removed when its organization uploads four more.',
+    title: 'The ledger has no code file with this hash',
+    remedy: 'Check the hash. An unapproved file is removed once its organization uploads four more.',
   },
 }
 
@@ -35,7 +35,7 @@ export const changes = {
   version: '2.4.0',
   refusals: added,
   events: {
-    'governance/keys-retired': 'Members of an organization were retired, because votes have given it a new admin.',
+    'governance/keys-retired': "An organization's members were retired because a vote gave it a new admin.",
     'governance/admin-replaced': 'All old keys of an organization are retired, and its new admin has taken over.',
   },
   methods: {
@@ -45,7 +45,7 @@ export const changes = {
   },
   queries: {
     code: defineQuery({
-      summary: 'The text of an uploaded file of code. Compare its SHA-256 with the hash.',
+      summary: 'The text of an uploaded code file. Compare its SHA-256 with the hash.',
       args: object({ code: Hash }),
       refusals: ['governance/unknown-code'],
       handler: (ctx, { code }) => codeText(ctx.state, code) ?? ctx.refuse('governance/unknown-code', `no file ${code}`),

@@ -40,7 +40,7 @@ export type Takeover = {
 export const takeovers = cell<readonly Takeover[]>('takeovers', [])
 
 /**
- * Members that one call of `governance.retireKeys` retires.
+ * Members retired per `governance.retireKeys` call.
  * @limit members: The replicas make further calls.
  */
 export const RETIRED_PER_CALL_MAX = 100

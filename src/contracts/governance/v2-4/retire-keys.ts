@@ -10,7 +10,7 @@ import { completeTakeover, retireMembers, setTakeover } from './takeover.js'
 
 export const retireKeys = defineMethod({
   summary:
-    'Retires members of an organization whose new admin is due, and lets that admin take over when none is left. Replicas call it automatically. `isLast` confirms that the caller has found no further member.',
+    'Retires the members of an organization whose takeover is due, and installs the new admin once none are left. Replicas call this automatically. `isLast` confirms that the caller found no more members.',
   args: object({
     organization: Name,
     proposal: ProposalId,

@@ -12,12 +12,12 @@ import {
 } from '../records.js'
 
 /**
- * Calibrated items of one certificate.
+ * Calibrated items per certificate.
  * @limit items: `runtime/invalid-arguments`
  */
 export const DCC_ITEMS_MAX = 1_000
 /**
- * Identifications of one item.
+ * Identifications per item.
  * @limit identifications: `runtime/invalid-arguments`
  */
 export const DCC_IDENTIFICATIONS_MAX = 16
@@ -27,12 +27,12 @@ export const DCC_IDENTIFICATIONS_MAX = 16
  */
 export const DCC_TEXT_LENGTH_MAX = 512
 /**
- * Identifier of a certificate. With the name of its organization, it must fit into a key of the state.
+ * Certificate identifier. Together with the organization name, it must fit in a state key.
  * @limit bytes: `logbook/dcc-long-identifier`
  */
 export const DCC_IDENTIFIER_BYTES_MAX = 400
 /**
- * Revoked files of one identifier.
+ * Revoked files per identifier.
  * @limit files: `logbook/dcc-replaced-too-often`
  */
 export const DCC_REPLACED_MAX = 32
@@ -141,7 +141,7 @@ function replacedFiles(
 }
 
 export const revokeDcc = defineMethod({
-  summary: 'Revokes a digital calibration certificate, with the reason.',
+  summary: 'Revokes a digital calibration certificate, giving a reason.',
   args: object({
     identifier: DccIdentifier,
     organization: Type.Optional(Name),

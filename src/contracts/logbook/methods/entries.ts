@@ -12,22 +12,22 @@ import { object, type Static, Type } from '../../engine/type.js'
 import { categories, subjects } from '../records.js'
 
 /**
- * Payload of an entry.
+ * Entry payload.
  * @limit characters: `runtime/invalid-arguments`
  */
 export const PAYLOAD_LENGTH_MAX = 4096
 /**
- * References of an entry.
+ * References per entry.
  * @limit references: `runtime/invalid-arguments`
  */
 export const REFERENCES_MAX = 16
 /**
- * Quantities of an entry.
+ * Quantities per entry.
  * @limit quantities: `runtime/invalid-arguments`
  */
 export const QUANTITIES_MAX = 16
 /**
- * Subject of a listed entry. With up to four bytes per character, it fits into a key of the state.
+ * Subject of a listed entry. At up to four bytes per character, it fits in a state key.
  * @limit characters: `runtime/invalid-arguments`
  */
 export const SUBJECT_LENGTH_MAX = 96

@@ -109,7 +109,7 @@ export function addVersion(
 }
 
 export const propose = defineMethod({
-  summary: 'Proposes a version of legally relevant software: an algorithm of this release with its parameters.',
+  summary: 'Proposes a version of legally relevant software: a built-in algorithm and its parameters.',
   args: Proposal,
   roles: ['manufacturer'],
   signed: true,
@@ -131,7 +131,7 @@ export const propose = defineMethod({
 })
 
 export const approve = defineMethod({
-  summary: "Approves a version for the caller's organization, by the hashes that it examined.",
+  summary: "Approves a version on behalf of the caller's organization, citing the hashes it examined.",
   args: object({ software: Name, version: Version, codeHash: Hash, parametersHash: Hash }),
   roles: ['notified-body', 'nmi'],
   signed: true,
@@ -189,7 +189,7 @@ export const approve = defineMethod({
 })
 
 export const withdraw = defineMethod({
-  summary: 'Withdraws a version. It cannot be used for new measurements, and its results stay reproducible.',
+  summary: 'Withdraws a version. It cannot be used for new measurements, but its results stay reproducible.',
   args: object({ software: Name, version: Version, reason: Reason }),
   roles: ['notified-body', 'nmi'],
   signed: true,

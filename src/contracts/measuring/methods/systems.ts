@@ -69,7 +69,7 @@ export const register = defineMethod({
 })
 
 export const retire = defineMethod({
-  summary: 'Retires a measuring system. No new measurement is possible, and its log is kept.',
+  summary: 'Retires a measuring system. It accepts no new measurements, but its log is kept.',
   args: object({ system: System, reason: Type.String({ minLength: 1, maxLength: 256 }) }),
   roles: 'any',
   signed: true,
@@ -174,7 +174,7 @@ export const aheadOfMeasure: Ahead<{ readonly system: string; readonly version: 
 }
 
 export const measure = defineMethod({
-  summary: 'Computes a result from the raw data of a measuring system with one version of its software.',
+  summary: "Computes a result from a measuring system's raw data, using one version of its software.",
   args: object({ system: System, version: Version, inputs: Inputs }),
   roles: 'any',
   ahead: aheadOfMeasure,

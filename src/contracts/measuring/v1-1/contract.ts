@@ -14,45 +14,43 @@ const added = {
   ...uploadRefusals('measuring'),
   'measuring/unknown-code': {
     title: 'The ledger has no algorithm with this hash',
-    remedy:
-      'Have the manufacturer upload it. A file that is not approved is removed when its organization uploads four more.',
+    remedy: 'Have the manufacturer upload it. An unapproved file is removed once its organization uploads four more.',
   },
   'measuring/too-much-code': {
-    title: 'The manufacturer has as many approved files of code as the ledger keeps',
-    remedy: 'Propose an approved file with other parameters.',
+    title: 'The manufacturer has reached the maximum number of approved code files',
+    remedy: 'Propose an already approved file with different parameters.',
   },
   'measuring/other-method': {
-    title: 'The method does not run the kind of algorithm that the version has',
-    remedy: 'Call the method that the detail names. `etalon measure run` chooses it.',
+    title: "The method cannot run this version's kind of algorithm",
+    remedy: 'Call the method named in the detail. `etalon measure run` picks it automatically.',
   },
   'measuring/unknown-instrument': {
-    title: 'The contract pki has no instrument with this id',
+    title: 'The pki contract has no instrument with this id',
     remedy: 'Register it first with `etalon meter propose`.',
   },
   'measuring/foreign-instrument': {
-    title: 'Only the manufacturer and the operator of an instrument can name it in a system',
+    title: "Only an instrument's manufacturer or operator can assign it to a system",
     remedy: 'Have one of these organizations register the system.',
   },
   'measuring/unsigned': {
-    title: 'The system accepts only raw data that its instrument has signed',
+    title: 'The system accepts only raw data signed by its instrument',
     remedy: 'Pass the counter and the signature to `measureSigned` or `measureCode`, or to `etalon measure run`.',
   },
   'measuring/no-instrument': {
-    title: 'The system names no instrument, so no signature can be verified',
+    title: 'The system has no instrument, so no signature can be verified',
     remedy: 'Submit the raw data without a signature, or register a system with the instrument.',
   },
   'measuring/key-not-valid': {
-    title: 'The instrument has no measuring key that is active at the time of the block',
-    remedy: 'Look at its keys with `etalon meter show`.',
+    title: 'The instrument has no active measuring key at the block time',
+    remedy: 'Check its keys with `etalon meter show`.',
   },
   'measuring/bad-signature': {
-    title: 'The signature does not match the network, the instrument, the system, the counter and the raw data',
-    remedy:
-      'Submit the raw data and the counter as the instrument signed them. `rawDataStatement` gives the signed text.',
+    title: 'The signature does not match the network, instrument, system, counter and raw data',
+    remedy: 'Submit the raw data and counter exactly as signed. `rawDataStatement` returns the signed text.',
   },
   'measuring/counter-used': {
     title: 'The instrument already has a result with this counter or a higher one',
-    remedy: 'Submit the raw data of an instrument once, in the order of their counters.',
+    remedy: "Submit an instrument's raw data only once, in counter order.",
   },
 }
 
@@ -74,7 +72,7 @@ export const changes = {
   refusals: added,
   events: {
     'measuring/measured':
-      'A result with software, version, hashes of raw data and finding, verdict, the origin of the raw data, and the counter of the log.',
+      'A result: software, version, hashes of the raw data and finding, verdict, origin of the raw data, and log counter.',
   },
   methods: {
     upload: uploadMethod('measuring', 'algorithm', { roles: ['manufacturer'] }),

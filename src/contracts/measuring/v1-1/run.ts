@@ -16,22 +16,22 @@ import { type Evaluated, type Evaluating, findingFrom, findingHash } from '../ev
 /** Runs an algorithm from the ledger. Replicas, the command line and the dashboard all compute with this file. */
 
 /**
- * Fuel of a measurement with code, which includes the loading of the code.
+ * Fuel for a measurement with a custom algorithm, including loading its code.
  * @limit fuel: `runtime/contract-fault`
  */
 const ALGORITHM_FUEL = 9_800_000
 /**
  * Memory for the algorithms that a replica keeps loaded.
- * @limit bytes: The one that was used least recently is loaded again when it is needed.
+ * @limit bytes: The least recently used one is reloaded when needed.
  */
 const LOADED_ALGORITHMS_BYTES_MAX = 24 * 1024 * 1024
 /**
- * Values, checks or amounts in the result of code, of each kind.
+ * Values, checks or amounts in a custom algorithm's result, of each kind.
  * @limit entries: `runtime/contract-fault`
  */
 const ENTRIES_MAX = 32
 /**
- * A unit, a demand, or the description of a problem, from the code of an algorithm.
+ * A unit, demand or problem description from a custom algorithm.
  * @limit characters: `runtime/contract-fault`
  */
 const TEXT_LENGTH_MAX = 256

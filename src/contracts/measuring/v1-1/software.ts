@@ -9,12 +9,12 @@ import { CODE_PREFIX, isCode, type SoftwareRecord, softwareVersions } from '../r
 import { parseObject } from './run.js'
 
 /**
- * Parameters of an algorithm that is code, as JSON.
+ * Parameters of a custom algorithm, as JSON.
  * @limit characters: `runtime/invalid-arguments`
  */
 const PARAMETERS_LENGTH_MAX = 8_192
 /**
- * Approved files of algorithms of one manufacturer. They stay for ever, and a network may approve without a vote.
+ * Approved algorithm files per manufacturer. They are kept forever, and a network may approve them without a vote.
  * @limit files: `measuring/too-much-code`
  */
 const KEPT_FILES_MAX = 256
@@ -42,7 +42,8 @@ function keepCode(ctx: MethodContext<(typeof CODE_REFUSALS)[number], never>, sof
 }
 
 export const proposeCode = defineMethod({
-  summary: 'Proposes a version whose algorithm is an uploaded file of code. Its parameters are a JSON object, as text.',
+  summary:
+    'Proposes a version whose algorithm is an uploaded code file. Its parameters are a JSON object, encoded as a string.',
   args: object({
     software: Name,
     version: Version,

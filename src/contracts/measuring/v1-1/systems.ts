@@ -19,7 +19,7 @@ import { evaluateCode, parseObject } from './run.js'
 import { canRun } from './software.js'
 
 /**
- * Raw data for an algorithm that is code, as JSON.
+ * Raw data for a custom algorithm, as JSON.
  * @limit characters: `runtime/invalid-arguments`
  */
 export const INPUTS_LENGTH_MAX = 40_000
@@ -129,7 +129,7 @@ export const measure = defineMethod({
 })
 
 export const measureSigned = defineMethod({
-  summary: 'Computes a result with a shipped algorithm from raw data that the instrument of the system has signed.',
+  summary: "Computes a result with a built-in algorithm, from raw data signed by the system's instrument.",
   args: object({ ...MEASUREMENT, inputs: Inputs, signed: Signed }),
   roles: 'any',
   cost: SIGNATURE_COST + 1,
@@ -140,7 +140,7 @@ export const measureSigned = defineMethod({
 })
 
 export const measureCode = defineMethod({
-  summary: 'Computes a result with a version that is code. The raw data are a JSON object, as text.',
+  summary: 'Computes a result with a custom algorithm. The raw data is a JSON object, encoded as a string.',
   args: object({
     ...MEASUREMENT,
     inputs: Type.String({ maxLength: INPUTS_LENGTH_MAX }),

@@ -41,7 +41,7 @@ export const RECORD_AHEAD: Omit<Ahead<{ readonly instrument: string; readonly ke
 
 export const anchor = defineMethod({
   summary:
-    'Anchors one signed record of an instrument. Counters must increase. Gaps are reported and replays are refused.',
+    'Anchors one signed record from an instrument. Counters must increase. Gaps are reported and replays are refused.',
   args: object({
     instrument: Instrument,
     key: Type.Optional(KeyNumber),
@@ -146,8 +146,7 @@ const Stream = Type.Union([Type.Literal('record'), Type.Literal('ocmf-T'), Type.
 
 export const anchorBatchIn = (openSeries: OpenSeries) =>
   defineMethod({
-    summary:
-      'Anchors a batch of signed records of one key by the root of their RFC 6962 tree and the range of their counters.',
+    summary: 'Anchors a batch of records signed with one key, using their RFC 6962 tree root and counter range.',
     args: object({
       instrument: Instrument,
       key: Type.Optional(KeyNumber),

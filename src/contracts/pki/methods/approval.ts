@@ -6,7 +6,7 @@ import { Approval, InstrumentType, Reason } from '../arguments.js'
 import { type ApprovalRecord, approvals } from '../records.js'
 
 export const approveType = defineMethod({
-  summary: 'Records a type approval for instruments of a manufacturer.',
+  summary: "Records a type approval for a manufacturer's instruments.",
   args: object({
     approval: Approval,
     type: InstrumentType,

@@ -6,7 +6,7 @@ import { Instrument, KeyNumber, Reason } from '../arguments.js'
 import { entryOf, isParty, loadInstrument, loadKey, pastTime, store } from '../instrument.js'
 
 /**
- * Revocations of one key. Each one must set an earlier time.
+ * Revocations per key. Each must set an earlier time.
  * @limit revocations: `pki/already-revoked`
  */
 export const REVOCATIONS_MAX = 8
@@ -50,7 +50,7 @@ export const suspend = defineMethod({
 })
 
 export const resume = defineMethod({
-  summary: 'Ends the suspension of a key or an instrument.',
+  summary: 'Lifts the suspension of a key or an instrument.',
   args: object({ ...SCOPE, reason: Type.Optional(Reason) }),
   roles: ['nmi', 'notified-body'],
   signed: true,
@@ -70,7 +70,7 @@ export const resume = defineMethod({
 })
 
 export const revoke = defineMethod({
-  summary: 'Revokes a key as of a time not after the block. A later revocation can only set an earlier time.',
+  summary: 'Revokes a key as of the block time or earlier. A later revocation can only move that time back.',
   args: object({ ...SCOPE, reason: Reason, invalidSinceMs: Time }),
   roles: ['nmi', 'manufacturer'],
   signed: true,
@@ -103,8 +103,7 @@ export const revoke = defineMethod({
 })
 
 export const retire = defineMethod({
-  summary:
-    'Takes a key out of use, because the instrument is out of service for example. Earlier signatures stay valid.',
+  summary: 'Retires a key, for example because the instrument is out of service. Earlier signatures stay valid.',
   args: object({ ...SCOPE, reason: Type.Optional(Reason) }),
   roles: 'any',
   signed: true,

@@ -156,7 +156,8 @@ function approvalProblem(
 }
 
 export const addKey = defineMethod({
-  summary: 'Proposes another key for a registered instrument: for another usage, or as a successor of an ended key.',
+  summary:
+    'Proposes another key for a registered instrument, either for another usage or to succeed a key that is no longer valid.',
   args: object({ instrument: Instrument, ...NEW_KEY, usages: Type.Optional(Usages) }),
   roles: ['manufacturer'],
   cost: SIGNATURE_COST,
@@ -185,7 +186,7 @@ export const addKey = defineMethod({
 
 export const endorse = defineMethod({
   summary:
-    "Endorses a proposed key for the caller's organization. With enough endorsements the key becomes active. The endorsement can attest that the key is that of the instrument, and since when.",
+    "Endorses a proposed key on behalf of the caller's organization. The key becomes active once it has enough endorsements. An endorsement can attest that the key belongs to the instrument, and since when.",
   args: object({
     instrument: Instrument,
     key: Type.Optional(KeyNumber),

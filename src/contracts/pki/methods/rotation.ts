@@ -37,7 +37,7 @@ function announce(
 
 export const rotate = defineMethod({
   summary:
-    'Replaces an active key by a new one with a signature by the old key. The new key is active and the old one retired immediately.',
+    'Replaces an active key with a new one, co-signed by the old key. The new key becomes active and the old one is retired immediately.',
   args: object({ instrument: Instrument, key: Type.Optional(KeyNumber), ...NEW_KEY, coSignature: Signature }),
   roles: 'any',
   cost: SIGNATURE_COST,
@@ -90,7 +90,7 @@ const wasActive = ({ history }: InstrumentRecord, number: number): boolean =>
 
 export const emergencyRotate = defineMethod({
   summary:
-    'Replaces a compromised key by decision of the authority. The old key is revoked and the new one active immediately.',
+    "Replaces a compromised key on the authority's decision. The old key is revoked and the new one becomes active immediately.",
   args: object({
     instrument: Instrument,
     key: Type.Optional(KeyNumber),

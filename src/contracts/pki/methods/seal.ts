@@ -11,7 +11,7 @@ const AUTHORITIES: readonly Role[] = ['nmi', 'notified-body', 'surveillance']
 
 export const breakSeal = defineMethod({
   summary:
-    'Records a broken seal, because of a repair or an inspection. The instrument may not measure until the seal is renewed.',
+    'Records that a seal was broken in a repair or an inspection. The instrument may not measure until the seal is renewed.',
   args: object({ instrument: Instrument, reason: Reason, sinceMs: Type.Optional(Time) }),
   roles: 'any',
   signed: true,

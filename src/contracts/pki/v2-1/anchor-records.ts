@@ -15,19 +15,18 @@ const anchoredRoots = table<
 
 export const fleetEvents = {
   'pki/records-anchored':
-    'A fleet batch: the root of a tree over records of any instruments, their number, and the organization. No signature and no counter was checked.',
+    'A fleet batch: the tree root over records from any instruments, the record count, and the organization. Signatures and counters were not checked.',
 } as const
 
 export const fleetRefusals = {
   'pki/already-anchored': {
     title: 'The organization has already anchored this root',
-    remedy: 'Use the receipt of the first transaction. The detail and the query `anchoredRoot` name it.',
+    remedy: "Use the first transaction's receipt. The detail and the `anchoredRoot` query identify it.",
   },
 } as const satisfies Refusals
 
 export const anchorRecords = defineMethod({
-  summary:
-    'Anchors records of any instruments by the root of their RFC 6962 tree. Checks neither signatures nor counters.',
+  summary: 'Anchors records from any instruments by their RFC 6962 tree root. Checks neither signatures nor counters.',
   args: object({ root: Hash, count: Type.Integer({ minimum: 1, maximum: BATCH_RECORDS_MAX }) }),
   // A root changes nothing about an instrument. The proof of a record shows who anchored it.
   roles: 'any',
@@ -50,7 +49,7 @@ export const anchorRecords = defineMethod({
 })
 
 export const anchoredRoot = defineQuery({
-  summary: 'The transaction by which an organization anchored a root with `anchorRecords`, or null if it has not.',
+  summary: 'The transaction in which an organization anchored a root with `anchorRecords`, or null if there is none.',
   args: object({ organization: Name, root: Hash }),
   refusals: [],
   handler: (ctx, { organization, root }) => anchoredRoots.get(ctx.state, [organization, root]) ?? null,

@@ -24,7 +24,7 @@ export const anchorIn = (
 ) =>
   defineMethod({
     summary:
-      'Anchors one signed record of an instrument. Counters must increase. Gaps are reported and replays are refused.',
+      'Anchors one signed record from an instrument. Counters must increase. Gaps are reported and replays are refused.',
     args: object({ instrument: Instrument, key: Type.Optional(KeyNumber), ...RECORD }),
     roles: 'any',
     cost: SIGNATURE_COST,

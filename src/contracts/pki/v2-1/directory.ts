@@ -7,7 +7,7 @@ import { ANSWER_LENGTH_MAX } from './look-up.js'
 
 export const directory = defineQuery({
   summary:
-    'The records of the instruments after the id `after`, in ascending order, as many as fit into one answer. An empty list is the end.',
+    'Instrument records after the id `after`, in ascending order, as many as fit in one response. An empty list marks the end.',
   args: object({ after: Type.Optional(Instrument) }),
   refusals: [],
   async handler(ctx, page) {

@@ -11,7 +11,7 @@ export const ANSWER_LENGTH_MAX = 65_000
 
 export const lookUp = defineQuery({
   summary:
-    'The records of several instruments in the given order, with null for one that is not registered. The list ends before the first record that does not fit into the answer.',
+    'The records of several instruments in the given order, with null for unregistered ones. The list stops at the first record that does not fit in the response.',
   args: object({ instruments: Type.Array(Instrument, { minItems: 1, maxItems: PAGE_MAX }) }),
   refusals: [],
   handler(ctx, { instruments: ids }) {

@@ -20,23 +20,22 @@ const Ordinal = Type.Integer({ minimum: 1, maximum: Number.MAX_SAFE_INTEGER })
 
 export const archiveEvents = {
   'pki/archive-opened': 'An organization opened an archive, which ends its previous one: organization and archive.',
-  'pki/archive-closed': 'A closing of an archive: organization, archive, the number of the closing, and its root.',
+  'pki/archive-closed': 'An archive was closed: organization, archive, closing number and root.',
 } as const
 
 export const archiveRefusals = {
   'pki/wrong-archive': {
-    title: 'The call does not fit the current archive of the organization',
-    remedy: 'Read the current archive with the query `archives`. The detail names its number.',
+    title: "The call does not match the organization's current archive",
+    remedy: 'Read the current archive with the `archives` query. The detail gives its number.',
   },
   'pki/wrong-closing': {
-    title: 'The closing does not follow the newest one of the archive',
-    remedy: 'Submit the closings in their order, each once. A gateway whose archive is behind the ledger says so.',
+    title: "The closing does not follow the archive's latest one",
+    remedy: 'Submit each closing once, in order. A gateway reports when its archive is behind the ledger.',
   },
 } as const satisfies Refusals
 
 export const openArchive = defineMethod({
-  summary:
-    "Opens the next archive of the caller's organization, and ends its current one. `archive` is the new number.",
+  summary: "Opens the calling organization's next archive, and ends its current one. `archive` is the new number.",
   args: object({ archive: Ordinal, id: Hash }),
   roles: 'any',
   events: ['pki/archive-opened'],
@@ -56,7 +55,7 @@ export const openArchive = defineMethod({
 
 export const closeArchive = defineMethod({
   summary:
-    'Adds the next closing to the current archive with this `id`. `previous` is the root of the closing before it, or zeros.',
+    "Adds the next closing to the current archive with this `id`. `previous` is the previous closing's root, or zeros.",
   args: object({ id: Hash, closing: Ordinal, previous: Hash, root: Hash }),
   roles: 'any',
   events: ['pki/archive-closed'],
@@ -86,13 +85,13 @@ export const closeArchive = defineMethod({
 
 export const archiveQueries = {
   archives: defineQuery({
-    summary: 'The current archive of each organization after the name `after`, with its newest closing.',
+    summary: "Each organization's current archive with its latest closing, starting after the name `after`.",
     args: object({ after: Type.Optional(Name), limit: Type.Optional(Type.Integer({ minimum: 1, maximum: PAGE_MAX })) }),
     refusals: [],
     handler: (ctx, page) => archives.list(ctx, page),
   }),
   archive: defineQuery({
-    summary: 'An archive of an organization by its number, also one that has ended, or null if there is none.',
+    summary: "An organization's archive by number, even if it has ended, or null if there is none.",
     args: object({ organization: Name, archive: Ordinal }),
     refusals: [],
     handler(ctx, { organization, archive }) {

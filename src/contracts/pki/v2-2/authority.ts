@@ -21,8 +21,7 @@ function loadOthers(ctx: MethodContext<'pki/unknown-instrument' | 'pki/own-propo
 }
 
 export const setVerification = defineMethod({
-  summary:
-    'Sets the period of verification of an instrument. From its begin on, it replaces all periods that were set before.',
+  summary: "Sets an instrument's verification period. From its start, it overrides all periods set earlier.",
   args: object({ instrument: Instrument, sinceMs: Type.Optional(Time), untilMs: Time, reason: Type.Optional(Reason) }),
   ...OF_AUTHORITY,
   events: ['pki/verified', 'pki/serial-listed'],
@@ -41,7 +40,7 @@ export const setVerification = defineMethod({
 })
 
 export const correctSerial = defineMethod({
-  summary: 'Corrects the serial number of an instrument, for all its records. The history keeps the previous one.',
+  summary: "Corrects an instrument's serial number for all its records. The history keeps the previous one.",
   args: object({ instrument: Instrument, serial: Serial, reason: Reason }),
   ...OF_AUTHORITY,
   events: ['pki/corrected', 'pki/serial-listed'],
@@ -59,7 +58,7 @@ export const correctSerial = defineMethod({
 
 export const correctEndorsement = defineMethod({
   summary:
-    "Corrects since when a key was in use, in the endorsement by the caller's organization. The latest time of all endorsements counts.",
+    "Corrects when a key came into use, in the calling organization's endorsement. The latest time among all endorsements applies.",
   args: object({ instrument: Instrument, key: Type.Optional(KeyNumber), sinceMs: Time, reason: Reason }),
   ...OF_AUTHORITY,
   events: ['pki/corrected', 'pki/serial-listed'],

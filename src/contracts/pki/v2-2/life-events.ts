@@ -7,25 +7,25 @@ import { listSerial } from './serials.js'
 /** What the methods on the legal life of an instrument share. */
 
 export const lifeEvents = {
-  'pki/verified': 'An authority set the period of verification of an instrument: `sinceMs` and `untilMs`.',
-  'pki/transferred': 'An instrument passed to another operator: `from` and `to`.',
-  'pki/exchanged': 'An instrument gave its place to `successor` at `sinceMs`.',
-  'pki/installed': 'An instrument took the place of `predecessor` at `sinceMs`.',
-  'pki/corrected': 'An authority corrected the serial number of an instrument, or the time of its own endorsement.',
+  'pki/verified': "An authority set an instrument's verification period: `sinceMs` and `untilMs`.",
+  'pki/transferred': 'An instrument was transferred to another operator: `from` and `to`.',
+  'pki/exchanged': 'An instrument was replaced by `successor` at `sinceMs`.',
+  'pki/installed': 'An instrument replaced `predecessor` at `sinceMs`.',
+  'pki/corrected': "An authority corrected an instrument's serial number, or the time in its own endorsement.",
   'pki/serial-listed': 'An instrument can now be found by this serial number, and by no other.',
 } as const
 
 export const lifeRefusals = {
   'pki/already-recorded': {
-    title: 'The record of the instrument already says this',
-    remedy: 'Do nothing. `etalon meter show` prints its history.',
+    title: 'This is already recorded for the instrument',
+    remedy: 'No action is needed. `etalon meter show` prints its history.',
   },
   'pki/bad-period': {
-    title: 'The period of verification does not end after it begins',
-    remedy: 'Choose a later end. For a period that is over, state its begin as well.',
+    title: 'The verification period does not end after it starts',
+    remedy: 'Choose a later end. For a past period, also give its start.',
   },
   'pki/bad-exchange': {
-    title: 'The exchange does not fit the history of one of the instruments',
+    title: "The exchange conflicts with one instrument's history",
     remedy: 'Check both instruments and the time with `etalon meter show`.',
   },
   'pki/other-operator': {
@@ -37,9 +37,9 @@ export const lifeRefusals = {
     remedy: 'Have the organization that endorsed the key correct its endorsement.',
   },
   'pki/expiry-extended': {
-    title: 'A new key cannot expire later than the one that it succeeds',
+    title: 'A new key cannot expire later than its predecessor',
     remedy:
-      'Omit the end of the validity to keep it. If it has passed, have an authority set a new period of verification first.',
+      'Omit the expiry to keep the current one. If it has passed, have an authority set a new verification period first.',
   },
 } as const satisfies Refusals
 

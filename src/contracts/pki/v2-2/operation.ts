@@ -17,7 +17,7 @@ function demandOperator(ctx: MethodContext<'pki/other-operator'>, { instrument, 
 }
 
 export const transfer = defineMethod({
-  summary: 'Passes an instrument to another operator, as of the block. The caller is its operator, or an NMI.',
+  summary: 'Transfers an instrument to another operator, as of the block. The caller must be its operator or an NMI.',
   args: object({ instrument: Instrument, operator: Name, reason: Type.Optional(Reason) }),
   roles: 'any',
   signed: true,
@@ -40,7 +40,7 @@ export const transfer = defineMethod({
 
 export const exchange = defineMethod({
   summary:
-    'Records that `successor` took the place of an instrument at a time, and retires the keys of the old one just after it. The caller operates both.',
+    "Records that `successor` replaced an instrument at a given time, and retires the old one's keys just after that. The caller must operate both.",
   args: object({ instrument: Instrument, successor: Instrument, sinceMs: Time, reason: Type.Optional(Reason) }),
   roles: 'any',
   signed: true,

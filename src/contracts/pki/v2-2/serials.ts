@@ -39,7 +39,7 @@ export const listingSerial = <A, J extends Json, R extends string>(method: Metho
 })
 
 export const bySerial = defineQuery({
-  summary: 'The instruments with exactly this serial number, as the query `instruments` lists them.',
+  summary: 'Instruments with exactly this serial number, in the format of the `instruments` query.',
   args: object({ serial: Serial, limit: Type.Optional(Limit), after: Type.Optional(Instrument) }),
   refusals: [],
   async handler(ctx, { serial, ...page }) {

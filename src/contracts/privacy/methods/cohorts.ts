@@ -81,7 +81,7 @@ export const createCohort = defineMethod({
 })
 
 export const contribute = defineMethod({
-  summary: 'Adds an encrypted value with a signature by the meter.',
+  summary: 'Adds an encrypted value signed by the meter.',
   args: object({ cohort: Cohort, meter: Meter, ciphertext: ModuloNSquared, signature: MeterSignature }),
   roles: 'any',
   cost: SIGNATURE_COST,

@@ -116,7 +116,7 @@ export const publish = defineMethod({
 
 export const destroyKey = defineMethod({
   summary:
-    'States that the caller destroyed its key of a document. The document is erased when all holders have stated this.',
+    'States that the caller has destroyed its key to a document. The document is erased once all holders have done so.',
   args: object({ document: DocumentName }),
   roles: 'any',
   signed: true,

@@ -18,18 +18,18 @@ import {
 } from './schema.js'
 
 /**
- * Connections with which a gateway reads from PostgreSQL. It has one more, with which it writes.
+ * A gateway's PostgreSQL connections for reading. It has one more for writing.
  * @limit connections: Further reads wait.
  */
 const READERS_MAX = 4
 /**
- * Time for one transaction of a gateway in PostgreSQL, except a migration.
- * @limit ms: The gateway connects again, and repeats the work.
+ * Duration of a gateway's PostgreSQL transaction, except a migration.
+ * @limit ms: The gateway reconnects and retries.
  */
 const TRANSACTION_MS_MAX = 60_000
 /**
- * Time for which a gateway may be silent within a transaction, or wait for a lock.
- * @limit ms: The transaction is rolled back, so that a paused gateway does not stop the others.
+ * Time a gateway may idle in a transaction, or wait for a lock.
+ * @limit ms: The transaction is rolled back, so a paused gateway cannot block the others.
  */
 const LOCK_MS_MAX = 10_000
 /** Size of a table up to which building its index takes only a moment, bytes. */
