@@ -64,19 +64,19 @@ export interface BuiltInCalls {
 
 /** Methods of the contract `fuel`. */
 export interface FuelMethods {
-  /** Opens a region. Its dispensers are analysed together, with the limits of one country. */
+  /** Opens a region. Its dispensers are analysed together, under one country's limits. */
   openRegion(args: { readonly region: string; readonly country: string }): {
     readonly region: string
     readonly country: string
   }
 
-  /** Registers a station of the caller's organization in a region. */
+  /** Registers one of the calling organization's stations in a region. */
   registerStation(args: { readonly station: string; readonly region: string }): {
     readonly station: string
     readonly region: string
   }
 
-  /** Registers a dispenser at a station of the owner. If the pulser has a key in pki, it must sign the declarations. */
+  /** Registers a dispenser at one of the owner's stations. If the pulser has a key in pki, it must sign declarations. */
   registerDispenser(args: { readonly dispenser: string; readonly station: string; readonly instrument?: string }): {
     readonly dispenser: string
     readonly number: number
@@ -101,7 +101,7 @@ export interface FuelMethods {
     readonly keyUntilMs: number
   }
 
-  /** Replaces the pseudonym key of a vehicle. Commitments with the old key stay valid. */
+  /** Replaces a vehicle's pseudonym key. Commitments made with the old key stay valid. */
   rotateKey(args: { readonly vehicle: string; readonly key: string }): {
     readonly vehicle: string
     readonly keyUntilMs: number
@@ -132,7 +132,7 @@ export interface FuelMethods {
     readonly revealUntilMs: number
   }
 
-  /** Reveals the reading of a vehicle after the declaration. The refuel is settled, and its reading counts if it meets the conditions. */
+  /** Reveals a vehicle's reading after the declaration. This settles the refuel, and the reading counts if it meets the conditions. */
   reveal(args: {
     readonly commitment: string
     readonly volumeMicrolitre: number
@@ -146,7 +146,7 @@ export interface FuelMethods {
     readonly counting: Counting
   }
 
-  /** Records the result of an inspection on site. It clears or confirms a suspicion, and is an anchor until it expires. */
+  /** Records an on-site inspection. It clears or confirms a suspicion, and makes the dispenser a reference (anchor) until it expires. */
   inspect(args: {
     readonly dispenser: string
     readonly errorPpm: number
@@ -161,10 +161,10 @@ export interface FuelMethods {
     readonly producer: Producer
   }
 
-  /** Judges all dispensers of a region by their readings: estimates, evidence, and verdicts. */
+  /** Computes estimates, evidence and verdicts for all of a region's dispensers from their readings. */
   analyse(args: { readonly region: string }): AnalysisRecord
 
-  /** Lists stations of an official register, or updates them. After a new tax number or with `newOwner`, the evidence so far is that on the former owner. */
+  /** Adds or updates stations from an official register. With a new tax number or `newOwner`, existing evidence is attributed to the former owner. */
   listStations(args: {
     readonly region: string
     readonly stations: readonly {
@@ -183,7 +183,7 @@ export interface FuelMethods {
     readonly updated: number
   }
 
-  /** Reports the next results of a fleet's survey. Each replaces the organization's result for that station and product, unless that is the better evidence. */
+  /** Reports the next results of a fleet's survey. Each replaces the organization's result for that station and product, unless the existing one is better evidence. */
   reportSurvey(args: {
     readonly results: readonly {
       readonly station: string
@@ -217,7 +217,7 @@ export interface FuelMethods {
     readonly counted: number
   }
 
-  /** Withdraws the results of the caller's organization at some stations, also from earlier accusations. */
+  /** Withdraws the calling organization's results at the given stations, including from earlier accusations. */
   withdrawResults(args: { readonly stations: readonly string[] }): {
     readonly stations: number
   }
@@ -268,7 +268,7 @@ export interface FuelQueries {
     readonly status: DispenserStatus
   }
 
-  /** Dispensers of a region in the order in which to inspect them: the least likely to conform first. */
+  /** A region's dispensers by inspection priority, least likely to conform first. */
   ranking(args: { readonly region: string; readonly limit?: number }): {
     readonly analysis: AnalysisRecord
     readonly dispensers: readonly {
@@ -313,7 +313,7 @@ export interface FuelQueries {
     readonly registered: Moment
   }
 
-  /** A refuel that is not settled. For settled ones see the event fuel/refuelled in the receipt of their reveal. */
+  /** An unsettled refuel. For a settled one, see the fuel/refuelled event in the receipt of its reveal. */
   refuel(args: { readonly commitment: string }): RefuelRecord
 
   /** A region: its country, number of dispensers, and last analysis. */
@@ -326,7 +326,7 @@ export interface FuelQueries {
     readonly dispensers: number
   }
 
-  /** The current settings, including the limits of each country. */
+  /** The current settings, including each country's limits. */
   parameters(args: Readonly<Record<string, never>>): {
     /** Maximum permissible errors: delivered volume above (`over`) or below (`short`) the declared one. */
     readonly countries: readonly {
@@ -379,7 +379,7 @@ export interface FuelQueries {
     readonly soundShortagePpm: number
   }
 
-  /** Listed stations of a region in the order in which to inspect them, optionally those of one city or area. */
+  /** A region's listed stations by inspection priority, optionally filtered by city or area. */
   stationRanking(args: {
     readonly region: string
     readonly timeMs: number
@@ -406,19 +406,19 @@ export interface FuelQueries {
     readonly results: readonly SurveyResult[]
   }
 
-  /** The next page of the stations that an authority has listed in a region. An empty page ends the list. */
+  /** The next page of a region's listed stations. An empty page marks the end. */
   listedStations(args: { readonly region: string; readonly after?: string }): {
     readonly register: StationRegister
     readonly stations: readonly StationListing[]
   }
 
-  /** A report of a fleet: its period, how much of it has arrived, and the hash of its results. */
+  /** A fleet's report: its period, how much of it has arrived, and the hash of its results. */
   survey(args: { readonly organization: string; readonly survey: string }): SurveyRecord
 }
 
 /** Methods of the contract `governance`. */
 export interface GovernanceMethods {
-  /** Proposes changes of replicas, organizations, bounds of proposals, settings and versions of contracts. They are applied together or not at all. */
+  /** Proposes changes to replicas, organizations, proposal bounds, or contract settings and versions. They are applied atomically. */
   propose(args: {
     readonly title: string
     readonly changes: readonly (
@@ -531,7 +531,7 @@ export interface GovernanceMethods {
     readonly replicas: readonly number[]
   }
 
-  /** Votes on a proposal. Each organization that operates a replica has one vote. A quorum of approvals applies the changes: organizations and settings immediately, views and contracts a window later. A proposal that adds replicas waits until they have caught up. */
+  /** Votes on a proposal. Each replica operator has one vote. Once a quorum approves, changes to organizations and settings apply immediately, and changes to views and contracts one window later. A proposal that adds replicas waits until they have caught up. */
   vote(args: { readonly proposal: number; readonly approve: boolean }): {
     readonly approvals: number
     readonly rejections: number
@@ -543,17 +543,17 @@ export interface GovernanceMethods {
     readonly status: ProposalStatus
   }
 
-  /** Withdraws an open proposal of the caller's organization. */
+  /** Withdraws one of the calling organization's open proposals. */
   withdraw(args: { readonly proposal: number }): {
     readonly proposal: number
   }
 
-  /** Announces the key with which the caller's replica will vote from the next view on. Replicas call it automatically and erase the old key then. */
+  /** Announces the key that the caller's replica will vote with from the next view. Replicas call this automatically, and erase the old key when that view begins. */
   announceKey(args: { readonly consensusKey: string; readonly signature: string }): {
     readonly replica: number
   }
 
-  /** Submits the statement of a replica that it has caught up and holds its proposed key. Members forward it automatically. A proposal with enough approvals is then applied. */
+  /** Submits a replica's statement that it has caught up and holds its proposed key. Members forward it automatically. A proposal with enough approvals is then applied. */
   ready(args: {
     readonly replica: number
     readonly height: number
@@ -566,7 +566,7 @@ export interface GovernanceMethods {
     readonly waitsFor: readonly number[]
   }
 
-  /** Retires members of an organization whose new admin is due, and lets that admin take over when none is left. Replicas call it automatically. `isLast` confirms that the caller has found no further member. */
+  /** Retires the members of an organization whose takeover is due, and installs the new admin once none are left. Replicas call this automatically. `isLast` confirms that the caller found no more members. */
   retireKeys(args: {
     readonly organization: string
     readonly proposal: number
@@ -586,7 +586,7 @@ export interface GovernanceMethods {
 
 /** Queries of the contract `governance`. */
 export interface GovernanceQueries {
-  /** One view with its replicas, the bounds of its proposals, and its first height. The newest one if no id is given. */
+  /** One view with its replicas, proposal bounds and first height. Defaults to the newest. */
   view(args: { readonly id?: number }): ViewRecord
 
   /** Views in ascending order. `after` is the last id of the previous page. */
@@ -598,19 +598,19 @@ export interface GovernanceQueries {
   /** Proposals in ascending order, including closed ones. `after` is the last id of the previous page. */
   proposals(args: { readonly limit?: number; readonly after?: number }): readonly ProposalRecord[]
 
-  /** Replicas that open proposals would add or give a new key. Members already let them fetch blocks. */
+  /** Replicas that open proposals would add or rekey. Members already let them fetch blocks. */
   candidates(args: Readonly<Record<string, never>>): CandidatesRecord
 
-  /** Settings of a contract that organizations voted for, with the proposal; null if the defaults apply. */
+  /** A contract's approved settings, with their proposal; null if the defaults apply. */
   parameters(args: { readonly contract: string }): ParametersRecord | null
 
   /** Approved versions of a contract, each with its first height. Empty if the initial version is in force. */
   versions(args: { readonly contract: string }): VersionsRecord
 
-  /** Changes of rights and settings, in chronological order. `after` is the last index of the previous page. */
+  /** Changes to permissions and settings, in chronological order. `after` is the last index of the previous page. */
   audit(args: { readonly limit?: number; readonly after?: number }): readonly AuditEntry[]
 
-  /** The text of an uploaded file of code. Compare its SHA-256 with the hash. */
+  /** The text of an uploaded code file. Compare its SHA-256 with the hash. */
   code(args: { readonly code: string }): string
 
   /** The decisions to deploy or retire code under a name, oldest first. */
@@ -630,13 +630,13 @@ export interface IdentityMethods {
     readonly name: string
   }
 
-  /** Retires a member of the caller's organization permanently. The last admin cannot be retired. */
+  /** Permanently retires a member of the caller's organization. The last admin cannot be retired. */
   retire(args: { readonly name: string }): {
     readonly organization: string
     readonly name: string
   }
 
-  /** Replaces the key of a member. Admins can do this for all members of their organization, others for themselves only. The old key is retired permanently. */
+  /** Replaces a member's key. Admins can do this for anyone in their organization, other members only for themselves. The old key is retired permanently. */
   rotate(args: { readonly keyType: 'ed25519' | 'p256'; readonly publicKey: string; readonly name: string }): {
     readonly organization: string
     readonly name: string
@@ -648,20 +648,20 @@ export interface IdentityQueries {
   /** One organization with its roles. */
   organization(args: { readonly id: string }): OrganizationRecord
 
-  /** Organizations in ascending order of their ids. `after` is the last id of the previous page. */
+  /** Organizations sorted by id. `after` is the last id of the previous page. */
   organizations(args: { readonly limit?: number; readonly after?: string }): readonly OrganizationRecord[]
 
   /** One member of an organization. */
   member(args: { readonly organization: string; readonly name: string }): MemberRecord
 
-  /** Members of an organization in ascending order of their names, including retired ones. */
+  /** An organization's members sorted by name, including retired ones. */
   members(args: {
     readonly organization: string
     readonly limit?: number
     readonly after?: string
   }): readonly MemberRecord[]
 
-  /** Resolves the DID of an organization or member. Returns its document with the current keys, and whether it is deactivated. If there are more keys, `next` is the `after` of the next page. */
+  /** Resolves the DID of an organization or member. Returns its document with the current keys, and whether it is deactivated. If there are more keys, pass `next` as `after` to get the next page. */
   did(args: { readonly id: string; readonly limit?: number; readonly after?: string }): {
     readonly didDocument: Json
     readonly didDocumentMetadata: {
@@ -670,7 +670,7 @@ export interface IdentityQueries {
     readonly next: string | null
   }
 
-  /** Changes of rights and settings, in chronological order. `after` is the last index of the previous page. */
+  /** Changes to permissions and settings, in chronological order. `after` is the last index of the previous page. */
   audit(args: { readonly limit?: number; readonly after?: number }): readonly AuditEntry[]
 }
 
@@ -742,7 +742,7 @@ export interface LogbookMethods {
     readonly status: 'valid'
   }
 
-  /** Revokes a digital calibration certificate, with the reason. */
+  /** Revokes a digital calibration certificate, giving a reason. */
   revokeDcc(args: { readonly identifier: string; readonly reason: string; readonly organization?: string }): {
     readonly identifier: string
     readonly organization: string
@@ -752,7 +752,7 @@ export interface LogbookMethods {
 
 /** Queries of the contract `logbook`. */
 export interface LogbookQueries {
-  /** Subjects of listed entries in ascending order, with the number of their entries and the last one. */
+  /** Subjects of listed entries in ascending order, each with its entry count and latest entry. */
   subjects(args: { readonly limit?: number; readonly after?: string }): readonly {
     readonly height: number
     /** UTC milliseconds since 1970. */
@@ -762,7 +762,7 @@ export interface LogbookQueries {
     readonly name: string
   }[]
 
-  /** Categories of listed entries in ascending order, with the number of their entries and the last one. */
+  /** Categories of listed entries in ascending order, each with its entry count and latest entry. */
   categories(args: { readonly limit?: number; readonly after?: string }): readonly {
     readonly height: number
     /** UTC milliseconds since 1970. */
@@ -772,7 +772,7 @@ export interface LogbookQueries {
     readonly name: string
   }[]
 
-  /** Digital calibration certificates with an identifier, one for each organization that registered it, and the status of the file: valid, superseded, revoked, altered or unknown. */
+  /** Digital calibration certificates with this identifier, one per registering organization, and the file's status: valid, superseded, revoked, altered or unknown. */
   dcc(args: { readonly identifier: string; readonly organization?: string; readonly hash?: string }): {
     readonly identifier: string
     readonly status: DccStatus
@@ -792,7 +792,7 @@ export interface LogbookQueries {
     }[]
   }
 
-  /** Certificates in ascending order of organization and identifier. `after` is the last identifier of the previous page, with `organization`, or ORGANIZATION/IDENTIFIER. */
+  /** Certificates sorted by organization and identifier. `after` is the last identifier of the previous page if `organization` is given, otherwise ORGANIZATION/IDENTIFIER. */
   dccs(args: { readonly limit?: number; readonly organization?: string; readonly after?: string }): readonly {
     readonly status: DccStatus
     readonly identifier: string
@@ -833,7 +833,7 @@ export interface LogbookQueries {
 
 /** Methods of the contract `measuring`. */
 export interface MeasuringMethods {
-  /** Proposes a version of legally relevant software: an algorithm of this release with its parameters. */
+  /** Proposes a version of legally relevant software: a built-in algorithm and its parameters. */
   propose(args: {
     readonly certificate: string
     readonly software: string
@@ -893,7 +893,7 @@ export interface MeasuringMethods {
     readonly approvalsNeeded: number
   }
 
-  /** Approves a version for the caller's organization, by the hashes that it examined. */
+  /** Approves a version on behalf of the caller's organization, citing the hashes it examined. */
   approve(args: {
     readonly software: string
     readonly version: string
@@ -907,7 +907,7 @@ export interface MeasuringMethods {
     readonly approvalsNeeded: number
   }
 
-  /** Withdraws a version. It cannot be used for new measurements, and its results stay reproducible. */
+  /** Withdraws a version. It cannot be used for new measurements, but its results stay reproducible. */
   withdraw(args: { readonly software: string; readonly version: string; readonly reason: string }): {
     readonly software: string
     readonly version: string
@@ -929,14 +929,14 @@ export interface MeasuringMethods {
     readonly instrument?: string
   }
 
-  /** Retires a measuring system. No new measurement is possible, and its log is kept. */
+  /** Retires a measuring system. It accepts no new measurements, but its log is kept. */
   retire(args: { readonly system: string; readonly reason: string }): {
     readonly system: string
     readonly status: 'retired'
     readonly counter: number
   }
 
-  /** Computes a result from the raw data of a measuring system with one version of its software. */
+  /** Computes a result from a measuring system's raw data, using one version of its software. */
   measure(args: {
     readonly system: string
     readonly version: string
@@ -1008,7 +1008,7 @@ export interface MeasuringMethods {
     readonly isComplete: boolean
   }
 
-  /** Proposes a version whose algorithm is an uploaded file of code. Its parameters are a JSON object, as text. */
+  /** Proposes a version whose algorithm is an uploaded code file. Its parameters are a JSON object, encoded as a string. */
   proposeCode(args: {
     readonly certificate: string
     readonly software: string
@@ -1026,7 +1026,7 @@ export interface MeasuringMethods {
     readonly approvalsNeeded: number
   }
 
-  /** Computes a result with a shipped algorithm from raw data that the instrument of the system has signed. */
+  /** Computes a result with a built-in algorithm, from raw data signed by the system's instrument. */
   measureSigned(args: {
     readonly inputs: {
       readonly speed?: {
@@ -1096,7 +1096,7 @@ export interface MeasuringMethods {
         } | null
       }
 
-  /** Computes a result with a version that is code. The raw data are a JSON object, as text. */
+  /** Computes a result with a custom algorithm. The raw data is a JSON object, encoded as a string. */
   measureCode(args: {
     readonly inputs: string
     readonly system: string
@@ -1141,7 +1141,7 @@ export interface MeasuringMethods {
 
 /** Queries of the contract `measuring`. */
 export interface MeasuringQueries {
-  /** Algorithms of this release with the hashes of their code. */
+  /** This release's algorithms and their code hashes. */
   algorithms(args: Readonly<Record<string, never>>): readonly {
     readonly algorithm: string
     readonly kind: 'brake' | 'energy' | 'speed'
@@ -1149,10 +1149,10 @@ export interface MeasuringQueries {
     readonly summary: string
   }[]
 
-  /** One version of a software. */
+  /** One software version. */
   version(args: { readonly software: string; readonly version: string }): SoftwareRecord
 
-  /** Versions of a software in ascending order of their names. */
+  /** The software's versions, sorted by name. */
   versions(args: {
     readonly software: string
     readonly limit?: number
@@ -1181,10 +1181,10 @@ export interface MeasuringQueries {
       | null
   }
 
-  /** Measuring systems in ascending order of their names. */
+  /** Measuring systems sorted by name. */
   systems(args: { readonly limit?: number; readonly after?: string }): readonly SystemRecord[]
 
-  /** Software of a system: versions, hashes, approvals, and which version may be used at a height. */
+  /** A system's software: versions, hashes, approvals, and which version may be used at a given height. */
   identify(args: { readonly system: string; readonly height: number }): {
     readonly system: string
     readonly software: string
@@ -1200,7 +1200,7 @@ export interface MeasuringQueries {
     }[]
   }
 
-  /** Computes an old result again from its raw data, with the version that was used. */
+  /** Recomputes an earlier result from its raw data, using the original version. */
   reevaluate(args: {
     readonly software: string
     readonly version: string
@@ -1248,7 +1248,7 @@ export interface MeasuringQueries {
 
 /** Methods of the contract `pki`. */
 export interface PkiMethods {
-  /** Records a type approval for instruments of a manufacturer. */
+  /** Records a type approval for a manufacturer's instruments. */
   approveType(args: {
     readonly approval: string
     readonly type: string
@@ -1316,7 +1316,7 @@ export interface PkiMethods {
     readonly endorsementsNeeded: number
   }
 
-  /** Proposes another key for a registered instrument: for another usage, or as a successor of an ended key. */
+  /** Proposes another key for a registered instrument, either for another usage or to succeed a key that is no longer valid. */
   addKey(args: {
     readonly instrument: string
     readonly usages?: readonly ('config' | 'measure' | 'software' | 'tls')[]
@@ -1362,7 +1362,7 @@ export interface PkiMethods {
     readonly endorsementsNeeded: number
   }
 
-  /** Endorses a proposed key for the caller's organization. With enough endorsements the key becomes active. The endorsement can attest that the key is that of the instrument, and since when. */
+  /** Endorses a proposed key on behalf of the caller's organization. The key becomes active once it has enough endorsements. An endorsement can attest that the key belongs to the instrument, and since when. */
   endorse(args: {
     readonly instrument: string
     readonly key?: number
@@ -1388,14 +1388,14 @@ export interface PkiMethods {
     readonly sinceMs: number
   }
 
-  /** Ends the suspension of a key or an instrument. */
+  /** Lifts the suspension of a key or an instrument. */
   resume(args: { readonly instrument: string; readonly reason?: string; readonly key?: number }): {
     readonly instrument: string
     readonly key: number | null
     readonly sinceMs: number
   }
 
-  /** Replaces an active key by a new one with a signature by the old key. The new key is active and the old one retired immediately. */
+  /** Replaces an active key with a new one, co-signed by the old key. The new key becomes active and the old one is retired immediately. */
   rotate(args: {
     readonly coSignature: string
     readonly instrument: string
@@ -1442,7 +1442,7 @@ export interface PkiMethods {
     readonly status: 'active'
   }
 
-  /** Replaces a compromised key by decision of the authority. The old key is revoked and the new one active immediately. */
+  /** Replaces a compromised key on the authority's decision. The old key is revoked and the new one becomes active immediately. */
   emergencyRotate(args: {
     readonly reason: string
     readonly invalidSinceMs: number
@@ -1491,7 +1491,7 @@ export interface PkiMethods {
     readonly status: 'active'
   }
 
-  /** Revokes a key as of a time not after the block. A later revocation can only set an earlier time. */
+  /** Revokes a key as of the block time or earlier. A later revocation can only move that time back. */
   revoke(args: {
     readonly reason: string
     readonly invalidSinceMs: number
@@ -1504,14 +1504,14 @@ export interface PkiMethods {
     readonly invalidSinceMs: number
   }
 
-  /** Takes a key out of use, because the instrument is out of service for example. Earlier signatures stay valid. */
+  /** Retires a key, for example because the instrument is out of service. Earlier signatures stay valid. */
   retire(args: { readonly instrument: string; readonly reason?: string; readonly key?: number }): {
     readonly instrument: string
     readonly key: number
     readonly status: KeyStatus
   }
 
-  /** Records a broken seal, because of a repair or an inspection. The instrument may not measure until the seal is renewed. */
+  /** Records that a seal was broken in a repair or an inspection. The instrument may not measure until the seal is renewed. */
   breakSeal(args: { readonly instrument: string; readonly reason: string; readonly sinceMs?: number }): {
     readonly instrument: string
     readonly seals: readonly string[]
@@ -1525,7 +1525,7 @@ export interface PkiMethods {
     readonly replaced: readonly string[]
   }
 
-  /** Anchors one signed record of an instrument. Counters must increase. Gaps are reported and replays are refused. */
+  /** Anchors one signed record from an instrument. Counters must increase. Gaps are reported and replays are refused. */
   anchor(args: {
     readonly format:
       | 'alfen'
@@ -1599,7 +1599,7 @@ export interface PkiMethods {
     }
   }
 
-  /** Anchors a batch of signed records of one key by the root of their RFC 6962 tree and the range of their counters. */
+  /** Anchors a batch of records signed with one key, using their RFC 6962 tree root and counter range. */
   anchorBatch(args: {
     readonly instrument: string
     readonly root: string
@@ -1624,19 +1624,19 @@ export interface PkiMethods {
     readonly entry: Digest
   }
 
-  /** Anchors records of any instruments by the root of their RFC 6962 tree. Checks neither signatures nor counters. */
+  /** Anchors records from any instruments by their RFC 6962 tree root. Checks neither signatures nor counters. */
   anchorRecords(args: { readonly root: string; readonly count: number }): {
     readonly entry: Digest
     readonly root: string
     readonly count: number
   }
 
-  /** Opens the next archive of the caller's organization, and ends its current one. `archive` is the new number. */
+  /** Opens the calling organization's next archive, and ends its current one. `archive` is the new number. */
   openArchive(args: { readonly archive: number; readonly id: string }): {
     readonly archive: number
   }
 
-  /** Adds the next closing to the current archive with this `id`. `previous` is the root of the closing before it, or zeros. */
+  /** Adds the next closing to the current archive with this `id`. `previous` is the previous closing's root, or zeros. */
   closeArchive(args: {
     readonly id: string
     readonly closing: number
@@ -1648,7 +1648,7 @@ export interface PkiMethods {
     readonly digest: Digest
   }
 
-  /** Sets the period of verification of an instrument. From its begin on, it replaces all periods that were set before. */
+  /** Sets an instrument's verification period. From its start, it overrides all periods set earlier. */
   setVerification(args: {
     readonly instrument: string
     readonly untilMs: number
@@ -1660,7 +1660,7 @@ export interface PkiMethods {
     readonly untilMs: number
   }
 
-  /** Passes an instrument to another operator, as of the block. The caller is its operator, or an NMI. */
+  /** Transfers an instrument to another operator, as of the block. The caller must be its operator or an NMI. */
   transfer(args: { readonly instrument: string; readonly operator: string; readonly reason?: string }): {
     readonly sinceMs: number
     readonly from: string
@@ -1668,7 +1668,7 @@ export interface PkiMethods {
     readonly instrument: string
   }
 
-  /** Records that `successor` took the place of an instrument at a time, and retires the keys of the old one just after it. The caller operates both. */
+  /** Records that `successor` replaced an instrument at a given time, and retires the old one's keys just after that. The caller must operate both. */
   exchange(args: {
     readonly instrument: string
     readonly successor: string
@@ -1680,14 +1680,14 @@ export interface PkiMethods {
     readonly sinceMs: number
   }
 
-  /** Corrects the serial number of an instrument, for all its records. The history keeps the previous one. */
+  /** Corrects an instrument's serial number for all its records. The history keeps the previous one. */
   correctSerial(args: { readonly instrument: string; readonly serial: string; readonly reason: string }): {
     readonly serial: string
     readonly previousSerial: string | null
     readonly instrument: string
   }
 
-  /** Corrects since when a key was in use, in the endorsement by the caller's organization. The latest time of all endorsements counts. */
+  /** Corrects when a key came into use, in the calling organization's endorsement. The latest time among all endorsements applies. */
   correctEndorsement(args: {
     readonly instrument: string
     readonly sinceMs: number
@@ -1751,7 +1751,7 @@ export interface PkiQueries {
     readonly history: readonly HistoryEntry[]
   }
 
-  /** Instruments in ascending order of their ids, with their status. `after` is the last id of the previous page. */
+  /** Instruments sorted by id, with their status. `after` is the last id of the previous page. */
   instruments(args: { readonly limit?: number; readonly after?: string }): readonly {
     readonly instrument: string
     readonly type: string
@@ -1761,7 +1761,7 @@ export interface PkiQueries {
     readonly status: KeyStatus
   }[]
 
-  /** The instrument of a public key, in any supported form. */
+  /** The instrument that owns a public key, given in any supported form. */
   keyOwner(args: {
     readonly publicKey: string
     readonly curve?:
@@ -1796,7 +1796,7 @@ export interface PkiQueries {
   /** A type approval. */
   typeApproval(args: { readonly approval: string }): ApprovalRecord
 
-  /** Whether a key was entitled to sign at a time, according to current knowledge or to the knowledge at a height. */
+  /** Whether a key was entitled to sign at a given time, as known now or at a given height. */
   statusAt(args: {
     readonly instrument: string
     readonly timeMs: number
@@ -1890,7 +1890,7 @@ export interface PkiQueries {
     }
   }
 
-  /** The transaction by which an organization anchored a root with `anchorRecords`, or null if it has not. */
+  /** The transaction in which an organization anchored a root with `anchorRecords`, or null if there is none. */
   anchoredRoot(args: { readonly organization: string; readonly root: string }):
     | (Moment & {
         readonly transaction: Digest
@@ -1898,19 +1898,19 @@ export interface PkiQueries {
       })
     | null
 
-  /** The records of several instruments in the given order, with null for one that is not registered. The list ends before the first record that does not fit into the answer. */
+  /** The records of several instruments in the given order, with null for unregistered ones. The list stops at the first record that does not fit in the response. */
   lookUp(args: { readonly instruments: readonly string[] }): readonly (InstrumentRecord | null)[]
 
-  /** The records of the instruments after the id `after`, in ascending order, as many as fit into one answer. An empty list is the end. */
+  /** Instrument records after the id `after`, in ascending order, as many as fit in one response. An empty list marks the end. */
   directory(args: { readonly after?: string }): readonly InstrumentRecord[]
 
-  /** The current archive of each organization after the name `after`, with its newest closing. */
+  /** Each organization's current archive with its latest closing, starting after the name `after`. */
   archives(args: { readonly after?: string; readonly limit?: number }): readonly ArchiveRecord[]
 
-  /** An archive of an organization by its number, also one that has ended, or null if there is none. */
+  /** An organization's archive by number, even if it has ended, or null if there is none. */
   archive(args: { readonly organization: string; readonly archive: number }): ArchiveRecord | null
 
-  /** The instruments with exactly this serial number, as the query `instruments` lists them. */
+  /** Instruments with exactly this serial number, in the format of the `instruments` query. */
   bySerial(args: { readonly serial: string; readonly limit?: number; readonly after?: string }): readonly {
     readonly instrument: string
     readonly type: string
@@ -1955,7 +1955,7 @@ export interface PrivacyMethods {
     readonly unit: string
   }
 
-  /** Adds an encrypted value with a signature by the meter. */
+  /** Adds an encrypted value signed by the meter. */
   contribute(args: {
     readonly cohort: string
     readonly meter: string
@@ -2017,7 +2017,7 @@ export interface PrivacyMethods {
     readonly onLedger: boolean
   }
 
-  /** States that the caller destroyed its key of a document. The document is erased when all holders have stated this. */
+  /** States that the caller has destroyed its key to a document. The document is erased once all holders have done so. */
   destroyKey(args: { readonly document: string }): {
     readonly document: string
     readonly destroyed: number
@@ -2031,19 +2031,19 @@ export interface PrivacyQueries {
   /** A public Paillier key. */
   key(args: { readonly key: string }): PaillierKeyRecord
 
-  /** Public Paillier keys in ascending order of their names. */
+  /** Public Paillier keys sorted by name. */
   keys(args: { readonly limit?: number; readonly after?: string }): readonly PaillierKeyRecord[]
 
   /** A cohort: its size, the product of its ciphertexts, and its sum if published. */
   cohort(args: { readonly cohort: string }): CohortRecord
 
-  /** Cohorts in ascending order of their names. */
+  /** Cohorts sorted by name. */
   cohorts(args: { readonly limit?: number; readonly after?: string }): readonly CohortRecord[]
 
-  /** The contribution of a meter to a cohort with the hash of its ciphertext, or null. */
+  /** A meter's contribution to a cohort with its ciphertext hash, or null. */
   contribution(args: { readonly cohort: string; readonly meter: string }): ContributionRecord | null
 
-  /** The encryption key of a member. */
+  /** A member's encryption key. */
   recipient(args: { readonly organization: string; readonly member: string }): RecipientRecord
 
   /** The public data of a confidential document, and whether it is erased. */
@@ -2065,7 +2065,7 @@ export interface PrivacyQueries {
     readonly destroyed: readonly (Holder & Moment)[]
   }
 
-  /** Confidential documents in ascending order of their names. */
+  /** Confidential documents sorted by name. */
   documents(args: { readonly limit?: number; readonly after?: string }): readonly {
     readonly erased: boolean
     readonly document: string

@@ -107,18 +107,18 @@ class _Calls(Generic[Submitted, Answered]):
 
 
 class Fuel(_Calls[Submitted, Answered]):
-    """Surveillance of fuel stations by fleets' statements, and of dispensers by the vehicles that refuel at them."""
+    """Monitors fuel stations using fleets' statements, and dispensers using the vehicles that refuel at them."""
 
     def open_region(self, *, region: str, country: str) -> Submitted:
-        """Opens a region. Its dispensers are analysed together, with the limits of one country."""
+        """Opens a region. Its dispensers are analysed together, under one country's limits."""
         return self._submit("fuel", "openRegion", _given({"region": region, "country": country}))
 
     def register_station(self, *, station: str, region: str) -> Submitted:
-        """Registers a station of the caller's organization in a region."""
+        """Registers one of the calling organization's stations in a region."""
         return self._submit("fuel", "registerStation", _given({"station": station, "region": region}))
 
     def register_dispenser(self, *, dispenser: str, station: str, instrument: str | None = None) -> Submitted:
-        """Registers a dispenser at a station of the owner. If the pulser has a key in pki, it must sign the declarations."""
+        """Registers a dispenser at one of the owner's stations. If the pulser has a key in pki, it must sign declarations."""
         return self._submit("fuel", "registerDispenser", _given({"dispenser": dispenser, "station": station, "instrument": instrument}))
 
     def withdraw_dispenser(self, *, dispenser: str) -> Submitted:
@@ -130,7 +130,7 @@ class Fuel(_Calls[Submitted, Answered]):
         return self._submit("fuel", "registerVehicle", _given({"vehicle": vehicle, "tankMicrolitre": tank_microlitre, "sensorClass": sensor_class, "key": key}))
 
     def rotate_key(self, *, vehicle: str, key: str) -> Submitted:
-        """Replaces the pseudonym key of a vehicle. Commitments with the old key stay valid."""
+        """Replaces a vehicle's pseudonym key. Commitments made with the old key stay valid."""
         return self._submit("fuel", "rotateKey", _given({"vehicle": vehicle, "key": key}))
 
     def commit(self, *, vehicle: str, dispenser: str, sequence: int, commitment: str, signature: str) -> Submitted:
@@ -142,27 +142,27 @@ class Fuel(_Calls[Submitted, Answered]):
         return self._submit("fuel", "declare", _given({"dispenser": dispenser, "commitment": commitment, "volumeMicrolitre": volume_microlitre, "signature": signature}))
 
     def reveal(self, *, commitment: str, volume_microlitre: int, samples: int, stationary: bool, level_after_ppm: int | None = None, nonce: str) -> Submitted:
-        """Reveals the reading of a vehicle after the declaration. The refuel is settled, and its reading counts if it meets the conditions."""
+        """Reveals a vehicle's reading after the declaration. This settles the refuel, and the reading counts if it meets the conditions."""
         return self._submit("fuel", "reveal", _given({"commitment": commitment, "volumeMicrolitre": volume_microlitre, "samples": samples, "stationary": stationary, "levelAfterPpm": level_after_ppm, "nonce": nonce}))
 
     def inspect(self, *, dispenser: str, error_ppm: int, uncertainty_ppm: int, passed: bool, until_ms: int) -> Submitted:
-        """Records the result of an inspection on site. It clears or confirms a suspicion, and is an anchor until it expires."""
+        """Records an on-site inspection. It clears or confirms a suspicion, and makes the dispenser a reference (anchor) until it expires."""
         return self._submit("fuel", "inspect", _given({"dispenser": dispenser, "errorPpm": error_ppm, "uncertaintyPpm": uncertainty_ppm, "passed": passed, "untilMs": until_ms}))
 
     def analyse(self, *, region: str) -> Submitted:
-        """Judges all dispensers of a region by their readings: estimates, evidence, and verdicts."""
+        """Computes estimates, evidence and verdicts for all of a region's dispensers from their readings."""
         return self._submit("fuel", "analyse", _given({"region": region}))
 
     def list_stations(self, *, region: str, stations: Sequence[FuelListStationsStations]) -> Submitted:
-        """Lists stations of an official register, or updates them. After a new tax number or with `newOwner`, the evidence so far is that on the former owner."""
+        """Adds or updates stations from an official register. With a new tax number or `newOwner`, existing evidence is attributed to the former owner."""
         return self._submit("fuel", "listStations", _given({"region": region, "stations": stations}))
 
     def report_survey(self, *, survey: str, region: str, from_: str, to: str, calculation: int, total: int, offset: int, results: Sequence[FuelReportSurveyResults], replace: bool | None = None) -> Submitted:
-        """Reports the next results of a fleet's survey. Each replaces the organization's result for that station and product, unless that is the better evidence."""
+        """Reports the next results of a fleet's survey. Each replaces the organization's result for that station and product, unless the existing one is better evidence."""
         return self._submit("fuel", "reportSurvey", _given({"survey": survey, "region": region, "from": from_, "to": to, "calculation": calculation, "total": total, "offset": offset, "results": results, "replace": replace}))
 
     def withdraw_results(self, *, stations: Sequence[str]) -> Submitted:
-        """Withdraws the results of the caller's organization at some stations, also from earlier accusations."""
+        """Withdraws the calling organization's results at the given stations, including from earlier accusations."""
         return self._submit("fuel", "withdrawResults", _given({"stations": stations}))
 
     def inspect_station(self, *, station: str, passed: bool, note: str | None = None, date_ms: int | None = None) -> Submitted:
@@ -174,7 +174,7 @@ class Fuel(_Calls[Submitted, Answered]):
         return self._query("fuel", "verdict", _given({"dispenser": dispenser}), confirmed)
 
     def ranking(self, *, region: str, limit: int | None = None, confirmed: bool = False) -> Answered:
-        """Dispensers of a region in the order in which to inspect them: the least likely to conform first."""
+        """A region's dispensers by inspection priority, least likely to conform first."""
         return self._query("fuel", "ranking", _given({"region": region, "limit": limit}), confirmed)
 
     def dispenser(self, *, dispenser: str, confirmed: bool = False) -> Answered:
@@ -190,7 +190,7 @@ class Fuel(_Calls[Submitted, Answered]):
         return self._query("fuel", "station", _given({"station": station}), confirmed)
 
     def refuel(self, *, commitment: str, confirmed: bool = False) -> Answered:
-        """A refuel that is not settled. For settled ones see the event fuel/refuelled in the receipt of their reveal."""
+        """An unsettled refuel. For a settled one, see the fuel/refuelled event in the receipt of its reveal."""
         return self._query("fuel", "refuel", _given({"commitment": commitment}), confirmed)
 
     def region(self, *, region: str, confirmed: bool = False) -> Answered:
@@ -198,11 +198,11 @@ class Fuel(_Calls[Submitted, Answered]):
         return self._query("fuel", "region", _given({"region": region}), confirmed)
 
     def parameters(self, *, confirmed: bool = False) -> Answered:
-        """The current settings, including the limits of each country."""
+        """The current settings, including each country's limits."""
         return self._query("fuel", "parameters", _given({}), confirmed)
 
     def station_ranking(self, *, region: str, time_ms: int, limit: int | None = None, place: str | None = None, confirmed: bool = False) -> Answered:
-        """Listed stations of a region in the order in which to inspect them, optionally those of one city or area."""
+        """A region's listed stations by inspection priority, optionally filtered by city or area."""
         return self._query("fuel", "stationRanking", _given({"region": region, "timeMs": time_ms, "limit": limit, "place": place}), confirmed)
 
     def station_verdict(self, *, station: str, time_ms: int, confirmed: bool = False) -> Answered:
@@ -210,39 +210,39 @@ class Fuel(_Calls[Submitted, Answered]):
         return self._query("fuel", "stationVerdict", _given({"station": station, "timeMs": time_ms}), confirmed)
 
     def listed_stations(self, *, region: str, after: str | None = None, confirmed: bool = False) -> Answered:
-        """The next page of the stations that an authority has listed in a region. An empty page ends the list."""
+        """The next page of a region's listed stations. An empty page marks the end."""
         return self._query("fuel", "listedStations", _given({"region": region, "after": after}), confirmed)
 
     def survey(self, *, organization: str, survey: str, confirmed: bool = False) -> Answered:
-        """A report of a fleet: its period, how much of it has arrived, and the hash of its results."""
+        """A fleet's report: its period, how much of it has arrived, and the hash of its results."""
         return self._query("fuel", "survey", _given({"organization": organization, "survey": survey}), confirmed)
 
 
 class Governance(_Calls[Submitted, Answered]):
-    """Votes of the organizations that operate replicas. They change replicas, organizations, bounds of proposals, and settings and versions of contracts."""
+    """Voting by replica operators on replicas, organizations, proposal bounds, and contract settings and versions."""
 
     def propose(self, *, title: str, changes: Sequence[GovernanceProposeChangesAdd | GovernanceProposeChangesRemove | GovernanceProposeChangesRotate | GovernanceProposeChangesBounds | GovernanceProposeChangesAdmit | GovernanceProposeChangesExpel | GovernanceProposeChangesRoles | GovernanceProposeChangesParameters | GovernanceProposeChangesContract | GovernanceProposeChangesCode | GovernanceProposeChangesRetire | GovernanceProposeChangesCancelSwitch | GovernanceProposeChangesReplaceAdmin | GovernanceProposeChangesKeepAdmins], expires_ms: int) -> Submitted:
-        """Proposes changes of replicas, organizations, bounds of proposals, settings and versions of contracts. They are applied together or not at all."""
+        """Proposes changes to replicas, organizations, proposal bounds, or contract settings and versions. They are applied atomically."""
         return self._submit("governance", "propose", _given({"title": title, "changes": changes, "expiresMs": expires_ms}))
 
     def vote(self, *, proposal: int, approve: bool) -> Submitted:
-        """Votes on a proposal. Each organization that operates a replica has one vote. A quorum of approvals applies the changes: organizations and settings immediately, views and contracts a window later. A proposal that adds replicas waits until they have caught up."""
+        """Votes on a proposal. Each replica operator has one vote. Once a quorum approves, changes to organizations and settings apply immediately, and changes to views and contracts one window later. A proposal that adds replicas waits until they have caught up."""
         return self._submit("governance", "vote", _given({"proposal": proposal, "approve": approve}))
 
     def withdraw(self, *, proposal: int) -> Submitted:
-        """Withdraws an open proposal of the caller's organization."""
+        """Withdraws one of the calling organization's open proposals."""
         return self._submit("governance", "withdraw", _given({"proposal": proposal}))
 
     def announce_key(self, *, consensus_key: str, signature: str) -> Submitted:
-        """Announces the key with which the caller's replica will vote from the next view on. Replicas call it automatically and erase the old key then."""
+        """Announces the key that the caller's replica will vote with from the next view. Replicas call this automatically, and erase the old key when that view begins."""
         return self._submit("governance", "announceKey", _given({"consensusKey": consensus_key, "signature": signature}))
 
     def ready(self, *, replica: int, height: int, time_ms: int, header: str, signature: str) -> Submitted:
-        """Submits the statement of a replica that it has caught up and holds its proposed key. Members forward it automatically. A proposal with enough approvals is then applied."""
+        """Submits a replica's statement that it has caught up and holds its proposed key. Members forward it automatically. A proposal with enough approvals is then applied."""
         return self._submit("governance", "ready", _given({"replica": replica, "height": height, "timeMs": time_ms, "header": header, "signature": signature}))
 
     def retire_keys(self, *, organization: str, proposal: int, members: Sequence[str], is_last: bool) -> Submitted:
-        """Retires members of an organization whose new admin is due, and lets that admin take over when none is left. Replicas call it automatically. `isLast` confirms that the caller has found no further member."""
+        """Retires the members of an organization whose takeover is due, and installs the new admin once none are left. Replicas call this automatically. `isLast` confirms that the caller found no more members."""
         return self._submit("governance", "retireKeys", _given({"organization": organization, "proposal": proposal, "members": members, "isLast": is_last}))
 
     def upload(self, *, code: str, part: int, parts: int, text: str) -> Submitted:
@@ -250,7 +250,7 @@ class Governance(_Calls[Submitted, Answered]):
         return self._submit("governance", "upload", _given({"code": code, "part": part, "parts": parts, "text": text}))
 
     def view(self, *, id: int | None = None, confirmed: bool = False) -> Answered:
-        """One view with its replicas, the bounds of its proposals, and its first height. The newest one if no id is given."""
+        """One view with its replicas, proposal bounds and first height. Defaults to the newest."""
         return self._query("governance", "view", _given({"id": id}), confirmed)
 
     def views(self, *, limit: int | None = None, after: int | None = None, confirmed: bool = False) -> Answered:
@@ -266,11 +266,11 @@ class Governance(_Calls[Submitted, Answered]):
         return self._query("governance", "proposals", _given({"limit": limit, "after": after}), confirmed)
 
     def candidates(self, *, confirmed: bool = False) -> Answered:
-        """Replicas that open proposals would add or give a new key. Members already let them fetch blocks."""
+        """Replicas that open proposals would add or rekey. Members already let them fetch blocks."""
         return self._query("governance", "candidates", _given({}), confirmed)
 
     def parameters(self, *, contract: str, confirmed: bool = False) -> Answered:
-        """Settings of a contract that organizations voted for, with the proposal; null if the defaults apply."""
+        """A contract's approved settings, with their proposal; null if the defaults apply."""
         return self._query("governance", "parameters", _given({"contract": contract}), confirmed)
 
     def versions(self, *, contract: str, confirmed: bool = False) -> Answered:
@@ -278,11 +278,11 @@ class Governance(_Calls[Submitted, Answered]):
         return self._query("governance", "versions", _given({"contract": contract}), confirmed)
 
     def audit(self, *, limit: int | None = None, after: int | None = None, confirmed: bool = False) -> Answered:
-        """Changes of rights and settings, in chronological order. `after` is the last index of the previous page."""
+        """Changes to permissions and settings, in chronological order. `after` is the last index of the previous page."""
         return self._query("governance", "audit", _given({"limit": limit, "after": after}), confirmed)
 
     def code(self, *, code: str, confirmed: bool = False) -> Answered:
-        """The text of an uploaded file of code. Compare its SHA-256 with the hash."""
+        """The text of an uploaded code file. Compare its SHA-256 with the hash."""
         return self._query("governance", "code", _given({"code": code}), confirmed)
 
     def deployments(self, *, contract: str, confirmed: bool = False) -> Answered:
@@ -298,11 +298,11 @@ class Identity(_Calls[Submitted, Answered]):
         return self._submit("identity", "enroll", _given({"name": name, "keyType": key_type, "publicKey": public_key, "kind": kind}))
 
     def retire(self, *, name: str) -> Submitted:
-        """Retires a member of the caller's organization permanently. The last admin cannot be retired."""
+        """Permanently retires a member of the caller's organization. The last admin cannot be retired."""
         return self._submit("identity", "retire", _given({"name": name}))
 
     def rotate(self, *, name: str, key_type: Literal["ed25519", "p256"], public_key: str) -> Submitted:
-        """Replaces the key of a member. Admins can do this for all members of their organization, others for themselves only. The old key is retired permanently."""
+        """Replaces a member's key. Admins can do this for anyone in their organization, other members only for themselves. The old key is retired permanently."""
         return self._submit("identity", "rotate", _given({"name": name, "keyType": key_type, "publicKey": public_key}))
 
     def organization(self, *, id: str, confirmed: bool = False) -> Answered:
@@ -310,7 +310,7 @@ class Identity(_Calls[Submitted, Answered]):
         return self._query("identity", "organization", _given({"id": id}), confirmed)
 
     def organizations(self, *, limit: int | None = None, after: str | None = None, confirmed: bool = False) -> Answered:
-        """Organizations in ascending order of their ids. `after` is the last id of the previous page."""
+        """Organizations sorted by id. `after` is the last id of the previous page."""
         return self._query("identity", "organizations", _given({"limit": limit, "after": after}), confirmed)
 
     def member(self, *, organization: str, name: str, confirmed: bool = False) -> Answered:
@@ -318,15 +318,15 @@ class Identity(_Calls[Submitted, Answered]):
         return self._query("identity", "member", _given({"organization": organization, "name": name}), confirmed)
 
     def members(self, *, organization: str, limit: int | None = None, after: str | None = None, confirmed: bool = False) -> Answered:
-        """Members of an organization in ascending order of their names, including retired ones."""
+        """An organization's members sorted by name, including retired ones."""
         return self._query("identity", "members", _given({"organization": organization, "limit": limit, "after": after}), confirmed)
 
     def did(self, *, id: str, limit: int | None = None, after: str | None = None, confirmed: bool = False) -> Answered:
-        """Resolves the DID of an organization or member. Returns its document with the current keys, and whether it is deactivated. If there are more keys, `next` is the `after` of the next page."""
+        """Resolves the DID of an organization or member. Returns its document with the current keys, and whether it is deactivated. If there are more keys, pass `next` as `after` to get the next page."""
         return self._query("identity", "did", _given({"id": id, "limit": limit, "after": after}), confirmed)
 
     def audit(self, *, limit: int | None = None, after: int | None = None, confirmed: bool = False) -> Answered:
-        """Changes of rights and settings, in chronological order. `after` is the last index of the previous page."""
+        """Changes to permissions and settings, in chronological order. `after` is the last index of the previous page."""
         return self._query("identity", "audit", _given({"limit": limit, "after": after}), confirmed)
 
 
@@ -346,19 +346,19 @@ class Logbook(_Calls[Submitted, Answered]):
         return self._submit("logbook", "registerDcc", _given({"identifier": identifier, "hash": hash, "schemaVersion": schema_version, "laboratory": laboratory, "items": items, "performed": performed, "signature": signature, "supersedes": supersedes}))
 
     def revoke_dcc(self, *, identifier: str, organization: str | None = None, reason: str) -> Submitted:
-        """Revokes a digital calibration certificate, with the reason."""
+        """Revokes a digital calibration certificate, giving a reason."""
         return self._submit("logbook", "revokeDcc", _given({"identifier": identifier, "organization": organization, "reason": reason}))
 
     def subjects(self, *, limit: int | None = None, after: str | None = None, confirmed: bool = False) -> Answered:
-        """Subjects of listed entries in ascending order, with the number of their entries and the last one."""
+        """Subjects of listed entries in ascending order, each with its entry count and latest entry."""
         return self._query("logbook", "subjects", _given({"limit": limit, "after": after}), confirmed)
 
     def categories(self, *, limit: int | None = None, after: str | None = None, confirmed: bool = False) -> Answered:
-        """Categories of listed entries in ascending order, with the number of their entries and the last one."""
+        """Categories of listed entries in ascending order, each with its entry count and latest entry."""
         return self._query("logbook", "categories", _given({"limit": limit, "after": after}), confirmed)
 
     def dcc(self, *, identifier: str, organization: str | None = None, hash: str | None = None, confirmed: bool = False) -> Answered:
-        """Digital calibration certificates with an identifier, one for each organization that registered it, and the status of the file: valid, superseded, revoked, altered or unknown."""
+        """Digital calibration certificates with this identifier, one per registering organization, and the file's status: valid, superseded, revoked, altered or unknown."""
         return self._query("logbook", "dcc", _given({"identifier": identifier, "organization": organization, "hash": hash}), confirmed)
 
     def dcc_by_hash(self, *, hash: str, confirmed: bool = False) -> Answered:
@@ -366,7 +366,7 @@ class Logbook(_Calls[Submitted, Answered]):
         return self._query("logbook", "dccByHash", _given({"hash": hash}), confirmed)
 
     def dccs(self, *, limit: int | None = None, organization: str | None = None, after: str | None = None, confirmed: bool = False) -> Answered:
-        """Certificates in ascending order of organization and identifier. `after` is the last identifier of the previous page, with `organization`, or ORGANIZATION/IDENTIFIER."""
+        """Certificates sorted by organization and identifier. `after` is the last identifier of the previous page if `organization` is given, otherwise ORGANIZATION/IDENTIFIER."""
         return self._query("logbook", "dccs", _given({"limit": limit, "organization": organization, "after": after}), confirmed)
 
 
@@ -374,15 +374,15 @@ class Measuring(_Calls[Submitted, Answered]):
     """Approved measuring software, the systems that use it, and reproducible results."""
 
     def propose(self, *, software: str, version: str, algorithm: str, code_hash: str, parameters: MeasuringProposeParameters, certificate: str, certificate_hash: str | None = None, allowed_from: int | None = None, supersedes: str | None = None) -> Submitted:
-        """Proposes a version of legally relevant software: an algorithm of this release with its parameters."""
+        """Proposes a version of legally relevant software: a built-in algorithm and its parameters."""
         return self._submit("measuring", "propose", _given({"software": software, "version": version, "algorithm": algorithm, "codeHash": code_hash, "parameters": parameters, "certificate": certificate, "certificateHash": certificate_hash, "allowedFrom": allowed_from, "supersedes": supersedes}))
 
     def approve(self, *, software: str, version: str, code_hash: str, parameters_hash: str) -> Submitted:
-        """Approves a version for the caller's organization, by the hashes that it examined."""
+        """Approves a version on behalf of the caller's organization, citing the hashes it examined."""
         return self._submit("measuring", "approve", _given({"software": software, "version": version, "codeHash": code_hash, "parametersHash": parameters_hash}))
 
     def withdraw(self, *, software: str, version: str, reason: str) -> Submitted:
-        """Withdraws a version. It cannot be used for new measurements, and its results stay reproducible."""
+        """Withdraws a version. It cannot be used for new measurements, but its results stay reproducible."""
         return self._submit("measuring", "withdraw", _given({"software": software, "version": version, "reason": reason}))
 
     def register(self, *, system: str, software: str, operator: str | None = None, instrument: str | None = None) -> Submitted:
@@ -390,11 +390,11 @@ class Measuring(_Calls[Submitted, Answered]):
         return self._submit("measuring", "register", _given({"system": system, "software": software, "operator": operator, "instrument": instrument}))
 
     def retire(self, *, system: str, reason: str) -> Submitted:
-        """Retires a measuring system. No new measurement is possible, and its log is kept."""
+        """Retires a measuring system. It accepts no new measurements, but its log is kept."""
         return self._submit("measuring", "retire", _given({"system": system, "reason": reason}))
 
     def measure(self, *, system: str, version: str, inputs: MeasuringMeasureInputs) -> Submitted:
-        """Computes a result from the raw data of a measuring system with one version of its software."""
+        """Computes a result from a measuring system's raw data, using one version of its software."""
         return self._submit("measuring", "measure", _given({"system": system, "version": version, "inputs": inputs}))
 
     def upload(self, *, code: str, part: int, parts: int, text: str) -> Submitted:
@@ -402,27 +402,27 @@ class Measuring(_Calls[Submitted, Answered]):
         return self._submit("measuring", "upload", _given({"code": code, "part": part, "parts": parts, "text": text}))
 
     def propose_code(self, *, software: str, version: str, code_hash: str, parameters: str, certificate: str, certificate_hash: str | None = None, allowed_from: int | None = None, supersedes: str | None = None) -> Submitted:
-        """Proposes a version whose algorithm is an uploaded file of code. Its parameters are a JSON object, as text."""
+        """Proposes a version whose algorithm is an uploaded code file. Its parameters are a JSON object, encoded as a string."""
         return self._submit("measuring", "proposeCode", _given({"software": software, "version": version, "codeHash": code_hash, "parameters": parameters, "certificate": certificate, "certificateHash": certificate_hash, "allowedFrom": allowed_from, "supersedes": supersedes}))
 
     def measure_signed(self, *, system: str, version: str, inputs: MeasuringMeasureSignedInputs, signed: MeasuringMeasureSignedSigned) -> Submitted:
-        """Computes a result with a shipped algorithm from raw data that the instrument of the system has signed."""
+        """Computes a result with a built-in algorithm, from raw data signed by the system's instrument."""
         return self._submit("measuring", "measureSigned", _given({"system": system, "version": version, "inputs": inputs, "signed": signed}))
 
     def measure_code(self, *, system: str, version: str, inputs: str, signed: MeasuringMeasureCodeSigned | None = None) -> Submitted:
-        """Computes a result with a version that is code. The raw data are a JSON object, as text."""
+        """Computes a result with a custom algorithm. The raw data is a JSON object, encoded as a string."""
         return self._submit("measuring", "measureCode", _given({"system": system, "version": version, "inputs": inputs, "signed": signed}))
 
     def algorithms(self, *, confirmed: bool = False) -> Answered:
-        """Algorithms of this release with the hashes of their code."""
+        """This release's algorithms and their code hashes."""
         return self._query("measuring", "algorithms", _given({}), confirmed)
 
     def version(self, *, software: str, version: str, confirmed: bool = False) -> Answered:
-        """One version of a software."""
+        """One software version."""
         return self._query("measuring", "version", _given({"software": software, "version": version}), confirmed)
 
     def versions(self, *, software: str, limit: int | None = None, after: str | None = None, confirmed: bool = False) -> Answered:
-        """Versions of a software in ascending order of their names."""
+        """The software's versions, sorted by name."""
         return self._query("measuring", "versions", _given({"software": software, "limit": limit, "after": after}), confirmed)
 
     def system(self, *, system: str, confirmed: bool = False) -> Answered:
@@ -430,15 +430,15 @@ class Measuring(_Calls[Submitted, Answered]):
         return self._query("measuring", "system", _given({"system": system}), confirmed)
 
     def systems(self, *, limit: int | None = None, after: str | None = None, confirmed: bool = False) -> Answered:
-        """Measuring systems in ascending order of their names."""
+        """Measuring systems sorted by name."""
         return self._query("measuring", "systems", _given({"limit": limit, "after": after}), confirmed)
 
     def identify(self, *, system: str, height: int, confirmed: bool = False) -> Answered:
-        """Software of a system: versions, hashes, approvals, and which version may be used at a height."""
+        """A system's software: versions, hashes, approvals, and which version may be used at a given height."""
         return self._query("measuring", "identify", _given({"system": system, "height": height}), confirmed)
 
     def reevaluate(self, *, software: str, version: str, inputs: MeasuringReevaluateInputs, input_hash: str, finding_hash: str, confirmed: bool = False) -> Answered:
-        """Computes an old result again from its raw data, with the version that was used."""
+        """Recomputes an earlier result from its raw data, using the original version."""
         return self._query("measuring", "reevaluate", _given({"software": software, "version": version, "inputs": inputs, "inputHash": input_hash, "findingHash": finding_hash}), confirmed)
 
     def code(self, *, code: str, confirmed: bool = False) -> Answered:
@@ -447,10 +447,10 @@ class Measuring(_Calls[Submitted, Answered]):
 
 
 class Pki(_Calls[Submitted, Answered]):
-    """Keys of measuring instruments over their whole life, and the records that they sign."""
+    """The key lifecycle of measuring instruments, and the records they sign."""
 
     def approve_type(self, *, approval: str, type: str, manufacturer: str, document_hash: str, valid_until_ms: int | None = None) -> Submitted:
-        """Records a type approval for instruments of a manufacturer."""
+        """Records a type approval for a manufacturer's instruments."""
         return self._submit("pki", "approveType", _given({"approval": approval, "type": type, "manufacturer": manufacturer, "documentHash": document_hash, "validUntilMs": valid_until_ms}))
 
     def withdraw_type(self, *, approval: str, reason: str) -> Submitted:
@@ -462,11 +462,11 @@ class Pki(_Calls[Submitted, Answered]):
         return self._submit("pki", "propose", _given({"instrument": instrument, "type": type, "pem": pem, "publicKey": public_key, "curve": curve, "possession": possession, "record": record, "validUntilMs": valid_until_ms, "operator": operator, "approval": approval, "serial": serial, "seals": seals, "usages": usages}))
 
     def add_key(self, *, instrument: str, pem: str | None = None, public_key: str | None = None, curve: Literal["p256", "p384", "p521", "secp256k1", "brainpoolP256r1", "brainpoolP384r1", "brainpoolP512r1", "secp192r1", "secp192k1", "ed25519"] | None = None, possession: str | None = None, record: PkiAddKeyRecord | None = None, valid_until_ms: int | None = None, usages: Sequence[Literal["measure", "software", "config", "tls"]] | None = None) -> Submitted:
-        """Proposes another key for a registered instrument: for another usage, or as a successor of an ended key."""
+        """Proposes another key for a registered instrument, either for another usage or to succeed a key that is no longer valid."""
         return self._submit("pki", "addKey", _given({"instrument": instrument, "pem": pem, "publicKey": public_key, "curve": curve, "possession": possession, "record": record, "validUntilMs": valid_until_ms, "usages": usages}))
 
     def endorse(self, *, instrument: str, key: int | None = None, attested: Literal["instrument", "register"] | None = None, since_ms: int | None = None) -> Submitted:
-        """Endorses a proposed key for the caller's organization. With enough endorsements the key becomes active. The endorsement can attest that the key is that of the instrument, and since when."""
+        """Endorses a proposed key on behalf of the caller's organization. The key becomes active once it has enough endorsements. An endorsement can attest that the key belongs to the instrument, and since when."""
         return self._submit("pki", "endorse", _given({"instrument": instrument, "key": key, "attested": attested, "sinceMs": since_ms}))
 
     def suspend(self, *, instrument: str, key: int | None = None, reason: str, since_ms: int | None = None) -> Submitted:
@@ -474,27 +474,27 @@ class Pki(_Calls[Submitted, Answered]):
         return self._submit("pki", "suspend", _given({"instrument": instrument, "key": key, "reason": reason, "sinceMs": since_ms}))
 
     def resume(self, *, instrument: str, key: int | None = None, reason: str | None = None) -> Submitted:
-        """Ends the suspension of a key or an instrument."""
+        """Lifts the suspension of a key or an instrument."""
         return self._submit("pki", "resume", _given({"instrument": instrument, "key": key, "reason": reason}))
 
     def rotate(self, *, instrument: str, key: int | None = None, pem: str | None = None, public_key: str | None = None, curve: Literal["p256", "p384", "p521", "secp256k1", "brainpoolP256r1", "brainpoolP384r1", "brainpoolP512r1", "secp192r1", "secp192k1", "ed25519"] | None = None, possession: str | None = None, record: PkiRotateRecord | None = None, valid_until_ms: int | None = None, co_signature: str) -> Submitted:
-        """Replaces an active key by a new one with a signature by the old key. The new key is active and the old one retired immediately."""
+        """Replaces an active key with a new one, co-signed by the old key. The new key becomes active and the old one is retired immediately."""
         return self._submit("pki", "rotate", _given({"instrument": instrument, "key": key, "pem": pem, "publicKey": public_key, "curve": curve, "possession": possession, "record": record, "validUntilMs": valid_until_ms, "coSignature": co_signature}))
 
     def emergency_rotate(self, *, instrument: str, key: int | None = None, pem: str | None = None, public_key: str | None = None, curve: Literal["p256", "p384", "p521", "secp256k1", "brainpoolP256r1", "brainpoolP384r1", "brainpoolP512r1", "secp192r1", "secp192k1", "ed25519"] | None = None, possession: str | None = None, record: PkiEmergencyRotateRecord | None = None, valid_until_ms: int | None = None, attested: Literal["instrument", "register"] | None = None, reason: str, invalid_since_ms: int) -> Submitted:
-        """Replaces a compromised key by decision of the authority. The old key is revoked and the new one active immediately."""
+        """Replaces a compromised key on the authority's decision. The old key is revoked and the new one becomes active immediately."""
         return self._submit("pki", "emergencyRotate", _given({"instrument": instrument, "key": key, "pem": pem, "publicKey": public_key, "curve": curve, "possession": possession, "record": record, "validUntilMs": valid_until_ms, "attested": attested, "reason": reason, "invalidSinceMs": invalid_since_ms}))
 
     def revoke(self, *, instrument: str, key: int | None = None, reason: str, invalid_since_ms: int) -> Submitted:
-        """Revokes a key as of a time not after the block. A later revocation can only set an earlier time."""
+        """Revokes a key as of the block time or earlier. A later revocation can only move that time back."""
         return self._submit("pki", "revoke", _given({"instrument": instrument, "key": key, "reason": reason, "invalidSinceMs": invalid_since_ms}))
 
     def retire(self, *, instrument: str, key: int | None = None, reason: str | None = None) -> Submitted:
-        """Takes a key out of use, because the instrument is out of service for example. Earlier signatures stay valid."""
+        """Retires a key, for example because the instrument is out of service. Earlier signatures stay valid."""
         return self._submit("pki", "retire", _given({"instrument": instrument, "key": key, "reason": reason}))
 
     def break_seal(self, *, instrument: str, reason: str, since_ms: int | None = None) -> Submitted:
-        """Records a broken seal, because of a repair or an inspection. The instrument may not measure until the seal is renewed."""
+        """Records that a seal was broken in a repair or an inspection. The instrument may not measure until the seal is renewed."""
         return self._submit("pki", "breakSeal", _given({"instrument": instrument, "reason": reason, "sinceMs": since_ms}))
 
     def renew_seal(self, *, instrument: str, seals: Sequence[str], reason: str | None = None) -> Submitted:
@@ -502,43 +502,43 @@ class Pki(_Calls[Submitted, Answered]):
         return self._submit("pki", "renewSeal", _given({"instrument": instrument, "seals": seals, "reason": reason}))
 
     def anchor(self, *, instrument: str, key: int | None = None, format: Literal["etalon-1", "etalon-2", "fabpki", "ocmf", "jws", "alfen", "pcdf", "sml", "mennekes", "signed-meter-value"], message: str, signature: str | None = None, counter: int | None = None, time_ms: int | None = None, clock: Literal["unknown", "informative", "relative", "synchronized"] | None = None) -> Submitted:
-        """Anchors one signed record of an instrument. Counters must increase. Gaps are reported and replays are refused."""
+        """Anchors one signed record from an instrument. Counters must increase. Gaps are reported and replays are refused."""
         return self._submit("pki", "anchor", _given({"instrument": instrument, "key": key, "format": format, "message": message, "signature": signature, "counter": counter, "timeMs": time_ms, "clock": clock}))
 
     def anchor_batch(self, *, instrument: str, key: int | None = None, root: str, count: int, first_counter: int, last_counter: int, stream: Literal["record", "ocmf-T", "ocmf-F"] | None = None, signature: str | None = None) -> Submitted:
-        """Anchors a batch of signed records of one key by the root of their RFC 6962 tree and the range of their counters."""
+        """Anchors a batch of records signed with one key, using their RFC 6962 tree root and counter range."""
         return self._submit("pki", "anchorBatch", _given({"instrument": instrument, "key": key, "root": root, "count": count, "firstCounter": first_counter, "lastCounter": last_counter, "stream": stream, "signature": signature}))
 
     def anchor_records(self, *, root: str, count: int) -> Submitted:
-        """Anchors records of any instruments by the root of their RFC 6962 tree. Checks neither signatures nor counters."""
+        """Anchors records from any instruments by their RFC 6962 tree root. Checks neither signatures nor counters."""
         return self._submit("pki", "anchorRecords", _given({"root": root, "count": count}))
 
     def open_archive(self, *, archive: int, id: str) -> Submitted:
-        """Opens the next archive of the caller's organization, and ends its current one. `archive` is the new number."""
+        """Opens the calling organization's next archive, and ends its current one. `archive` is the new number."""
         return self._submit("pki", "openArchive", _given({"archive": archive, "id": id}))
 
     def close_archive(self, *, id: str, closing: int, previous: str, root: str) -> Submitted:
-        """Adds the next closing to the current archive with this `id`. `previous` is the root of the closing before it, or zeros."""
+        """Adds the next closing to the current archive with this `id`. `previous` is the previous closing's root, or zeros."""
         return self._submit("pki", "closeArchive", _given({"id": id, "closing": closing, "previous": previous, "root": root}))
 
     def set_verification(self, *, instrument: str, since_ms: int | None = None, until_ms: int, reason: str | None = None) -> Submitted:
-        """Sets the period of verification of an instrument. From its begin on, it replaces all periods that were set before."""
+        """Sets an instrument's verification period. From its start, it overrides all periods set earlier."""
         return self._submit("pki", "setVerification", _given({"instrument": instrument, "sinceMs": since_ms, "untilMs": until_ms, "reason": reason}))
 
     def transfer(self, *, instrument: str, operator: str, reason: str | None = None) -> Submitted:
-        """Passes an instrument to another operator, as of the block. The caller is its operator, or an NMI."""
+        """Transfers an instrument to another operator, as of the block. The caller must be its operator or an NMI."""
         return self._submit("pki", "transfer", _given({"instrument": instrument, "operator": operator, "reason": reason}))
 
     def exchange(self, *, instrument: str, successor: str, since_ms: int, reason: str | None = None) -> Submitted:
-        """Records that `successor` took the place of an instrument at a time, and retires the keys of the old one just after it. The caller operates both."""
+        """Records that `successor` replaced an instrument at a given time, and retires the old one's keys just after that. The caller must operate both."""
         return self._submit("pki", "exchange", _given({"instrument": instrument, "successor": successor, "sinceMs": since_ms, "reason": reason}))
 
     def correct_serial(self, *, instrument: str, serial: str, reason: str) -> Submitted:
-        """Corrects the serial number of an instrument, for all its records. The history keeps the previous one."""
+        """Corrects an instrument's serial number for all its records. The history keeps the previous one."""
         return self._submit("pki", "correctSerial", _given({"instrument": instrument, "serial": serial, "reason": reason}))
 
     def correct_endorsement(self, *, instrument: str, key: int | None = None, since_ms: int, reason: str) -> Submitted:
-        """Corrects since when a key was in use, in the endorsement by the caller's organization. The latest time of all endorsements counts."""
+        """Corrects when a key came into use, in the calling organization's endorsement. The latest time among all endorsements applies."""
         return self._submit("pki", "correctEndorsement", _given({"instrument": instrument, "key": key, "sinceMs": since_ms, "reason": reason}))
 
     def instrument(self, *, instrument: str, confirmed: bool = False) -> Answered:
@@ -546,11 +546,11 @@ class Pki(_Calls[Submitted, Answered]):
         return self._query("pki", "instrument", _given({"instrument": instrument}), confirmed)
 
     def instruments(self, *, limit: int | None = None, after: str | None = None, confirmed: bool = False) -> Answered:
-        """Instruments in ascending order of their ids, with their status. `after` is the last id of the previous page."""
+        """Instruments sorted by id, with their status. `after` is the last id of the previous page."""
         return self._query("pki", "instruments", _given({"limit": limit, "after": after}), confirmed)
 
     def key_owner(self, *, public_key: str, curve: Literal["p256", "p384", "p521", "secp256k1", "brainpoolP256r1", "brainpoolP384r1", "brainpoolP512r1", "secp192r1", "secp192k1", "ed25519"] | None = None, confirmed: bool = False) -> Answered:
-        """The instrument of a public key, in any supported form."""
+        """The instrument that owns a public key, given in any supported form."""
         return self._query("pki", "keyOwner", _given({"publicKey": public_key, "curve": curve}), confirmed)
 
     def type_approval(self, *, approval: str, confirmed: bool = False) -> Answered:
@@ -558,7 +558,7 @@ class Pki(_Calls[Submitted, Answered]):
         return self._query("pki", "typeApproval", _given({"approval": approval}), confirmed)
 
     def status_at(self, *, instrument: str, key: int | None = None, time_ms: int, known_at_height: int | None = None, confirmed: bool = False) -> Answered:
-        """Whether a key was entitled to sign at a time, according to current knowledge or to the knowledge at a height."""
+        """Whether a key was entitled to sign at a given time, as known now or at a given height."""
         return self._query("pki", "statusAt", _given({"instrument": instrument, "key": key, "timeMs": time_ms, "knownAtHeight": known_at_height}), confirmed)
 
     def verify(self, *, instrument: str, key: int | None = None, format: Literal["etalon-1", "etalon-2", "fabpki", "ocmf", "jws", "alfen", "pcdf", "sml", "mennekes", "signed-meter-value"] | None = None, message: str, signature: str | None = None, counter: int | None = None, time_ms: int | None = None, clock: Literal["unknown", "informative", "relative", "synchronized"] | None = None, known_at_height: int | None = None, confirmed: bool = False) -> Answered:
@@ -566,27 +566,27 @@ class Pki(_Calls[Submitted, Answered]):
         return self._query("pki", "verify", _given({"instrument": instrument, "key": key, "format": format, "message": message, "signature": signature, "counter": counter, "timeMs": time_ms, "clock": clock, "knownAtHeight": known_at_height}), confirmed)
 
     def anchored_root(self, *, organization: str, root: str, confirmed: bool = False) -> Answered:
-        """The transaction by which an organization anchored a root with `anchorRecords`, or null if it has not."""
+        """The transaction in which an organization anchored a root with `anchorRecords`, or null if there is none."""
         return self._query("pki", "anchoredRoot", _given({"organization": organization, "root": root}), confirmed)
 
     def look_up(self, *, instruments: Sequence[str], confirmed: bool = False) -> Answered:
-        """The records of several instruments in the given order, with null for one that is not registered. The list ends before the first record that does not fit into the answer."""
+        """The records of several instruments in the given order, with null for unregistered ones. The list stops at the first record that does not fit in the response."""
         return self._query("pki", "lookUp", _given({"instruments": instruments}), confirmed)
 
     def directory(self, *, after: str | None = None, confirmed: bool = False) -> Answered:
-        """The records of the instruments after the id `after`, in ascending order, as many as fit into one answer. An empty list is the end."""
+        """Instrument records after the id `after`, in ascending order, as many as fit in one response. An empty list marks the end."""
         return self._query("pki", "directory", _given({"after": after}), confirmed)
 
     def by_serial(self, *, serial: str, limit: int | None = None, after: str | None = None, confirmed: bool = False) -> Answered:
-        """The instruments with exactly this serial number, as the query `instruments` lists them."""
+        """Instruments with exactly this serial number, in the format of the `instruments` query."""
         return self._query("pki", "bySerial", _given({"serial": serial, "limit": limit, "after": after}), confirmed)
 
     def archives(self, *, after: str | None = None, limit: int | None = None, confirmed: bool = False) -> Answered:
-        """The current archive of each organization after the name `after`, with its newest closing."""
+        """Each organization's current archive with its latest closing, starting after the name `after`."""
         return self._query("pki", "archives", _given({"after": after, "limit": limit}), confirmed)
 
     def archive(self, *, organization: str, archive: int, confirmed: bool = False) -> Answered:
-        """An archive of an organization by its number, also one that has ended, or null if there is none."""
+        """An organization's archive by number, even if it has ended, or null if there is none."""
         return self._query("pki", "archive", _given({"organization": organization, "archive": archive}), confirmed)
 
 
@@ -602,7 +602,7 @@ class Privacy(_Calls[Submitted, Answered]):
         return self._submit("privacy", "createCohort", _given({"cohort": cohort, "key": key, "minimum": minimum, "valueMax": value_max, "unit": unit}))
 
     def contribute(self, *, cohort: str, meter: str, ciphertext: str, signature: str) -> Submitted:
-        """Adds an encrypted value with a signature by the meter."""
+        """Adds an encrypted value signed by the meter."""
         return self._submit("privacy", "contribute", _given({"cohort": cohort, "meter": meter, "ciphertext": ciphertext, "signature": signature}))
 
     def close_cohort(self, *, cohort: str) -> Submitted:
@@ -622,7 +622,7 @@ class Privacy(_Calls[Submitted, Answered]):
         return self._submit("privacy", "publish", _given({"document": document, "ciphertextHash": ciphertext_hash, "ciphertext": ciphertext, "root": root, "fields": fields, "recipients": recipients}))
 
     def destroy_key(self, *, document: str) -> Submitted:
-        """States that the caller destroyed its key of a document. The document is erased when all holders have stated this."""
+        """States that the caller has destroyed its key to a document. The document is erased once all holders have done so."""
         return self._submit("privacy", "destroyKey", _given({"document": document}))
 
     def key(self, *, key: str, confirmed: bool = False) -> Answered:
@@ -630,7 +630,7 @@ class Privacy(_Calls[Submitted, Answered]):
         return self._query("privacy", "key", _given({"key": key}), confirmed)
 
     def keys(self, *, limit: int | None = None, after: str | None = None, confirmed: bool = False) -> Answered:
-        """Public Paillier keys in ascending order of their names."""
+        """Public Paillier keys sorted by name."""
         return self._query("privacy", "keys", _given({"limit": limit, "after": after}), confirmed)
 
     def cohort(self, *, cohort: str, confirmed: bool = False) -> Answered:
@@ -638,15 +638,15 @@ class Privacy(_Calls[Submitted, Answered]):
         return self._query("privacy", "cohort", _given({"cohort": cohort}), confirmed)
 
     def cohorts(self, *, limit: int | None = None, after: str | None = None, confirmed: bool = False) -> Answered:
-        """Cohorts in ascending order of their names."""
+        """Cohorts sorted by name."""
         return self._query("privacy", "cohorts", _given({"limit": limit, "after": after}), confirmed)
 
     def contribution(self, *, cohort: str, meter: str, confirmed: bool = False) -> Answered:
-        """The contribution of a meter to a cohort with the hash of its ciphertext, or null."""
+        """A meter's contribution to a cohort with its ciphertext hash, or null."""
         return self._query("privacy", "contribution", _given({"cohort": cohort, "meter": meter}), confirmed)
 
     def recipient(self, *, organization: str, member: str, confirmed: bool = False) -> Answered:
-        """The encryption key of a member."""
+        """A member's encryption key."""
         return self._query("privacy", "recipient", _given({"organization": organization, "member": member}), confirmed)
 
     def document(self, *, document: str, confirmed: bool = False) -> Answered:
@@ -654,7 +654,7 @@ class Privacy(_Calls[Submitted, Answered]):
         return self._query("privacy", "document", _given({"document": document}), confirmed)
 
     def documents(self, *, limit: int | None = None, after: str | None = None, confirmed: bool = False) -> Answered:
-        """Confidential documents in ascending order of their names."""
+        """Confidential documents sorted by name."""
         return self._query("privacy", "documents", _given({"limit": limit, "after": after}), confirmed)
 
 
