@@ -202,7 +202,7 @@ describe('the life of a key', () => {
       'AAAA',
     )
     expect([refused.exit, lastJson(refused)]).toEqual([1, expect.objectContaining({ code: 'pki/bad-possession' })])
-    expect(refused.stderr).toContain('what to do: Sign the text of `etalon meter statement possession`')
+    expect(refused.stderr).toContain('what to do: Sign the text from `etalon meter statement possession`')
   })
 
   it.each<[string, readonly string[]]>([

@@ -299,7 +299,7 @@ const ADDITIONS: readonly Plant[] = [
   ['apps/gateway/http/records.js', /\bsource,\n/, '$& planted: 1,'],
   [
     'apps/export/tables/schema.js',
-    /text\('reason', 'data.reason', 'reason of a revocation'\),/,
+    /text\('reason', 'data.reason', 'reason for a revocation'\),/,
     "$& text('planted', 'x', ''),",
   ],
   [`${PYTHON}/client.py`, 'def block(self, height: int', '$&, planted: bool = False'],
