@@ -20,7 +20,7 @@ export class ConfirmingClient extends EtalonClient {
       if (!(error instanceof EtalonError && error.code === 'client/no-quorum')) throw error
       const value = await super.query(contract, query, args, options)
       this.#isUnconfirmed = true
-      say(`answer from a single replica, without proof: ${error.message}`)
+      say(`as reported by one replica, without proof: ${error.message}`)
       return value
     }
   }

@@ -3,7 +3,7 @@ import type { TimeMs } from '../../protocol/types/index.js'
 /** What a verifier can find in a series. */
 
 const ofRecords = {
-  'bad-signature': 'A record is unreadable, or its signature is not that of the instrument.',
+  'bad-signature': 'A record is unreadable, or was not signed by the instrument.',
   'not-checked': 'This verifier cannot check the signature of a record.',
   'not-entitled': 'A key was not entitled to sign a record.',
 } as const
@@ -13,15 +13,15 @@ const ofCompleteness = {
   'counter-conflict': 'The instrument signed different records with the same counter.',
   'record-repeated': 'A record is in the archive more than once.',
   'counter-gap': 'Records are missing between two counters.',
-  'counter-restarted': 'The counter began again or the clock went back, so records may be missing at that point.',
-  'begin-unproven': 'No record is at or before the begin of the period, so its first records may be missing.',
+  'counter-restarted': 'The counter restarted or the clock went back, so records may be missing at that point.',
+  'begin-unproven': 'No record is at or before the start of the period, so its first records may be missing.',
   'end-unproven': 'No record is at or after the end of the period, so its last records may be missing.',
   'record-hidden': 'Records of the period are erased, or hidden because they belong to other customers.',
   'closings-missing': 'The series leaves out earlier closings, which may contain records of the period.',
-  'other-archive': "The archive was not the instrument's for the whole period.",
+  'other-archive': "The instrument was not assigned to this archive for the whole period.",
   'proof-too-old': 'The state of the instrument is older than the last closing.',
   'time-in-future': 'A record was closed more than an hour before its signed time.',
-  'session-unclear': 'The question is about one session, but the series has none that fits, or several.',
+  'session-unclear': 'One session was requested, but the series has no matching session, or several.',
 } as const
 
 const ofQuality = {
@@ -29,21 +29,21 @@ const ofQuality = {
   'meter-error': 'The meter reported an error with a reading.',
   'time-flagged': 'The meter flagged the time of a reading as unreliable, but not its energy.',
   'serial-differs':
-    'Records name another serial number than that of the instrument, or a register mixes several meters.',
-  'other-meter': 'The bill names another serial number than that of the instrument.',
+    "Records name a serial number other than the instrument's, or a register mixes several meters.",
+  'other-meter': "The bill names a serial number other than the instrument's.",
   'other-charges': 'No charge has the meter, the outlet and the card that the bill names.',
   'several-users': 'The transactions of the period name several users.',
-  'seal-broken': 'A seal of the instrument was broken during a part of the period.',
-  suspended: 'The instrument was suspended during a part of the period.',
-  'begin-missing': 'A transaction ends whose begin is not shown.',
-  'end-missing': 'A transaction begins whose end is not shown.',
-  'register-changed': 'A transaction was signed with another register than the billed one.',
-  'boundary-apart': 'The reading that counts for a boundary of the period is more than an hour away from it.',
+  'seal-broken': 'A seal of the instrument was broken during part of the period.',
+  suspended: 'The instrument was suspended during part of the period.',
+  'begin-missing': "A transaction's end is shown, but not its start.",
+  'end-missing': "A transaction's start is shown, but not its end.",
+  'register-changed': 'A transaction was signed with a different register from the billed one.',
+  'boundary-apart': 'The reading used for the start or end of the period is more than an hour away from it.',
   'closed-late': 'Records were closed more than 48 hours after their signed time.',
-  'verification-expired': 'Records were signed after the period of verification of the instrument had ended.',
-  'key-changed': 'The instrument changed its key, and its counter went on.',
-  installed: 'The instrument replaced another one. The time before belongs to the series of that one.',
-  exchanged: 'The instrument was replaced. The time after belongs to the series of its successor.',
+  'verification-expired': "Records were signed after the instrument's verification had expired.",
+  'key-changed': 'The instrument changed its key, and its counter continued.',
+  installed: "The instrument replaced another one. Earlier records are in its predecessor's series.",
+  exchanged: "The instrument was replaced. Later records are in its successor's series.",
 } as const
 
 /** Every finding with its meaning. Later releases may add to them. */
