@@ -1,4 +1,5 @@
 import { execFileSync } from 'node:child_process'
+import { readFileSync } from 'node:fs'
 import { readdirSync } from 'node:fs'
 import { fieldsOf, ticksOf, ticksOfSecond } from '../src/apps/benchmark/process-usage.js'
 
