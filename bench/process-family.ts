@@ -1,6 +1,5 @@
 import { execFileSync } from 'node:child_process'
-import { readFileSync } from 'node:fs'
-import { readdirSync } from 'node:fs'
+import { readdirSync, readFileSync } from 'node:fs'
 import { fieldsOf, ticksOf, ticksOfSecond } from '../src/apps/benchmark/process-usage.js'
 
 /** Returns the CPU time of the children of this process that have ended, in µs. */
