@@ -80,8 +80,8 @@ function areAway(addresses: number, { peers, silentMembers }: ReplicaState, stat
   return addresses === missing.length && missing.every(isAway)
 }
 
-/** How a replica begins its advice if too few members vote. */
-const SHORTAGE = /^\d+ of \d+ needed replicas may vote; [^.]*\. /
+/** How a replica begins its advice if too few members vote. Older releases say "may". */
+const SHORTAGE = /^\d+ of \d+ needed replicas (?:can|may) vote; [^.]*\. /
 
 /** Returns the part of an advice that the sentences about silent members do not contain. */
 const newIn = (advice: string, { quorum }: ReplicaState): readonly string[] =>

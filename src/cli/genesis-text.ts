@@ -67,7 +67,7 @@ export function genesisText(summary: GenesisSummary): string {
       'replicas',
       faultsMax === 0
         ? `${replicas}, tolerates no faults; 4 replicas tolerate one`
-        : `${replicas}, tolerates ${faultsMax} Byzantine`,
+        : `${replicas}, tolerates ${faultsMax} faulty ${faultsMax === 1 ? 'replica' : 'replicas'}`,
     ],
     ['parameters', pairsText(parameters)],
     ...(contracts === undefined ? [] : [['contracts', pairsText(contracts)] as const]),

@@ -204,6 +204,19 @@ describe('the page of a series', () => {
     expect(page).toContain('replaced by &#60;b&#62;\ufffd on')
     expect(page).toContain('9.6 kWh</span> for the part of the period in which this meter was in place')
   })
+
+  it('asks for the file of the other meter only if it is missing', async () => {
+    const [noonMs, toMs] = [START_MS + 12 * HOUR_MS, START_MS + DAY_MS]
+    const old = new Meter().readAll(START_MS, noonMs, HOUR_MS).event('exchanged', noonMs, { successor: 'meter-8' })
+    const next = new Meter('meter-8')
+      .readAll(noonMs, toMs, HOUR_MS)
+      .event('installed', noonMs, { predecessor: 'meter-7' })
+    writeFileSync(at('successor.json'), firstDays(next, 1))
+    expect((await verify(firstDays(old, 1))).text).toContain('Add the file of meter-8.')
+    const both = await verify(firstDays(old, 1), at('successor.json'))
+    expect(both.text).toContain('metered total at least 4.8 kWh')
+    expect(both.text).not.toContain('Add the file')
+  })
 })
 
 describe('etalon meter series', () => {

@@ -48,8 +48,10 @@ async function examine(
 it('does not warn of the configs that `up` writes, which list only the replicas that have run', async () => {
   const configOf = (organization: string): string => at('up', organization, 'config.json')
   const up = async (): Promise<readonly string[]> => {
-    const { exit } = await spawned(['up', '--replicas', '1', '--no-demo', '--for', '1s', '--data', at('up')])
+    const { exit, stderr } = await spawned(['up', '--replicas', '1', '--no-demo', '--for', '1s', '--data', at('up')])
     expect(exit).toBe(0)
+    expect(stderr.includes('is in use; using random ports')).toBe(!stderr.includes('127.0.0.1:8001'))
+    expect(stderr).toMatch(/^final height \d+, 0 divergent replicas$/m)
     return Object.keys(JSON.parse(readFileSync(configOf('nmi'), 'utf8')).peers)
   }
   expect(await up()).toEqual(['0'])

@@ -338,7 +338,7 @@ describe('records', () => {
     expect(after.maker).toBe(before.maker)
     const metrics = await (await fetch(`${process.env.ETALON_URL}/metrics`)).text()
     expect(metrics).toContain(`etalon_added_bytes{organization="notified"} ${after.notified}\n`)
-    expect((await inProcess('status')).stdout).toMatch(/^added to the ledger: maker \d+\.\d kB, /m)
+    expect((await inProcess('status')).stdout).toMatch(/^ledger space used: maker \d+\.\d kB, /m)
   })
 
   it('are listed for one contract or both', async () => {

@@ -28,17 +28,22 @@ it('reports two processes with one key if any replica has noticed', async () => 
   expect(stdout).toContain('two processes are using the key of replica 2 of maker: stop both')
 })
 
-it('names the only replica that does not answer', async () => {
+it('names the replicas that do not answer', async () => {
   const urls = await Promise.all([serve(0), serve(1), serve(3)])
   const { stdout } = await status([...urls, 'http://127.0.0.1:1'])
   expect(stdout).toMatch(/^2 +maker +client\/unreachable/m)
+  const two = await status([...urls.slice(0, 2), 'http://127.0.0.1:1', 'http://127.0.0.1:1/'])
+  expect(two.stdout).toMatch(/^2 or 3 +maker or utility +client\/unreachable/m)
 })
 
 it('says what it waits for, once for each reason', async () => {
   const forming = { quorum: 'forming', voting: 2 } as const
   const urls = await Promise.all([serve(0, forming), serve(1, { silent: 'barred' }), serve(2, { health: 'halted' })])
   const { exit, stderr } = await inProcess('status', '--wait', '600ms', ...urls.flatMap((url) => ['--url', url]))
-  expect([exit, stderr]).toEqual([1, 'waiting: nmi sees 2 of 3 needed votes; notified abstains; maker has halted\n'])
+  expect([exit, stderr]).toEqual([
+    1,
+    'waiting: nmi sees 2 of 3 needed votes; notified is not voting; maker has halted\n',
+  ])
 })
 
 it('does not call a network down that one replica sees working, and names whose advice it is', async () => {

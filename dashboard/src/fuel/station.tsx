@@ -118,6 +118,7 @@ export function Station({ judged: answer, timeMs }: { readonly judged: StationWi
       />
       {results.length === 0 ? null : (
         <>
+          <h3>{t('resultsOf', { system: station })}</h3>
           <PlainTable rows={results} keyOf={(it) => `${it.organization} ${it.product}`} columns={columns} />
           <p class="note">{t('intervalNote')}</p>
         </>

@@ -6,7 +6,7 @@ import type { Sentence } from './verdict.js'
 
 /** Says whether a receipt and the reading in it are valid. */
 export function receiptSentence({ receipt, origin, current }: CheckedReceipt): Sentence {
-  const note = `${t('verified', { count: origin.signers.length })} ${originText(origin)}`
+  const note = `${t('verified')} ${originText(origin)}`
   if (receipt.status === 'refused') return { isGood: false, text: t('validRefusal'), note }
   const has = (...names: readonly string[]) => receipt.events.some(({ name }) => names.includes(name))
   const legal = current?.legal

@@ -25,7 +25,7 @@ export function Series(properties: {
         </Card>
         <Sentences title={wording.text('advice')} of={report.advice} />
         {verdicts.map((it) => (
-          <Meter key={`${it.instrument} ${it.fromMs}`} verdict={it} isPart={verdicts.length > 1} wording={wording} />
+          <Meter key={`${it.instrument} ${it.fromMs}`} verdict={it} all={verdicts} wording={wording} />
         ))}
         <Sentences title={t('notProvenTitle')} of={[...notProven]} />
       </div>
@@ -36,9 +36,14 @@ export function Series(properties: {
   )
 }
 
-function Meter(properties: { readonly verdict: SeriesVerdict; readonly isPart: boolean; readonly wording: Wording }) {
-  const { verdict, isPart, wording } = properties
-  const { summary, details, findings } = seriesReport(verdict, wording)
+function Meter(properties: {
+  readonly verdict: SeriesVerdict
+  readonly all: readonly SeriesVerdict[]
+  readonly wording: Wording
+}) {
+  const { verdict, all, wording } = properties
+  const isPart = all.length > 1
+  const { summary, details, findings } = seriesReport(verdict, wording, all)
   const chart = energyChart(verdict, wording)
   const titled = (title: string): string => (isPart ? `${title}: ${verdict.instrument}` : title)
   return (

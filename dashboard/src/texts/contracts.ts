@@ -81,7 +81,7 @@ export const CONTRACTS = {
     'A transação não é o resultado de uma medição.',
   ],
   rawData: ['Raw data', 'Rohdaten', 'Dados brutos'],
-  fromOperator: ['supplied by the operator only', 'nur vom Betreiber eingereicht', 'apenas enviados pelo operador'],
+  fromOperator: ['not signed by an instrument', 'von keinem Messgerät signiert', 'não assinados por um instrumento'],
   fromInstrument: [
     'signed by instrument {instrument}, counter {counter}',
     'vom Messgerät {instrument} signiert, Zähler {counter}',

@@ -12,9 +12,9 @@ export const EVIDENCE = {
     'O navegador verifica o recibo …',
   ],
   verified: [
-    'Your browser checked this receipt. Replicas that signed its block: {count}.',
-    'Ihr Browser hat den Beleg geprüft. Repliken, die den Block unterschrieben haben: {count}.',
-    'O navegador verificou o recibo. Réplicas que assinaram o bloco: {count}.',
+    'Your browser checked this receipt.',
+    'Ihr Browser hat den Beleg geprüft.',
+    'O navegador verificou o recibo.',
   ],
   validReceipt: [
     'Valid: the receipt is genuine, and the network executed the transaction.',
@@ -47,9 +47,9 @@ export const EVIDENCE = {
     'A chave pode ter sido revogada depois da altura {height}. Para saber, adicione um arquivo mais recente de `etalon meter proof`.',
   ],
   knownByState: [
-    'This takes the instrument’s state at height {height} into account.',
-    'Der Stand des Messgeräts auf Höhe {height} wurde berücksichtigt.',
-    'Foi considerado o estado do instrumento na altura {height}.',
+    'The key’s status was checked against the ledger at height {height}.',
+    'Der Status des Schlüssels wurde mit dem Stand auf Höhe {height} geprüft.',
+    'A situação da chave foi verificada com o estado na altura {height}.',
   ],
   notVerified: [
     'The receipt is not proven: {problem}',

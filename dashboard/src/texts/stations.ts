@@ -6,16 +6,16 @@ export const STATIONS = {
     'Que postos inspecionar primeiro',
   ],
   stationRankingNote: [
-    'Fleets compare what a station billed with what their vehicles received, to find stations that under-deliver. The odds exclude the strongest single accusation.',
-    'Flotten vergleichen, was eine Tankstelle berechnet hat, mit dem, was ihre Fahrzeuge erhielten. Die Belege lassen den stärksten Vorwurf aus.',
-    'As frotas comparam o que um posto faturou com o que os veículos receberam. As provas excluem a acusação mais forte.',
+    'Fleets compare what a station billed with what their vehicles received, to find stations that under-deliver. The odds leave out the most damaging report, so no single fleet can make a station a suspect.',
+    'Flotten vergleichen, was eine Tankstelle berechnet hat, mit dem, was ihre Fahrzeuge erhielten. Der am stärksten belastende Bericht zählt nicht mit, damit keine Flotte allein eine Tankstelle verdächtig machen kann.',
+    'As frotas comparam o que um posto faturou com o que os veículos receberam. O relatório mais desfavorável não conta, para que nenhuma frota sozinha torne um posto suspeito.',
   ],
   surveyNote: [
     'A survey shows where to inspect; it does not prove fraud. A negative deviation means that the station delivered less than it billed.',
     'Eine Erhebung sagt, wo zu prüfen ist, und beweist keinen Betrug. Eine negative Abweichung bedeutet weniger Kraftstoff als berechnet.',
     'Um levantamento indica onde inspecionar, e não prova fraude. Um desvio negativo significa menos combustível do que o faturado.',
   ],
-  register: ['Register', 'Verzeichnis', 'Cadastro'],
+  register: ['Station list', 'Verzeichnis', 'Cadastro'],
   cityOrArea: ['City or area', 'Stadt oder Gebiet', 'Cidade ou área'],
   surveyedStations: [
     'Surveyed or inspected: {surveyed} of {stations} stations.',
@@ -23,7 +23,7 @@ export const STATIONS = {
     'Levantados ou inspecionados: {surveyed} de {stations} postos.',
   ],
   flaggedStations: [
-    'Stations in this ranking that need attention: {count}.',
+    'Attention is needed at {count} of the stations in this ranking.',
     'Auffällige Tankstellen in dieser Rangfolge: {count}.',
     'Postos desta lista que exigem atenção: {count}.',
   ],

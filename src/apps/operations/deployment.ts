@@ -99,8 +99,10 @@ async function hashOf(client: EtalonClient, wanted: string | undefined, proposal
     const { value = [] } = await client.state(`${GOVERNANCE}/${deployments.key(wanted ?? '')}`, newest)
     const last = (value as readonly Deployment[]).at(-1)
     if (last !== undefined && last.code !== null) return last.code
-    const why = last === undefined ? 'is not a deployed contract' : `was retired by proposal ${last.proposal}`
-    throw new EtalonError('code/unknown', `${wanted} ${why}`)
+    if (last === undefined) throw new EtalonError('code/unknown', `${wanted} is not a deployed contract`)
+    throw new EtalonError('code/unknown', `${wanted} was retired by proposal ${last.proposal}`, {
+      remedy: 'To save an earlier version, run `etalon code show HASH`. `etalon org proposals` lists the hashes.',
+    })
   }
   const { value } = await client.state(governanceKeys.proposal(proposal), newest)
   const proposed = ((value as ProposalRecord | undefined)?.changes ?? []).filter((change) => change.kind === 'code')

@@ -51,11 +51,11 @@ export function twinsIn(rows: readonly Row[]): readonly Member[] {
   return membersIn(states).filter(({ replica }) => ids.has(replica))
 }
 
-/** Returns the member that does not answer, if only one address and one member are left. */
-export function unansweredMember(rows: readonly Row[]): Member | undefined {
+/** Returns the members that do not answer, if as many addresses are left. Which of them has which address is unknown. */
+export function unansweredMembers(rows: readonly Row[]): readonly Member[] {
   const states = statesIn(rows)
   const missing = membersIn(states).filter(({ replica }) => !states.some((state) => state.replica === replica))
-  return missing.length === 1 && rows.length - states.length === 1 ? missing[0] : undefined
+  return missing.length === rows.length - states.length ? missing : []
 }
 
 /** Returns all members that these replicas know, ascending by number. */

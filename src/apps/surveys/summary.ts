@@ -46,7 +46,7 @@ export function headline({ results }: Survey): string {
 
 export function summaryRows(survey: Survey, { from, to }: Period): Row[] {
   const { bestPpm, medianPpm } = sensitivityOf(survey)
-  const scatters = Object.entries(survey.scatterPpm).map(([method, ppm]) => `${percent(ppm)} by ${method}`)
+  const scatters = Object.entries(survey.scatterPpm).map(([method, ppm]) => `${percent(ppm)} (${method} method)`)
   const compared: Row = [
     'compared',
     `${counted(survey.refuels, 'refuel')} by ${counted(survey.vehicles, 'vehicle')}, ${from} to ${to}`,
@@ -62,7 +62,7 @@ export function summaryRows(survey: Survey, { from, to }: Period): Row[] {
     compared,
     ...unjudged,
     ['smallest detectable shortage', `${percent(bestPpm)} at best, ${percent(medianPpm)} at a typical station`],
-    ['spread between stations', `${scatters.join(', ')} (among honest stations)`],
+    ['spread between stations', `${scatters.join(', ')}, among honest stations`],
   ]
 }
 
@@ -71,7 +71,7 @@ export const placeText = ({ place }: Pick<StationResult, 'place'>): string =>
 
 /** Returns a table with its titles. */
 export const resultRows = (results: readonly StationResult[]): string[][] => [
-  ['verdict', 'deviation', 'odds', 'detectable', 'product', 'method', 'refuels', 'vehicles', 'station'],
+  ['verdict', 'deviation', 'odds of a shortage', 'detectable', 'product', 'method', 'refuels', 'vehicles', 'station'],
   ...results.map((it) => [
     it.verdict,
     deviationText(it),
@@ -115,6 +115,6 @@ export function fileRows(file: Pick<StatementFile, 'columns' | 'leftOut' | 'join
 }
 
 export const NOT_PROVEN = [
-  'A lead shows where to inspect; it does not prove fraud. A driver who charges more to the card than the vehicle received looks the same. With the odometer or counter method, so do poor fuel and an attendant who tops up the tank; with the odometer, so does a hilly route.',
+  'A lead shows where to inspect; it does not prove fraud. A driver who charges more to the card than the vehicle received looks the same. Poor fuel or an attendant who tops up the tank can mislead the odometer and counter methods, and a hilly route can mislead the odometer method.',
   '"Inconclusive" does not clear a station. A shortage below the "detectable" figure usually goes unnoticed, as does fraud at only one of several dispensers.',
 ] as const

@@ -9,7 +9,7 @@ import {
   statesIn,
   statusOf,
   twinsIn,
-  unansweredMember,
+  unansweredMembers,
 } from '../../apps/operations/replica-states.js'
 import { MISSING_REMEDY, missingWarnings, pendingTexts, sandboxWarnings } from '../../apps/operations/versions.js'
 import { FIRST_RELEASE } from '../../base/release.js'
@@ -43,7 +43,7 @@ export const status = reading('status')
     const replicas = rows.map((row) => ('status' in row ? { url: row.url, ...row.status } : row))
     const bounds = [...new Set(rows.flatMap((row) => ('status' in row ? boundsText(row.status.bounds) : [])))]
     const limits = bounds.map((limit) => `proposal limits: ${limit}`)
-    const unanswered = unansweredMember(rows)
+    const unanswered = unansweredMembers(rows)
     const table = columns([HEADINGS, ...rows.map((row) => cells(row, unanswered))])
     const missing = missingWarnings(statesIn(rows))
     const notes = [...standstill(rows), ...twinsIn(rows).map(twinText), ...adviceIn(rows)]
@@ -83,7 +83,7 @@ function addedLines(rows: readonly Row[]): readonly string[] {
   const shares = largest.slice(0, ADDED_SHOWN).map(([organization, bytes]) => `${organization} ${sizeText(bytes)}`)
   const more = largest.length > ADDED_SHOWN ? `, and ${largest.length - ADDED_SHOWN} more` : ''
   const part = added.blocks < added.height ? ` in ${added.blocks} of ${added.height} blocks` : ''
-  return [`added to the ledger${part}: ${shares.join(', ')}${more}`]
+  return [`ledger space used${part}: ${shares.join(', ')}${more}`]
 }
 
 function sizeText(bytes: number): string {
@@ -116,6 +116,7 @@ function reasons(rows: readonly Row[]): readonly string[] {
       if ('error' in row) return `${shownAddress(row.url)} is not responding`
       const { organization, quorum, voting, votesNeeded } = row.status
       const health = healthOf(row.status)
+      if (health === 'abstains') return `${organization} is not voting`
       if (health !== 'running')
         return `${organization} ${health === 'halted' || health === 'stopped' ? 'has ' : ''}${health}`
       return quorum === 'present'
@@ -142,13 +143,16 @@ const HEADINGS = [
   'release',
 ]
 
-/** @param unanswered the member at the only address that does not answer, if it is known */
-function cells(row: Row, unanswered: Member | undefined): readonly string[] {
+/** Members that a row names as alternatives. More would make the table too wide. */
+const ALTERNATIVES_SHOWN = 3
+
+/** @param unanswered the members at the addresses that do not answer, if they are known */
+function cells(row: Row, unanswered: readonly Member[]): readonly string[] {
   if ('error' in row) {
-    const { replica = '-', organization = '-' } = unanswered ?? {}
+    const named = unanswered.length > ALTERNATIVES_SHOWN ? [] : unanswered
     return [
-      String(replica),
-      organization,
+      named.map(({ replica }) => replica).join(' or ') || '-',
+      named.map(({ organization }) => organization).join(' or ') || '-',
       row.error,
       '-',
       '-',

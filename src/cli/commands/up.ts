@@ -52,6 +52,8 @@ export const up = declared.action(async (options) => {
   const trusted = (options.module ?? []).filter((path) => !isBuiltFile(path))
   const modules = trusted.length === 0 ? undefined : trusted
   const contracts = await prepareFolder(options, modules)
+  if (port === undefined)
+    say(`port ${PORT_DEFAULT} or one of the next ${organizations - 1} is in use; using random ports`)
   const cluster = await LocalCluster.prepare({
     folder: options.data,
     replicas,
@@ -134,9 +136,8 @@ async function run(
     dashboard: started[0]?.url ?? null,
     gateway: gateway?.url ?? null,
   }
-  say(
-    `final height ${finalizedHeight}, ${result.transactions} transactions in this run, ${divergent} divergent replicas`,
-  )
+  const ofDemo = demo === undefined ? '' : `, ${result.transactions} demo transactions in this run`
+  say(`final height ${finalizedHeight}${ofDemo}, ${divergent} divergent replicas`)
   if (options.json === true) printJson(result)
   failUnless(divergent === 0 && finalizedHeight >= restarted)
 }

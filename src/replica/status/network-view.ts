@@ -102,7 +102,7 @@ function adviceOf({ voting, needed, silent, quorum }: NetworkView, own: OwnState
     return difference === undefined ? text : `${text} ${differenceText(difference)}`
   }
   if (quorum === 'present' || (quorum === 'forming' && own.isStarting === true)) return undefined
-  const fact = `${voting} of ${needed} needed replicas may vote; ${whoAbstains(silent)}.`
+  const fact = `${voting} of ${needed} needed replicas can vote; ${whoAbstains(silent)}.`
   if (quorum === 'forming') return `${fact} Start the missing replicas and check that they can reach each other.`
   return `${fact} This will not resolve itself: bring back a surviving data folder, or have the organizations sign a statement that starts a new view: etalon recovery (docs/how-to/back-up-and-recover.md).`
 }

@@ -62,5 +62,5 @@ it('reaches a far switch of governance, cancels a switch, and replaces a lost ad
   await run('etalon keys member --organization utility --name clerk --out clerk.key.json --public clerk.json')
   const enrolment = 'etalon org enroll clerk --public clerk.json --kind operator --key utility/new-admin.key.json'
   expect(await run(enrolment)).toMatch(/outcome +done/)
-  expect(await run('etalon status')).toMatch(/^added to the ledger in \d+ of \d+ blocks: nmi \d+\.\d kB, /m)
+  expect(await run('etalon status')).toMatch(/^ledger space used in \d+ of \d+ blocks: nmi \d+\.\d kB, /m)
 })

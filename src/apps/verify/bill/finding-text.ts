@@ -184,7 +184,7 @@ const FINDINGS: Readonly<Record<SeriesFindingCode, readonly [Weight, ...Translat
   ],
   'closed-late': [
     'harmless',
-    'The operator committed to {records} late, up to {days} days after the signed time.',
+    'The operator was late in anchoring {records} on the ledger: up to {days} days after the signed time.',
     'Der Betreiber hat {records} erst spät festgeschrieben, bis zu {days} Tage nach der signierten Zeit.',
     'O operador consolidou {records} com atraso, até {days} dias depois da hora assinada.',
   ],
@@ -202,15 +202,15 @@ const FINDINGS: Readonly<Record<SeriesFindingCode, readonly [Weight, ...Translat
   ],
   installed: [
     'limiting',
-    'This meter replaced {instrument} on {time}. The time before is in the file of that meter.',
-    'Dieser Zähler hat am {time} den Zähler {instrument} ersetzt. Die Zeit davor steht in dessen Datei.',
-    'Este medidor substituiu {instrument} em {time}. O período anterior está no arquivo daquele medidor.',
+    "This meter replaced {instrument} on {time}. For earlier readings, see that meter's file.",
+    'Dieser Zähler hat am {time} den Zähler {instrument} ersetzt. Frühere Messwerte stehen in dessen Datei.',
+    'Este medidor substituiu {instrument} em {time}. As leituras anteriores estão no arquivo daquele medidor.',
   ],
   exchanged: [
     'limiting',
-    'This meter was replaced by {instrument} on {time}. The time after is in the file of that meter.',
-    'Dieser Zähler wurde am {time} durch {instrument} ersetzt. Die Zeit danach steht in dessen Datei.',
-    'Este medidor foi substituído por {instrument} em {time}. O período seguinte está no arquivo daquele medidor.',
+    "This meter was replaced by {instrument} on {time}. For later readings, see that meter's file.",
+    'Dieser Zähler wurde am {time} durch {instrument} ersetzt. Spätere Messwerte stehen in dessen Datei.',
+    'Este medidor foi substituído por {instrument} em {time}. As leituras posteriores estão no arquivo daquele medidor.',
   ],
 }
 

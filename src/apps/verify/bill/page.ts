@@ -35,7 +35,7 @@ export function seriesPage(
   const notProven = new Set(series.flatMap((it) => seriesReport(it, wording).notProven))
   const sections = [
     ...verdictSections(report, hasEnergy, wording),
-    ...series.flatMap((it) => meterSections(it, series.length > 1, wording)),
+    ...series.flatMap((it) => meterSections(it, series, wording)),
     section(wording.text('notProven'), list([...notProven])),
     section(
       wording.text('checkYourself'),
@@ -68,9 +68,10 @@ function verdictSections(report: BillReport, hasEnergy: boolean, wording: Wordin
   ]
 }
 
-/** @param isPart whether the page has several meters, so that each title must name its own */
-function meterSections(verdict: SeriesVerdict, isPart: boolean, wording: Wording): readonly string[] {
-  const { summary, details, findings } = seriesReport(verdict, wording)
+/** @param all the series on the page. If there are several, each title names its meter */
+function meterSections(verdict: SeriesVerdict, all: readonly SeriesVerdict[], wording: Wording): readonly string[] {
+  const isPart = all.length > 1
+  const { summary, details, findings } = seriesReport(verdict, wording, all)
   const chart = energyChart(verdict, wording)
   const titled = (title: string, content: string): string =>
     section(isPart ? `${title}: ${html(verdict.instrument)}` : title, content)

@@ -32,7 +32,12 @@ export interface SeriesReport extends BillReport {
   readonly notProven: readonly string[]
 }
 
-export function seriesReport(verdict: SeriesVerdict, wording: Wording): SeriesReport {
+/** @param given all series of the bill, so that the report does not ask for their files */
+export function seriesReport(
+  verdict: SeriesVerdict,
+  wording: Wording,
+  given: readonly SeriesVerdict[] = [],
+): SeriesReport {
   const { energy, bill, findings, instrument, serial, ofSession } = verdict
   const codes = new Set(findings.map(({ code }) => code))
   const isPart = codes.has('installed') || codes.has('exchanged')
@@ -46,7 +51,7 @@ export function seriesReport(verdict: SeriesVerdict, wording: Wording): SeriesRe
       [wording.text(session ? 'session' : 'period'), periodText(session || verdict, wording)],
       ...partyRows(energy?.charges ?? [], wording),
       [wording.text('signedEnergy'), energyText(verdict, wording)],
-      ...rangeRows(verdict, wording),
+      ...rangeRows(verdict, wording, given),
       ...billRows(outcome, wording),
     ],
     details: [
@@ -201,13 +206,20 @@ function energyText({ energy, registers, findings }: SeriesVerdict, wording: Wor
 }
 
 /** Gives the range if it says more than the signed energy, with what would narrow it. */
-function rangeRows({ energy, findings, complete, ofSession }: SeriesVerdict, wording: Wording): readonly Row[] {
+function rangeRows(
+  { energy, findings, complete, ofSession }: SeriesVerdict,
+  wording: Wording,
+  given: readonly SeriesVerdict[],
+): readonly Row[] {
   const range = energy?.range
   if (!range || (range.leastKWh === '0' && range.mostKWh === null)) return []
   const label = wording.text('trueEnergy')
-  const meters = findings.flatMap(({ instrument }) => instrument ?? []).join(', ')
-  if (meters !== '')
-    return [[label, `${rangeText({ ...range, mostKWh: null }, wording)}. ${wording.text('addFile', { meters })}`]]
+  const others = findings.flatMap(({ instrument }) => instrument ?? [])
+  if (others.length > 0) {
+    const least = rangeText({ ...range, mostKWh: null }, wording)
+    const meters = others.filter((id) => !given.some(({ instrument }) => instrument === id)).join(', ')
+    return [[label, meters === '' ? least : `${least}. ${wording.text('addFile', { meters })}`]]
+  }
   if (range.leastKWh === energy.kWh && range.mostKWh === energy.kWh) return []
   const ofSessions = complete ? 'onBoundary' : 'mayBeMissing'
   const cause = ofSession ? 'mayBeLonger' : energy.basis === 'register' ? 'offBoundary' : ofSessions

@@ -45,7 +45,7 @@ export async function printSum(paths: readonly string[], flags: VerifyOptions): 
   if (flags.json === true) printJson({ kind: 'series-sum', ...sum, series: series.map(seriesJson) })
   else {
     const wording = wordingOf(flags)
-    const each = series.map((it, i) => `${escaped(paths[i] ?? '')}: ${seriesText(it, wording, light)}`)
+    const each = series.map((it, i) => `${escaped(paths[i] ?? '')}: ${seriesText(it, wording, light, series)}`)
     printResult(false, undefined, [reportText(sum, sumReport(sum, wording)), ...each].join('\n\n'))
   }
   failUnless(valid && (bill === null || bill.verdict === 'matches'))

@@ -57,8 +57,13 @@ function titleOf({ valid, complete, bill }: Titled): string {
   return bill === null ? state : `${state}; ${BILL[bill.verdict]}`
 }
 
-export function seriesText(verdict: SeriesVerdict, wording: Wording, { genesis, networkId }: LightClient): string {
-  const report = seriesReport(verdict, wording)
+export function seriesText(
+  verdict: SeriesVerdict,
+  wording: Wording,
+  { genesis, networkId }: LightClient,
+  given: readonly SeriesVerdict[] = [],
+): string {
+  const report = seriesReport(verdict, wording, given)
   return reportText(verdict, report, [
     ...report.details,
     ['network', `${genesis.network}, id ${toHex(networkId)}`],
