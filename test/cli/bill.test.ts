@@ -214,7 +214,7 @@ describe('the page of a series', () => {
     writeFileSync(at('successor.json'), firstDays(next, 1))
     expect((await verify(firstDays(old, 1))).text).toContain('Add the file of meter-8.')
     const both = await verify(firstDays(old, 1), at('successor.json'))
-    expect(both.text).toContain('metered total at least 4.8 kWh')
+    expect(both.text).toContain('true energy at least 4.8 kWh')
     expect(both.text).not.toContain('Add the file')
   })
 })
