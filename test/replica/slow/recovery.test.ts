@@ -188,7 +188,9 @@ describe('T3: a recovery by statement', () => {
       { kind: 'remove', replica: 3 },
       { kind: 'bounds', costMax: 5 },
     ]
-    await network.changeView(changes, [0, 1, 2])
+    // An announcement that is still on its way would be ordered after the recovery.
+    const isAnnounced = (id: number) => network.get(0).ledger.get(governanceKeys.nextKey(id)) !== undefined
+    await network.changeView(changes, [0, 1, 2], () => until(() => ALL.every(isAnnounced), 'the next keys'))
     for (const id of [2, 3]) for (const other of [0, 1, 2, 3]) if (other !== id) network.network.disconnect(id, other)
     await Promise.all([1, 2, 3].map((id) => network.stop(id)))
     const base = await network.written([0])
