@@ -10,8 +10,10 @@ import { hasWine, Wine } from './wine.js'
 
 const PACKAGE = 'node_modules/etalon'
 const MAIN = `${PACKAGE}/dist/bundle/cli/main.js`
+/** Beside the long tests, npm and Wine run up to ten times slower than alone. */
+const TIMEOUT_MS = 1_800_000
 
-describe.skipIf(!hasWine)('the package under Wine', () => {
+describe.skipIf(!hasWine)('the package under Wine', { timeout: TIMEOUT_MS }, () => {
   let folder: string
   let wine: Wine
   const at = (path: string): string => join(wine.work, path)
@@ -37,7 +39,7 @@ describe.skipIf(!hasWine)('the package under Wine', () => {
     const options = ['--os=win32', '--cpu=x64', '--ignore-scripts', '--no-audit', '--no-fund', '--prefer-offline']
     await run(wine.work, 'npm', 'install', ...options, join(folder, packed.trim()))
     cpSync(`test/fixtures/${RELEASES.at(-1)}`, at('stored'), { recursive: true })
-  })
+  }, TIMEOUT_MS)
 
   afterAll(() => {
     wine?.stop()
