@@ -143,8 +143,9 @@ export class Submissions {
       const { voting, votesNeeded } = await this.#requests.ask('/v1/status', {}, readJson)
       if (typeof voting !== 'number' || typeof votesNeeded !== 'number')
         return 'no replica reported the outcome in time'
-      const votes = `${voting} replicas vote, and ${votesNeeded} must`
-      return voting < votesNeeded ? votes : `no replica reported the outcome in time, although ${votes}`
+      const votes = `${voting} replicas are voting (${votesNeeded} needed)`
+      if (voting < votesNeeded) return `the network is stalled: ${votes}`
+      return `no replica reported the outcome in time, although ${votes}`
     } catch {
       return 'all replicas have stopped responding'
     }

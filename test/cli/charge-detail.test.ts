@@ -115,7 +115,7 @@ describe('a charge detail record', () => {
   })
 
   it.each([
-    [/begin is not shown/, cdr('31.75', [END])],
+    [/end is shown, but not its start/, cdr('31.75', [END])],
     [/different records with the same counter/, cdr('31.75', [BEGIN, END, record(2, 'E', 11, 131_750)])],
     [/not valid JSON/, `received ${cdr('NaN')}`],
     [/total_energy is not a number/, cdr('"31,75"')],

@@ -165,7 +165,7 @@ export const refusals = {
     remedy: 'Specify a valid approval for this type and manufacturer.',
   },
   'pki/approval-required': {
-    title: "The contract's settings require a type approval",
+    title: "The contract's settings call for a type approval",
     remedy: 'Specify the type approval.',
   },
 } as const satisfies Refusals
