@@ -124,7 +124,8 @@ tests:
         alertname: EtalonGatewayWarning
         exp_alerts:
           - exp_labels: { severity: warning, instance: depot, kind: session-lost }
-            exp_annotations: { summary: "The gateway at depot reports a warning: session-lost. GET /v1/health has the details." }
+            exp_annotations:
+              { summary: "The gateway at depot reports a warning: session-lost. GET /v1/health has the details." }
       - eval_time: 2m
         alertname: EtalonGatewaySetsAside
         exp_alerts:

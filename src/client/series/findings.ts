@@ -18,7 +18,7 @@ const ofCompleteness = {
   'end-unproven': 'No record is at or after the end of the period, so its last records may be missing.',
   'record-hidden': 'Records of the period are erased, or hidden because they belong to other customers.',
   'closings-missing': 'The series leaves out earlier closings, which may contain records of the period.',
-  'other-archive': "The instrument was not assigned to this archive for the whole period.",
+  'other-archive': 'The instrument was not assigned to this archive for the whole period.',
   'proof-too-old': 'The state of the instrument is older than the last closing.',
   'time-in-future': 'A record was closed more than an hour before its signed time.',
   'session-unclear': 'One session was requested, but the series has no matching session, or several.',
@@ -28,8 +28,7 @@ const ofQuality = {
   'value-decreasing': 'A register that only counts up has decreased, or two transactions claim the same part of it.',
   'meter-error': 'The meter reported an error with a reading.',
   'time-flagged': 'The meter flagged the time of a reading as unreliable, but not its energy.',
-  'serial-differs':
-    "Records name a serial number other than the instrument's, or a register mixes several meters.",
+  'serial-differs': "Records name a serial number other than the instrument's, or a register mixes several meters.",
   'other-meter': "The bill names a serial number other than the instrument's.",
   'other-charges': 'No charge has the meter, the outlet and the card that the bill names.',
   'several-users': 'The transactions of the period name several users.',
