@@ -69,7 +69,15 @@ export class Wine {
         await setTimeout(POLL_MS)
       }
     }
-    return { printed, until, ended: once(child, 'exit').then(([exit]) => ({ exit, printed: printed() })) }
+    const exited = once(child, 'exit')
+    return {
+      printed,
+      until,
+      // A program that nobody waits for may end after its folder has been removed.
+      get ended() {
+        return exited.then(([exit]) => ({ exit, printed: printed() }))
+      },
+    }
   }
 
   /** Ends the Node processes of this Windows, so that one test's network does not slow down the next test. */
