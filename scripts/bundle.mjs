@@ -86,6 +86,7 @@ const cliLicenses = await writeBundle('cli', {
   main: 'dist/src/cli/main.js',
   'judge-worker': 'dist/src/apps/gateway/sorting/judge-worker.js',
   ...SIGNATURE_WORKER,
+  'program-host': 'dist/src/node/attestation/program-host.js',
 })
 leaveOutUnreached(root)
 // npx sets this mode only when it first links the program.

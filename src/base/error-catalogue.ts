@@ -625,6 +625,30 @@ export const ERROR_GROUPS = {
         title: 'The receipt contains no result',
         remedy: 'Pass a receipt from `etalon measure run` whose outcome is `measured`.',
       },
+      'measure/not-attesting': {
+        status: 503,
+        title: 'This replica does not run measuring programs',
+        remedy: 'Use other voters, or ask the replica operator to check `attestation` in its config and its log.',
+      },
+      'measure/not-in-force': {
+        status: 409,
+        title: 'Replicas run only approved programs that are in force',
+        remedy: "Check the version with `etalon measure identify`. The clients record the attempt in the system's log.",
+      },
+      'measure/program-failed': {
+        status: 422,
+        title: 'The program trapped, exceeded a limit, or printed no valid result',
+        remedy:
+          'Reproduce the failure with `etalon code run`. Replica operators can raise the limits in `attestation`.',
+      },
+      'measure/too-few-attesters': {
+        title: 'Too few voters signed the same result, so nothing was recorded',
+        remedy: 'Pass the addresses of all voters. The message tells what each one answered.',
+      },
+      'measure/vector-differs': {
+        title: 'The program does not reproduce a test vector',
+        remedy: 'Remove any use of the clock or of random bytes from its results. Do not approve it as it is.',
+      },
       'log/not-proven': {
         title: 'The export was changed, lacks an entry, or has invalid proofs',
         remedy: 'Do not rely on it. Export the entries again.',

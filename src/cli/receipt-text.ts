@@ -1,3 +1,4 @@
+import type { Measured } from '../apps/measuring/results.js'
 import type { ReceiptSummary } from '../apps/verify/receipt-summary.js'
 import { refusalText } from '../base/time-text.js'
 import { quorumOf } from '../consensus/index.js'
@@ -25,6 +26,13 @@ export function originRow({ signed = null }: Partial<Origin>): readonly [string,
     'raw data',
     `signed by the instrument ${signed.instrument} with key ${signed.key}, counter ${signed.counter}${gap}`,
   ]
+}
+
+/** Says who answers for the computation of a measurement. The finality certificate does not, if it was attested. */
+export function computedByRow({ attestation }: Pick<Measured, 'attestation'>): readonly [string, string] {
+  if (attestation === undefined || attestation === null) return ['computed by', 'all replicas']
+  const attesters = attestation.attesters.map(({ replica, organization }) => `replica ${replica} of ${organization}`)
+  return ['attested by', `${attesters.join(', ')}; the other replicas checked only their signatures`]
 }
 
 /** A message whose quantity programs can read. */
@@ -61,7 +69,7 @@ export function receiptText(
     ['outcome', status === 'done' ? 'done' : `refused with ${code}: ${refusalText(detail)}`],
     ...quantityRows(result),
     ...(events.some(({ name, data }) => name === 'measuring/measured' && data !== null)
-      ? [originRow(result as Origin)]
+      ? [originRow(result as Measured), computedByRow(result as Measured)]
       : []),
     ...(result === null ? [] : valueRows('result', result)),
     ...events.flatMap(({ name, data }) => [['event', name] as const, ...(data === null ? [] : valueRows('', data))]),

@@ -57,22 +57,32 @@ export async function submitCall(
   options: SubmitOptions & OwnFields,
   text: (receipt: VerifiedReceipt) => string | undefined = () => undefined,
 ): Promise<void> {
-  const { client, endpoints, submitter, urls } = submittingClient(options)
+  const { client, submit } = journallingSubmitter(options)
   refuseExisting(options.out)
-  const { identity } = submitter
-  const member = 'signer' in identity ? identity.signer.publicKey : identity.client
-  const intent = [toHex(client.light.networkId), identity.organization, member, contract, method, args]
-  const encode = async (): Promise<EncodedTransaction> => {
-    const transaction = await client.encode(contract, method, args)
-    sayClock(client.clockAheadMs)
-    return transaction
-  }
-  const receipt = await submitOnce(client, intent, encode, say)
-  const [read] = endpoints
-  if (read !== undefined && read.url !== urls[0]) await reached(askingAs(options, { identity }), read, receipt)
+  const receipt = await submit(contract, method, args)
   const isFault = receipt.code === 'runtime/contract-fault'
   const cause = isFault ? await causeOfFault(options.up ?? UP_FOLDER, receipt.transaction) : undefined
   printReceipt(client, receipt, { ...options, cause }, text)
+}
+
+/** Returns a client, and a `submit` that resumes the transaction of an interrupted command with the same intent. */
+export function journallingSubmitter(options: SubmitOptions) {
+  const { client, endpoints, submitter, urls } = submittingClient(options)
+  const { identity } = submitter
+  const member = 'signer' in identity ? identity.signer.publicKey : identity.client
+  const submit = async (contract: string, method: string, args: unknown, intent = args): Promise<VerifiedReceipt> => {
+    const encode = async (): Promise<EncodedTransaction> => {
+      const transaction = await client.encode(contract, method, args)
+      sayClock(client.clockAheadMs)
+      return transaction
+    }
+    const caller = [toHex(client.light.networkId), identity.organization, member]
+    const receipt = await submitOnce(client, [...caller, contract, method, intent], encode, say)
+    const [read] = endpoints
+    if (read !== undefined && read.url !== urls[0]) await reached(askingAs(options, { identity }), read, receipt)
+    return receipt
+  }
+  return { client, submit }
 }
 
 /**

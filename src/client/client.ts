@@ -7,6 +7,7 @@ import { decodeTransaction, isRefused } from '../protocol/codec/transaction.js'
 import type { ViewLinkDocument } from '../protocol/codec/view-links.js'
 import type { Digest, Genesis, Height } from '../protocol/types/index.js'
 import { queryWith } from './ask.js'
+import { Attesters } from './attestation.js'
 import { BlockStream, type BlocksOptions } from './block-stream.js'
 import { Blocks } from './blocks.js'
 import { retryWhileBusy } from './busy-retry.js'
@@ -16,6 +17,12 @@ import { type ContractCalls, type ContractHandle, handleOf } from './contract-ha
 import type { Environment } from './environment.js'
 import { dialersOf, inTurn } from './failover.js'
 import { LightClient } from './light-client.js'
+import {
+  type AttestedMeasurement,
+  type MeasureOptions,
+  measureProgram,
+  type ProgramMeasurement,
+} from './measure-program.js'
 import { newestOfQuorum, type QuorumState } from './quorum-read.js'
 import { Requests, readJson } from './requests.js'
 import { fileAnswer, readStateAnswer, type StateAnswer, unproven, type VerifiedState } from './state-answer.js'
@@ -88,6 +95,7 @@ export class EtalonClient {
   readonly #requests: Requests
   readonly #blocks: Blocks
   readonly #submissions: Submissions
+  readonly #attesters: Attesters
   /** Place of the newest receipt of this client's own transactions. */
   #newestOwn: { readonly view: number; readonly height: Height } = { view: 0, height: 0 }
 
@@ -98,6 +106,7 @@ export class EtalonClient {
     this.#requests = new Requests(options, this.light, this.#suite.sha256)
     this.#blocks = new Blocks(this.#requests, this.light, this.#suite.sha256)
     this.#submissions = new Submissions(this.#requests, this.#blocks, this.light, options.token !== undefined)
+    this.#attesters = new Attesters(this.#requests, this.light, this.#suite)
   }
 
   /**
@@ -135,6 +144,33 @@ export class EtalonClient {
   ): Promise<VerifiedReceipt<MethodResult<C, M>>> {
     const receipt = await this.submitEncoded(await this.encode(contract, method, args))
     return receipt as VerifiedReceipt<MethodResult<C, M>>
+  }
+
+  /**
+   * Has voters run a measuring program on raw data, and records the result that they attest. The raw data stays off the
+   * ledger. It goes to the first f + 1 of `urls`, and to a further one only if one of those fails or disagrees.
+   * @throws EtalonError `measuring/bad-input` if the program rejects the raw data, `measure/too-few-attesters`, and the
+   *   errors of `submit`
+   * @example
+   * const { receipt, salt } = await client.measure({ system: 'flat-7', version: '1.0.0', rawData })
+   */
+  async measure(measurement: ProgramMeasurement, options: MeasureOptions = {}): Promise<AttestedMeasurement> {
+    const { identity } = this.#options
+    if (identity === undefined || !('signer' in identity)) {
+      const remedy = "Use a member's key. Only the organization's own replica knows a token."
+      throw new EtalonError('client/no-identity', 'a request for an attestation must be signed', { remedy })
+    }
+    return await measureProgram(
+      {
+        attesters: this.#attesters,
+        light: this.light,
+        suite: this.#suite,
+        state: (key, minHeight) => this.state(key, { minHeight }),
+        submit: options.submit ?? ((args) => this.submit('measuring', 'measureAttested', args)),
+      },
+      measurement,
+      options,
+    )
   }
 
   /**

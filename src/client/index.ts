@@ -8,6 +8,7 @@ export type { EcdsaScheme } from '../base/crypto/ecdsa.js'
 export { type CryptoSuite, nobleSuite } from '../base/crypto/index.js'
 export type { PaillierSecret } from '../base/crypto/paillier.js'
 export { EtalonError } from '../base/errors.js'
+export { inputHashStatement, type SignedInputHash, saltedInputHash } from '../metrology/rules/attestation.js'
 export type { BatchLegalVerdict } from '../metrology/rules/pki/batch-verdict.js'
 export type { LegalVerdict } from '../metrology/rules/pki/record-verdict.js'
 export type { BareRecord, RecordFormat, RecordInput } from '../metrology/rules/pki/signed-record.js'
@@ -71,6 +72,7 @@ export {
   judgeAnchored,
   judgedRecords,
 } from './anchored-key.js'
+export type { ReplicaAttestation } from './attestation.js'
 export {
   type BatchRecordFile,
   type BatchRecordVerdict,
@@ -135,6 +137,7 @@ export {
   logChain,
   readLogExport,
 } from './logbook.js'
+export type { AttestedMeasurement, MeasureOptions, ProgramMeasurement } from './measure-program.js'
 export { measuringLog } from './measuring.js'
 export { OutcomeUnknownError } from './outcome-unknown.js'
 export { encryptReading, openProduct, paillierPublicPart } from './paillier.js'

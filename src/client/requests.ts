@@ -37,10 +37,12 @@ export interface RequestOptions extends Environment {
 /** A request that may go to several replicas. */
 export interface Question extends RequestInit {
   /**
-   * Who asks. With `token`, only the replica that knows it can answer, so its refusal is final. By default, the client
-   * identifies itself to the replicas that demand it.
+   * Who asks. With `token`, only the replica that knows it can answer, so its refusal is final. With `member`, the client
+   * identifies itself at once. By default, it does so only to the replicas that demand it.
    */
-  readonly as?: 'token' | 'nobody'
+  readonly as?: 'token' | 'member' | 'nobody'
+  /** Replaces the client's timeout, ms. */
+  readonly timeoutMs?: number
 }
 
 export type Answer<T> = { readonly value: T } | FailedAttempt
@@ -160,6 +162,7 @@ export class Requests {
   async askOne<T>(base: string, path: string, question: Question, read: (text: string) => T): Promise<Answer<T>> {
     const send = (identity: Record<string, string>): Promise<Answer<T>> =>
       this.#send(base, path, { ...question, headers: { ...question.headers, ...identity } }, read)
+    if (question.as === 'member') return send(await this.#reader(base, path))
     if (question.as !== undefined) return send(question.as === 'token' ? this.authorization(base) : {})
     const isKnown = this.#restricted.has(base)
     const answer = await send(isKnown ? await this.#reader(base, path) : {})
@@ -183,8 +186,9 @@ export class Requests {
     return { authorization: formatSignedRead({ keyType, publicKey, validUntilMs, signature }) }
   }
 
-  async #send<T>(url: string, path: string, init: RequestInit, read: (text: string) => T): Promise<Answer<T>> {
-    const answer = await fetchText(this.#options, `${url}${path}`, init, this.timeoutMs).catch(
+  async #send<T>(url: string, path: string, question: Question, read: (text: string) => T): Promise<Answer<T>> {
+    const { timeoutMs = this.timeoutMs, ...init } = question
+    const answer = await fetchText(this.#options, `${url}${path}`, init, timeoutMs).catch(
       (cause: unknown) => new EtalonError('client/unreachable', `${shownAddress(url)} does not answer`, { cause }),
     )
     if (answer instanceof EtalonError) return { url, error: answer, elsewhere: true }

@@ -20,6 +20,7 @@ import { memberKeys, organizations } from './identity/records.js'
 import { logbook } from './logbook/contract.js'
 import { measuring } from './measuring/contract.js'
 import { measuring11 } from './measuring/v1-1/contract.js'
+import { measuring12 } from './measuring/v1-2/contract.js'
 import { pki } from './pki/contract.js'
 import { pki21 } from './pki/v2-1/contract.js'
 import { pki22 } from './pki/v2-2/contract.js'
@@ -44,6 +45,7 @@ export const BUILT_IN_CONTRACTS: readonly Contract[] = [
   governance24,
   measuring11,
   fuel12,
+  measuring12,
 ]
 
 const SYSTEM: Omit<SystemContracts, 'deployed'> = {

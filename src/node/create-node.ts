@@ -24,6 +24,7 @@ import {
   type SnapshotOptions,
 } from '../replica/index.js'
 import { createApi } from './api/index.js'
+import { ATTESTATION_DEFAULTS, AttestationService } from './attestation/service.js'
 import { warnOfDeployment } from './checkup/deployment-checkup.js'
 import { sandboxProblem, sandboxProblemText } from './checkup/sandbox-test.js'
 import { selfTest, slowCurvesText } from './checkup/self-test.js'
@@ -219,6 +220,13 @@ export async function startNode(given: NodeConfig, tuned: TunedOptions): Promise
     await replica.start()
     warnOfUnknownPeers(config, context.views.peers(), options.logger)
     const { live = new LiveOptions(config) } = options
+    const attestation = { ...ATTESTATION_DEFAULTS, ...config.attestation }
+    const attester = new AttestationService(attestation, context, {
+      counters,
+      keys: keyRing,
+      ledger,
+      logger: options.logger,
+    })
     const api = await createApi(
       { ...config.api, tls: live.tls, connectionsMax: openFiles.api },
       {
@@ -226,6 +234,7 @@ export async function startNode(given: NodeConfig, tuned: TunedOptions): Promise
         context,
         ledger,
         runtime,
+        attester,
         logger: options.logger,
         counters: () => allCounters(counters, transport),
         authenticate: (token) => live.authenticate(token),
@@ -237,6 +246,7 @@ export async function startNode(given: NodeConfig, tuned: TunedOptions): Promise
     run.serves(api.url)
     const close = async (): Promise<void> => {
       queryTurns.close()
+      attester.close()
       await api.close().finally(() => replica.stop().finally(() => watchdog.close()))
       countStop(config)
       run.end()

@@ -13,6 +13,7 @@ import { type Evaluated, evaluateMeasurement, type Finding, inputHash } from '..
 import { isCode, measuringKeys, type SoftwareRecord } from '../../contracts/measuring/records.js'
 import type { Origin } from '../../contracts/measuring/v1-1/origin.js'
 import { evaluateCode } from '../../contracts/measuring/v1-1/run.js'
+import type { Attestation } from '../../contracts/measuring/v1-2/records.js'
 import { readTextFile } from '../../node/files/whole-file.js'
 import type { Seal } from '../../sealed/seals.js'
 import { provenCode } from '../code/proven-code.js'
@@ -21,6 +22,8 @@ import { provenCode } from '../code/proven-code.js'
 export interface Measured extends Partial<Origin> {
   readonly finding: Finding
   readonly findingHash: string
+  /** Only a program's result has it. */
+  readonly attestation?: Attestation | null
 }
 
 export function measuredOf(light: LightClient, path: string): Measured {
@@ -79,14 +82,16 @@ export function demandCode(
   throw new EtalonError('measure/other-code', message, { remedy })
 }
 
+/** @throws EtalonError `measure/input-differs` */
+export function demandHash(what: string, hash: string, recorded: string): void {
+  if (hash !== recorded)
+    throw new EtalonError('measure/input-differs', `the ${what} have hash ${hash}, the receipt has ${recorded}`)
+}
+
 /** Computes a result again on this machine. @throws EtalonError `measure/input-differs`, `measure/other-code` */
 export function evaluateAgain({ finding }: Measured, inputs: object, { parameters, code }: Software): Evaluated {
-  const demand = (what: string, hash: string, recorded: string): void => {
-    if (hash !== recorded)
-      throw new EtalonError('measure/input-differs', `the ${what} have hash ${hash}, the receipt has ${recorded}`)
-  }
-  demand('raw data', inputHash(nativeSuite, inputs), finding.inputHash)
-  demand('parameters', parametersHash(nativeSuite, parameters as Json), finding.parametersHash)
+  demandHash('raw data', inputHash(nativeSuite, inputs), finding.inputHash)
+  demandHash('parameters', parametersHash(nativeSuite, parameters as Json), finding.parametersHash)
   demandCode(finding, code)
   const used = { ...finding, parameters }
   return code === undefined

@@ -49,11 +49,14 @@ export async function resolveDid(client: EtalonClient, id: string) {
   return { document, didDocumentMetadata: first.didDocumentMetadata }
 }
 
-/** Returns whether the next block runs this version of `governance`, or a later one. */
-export async function runsGovernance(client: EtalonClient, least: string): Promise<boolean> {
+export const runsGovernance = (client: EtalonClient, least: string): Promise<boolean> =>
+  runsVersion(client, GOVERNANCE, least)
+
+/** Returns whether the next block runs this version of a contract, or a later one. */
+export async function runsVersion(client: EtalonClient, contract: string, least: string): Promise<boolean> {
   const { genesis } = client.light
-  const { value = [], height } = await client.state(`${GOVERNANCE}/${contractVersions.key(GOVERNANCE)}`)
+  const { value = [], height } = await client.state(`${GOVERNANCE}/${contractVersions.key(contract)}`)
   const version =
-    (value as VersionsRecord).findLast(({ from }) => from <= height + 1)?.version ?? genesis.contracts?.governance
+    (value as VersionsRecord).findLast(({ from }) => from <= height + 1)?.version ?? genesis.contracts?.[contract]
   return version !== undefined && compareVersions(version, least) >= 0
 }

@@ -2,22 +2,36 @@ import { readBuiltFile } from '../../apps/code/built-file.js'
 import type { CodeFile } from '../../apps/code/proven-code.js'
 import { readSourceMap } from '../../apps/code/source-map-file.js'
 import { callsIn, type TrialOutcome, tryAlgorithm, tryContract } from '../../apps/code/try-code.js'
+import {
+  isBinaryFile,
+  type ProgramFile,
+  parametersArgument,
+  readProgramFile,
+  resultOf,
+  runProgram,
+  warnOfLimits,
+} from '../../apps/measuring/programs.js'
 import { defined } from '../../base/defined.js'
 import { EtalonError } from '../../base/errors.js'
 import type { CodeRun, DebugOptions } from '../../contracts/debug/observer.js'
 import { INPUTS_LENGTH_MAX } from '../../contracts/measuring/v1-1/systems.js'
+import type { ProgramRun } from '../../node/attestation/program-process.js'
 import { readArguments } from '../arguments.js'
 import { resultRows } from '../code-text.js'
 import { command } from '../command.js'
 import { CheckFailed, errorDocument, failUnless, printJson, printResult, say, sayError, usage } from '../output.js'
 import { card } from '../table.js'
+import { readRawBytes } from './measure/raw-data.js'
 
 export const run = command('run')
-  .description('run a built algorithm or contract offline, with its logs, stack traces and fuel')
-  .argument('<file>', 'file written by `etalon code build`')
-  .argument('<input>', 'JSON or a JSON file: the raw data of an algorithm, or {"calls": […]} for a contract')
+  .description('run a built algorithm, a contract or a WASI program offline, with its logs, stack traces and fuel')
+  .argument('<file>', 'file written by `etalon code build`, or a WASI program')
+  .argument('<input>', 'JSON or a file: the raw data of an algorithm or a program, or {"calls": […]} for a contract')
   .option('--parameters <file>', 'JSON or a JSON file: the parameters of an algorithm (default: {})')
-  .action(async (path, input, { parameters, json }) => {
+  .option('--attested', 'run a built algorithm as a program, with the larger budget that attesting voters give it')
+  .action(async (path, input, { parameters, attested, json }) => {
+    if (attested === true || isBinaryFile(path))
+      return runAsProgram(readProgramFile(path), readRawBytes(input), readJson(parameters ?? '{}'), json)
     const file = readBuiltFile(path)
     const trial = new Trial(path, file)
     if (file.declaration.kind === 'algorithm')
@@ -69,6 +83,23 @@ function runAlgorithm(trial: Trial, inputs: object, parameters: object, json: bo
   }
   const rows = [...resultRows(outcome), ['fuel used', `${fuel}, including ${loadFuel} for loading`] as const]
   printResult(json, { ...outcome, ...debugging }, card(trial.file.declaration.name, rows))
+}
+
+async function runAsProgram(
+  program: ProgramFile,
+  rawData: Uint8Array,
+  parameters: object,
+  json: boolean | undefined,
+): Promise<void> {
+  const input = { rawData, parameters: parametersArgument(parameters), surroundings: 'usual' } as const
+  const [run] = (await runProgram(program, [input])) as [ProgramRun]
+  const logs = (run.stderr ?? '').split(/\r?\n/).filter((line) => line !== '')
+  for (const line of logs) say(line)
+  warnOfLimits(run, say)
+  const result = resultOf(run)
+  const timeMs = Math.round(run.timeMs)
+  const rows = [...resultRows(result), ['time used', `${timeMs} ms, including compilation`] as const]
+  printResult(json, { ...result, hash: program.hash, timeMs, logs }, card(`program ${program.hash}`, rows))
 }
 
 async function runContract(

@@ -4,6 +4,7 @@ import type { ArchiveRecord } from '../../metrology/rules/pki/archive.js'
 import type { HistoryEntry, InstrumentRecord, KeyStatus } from '../../metrology/rules/pki/key-status.js'
 import type { CryptographicVerdict } from '../../metrology/rules/pki/signed-record.js'
 import type { Digest } from '../../protocol/types/view.js'
+import type { Computed } from '../../sealed/contracts/measuring/algorithms/algorithm.js'
 import type { AuditEntry } from '../engine/audit.js'
 import type { Json, Moment, Producer } from '../engine/contract.js'
 import type { Counting } from '../fuel/reading.js'
@@ -42,6 +43,7 @@ import type { MemberRecord, OrganizationRecord } from '../identity/records.js'
 import type { DccItem, DccRecord, DccStatus } from '../logbook/records.js'
 import type { Finding, VersionProblem } from '../measuring/evaluation.js'
 import type { LogRecord, SoftwareRecord, SystemRecord } from '../measuring/records.js'
+import type { Attestation } from '../measuring/v1-2/records.js'
 import type { ApprovalRecord, CountersRecord } from '../pki/records.js'
 import type {
   CohortRecord,
@@ -1128,6 +1130,92 @@ export interface MeasuringMethods {
         readonly outcome: 'measured'
         readonly entry: Digest
         readonly system: string
+        readonly origin: 'instrument' | 'operator'
+        /** `null` if nothing was signed. `gap` counts the counters that the instrument's results skip before this one. */
+        readonly signed: {
+          readonly instrument: string
+          readonly key: number
+          readonly counter: number
+          readonly gap: number
+        } | null
+      }
+
+  /** Uploads one 32 KiB part of a program or a test vector, in base64. The file is named by its SHA-256. */
+  uploadFile(args: { readonly hash: string; readonly bytes: number; readonly part: number; readonly data: string }): {
+    readonly hash: string
+  }
+
+  /** Checks that the uploaded parts of a file match its hash. After that, they cannot change. */
+  completeFile(args: { readonly hash: string }): {
+    readonly hash: string
+    readonly kind: 'js' | 'wasi' | null
+  }
+
+  /** Proposes a version whose algorithm is an uploaded program, with its test vectors and the hash of its source archive. */
+  proposeProgram(args: {
+    readonly certificate: string
+    readonly software: string
+    readonly version: string
+    readonly codeHash: string
+    readonly parameters: string
+    readonly sourceHash: string
+    readonly vectors: readonly {
+      readonly rawData: string
+      readonly result: Computed
+    }[]
+    readonly certificateHash?: string
+    readonly allowedFrom?: number
+    readonly supersedes?: string
+  }): {
+    readonly sourceHash: string
+    readonly software: string
+    readonly version: string
+    readonly parametersHash: string
+    readonly status: 'approved' | 'proposed'
+    readonly approvalsNeeded: number
+  }
+
+  /** Records a program's result that voters have attested, or an attempt with a version that is not in force. */
+  measureAttested(args: {
+    readonly system: string
+    readonly version: string
+    readonly inputHash: string
+    readonly signed?: {
+      readonly counter: number
+      readonly signature: string
+    }
+    readonly attested?: {
+      readonly view: number
+      readonly result: Computed
+      readonly signatures: readonly {
+        readonly replica: number
+        readonly signature: string
+      }[]
+    }
+  }):
+    | {
+        readonly reason: VersionProblem
+        readonly inputHash: Digest
+        readonly software: string
+        readonly version: string
+        readonly organization: string
+        readonly by: string
+        readonly counter: number
+        readonly previous: string | null
+        readonly outcome: 'refused-version'
+        readonly entry: Digest
+        readonly system: string
+      }
+    | {
+        readonly finding: Finding
+        readonly findingHash: Digest
+        readonly producer: Producer
+        readonly counter: number
+        readonly previous: string | null
+        readonly outcome: 'measured'
+        readonly entry: Digest
+        readonly system: string
+        readonly attestation: Attestation | null
         readonly origin: 'instrument' | 'operator'
         /** `null` if nothing was signed. `gap` counts the counters that the instrument's results skip before this one. */
         readonly signed: {

@@ -73,6 +73,11 @@ function findingOf(crypto: CryptoSuite, record: Evaluating, inputs: InputsOf): R
 
 /** Adds to the output of an algorithm its verdict, and what it was computed from. */
 export function findingFrom(crypto: CryptoSuite, record: Evaluating, inputs: InputsOf, computed: Computed): Finding {
+  return findingWith(record, inputHash(crypto, inputs), computed)
+}
+
+/** The same for raw data of which only the hash is known. */
+export function findingWith(record: Omit<Evaluating, 'parameters'>, rawDataHash: Digest, computed: Computed): Finding {
   const { software, version, algorithm, codeHash, parametersHash } = record
   const { checks } = computed
   const verdict = checks.every(({ holds }) => holds) ? 'conforming' : 'not-conforming'
@@ -82,7 +87,7 @@ export function findingFrom(crypto: CryptoSuite, record: Evaluating, inputs: Inp
     algorithm,
     codeHash,
     parametersHash,
-    inputHash: inputHash(crypto, inputs),
+    inputHash: rawDataHash,
     ...computed,
     verdict: checks.length === 0 ? 'none' : verdict,
   }

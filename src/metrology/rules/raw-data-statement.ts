@@ -11,7 +11,7 @@ export interface SignedRawData {
 }
 
 /** Returns JSON without white space, with members in the order of their UTF-16 code units (RFC 8785). */
-function canonical(value: unknown): string {
+export function canonical(value: unknown): string {
   if (Array.isArray(value)) return `[${value.map(canonical).join(',')}]`
   if (typeof value !== 'object' || value === null) return JSON.stringify(value)
   const members = Object.entries(value).filter(([, member]) => member !== undefined)

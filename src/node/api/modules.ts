@@ -4,6 +4,7 @@ import type { Runtime } from '../../contracts/index.js'
 import type { Ledger, Logger } from '../../protocol/ports.js'
 import { REPLICA_CLIENT } from '../../protocol/types/index.js'
 import type { Replica, ReplicaContext } from '../../replica/index.js'
+import type { Attester } from './attester.js'
 import type { HeightGate } from './height-gate.js'
 import { ProblemError } from './problems.js'
 import type { TlsFiles } from './tls-certificate.js'
@@ -18,6 +19,8 @@ export interface ApiModules {
   readonly ledger: Ledger
   readonly runtime: Runtime
   readonly logger: Logger
+  /** Runs measuring programs. Without it, the API attests nothing. */
+  readonly attester?: Attester
   /** All counters by name. */
   readonly counters: () => Iterable<readonly [string, number]>
   /** Returns the client name that a bearer token belongs to. */

@@ -80,6 +80,24 @@ const ANSWERS: Readonly<Record<string, Answer<keyof typeof TAGS>>> = {
     problems: SUBMIT,
     accepted: object({ transaction: hash, validUntil: count }),
   },
+  'post /v1/attestations/{system}/{version}': {
+    id: 'attest',
+    tag: 'Transactions',
+    schema: object({
+      replica: count,
+      view: count,
+      codeHash: hash,
+      parametersHash: hash,
+      result: open,
+      signature: text,
+    }),
+    problems: [
+      ...[...READ, 'api/too-large', 'replica/stopping'],
+      ...['measure/not-attesting', 'measure/not-in-force', 'measure/program-failed', 'measuring/bad-input'],
+      ...['measuring/unknown-system', 'measuring/not-operator', 'measuring/retired', 'measuring/other-method'],
+    ],
+    body: { ...ENCODED, description: 'A salt of 32 bytes, followed by up to 8 MiB of raw data' },
+  },
   'get /v1/transactions/{id}': {
     id: 'getReceipt',
     tag: 'Transactions',

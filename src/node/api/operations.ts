@@ -19,6 +19,7 @@ export function operationRoutes(app: FastifyInstance, modules: RouteModules): vo
       votesNeeded: needed,
       silentMembers,
       reads: modules.reads ?? 'open',
+      attestation: modules.attester?.status() ?? { enabled: false, waiting: 0 },
       behind: blocksBehind(replica),
       added: modules.added?.(),
       ...more,

@@ -1,5 +1,6 @@
 import swagger from '@fastify/swagger'
 import type { FastifyInstance } from 'fastify'
+import { attestationRoutes } from './attestations.js'
 import { callRoutes } from './calls.js'
 import { dashboardRoutes } from './dashboard.js'
 import { headOf } from './description.js'
@@ -20,6 +21,7 @@ export async function registerRoutes(app: FastifyInstance, modules: RouteModules
   })
   transactionRoutes(app, modules)
   callRoutes(app, modules)
+  attestationRoutes(app, modules)
   readRoutes(app, modules)
   eventRoutes(app, modules)
   operationRoutes(app, modules)

@@ -1,6 +1,7 @@
 import { dirname } from 'node:path'
 import { FREE_BYTES_MIN, SNAPSHOT_EVERY_BLOCKS } from '../../replica/index.js'
 import { REQUESTS_PER_SECOND_MAX } from '../api/index.js'
+import { ATTESTATION_DEFAULTS } from '../attestation/service.js'
 import { usableCores } from '../machine/cgroup.js'
 import { memoryLimitBytes, workersWithin } from '../machine/memory.js'
 import type { NodeConfig, NodeConfigFile } from './config.js'
@@ -38,6 +39,7 @@ export function withDefaults({ genesisDocument, ...config }: NodeConfig) {
     retainBlocks: null,
     tracing: null,
     ...config,
+    attestation: { ...ATTESTATION_DEFAULTS, ...config.attestation },
     api: { tls: null, origins: [], trustedProxies: [], requestsPerSecond: REQUESTS_PER_SECOND_MAX, ...config.api },
   }
 }

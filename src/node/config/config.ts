@@ -81,6 +81,17 @@ export interface NodeConfigFile {
   }[]
   /** Threads that verify client signatures and run the tasks of contracts; 0 leaves both to the event loop. */
   readonly verifyWorkers?: number
+  /** The service that runs measuring programs in child processes, and signs their results. */
+  readonly attestation?: {
+    /** Default: `true`. */
+    readonly enabled?: boolean
+    /** Programs that may run at once, each for a different organization. Default: 2. */
+    readonly processes?: number
+    /** Time to compile and run one program, ms. Default: 10 s. */
+    readonly timeMsMax?: number
+    /** Resident memory of each process, bytes. Default: 512 MiB. */
+    readonly memoryBytesMax?: number
+  }
   /** `false` disables durability, for measurements only: a crash of the machine may lose final transactions. */
   readonly sync?: boolean
   /**
@@ -146,6 +157,17 @@ const ConfigSchema = Type.Object(
       ),
     ),
     verifyWorkers: Type.Optional(Type.Integer({ minimum: 0, maximum: 64 })),
+    attestation: Type.Optional(
+      Type.Object(
+        {
+          enabled: Type.Optional(Type.Boolean()),
+          processes: Type.Optional(Type.Integer({ minimum: 1, maximum: 64 })),
+          timeMsMax: Type.Optional(Type.Integer({ minimum: 100, maximum: 600_000 })),
+          memoryBytesMax: Type.Optional(Type.Integer({ minimum: 128 * 1024 ** 2, maximum: 8 * 1024 ** 3 })),
+        },
+        Closed,
+      ),
+    ),
     sync: Type.Optional(Type.Boolean()),
     retainBlocks: Type.Optional(Type.Integer({ minimum: 1, maximum: Number.MAX_SAFE_INTEGER })),
     snapshotEveryBlocks: Type.Optional(Type.Integer({ minimum: 1, maximum: 1_000_000 })),

@@ -3,9 +3,9 @@ import { EtalonError } from '../../base/errors.js'
 import { createFile } from './create-file.js'
 
 /** Writes a new file. @throws EtalonError `cli/exists` */
-export function writeNewFile(path: string, text: string): void {
+export function writeNewFile(path: string, content: string | Uint8Array): void {
   try {
-    createFile(path, text)
+    createFile(path, content)
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'EEXIST') throw exists(path)
     throw error

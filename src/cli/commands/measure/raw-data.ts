@@ -5,8 +5,11 @@ import type { IntervalOptions } from '../../../apps/readers/intervals/options.js
 import { isoTime, MINUTE_MS } from '../../../apps/readers/intervals/timeline.js'
 import { droppedFields } from '../../../apps/readers/table/dropped.js'
 import { inFile, type PartOptions, quoted, readTableText } from '../../../apps/readers/table/records.js'
+import { utf8 } from '../../../base/bytes.js'
 import { decimalOf, formatDecimal } from '../../../metrology/formats/frozen/decimal.js'
+import { RAW_DATA_BYTES_MAX } from '../../../metrology/rules/attestation.js'
 import { writeNewFile } from '../../../node/files/new-file.js'
+import { readBinaryFile } from '../../../node/files/whole-file.js'
 import { parseArguments } from '../../arguments.js'
 import { addingOptions, checking, type NetworkOptions } from '../../command.js'
 import { genesisOf } from '../../network.js'
@@ -16,7 +19,7 @@ import { card } from '../../table.js'
 /** The raw data of a measurement: JSON, a table of interval data, or a series. */
 
 export const RAW_DATA =
-  'raw data as JSON, interval data as a table (CSV, xlsx, ZIP), or a series; @FILE reads a file, - standard input'
+  'raw data as JSON, interval data as a table (CSV, xlsx, ZIP), or a series; any bytes for a program; @FILE reads a file, - standard input'
 
 /** The options that settle what a table leaves open. */
 const TABLE_OPTIONS = {
@@ -72,6 +75,15 @@ export async function readRawData(
     throw usage(`${source}: table options require a table with a header and rows`, 'Leave them out for JSON.')
   }
   return parseArguments(text, source)
+}
+
+/** Reads a program's raw data, byte for byte. An argument that is not JSON names a file. @throws EtalonError `cli/unreadable`, `cli/usage` */
+export function readRawBytes(argument: string, options: object = {}): Uint8Array {
+  if (Object.keys(options).some((name) => name in TABLE_OPTIONS)) {
+    const remedy = 'Convert the table with `etalon measure read --out FILE`, and pass that file.'
+    throw usage('a program gets its raw data unchanged, so table options do not apply', remedy)
+  }
+  return /^\s*[{[]/.test(argument) ? utf8(argument) : readBinaryFile(pathOf(argument), RAW_DATA_BYTES_MAX)
 }
 
 export const read = withTableOptions(

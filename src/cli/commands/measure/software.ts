@@ -1,20 +1,25 @@
 import { readBuiltFile } from '../../../apps/code/built-file.js'
 import type { CodeFile } from '../../../apps/code/proven-code.js'
 import { checkParameters } from '../../../apps/measuring/parameters.js'
+import { isBinaryFile } from '../../../apps/measuring/programs.js'
+import { provenFile } from '../../../apps/measuring/proven-file.js'
 import { demandCode, readAlgorithm, readVersion } from '../../../apps/measuring/results.js'
 import { warnOfMissingSandbox } from '../../../apps/operations/versions.js'
 import { defined } from '../../../base/defined.js'
 import { eventsOfChain, measuringLog } from '../../../client/index.js'
 import { uploadCalls } from '../../../contracts/code/store.js'
 import { ALGORITHMS } from '../../../contracts/measuring/algorithms.js'
+import type { SoftwareRecord } from '../../../contracts/measuring/records.js'
+import { isProgram, type ProgramRecord } from '../../../contracts/measuring/v1-2/records.js'
 import { refuseExisting, writeNewFile } from '../../../node/files/new-file.js'
 import { hashOfFile, readTextFile } from '../../../node/files/whole-file.js'
 import { readArguments } from '../../arguments.js'
-import { reading, type SubmitOptions, submitting } from '../../command.js'
+import { collect, reading, type SubmitOptions, submitting } from '../../command.js'
 import { urlsOf } from '../../network.js'
 import { LISTED_MAX, printResult, readInteger, say, usage, wholeNumber } from '../../output.js'
 import { printReceipt, readerOf, submitCall, submittingClient } from '../../submit-call.js'
 import { card, columns } from '../../table.js'
+import { examineProgram, proposeProgram } from './program-versions.js'
 
 export const propose = submitting('propose')
   .description('propose a version of measuring software: an algorithm and its parameters')
@@ -22,7 +27,13 @@ export const propose = submitting('propose')
   .argument('<version>', 'version, such as 1.0.0')
   .argument('<parameters>', 'parameters as JSON; @FILE reads a file, - standard input')
   .option('--algorithm <name>', 'built-in algorithm, such as brake-2')
-  .option('--code <file>', 'custom algorithm from `etalon code build`, to upload')
+  .option('--code <file>', 'custom algorithm to upload: a WASI program, or a file from `etalon code build`')
+  .option(
+    '--vector <file>',
+    'raw data to test it with, which makes it a program that voters attest; may be repeated',
+    collect,
+  )
+  .option('--source <archive>', "a program's sources and build instructions; their SHA-256 is recorded")
   .requiredOption('--certificate <reference>', 'reference of the approval certificate')
   .option('--certificate-file <file>', 'certificate file; its SHA-256 is recorded')
   .option('--supersedes <version>', 'version that it replaces')
@@ -37,10 +48,13 @@ export const propose = submitting('propose')
       certificate,
       ...defined({ certificateHash, supersedes, allowedFrom: wholeNumber('--allowed-from', allowedFrom) }),
     }
+    const hasProgramOptions = options.vector !== undefined || options.source !== undefined
+    if (hasProgramOptions && code === undefined) throw usage('--vector and --source need a program', 'Add --code.')
     if (algorithm !== undefined && code === undefined)
       return submitCall('measuring', 'propose', { ...terms, ...shippedAlgorithm(algorithm), parameters }, options)
     if (algorithm !== undefined || code === undefined)
       throw usage('a version needs exactly one algorithm', 'Give either --algorithm or --code.')
+    if (hasProgramOptions || isBinaryFile(code)) return proposeProgram(code, parameters, terms, options)
     const file = readBuiltFile(code, 'algorithm')
     checkParameters(file.text, parameters)
     await upload(file, options)
@@ -84,7 +98,9 @@ export const show = reading('show')
     const { algorithm, codeHash, parameters, parametersHash, certificate, organization } = record
     refuseExisting(options.parameters)
     if (options.code !== undefined) {
-      const code = await readAlgorithm(client, record)
+      const code = isProgram(record)
+        ? await provenFile(client, organization, codeHash)
+        : await readAlgorithm(client, record)
       if (code === undefined)
         throw usage(
           `${algorithm} is not on the ledger`,
@@ -99,27 +115,44 @@ export const show = reading('show')
       ['code', codeHash],
       ['parameters', parametersHash],
       ['certificate', certificate],
+      ...(isProgram(record) ? programRows(record) : []),
     ])
     printResult(options.json, record, text)
   })
+
+const programRows = ({ sourceHash, vectors }: ProgramRecord): readonly (readonly [string, string])[] => [
+  ['sources', sourceHash],
+  ...vectors.map(({ rawData }) => ['test vector', rawData] as const),
+]
 
 /** Approves a version only if the approver has its code: in this installation, or in the file that was examined. */
 export const approve = submitting('approve')
   .description('approve a version, if its algorithm matches the built-in one or the given file')
   .argument('<software>', 'name of the software')
   .argument('<version>', 'version')
-  .option('--code <file>', 'the file that you examined, if the algorithm is code on the ledger')
+  .option('--code <file>', 'the file that you examined or rebuilt, if the algorithm is code on the ledger')
+  .option('--source <archive>', 'the source archive that you examined, if the algorithm is a program')
   .action(async (software, version, options) => {
-    const record = await readVersion(readerOf(options), software, version)
+    const client = readerOf(options)
+    const record = await readVersion(client, software, version)
     const { algorithm, codeHash, parametersHash, parameters } = record
-    const code = options.code === undefined ? undefined : readTextFile(options.code)
-    demandCode(record, code)
-    if (code !== undefined) checkParameters(code, parameters)
-    if (code !== undefined) await warnOfMissingSandbox(urlsOf(options), say)
+    await (isProgram(record) ? examineProgram(client, record, options) : examineAlgorithm(record, options))
     say(`approving ${algorithm}, code ${codeHash}`)
     say(`  with parameters ${parametersHash}: ${JSON.stringify(parameters)}`)
     await submitCall('measuring', 'approve', { software, version, codeHash, parametersHash }, options)
   })
+
+async function examineAlgorithm(
+  record: SoftwareRecord,
+  options: SubmitOptions & { readonly code?: string; readonly source?: string },
+): Promise<void> {
+  if (options.source !== undefined) throw usage('only a program has a source archive', 'Leave out --source.')
+  const code = options.code === undefined ? undefined : readTextFile(options.code)
+  demandCode(record, code)
+  if (code === undefined) return
+  checkParameters(code, record.parameters)
+  await warnOfMissingSandbox(urlsOf(options), say)
+}
 
 export const identify = reading('identify')
   .description("show a system's software: versions, hashes, approvals and status")

@@ -1,18 +1,21 @@
 import type { Measured } from '../../../apps/measuring/results.js'
+import { runsVersion } from '../../../apps/operations/governance.js'
 import { readInstrumentSigner } from '../../../apps/readers/instrument-key.js'
 import { toHex } from '../../../base/bytes.js'
 import { defined } from '../../../base/defined.js'
-import { rawDataStatement, type SignedRawData, type VerifiedReceipt } from '../../../client/index.js'
+import { type EtalonClient, inputHashStatement, rawDataStatement, type VerifiedReceipt } from '../../../client/index.js'
 import { explain } from '../../../contracts/engine/schema.js'
 import { isCode, measuringKeys, type SoftwareRecord, type SystemRecord } from '../../../contracts/measuring/records.js'
 import { Inputs } from '../../../contracts/measuring/schemas.js'
+import { isProgram, programKind } from '../../../contracts/measuring/v1-2/records.js'
 import { resultRows } from '../../code-text.js'
 import { submitting } from '../../command.js'
 import { say, usage, wholeNumber } from '../../output.js'
-import { originRow } from '../../receipt-text.js'
+import { computedByRow, originRow } from '../../receipt-text.js'
 import { readerOf, submitCall } from '../../submit-call.js'
 import { card } from '../../table.js'
-import { RAW_DATA, readRawData, withTableOptions } from './raw-data.js'
+import { measureWithProgram } from './program-results.js'
+import { RAW_DATA, readRawBytes, readRawData, withTableOptions } from './raw-data.js'
 
 export const register = submitting('register')
   .description('register a measuring system')
@@ -33,16 +36,29 @@ export const run = withTableOptions(submitting('run'))
   .option('--counter <n>', 'counter that the instrument signs with the raw data')
   .option('--signature <base64>', 'signature of the instrument')
   .option('--instrument-key <file>', "the instrument's private key (PEM), to sign the raw data")
+  .option('--salt <hex>', "salt that the instrument hashed with a program's raw data (default: random)")
   .action(async (system, version, inputsText, options) => {
-    const inputs = await readRawData(inputsText, options)
     const client = readerOf(options)
     const record = (await client.state(measuringKeys.system(system))).value as SystemRecord | undefined
-    const used = record && (await client.state(measuringKeys.software(record.software, version))).value
-    const about = { network: toHex(client.light.networkId), instrument: record?.instrument ?? '', system, inputs }
-    const args = { system, version, ...defined({ signed: signedOf(options, about) }) }
+    const found = record && (await client.state(measuringKeys.software(record.software, version)))
+    const used = found?.value as SoftwareRecord | undefined
+    const about = { network: toHex(client.light.networkId), instrument: record?.instrument ?? '', system }
+    // This gets the contract's refusal of a mistyped system, without putting raw data on the ledger.
+    if (record === undefined && (await runsVersion(client, 'measuring', '1.2.0')))
+      return submitCall('measuring', 'measureAttested', { system, version, inputHash: '0'.repeat(64) }, options)
+    if (used === undefined ? record !== undefined && (await hasProgram(client, system)) : isProgram(used)) {
+      const sign = (inputHash: string) =>
+        signedOf(options, (counter) => inputHashStatement({ ...about, counter, inputHash }))
+      const rawData = readRawBytes(inputsText, options)
+      return measureWithProgram({ system, version, used, rawData, sign }, options, resultText)
+    }
+    if (options.salt !== undefined) throw usage('only a program uses a salt', 'Leave out --salt.')
+    const inputs = await readRawData(inputsText, options)
+    const signed = signedOf(options, (counter) => rawDataStatement({ ...about, counter, inputs }))
+    const args = { system, version, ...defined({ signed }) }
     say('warning: the raw data goes on the ledger, where every organization can read it and nobody can erase it')
     // Without a version, only this method takes raw data of any shape, so that the log can record the attempt.
-    const isOwnShape = used === undefined ? explain(Inputs, inputs) !== undefined : isCode(used as SoftwareRecord)
+    const isOwnShape = used === undefined ? explain(Inputs, inputs) !== undefined : isCode(used)
     if (isOwnShape)
       return submitCall('measuring', 'measureCode', { ...args, inputs: JSON.stringify(inputs) }, options, resultText)
     await submitCall(
@@ -54,10 +70,16 @@ export const run = withTableOptions(submitting('run'))
     )
   })
 
+/** Returns whether a system's software has a program. Then a mistyped version must not put raw data on the ledger. */
+async function hasProgram(client: EtalonClient, system: string): Promise<boolean> {
+  const { versions } = await client.query('measuring', 'identify', { system, height: 0 })
+  return versions.some((it) => programKind(it) !== undefined)
+}
+
 /** Returns the counter and the signature that the options give, and signs if they give a private key. */
 function signedOf(
   options: { readonly counter?: string; readonly signature?: string; readonly instrumentKey?: string },
-  about: Omit<SignedRawData, 'counter'>,
+  statementOf: (counter: number) => string,
 ): { readonly counter: number; readonly signature: string } | undefined {
   const { signature, instrumentKey } = options
   const counter = wholeNumber('--counter', options.counter)
@@ -68,7 +90,7 @@ function signedOf(
       'signed raw data needs both a counter and a signature',
       'Give --counter, and --signature or --instrument-key.',
     )
-  return { counter, signature: readInstrumentSigner(instrumentKey).signText(rawDataStatement({ ...about, counter })) }
+  return { counter, signature: readInstrumentSigner(instrumentKey).signText(statementOf(counter)) }
 }
 
 function resultText({ result }: VerifiedReceipt): string {
@@ -80,5 +102,9 @@ function resultText({ result }: VerifiedReceipt): string {
 /** Formats a result for people. No name from an algorithm has a space, so none can pass for the row of the origin. */
 export function measuredText(measured: Measured): string {
   const { verdict, software, version } = measured.finding
-  return card(`${software} ${version}: ${verdict}`, [...resultRows(measured.finding), originRow(measured)])
+  return card(`${software} ${version}: ${verdict}`, [
+    ...resultRows(measured.finding),
+    originRow(measured),
+    computedByRow(measured),
+  ])
 }

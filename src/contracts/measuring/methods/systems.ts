@@ -1,3 +1,4 @@
+import type { Digest } from '../../../protocol/types/index.js'
 import { Name } from '../../engine/argument-types.js'
 import { type Ahead, defineMethod, type Json, type MethodContext } from '../../engine/contract.js'
 import { type ObjectOf, object, Type } from '../../engine/type.js'
@@ -109,6 +110,8 @@ export function operatedSystem(
 interface Computer {
   canRun(used: SoftwareRecord): boolean
   compute(used: SoftwareRecord): Evaluated
+  /** Stands for the inputs if the call has only their hash. */
+  readonly inputHash?: Digest
 }
 
 /**
@@ -120,7 +123,7 @@ export function logMeasurement<M extends { readonly [key: string]: Json }>(
   ctx: MethodContext<'measuring/bad-input', 'measuring/measured' | 'measuring/version-refused'>,
   { system, software }: SystemRecord,
   { version, inputs }: { readonly version: string; readonly inputs: InputsOf },
-  { canRun, compute }: Computer,
+  { canRun, compute, inputHash: givenHash }: Computer,
   more: M,
 ) {
   const { organization, member } = ctx.caller
@@ -128,7 +131,7 @@ export function logMeasurement<M extends { readonly [key: string]: Json }>(
   const reason = versionProblem(used, ctx.height, canRun)
   const attempt = { software, version, organization, by: member }
   if (used === undefined || reason !== undefined) {
-    const hash = inputHash(ctx.crypto, inputs)
+    const hash: Digest = givenHash ?? inputHash(ctx.crypto, inputs)
     const facts = { ...attempt, reason: reason ?? 'unknown', inputHash: hash }
     const place = log(ctx, system, 'measuring/version-refused', facts)
     return { outcome: 'refused-version' as const, entry: ctx.transaction, system, ...place, ...facts }

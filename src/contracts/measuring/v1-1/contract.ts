@@ -13,11 +13,11 @@ import { measure, measureCode, measureSigned, register } from './systems.js'
 const added = {
   ...uploadRefusals('measuring'),
   'measuring/unknown-code': {
-    title: 'The ledger has no algorithm with this hash',
-    remedy: 'Have the manufacturer upload it. An unapproved file is removed once its organization uploads four more.',
+    title: 'The ledger has no algorithm or test vector with this hash',
+    remedy: "Have the manufacturer upload it again. The ledger keeps only an organization's newest unapproved files.",
   },
   'measuring/too-much-code': {
-    title: 'The manufacturer has reached the maximum number of approved code files',
+    title: 'The manufacturer has reached its limit on approved code',
     remedy: 'Propose an already approved file with different parameters.',
   },
   'measuring/other-method': {

@@ -46,7 +46,7 @@ const Decimal = Type.String({ maxLength: 40, pattern: '^-?(0|[1-9]\\d*)(\\.\\d+)
 const listOf = (entry: Schema): Schema => Type.Array(entry, { maxItems: ENTRIES_MAX })
 
 /** It is closed, so code cannot set the verdict or the hashes of its finding. */
-const Result = object({
+export const Result = object({
   values: listOf(
     object({
       name: Name,

@@ -19,6 +19,8 @@ const PARAMETERS_LENGTH_MAX = 8_192
  */
 const KEPT_FILES_MAX = 256
 
+export const ParametersText = Type.String({ maxLength: PARAMETERS_LENGTH_MAX })
+
 /** Number of approved files, by the manufacturer whose version had each one first. */
 const keptFiles = table<number>('kept-code')
 
@@ -48,7 +50,7 @@ export const proposeCode = defineMethod({
     software: Name,
     version: Version,
     codeHash: Hash,
-    parameters: Type.String({ maxLength: PARAMETERS_LENGTH_MAX }),
+    parameters: ParametersText,
     ...TERMS,
   }),
   roles: ['manufacturer'],

@@ -1,5 +1,5 @@
 import { checkText } from '../../../metrology/rules/pki/signed-record.js'
-import { rawDataStatement } from '../../../metrology/rules/raw-data-statement.js'
+import { rawDataStatement, type SignedRawData } from '../../../metrology/rules/raw-data-statement.js'
 import { codeText } from '../../code/store.js'
 import type { Call } from '../../engine/call.js'
 import { defineMethod, type MethodContext, type TaskContext } from '../../engine/contract.js'
@@ -52,7 +52,7 @@ export const register = defineMethod({
   },
 })
 
-const Signed = object({ counter: Counter, signature: Signature })
+export const Signed = object({ counter: Counter, signature: Signature })
 const MEASUREMENT = { system: before.System, version: Version }
 const EVENTS = ['measuring/measured', 'measuring/version-refused'] as const
 const REFUSALS = [...before.MEASURE_REFUSALS, 'measuring/other-method'] as const
@@ -71,7 +71,12 @@ interface Measurement {
 }
 
 /** Refuses raw data that the instrument of the system has not signed, or whose counter has given a result. */
-function originOf(ctx: MethodContext, { system, instrument }: SystemRecord, { inputs, signed }: Measurement): Origin {
+export function originOf(
+  ctx: MethodContext,
+  { system, instrument }: SystemRecord,
+  signed: Measurement['signed'],
+  statementOf: (about: Omit<SignedRawData, 'inputs'>) => string,
+): Origin {
   if (instrument === undefined) {
     if (signed !== undefined) return ctx.refuse('measuring/no-instrument', `${system} names no instrument`)
     return { origin: 'operator', signed: null }
@@ -85,7 +90,7 @@ function originOf(ctx: MethodContext, { system, instrument }: SystemRecord, { in
     )
   const { counter, signature } = signed
   const key = found.key.number
-  const statement = rawDataStatement({ network: ctx.network, instrument, system, counter, inputs })
+  const statement = statementOf({ network: ctx.network, instrument, system, counter })
   if (checkText(ctx.crypto, found.key, statement, signature) !== 'good')
     return ctx.refuse('measuring/bad-signature', `key ${key} of ${instrument} did not sign these raw data`)
   const last = lastCounters.get(ctx.state, instrument) ?? counter - 1
@@ -94,10 +99,15 @@ function originOf(ctx: MethodContext, { system, instrument }: SystemRecord, { in
   return { origin: 'instrument', signed: { instrument, key, counter, gap: counter - last - 1 } }
 }
 
-/** Every method that measures passes through here, so none gets round the instrument. */
+/** Call it only for a result. An attempt with a version that is not allowed has none, so its raw data can be submitted again. */
+export function useCounter(ctx: MethodContext, { signed }: Origin): void {
+  if (signed !== null) lastCounters.set(ctx.state, signed.instrument, signed.counter)
+}
+
+/** Every method of this version that measures passes through here, so none gets round the instrument. */
 function measureWith(ctx: MethodContext, args: Measurement, compute: (used: SoftwareRecord) => Evaluated) {
   const record = before.operatedSystem(ctx, args.system)
-  const origin = originOf(ctx, record, args)
+  const origin = originOf(ctx, record, args.signed, (about) => rawDataStatement({ ...about, inputs: args.inputs }))
   const result = before.logMeasurement(
     ctx,
     record,
@@ -105,9 +115,7 @@ function measureWith(ctx: MethodContext, args: Measurement, compute: (used: Soft
     { canRun: (used) => canRun(ctx.state, used), compute },
     origin,
   )
-  // An attempt with a version that is not allowed has no result, so its raw data can be submitted again.
-  if (result.outcome === 'measured' && origin.signed !== null)
-    lastCounters.set(ctx.state, origin.signed.instrument, origin.signed.counter)
+  if (result.outcome === 'measured') useCounter(ctx, origin)
   return { ...result }
 }
 

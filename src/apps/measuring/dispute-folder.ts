@@ -1,0 +1,69 @@
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import { equalBytes, fromHex, toHex } from '../../base/bytes.js'
+import { EtalonError } from '../../base/errors.js'
+import type { ProgramKind } from '../../contracts/measuring/v1-2/records.js'
+import { RAW_DATA_BYTES_MAX, SALT_BYTES } from '../../metrology/rules/attestation.js'
+import { createFile } from '../../node/files/create-file.js'
+import { readBinaryFile, readTextFile } from '../../node/files/whole-file.js'
+import { createPrivateFolder, OWNER_ONLY } from '../../platform/private-files.js'
+
+/** What a dispute needs besides the receipt. They are plain files, so that any WASI runtime can recompute the result. */
+export interface DisputeFiles {
+  readonly rawData: Uint8Array
+  readonly salt: Uint8Array
+  /** Absent for an attempt with a version that does not exist. `parameters` is canonical JSON. */
+  readonly program?: { readonly kind: ProgramKind; readonly content: Uint8Array; readonly parameters: string }
+}
+
+/** The folder beside a receipt. The receipt alone reveals no raw data, so it can be shared without it. */
+export class DisputeFolder {
+  readonly path: string
+  readonly rawData: string
+  readonly salt: string
+  readonly parameters: string
+
+  constructor(receipt: string) {
+    this.path = `${receipt}.data`
+    this.rawData = join(this.path, 'raw-data')
+    this.salt = join(this.path, 'salt.txt')
+    this.parameters = join(this.path, 'parameters.json')
+  }
+
+  program(kind: ProgramKind): string {
+    return join(this.path, kind === 'wasi' ? 'program.wasm' : 'program.js')
+  }
+
+  /**
+   * Returns the salt of an interrupted run with the same raw data, whose transaction may have been executed.
+   * @throws EtalonError `cli/exists` if the folder holds anything else
+   */
+  earlierSalt(rawData: Uint8Array): Uint8Array | undefined {
+    if (!existsSync(this.path)) return undefined
+    const isWhole = existsSync(this.rawData) && existsSync(this.salt)
+    if (isWhole && equalBytes(readBinaryFile(this.rawData, RAW_DATA_BYTES_MAX), rawData))
+      return parseSalt(readTextFile(this.salt), this.salt)
+    throw new EtalonError('cli/exists', `${this.path} already exists, and is not for this raw data`)
+  }
+
+  /** Syncs the files, and keeps those that exist. */
+  write({ rawData, salt, program }: DisputeFiles): void {
+    createPrivateFolder(this.path)
+    const save = (path: string, content: string | Uint8Array): void => {
+      if (!existsSync(path)) createFile(path, content, OWNER_ONLY)
+    }
+    save(this.rawData, rawData)
+    save(this.salt, `${toHex(salt)}\n`)
+    if (program === undefined) return
+    save(this.program(program.kind), program.content)
+    save(this.parameters, program.parameters)
+  }
+}
+
+/** @throws EtalonError `cli/usage` */
+export function parseSalt(text: string, source: string): Uint8Array {
+  const salt = fromHex(text.trim().toLowerCase(), SALT_BYTES)
+  if (salt !== undefined) return salt
+  const remedy = `A salt has ${2 * SALT_BYTES} hexadecimal digits.`
+  throw new EtalonError('cli/usage', `${source} is not a salt`, { remedy })
+}

@@ -1,0 +1,130 @@
+import { toHex, utf8 } from '../../base/bytes.js'
+import { nativeSuite } from '../../base/crypto/native.js'
+import { EtalonError } from '../../base/errors.js'
+import { encodingOf } from '../../base/file-text.js'
+import { MIB } from '../../base/units.js'
+import { encodeCanonical } from '../../contracts/engine/canonical.js'
+import type { Json } from '../../contracts/engine/contract.js'
+import { parseObject } from '../../contracts/measuring/v1-1/run.js'
+import { kindOfFile } from '../../contracts/measuring/v1-2/files.js'
+import { PROGRAM_BYTES_MAX, type ProgramKind } from '../../contracts/measuring/v1-2/records.js'
+import { remedyOf } from '../../contracts/remedies.js'
+import type { ProgramInput } from '../../node/attestation/program.js'
+import { ProgramProcess, type ProgramRun } from '../../node/attestation/program-process.js'
+import { ATTESTATION_DEFAULTS } from '../../node/attestation/service.js'
+import { readBinaryFile } from '../../node/files/whole-file.js'
+import type { Digest } from '../../protocol/types/index.js'
+import type { Computed } from '../../sealed/contracts/measuring/algorithms/algorithm.js'
+import { readBuiltFile } from '../code/built-file.js'
+import type { Say } from '../progress.js'
+
+/** Reads measuring programs from files, and runs them on this machine as a replica would. */
+
+/** The highest limits that a replica can have, so that every attested result can be recomputed. */
+const LOCAL_LIMITS = { timeMsMax: 600_000, memoryBytesMax: 8 * 1024 * MIB }
+
+export interface ProgramFile {
+  readonly content: Uint8Array
+  readonly hash: Digest
+  readonly kind: ProgramKind
+}
+
+export const sha256Of = (content: Uint8Array): Digest => toHex(nativeSuite.sha256(content))
+
+/** A text in UTF-16 has zero bytes too. */
+const isBinary = (content: Uint8Array): boolean =>
+  content.subarray(0, 256).includes(0) && encodingOf(content) === 'utf-8'
+
+/** Returns whether a file comes from a compiler, and not from `etalon code build`. @throws EtalonError `cli/unreadable` */
+export const isBinaryFile = (path: string): boolean => isBinary(readBinaryFile(path))
+
+/**
+ * Reads a WASI module, or an algorithm from `etalon code build`.
+ * @param expected a hash that the file should have. A file that has it is taken as it is
+ * @throws EtalonError `cli/unreadable`, `code/invalid`
+ */
+export function readProgramFile(path: string, expected?: Digest): ProgramFile {
+  const tooLarge = (): EtalonError =>
+    new EtalonError('code/invalid', `${path} is larger than ${PROGRAM_BYTES_MAX / MIB} MiB`, {
+      remedy: 'Build it with optimization, and strip its debug information.',
+    })
+  const content = readBinaryFile(path, PROGRAM_BYTES_MAX, tooLarge)
+  const [kind, hash] = [kindOfFile(content), sha256Of(content)]
+  if (kind === 'wasi' || (kind === 'js' && hash === expected)) return { content, hash, kind }
+  if (isBinary(content)) {
+    throw new EtalonError('code/invalid', `${path} is not a WebAssembly core module`, {
+      remedy: 'Compile it for WASI preview 1 (wasm32-wasip1). Native programs and WASI 0.2 components cannot run.',
+    })
+  }
+  // An editor or git may have changed the line endings of a built algorithm.
+  const built = readBuiltFile(path, 'algorithm')
+  return { content: utf8(built.text), hash: built.hash, kind: 'js' }
+}
+
+/** Returns parameters as a program gets them. @throws EtalonError `measuring/bad-parameters` */
+export function parametersArgument(parameters: object): string {
+  const parsed = parseObject(JSON.stringify(parameters), 'the parameters')
+  if (!('problem' in parsed)) return encodeCanonical(parsed.value as Json)
+  throw EtalonError.reported('measuring/bad-parameters', parsed.problem, 'Write decimal numbers as strings.')
+}
+
+/** Runs a program in a child process, once for each input. */
+export async function runProgram(
+  program: ProgramFile,
+  inputs: readonly ProgramInput[],
+): Promise<readonly ProgramRun[]> {
+  const process = new ProgramProcess(LOCAL_LIMITS)
+  try {
+    const runs: ProgramRun[] = []
+    for (const input of inputs) runs.push(await process.run({ ...program, file: () => program.content }, input))
+    return runs
+  } finally {
+    process.stop()
+  }
+}
+
+/** @throws EtalonError `measuring/bad-input`, `measure/program-failed` */
+export function resultOf(run: ProgramRun, rawData = 'the raw data'): Computed {
+  if ('result' in run) return run.result
+  if ('failed' in run)
+    throw new EtalonError('measure/program-failed', `the program failed on ${rawData}: ${run.failed}`)
+  const code = 'measuring/bad-input'
+  throw EtalonError.reported(code, `the program rejects ${rawData}: ${run.rejected}`, remedyOf(code))
+}
+
+/** Warns if a replica with the default limits would have killed a run. */
+export function warnOfLimits({ timeMs, memoryBytes = 0 }: ProgramRun, say: Say): void {
+  const { timeMsMax, memoryBytesMax } = ATTESTATION_DEFAULTS
+  if (timeMs > timeMsMax)
+    say(`warning: the program ran for ${Math.round(timeMs)} ms, but replicas allow ${timeMsMax} ms by default`)
+  if (memoryBytes > memoryBytesMax) {
+    const [used, allowed] = [memoryBytes, memoryBytesMax].map((bytes) => Math.round(bytes / MIB))
+    say(`warning: the program used ${used} MiB of memory, but replicas allow ${allowed} MiB by default`)
+  }
+}
+
+/**
+ * Runs a test vector with two different clocks and random streams, and returns its result.
+ * @param expected the result that was proposed
+ * @throws EtalonError `measure/vector-differs`, and as `resultOf`
+ */
+export async function runVector(
+  program: ProgramFile,
+  parameters: object,
+  { name, rawData, expected }: { readonly name: string; readonly rawData: Uint8Array; readonly expected?: Computed },
+  say: Say,
+): Promise<Computed> {
+  const input = { rawData, parameters: parametersArgument(parameters) }
+  const inputs = (['usual', 'other'] as const).map((surroundings) => ({ ...input, surroundings }))
+  const [usual, other] = (await runProgram(program, inputs)) as [ProgramRun, ProgramRun]
+  warnOfLimits(usual, say)
+  const result = resultOf(usual, name)
+  const equalsResult = (it: Computed): boolean => encodeCanonical(it) === encodeCanonical(result)
+  if (!('result' in other && equalsResult(other.result)))
+    throw new EtalonError('measure/vector-differs', `the result for ${name} depends on the clock or on random bytes`)
+  if (expected !== undefined && !equalsResult(expected)) {
+    const detail = `${name} gives ${encodeCanonical(result)}, but the proposal states ${encodeCanonical(expected)}`
+    throw new EtalonError('measure/vector-differs', detail, { remedy: 'Do not approve this version.' })
+  }
+  return result
+}

@@ -1,0 +1,110 @@
+import type { CryptoSuite } from '../base/crypto/index.js'
+import { defined } from '../base/defined.js'
+import { EtalonError } from '../base/errors.js'
+import { attestersNeeded, RAW_DATA_BYTES_MAX, SALT_BYTES, saltedInputHash } from '../metrology/rules/attestation.js'
+import type { Height } from '../protocol/types/index.js'
+import type { Answers, Attesters, ReplicaAttestation } from './attestation.js'
+import type { LightClient } from './light-client.js'
+import type { VerifiedState } from './state-answer.js'
+import type { MethodArgs, MethodResult } from './typed.js'
+import type { VerifiedReceipt } from './verified-receipt.js'
+
+/**
+ * Default time the SDK waits for one replica's attestation, including its turn.
+ * @limit ms: It asks the next replica.
+ */
+const ATTESTATION_TIMEOUT_MS = 30_000
+/** Times that the signatures are collected, if the view or the version changes meanwhile. */
+const ROUNDS_MAX = 4
+const SETTINGS_KEY = 'governance/parameters/measuring'
+
+/** Raw data for a version whose algorithm is a program. */
+export interface ProgramMeasurement {
+  readonly system: string
+  readonly version: string
+  /** Up to 8 MiB of any bytes. */
+  readonly rawData: Uint8Array
+  /** 32 bytes, random by default. An instrument that signs its raw data chooses them. */
+  readonly salt?: Uint8Array
+  /** The instrument's counter, and its signature on {@link inputHashStatement} in base64. */
+  readonly signed?: { readonly counter: number; readonly signature: string }
+}
+
+/** Options of {@link EtalonClient.measure}. */
+export interface MeasureOptions {
+  /** Replicas wait for this block, such as the one that approved the version. */
+  readonly minHeight?: Height
+  /** Time to wait for one replica's attestation, ms. 30 s by default. */
+  readonly timeoutMs?: number
+  /** Replaces the submission of `measureAttested`, for example to journal the transaction first. */
+  readonly submit?: (args: MethodArgs<'measuring', 'measureAttested'>) => Promise<VerifiedReceipt>
+}
+
+/** The outcome of {@link EtalonClient.measure}. */
+export interface AttestedMeasurement {
+  readonly receipt: VerifiedReceipt<MethodResult<'measuring', 'measureAttested'>>
+  /** Keep it with the raw data. Nobody can recompute the result without it. */
+  readonly salt: Uint8Array
+  /** Voters that signed a different result. Either they or the attesters are faulty, or the program is not deterministic. */
+  readonly dissent: readonly ReplicaAttestation[]
+  /** Addresses that were asked, but did not sign. */
+  readonly failures: readonly { readonly url: string; readonly error: EtalonError }[]
+}
+
+export interface MeasureModules extends Required<Pick<MeasureOptions, 'submit'>> {
+  readonly attesters: Attesters
+  readonly light: LightClient
+  readonly suite: CryptoSuite
+  state(key: string, minHeight: Height): Promise<VerifiedState>
+}
+
+/** Collects signatures and submits them, again if the network has moved on in between. */
+export async function measureProgram(
+  { attesters, light, suite, state, submit }: MeasureModules,
+  { system, version, rawData, salt = crypto.getRandomValues(new Uint8Array(SALT_BYTES)), signed }: ProgramMeasurement,
+  { minHeight = 0, timeoutMs = ATTESTATION_TIMEOUT_MS }: MeasureOptions,
+): Promise<AttestedMeasurement> {
+  checkBytes(rawData, salt)
+  const inputHash = saltedInputHash(suite, salt, rawData)
+  const question = { system, version, counter: signed?.counter, inputHash, salt, rawData, timeoutMs }
+  let height = minHeight
+  for (let round = 1; ; round++) {
+    // The proof also brings the light client up to the current view.
+    const settings = await state(SETTINGS_KEY, height)
+    const { values } = (settings.value ?? {}) as { readonly values?: { readonly attestersMin?: number } }
+    const { view } = light
+    const needed = attestersNeeded(view.replicas.length, values?.attestersMin ?? 1)
+    const answers = await attesters.collect({ ...question, minHeight: settings.height }, needed)
+    const mayRetry = round < ROUNDS_MAX
+    if (light.newestView !== view.id && mayRetry) continue
+    const attested = answers.agreeing.length >= needed ? attestedBy(answers) : undefined
+    if (attested === undefined) {
+      const error = attesters.errorOf(answers, needed)
+      // The system's log must show an attempt with such a version, so it is submitted without a result.
+      if (error.code !== 'measure/not-in-force') throw error
+    }
+    const receipt = await submit({ system, version, inputHash, ...defined({ signed, attested }) })
+    const isOutdated = receipt.code === 'measuring/other-view' || receipt.code === 'measuring/not-attested'
+    if (!isOutdated || !mayRetry) {
+      const failures = answers.failures.map(({ url, error }) => ({ url, error }))
+      return { receipt: receipt as AttestedMeasurement['receipt'], salt, dissent: answers.dissent, failures }
+    }
+    height = receipt.height
+  }
+}
+
+function checkBytes(rawData: Uint8Array, salt: Uint8Array): void {
+  const reject = (problem: string, remedy: string) => new EtalonError('client/bad-arguments', problem, { remedy })
+  if (!(rawData instanceof Uint8Array)) throw reject('the raw data is not a Uint8Array', 'Encode text as UTF-8 first.')
+  if (rawData.length > RAW_DATA_BYTES_MAX)
+    throw reject(`the raw data has ${rawData.length} bytes, and the limit is ${RAW_DATA_BYTES_MAX}`, 'Split it up.')
+  if (salt.length !== SALT_BYTES) throw reject(`the salt has ${salt.length} bytes`, `Use ${SALT_BYTES} random bytes.`)
+}
+
+type AttestedArgs = NonNullable<MethodArgs<'measuring', 'measureAttested'>['attested']>
+
+function attestedBy({ agreeing }: Answers): AttestedArgs {
+  const [{ view, result }] = agreeing as [ReplicaAttestation]
+  const signatures = agreeing.map(({ replica, signature }) => ({ replica, signature }))
+  return { view, result: result as AttestedArgs['result'], signatures }
+}

@@ -1,0 +1,61 @@
+import type { Digest, ReplicaId, ViewId } from '../../../protocol/types/index.js'
+import type { Computed } from '../../../sealed/contracts/measuring/algorithms/algorithm.js'
+import { table } from '../../engine/table.js'
+import type { SoftwareRecord } from '../records.js'
+
+/** State that 1.2.0 adds: programs, which replicas run outside consensus, and their files. */
+
+/**
+ * A measuring program.
+ * @limit bytes: `code/invalid`
+ */
+export const PROGRAM_BYTES_MAX = 4 * 1024 * 1024
+/** In base64, a part of this size still fits into the arguments of a transaction. */
+export const PART_BYTES = 32 * 1024
+
+/** Returns the number of parts of a file. An empty file has one. */
+export const partCount = (bytes: number): number => Math.max(1, Math.trunc((bytes + PART_BYTES - 1) / PART_BYTES))
+
+/** `wasi` is a WebAssembly module, and `js` an algorithm from `etalon code build`. */
+export type ProgramKind = 'wasi' | 'js'
+
+/** A program or the raw data of a test vector. */
+export type FileRecord = {
+  readonly bytes: number
+  /** A `complete` file matches its hash. A `kept` one belongs to an approved version, and is never deleted. */
+  readonly status: 'uploading' | 'complete' | 'kept'
+  /** `null` unless the file is complete, and is a program. */
+  readonly kind: ProgramKind | null
+}
+
+/** Each manufacturer has its own files, so none can block a hash with wrong parts. */
+export const files = table<FileRecord, [organization: string, hash: Digest]>('files')
+/** Parts in base64, numbered from 0. */
+export const fileParts = table<string, [organization: string, hash: Digest, part: number]>('file-parts')
+
+/** Raw data, by the SHA-256 of its file, with the result that the program must give for it. */
+export type TestVector = { readonly rawData: Digest; readonly result: Computed }
+
+/** A version whose algorithm is a program. */
+export type ProgramRecord = SoftwareRecord & {
+  /** SHA-256 of the source archive with its build instructions. */
+  readonly sourceHash: Digest
+  readonly vectors: readonly TestVector[]
+}
+
+/** The algorithm of a program is this prefix and its kind. */
+export const PROGRAM_PREFIX = 'program:'
+
+/** Returns the kind of a version's or a finding's program, or `undefined` if it has none. */
+export function programKind({ algorithm }: Pick<SoftwareRecord, 'algorithm'>): ProgramKind | undefined {
+  return algorithm.startsWith(PROGRAM_PREFIX) ? (algorithm.slice(PROGRAM_PREFIX.length) as ProgramKind) : undefined
+}
+
+export const isProgram = (record: SoftwareRecord): record is ProgramRecord => programKind(record) !== undefined
+
+/** The voters who vouch for a result. A result without it was computed by all replicas, in its block. */
+export type Attestation = {
+  readonly view: ViewId
+  /** Ascending by replica. */
+  readonly attesters: readonly { readonly replica: ReplicaId; readonly organization: string }[]
+}

@@ -1,0 +1,111 @@
+import type { Digest } from '../../../protocol/types/index.js'
+import type { Computed } from '../../../sealed/contracts/measuring/algorithms/algorithm.js'
+import { Hash, Name } from '../../engine/argument-types.js'
+import { defineMethod, type MethodContext, type StateView } from '../../engine/contract.js'
+import { type Refusing, table } from '../../engine/table.js'
+import { object, type Schema, Type } from '../../engine/type.js'
+import { addVersion, PROPOSAL_REFUSALS, TERMS, Version } from '../methods/software.js'
+import { type SoftwareRecord, softwareVersions } from '../records.js'
+import { parseObject, Result } from '../v1-1/run.js'
+import * as before from '../v1-1/software.js'
+import { keepFile } from './files.js'
+import {
+  type FileRecord,
+  files,
+  isProgram,
+  PART_BYTES,
+  PROGRAM_PREFIX,
+  type ProgramRecord,
+  partCount,
+} from './records.js'
+
+/**
+ * Test vectors of a program. Each may be as large as a program.
+ * @limit vectors: `runtime/invalid-arguments`
+ */
+export const VECTORS_MAX = 4
+/**
+ * Approved programs and test vectors per manufacturer, each rounded up to 32 KiB. They are kept forever.
+ * @limit bytes: `measuring/too-much-code`
+ */
+const KEPT_BYTES_MAX = 64 * 1024 * 1024
+
+/** The size of each manufacturer's kept files. */
+const keptBytes = table<number>('kept-bytes')
+
+/** What a program prints. */
+export const ProgramResult = Result as Schema<Computed>
+
+/** A program that was approved while a vote had brought back an earlier version is not kept, so it must not run. */
+export function canRun(state: StateView, record: SoftwareRecord): boolean {
+  if (!isProgram(record)) return before.canRun(state, record)
+  return files.get(state, [record.organization, record.codeHash])?.status === 'kept'
+}
+
+const FILE_REFUSALS = ['measuring/unknown-code', 'measuring/too-much-code'] as const
+
+function needComplete(ctx: Refusing<'measuring/unknown-code'>, organization: string, hash: Digest): FileRecord {
+  const file = files.get(ctx.state, [organization, hash])
+  if (file !== undefined && file.status !== 'uploading') return file
+  return ctx.refuse('measuring/unknown-code', `${organization} has no complete file ${hash}`)
+}
+
+/** Demands that the ledger has a version's files and room for them, and keeps them once the version is approved. */
+function keepProgram(ctx: MethodContext<(typeof FILE_REFUSALS)[number], never>, record: ProgramRecord): void {
+  const { organization, codeHash, vectors, approved } = record
+  const hashes = new Set([codeHash, ...vectors.map(({ rawData }) => rawData)])
+  const added = [...hashes]
+    .map((hash) => ({ hash, ...needComplete(ctx, organization, hash) }))
+    .filter(({ status }) => status !== 'kept')
+  const addedBytes = added.reduce((sum, { bytes }) => sum + partCount(bytes) * PART_BYTES, 0)
+  const total = (keptBytes.get(ctx.state, organization) ?? 0) + addedBytes
+  if (total > KEPT_BYTES_MAX) {
+    const detail = `${organization} would keep ${total} bytes of programs, and the limit is ${KEPT_BYTES_MAX}`
+    ctx.refuse('measuring/too-much-code', detail)
+  }
+  if (approved === null) return
+  keptBytes.set(ctx.state, organization, total)
+  for (const { hash } of added) keepFile(ctx.state, organization, hash)
+}
+
+export const proposeProgram = defineMethod({
+  summary:
+    'Proposes a version whose algorithm is an uploaded program, with its test vectors and the hash of its source archive.',
+  args: object({
+    software: Name,
+    version: Version,
+    codeHash: Hash,
+    parameters: before.ParametersText,
+    sourceHash: Hash,
+    vectors: Type.Array(object({ rawData: Hash, result: ProgramResult }), { minItems: 1, maxItems: VECTORS_MAX }),
+    ...TERMS,
+  }),
+  roles: ['manufacturer'],
+  signed: true,
+  cost: 10,
+  events: ['measuring/proposed', 'measuring/approved'],
+  refusals: [...FILE_REFUSALS, 'measuring/bad-file', 'measuring/bad-parameters', ...PROPOSAL_REFUSALS],
+  handler(ctx, { sourceHash, vectors, ...args }) {
+    const { kind } = needComplete(ctx, ctx.caller.organization, args.codeHash)
+    if (kind === null)
+      return ctx.refuse('measuring/bad-file', `${args.codeHash} is neither WebAssembly nor a built algorithm`)
+    const parameters = parseObject(args.parameters, 'the parameters')
+    if ('problem' in parameters) return ctx.refuse('measuring/bad-parameters', parameters.problem)
+    const result = addVersion(ctx, { ...args, algorithm: PROGRAM_PREFIX + kind, parameters: parameters.value })
+    const id: [string, string] = [args.software, args.version]
+    const record: ProgramRecord = { ...softwareVersions.expect(ctx.state, id), sourceHash, vectors }
+    softwareVersions.set(ctx.state, id, record)
+    keepProgram(ctx, record)
+    return { ...result, sourceHash }
+  },
+})
+
+export const approve: typeof before.approve = {
+  ...before.approve,
+  handler(ctx, args) {
+    const result = before.approve.handler(ctx, args)
+    const record = softwareVersions.expect(ctx.state, [result.software, result.version])
+    if (isProgram(record)) keepProgram(ctx, record)
+    return result
+  },
+}

@@ -1,0 +1,73 @@
+import { concatBytes, toHex, utf8 } from '../../base/bytes.js'
+import type { CryptoSuite } from '../../base/crypto/suite.js'
+import type { Digest, ViewId } from '../../protocol/types/index.js'
+import { quorumOf } from '../../protocol/types/quorum.js'
+import { canonical, type SignedRawData } from './raw-data-statement.js'
+
+/** The rules for results of measuring programs, which the contract, the replicas and the clients share. */
+
+/**
+ * Raw data for a measuring program.
+ * @limit bytes: `api/too-large`
+ */
+export const RAW_DATA_BYTES_MAX = 8 * 1024 * 1024
+export const SALT_BYTES = 32
+
+/**
+ * Returns the hash under which a program's raw data appears on the ledger. Without the salt, nobody can test guesses
+ * against it.
+ * @param salt 32 random bytes. Keep them with the raw data, or the result cannot be recomputed
+ * @throws RangeError if the salt has another length
+ * @example
+ * const salt = crypto.getRandomValues(new Uint8Array(32))
+ * const inputHash = saltedInputHash(nobleSuite, salt, rawData)
+ */
+export function saltedInputHash(suite: Pick<CryptoSuite, 'sha256'>, salt: Uint8Array, rawData: Uint8Array): Digest {
+  if (salt.length !== SALT_BYTES) throw new RangeError(`expected a salt of ${SALT_BYTES} bytes, got ${salt.length}`)
+  return toHex(suite.sha256(concatBytes(utf8('etalon measuring input 2\n'), salt, rawData)))
+}
+
+/** What an instrument signs for one measurement by a program. */
+export interface SignedInputHash extends Omit<SignedRawData, 'inputs'> {
+  /** From {@link saltedInputHash}. */
+  readonly inputHash: Digest
+}
+
+/**
+ * Returns the text whose UTF-8 bytes an instrument signs if a program evaluates its raw data.
+ * @example
+ * const signature = sign(inputHashStatement({ network, instrument: 'hm-7', system: 'flat-7', counter: 42, inputHash }))
+ */
+export function inputHashStatement({ network, instrument, system, counter, inputHash }: SignedInputHash): string {
+  return `etalon measuring raw data 2\n${network}\n${instrument}\n${system}\n${counter}\n${inputHash}`
+}
+
+/** What a replica attests: this program, with these parameters, gave this result for this raw data. */
+export interface Attested {
+  /** Id of the network, in hexadecimal. */
+  readonly network: Digest
+  readonly view: ViewId
+  readonly system: string
+  readonly version: string
+  /** The instrument's counter, or `undefined` if the raw data is not signed. */
+  readonly counter: number | undefined
+  readonly codeHash: Digest
+  readonly parametersHash: Digest
+  readonly inputHash: Digest
+  /** The program's `values`, `checks` and `amounts`. */
+  readonly result: object
+}
+
+/** Returns the bytes that a replica signs with its consensus key. No other statement of that key has this first line. */
+export function attestationStatement(attested: Attested): Uint8Array {
+  const { network, view, system, version, counter = '-', codeHash, parametersHash, inputHash, result } = attested
+  const fields = [network, view, system, version, counter, codeHash, parametersHash, inputHash, canonical(result)]
+  return utf8(['etalon measuring attestation 1', ...fields].join('\n'))
+}
+
+/**
+ * Returns how many voters must sign a result. Among f + 1, at least one is correct.
+ * @param attestersMin the setting of `measuring`. It can raise that number up to all voters
+ */
+export const attestersNeeded = (voters: number, attestersMin: number): number =>
+  Math.min(voters, Math.max(quorumOf(voters).join, attestersMin))

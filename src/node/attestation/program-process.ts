@@ -1,0 +1,164 @@
+import { type ChildProcess, fork } from 'node:child_process'
+import { existsSync } from 'node:fs'
+import { fileURLToPath } from 'node:url'
+import { assert } from '../../base/assert.js'
+import { compiledFile } from '../../base/compiled-file.js'
+import { EtalonError } from '../../base/errors.js'
+import { MIB } from '../../base/units.js'
+import type { ProgramKind } from '../../contracts/measuring/v1-2/records.js'
+import { makeExpendable } from '../../platform/processes.js'
+import type { Digest } from '../../protocol/types/index.js'
+import type { ProgramInput, ProgramOutcome } from './program.js'
+
+const MAIN = fileURLToPath(compiledFile('bundle/cli/program-host.js'))
+/** Compiled programs that one process keeps. */
+const LOADED_MAX = 8
+/** What the child writes to standard error before it kills itself. */
+const OUT_OF_MEMORY = 'etalon: out of memory'
+
+export interface ProgramLimits {
+  /** For compiling and running. Starting the process does not count. */
+  readonly timeMsMax: number
+  /** Resident memory of the whole process. */
+  readonly memoryBytesMax: number
+}
+
+/** A program, whose file is read only if the process has not compiled it yet. */
+export interface Program {
+  readonly hash: Digest
+  readonly kind: ProgramKind
+  file(): Uint8Array
+}
+
+/** The messages between the two processes. */
+export interface HostOptions extends ProgramLimits {
+  readonly outOfMemory: string
+}
+export interface HostRequest extends ProgramInput {
+  readonly hash: Digest
+  readonly load?: { readonly kind: ProgramKind; readonly file: Uint8Array }
+}
+export interface HostAnswer {
+  readonly outcome: ProgramOutcome
+  readonly memoryBytes: number
+}
+
+/** The outcome of a run, with what it used. */
+export type ProgramRun = ProgramOutcome & {
+  readonly timeMs: number
+  /** Absent if the process was killed. */
+  readonly memoryBytes?: number
+}
+
+/** False in an application that has bundled etalon. */
+export const canRunPrograms = (): boolean => existsSync(MAIN)
+
+/**
+ * A child process that compiles and runs programs, one at a time. Compiling is as dangerous as running, so neither happens
+ * in the parent. The child starts when it is needed, and again after it was killed.
+ */
+export class ProgramProcess {
+  readonly #limits: ProgramLimits
+  #child: Child | undefined
+  #isRunning = false
+
+  constructor(limits: ProgramLimits) {
+    this.#limits = limits
+  }
+
+  /** @throws EtalonError `measure/not-attesting` if the process cannot start */
+  async run(program: Program, input: ProgramInput): Promise<ProgramRun> {
+    assert(!this.#isRunning, 'a process runs one program at a time')
+    this.#isRunning = true
+    try {
+      const child = this.#childFor(program)
+      await child.started
+      const startMs = performance.now()
+      const { outcome, memoryBytes } = await child.ask(program, input)
+      // What this run has left behind must not count against the next one.
+      if (memoryBytes !== undefined && memoryBytes > this.#limits.memoryBytesMax / 2) this.stop()
+      return { ...outcome, timeMs: performance.now() - startMs, ...(memoryBytes === undefined ? {} : { memoryBytes }) }
+    } finally {
+      this.#isRunning = false
+    }
+  }
+
+  /** Kills the child, and with it every copy of the raw data. A run in progress fails. */
+  stop(): void {
+    this.#child?.kill('it was interrupted')
+    this.#child = undefined
+  }
+
+  #childFor({ hash }: Program): Child {
+    const child = this.#child
+    if (child?.isAlive === true && (child.loaded.has(hash) || child.loaded.size < LOADED_MAX)) return child
+    this.stop()
+    this.#child = new Child(this.#limits)
+    return this.#child
+  }
+}
+
+type Reply = Pick<HostAnswer, 'outcome'> & Partial<HostAnswer>
+
+class Child {
+  readonly loaded = new Set<Digest>()
+  readonly started: Promise<void>
+  isAlive = true
+  readonly #process: ChildProcess
+  readonly #limits: ProgramLimits
+  #causeOfDeath: string | undefined
+  #reply: ((reply: Reply) => void) | undefined
+
+  constructor(limits: ProgramLimits) {
+    this.#limits = limits
+    const options: HostOptions = { ...limits, outOfMemory: OUT_OF_MEMORY }
+    // The parent's environment may hold a passphrase, and its flags may open a debugger.
+    const child = fork(MAIN, [JSON.stringify(options)], {
+      env: {},
+      execArgv: [],
+      serialization: 'advanced',
+      stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
+    })
+    this.#process = child
+    makeExpendable(child)
+    // A crash report could contain raw data, so nothing else is read from this stream.
+    child.stderr?.on('data', (chunk: Buffer) => {
+      if (chunk.includes(OUT_OF_MEMORY))
+        this.#causeOfDeath ??= `it used more than ${Math.round(limits.memoryBytesMax / MIB)} MiB of memory`
+    })
+    this.started = new Promise((resolve, reject) => {
+      const end = (cause: string): void => {
+        this.isAlive = false
+        reject(new EtalonError('measure/not-attesting', `the process for programs did not start: ${cause}`))
+        this.#reply?.({ outcome: { failed: cause } })
+      }
+      child.on('message', (message) => (message === 'ready' ? resolve() : this.#reply?.(message as HostAnswer)))
+      child.on('error', (error) => end(error.message))
+      child.on('close', (status, signal) => end(this.#causeOfDeath ?? `its process ended with ${signal ?? status}`))
+    })
+  }
+
+  async ask({ hash, kind, file }: Program, input: ProgramInput): Promise<Reply> {
+    if (!this.isAlive) return { outcome: { failed: this.#causeOfDeath ?? 'its process ended' } }
+    const request: HostRequest = { ...input, hash, ...(this.loaded.has(hash) ? {} : { load: { kind, file: file() } }) }
+    this.loaded.add(hash)
+    const { timeMsMax } = this.#limits
+    const timer = setTimeout(() => this.kill(`it ran for more than ${timeMsMax} ms`), timeMsMax)
+    try {
+      return await new Promise<Reply>((resolve) => {
+        this.#reply = resolve
+        // If the child has died, `close` tells why.
+        this.#process.send(request, () => undefined)
+      })
+    } finally {
+      clearTimeout(timer)
+      this.#reply = undefined
+    }
+  }
+
+  kill(cause: string): void {
+    this.#causeOfDeath ??= cause
+    this.isAlive = false
+    this.#process.kill('SIGKILL')
+  }
+}

@@ -1,0 +1,161 @@
+import { assert } from '../../base/assert.js'
+import { fromUtf8, toBase64, toHex } from '../../base/bytes.js'
+import { EtalonError } from '../../base/errors.js'
+import { MIB } from '../../base/units.js'
+import { encodeCanonical } from '../../contracts/engine/canonical.js'
+import type { Json, StateView } from '../../contracts/engine/contract.js'
+import { versionProblem } from '../../contracts/measuring/evaluation.js'
+import { type SoftwareRecord, softwareVersions, systems } from '../../contracts/measuring/records.js'
+import { fileContent } from '../../contracts/measuring/v1-2/files.js'
+import { programKind } from '../../contracts/measuring/v1-2/records.js'
+import { canRun } from '../../contracts/measuring/v1-2/software.js'
+import { attestationStatement } from '../../metrology/rules/attestation.js'
+import type { Signer } from '../../protocol/ports.js'
+import type { ViewId } from '../../protocol/types/index.js'
+import type { ReplicaContext, ReplicaModules } from '../../replica/index.js'
+import type { Computed } from '../../sealed/contracts/measuring/algorithms/algorithm.js'
+import type { AttestationAnswer, AttestationRequest, Attester } from '../api/attester.js'
+import { ProblemError } from '../api/problems.js'
+import { canRunPrograms, type Program, type ProgramLimits } from './program-process.js'
+import { Turns } from './turns.js'
+
+export interface AttestationOptions extends ProgramLimits {
+  readonly enabled: boolean
+  readonly processes: number
+}
+
+export const ATTESTATION_DEFAULTS: AttestationOptions = {
+  enabled: true,
+  processes: 2,
+  /**
+   * Default time to compile and run a measuring program.
+   * @limit ms: `measure/program-failed`
+   */
+  timeMsMax: 10_000,
+  /**
+   * Default memory of a process that runs measuring programs.
+   * @limit bytes: `measure/program-failed`
+   */
+  memoryBytesMax: 512 * MIB,
+}
+
+type Modules = Pick<ReplicaModules, 'counters' | 'keys' | 'ledger' | 'logger'>
+
+/** Runs approved programs for the operators of measuring systems, and signs the results. It stores and logs no raw data. */
+export class AttestationService implements Attester {
+  readonly #context: ReplicaContext
+  readonly #modules: Modules
+  readonly #turns: Turns
+  readonly #whyOff: string | undefined
+  /** The final state of `measuring`. */
+  readonly #state: StateView
+
+  constructor(options: AttestationOptions, context: ReplicaContext, modules: Modules) {
+    const { enabled, processes, ...limits } = options
+    this.#context = context
+    this.#modules = modules
+    this.#turns = new Turns(processes, limits)
+    if (!enabled) this.#whyOff = 'its operator has turned attestation off'
+    else if (!canRunPrograms()) this.#whyOff = 'it runs inside a bundled application, which cannot run programs'
+    this.#state = {
+      get(key) {
+        const value = modules.ledger.get(`measuring/${key}`)
+        return value && JSON.parse(fromUtf8(value) ?? 'null')
+      },
+    }
+  }
+
+  status(): ReturnType<Attester['status']> {
+    return { enabled: this.#whyOff === undefined, waiting: this.#turns.waiting }
+  }
+
+  admit(organization: string, bytes: number): () => void {
+    this.#voter()
+    try {
+      return this.#turns.admit(organization, bytes)
+    } catch (error) {
+      this.#modules.counters.add('attestations.busy')
+      throw error
+    }
+  }
+
+  async attest(request: AttestationRequest): Promise<AttestationAnswer> {
+    const { system, version, counter, inputHash } = request
+    const record = this.#versionFor(request)
+    const result = await this.#compute(request, record)
+    // The view may have changed during the run.
+    const { view, signer } = this.#voter()
+    const { codeHash, parametersHash } = record
+    const about = { view, codeHash, parametersHash, result }
+    const network = toHex(this.#context.networkId)
+    const signature = signer.sign(attestationStatement({ ...about, network, system, version, counter, inputHash }))
+    this.#modules.counters.add('attestations.signed')
+    return { ...about, replica: this.#context.self, signature: toBase64(signature) }
+  }
+
+  close(): void {
+    this.#turns.close()
+  }
+
+  #voter(): { readonly view: ViewId; readonly signer: Signer } {
+    const { self, views } = this.#context
+    const { view, members } = views.current
+    const key = members.get(self)?.info.consensusKey
+    const signer = key === undefined ? undefined : this.#modules.keys.signer(key)
+    if (this.#whyOff === undefined && signer !== undefined) return { view: view.id, signer }
+    const why = this.#whyOff ?? `it has no voting key in view ${view.id}`
+    throw new ProblemError('measure/not-attesting', `replica ${self} does not attest: ${why}`)
+  }
+
+  /** Makes the checks of the contract that decide who may run which program. */
+  #versionFor({ organization, system, version }: AttestationRequest): SoftwareRecord {
+    const refusal = (code: string, detail: string): ProblemError => ProblemError.reported({ code, detail })
+    const found = systems.get(this.#state, system)
+    if (found === undefined) throw refusal('measuring/unknown-system', `there is no measuring system ${system}`)
+    if (found.operator !== organization) throw refusal('measuring/not-operator', `${found.operator} operates ${system}`)
+    if (found.retired !== null) throw refusal('measuring/retired', found.retired.reason)
+    const record = softwareVersions.get(this.#state, [found.software, version])
+    const nextHeight = this.#modules.ledger.tip().header.height + 1
+    const problem = versionProblem(record, nextHeight, (it) => canRun(this.#state, it))
+    if (record === undefined || problem !== undefined)
+      throw new ProblemError('measure/not-in-force', `${found.software} ${version} is not in force: ${problem}`)
+    if (programKind(record) === undefined) throw refusal('measuring/other-method', `${version} is not a program`)
+    return record
+  }
+
+  async #compute(request: AttestationRequest, record: SoftwareRecord): Promise<Computed> {
+    const { organization, system, version, rawData, signal } = request
+    const { counters, logger } = this.#modules
+    const input = { rawData, parameters: encodeCanonical(record.parameters as Json), surroundings: 'usual' } as const
+    const run = await this.#turns
+      .run(organization, signal, (process) => process.run(this.#programOf(record), input))
+      .catch((error: unknown) => {
+        if (!(error instanceof EtalonError)) throw error
+        counters.add('attestations.failed')
+        logger.error({ problem: error.message }, 'a measuring program could not be started')
+        throw new ProblemError('measure/not-attesting', error.message)
+      })
+    if ('result' in run) return run.result
+    if ('rejected' in run) {
+      counters.add('attestations.rejected')
+      throw ProblemError.reported({ code: 'measuring/bad-input', detail: run.rejected })
+    }
+    counters.add('attestations.failed')
+    // Only the reason for a kill is our own text. A program could put raw data into any other.
+    const problem = run.memoryBytes === undefined ? run.failed : 'it trapped, or its output was malformed'
+    logger.warn({ organization, system, version, problem }, 'a measuring program failed')
+    throw new ProblemError('measure/program-failed', `the program failed: ${run.failed}`)
+  }
+
+  #programOf(record: SoftwareRecord): Program {
+    const { organization, codeHash: hash } = record
+    const kind = programKind(record)
+    assert(kind !== undefined, 'only a program is attested')
+    const file = (): Uint8Array => {
+      const content = fileContent(this.#state, organization, hash)
+      assert(content !== undefined && toHex(this.#context.sha256(content)) === hash, 'a kept file matches its hash')
+      return content
+    }
+    return { hash, kind, file }
+  }
+}

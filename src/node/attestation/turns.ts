@@ -1,0 +1,139 @@
+import { MIB } from '../../base/units.js'
+import { ProblemError } from '../api/problems.js'
+import { type ProgramLimits, ProgramProcess } from './program-process.js'
+
+/**
+ * Attestation requests that one organization has open at a replica.
+ * @limit requests: `replica/busy`
+ */
+const OPEN_REQUESTS_MAX = 32
+/**
+ * Raw data in those requests.
+ * @limit bytes: `replica/busy`
+ */
+const OPEN_BYTES_MAX = 17 * MIB
+/**
+ * Time after which an idle process for programs ends.
+ * @limit ms: The next request starts a new one.
+ */
+const IDLE_MS_MAX = 60_000
+const RETRY_AFTER_MS = 250
+
+interface Slot {
+  readonly process: ProgramProcess
+  /** The organization whose raw data the process has seen. */
+  owner: string | undefined
+  isBusy: boolean
+  idleTimer: NodeJS.Timeout | undefined
+}
+
+type Waiter = (slot: Slot | undefined) => void
+
+/**
+ * Shares the processes for programs among organizations. Each organization uses one at a time, and they take turns. A
+ * process serves a single organization, so that no program can meet another operator's raw data.
+ */
+export class Turns {
+  /** Least recently used first. */
+  readonly #slots: Slot[]
+  /** An organization moves to the end when its run ends. */
+  readonly #queues = new Map<string, Waiter[]>()
+  readonly #open = new Map<string, { requests: number; bytes: number }>()
+  #isClosed = false
+
+  constructor(processes: number, limits: ProgramLimits) {
+    this.#slots = Array.from({ length: processes }, () => ({
+      process: new ProgramProcess(limits),
+      owner: undefined,
+      isBusy: false,
+      idleTimer: undefined,
+    }))
+  }
+
+  get waiting(): number {
+    return [...this.#queues.values()].reduce((sum, queue) => sum + queue.length, 0)
+  }
+
+  /** Admits a request before its body is read, and returns a function that releases it. @throws ProblemError `replica/busy` */
+  admit(organization: string, bytes: number): () => void {
+    const open = this.#open.get(organization) ?? { requests: 0, bytes: 0 }
+    if (open.requests >= OPEN_REQUESTS_MAX || open.bytes + bytes > OPEN_BYTES_MAX)
+      throw new ProblemError('replica/busy', `too many measurements of ${organization} are open here`, RETRY_AFTER_MS)
+    this.#open.set(organization, open)
+    open.requests += 1
+    open.bytes += bytes
+    return () => {
+      open.requests -= 1
+      open.bytes -= bytes
+    }
+  }
+
+  /**
+   * Waits for the organization's turn, and lends it a process.
+   * @param signal gives up the place in the queue
+   * @throws ProblemError `replica/stopping`
+   */
+  async run<T>(organization: string, signal: AbortSignal, work: (process: ProgramProcess) => Promise<T>): Promise<T> {
+    const slot = await this.#acquire(organization, signal)
+    if (slot === undefined) throw new ProblemError('replica/stopping', 'the request ended before its turn')
+    try {
+      return await work(slot.process)
+    } finally {
+      this.#release(organization, slot)
+    }
+  }
+
+  close(): void {
+    this.#isClosed = true
+    for (const queue of this.#queues.values()) for (const waiter of queue.splice(0)) waiter(undefined)
+    for (const { process, idleTimer } of this.#slots) {
+      clearTimeout(idleTimer)
+      process.stop()
+    }
+  }
+
+  async #acquire(organization: string, signal: AbortSignal): Promise<Slot | undefined> {
+    if (this.#isClosed || signal.aborted) return undefined
+    const queue = this.#queues.get(organization) ?? []
+    this.#queues.set(organization, queue)
+    return await new Promise((waiter: Waiter) => {
+      queue.push(waiter)
+      signal.addEventListener('abort', () => {
+        if (!queue.includes(waiter)) return
+        queue.splice(queue.indexOf(waiter), 1)
+        waiter(undefined)
+      })
+      this.#assign()
+    })
+  }
+
+  #assign(): void {
+    for (const [organization, queue] of this.#queues) {
+      const slot = queue.length === 0 ? undefined : this.#freeSlotFor(organization)
+      if (slot === undefined) continue
+      if (slot.owner !== organization) slot.process.stop()
+      clearTimeout(slot.idleTimer)
+      slot.owner = organization
+      slot.isBusy = true
+      queue.shift()?.(slot)
+    }
+  }
+
+  #freeSlotFor(organization: string): Slot | undefined {
+    const own = this.#slots.find(({ owner }) => owner === organization)
+    if (own === undefined) return this.#slots.find(({ isBusy }) => !isBusy)
+    return own.isBusy ? undefined : own
+  }
+
+  #release(organization: string, slot: Slot): void {
+    slot.isBusy = false
+    if (this.#isClosed) return
+    slot.idleTimer = setTimeout(() => slot.process.stop(), IDLE_MS_MAX)
+    this.#slots.splice(this.#slots.indexOf(slot), 1)
+    this.#slots.push(slot)
+    const queue = this.#queues.get(organization) ?? []
+    this.#queues.delete(organization)
+    this.#queues.set(organization, queue)
+    this.#assign()
+  }
+}
