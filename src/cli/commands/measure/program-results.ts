@@ -26,7 +26,7 @@ import { SALT_BYTES, saltedInputHash } from '../../../metrology/rules/attestatio
 import type { ProgramRun } from '../../../node/attestation/program-process.js'
 import { refuseExisting } from '../../../node/files/new-file.js'
 import { readTextFile } from '../../../node/files/whole-file.js'
-import type { Digest } from '../../../protocol/types/index.js'
+import type { Digest, Height } from '../../../protocol/types/index.js'
 import { parseArguments } from '../../arguments.js'
 import type { NetworkOptions, SubmitOptions } from '../../command.js'
 import { say, usage } from '../../output.js'
@@ -40,6 +40,8 @@ interface Measurement {
   readonly version: string
   /** Absent if the software has no such version. */
   readonly used: SoftwareRecord | undefined
+  /** The height at which `used` was read. Replicas that are behind must not report the version as missing. */
+  readonly minHeight: Height
   readonly rawData: Uint8Array
   /** Returns the instrument's counter and signature. */
   sign(inputHash: Digest): { readonly counter: number; readonly signature: string } | undefined
@@ -51,7 +53,7 @@ interface RunOptions extends SubmitOptions {
 }
 
 export async function measureWithProgram(
-  { system, version, used, rawData, sign }: Measurement,
+  { system, version, used, minHeight, rawData, sign }: Measurement,
   options: RunOptions,
   text: (receipt: VerifiedReceipt) => string,
 ): Promise<void> {
@@ -71,7 +73,7 @@ export async function measureWithProgram(
     return submit('measuring', 'measureAttested', args, intent)
   }
   const measurement = { system, version, rawData, salt, ...defined({ signed }) }
-  const { receipt, dissent, failures } = await client.measure(measurement, { submit: saveAndSubmit })
+  const { receipt, dissent, failures } = await client.measure(measurement, { minHeight, submit: saveAndSubmit })
   for (const { url, error } of failures) say(`${shownAddress(url)} did not attest: ${error.message}`)
   for (const { replica, result } of dissent)
     say(`warning: replica ${replica} signed a different result: ${JSON.stringify(result)}`)

@@ -74,7 +74,7 @@ async function uploadFile(content: Uint8Array, options: SubmitOptions): Promise<
   const failIfRefused = (receipt: VerifiedReceipt): void => {
     if (receipt.status === 'refused') printReceipt(client, receipt, { json: options.json })
   }
-  const { value } = await client.state(`measuring/${files.key([submitter.identity.organization, hash])}`)
+  const { value } = await readerOf(options).state(`measuring/${files.key([submitter.identity.organization, hash])}`)
   const isThere = value !== undefined && (value as FileRecord).status !== 'uploading'
   const calls = isThere ? [] : uploadFileCalls(content, hash)
   while (calls.length > 0) {

@@ -50,7 +50,8 @@ export const run = withTableOptions(submitting('run'))
       const sign = (inputHash: string) =>
         signedOf(options, (counter) => inputHashStatement({ ...about, counter, inputHash }))
       const rawData = readRawBytes(inputsText, options)
-      return measureWithProgram({ system, version, used, rawData, sign }, options, resultText)
+      const minHeight = found?.height ?? 0
+      return measureWithProgram({ system, version, used, minHeight, rawData, sign }, options, resultText)
     }
     if (options.salt !== undefined) throw usage('only a program uses a salt', 'Leave out --salt.')
     const inputs = await readRawData(inputsText, options)
