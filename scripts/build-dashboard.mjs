@@ -1,6 +1,6 @@
 // Builds the dashboard, and the verification page as one file that works without a server.
 import { readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { build } from 'vite'
 import { ERRORS } from '../dist/src/base/error-catalogue.js'
@@ -20,6 +20,38 @@ const withoutDevices = {
   load: (id) =>
     id.endsWith('/client/sign-with.ts') ? 'export const signWith = (it, text) => it.sign(text)' : undefined,
 }
+/** The pages only read, so they never ask replicas to attest a result. */
+const withoutAttesting = {
+  name: 'without-attesting',
+  load(id) {
+    if (id.endsWith('/client/attestation.ts')) return 'export class Attesters {}'
+    return id.endsWith('/client/measure-program.ts') ? 'export const measureProgram = undefined' : undefined
+  },
+}
+/** The charts draw only straight lines. uPlot attaches its other shapes to its class, so they would stay. */
+const linearCharts = {
+  name: 'linear-charts',
+  transform: (code, id) =>
+    id.includes('/node_modules/uplot/') ? code.replace(/\(paths\.(stepped|bars|spline) *= \w+\);/g, '') : undefined,
+}
+/** The generated codec is one object with every message. The pages need only those that their modules name. */
+function usedMessages() {
+  const definition = /^([ \t]+)etalon\.(\w+) = \(function\(\) \{$.*?^\1\}\)\(\);$/gms
+  const namesIn = (code, pattern) => Array.from(code.matchAll(pattern), ([, name]) => name)
+  const used = new Set()
+  return {
+    name: 'used-messages',
+    transform(code) {
+      for (const name of namesIn(code, /\bwire\.([A-Z]\w*)/g)) used.add(name)
+    },
+    renderChunk(chunk) {
+      const codes = new Map(Array.from(chunk.matchAll(definition), ([code, , name]) => [name, code]))
+      // The loop also visits the nested messages that it adds.
+      for (const name of used) for (const nested of namesIn(codes.get(name) ?? '', /\.etalon\.(\w+)/g)) used.add(nested)
+      return chunk.replace(definition, (code, _, name) => (used.has(name) ? code : ''))
+    },
+  }
+}
 /** Modules of the contracts import typebox, which the pages never call. Its tables would stay as side effects. */
 const pureTypebox = {
   name: 'pure-typebox',
@@ -34,17 +66,39 @@ function usedRemedies() {
     load: (id) => (isCatalogue(id) ? 'export const ERRORS = USED_REMEDIES' : undefined),
     transform: (code) => void sources.push(code),
     renderChunk(chunk) {
+      if (!chunk.includes('USED_REMEDIES')) return undefined
       const used = Object.entries(ERRORS).filter(([code]) => sources.some((source) => source.includes(code)))
       const remedies = Object.fromEntries(used.map(([code, { remedy }]) => [code, { remedy }]))
       return chunk.replace('USED_REMEDIES', () => JSON.stringify(remedies))
     },
   }
 }
+/** Vite would bundle a worker on its own, with a second copy of the sandbox and the cryptography. A chunk shares them. */
+const workersAsChunks = {
+  name: 'workers-as-chunks',
+  enforce: 'pre',
+  transform(code, id) {
+    const [url, path] = /new URL\('(\.\/[\w-]+-worker\.ts)', import\.meta\.url\)/.exec(code) ?? []
+    if (url === undefined) return undefined
+    const chunk = this.emitFile({ type: 'chunk', id: join(dirname(id), path) })
+    return code.replace(url, `import.meta.ROLLUP_FILE_URL_${chunk}`)
+  },
+}
 const common = {
   root,
   configFile: false,
   logLevel: 'warn',
-  plugins: [withoutLong, withoutLookups, withoutDevices, pureTypebox, usedRemedies()],
+  plugins: [
+    withoutLong,
+    withoutLookups,
+    withoutDevices,
+    withoutAttesting,
+    linearCharts,
+    pureTypebox,
+    usedMessages(),
+    usedRemedies(),
+    workersAsChunks,
+  ],
   oxc: { jsx: { runtime: 'automatic', importSource: 'preact' } },
 }
 const settings = { emptyOutDir: true, reportCompressedSize: false, chunkSizeWarningLimit: 800, modulePreload: false }
