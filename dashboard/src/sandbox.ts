@@ -7,6 +7,12 @@ import { evaluateCode } from '../../src/contracts/measuring/v1-1/run.js'
 import { ENGINE, provideEngine } from '../../src/contracts/sandbox/engine.js'
 import { t } from './texts.js'
 
+export async function fetchEngine(): Promise<Uint8Array> {
+  const response = await fetch(`engine-${ENGINE}.wasm`)
+  if (!response.ok) throw new Error(`${response.url}: ${response.status}`)
+  return new Uint8Array(await response.arrayBuffer())
+}
+
 /** Computes a finding with code from the ledger. Only a page that needs it loads this module and the engine. */
 export async function evaluateInSandbox(
   client: EtalonClient,
@@ -15,8 +21,6 @@ export async function evaluateInSandbox(
 ): Promise<Evaluated> {
   const file = await provenCode(client, 'measuring', record.codeHash)
   if (file === undefined) throw new Error(t('otherCode', { algorithm: record.algorithm }))
-  const response = await fetch(`engine-${ENGINE}.wasm`)
-  if (!response.ok) throw new Error(`${response.url}: ${response.status}`)
-  provideEngine(new Uint8Array(await response.arrayBuffer()))
+  provideEngine(await fetchEngine())
   return evaluateCode(nobleSuite, record, inputs, () => file.text)
 }

@@ -6,6 +6,7 @@ import { EVIDENCE } from './texts/evidence.js'
 import { FUEL } from './texts/fuel.js'
 import { INSTRUMENTS } from './texts/instruments.js'
 import { NETWORK } from './texts/network.js'
+import { PROGRAMS } from './texts/programs.js'
 import { STATIONS } from './texts/stations.js'
 
 /** A text in the order of `LANGUAGES`. `{name}` is replaced by a value. */
@@ -19,6 +20,7 @@ export const TEXTS = {
   ...FUEL,
   ...INSTRUMENTS,
   ...NETWORK,
+  ...PROGRAMS,
   ...STATIONS,
 } as const satisfies Record<string, Translations>
 

@@ -2,7 +2,9 @@ import { eventsOfChain } from '../../../src/client/event-chain.js'
 import { measuringLog } from '../../../src/client/measuring.js'
 import { measuringKeys, type SoftwareRecord, type SystemRecord } from '../../../src/contracts/measuring/records.js'
 import type { Origin } from '../../../src/contracts/measuring/v1-1/origin.js'
+import { isProgram } from '../../../src/contracts/measuring/v1-2/records.js'
 import { filtered, useAddress } from '../address.js'
+import { computationText } from '../attestation.js'
 import { short } from '../format.js'
 import { useCurrent } from '../live.js'
 import { Card } from '../parts/card.js'
@@ -13,6 +15,7 @@ import { Moment } from '../parts/links.js'
 import { Loaded } from '../parts/loaded.js'
 import { Mark } from '../parts/mark.js'
 import { NameFilter, Rest, useNamed, useNamedPrefix } from '../parts/named.js'
+import { ProgramVersion } from '../parts/program-version.js'
 import { originText, Reevaluation } from '../parts/reevaluation.js'
 import { type Column, Table } from '../parts/table.js'
 import { allValues, entries } from '../replica.js'
@@ -45,11 +48,13 @@ export function MeasuringPage() {
   )
 }
 
+const versionId = ({ software, version }: SoftwareRecord): string => `${software} ${version}`
+
 const SOFTWARE: readonly Column<SoftwareRecord>[] = [
   { title: t('software'), cell: ({ software }) => software },
   { title: t('versionName'), cell: ({ version }) => version },
   { title: t('status'), cell: statusOf },
-  { title: t('algorithm'), cell: ({ algorithm }) => algorithm },
+  { title: t('algorithm'), cell: algorithmOf },
   {
     title: t('codeHash'),
     heading: t('codeHashHeading'),
@@ -65,6 +70,11 @@ const SOFTWARE: readonly Column<SoftwareRecord>[] = [
   stateColumn(({ software, version }) => measuringKeys.software(software, version)),
 ]
 
+function algorithmOf(record: SoftwareRecord) {
+  const { algorithm } = record
+  return isProgram(record) ? <a href={filtered({ program: versionId(record) })}>{algorithm}</a> : algorithm
+}
+
 function statusOf({ withdrawn, approved, supersededBy }: SoftwareRecord) {
   if (withdrawn !== null) return <Mark isGood={false}>{t('withdrawnVersion')}</Mark>
   if (approved === null) return <Mark>{t('proposedVersion')}</Mark>
@@ -77,6 +87,7 @@ function Software() {
   const versions = useCurrent(() => entries<SoftwareRecord>('measuring/software/'), '')
   const isShown = (it: SoftwareRecord) =>
     contains(filters.software, it.software, it.version, it.codeHash, it.certificate)
+  const chosen = versions.data?.find(({ value }) => versionId(value) === filters.program)?.value
   return (
     <Card title={t('softwareRegistry')} note={t('softwareRegistryNote')}>
       <div class="query">
@@ -88,12 +99,13 @@ function Software() {
             label={t('softwareRegistry')}
             isFiltered={found.length > 0}
             rows={found.map(({ value }) => value).filter(isShown)}
-            keyOf={({ software, version }) => `${software} ${version}`}
+            keyOf={versionId}
             columns={SOFTWARE}
             all={() => allValues('measuring/software/', isShown)}
           />
         )}
       </Loaded>
+      {chosen !== undefined && isProgram(chosen) ? <ProgramVersion record={chosen} /> : null}
     </Card>
   )
 }
@@ -148,6 +160,10 @@ function Results({ system }: { readonly system: string }) {
             title: t('rawData'),
             cell: ({ name, data }) =>
               name === 'measuring/measured' ? originText((data.signed ?? null) as Origin['signed']) : '–',
+          },
+          {
+            title: t('computation'),
+            cell: ({ name, data }) => (name === 'measuring/measured' ? computationText(data) : '–'),
           },
           {
             title: t('reevaluation'),

@@ -1,3 +1,4 @@
+import { computationSentence, measurementOf } from '../attestation.js'
 import { t } from '../texts.js'
 import { statusText } from './key-verdict.js'
 import { originText } from './origin.js'
@@ -8,6 +9,9 @@ import type { Sentence } from './verdict.js'
 export function receiptSentence({ receipt, origin, current }: CheckedReceipt): Sentence {
   const note = `${t('verified')} ${originText(origin)}`
   if (receipt.status === 'refused') return { isGood: false, text: t('validRefusal'), note }
+  const measurement = measurementOf(receipt)
+  if (measurement !== undefined)
+    return { isGood: true, text: t('validReceipt'), note: `${note} ${computationSentence(measurement)}` }
   const has = (...names: readonly string[]) => receipt.events.some(({ name }) => names.includes(name))
   const legal = current?.legal
   if (legal?.verdict === 'not-entitled') {

@@ -5,6 +5,7 @@ import { signedTimeOfReceipt } from '../../../src/client/signed-time.js'
 import type { VerifiedReceipt } from '../../../src/client/verified-receipt.js'
 import { quantityText } from '../../../src/metrology/formats/quantity-text.js'
 import type { LegalVerdict } from '../../../src/metrology/rules/pki/record-verdict.js'
+import { measurementOf } from '../attestation.js'
 import { formatTime } from '../format.js'
 import type { Origin } from '../origin.js'
 import { t } from '../texts.js'
@@ -41,6 +42,7 @@ export function Receipt(checked: CheckedReceipt) {
   const { height, timeMs, status, code, detail, events, result, file } = receipt
   // `etalon verify` takes the state of an instrument only with the receipt of a single record.
   const isReading = events.some(({ name }) => name === 'pki/anchored')
+  const isAttested = Boolean(measurementOf(receipt)?.attestation)
   return (
     <>
       <Reading {...checked} />
@@ -48,7 +50,7 @@ export function Receipt(checked: CheckedReceipt) {
       <Card title={t('provenTitle')}>
         <ul>
           <li>{t('proven1', { height, time: formatTime(timeMs) })}</li>
-          <li>{t('proven2')}</li>
+          <li>{t(isAttested ? 'provenAttested' : 'proven2')}</li>
           <li>{t('notProven')}</li>
         </ul>
         <OriginFields of={origin} more={[[t('transaction'), <code key="id">{receipt.transaction}</code>]]} />
@@ -56,7 +58,7 @@ export function Receipt(checked: CheckedReceipt) {
           <ProofCode receipt={receipt} networkId={origin.networkId} />
         </Saved>
       </Card>
-      <Card title={t('outcome')} note={t('outcomeNote', { height })}>
+      <Card title={t('outcome')} note={t(isAttested ? 'attestedOutcomeNote' : 'outcomeNote', { height })}>
         <p>
           {t(status)} {code} {refusalText(detail)}
         </p>

@@ -1,71 +1,68 @@
 import type { JSX } from 'preact'
 import { useEffect, useRef, useState } from 'preact/hooks'
-import { nobleSuite } from '../../../src/base/crypto/index.js'
-import type { EtalonClient } from '../../../src/client/client.js'
-import {
-  type Evaluated,
-  evaluateMeasurement,
-  type Finding,
-  inputHash,
-  isShipped,
-} from '../../../src/contracts/measuring/evaluation.js'
-import { isCode, measuringKeys, type SoftwareRecord } from '../../../src/contracts/measuring/records.js'
-import type { InputsOf } from '../../../src/contracts/measuring/schemas.js'
+import type { Evaluated } from '../../../src/contracts/measuring/evaluation.js'
 import type { Origin } from '../../../src/contracts/measuring/v1-1/origin.js'
-import { quantityText } from '../../../src/metrology/formats/quantity-text.js'
+import { programKind } from '../../../src/contracts/measuring/v1-2/records.js'
 import { setFilters } from '../address.js'
-import { verifyingClient } from '../proofs.js'
+import { computationText } from '../attestation.js'
+import { type Recorded, recompute, recordedResult } from '../recompute.js'
 import { t } from '../texts.js'
 import { Card } from './card.js'
+import { computedFields } from './computed.js'
 import { Fields } from './fields.js'
 import { Loaded } from './loaded.js'
 import { Mark } from './mark.js'
 
-interface Recorded extends Origin {
-  readonly finding: Finding
-  readonly findingHash: string
-}
-
-interface Outcome extends Pick<Origin, 'signed'> {
-  readonly finding: Finding
-  readonly isSame: boolean
-}
-
-/**
- * Computes a result again in the browser. The receipt and the approved version are proven, and the raw data must have
- * the hash of the receipt.
- * @throws Error with the reason if this is not possible
- */
-async function reevaluate(result: string, text: string): Promise<Outcome> {
-  const client = await verifyingClient()
-  const receipt = await client.receipt(result)
-  const recorded = receipt.result as Partial<Recorded> | null
-  if (!recorded?.finding) throw new Error(t('noResult'))
-  const { software, version, inputHash: expected } = recorded.finding
-  const inputs = JSON.parse(text) as InputsOf
-  if (inputHash(nobleSuite, inputs) !== expected) throw new Error(t('otherRawData'))
-  const { value } = await client.state(measuringKeys.software(software, version))
-  const record = value as SoftwareRecord
-  const evaluated = await evaluate(client, record, inputs)
-  if ('problem' in evaluated) throw new Error(evaluated.problem)
-  return {
-    finding: evaluated.finding,
-    isSame: evaluated.hash === recorded.findingHash,
-    signed: recorded.signed ?? null,
-  }
-}
-
-/** Runs the approved code: that of this page, or that of the ledger. */
-async function evaluate(client: EtalonClient, record: SoftwareRecord, inputs: InputsOf): Promise<Evaluated> {
-  if (isShipped(record)) return evaluateMeasurement({ inputs }, record, nobleSuite)
-  if (!isCode(record)) throw new Error(t('otherCode', { algorithm: record.algorithm }))
-  const { evaluateInSandbox } = await import('../sandbox.js')
-  return evaluateInSandbox(client, record, inputs)
+interface Outcome {
+  readonly recorded: Recorded
+  readonly again: Evaluated
 }
 
 /** Says who answers for the raw data of a result. */
 export const originText = (signed: Origin['signed']): string =>
   signed === null ? t('fromOperator') : t('fromInstrument', { instrument: signed.instrument, counter: signed.counter })
+
+/** Returns the chosen file, even an empty one, or else the typed text. */
+function fileOrText(form: FormData, name: string): File | string {
+  const file = form.get(`${name}File`) as File | null
+  return file?.name ? file : String(form.get(name) ?? '')
+}
+
+function useReevaluation(result: string) {
+  const [isProgram, setIsProgram] = useState(false)
+  const [outcome, setOutcome] = useState<{ readonly data?: Outcome; readonly error?: string }>()
+  const running = useRef<AbortController>()
+  const load = async (): Promise<Recorded> => {
+    const recorded = await recordedResult(result)
+    setIsProgram(programKind(recorded.finding) !== undefined)
+    return recorded
+  }
+  useEffect(() => {
+    // Submitting the form loads the receipt again, and shows the error.
+    if (result !== '') load().catch(() => undefined)
+    return () => running.current?.abort()
+  }, [])
+  const cancel = (): void => {
+    running.current?.abort()
+    setOutcome(undefined)
+  }
+  const start = async (form: FormData): Promise<void> => {
+    running.current?.abort()
+    running.current = new AbortController()
+    const { signal } = running.current
+    const given = { rawData: fileOrText(form, 'rawData'), salt: fileOrText(form, 'salt') }
+    setOutcome({})
+    try {
+      if (given.rawData === '') throw new Error(t('noRawData'))
+      const recorded = await load()
+      const again = await recompute(recorded, given, signal)
+      if (!signal.aborted) setOutcome({ data: { recorded, again } })
+    } catch (error) {
+      if (!signal.aborted) setOutcome({ error: String((error as Error).message) })
+    }
+  }
+  return { isProgram, outcome, start, cancel }
+}
 
 /** @param result transaction of the result */
 export function Reevaluation({ result }: { readonly result: string }) {
@@ -73,58 +70,76 @@ export function Reevaluation({ result }: { readonly result: string }) {
   useEffect(() => {
     if (result !== '') file.current?.focus()
   }, [])
-  const [outcome, setOutcome] = useState<{ readonly data?: Outcome; readonly error?: string }>()
-  const run = async (event: JSX.TargetedSubmitEvent<HTMLFormElement>): Promise<void> => {
+  const { isProgram, outcome, start, cancel } = useReevaluation(result)
+  const isRunning = outcome !== undefined && outcome.data === undefined && outcome.error === undefined
+  const submit = (event: JSX.TargetedSubmitEvent<HTMLFormElement>): void => {
     event.preventDefault()
-    const form = new FormData(event.currentTarget)
-    const chosen = form.get('file') as File
-    const text = chosen.size > 0 ? await chosen.text() : String(form.get('text'))
-    setOutcome({})
-    try {
-      setOutcome({ data: await reevaluate(result, text) })
-    } catch (error) {
-      setOutcome({ error: String((error as Error).message) })
-    }
+    void start(new FormData(event.currentTarget))
   }
   return (
     <Card title={t('reevaluation')} note={t('reevaluationNote')}>
-      <form class="query" onSubmit={(event) => void run(event)}>
-        <label>
-          {t('transactionOfResult')}
-          <input
-            required
-            pattern="[0-9a-f]{64}"
-            value={result}
-            onChange={({ currentTarget }) => setFilters({ result: currentTarget.value.trim() })}
-          />
-        </label>
-        <label>
-          {t('rawDataFile')}
-          <input ref={file} name="file" type="file" />
-        </label>
-        <label>
-          {t('rawDataText')}
-          <textarea name="text" rows={1} />
-        </label>
-        <button type="submit">{t('evaluateAgain')}</button>
+      <form onSubmit={submit}>
+        <div class="query">
+          <label>
+            {t('transactionOfResult')}
+            <input
+              required
+              pattern="[0-9a-f]{64}"
+              value={result}
+              onChange={({ currentTarget }) => setFilters({ result: currentTarget.value.trim() })}
+            />
+          </label>
+          <label>
+            {t('rawDataFile')}
+            <input ref={file} name="rawDataFile" type="file" />
+          </label>
+          <label>
+            {t('rawDataText')}
+            <textarea name="rawData" rows={1} spellcheck={false} />
+          </label>
+        </div>
+        {isProgram ? <Salt /> : null}
+        <div class="query">
+          <button type="submit">{t('evaluateAgain')}</button>
+          {isRunning ? (
+            <button type="button" onClick={cancel}>
+              {t('cancel')}
+            </button>
+          ) : null}
+        </div>
       </form>
-      {outcome === undefined ? null : <Loaded of={outcome}>{(data) => <Comparison {...data} />}</Loaded>}
+      {isRunning ? <p class="note">{t('computing')}</p> : null}
+      {outcome === undefined || isRunning ? null : <Loaded of={outcome}>{(data) => <Comparison {...data} />}</Loaded>}
     </Card>
   )
 }
 
-function Comparison({ finding, isSame, signed }: Outcome) {
+const Salt = () => (
+  <>
+    <p class="note">{t('saltNote')}</p>
+    <div class="query">
+      <label>
+        {t('saltFile')}
+        <input name="saltFile" type="file" />
+      </label>
+      <label>
+        {t('saltText')}
+        <input name="salt" autocomplete="off" spellcheck={false} />
+      </label>
+    </div>
+  </>
+)
+
+function Comparison({ recorded, again }: Outcome) {
+  const isSame = 'hash' in again && again.hash === recorded.findingHash
   return (
     <div role="status">
       <Mark isGood={isSame}>{t(isSame ? 'sameResult' : 'differentResult')}</Mark>
       <Fields
         of={[
-          ...finding.values.map((value) => [value.name, quantityText(value)] as const),
-          ...finding.checks.map(({ rule, demand, holds }) => {
-            return [`${t('rule')} ${rule}`, <Mark isGood={holds}>{demand}</Mark>] as const
-          }),
-          ...finding.amounts.map(({ name, amount, currency }) => [name, `${amount} ${currency}`] as const),
-          [t('rawData'), originText(signed)],
+          ...('finding' in again ? computedFields(again.finding) : [[t('rawDataRejected'), again.problem] as const]),
+          [t('rawData'), originText(recorded.signed ?? null)],
+          [t('recordedResult'), computationText(recorded)],
         ]}
       />
     </div>

@@ -107,6 +107,14 @@ export const CONTRACTS = {
     'Ihr Browser hat ein anderes Ergebnis berechnet.',
     'O navegador calculou outro resultado.',
   ],
+  noRawData: [
+    'Choose the raw data file.',
+    'Wählen Sie die Datei mit den Rohdaten.',
+    'Escolha o arquivo dos dados brutos.',
+  ],
+  computing: ['Computing …', 'Berechnung läuft …', 'Calculando …'],
+  rawDataRejected: ['Raw data rejected', 'Rohdaten abgelehnt', 'Dados brutos rejeitados'],
+  recordedResult: ['Recorded result', 'Eingetragenes Ergebnis', 'Resultado registrado'],
   rule: ['Rule', 'Regel', 'Regra'],
   logbookNote: [
     'Entries cannot be changed or deleted. Choose a subject or a category to see its entries.',

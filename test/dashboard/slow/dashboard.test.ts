@@ -9,7 +9,9 @@ import { surveyScene } from '../../../dist/src/apps/surveys/demo.js'
 import { inProcess } from '../../cli/support.js'
 import { isInstalled, launchBrowser, violations } from '../../support/browser.js'
 import { eventually, Processes } from '../../support/processes.js'
+import { checksumOf } from '../../support/wasi-program.js'
 import { overflowing, PHONE } from '../page-width.js'
+import { recordPrograms } from '../programs.js'
 import { BROWSER_STEPS, COMMANDS, VERDICTS } from '../tour.js'
 
 const PAGES = [
@@ -276,22 +278,147 @@ test.skipIf(!isInstalled)('the page about measuring runs code from the ledger in
   await measure('utility', 'run', 'taxi-7', '1.0.0', '@examples/taximeter/trip.json')
   const page = await open('measuring?system=taxi-7')
   const row = page.getByRole('row').filter({ hasText: 'not signed by an instrument' })
+  expect(await row.locator('[data-label=Computation]').textContent()).toBe('computed by all replicas')
   await row.getByRole('link', { name: 'Compute again' }).click()
   await page.getByLabel('Raw data file').setInputFiles('examples/taximeter/trip.json')
   await page.getByRole('button', { name: 'Compute again' }).click()
   await page.getByText('Your browser computed the same result.').waitFor()
   await page.getByText('24.17 EUR').waitFor()
+  expect(await page.getByLabel('Or type the salt').count()).toBe(0)
   // The files begin with the columns of release 0.4.0.
   for (const [title, header] of [
     ['Software', /^\W*Software\W+Version\W+Status\W+Algorithm\W+Hash of the code\W+Hash of the parameters\W/],
     ['Measuring systems', /^\W*System\W+Software\W+Operator\W+Registered\W[^\n]*Instrument\W*$/],
-    ['Results of taxi-7', /^\W*Number\W+Time\W+Event\W+Version\W+Result\W+Transaction\W+Raw data\W*$/],
+    ['Results of taxi-7', /^\W*Number\W+Time\W+Event\W+Version\W+Result\W+Transaction\W+Raw data\W+Computation\W*$/],
   ] as const) {
     const download = page.waitForEvent('download')
     const card = page.locator('.card').filter({ has: page.getByRole('heading', { name: title }) })
     await card.getByRole('button', { name: 'CSV' }).click()
     expect(readFileSync(await (await download).path(), 'utf8').split('\n')[0]).toMatch(header)
   }
+  await close(page)
+})
+
+let recordedPrograms: ReturnType<typeof recordPrograms> | undefined
+const programs = () => {
+  recordedPrograms ??= recordPrograms(processes)
+  return recordedPrograms
+}
+
+/** Recomputes the chosen result, and returns the verdict or the error. */
+async function computeAgain(page: Page): Promise<string | null> {
+  await page.getByRole('button', { name: 'Compute again' }).click()
+  const card = page.locator('.card').filter({ has: page.getByRole('heading', { name: 'Re-evaluation' }) })
+  return card.locator('[role=status], [role=alert]').textContent()
+}
+
+const upload = (content: string | Uint8Array) => ({ name: 'file', mimeType: '', buffer: Buffer.from(content) })
+
+test.skipIf(!isInstalled)('a program shows its hashes and test vectors, and its results their attesters', async () => {
+  const { wasi, version, genesis } = await programs()
+  const page = await open('measuring?system=tank')
+  await page.getByRole('link', { name: 'program:wasi' }).click()
+  const program = page.getByRole('region', { name: 'Program volume 1.0.0' })
+  await program.waitFor()
+  expect(await program.getByRole('definition').allTextContents()).toEqual([
+    ...['WebAssembly (WASI)', version.codeHash, version.sourceHash],
+    ...[version.vectors[0].rawData, expect.stringMatching(/^0/)],
+  ])
+  const row = page.getByRole('row').filter({ has: page.locator(`a[href$="transaction/${wasi.transaction}"]`) })
+  expect(await row.locator('[data-label=Computation]').textContent()).toBe('attested by replica 0 of nmi')
+
+  const attested = 'The result was attested by replica 0 of nmi; the other replicas checked only their signatures.'
+  await row.getByRole('link', { name: 'Proof' }).click()
+  await page.getByText(attested).waitFor()
+  await page.goto(`${processes.url(0)}/verify.html`)
+  await page.getByLabel('Choose files').setInputFiles([genesis, wasi.receipt])
+  await page.getByText(attested).waitFor()
+  await page.getByText('without running the program').waitFor()
+  expect(await page.getByText(/replicas computed|computed by/).count()).toBe(0)
+  await page.setViewportSize(PHONE)
+  expect(await overflowing(page)).toEqual([])
+  await close(page)
+})
+
+test.skipIf(!isInstalled)('the browser runs a program, also a withdrawn one, and sends no raw data', async () => {
+  const { wasi, js, secret } = await programs()
+  const page = await open('api')
+  const requests: string[] = []
+  page.context().on('request', (it) => requests.push(JSON.stringify([it.method(), it.url(), it.headers()])))
+  await show(page, `measuring?system=tank&program=volume+1.0.0&result=${wasi.transaction}`)
+  await page.getByRole('row').filter({ hasText: 'program:wasi' }).getByText('withdrawn').waitFor()
+  const [rawData, salt] = [page.getByLabel('Raw data file'), page.getByLabel('Or type the salt')]
+  expect(await computeAgain(page)).toBe('Choose the raw data file.')
+  const mismatch = 'This raw data or salt does not belong to the result: the hashes differ.'
+  for (const [bytes, typed, error] of [
+    [wasi.rawData, wasi.salt.slice(2), 'The salt must have 64 hexadecimal digits.'],
+    [wasi.rawData, '0'.repeat(64), mismatch],
+    [wasi.rawData.subarray(0, -1), wasi.salt, mismatch],
+    [Buffer.alloc(8 * 1024 * 1024 + 1), wasi.salt, 'The raw data is larger than 8 MiB.'],
+  ] as const) {
+    await rawData.setInputFiles(upload(bytes))
+    await salt.fill(typed)
+    expect(await computeAgain(page)).toBe(error)
+  }
+  expect(requests.filter((it) => /program-|file-parts/.test(it))).toEqual([])
+
+  await rawData.setInputFiles(wasi.rawDataFile)
+  await salt.fill(wasi.salt.toUpperCase())
+  const { value } = checksumOf(wasi.rawData).values[0]
+  expect(await computeAgain(page)).toMatch(
+    new RegExp(`^Your browser computed the same result.checksum${value}.*of nmi$`),
+  )
+  expect(await violations(page)).toEqual([])
+  await page.setViewportSize(PHONE)
+  expect(await overflowing(page)).toEqual([])
+
+  await page.getByRole('row').filter({ hasText: '2.0.0' }).getByRole('link', { name: 'Compute again' }).click()
+  await page.getByRole('status').filter({ hasText: 'the same result' }).waitFor({ state: 'detached' })
+  await rawData.setInputFiles(js.rawDataFile)
+  await page.getByLabel('Salt file').setInputFiles(js.saltFile)
+  expect(await computeAgain(page)).toMatch(/^Your browser computed the same result.net500/)
+  expect(requests.join()).toMatch(/file-parts.*program-worker/)
+  const isPrivate = (request: string) => [secret, wasi.salt, js.salt].some((it) => request.toLowerCase().includes(it))
+  expect(requests.filter((it) => !it.startsWith('["GET"') || isPrivate(it))).toEqual([])
+  await close(page)
+})
+
+test.skipIf(!isInstalled)('a false result is different, and a trap or a loop gives no verdict', async () => {
+  const { wasi, falseResults } = await programs()
+  const page = await open('measuring')
+  const choose = async (rawData: string): Promise<void> => {
+    const form = await page.locator('main form').elementHandle()
+    await page.getByLabel('Result transaction ID').fill(falseResults[rawData])
+    await page.keyboard.press('Tab')
+    await form?.waitForElementState('hidden')
+    await page.getByLabel('Raw data file').setInputFiles(upload(rawData))
+    await page.getByLabel('Salt file').setInputFiles(wasi.saltFile)
+  }
+  const failed = 'The program failed in your browser, which says nothing about the recorded result: '
+  for (const [rawData, expected] of [
+    ['123', 'Your browser computed a different result.checksum0'],
+    ['!too cold', 'Your browser computed a different result.Raw data rejectedtoo cold'],
+    ['T', `${failed}it stopped: unreachable`],
+  ]) {
+    await choose(rawData)
+    expect(await computeAgain(page)).toContain(expected)
+  }
+
+  await choose('L')
+  const noWorkers = () => expect.poll(() => page.workers(), { timeout: 30_000 }).toEqual([])
+  await noWorkers()
+  await Promise.all([page.waitForEvent('worker'), page.getByRole('button', { name: 'Compute again' }).click()])
+  await page.getByRole('button', { name: 'Cancel' }).click()
+  await noWorkers()
+  expect(await page.getByText(/Computing|Your browser computed|The program failed|abort/).count()).toBe(0)
+
+  // Only the time limit passes sooner.
+  await page.evaluate(() => {
+    const original = setTimeout
+    Object.assign(globalThis, { setTimeout: (run, ms) => original(run, ms === 600_000 ? 300 : ms) })
+  })
+  expect(await computeAgain(page)).toBe(`${failed}it ran for more than 10 minutes`)
+  await noWorkers()
   await close(page)
 })
 

@@ -1,0 +1,32 @@
+import { useEffect, useRef } from 'preact/hooks'
+import { type ProgramRecord, programKind } from '../../../src/contracts/measuring/v1-2/records.js'
+import { t } from '../texts.js'
+import { computedFields } from './computed.js'
+import { Fields } from './fields.js'
+
+/** What a notified body approves of a program: its hashes in full, and its test vectors. */
+export function ProgramVersion({ record }: { readonly record: ProgramRecord }) {
+  const { software, version, codeHash, sourceHash, vectors } = record
+  const title = t('programOf', { software, version })
+  // It opens below a table that may be long.
+  const section = useRef<HTMLElement>(null)
+  useEffect(() => section.current?.scrollIntoView({ block: 'nearest' }), [title])
+  return (
+    <section ref={section} aria-label={title}>
+      <h3>{title}</h3>
+      <Fields
+        of={[
+          [t('programKind'), programKind(record) === 'wasi' ? 'WebAssembly (WASI)' : 'JavaScript'],
+          [t('codeHashHeading'), <code key="code">{codeHash}</code>],
+          [t('sourceHash'), <code key="source">{sourceHash}</code>],
+        ]}
+      />
+      {vectors.map(({ rawData, result }, at) => (
+        <div key={at}>
+          <h3>{t('testVector', { number: at + 1 })}</h3>
+          <Fields of={[[t('rawDataHash'), <code key="data">{rawData}</code>], ...computedFields(result)]} />
+        </div>
+      ))}
+    </section>
+  )
+}

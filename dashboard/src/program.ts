@@ -1,0 +1,61 @@
+import { provenFile } from '../../src/apps/measuring/proven-file.js'
+import { nobleSuite } from '../../src/base/crypto/index.js'
+import type { EtalonClient } from '../../src/client/client.js'
+import { encodeCanonical } from '../../src/contracts/engine/canonical.js'
+import type { Json } from '../../src/contracts/engine/contract.js'
+import { type Evaluated, findingHash, findingWith } from '../../src/contracts/measuring/evaluation.js'
+import type { SoftwareRecord } from '../../src/contracts/measuring/records.js'
+import type { ProgramKind } from '../../src/contracts/measuring/v1-2/records.js'
+import type { ProgramOutcome } from '../../src/node/attestation/program.js'
+import type { Digest } from '../../src/protocol/types/index.js'
+import type { ProgramTask } from './program-worker.js'
+import { fetchEngine } from './sandbox.js'
+import { t } from './texts.js'
+
+/** The highest time limit that a replica can have. */
+const PROGRAM_MINUTES_MAX = 10
+
+interface ProgramRun {
+  readonly kind: ProgramKind
+  readonly rawData: Uint8Array
+  readonly inputHash: Digest
+  readonly signal: AbortSignal
+}
+
+/**
+ * Computes a finding with the ledger's copy of a program. Only a page that needs it loads this module.
+ * @throws Error after a trap or a limit, because neither shows that the recorded result is wrong
+ */
+export async function evaluateProgram(
+  client: EtalonClient,
+  record: SoftwareRecord,
+  { kind, rawData, inputHash, signal }: ProgramRun,
+): Promise<Evaluated> {
+  const file = await provenFile(client, record.organization, record.codeHash)
+  const engine = kind === 'js' ? await fetchEngine() : undefined
+  const input = { rawData, parameters: encodeCanonical(record.parameters as Json), surroundings: 'usual' } as const
+  const outcome = await runInWorker({ kind, file, input, engine }, signal)
+  if ('failed' in outcome) throw new Error(t('programFailed', { reason: outcome.failed }))
+  if ('rejected' in outcome) return { problem: outcome.rejected }
+  const finding = findingWith(record, inputHash, outcome.result)
+  return { finding, hash: findingHash(nobleSuite, finding) }
+}
+
+/** Each run has its own worker, because only terminating it stops a program that loops. */
+function runInWorker(task: ProgramTask, signal: AbortSignal): Promise<ProgramOutcome> {
+  signal.throwIfAborted()
+  const worker = new Worker(new URL('./program-worker.ts', import.meta.url), { type: 'module' })
+  let timer: ReturnType<typeof setTimeout>
+  return new Promise<ProgramOutcome>((resolve, reject) => {
+    const timeOut = (): void => resolve({ failed: t('programTooSlow', { minutes: PROGRAM_MINUTES_MAX }) })
+    timer = setTimeout(timeOut, PROGRAM_MINUTES_MAX * 60_000)
+    signal.addEventListener('abort', () => reject(signal.reason))
+    worker.onmessage = ({ data }) => resolve(data)
+    // The event has no message if the worker's script did not load.
+    worker.onerror = ({ message }) => resolve({ failed: message ?? t('workerNotLoaded') })
+    worker.postMessage(task)
+  }).finally(() => {
+    clearTimeout(timer)
+    worker.terminate()
+  })
+}

@@ -1,0 +1,95 @@
+import { fromHex } from '../../src/base/bytes.js'
+import { nobleSuite } from '../../src/base/crypto/index.js'
+import { fileText } from '../../src/base/file-text.js'
+import { KIB, MIB } from '../../src/base/units.js'
+import {
+  type Evaluated,
+  evaluateMeasurement,
+  type Finding,
+  inputHash,
+  isShipped,
+} from '../../src/contracts/measuring/evaluation.js'
+import { isCode, measuringKeys, type SoftwareRecord } from '../../src/contracts/measuring/records.js'
+import type { InputsOf } from '../../src/contracts/measuring/schemas.js'
+import type { Origin } from '../../src/contracts/measuring/v1-1/origin.js'
+import { type ProgramKind, programKind } from '../../src/contracts/measuring/v1-2/records.js'
+import { RAW_DATA_BYTES_MAX, SALT_BYTES, saltedInputHash } from '../../src/metrology/rules/attestation.js'
+import { type Attestable, measurementOf } from './attestation.js'
+import { verifyingClient } from './proofs.js'
+import { t } from './texts.js'
+
+/** Recomputes a result in the browser. The receipt and the version are proven, and the raw data is sent nowhere. */
+
+export interface Recorded extends Partial<Origin>, Attestable {
+  readonly finding: Finding
+  readonly findingHash: string
+  /** Height of the receipt. */
+  readonly height: number
+}
+
+/** What the user has chosen or typed. */
+export interface Given {
+  readonly rawData: File | string
+  readonly salt: File | string
+}
+
+/** @throws Error unless the transaction has a verified receipt with a measurement result */
+export async function recordedResult(transaction: string): Promise<Recorded> {
+  const receipt = await (await verifyingClient()).receipt(transaction)
+  const result = measurementOf(receipt)
+  if (result === undefined) throw new Error(t('noResult'))
+  return { ...(result as Recorded), height: receipt.height }
+}
+
+/** @throws Error with the reason if there is no verdict, such as raw data that belongs to another result */
+export function recompute(recorded: Recorded, given: Given, signal: AbortSignal): Promise<Evaluated> {
+  const kind = programKind(recorded.finding)
+  return kind === undefined
+    ? recomputeAlgorithm(recorded, given.rawData)
+    : recomputeProgram(recorded, kind, given, signal)
+}
+
+async function versionOf({ finding: { software, version }, height }: Recorded): Promise<SoftwareRecord> {
+  const client = await verifyingClient()
+  const { value } = await client.state(measuringKeys.software(software, version), { minHeight: height })
+  return value as SoftwareRecord
+}
+
+/** Runs the approved code: that of this page, or that of the ledger. */
+async function recomputeAlgorithm(recorded: Recorded, given: File | string): Promise<Evaluated> {
+  const inputs = JSON.parse(typeof given === 'string' ? given : await given.text()) as InputsOf
+  if (inputHash(nobleSuite, inputs) !== recorded.finding.inputHash) throw new Error(t('otherRawData'))
+  const record = await versionOf(recorded)
+  if (isShipped(record)) return evaluateMeasurement({ inputs }, record, nobleSuite)
+  if (!isCode(record)) throw new Error(t('otherCode', { algorithm: record.algorithm }))
+  const { evaluateInSandbox } = await import('./sandbox.js')
+  return evaluateInSandbox(await verifyingClient(), record, inputs)
+}
+
+async function recomputeProgram(
+  recorded: Recorded,
+  kind: ProgramKind,
+  given: Given,
+  signal: AbortSignal,
+): Promise<Evaluated> {
+  const rawData = await bytesOf(given.rawData, RAW_DATA_BYTES_MAX)
+  if (rawData === undefined) throw new Error(t('rawDataTooLarge', { mib: RAW_DATA_BYTES_MAX / MIB }))
+  const hash = saltedInputHash(nobleSuite, await saltOf(given.salt), rawData)
+  if (hash !== recorded.finding.inputHash) throw new Error(t('otherRawDataOrSalt'))
+  const record = await versionOf(recorded)
+  const { evaluateProgram } = await import('./program.js')
+  return evaluateProgram(await verifyingClient(), record, { kind, rawData, inputHash: hash, signal })
+}
+
+async function saltOf(given: File | string): Promise<Uint8Array> {
+  const bytes = await bytesOf(given, KIB)
+  const salt = bytes && fromHex(fileText(bytes).trim().toLowerCase(), SALT_BYTES)
+  if (salt === undefined) throw new Error(t('notASalt', { digits: 2 * SALT_BYTES }))
+  return salt
+}
+
+/** Returns `undefined` beyond the limit, without reading the file. */
+async function bytesOf(given: File | string, bytesMax: number): Promise<Uint8Array | undefined> {
+  const blob = new Blob([given])
+  return blob.size > bytesMax ? undefined : new Uint8Array(await blob.arrayBuffer())
+}
