@@ -5,6 +5,7 @@ from .client import Client
 from .errors import EtalonError, OutcomeUnknownError, RefusedError, remedy_of
 from .events import LedgerEvent, Position
 from .identity import MemberKey, Token
+from .measurements import AttestationFailure, AttestedMeasurement, ReplicaAttestation
 from .readings import KeyVerdict, SignedTime, judge_anchored, signed_time_of
 from .receipts import result_of
 from .transaction import Transaction
@@ -13,6 +14,8 @@ from .verify import Block, Genesis, Receipt, State, Verifier
 
 __all__ = [
     "AsyncClient",
+    "AttestationFailure",
+    "AttestedMeasurement",
     "Block",
     "Client",
     "EtalonError",
@@ -24,6 +27,7 @@ __all__ = [
     "Position",
     "Receipt",
     "RefusedError",
+    "ReplicaAttestation",
     "SignedTime",
     "State",
     "Token",

@@ -2,6 +2,7 @@
 
 from collections.abc import Sequence
 
+from ._programs import Programs
 from ._reads import Reads
 from ._replicas import Replicas
 from ._steps import Steps
@@ -23,6 +24,7 @@ class Core:
         self.urls = replicas.urls
         self.reads = Reads(replicas)
         self.submissions = Submissions(replicas, self.reads, valid_for)
+        self.programs = Programs(replicas, self.reads, self.submissions)
 
     def floor(self, min_height: int) -> int:
         """Returns the least height of a read. A client reads its own writes, at any replica."""

@@ -3,6 +3,7 @@
 import contextlib
 import time
 from collections.abc import Callable, Sequence
+from dataclasses import replace
 
 import httpx
 
@@ -95,9 +96,13 @@ class Replicas:
     def quorum(self) -> int:
         return (len(self.verifier.replicas) + self.witnesses + 1) // 2
 
+    def avoid(self, url: str) -> None:
+        """Tries an address last for a while."""
+        self._failed_at[url] = time.monotonic()
+
     def blame(self, url: str, code: str) -> None:
         if code in FAILING:
-            self._failed_at[url] = time.monotonic()
+            self.avoid(url)
         elif code == "read/behind":
             # In an idle network, all replicas say this to a listener. They still come before one that failed.
             self._behind_at[url] = time.monotonic()
@@ -110,6 +115,15 @@ class Replicas:
         may_wait = "minHeight=" in path or "settled=" in path
         return Request(url, path, self.timeout + (HEIGHT_WAIT_SECONDS if may_wait else 0), headers, body)
 
+    def signed_headers(self, path: str) -> Steps[dict[str, str]]:
+        """Returns the header with a member's signature of a path. Other identities sign nothing."""
+        if not isinstance(key := self.identity, MemberKey):
+            return {}
+        until = (yield from self.now_ms()) + READ_VALID_MS
+        signature = _sign_with(key, b"etalon/read/1\0" + self.genesis.network_id + f"{until} {path}".encode())
+        value = f"Etalon key={key.public_key.hex()}, type={key.key_type}, until={until}, signature={signature.hex()}"
+        return {"authorization": value}
+
     def ask(
         self,
         urls: Sequence[str],
@@ -119,15 +133,8 @@ class Replicas:
     ) -> Steps[list[Answer]]:
         """Sends a read to several replicas at once. A member signs it."""
         requests = [self.request(url, path, body, "" if body is None else "application/json") for url in urls]
-        if isinstance(key := self.identity, MemberKey):
-            until = (yield from self.now_ms()) + READ_VALID_MS
-            signature = _sign_with(key, b"etalon/read/1\0" + self.genesis.network_id + f"{until} {path}".encode())
-            value = (
-                f"Etalon key={key.public_key.hex()}, type={key.key_type}, until={until}, signature={signature.hex()}"
-            )
-            requests = [
-                Request(it.url, path, it.timeout, {**it.headers, "authorization": value}, body) for it in requests
-            ]
+        signed = yield from self.signed_headers(path)
+        requests = [replace(it, headers={**it.headers, **signed}) for it in requests]
         answers = yield Ask(requests, enough)
         for answer in answers:
             self.blame(answer.url, answer.code)

@@ -22,7 +22,7 @@ class Request:
     timeout: float
     """Seconds for the whole answer."""
     headers: Mapping[str, str] = field(repr=False)
-    body: bytes | None
+    body: bytes | None = field(repr=False)
     """`None` for GET."""
 
 

@@ -10,6 +10,7 @@ from ._drivers import AsyncDriver
 from .events import LedgerEvent, events_of
 from .generated.contracts import BuiltInContracts
 from .identity import MemberKey, Token
+from .measurements import AttestedMeasurement
 from .transaction import Transaction
 from .verify import Block, Genesis, Receipt, State
 
@@ -52,6 +53,21 @@ class AsyncClient(BuiltInContracts[Coroutine[Any, Any, Receipt], Coroutine[Any, 
 
     async def outcome(self, transaction: Transaction | bytes) -> Receipt | None:
         return await self._driver.run(self._core.submissions.outcome(transaction))
+
+    async def measure(
+        self,
+        system: str,
+        version: str,
+        raw_data: bytes,
+        *,
+        salt: bytes | None = None,
+        signed: Mapping[str, object] | None = None,
+        min_height: int = 0,
+        timeout: float = 30,
+    ) -> AttestedMeasurement:
+        height = self._core.floor(min_height)
+        steps = self._core.programs.measure(system, version, raw_data, salt, signed, height, timeout)
+        return await self._driver.run(steps)
 
     async def receipt(self, transaction: str) -> Receipt:
         return await self._driver.run(self._core.reads.receipt(transaction))

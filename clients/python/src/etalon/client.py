@@ -10,6 +10,7 @@ from ._drivers import Driver
 from .events import LedgerEvent, events_of
 from .generated.contracts import BuiltInContracts
 from .identity import MemberKey, Token
+from .measurements import AttestedMeasurement
 from .transaction import Transaction
 from .verify import Block, Genesis, Receipt, State
 
@@ -66,6 +67,30 @@ class Client(BuiltInContracts[Receipt, Any]):
     def outcome(self, transaction: Transaction | bytes) -> Receipt | None:
         """Returns the receipt, or `None` with evidence that it was not executed. Else raises `OutcomeUnknownError`."""
         return self._driver.run(self._core.submissions.outcome(transaction))
+
+    def measure(
+        self,
+        system: str,
+        version: str,
+        raw_data: bytes,
+        *,
+        salt: bytes | None = None,
+        signed: Mapping[str, object] | None = None,
+        min_height: int = 0,
+        timeout: float = 30,
+    ) -> AttestedMeasurement:
+        """Has voters run a measuring program on up to 8 MiB of raw data, and records the result that they attest.
+
+        The raw data stays off the ledger. It goes to the first f + 1 addresses, and to a further one only if one of
+        those fails or disagrees. `timeout` is the wait for each, in seconds. `salt` is 32 bytes, random by default.
+        `signed` has the instrument's `counter`, and its `signature` on `statements.input_hash` in base64.
+
+        Raises `measuring/bad-input` if the program rejects the raw data, `measure/too-few-attesters`, and the errors
+        of `submit`.
+        """
+        height = self._core.floor(min_height)
+        steps = self._core.programs.measure(system, version, raw_data, salt, signed, height, timeout)
+        return self._driver.run(steps)
 
     def receipt(self, transaction: str) -> Receipt:
         """Returns the receipt for an id. The error `transaction/unknown` does not prove that there is none."""

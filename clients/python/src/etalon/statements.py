@@ -5,7 +5,11 @@ import json
 from collections.abc import Mapping
 from typing import Literal
 
+from .errors import EtalonError
+
 Clock = Literal["unknown", "informative", "relative", "synchronized"]
+
+SALT_BYTES = 32
 
 
 def _lines(*fields: str | int) -> bytes:
@@ -33,6 +37,20 @@ def raw_data(network: str, instrument: str, system: str, counter: int, inputs: M
     """An instrument signs this for `measuring`. `network` is the hex of its id, and all numbers are integers."""
     text = json.dumps(_ordered(inputs), separators=(",", ":"), ensure_ascii=False)
     return _lines("etalon measuring raw data 1", network, instrument, system, counter, text)
+
+
+def salted_input_hash(salt: bytes, data: bytes) -> str:
+    """Returns the hash under which a program's raw data appears on the ledger, in hex. `salt` is 32 random bytes."""
+    if not isinstance(salt, bytes | bytearray) or len(salt) != SALT_BYTES:
+        error = EtalonError("client/bad-arguments", f"the salt is not {SALT_BYTES} bytes")
+        error.remedy = f"Use `secrets.token_bytes({SALT_BYTES})`."
+        raise error
+    return hashlib.sha256(b"etalon measuring input 2\n" + salt + data).hexdigest()
+
+
+def input_hash(network: str, instrument: str, system: str, counter: int, salted_hash: str) -> bytes:
+    """An instrument signs this if a program evaluates its raw data. `salted_hash` is from `salted_input_hash`."""
+    return _lines("etalon measuring raw data 2", network, instrument, system, counter, salted_hash)
 
 
 def fuel_commitment(

@@ -1,6 +1,8 @@
 """Clients of the test network whose answers a test can replace."""
 
+import json
 import secrets
+import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
@@ -10,7 +12,7 @@ from typing import Any
 import httpx
 import pytest
 
-from etalon import Client, EtalonError, Genesis, MemberKey, Token
+from etalon import Client, EtalonError, Genesis, MemberKey, Receipt, Token, result_of
 
 REAL = httpx.HTTPTransport()
 Intercept = Callable[[int, httpx.Request], httpx.Response | None]
@@ -32,6 +34,10 @@ def is_submission(request: httpx.Request) -> bool:
 
 def note(**more: Any) -> dict[str, Any]:
     return {"category": "note", "subject": f"s-{secrets.token_hex(6)}", "payload": "hello", **more}
+
+
+def view_of(receipt: Receipt) -> int:
+    return len(json.loads(receipt.file)["proof"].get("views", []))
 
 
 @contextmanager
@@ -63,3 +69,20 @@ class Network:
 
         options = {"urls": self.urls, "identity": self.admin(), "timeout": 30, **options}
         return Client(self.genesis, http=httpx.Client(transport=httpx.MockTransport(handle)), **options)
+
+    def vote_for(self, change: dict[str, Any]) -> int:
+        """Has all organizations approve a change. Returns the height of the last vote."""
+        expires_ms = int(time.time() + 3_600) * 1_000
+        proposal = result_of(self.client().governance.propose(title="t", changes=[change], expires_ms=expires_ms))
+        voters = (self.client(identity=self.admin(it)) for it in ("nmi", "notified", "maker", "utility"))
+        return max(it.governance.vote(proposal=proposal["proposal"], approve=True).height for it in voters)
+
+    def view(self) -> int:
+        return view_of(self.client().logbook.append(**note()))
+
+    def change_view(self) -> int:
+        """Returns a height that the next view has ordered."""
+        client, view = self.client(), self.view()
+        self.vote_for({"kind": "bounds", "transactionsMax": 1024 - view})
+        receipts = (client.logbook.append(**note()) for _ in range(30))
+        return next(it.height for it in receipts if view_of(it) > view)

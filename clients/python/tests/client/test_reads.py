@@ -3,7 +3,6 @@ import inspect
 import json
 import secrets
 import threading
-import time
 from itertools import islice
 
 import httpx
@@ -156,17 +155,11 @@ def test_retries_a_read_while_all_are_busy(network):
 
 
 def test_fetches_the_link_to_a_new_view(network):
-    client = network.client()
-    change = {"kind": "bounds", "transactionsMax": 1024}
-    proposed = client.governance.propose(title="t", changes=[change], expires_ms=int(time.time() + 3_600) * 1_000)
-    for organization in ("nmi", "notified", "maker", "utility"):
-        voter = network.client(identity=network.admin(organization))
-        voter.governance.vote(proposal=result_of(proposed)["proposal"], approve=True)
-    receipts = (client.logbook.append(**note()) for _ in range(30))
-    height = next(it.height for it in receipts if '"views"' in it.file)
+    view = network.view()
+    height = network.change_view()
     assert network.client(identity=None).block(height).height == height
     state = network.client(identity=None).state(KEY, min_height=height)
-    assert len(json.loads(state.file)["views"]) == 1
+    assert len(json.loads(state.file)["views"]) == view + 1
     assert Verifier(network.genesis).state_file(state.file) == state
 
 

@@ -71,6 +71,22 @@ MeasuringMeasureSignedInputsEnergy = TypedDict("MeasuringMeasureSignedInputsEner
 MeasuringMeasureSignedInputs = TypedDict("MeasuringMeasureSignedInputs", {"speed": MeasuringMeasureSignedInputsSpeed, "brake": MeasuringMeasureSignedInputsBrake, "energy": MeasuringMeasureSignedInputsEnergy}, total=False)
 MeasuringMeasureSignedSigned = TypedDict("MeasuringMeasureSignedSigned", {"counter": int, "signature": str})
 MeasuringMeasureCodeSigned = TypedDict("MeasuringMeasureCodeSigned", {"counter": int, "signature": str})
+_MeasuringProposeProgramVectorsResultValuesRequired = TypedDict("_MeasuringProposeProgramVectorsResultValuesRequired", {"name": str, "value": Decimal | str, "unit": str})
+_MeasuringProposeProgramVectorsResultValuesOptional = TypedDict("_MeasuringProposeProgramVectorsResultValuesOptional", {"uncertainty": Decimal | str, "coverageFactor": Decimal | str, "coverageProbability": Decimal | str, "distribution": str}, total=False)
+class MeasuringProposeProgramVectorsResultValues(_MeasuringProposeProgramVectorsResultValuesRequired, _MeasuringProposeProgramVectorsResultValuesOptional): ...
+MeasuringProposeProgramVectorsResultChecks = TypedDict("MeasuringProposeProgramVectorsResultChecks", {"rule": str, "demand": str, "holds": bool})
+MeasuringProposeProgramVectorsResultAmounts = TypedDict("MeasuringProposeProgramVectorsResultAmounts", {"name": str, "amount": str, "currency": str})
+MeasuringProposeProgramVectorsResult = TypedDict("MeasuringProposeProgramVectorsResult", {"values": Sequence[MeasuringProposeProgramVectorsResultValues], "checks": Sequence[MeasuringProposeProgramVectorsResultChecks], "amounts": Sequence[MeasuringProposeProgramVectorsResultAmounts]})
+MeasuringProposeProgramVectors = TypedDict("MeasuringProposeProgramVectors", {"rawData": str, "result": MeasuringProposeProgramVectorsResult})
+MeasuringMeasureAttestedSigned = TypedDict("MeasuringMeasureAttestedSigned", {"counter": int, "signature": str})
+_MeasuringMeasureAttestedAttestedResultValuesRequired = TypedDict("_MeasuringMeasureAttestedAttestedResultValuesRequired", {"name": str, "value": Decimal | str, "unit": str})
+_MeasuringMeasureAttestedAttestedResultValuesOptional = TypedDict("_MeasuringMeasureAttestedAttestedResultValuesOptional", {"uncertainty": Decimal | str, "coverageFactor": Decimal | str, "coverageProbability": Decimal | str, "distribution": str}, total=False)
+class MeasuringMeasureAttestedAttestedResultValues(_MeasuringMeasureAttestedAttestedResultValuesRequired, _MeasuringMeasureAttestedAttestedResultValuesOptional): ...
+MeasuringMeasureAttestedAttestedResultChecks = TypedDict("MeasuringMeasureAttestedAttestedResultChecks", {"rule": str, "demand": str, "holds": bool})
+MeasuringMeasureAttestedAttestedResultAmounts = TypedDict("MeasuringMeasureAttestedAttestedResultAmounts", {"name": str, "amount": str, "currency": str})
+MeasuringMeasureAttestedAttestedResult = TypedDict("MeasuringMeasureAttestedAttestedResult", {"values": Sequence[MeasuringMeasureAttestedAttestedResultValues], "checks": Sequence[MeasuringMeasureAttestedAttestedResultChecks], "amounts": Sequence[MeasuringMeasureAttestedAttestedResultAmounts]})
+MeasuringMeasureAttestedAttestedSignatures = TypedDict("MeasuringMeasureAttestedAttestedSignatures", {"replica": int, "signature": str})
+MeasuringMeasureAttestedAttested = TypedDict("MeasuringMeasureAttestedAttested", {"view": int, "result": MeasuringMeasureAttestedAttestedResult, "signatures": Sequence[MeasuringMeasureAttestedAttestedSignatures]})
 MeasuringReevaluateInputsSpeedPassages = TypedDict("MeasuringReevaluateInputsSpeedPassages", {"firstNanosecond": int, "secondNanosecond": int})
 MeasuringReevaluateInputsSpeedReference = TypedDict("MeasuringReevaluateInputsSpeedReference", {"centiKilometrePerHour": int})
 _MeasuringReevaluateInputsSpeedRequired = TypedDict("_MeasuringReevaluateInputsSpeedRequired", {"passages": Sequence[MeasuringReevaluateInputsSpeedPassages]})
@@ -412,6 +428,22 @@ class Measuring(_Calls[Submitted, Answered]):
     def measure_code(self, *, system: str, version: str, inputs: str, signed: MeasuringMeasureCodeSigned | None = None) -> Submitted:
         """Computes a result with a custom algorithm. The raw data is a JSON object, encoded as a string."""
         return self._submit("measuring", "measureCode", _given({"system": system, "version": version, "inputs": inputs, "signed": signed}))
+
+    def upload_file(self, *, hash: str, bytes: int, part: int, data: str) -> Submitted:
+        """Uploads one 32 KiB part of a program or a test vector, in base64. The file is named by its SHA-256."""
+        return self._submit("measuring", "uploadFile", _given({"hash": hash, "bytes": bytes, "part": part, "data": data}))
+
+    def complete_file(self, *, hash: str) -> Submitted:
+        """Checks that the uploaded parts of a file match its hash. After that, they cannot change."""
+        return self._submit("measuring", "completeFile", _given({"hash": hash}))
+
+    def propose_program(self, *, software: str, version: str, code_hash: str, parameters: str, source_hash: str, vectors: Sequence[MeasuringProposeProgramVectors], certificate: str, certificate_hash: str | None = None, allowed_from: int | None = None, supersedes: str | None = None) -> Submitted:
+        """Proposes a version whose algorithm is an uploaded program, with its test vectors and the hash of its source archive."""
+        return self._submit("measuring", "proposeProgram", _given({"software": software, "version": version, "codeHash": code_hash, "parameters": parameters, "sourceHash": source_hash, "vectors": vectors, "certificate": certificate, "certificateHash": certificate_hash, "allowedFrom": allowed_from, "supersedes": supersedes}))
+
+    def measure_attested(self, *, system: str, version: str, input_hash: str, signed: MeasuringMeasureAttestedSigned | None = None, attested: MeasuringMeasureAttestedAttested | None = None) -> Submitted:
+        """Records a program's result that voters have attested, or an attempt with a version that is not in force."""
+        return self._submit("measuring", "measureAttested", _given({"system": system, "version": version, "inputHash": input_hash, "signed": signed, "attested": attested}))
 
     def algorithms(self, *, confirmed: bool = False) -> Answered:
         """This release's algorithms and their code hashes."""
