@@ -18,15 +18,17 @@ import { ed25519PublicKey } from '../../../src/base/crypto/native-keys.js'
 import {
   commitArguments,
   commitReading,
-  type EtalonClient,
+  EtalonClient,
   rawDataStatement,
   revealArguments,
   rotationStatement,
   timedRecordStatement,
 } from '../../../src/client/index.js'
+import { uploadFileCalls } from '../../../src/contracts/measuring/v1-2/files.js'
 import { createSigner } from '../../../src/node/keys/signer.js'
-import { eventually } from '../../support/processes.js'
+import { eventually, type Nodes, type Processes, WAIT_MS_MAX } from '../../support/processes.js'
 import { surveyStations } from '../../support/surveyed-stations.js'
+import { resultWith, wasiProgram } from '../../support/wasi-program.js'
 
 /** Returns the five queries of the how-to in its order, or those under another heading. */
 export function questions(heading = 'Five questions'): readonly string[] {
@@ -85,15 +87,13 @@ export const ODD_CELL = '=SUM(A1);-2,"Waage"\r\n\'天平\' ميزان \\N\t␀�
 
 const ORGANIZATIONS = ['nmi', 'notified', 'maker', 'utility']
 const KWH = '\\kilo\\watt\\hour'
-const hashOf = (text: string): string => createHash('sha256').update(text).digest('hex')
+export const hashOf = (data: string | Uint8Array): string => createHash('sha256').update(data).digest('hex')
 
 /**
  * Gives every table rows, and every question an answer. Call it once per network.
- * @param network `Nodes` or `Processes` with at least four organizations; replica 0 must run
+ * @param network has at least four organizations, and replica 0 and enough attesters run
  */
-export async function populate(network: {
-  client(replica: number, organization: number): EtalonClient
-}): Promise<void> {
+export async function populate(network: Nodes | Processes): Promise<void> {
   const clients = new Map(ORGANIZATIONS.map((name, index) => [name, network.client(0, index)]))
   const clientOf = (organization: string): EtalonClient => clients.get(organization) as EtalonClient
   const submit: Submit = async (organization, contract, method, args) => {
@@ -103,6 +103,7 @@ export async function populate(network: {
   }
   const refused = clientOf('nmi').submit('logbook', 'revokeDcc', { identifier: 'no "such"\0file', reason: 'none' })
   await Promise.all([meters(submit), fuel(submit), measuring(submit, clientOf('maker')), logbook(submit), refused])
+  await program(submit, network)
   await surveyStations(network)
 }
 
@@ -241,6 +242,38 @@ async function measuring(submit: Submit, client: EtalonClient): Promise<void> {
   const statement = rawDataStatement({ network: toHex(client.light.networkId), instrument, system, counter: 7, inputs })
   const signed = { counter: 7, signature: signText(meter, statement) }
   await submit('utility', 'measuring', 'measureSigned', { system, version: '1.0.0', inputs, signed })
+}
+
+/** A program of two parts, with an attempt before its approval and a result before its withdrawal. */
+async function program(submit: Submit, network: Nodes | Processes): Promise<void> {
+  const [code, rawData] = [wasiProgram({ padding: 40_000 }), Buffer.from('1 2 3')]
+  for (const file of [code, rawData]) {
+    const hash = hashOf(file)
+    await Promise.all(uploadFileCalls(file, hash).map((part) => submit('maker', 'measuring', 'uploadFile', part)))
+    await submit('maker', 'measuring', 'completeFile', { hash })
+  }
+  const [software, version, system, codeHash] = ['heat', '1.0.0', 'flat-7', hashOf(code)]
+  const vectors = [{ rawData: hashOf(rawData), result: resultWith(4) }]
+  const terms = { parameters: '{}', sourceHash: hashOf('sources'), vectors, certificate: 'DE-26-M-2' }
+  const { parametersHash } = await submit('maker', 'measuring', 'proposeProgram', {
+    software,
+    version,
+    codeHash,
+    ...terms,
+  })
+  await submit('utility', 'measuring', 'register', { system, software })
+  await submit('utility', 'measuring', 'measureAttested', { system, version, inputHash: hashOf('too early') })
+  await submit('notified', 'measuring', 'approve', { software, version, codeHash, parametersHash })
+  const { cluster } = network
+  const urls = cluster.running().map(({ url }) => url)
+  const operator = new EtalonClient({
+    genesis: cluster.genesis,
+    urls,
+    identity: network.identity(3),
+    timeoutMs: WAIT_MS_MAX,
+  })
+  await operator.measure({ system, version, rawData }, { minHeight: await network.height(), timeoutMs: WAIT_MS_MAX })
+  await submit('nmi', 'measuring', 'withdraw', { software, version, reason: 'faulty' })
 }
 
 async function logbook(submit: Submit): Promise<void> {

@@ -20,7 +20,7 @@ export type { Column, Table } from './columns.js'
 /** The tables of the ledger. docs/reference/tables.md is generated from this file. */
 
 /** Grows with every change of the rows that a block gives. Tables and columns are only added. */
-export const SCHEMA_VERSION: number = 4
+export const SCHEMA_VERSION: number = 5
 
 const INSTRUMENT = text('instrument', 'data.instrument', 'instrument id')
 const ORGANIZATION = text('organization', 'data.organization', "caller's organization")
@@ -33,6 +33,11 @@ const DISPENSER = text('dispenser', 'data.dispenser', 'dispenser id')
 const SYSTEM = text('measuring_system', 'data.system', 'measuring system id')
 const CATEGORY = text('category', 'data.category', 'entry category')
 const SUBJECT = text('subject', 'data.subject', 'entry subject')
+
+const SOFTWARE_VERSION = [
+  text('software', 'data.software', 'software name'),
+  text('version', 'data.version', 'its version'),
+]
 
 const QUANTITY = [
   text('name', 'item.name', 'quantity name'),
@@ -221,19 +226,19 @@ const FUEL = {
 
 const MEASURING = {
   measuring_results: eventTable({
-    about: 'One row per measurement, and per attempt with a software version that was not allowed.',
+    about:
+      'One row per measurement, and per attempt with a software version that was not allowed. All replicas computed a measurement, unless it has rows in `measuring_attestations`.',
     events: ['measuring/measured', 'measuring/version-refused'],
     columns: [
       SYSTEM,
       integer('counter', 'data.counter', "position in the system's log"),
-      text('software', 'data.software', 'software name'),
-      text('version', 'data.version', 'its version'),
+      ...SOFTWARE_VERSION,
       ORGANIZATION,
       text('member', 'data.by', 'calling member'),
       text('outcome', 'result.outcome', '`measured` or `refused-version`'),
       text('reason', 'data.reason', 'why the version was not allowed'),
       text('verdict', 'data.verdict', '`conforming`, `not-conforming` or `none`'),
-      text('input_hash', 'data.inputHash', 'hash of the raw data'),
+      text('input_hash', 'data.inputHash', "hash of the raw data; salted if it is a program's"),
       text('finding_hash', 'data.findingHash', 'hash of the finding'),
       json('checks', 'result.finding.checks', 'the rules that were checked, with their outcomes'),
       json('amounts', 'result.finding.amounts', 'amounts of money'),
@@ -334,7 +339,55 @@ const SIGNED_MEASURING = {
   }),
 }
 
-const ALL = { ...CHAIN, ...PKI, ...FUEL, ...MEASURING, ...LOGBOOK, ...LEGAL_LIFE, ...STATIONS, ...SIGNED_MEASURING }
+const PROGRAMS = {
+  measuring_versions: eventTable({
+    about:
+      'One row per proposal, vote, approval and withdrawal of a software version. Each `vote` is one organization approving it, and `approved` follows the last one needed.',
+    added: 5,
+    events: ['measuring/proposed', 'measuring/vote', 'measuring/approved', 'measuring/withdrawn'],
+    columns: [
+      ...SOFTWARE_VERSION,
+      text('change', 'shortName', 'event name without `measuring/`'),
+      text('organization', 'data.organization', 'organization that proposed, voted or withdrew'),
+      text('member', 'data.by', 'member who voted or withdrew'),
+      text(
+        'algorithm',
+        'data.algorithm',
+        'proposed algorithm: a built-in name, `code:NAME`, `program:wasi` or `program:js`',
+      ),
+      text('code_hash', 'data.codeHash', 'hash of the proposed or approved code'),
+      text('parameters_hash', 'data.parametersHash', 'hash of its parameters'),
+      text('source_hash', 'result.sourceHash', "SHA-256 of a proposed program's source archive"),
+      text('certificate', 'data.certificate', 'approval certificate that the proposal cites'),
+      text('reason', 'data.reason', 'reason for a withdrawal'),
+    ],
+  }),
+  measuring_attestations: eventTable({
+    about:
+      "One row per replica that attested a program's result. The other replicas checked only the signatures. Requires measuring 1.2.0.",
+    added: 5,
+    events: ['measuring/measured'],
+    items: 'data.attestation.attesters',
+    columns: [
+      SYSTEM,
+      integer('view_id', 'data.attestation.view', 'view in which the replica voted'),
+      integer('replica', 'item.replica', 'replica id'),
+      text('organization', 'item.organization', 'organization that runs it'),
+    ],
+  }),
+}
+
+const ALL = {
+  ...CHAIN,
+  ...PKI,
+  ...FUEL,
+  ...MEASURING,
+  ...LOGBOOK,
+  ...LEGAL_LIFE,
+  ...STATIONS,
+  ...SIGNED_MEASURING,
+  ...PROGRAMS,
+}
 
 export type TableName = keyof typeof ALL
 

@@ -34,8 +34,10 @@ describe('etalon export --format', () => {
       refuels: 1,
       measuring_values: 5,
       measuring_signatures: 0,
+      measuring_versions: 3,
+      measuring_attestations: 0,
     }
-    expect(whole).toMatchObject({ exit: 0, json: { from: 1, schemaVersion: 4, rows } })
+    expect(whole).toMatchObject({ exit: 0, json: { from: 1, schemaVersion: 5, rows } })
     expect(expected.blocks.map(([height]) => height)).toEqual(
       Array.from({ length: Number(whole.json.to) }, (_, i) => i + 1),
     )
