@@ -21,6 +21,8 @@ export interface Report extends Omit<LedgerReport, 'problems'> {
   readonly problems: readonly DataProblem[]
   readonly certified: number
   readonly replayed: boolean
+  /** Results of measuring programs, which a replay cannot recompute. Present only after a replay. */
+  readonly attestedResults?: number
 }
 
 /** Verifies the whole ledger of a stopped replica. @param replay also executes its transactions again */
@@ -64,7 +66,8 @@ export async function auditLedger(
   const isPruned = report.oldest !== 1
   if (replay && isPruned) say('skipping the replay, because blocks were pruned')
   const replayed = replay && !isPruned && !audit.lacksContracts
-  return { ...report, certified: audit.certified, replayed, witness }
+  const { certified, attestedResults } = audit
+  return { ...report, certified, replayed, ...(replayed && { attestedResults }), witness }
 }
 
 /** @throws EtalonError `system/self-test` if a replay needs the sandbox and this machine cannot run it, else the error */

@@ -96,6 +96,11 @@ export class LedgerAudit {
     this.#timeMs = genesis.createdMs
   }
 
+  /** Results of measuring programs that the replay has passed so far. */
+  get attestedResults(): number {
+    return this.#replay?.attestedResults ?? 0
+  }
+
   /** Takes the newest state, which records the views and the contracts of every height. Headers must match them. */
   useState(state: StateReader): void {
     this.#state = state

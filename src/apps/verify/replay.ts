@@ -1,8 +1,8 @@
-import { equalBytes } from '../../base/bytes.js'
+import { equalBytes, fromUtf8 } from '../../base/bytes.js'
 import type { Execution, Runtime } from '../../contracts/index.js'
 import { encodeReceipt } from '../../protocol/codec/block.js'
 import type { StateChange, StateReader } from '../../protocol/ports.js'
-import type { BlockHeader, Transaction } from '../../protocol/types/index.js'
+import type { BlockHeader, Receipt, Transaction } from '../../protocol/types/index.js'
 import { type FirstStage, recoveryChanges, type ViewInForce } from '../../replica/index.js'
 
 /** A block whose transactions follow from its body. */
@@ -13,10 +13,15 @@ export interface SelectedBlock {
   readonly inForce: ViewInForce
 }
 
+const isAttested = ({ events }: Receipt): boolean =>
+  events.some(({ name, data }) => name === 'measuring/measured' && JSON.parse(fromUtf8(data) || 'null')?.attestation)
+
 /** Executes the blocks of a ledger again, in order, and compares the receipts. It keeps the whole state in memory. */
 export class Replay {
   readonly #runtime: Runtime
   readonly #state = new Map<string, Uint8Array>()
+  /** Results of measuring programs. Their raw data is not on the ledger, so a replay checks only their signatures. */
+  attestedResults = 0
 
   constructor(runtime: Runtime) {
     this.#runtime = runtime
@@ -51,6 +56,7 @@ export class Replay {
   #compare({ header, transactions, receipts }: SelectedBlock, execution: Execution): string | undefined {
     if (header.contracts !== execution.contractSet) return 'executed with a contract set that this version lacks'
     this.#apply(execution.changes)
+    this.attestedResults += execution.receipts.filter(isAttested).length
     const differs = execution.receipts.findIndex((receipt, i) => {
       const stored = receipts[i]
       return stored === undefined || !equalBytes(encodeReceipt(receipt), stored)

@@ -82,12 +82,14 @@ interface VerifyFlags {
 }
 
 function reportText(report: Report, rows: readonly (readonly [string, string])[]): string {
-  const { blocks, certified, oldest, replayed, transactions, stateKeys, problems } = report
+  const { blocks, certified, oldest, replayed, attestedResults = 0, transactions, stateKeys, problems } = report
+  const attested = `${attestedResults}; their signatures were checked, but the programs were not run`
   const text = card(problems.length === 0 ? 'the ledger is valid' : 'the ledger is invalid', [
     ['blocks', `${blocks}, ${certified} with their own certificate`],
     ...(oldest === 1 ? [] : [['kept', `from block ${oldest} on; older blocks were pruned`] as const]),
     ...rows,
     ['transactions', `${transactions}${replayed ? ', replayed' : ''}`],
+    ...(attestedResults === 0 ? [] : [['attested results', attested] as const]),
     ['state', `${stateKeys} keys`],
     ['problems', problems.length === 0 ? 'none' : String(problems.length)],
   ])

@@ -1,12 +1,12 @@
-import { readFileSync } from 'node:fs'
+import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { TABLE_NAMES } from '../../../src/apps/export/tables/schema.js'
+import { TABLE_NAMES, tablesAfter } from '../../../src/apps/export/tables/schema.js'
 import type { JudgedStation } from '../../../src/contracts/index.js'
 import { inProcess, temporaryFolder } from '../../cli/support.js'
 import { Nodes } from '../../support/processes.js'
 import { ODD_NAME } from '../../support/surveyed-stations.js'
-import { type Database, ODD_CELL, openExport, populate, questions } from './support.js'
+import { type Database, hashOf, ODD_CELL, openExport, populate, questions } from './support.js'
 
 const at = temporaryFolder()
 const ID = expect.stringMatching(/^[0-9a-f]{64}$/)
@@ -162,6 +162,42 @@ describe('the tables of a network', () => {
     ])
   })
 
+  it("hold a program's versions and attesters, but not its file", async () => {
+    const changes = `SELECT change, organization, member, algorithm, code_hash, source_hash, reason FROM measuring_versions
+      WHERE software = 'heat' ORDER BY height, event_index`
+    expect(await parquet.query(changes)).toEqual([
+      ['proposed', 'maker', null, 'program:wasi', ID, hashOf('sources'), null],
+      ['vote', 'notified', 'admin', null, null, null, null],
+      ['approved', null, null, null, ID, null, null],
+      ['withdrawn', 'nmi', 'admin', null, null, null, 'faulty'],
+    ])
+    const results = `SELECT r.measuring_system, view_id, replica, a.organization FROM measuring_results r
+      LEFT JOIN measuring_attestations a USING (height, transaction_index, event_index)
+      WHERE outcome = 'measured' ORDER BY height`
+    expect(await parquet.query(results)).toEqual([
+      ['lane-3', null, null, null],
+      ['lane-4', null, null, null],
+      ['flat-7', 0, 0, 'nmi'],
+    ])
+    expect(await parquet.query("SELECT name FROM measuring_values WHERE measuring_system = 'flat-7'")).toHaveLength(1)
+    // The program's padding, in base64.
+    expect(JSON.stringify(await parquet.tables())).not.toContain('BwcHBwcH')
+  })
+
+  it('gain the tables that 0.5.0 lacked, with the attesters of results that it had exported', async () => {
+    cpSync(at('stopped'), at('older'), { recursive: true })
+    const manifest = JSON.parse(readFileSync(at('older/tables.json'), 'utf8'))
+    expect(tablesAfter(4)).toEqual(['measuring_versions', 'measuring_attestations'])
+    for (const name of tablesAfter(4)) {
+      rmSync(at('older', name), { recursive: true })
+      delete manifest.tables[name]
+    }
+    writeFileSync(at('older/tables.json'), JSON.stringify({ ...manifest, schemaVersion: 4 }))
+    const config = join(network.cluster.folder, 'nmi/config.json')
+    const continued = await exported('older', '--format=csv', '--to', `${manifest.to}`, '--config', config)
+    expect(await continued.tables().finally(continued.close)).toEqual(await csv.tables())
+  })
+
   it('hold the histories of keys and certificates, attempts and refusals', async () => {
     const ordered = (sql: string) => parquet.query(`${sql} ORDER BY height, transaction_index, event_index`)
     expect(
@@ -183,6 +219,8 @@ describe('the tables of a network', () => {
       ['measured', 'not-conforming', null],
       ['refused-version', null, 'unknown'],
       ['measured', 'not-conforming', null],
+      ['refused-version', null, 'not-approved'],
+      ['measured', 'none', null],
     ])
     expect(
       await ordered('SELECT measuring_system, instrument, key_number, counter, gap FROM measuring_signatures'),
@@ -192,4 +230,10 @@ describe('the tables of a network', () => {
       ['logbook/dcc-unknown'],
     ])
   })
+})
+
+it('a replay of that network says which results it could not recompute', async () => {
+  const config = join(network.cluster.folder, 'nmi/config.json')
+  const { exit, stdout } = await inProcess('ledger', 'verify', '--replay', '--config', config)
+  expect([exit, stdout]).toEqual([0, expect.stringMatching(/attested results +1; .* the programs were not run/)])
 })

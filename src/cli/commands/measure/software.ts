@@ -17,6 +17,7 @@ import { readArguments } from '../../arguments.js'
 import { collect, reading, type SubmitOptions, submitting } from '../../command.js'
 import { urlsOf } from '../../network.js'
 import { LISTED_MAX, printResult, readInteger, say, usage, wholeNumber } from '../../output.js'
+import { computedByRow } from '../../receipt-text.js'
 import { printReceipt, readerOf, submitCall, submittingClient } from '../../submit-call.js'
 import { card, columns } from '../../table.js'
 import { examineProgram, proposeProgram } from './program-versions.js'
@@ -196,6 +197,7 @@ export const showLog = reading('log')
       time,
       name,
       [data.version, data.verdict ?? data.reason ?? data.software].filter((it) => it !== undefined).join(' '),
+      name === 'measuring/measured' ? computedByRow(data).join(' ') : '',
     ])
     printResult(options.json, { system, events }, events.length === 0 ? 'no events' : columns(rows))
     const first = events.at(-1)?.counter ?? 1
