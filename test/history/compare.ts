@@ -5,8 +5,9 @@ import { Driver } from './driver.js'
 import { runAlgorithms } from './generate/algorithms.js'
 import { runCity } from './generate/city.js'
 import { runDeployments } from './generate/deployments.js'
-import { ALL_CONTRACTS, generate, hasSurveys, storesCode } from './generate/generate.js'
+import { ALL_CONTRACTS, generate, hasPrograms, hasSurveys, storesCode } from './generate/generate.js'
 import { genesisWith } from './generate/network.js'
+import { runPrograms } from './generate/programs.js'
 import { runSurveys } from './generate/surveys.js'
 import { World } from './generate/world.js'
 import { Machine } from './machine.js'
@@ -75,5 +76,6 @@ export async function compareSeed(
   if (hasSurveys(driver)) await driver.aside(() => runSurveys(world, 'years', SURVEY_ROUNDS))
   if (storesCode(driver, 'governance')) await driver.aside(() => runDeployments(world, CODE_ROUNDS))
   if (storesCode(driver, 'measuring')) await driver.aside(() => runAlgorithms(world, CODE_ROUNDS))
+  if (hasPrograms(driver)) await driver.aside(() => runPrograms(world, CODE_ROUNDS))
   await generate(world, ALL_CONTRACTS, CALLS_PER_SEED)
 }

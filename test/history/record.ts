@@ -3,7 +3,7 @@ import type { Genesis } from '../../src/protocol/types/index.js'
 import type { Build } from './build.js'
 import { Driver } from './driver.js'
 import { fileOf, writeHistory } from './files.js'
-import { generate, storesCode } from './generate/generate.js'
+import { generate, hasPrograms, storesCode } from './generate/generate.js'
 import { genesisWith } from './generate/network.js'
 import { World } from './generate/world.js'
 import { declaredBy } from './reach.js'
@@ -14,6 +14,7 @@ import { governanceCodeScenario } from './scenarios/governance-code.js'
 import { logbookScenario } from './scenarios/logbook.js'
 import { measuringScenario } from './scenarios/measuring.js'
 import { measuringCodeScenario } from './scenarios/measuring-code.js'
+import { measuringProgramsScenario } from './scenarios/measuring-programs.js'
 import { pkiScenario } from './scenarios/pki.js'
 import { privacyScenario } from './scenarios/privacy.js'
 import { querySchemas, runtimeScenario } from './scenarios/runtime.js'
@@ -80,6 +81,8 @@ export async function record({ build, release, name, folder, captured }: Recordi
   if (contract !== undefined) await querySchemas(driver, subject)
   await plan.scenario?.(driver)
   if (plan.codeScenario && storesCode(driver, subject)) await plan.codeScenario(await start('code', genesisWith(1)))
+  if (subject === 'measuring' && hasPrograms(driver))
+    await measuringProgramsScenario(await start('programs', genesisWith(1)))
   for (const seed of plan.calls === 0 ? [] : [100, 101, 102]) {
     const world = new World(await start(`seed ${seed}`, genesisWith(seed % 3)), seed)
     await generate(world, { ...plan.others, [subject]: 1 }, plan.calls)

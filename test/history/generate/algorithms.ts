@@ -6,7 +6,7 @@ import type { TestKey } from '../../contracts/pki-support.js'
 import type { Call, Driver } from '../driver.js'
 import { algorithmFile, uploadDrafter, uploads } from './code.js'
 import { inputsOf } from './measuring.js'
-import { call, keyAt } from './network.js'
+import { call, enact, keyAt } from './network.js'
 import { type Drafter, type Repertoire, sha256, type World } from './world.js'
 
 /** What measuring has from version 1.1.0 on. */
@@ -49,6 +49,15 @@ export async function installSystems(driver: Driver): Promise<void> {
     ...['scale', 'brake'].map((it) => call('measuring.register', 'grid', { system: it, software: it, instrument })),
     call('measuring.register', 'grid', { system: 'plain', software: 'scale' }),
   )
+}
+
+/** Switches to a version of the contract, by default the one that the network started with. */
+export async function switchMeasuring(driver: Driver, version = driver.genesis.contracts?.measuring): Promise<void> {
+  const { BUILT_IN_CONTRACTS, codeHashOf, suite } = driver.build
+  const found = BUILT_IN_CONTRACTS.find((it) => it.name === 'measuring' && it.version === version)
+  const code = found && codeHashOf(found, suite)
+  await enact(driver, { kind: 'contract', contract: 'measuring', version, code, from: 0 })
+  driver.height += 100
 }
 
 export function signedBy(driver: Driver, system: string, counter: number, inputs: object, key: TestKey): object {

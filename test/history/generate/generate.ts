@@ -10,6 +10,7 @@ import { mutatedBytes, mutatedText, mutatedValue } from './mutate.js'
 import { ORGANIZATIONS } from './network.js'
 import { PKI } from './pki.js'
 import { PRIVACY } from './privacy.js'
+import { PROGRAMS } from './programs.js'
 import type { Draft, Repertoire, World } from './world.js'
 
 const REPERTOIRES: Readonly<Record<string, Repertoire>> = {
@@ -18,7 +19,7 @@ const REPERTOIRES: Readonly<Record<string, Repertoire>> = {
   identity: IDENTITY,
   logbook: LOGBOOK,
   measuring: {
-    methods: { ...MEASURING.methods, ...ALGORITHMS.methods },
+    methods: { ...MEASURING.methods, ...ALGORITHMS.methods, ...PROGRAMS },
     queries: { ...MEASURING.queries, ...ALGORITHMS.queries },
   },
   pki: PKI,
@@ -38,6 +39,9 @@ export const hasSurveys = (driver: Driver): boolean => 'reportSurvey' in contrac
 
 /** Returns whether the network started with a version of a contract that stores code. */
 export const storesCode = (driver: Driver, name: string): boolean => 'upload' in contractOf(driver, name).methods
+
+/** Returns whether the network started with a version of measuring that has programs. */
+export const hasPrograms = (driver: Driver): boolean => 'measureAttested' in contractOf(driver, 'measuring').methods
 
 /** Sends a draft as it is two times out of three. Otherwise changes its caller, its arguments or its name. */
 function callOf(world: World, contract: string, name: string, { from, args, edgeMs: _, ...sender }: Draft): Call {

@@ -10,9 +10,10 @@ import {
   proposeCode,
   runAlgorithms,
   signedBy,
+  switchMeasuring,
 } from '../generate/algorithms.js'
 import { algorithmFile, contractFile, uploads } from '../generate/code.js'
-import { call, enact, keyAt } from '../generate/network.js'
+import { call, keyAt } from '../generate/network.js'
 import { sha256, World } from '../generate/world.js'
 
 /** What measuring has from version 1.1.0 on. Each part expects the systems of `installSystems`. */
@@ -169,18 +170,11 @@ async function mostFiles(driver: Driver): Promise<void> {
 
 /** Version 1.0.0 can approve code, but does not keep it, so that code never runs. */
 async function earlierVersion(driver: Driver): Promise<void> {
-  const { BUILT_IN_CONTRACTS, codeHashOf, suite } = driver.build
-  const switchTo = async (version = driver.genesis.contracts?.measuring): Promise<void> => {
-    const found = BUILT_IN_CONTRACTS.find((it) => it.name === 'measuring' && it.version === version)
-    const code = found && codeHashOf(found, suite)
-    await enact(driver, { kind: 'contract', contract: 'measuring', version, code, from: 0 })
-    driver.height += 100
-  }
   const file = algorithmFile('next')
   await driver.must(...upload(file), proposeCode(file, '2.0.0'))
-  await switchTo('1.0.0')
+  await switchMeasuring(driver, '1.0.0')
   await driver.block([approval(driver, 'scale', '2.0.0'), measurePlain('1.0.0')])
-  await switchTo()
+  await switchMeasuring(driver)
   await driver.must(measurePlain('1.0.0'), measurePlain('2.0.0'))
   await driver.ask('measuring.identify', { system: 'plain', height: driver.height })
 }

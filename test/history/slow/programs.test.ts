@@ -1,0 +1,60 @@
+import { expect, it } from 'vitest'
+import { foundingVersions } from '../../../src/contracts/index.js'
+import { THIS_BUILD } from '../build.js'
+import { Tally } from '../compare.js'
+import { Driver } from '../driver.js'
+import { contractOf, generate } from '../generate/generate.js'
+import { genesisWith } from '../generate/network.js'
+import { PROGRAMS, runPrograms } from '../generate/programs.js'
+import { World } from '../generate/world.js'
+import { declaredBy } from '../reach.js'
+import { replay } from '../replay.js'
+import { measuringProgramsScenario } from '../scenarios/measuring-programs.js'
+import type { Entry } from '../steps.js'
+
+/** Measuring 1.2.0 gets its history once it is released. Until then, these tests run the inputs for it. */
+
+const METHODS = Object.keys(PROGRAMS).map((name) => `method measuring.${name}`)
+
+async function start(endorsements: number, entries: Entry[], tally: Tally): Promise<Driver> {
+  const genesis = { ...genesisWith(endorsements), contracts: { ...foundingVersions(), measuring: '1.2.0' } }
+  return Driver.start(THIS_BUILD, { name: 'programs', genesis, probe: false }, (entry) => {
+    entries.push(entry)
+    tally.add(entry)
+  })
+}
+
+it('reaches every event and refusal of the methods for programs', async () => {
+  const tally = new Tally()
+  const driver = await start(1, [], tally)
+  await measuringProgramsScenario(driver)
+  // Only a network without endorsements approves a version as it is proposed.
+  await runPrograms(new World(await start(0, [], tally), 1), 1)
+  const declared = declaredBy(contractOf(driver, 'measuring')).filter((it) =>
+    METHODS.some((name) => it.startsWith(name)),
+  )
+  expect(declared.length).toBeGreaterThan(25)
+  expect(declared.filter((fact) => !tally.reached.has(fact))).toEqual([])
+  expect(tally.faults).toBe(0)
+})
+
+it('generates results that are attested in several views, and that a replay repeats', async () => {
+  const [entries, tally] = [[] as Entry[], new Tally()]
+  await runPrograms(new World(await start(2, entries, tally), 2), 12)
+  const results = entries.flatMap(([, { transactions = [] }]) =>
+    transactions.map((it) => ('result' in it ? it.result : '')),
+  )
+  expect(new Set(results.flatMap((it) => /"view":(\d+)/.exec(it)?.[1] ?? [])).size).toBeGreaterThan(3)
+  for (const code of ['not-attested', 'other-view'])
+    expect(tally.reached).toContain(`method measuring.measureAttested refuses measuring/${code}`)
+  expect(await replay(THIS_BUILD, entries)).toBeUndefined()
+})
+
+it('generates single calls with which each method for programs succeeds', async () => {
+  const tally = new Tally()
+  await generate(new World(await start(1, [], tally), 100), { measuring: 1, governance: 0.2 }, 1_500)
+  expect([...tally.reached]).toEqual(
+    expect.arrayContaining([...METHODS, 'method measuring.measureAttested emits measuring/measured']),
+  )
+  for (const method of METHODS) expect(tally.reached).not.toContain(`${method} refuses runtime/contract-fault`)
+})
