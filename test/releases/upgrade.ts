@@ -12,6 +12,7 @@ import { lastJson, spawned } from '../cli/support.js'
 import { testKey } from '../contracts/pki-support.js'
 import { pcdfRecord } from '../support/meter-records.js'
 import { eventually, Processes, type StatusDocument } from '../support/processes.js'
+import { wasiProgram } from '../support/wasi-program.js'
 import { importReleased, releaseFolder } from './builds.js'
 import { AllContractsLoad } from './upgrade-load.js'
 
@@ -210,20 +211,53 @@ async function replaceWeights(): Promise<void> {
   expect(await maker.query('weights', 'ownedBy', { owner: 'maker' })).toEqual(['kg-2'])
 }
 
+async function measure(id: number, ...args: string[]): Promise<string> {
+  const outcome = await asAdmin(id, 'measure', ...args)
+  expect(outcome.exit, outcome.stderr).toBe(0)
+  return outcome.stdout
+}
+
 /** Approves and runs an algorithm as code, while the client of the release goes on with a built-in one. */
 async function measureWithCode(): Promise<void> {
   const code = join(folder, 'taximeter.js')
   expect((await spawned(['code', 'build', 'examples/taximeter/algorithm.ts', '--out', code])).exit).toBe(0)
-  const measure = async (id: number, ...args: string[]) => {
-    const outcome = await asAdmin(id, 'measure', ...args)
-    expect(outcome.exit, outcome.stderr).toBe(0)
-    return outcome.stdout
-  }
   const tariff = '@examples/taximeter/tariff.json'
   await measure(2, 'propose', 'city-fare', '1.0.0', tariff, '--code', code, '--certificate', 'DE-26-M-0107')
   await measure(1, 'approve', 'city-fare', '1.0.0', '--code', code)
   await measure(3, 'register', 'taxi-7', 'city-fare')
   expect(await measure(3, 'run', 'taxi-7', '1.0.0', '@examples/taximeter/trip.json')).toContain('24.17 EUR')
+}
+
+/** Switches to the version with programs, and runs one. The algorithms that were approved before go on working. */
+async function measureWithProgram(): Promise<void> {
+  const [code, raw] = [join(folder, 'heat.wasm'), join(folder, 'raw-data')]
+  writeFileSync(code, wasiProgram())
+  writeFileSync(raw, '1 2 3')
+  const proposal = [
+    'propose',
+    'heat',
+    '1.0.0',
+    '{}',
+    '--code',
+    code,
+    '--vector',
+    raw,
+    '--source',
+    raw,
+    '--certificate',
+    'X',
+  ]
+  expect((await asAdmin(2, 'measure', ...proposal)).stderr).toContain('programs need measuring 1.2.0')
+  await decide('contract', 'measuring', '1.2.0', '--from', '0')
+  for (const id of FOUNDERS) await until(() => isInForce(id, 'measuring', '1.2.0'), 'measuring 1.2.0')
+  await measure(2, ...proposal)
+  await measure(1, 'approve', 'heat', '1.0.0', '--code', code)
+  await measure(3, 'register', 'flat-7', 'heat')
+  const attested = 'replica 1 of notified, replica 2 of maker;'
+  expect(await measure(3, 'run', 'flat-7', '1.0.0', `@${raw}`, '--url', processes.url(2))).toContain(attested)
+  expect(await measure(3, 'log', 'flat-7')).toContain(`attested by ${attested}`)
+  expect(await measure(3, 'run', 'taxi-7', '1.0.0', '@examples/taximeter/trip.json')).toContain('24.17 EUR')
+  await settle()
 }
 
 /** A further replica gets the code in a snapshot. The archive is stopped meanwhile, so its ledger can be replayed. */
@@ -387,6 +421,7 @@ export async function upgradeFrom(release: string): Promise<void> {
   const from = await switchVersion(proposal)
   await switchPki()
   if (!hasSurveys()) await switchFuel()
+  await measureWithProgram()
   await load.finish()
   expect(load.failure).toBeUndefined()
 
@@ -400,7 +435,7 @@ export async function upgradeFrom(release: string): Promise<void> {
 
   await processes.cluster.stop()
   const replay = lastJson(await spawned(['ledger', 'verify', '--replay', '--config', configOf(ARCHIVE), '--json']))
-  expect(replay).toMatchObject({ holds: true, replayed: true, oldest: 1, problems: [] })
+  expect(replay).toMatchObject({ holds: true, replayed: true, oldest: 1, attestedResults: 1, problems: [] })
   expect(replay.transactions).toBeGreaterThanOrEqual(load.acknowledged.length)
   process.stderr.write(`replayed ${replay.blocks} blocks with ${replay.transactions} transactions; switch at ${from}\n`)
 }

@@ -10,7 +10,7 @@ import { NodeCluster } from './node-cluster.js'
 
 const LOG_TAIL_LENGTH = 4_000
 /** Shorter than the timeout of a test, so that a test reports what it waited for. */
-const WAIT_MS_MAX = 200_000
+export const WAIT_MS_MAX = 200_000
 
 /** The fields of GET /v1/status that tests use. */
 export interface StatusDocument {

@@ -72,8 +72,10 @@ it('every route is known to be harmless, or needs a token or the signature of a 
     }
     const senders = [{}, { authorization: 'Bearer wrong' }, await signed(testSigner('stranger'), path)]
     senders.push(BEARER, await signed(signerOf(0), path), await signed(signerOf(1), path))
-    const ofOthers = route.endsWith('/content') ? 401 : 200
-    expect(await Promise.all(senders.map(status)), route).toEqual([401, 401, 401, 200, 200, ofOthers])
+    // This API has no attester, which only members get to know.
+    const admitted = route.startsWith('/v1/attestations/') ? 503 : 200
+    const ofOthers = route.endsWith('/content') ? 401 : admitted
+    expect(await Promise.all(senders.map(status)), route).toEqual([401, 401, 401, admitted, admitted, ofOthers])
     if ('get' in methods) expect((await fetch(`${url}${path}`, { method: 'HEAD' })).status, route).toBe(401)
   }
   for (const route of OPEN) {

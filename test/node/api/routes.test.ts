@@ -46,6 +46,7 @@ const ROUTES = [
   'GET /v1/transactions/{id}',
   'GET /v1/transactions/{id}/content',
   'GET /v1/views',
+  'POST /v1/attestations/{system}/{version}',
   'POST /v1/calls/{contract}/{method}',
   'POST /v1/query/{contract}/{query}',
   'POST /v1/transactions',
