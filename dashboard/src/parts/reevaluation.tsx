@@ -85,7 +85,7 @@ export function Reevaluation({ result }: { readonly result: string }) {
             <input
               required
               pattern="[0-9a-f]{64}"
-              value={result}
+              defaultValue={result}
               onChange={({ currentTarget }) => setFilters({ result: currentTarget.value.trim() })}
             />
           </label>

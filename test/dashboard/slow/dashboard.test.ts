@@ -388,7 +388,16 @@ test.skipIf(!isInstalled)('a false result is different, and a trap or a loop giv
   const page = await open('measuring')
   const choose = async (rawData: string): Promise<void> => {
     const form = await page.locator('main form').elementHandle()
-    await page.getByLabel('Result transaction ID').fill(falseResults[rawData])
+    const transaction = page.getByLabel('Result transaction ID')
+    await transaction.fill(falseResults[rawData])
+    // The page renders again while the user is typing, as it does after each block.
+    await page.evaluate((name) => {
+      location.hash = `#/measuring?${new URLSearchParams(location.hash.split('?')[1])}&software=${name}`
+    }, `v${rawData[0]}`)
+    await expect
+      .poll(() => page.getByLabel('Software, hash or certificate').inputValue(), { timeout: WAIT_MS })
+      .toBe(`v${rawData[0]}`)
+    expect(await transaction.inputValue()).toBe(falseResults[rawData])
     await page.keyboard.press('Tab')
     await form?.waitForElementState('hidden')
     await page.getByLabel('Raw data file').setInputFiles(upload(rawData))
