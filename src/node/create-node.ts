@@ -24,13 +24,13 @@ import {
   type SnapshotOptions,
 } from '../replica/index.js'
 import { createApi } from './api/index.js'
-import { ATTESTATION_DEFAULTS, AttestationService } from './attestation/service.js'
+import { AttestationService } from './attestation/service.js'
 import { warnOfDeployment } from './checkup/deployment-checkup.js'
 import { sandboxProblem, sandboxProblemText } from './checkup/sandbox-test.js'
 import { selfTest, slowCurvesText } from './checkup/self-test.js'
 import { unknownPeersText } from './checkup/unknown-peers.js'
 import type { NodeConfig } from './config/config.js'
-import { DEFAULTS, verifyWorkersDefault } from './config/config-defaults.js'
+import { attestationOptions, DEFAULTS, verifyWorkersDefault } from './config/config-defaults.js'
 import { loadContracts } from './config/contract-modules.js'
 import { LiveOptions } from './config/live-options.js'
 import { LedgerTip } from './embedded/ledger-tip.js'
@@ -220,8 +220,7 @@ export async function startNode(given: NodeConfig, tuned: TunedOptions): Promise
     await replica.start()
     warnOfUnknownPeers(config, context.views.peers(), options.logger)
     const { live = new LiveOptions(config) } = options
-    const attestation = { ...ATTESTATION_DEFAULTS, ...config.attestation }
-    const attester = new AttestationService(attestation, context, {
+    const attester = new AttestationService(attestationOptions(config.attestation), context, {
       counters,
       keys: keyRing,
       ledger,

@@ -2,7 +2,7 @@ import { chmodSync, readFileSync, rmSync } from 'node:fs'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { deploymentFindings } from '../../src/node/checkup/deployment-checkup.js'
 import { type NodeConfig, readConfig } from '../../src/node/config/config.js'
-import { verifyWorkersDefault } from '../../src/node/config/config-defaults.js'
+import { attestationOptions, verifyWorkersDefault } from '../../src/node/config/config-defaults.js'
 import { memoryLimitBytes } from '../../src/node/machine/memory.js'
 import { isPrivate } from '../../src/platform/private-files.js'
 import { RealNode } from '../support/real-node.js'
@@ -73,4 +73,10 @@ it('starts only as many threads as the memory limit allows', () => {
     memoryLimitBytes(limit, machine),
   )
   expect(limits.map((bytes) => verifyWorkersDefault(1, 64, bytes))).toEqual([4, 4, 0, 0, 1, 2])
+})
+
+it('leaves half of the memory to the replica, unless the config gives programs more', () => {
+  const limitOf = (memoryMiB: number, given = {}) => attestationOptions(given, memoryMiB * MIB).memoryBytesMax / MIB
+  expect([256, 1_024, 2_048, 8_192].map((memoryMiB) => limitOf(memoryMiB))).toEqual([128, 256, 512, 512])
+  expect([limitOf(2_048, { processes: 4 }), limitOf(1_024, { memoryBytesMax: 600 * MIB })]).toEqual([256, 600])
 })

@@ -33,7 +33,7 @@ export const ATTESTATION_DEFAULTS: AttestationOptions = {
    */
   timeMsMax: 10_000,
   /**
-   * Default memory of a process that runs measuring programs.
+   * Default memory of a process that runs measuring programs, on a replica with at least 2 GiB.
    * @limit bytes: `measure/program-failed`
    */
   memoryBytesMax: 512 * MIB,

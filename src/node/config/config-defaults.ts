@@ -1,10 +1,10 @@
 import { dirname } from 'node:path'
 import { FREE_BYTES_MIN, SNAPSHOT_EVERY_BLOCKS } from '../../replica/index.js'
 import { REQUESTS_PER_SECOND_MAX } from '../api/index.js'
-import { ATTESTATION_DEFAULTS } from '../attestation/service.js'
+import { ATTESTATION_DEFAULTS, type AttestationOptions } from '../attestation/service.js'
 import { usableCores } from '../machine/cgroup.js'
 import { memoryLimitBytes, workersWithin } from '../machine/memory.js'
-import type { NodeConfig, NodeConfigFile } from './config.js'
+import { type NodeConfig, type NodeConfigFile, PROGRAM_MEMORY_BYTES_MIN } from './config.js'
 
 /** Defaults of options that depend on nothing else. */
 export const DEFAULTS = {
@@ -26,6 +26,16 @@ export const DEFAULTS = {
 export const verifyWorkersDefault = (replicas = 1, cores = usableCores(), memoryBytes = memoryLimitBytes()): number =>
   Math.max(0, Math.min(4, Math.floor(cores / replicas) - 1, workersWithin(memoryBytes / replicas)))
 
+/** By default, programs share at most half of the memory. Kubernetes kills a whole container that exceeds its limit. */
+export function attestationOptions(
+  given: NodeConfigFile['attestation'],
+  memoryBytes = memoryLimitBytes(),
+): AttestationOptions {
+  const share = Math.floor(memoryBytes / 2 / (given?.processes ?? ATTESTATION_DEFAULTS.processes))
+  const memoryBytesMax = Math.max(PROGRAM_MEMORY_BYTES_MIN, Math.min(ATTESTATION_DEFAULTS.memoryBytesMax, share))
+  return { ...ATTESTATION_DEFAULTS, memoryBytesMax, ...given }
+}
+
 /** Returns a config with the default of every option. `null` means none, or no limit. */
 export function withDefaults({ genesisDocument, ...config }: NodeConfig) {
   const founder = genesisDocument.replicas.find(({ id }) => id === config.replica)
@@ -39,7 +49,7 @@ export function withDefaults({ genesisDocument, ...config }: NodeConfig) {
     retainBlocks: null,
     tracing: null,
     ...config,
-    attestation: { ...ATTESTATION_DEFAULTS, ...config.attestation },
+    attestation: attestationOptions(config.attestation),
     api: { tls: null, origins: [], trustedProxies: [], requestsPerSecond: REQUESTS_PER_SECOND_MAX, ...config.api },
   }
 }

@@ -89,7 +89,7 @@ export interface NodeConfigFile {
     readonly processes?: number
     /** Time to compile and run one program, ms. Default: 10 s. */
     readonly timeMsMax?: number
-    /** Resident memory of each process, bytes. Default: 512 MiB. */
+    /** Resident memory of each process, bytes. Default: 512 MiB, or less if all of them would exceed half of the memory. */
     readonly memoryBytesMax?: number
   }
   /** `false` disables durability, for measurements only: a crash of the machine may lose final transactions. */
@@ -107,6 +107,9 @@ export interface NodeConfigFile {
   /** Writes OpenTelemetry spans of a share of all transactions, 0 to 1. None by default. */
   readonly tracing?: { readonly share: number }
 }
+
+/** A process for programs needs about half of this before it loads one. */
+export const PROGRAM_MEMORY_BYTES_MIN = 128 * 1024 ** 2
 
 const ConfigSchema = Type.Object(
   {
@@ -163,7 +166,7 @@ const ConfigSchema = Type.Object(
           enabled: Type.Optional(Type.Boolean()),
           processes: Type.Optional(Type.Integer({ minimum: 1, maximum: 64 })),
           timeMsMax: Type.Optional(Type.Integer({ minimum: 100, maximum: 600_000 })),
-          memoryBytesMax: Type.Optional(Type.Integer({ minimum: 128 * 1024 ** 2, maximum: 8 * 1024 ** 3 })),
+          memoryBytesMax: Type.Optional(Type.Integer({ minimum: PROGRAM_MEMORY_BYTES_MIN, maximum: 8 * 1024 ** 3 })),
         },
         Closed,
       ),
