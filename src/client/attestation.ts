@@ -67,17 +67,37 @@ export class Answers {
   }
 }
 
+/** The proven setting `attestersMin` at a height. */
+export interface AttestersSetting {
+  readonly attestersMin: number
+  readonly height: Height
+}
+
+/** How long the setting is reused, ms. That saves a round trip, and the contract refuses a result if it has risen. */
+const SETTING_REUSED_MS = 10_000
+
 export class Attesters {
   readonly #requests: Requests
   readonly #light: LightClient
   readonly #suite: CryptoSuite
   /** The replica behind each address, by its own account. Its signature proves that later. */
   readonly #replicas = new Map<string, ReplicaId>()
+  #setting: (AttestersSetting & { readonly untilMs: number }) | undefined
 
   constructor(requests: Requests, light: LightClient, suite: CryptoSuite) {
     this.#requests = requests
     this.#light = light
     this.#suite = suite
+  }
+
+  /** Returns the setting as of `minHeight` or later, and reads it unless a recent call has. */
+  async setting(minHeight: Height, read: () => Promise<AttestersSetting>): Promise<AttestersSetting> {
+    const nowMs = this.#requests.clock.monotonicMs()
+    const known = this.#setting
+    if (known !== undefined && nowMs < known.untilMs && known.height >= minHeight) return known
+    const setting = await read()
+    this.#setting = { ...setting, untilMs: nowMs + SETTING_REUSED_MS }
+    return setting
   }
 
   /**

@@ -165,6 +165,7 @@ export class EtalonClient {
         attesters: this.#attesters,
         light: this.light,
         suite: this.#suite,
+        ownHeight: this.#ownHeight,
         state: (key, minHeight) => this.state(key, { minHeight }),
         submit: options.submit ?? ((args) => this.submit('measuring', 'measureAttested', args)),
       },

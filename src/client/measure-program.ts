@@ -3,7 +3,7 @@ import { defined } from '../base/defined.js'
 import { EtalonError } from '../base/errors.js'
 import { attestersNeeded, RAW_DATA_BYTES_MAX, SALT_BYTES, saltedInputHash } from '../metrology/rules/attestation.js'
 import type { Height } from '../protocol/types/index.js'
-import type { Answers, Attesters, ReplicaAttestation } from './attestation.js'
+import type { Answers, Attesters, AttestersSetting, ReplicaAttestation } from './attestation.js'
 import type { LightClient } from './light-client.js'
 import type { VerifiedState } from './state-answer.js'
 import type { MethodArgs, MethodResult } from './typed.js'
@@ -24,7 +24,10 @@ export interface ProgramMeasurement {
   readonly version: string
   /** Up to 8 MiB of any bytes. */
   readonly rawData: Uint8Array
-  /** 32 bytes, random by default. An instrument that signs its raw data chooses them. */
+  /**
+   * 32 bytes, random by default. An instrument that signs its raw data chooses them. Pass a salt that you have already
+   * stored, because a call that ends with an unknown outcome may still record the result.
+   */
   readonly salt?: Uint8Array
   /** The instrument's counter, and its signature on {@link inputHashStatement} in base64. */
   readonly signed?: { readonly counter: number; readonly signature: string }
@@ -55,12 +58,14 @@ export interface MeasureModules extends Required<Pick<MeasureOptions, 'submit'>>
   readonly attesters: Attesters
   readonly light: LightClient
   readonly suite: CryptoSuite
+  /** The height of the client's newest receipt, which may have registered the system. */
+  readonly ownHeight: Height
   state(key: string, minHeight: Height): Promise<VerifiedState>
 }
 
 /** Collects signatures and submits them, again if the network has moved on in between. */
 export async function measureProgram(
-  { attesters, light, suite, state, submit }: MeasureModules,
+  { attesters, light, suite, ownHeight, state, submit }: MeasureModules,
   { system, version, rawData, salt = crypto.getRandomValues(new Uint8Array(SALT_BYTES)), signed }: ProgramMeasurement,
   { minHeight = 0, timeoutMs = ATTESTATION_TIMEOUT_MS }: MeasureOptions,
 ): Promise<AttestedMeasurement> {
@@ -69,12 +74,11 @@ export async function measureProgram(
   const question = { system, version, counter: signed?.counter, inputHash, salt, rawData, timeoutMs }
   let height = minHeight
   for (let round = 1; ; round++) {
-    // The proof also brings the light client up to the current view.
-    const settings = await state(SETTINGS_KEY, height)
-    const { values } = (settings.value ?? {}) as { readonly values?: { readonly attestersMin?: number } }
+    // A proof also brings the light client up to the current view.
+    const setting = await attesters.setting(height, async () => settingIn(await state(SETTINGS_KEY, height)))
     const { view } = light
-    const needed = attestersNeeded(view.replicas.length, values?.attestersMin ?? 1)
-    const answers = await attesters.collect({ ...question, minHeight: settings.height }, needed)
+    const needed = attestersNeeded(view.replicas.length, setting.attestersMin)
+    const answers = await attesters.collect({ ...question, minHeight: Math.max(setting.height, ownHeight) }, needed)
     const mayRetry = round < ROUNDS_MAX
     if (light.newestView !== view.id && mayRetry) continue
     const attested = answers.agreeing.length >= needed ? attestedBy(answers) : undefined
@@ -91,6 +95,11 @@ export async function measureProgram(
     }
     height = receipt.height
   }
+}
+
+function settingIn({ value, height }: VerifiedState): AttestersSetting {
+  const { values } = (value ?? {}) as { readonly values?: { readonly attestersMin?: number } }
+  return { attestersMin: values?.attestersMin ?? 1, height }
 }
 
 function checkBytes(rawData: Uint8Array, salt: Uint8Array): void {
