@@ -39,10 +39,12 @@ export const reevaluate = withTableOptions(reading('reevaluate'))
       : recomputeProgram(measured, kind, { receipt, rawData }, options))
     const again = 'finding' in evaluated ? evaluated.finding : null
     const same = 'hash' in evaluated && evaluated.hash === measured.findingHash
+    // The replicas answer only for the result in the receipt.
+    const computedBy = same ? undefined : (['computed by', 'this machine'] as const)
     printResult(
       options.json,
       { same, software, version, recorded: finding, again, origin, signed, attestation },
-      again === null ? 'the raw data produces no result' : measuredText({ ...measured, finding: again }),
+      again === null ? 'the raw data produces no result' : measuredText({ ...measured, finding: again }, computedBy),
     )
     say(same ? 'identical to the receipt' : 'DIFFERENT from the receipt')
     failUnless(same)

@@ -101,11 +101,7 @@ function resultText({ result }: VerifiedReceipt): string {
 }
 
 /** Formats a result for people. No name from an algorithm has a space, so none can pass for the row of the origin. */
-export function measuredText(measured: Measured): string {
+export function measuredText(measured: Measured, computedBy = computedByRow(measured)): string {
   const { verdict, software, version } = measured.finding
-  return card(`${software} ${version}: ${verdict}`, [
-    ...resultRows(measured.finding),
-    originRow(measured),
-    computedByRow(measured),
-  ])
+  return card(`${software} ${version}: ${verdict}`, [...resultRows(measured.finding), originRow(measured), computedBy])
 }

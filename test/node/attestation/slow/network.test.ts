@@ -65,6 +65,17 @@ function clientOf(organization = 'utility', faults: Readonly<Record<number, Inte
 const attestersOf = ({ receipt }) => receipt.result.attestation.attesters.map(({ replica }) => replica)
 const problem = (status: number, code: string, more = {}) => Response.json({ code, detail: code, ...more }, { status })
 
+/** Signs a wrong result with the replica's real key. */
+const lying: Interceptor = async (url, init) => {
+  const answer = { ...(await (await fetch(url, init)).json()), result: resultWith(11) }
+  const inputHash = new URL(url).searchParams.get('inputHash')
+  const network = Buffer.from(clientOf().client.light.networkId).toString('hex')
+  const { organization } = cluster.genesis.replicas[answer.replica]
+  const [seed] = readReplicaKeys(join(up, organization, 'keys.json')).consensusSeeds
+  const signature = createSigner(seed).sign(attestationStatement({ ...FLAT, ...answer, network, inputHash }))
+  return Response.json({ ...answer, signature: toBase64(signature) })
+}
+
 async function approveChange(...change: readonly string[]): Promise<void> {
   const { result } = await done('nmi', 'org', 'propose', ...change)
   for (const organization of ['nmi', 'notified', 'maker'])
@@ -151,15 +162,6 @@ describe('the SDK', () => {
     await expect(measure()).rejects.toThrow('needs at least 2 addresses')
     expect(saw).toEqual([])
   })
-
-  const lying: Interceptor = async (url, init) => {
-    const answer = { ...(await (await fetch(url, init)).json()), result: resultWith(11) }
-    const inputHash = new URL(url).searchParams.get('inputHash')
-    const network = Buffer.from(clientOf().client.light.networkId).toString('hex')
-    const [seed] = readReplicaKeys(join(up, 'nmi', 'keys.json')).consensusSeeds
-    const signature = createSigner(seed).sign(attestationStatement({ ...FLAT, ...answer, network, inputHash }))
-    return Response.json({ ...answer, signature: toBase64(signature) })
-  }
 
   it.each<[string, Interceptor]>([
     ['dead', () => Promise.reject(new Error('refused'))],
@@ -303,7 +305,15 @@ describe('a result', () => {
     expect([`${saved('salt.txt')}`, `${saved('parameters.json')}`]).toEqual([`${measured.salt}\n`, '{}'])
     expect(statSync(`${receipt}.data`).mode & 0o077).toBe(0)
     const { stdout } = await inProcess('verify', receipt, ...genesis)
-    expect(stdout).toMatch(/^valid\n.*attested by +replica 1 of notified, replica 2 of maker; /s)
+    expect(stdout).toMatch(/^valid\n.*attested by +replica 1 of notified, replica 3 of utility; /s)
+  })
+
+  it('can be forged by f + 1 voters, which recomputing it reveals', async () => {
+    const { receipt: forged, salt } = await clientOf('utility', { 1: lying, 2: lying }).measure()
+    const given = [fileWith('forged.json', forged.file), `@${at('raw')}`, '--salt', Buffer.from(salt).toString('hex')]
+    const { exit, stdout, stderr } = await inProcess('measure', 'reevaluate', ...given, '--up', up)
+    expect([exit, stderr]).toEqual([1, expect.stringContaining('DIFFERENT from the receipt')])
+    expect(stdout).toMatch(/computed by +this machine\n$/)
   })
 
   it('does not put raw data on the ledger if the system or the version is mistyped', async () => {
@@ -331,10 +341,14 @@ describe('a result', () => {
   })
 
   it('has as many attesters as the organizations have voted for', async () => {
+    const earlier = clientOf()
+    await earlier.measure()
     await approveChange('parameters', 'measuring', '{"attestersMin":3}')
     const { client, measure, saw } = clientOf()
     const measured = await measure(FLAT, { minHeight: await client.height() })
     expect([attestersOf(measured), saw.length]).toEqual([[1, 2, 3], 3])
+    // This client may still remember the earlier setting.
+    expect(attestersOf(await earlier.measure())).toEqual([1, 2, 3])
   })
 
   it('can come from a JavaScript algorithm', async () => {
