@@ -4,13 +4,12 @@ import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { buildCode } from '../src/apps/code/build.js'
 import { nativeSuite } from '../src/base/crypto/native.js'
-import { ed25519PublicKey } from '../src/base/crypto/native-keys.js'
 import { EtalonClient, readMemberKey } from '../src/client/index.js'
 import { DEPLOYED_MAX } from '../src/contracts/code/deployed-contract.js'
 import { uploadCalls } from '../src/contracts/code/store.js'
 import { TestNetwork } from '../src/contracts/index.js'
-import { createSigner } from '../src/node/keys/signer.js'
 import { LocalCluster } from '../src/node/local-cluster.js'
+import { cpuMicrosOf, median, rounded, verifyMicros } from './figures.js'
 import { familyMicros } from './process-family.js'
 
 /** What deployed code costs, and what a hostile member can do with it. bench/README.md describes the methods. */
@@ -64,26 +63,6 @@ async function startCluster(modules: readonly string[], deployed: readonly strin
   }
   return { cluster, replicas, clientOf }
 }
-
-function cpuMicrosOf(work: () => void): number {
-  const before = process.cpuUsage()
-  work()
-  const { user, system } = process.cpuUsage(before)
-  return user + system
-}
-
-function verifyMicros(): number {
-  const seed = new Uint8Array(32)
-  const [key, signature] = [ed25519PublicKey(seed), createSigner(seed).sign(seed)]
-  return (
-    cpuMicrosOf(() => {
-      for (let n = 0; n < 200; n++) nativeSuite.verifyEd25519(key, seed, signature)
-    }) / 200
-  )
-}
-
-const median = (values: readonly number[]): number => values.toSorted((a, b) => a - b)[values.length >> 1] ?? Number.NaN
-const rounded = (value: number): number => Math.round(value * 100) / 100
 
 /** Two networks run at once, and take turns with the same bursts of transfers. */
 async function transfers(seconds: number): Promise<object> {

@@ -240,6 +240,15 @@ program
   })
 
 program
+  .command('programs')
+  .description('latency and throughput of attested measurements, also beside a member with hostile programs')
+  .option('--seconds <s>', 'measured time of each part', number(1, 600), 20)
+  .action(async (flags: { readonly seconds: number }) => {
+    const { benchPrograms } = await import('./programs/main.js')
+    printJson(await benchPrograms(flags))
+  })
+
+program
   .command('statement')
   .description('time and memory of etalon fuel survey, on an invented statement')
   .option('--rows <n>', 'refuels', number(1_000, 3_000_000), 1_000_000)

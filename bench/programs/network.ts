@@ -1,0 +1,37 @@
+import { readFileSync } from 'node:fs'
+import { sha256Of } from '../../src/apps/measuring/programs.js'
+import { nativeSuite } from '../../src/base/crypto/native.js'
+import { EtalonClient, readMemberKey, type VerifiedReceipt } from '../../src/client/index.js'
+import { uploadFileCalls } from '../../src/contracts/measuring/v1-2/files.js'
+import type { LocalCluster } from '../../src/node/local-cluster.js'
+import { BenchError } from '../report/bench-error.js'
+
+export const VERSION = '1.0.0'
+
+export function clientOf(cluster: LocalCluster, organization: string, urls: readonly string[]): EtalonClient {
+  const identity = readMemberKey(readFileSync(cluster.adminKeyFile(organization), 'utf8'))
+  return new EtalonClient({ genesis: cluster.genesis, urls, identity, suite: nativeSuite })
+}
+
+export function done<R extends VerifiedReceipt>(receipt: R): R {
+  if (receipt.status !== 'done') throw new BenchError(`a call was refused with ${receipt.code}: ${receipt.detail}`)
+  return receipt
+}
+
+/** Approves a program without running its test vector, and registers a system of the same name. */
+export async function install(
+  as: (organization: string) => EtalonClient,
+  { name, file, operator }: { readonly name: string; readonly file: Uint8Array; readonly operator: string },
+  parameters = '{}',
+): Promise<void> {
+  const [maker, hash] = [as('maker'), sha256Of(file)]
+  for (const part of uploadFileCalls(file, hash)) done(await maker.submit('measuring', 'uploadFile', part))
+  done(await maker.submit('measuring', 'completeFile', { hash }))
+  const vectors = [{ rawData: hash, result: { values: [], checks: [], amounts: [] } }]
+  const version = { software: name, version: VERSION, codeHash: hash }
+  const proposal = { ...version, parameters, sourceHash: hash, vectors, certificate: 'none' }
+  const { result } = done(await maker.submit('measuring', 'proposeProgram', proposal))
+  const parametersHash = result?.parametersHash ?? ''
+  done(await as('notified').submit('measuring', 'approve', { ...version, parametersHash }))
+  done(await as(operator).submit('measuring', 'register', { system: name, software: name }))
+}
