@@ -6,6 +6,7 @@ import { type RequestOptions, request } from 'node:https'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import WebSocket from 'ws'
 import { type ClientSigner, EtalonClient, type WebSocketLike } from '../../src/client/index.js'
+import { RAW_DATA_BYTES_MAX, SALT_BYTES } from '../../src/metrology/rules/attestation.js'
 import { REQUEST_BYTES_MAX } from '../../src/node/api/server.js'
 import { freePorts } from '../../src/node/local-cluster.js'
 import { temporaryFolder } from '../cli/support.js'
@@ -124,6 +125,13 @@ describe.skipIf(!isInstalled)('behind nginx with the documented configuration', 
     const options = { method: 'POST', headers: { 'content-type': 'application/json' } }
     const body = '{"transactions":["?"]}'.padEnd(REQUEST_BYTES_MAX)
     expect(await textOf(await send('/etalon/v1/transactions/batch', options, body))).toContain('transaction/malformed')
+  })
+
+  it('the largest raw data reaches the replica', async () => {
+    const path = `/v1/attestations/flat/1.0.0?replica=0&inputHash=${'0'.repeat(64)}`
+    const headers = { ...(await signed(path)), 'content-type': 'application/octet-stream' }
+    const body = ' '.repeat(SALT_BYTES + RAW_DATA_BYTES_MAX)
+    expect(await textOf(await send(`/etalon${path}`, { method: 'POST', headers }, body))).toContain('match inputHash')
   })
 
   it('each client has its own rate limit, whatever address it claims', async () => {

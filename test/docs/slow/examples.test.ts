@@ -4,6 +4,7 @@ import { dirname, join, resolve } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { RELEASE } from '../../../src/base/release.js'
 import { temporaryFolder } from '../../cli/support.js'
+import { hasClang } from '../../support/clang.js'
 import { matches, Shell, stepsOf } from '../../support/console.js'
 import { Processes } from '../../support/processes.js'
 import { Terminal } from '../../support/terminal.js'
@@ -13,8 +14,9 @@ import { Terminal } from '../../support/terminal.js'
 const PAGES = 'docs/explanation/contracts'
 /** Pages without an example, and the one that fuel.test.ts runs after its fleet has joined. */
 const WITHOUT: readonly string[] = ['fuel-worlds.md', 'fuel.md']
+const IN_C = 'docs/how-to/run-compiled-software.md'
 /** How-tos that need no network of their own. */
-const HOW_TOS: readonly string[] = ['docs/how-to/bring-your-own-algorithm.md']
+const HOW_TOS: readonly string[] = ['docs/how-to/bring-your-own-algorithm.md', IN_C]
 /** Changes who takes part, so it comes last. */
 const LAST = 'governance.md'
 
@@ -48,7 +50,8 @@ describe('worked examples', () => {
     rmSync(folder, { recursive: true, force: true })
   })
 
-  it.each([...HOW_TOS, ...pages.map((page) => join(PAGES, page))])('%s', async (page) => {
+  it.for([...HOW_TOS, ...pages.map((page) => join(PAGES, page))])('%s', async (page, { skip }) => {
+    skip(page === IN_C && !hasClang, 'clang-19 is not installed')
     const steps = stepsOf(readFileSync(page, 'utf8'))
     expect(steps.length).toBeGreaterThan(2)
     const cwd = join(folder, page)

@@ -1,0 +1,9 @@
+#!/bin/sh
+# Builds heat.wasm in the current folder. The same packages give the same bytes on every machine.
+# On Debian 12, they are: clang-19 lld-19 wasi-libc libclang-rt-19-dev-wasm32
+set -eu
+sources=$(dirname "$0")
+clang-19 --target=wasm32-wasi -O2 -Wall -Wextra -Werror -c "$sources/heat.c" "$sources/water.c"
+# Linking with -O2 would also run Binaryen, but only on machines that have it.
+clang-19 --target=wasm32-wasi -s heat.o water.o -o heat.wasm
+rm heat.o water.o

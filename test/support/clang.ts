@@ -1,0 +1,8 @@
+import { spawnSync } from 'node:child_process'
+import { existsSync } from 'node:fs'
+
+const runtime = spawnSync('clang-19', ['--target=wasm32-wasi', '-print-libgcc-file-name'], { encoding: 'utf8' })
+
+/** Whether this machine can build examples/heat-meter. */
+export const hasClang = runtime.status === 0 && existsSync(runtime.stdout.trim())
+if (!hasClang) process.stderr.write('no clang-19 for WebAssembly: tests of the example in C are skipped\n')
