@@ -55,7 +55,7 @@ export async function proposeProgram(
     vectors.push({ rawData: sha256Of(rawData), result })
   }
   if (!(await runsVersion(readerOf(options), 'measuring', '1.2.0'))) {
-    const remedy = 'Upgrade all replicas, run `etalon org propose contract measuring 1.2.0 --from 0`, and vote for it.'
+    const remedy = 'Upgrade all replicas, run `etalon org propose contract measuring 1.2.0`, and vote for it.'
     throw EtalonError.reported('runtime/unknown-method', 'programs need measuring 1.2.0', remedy)
   }
   say(`uploading the program ${program.hash} and its test vectors, which every organization can read`)
