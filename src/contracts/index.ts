@@ -194,6 +194,7 @@ export type { ParametersOf } from './measuring/schemas.js'
 export { type AlgorithmDefinition, defineAlgorithm } from './measuring/v1-1/define-algorithm.js'
 export type { Origin } from './measuring/v1-1/origin.js'
 export type { AlgorithmRun } from './measuring/v1-1/run.js'
+export type { Attestation } from './measuring/v1-2/records.js'
 export { type InstrumentQuestion, type InstrumentStatus, instrumentStatus } from './pki/instrument-status.js'
 export type { ApprovalRecord, CountersRecord, LastRecord, RecordChain } from './pki/records.js'
 export {

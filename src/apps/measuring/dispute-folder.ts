@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs'
+import { existsSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { equalBytes, fromHex, toHex } from '../../base/bytes.js'
 import { EtalonError } from '../../base/errors.js'
@@ -46,7 +46,7 @@ export class DisputeFolder {
     throw new EtalonError('cli/exists', `${this.path} already exists, and is not for this raw data`)
   }
 
-  /** Syncs the files, and keeps those that exist. */
+  /** Syncs the files. It keeps the raw data and salt of an earlier run, but not its program, which may be another version. */
   write({ rawData, salt, program }: DisputeFiles): void {
     createPrivateFolder(this.path)
     const save = (path: string, content: string | Uint8Array): void => {
@@ -54,6 +54,7 @@ export class DisputeFolder {
     }
     save(this.rawData, rawData)
     save(this.salt, `${toHex(salt)}\n`)
+    for (const path of [this.program('wasi'), this.program('js'), this.parameters]) rmSync(path, { force: true })
     if (program === undefined) return
     save(this.program(program.kind), program.content)
     save(this.parameters, program.parameters)

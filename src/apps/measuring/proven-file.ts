@@ -24,6 +24,6 @@ export async function provenFile(client: EtalonClient, organization: string, has
   }
   const content = joinParts(parts)
   if (content !== undefined && toHex(nobleSuite.sha256(content)) === hash) return content
-  const remedy = 'Have the manufacturer propose it again. Files that are not approved may be removed.'
+  const remedy = 'Have the manufacturer propose it as a new version. Files that are not approved may be removed.'
   throw new EtalonError('measure/other-code', `the ledger lacks the file ${hash}`, { remedy })
 }

@@ -5,6 +5,7 @@ import { atLeast, MinHeight, type MinHeightQuery, type RouteModules } from './mo
 import { ProblemError } from './problems.js'
 import { requireReader } from './readers.js'
 
+/** The salt, followed by the raw data. */
 const BODY_BYTES_MAX = SALT_BYTES + RAW_DATA_BYTES_MAX
 
 interface Route {

@@ -11,7 +11,12 @@ const OPEN_REQUESTS_MAX = 32
  * Raw data in those requests.
  * @limit bytes: `replica/busy`
  */
-const OPEN_BYTES_MAX = 17 * MIB
+const OPEN_BYTES_MAX = 9 * MIB
+/**
+ * Raw data in the open requests of all organizations. The rest of the API's memory stays free for transactions.
+ * @limit bytes: `replica/busy`
+ */
+const ALL_OPEN_BYTES_MAX = 3 * OPEN_BYTES_MAX
 /**
  * Time after which an idle process for programs ends.
  * @limit ms: The next request starts a new one.
@@ -59,6 +64,8 @@ export class Turns {
     const open = this.#open.get(organization) ?? { requests: 0, bytes: 0 }
     if (open.requests >= OPEN_REQUESTS_MAX || open.bytes + bytes > OPEN_BYTES_MAX)
       throw new ProblemError('replica/busy', `too many measurements of ${organization} are open here`, RETRY_AFTER_MS)
+    if ([...this.#open.values()].reduce((sum, it) => sum + it.bytes, bytes) > ALL_OPEN_BYTES_MAX)
+      throw new ProblemError('replica/busy', 'too much raw data is waiting here', RETRY_AFTER_MS)
     this.#open.set(organization, open)
     open.requests += 1
     open.bytes += bytes

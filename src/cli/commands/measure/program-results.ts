@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto'
-import { existsSync } from 'node:fs'
+import { existsSync, rmSync } from 'node:fs'
 import { type DisputeFiles, DisputeFolder, parseSalt } from '../../../apps/measuring/dispute-folder.js'
 import {
   type ProgramFile,
@@ -19,7 +19,7 @@ import { shownAddress } from '../../../client/connections.js'
 import type { EtalonClient, VerifiedReceipt } from '../../../client/index.js'
 import type { Json } from '../../../contracts/engine/contract.js'
 import { parametersHash } from '../../../contracts/engine/settings.js'
-import { type Evaluated, findingHash, findingWith } from '../../../contracts/measuring/evaluation.js'
+import { type Evaluated, findingHash, findingWith, versionProblem } from '../../../contracts/measuring/evaluation.js'
 import type { SoftwareRecord } from '../../../contracts/measuring/records.js'
 import { type ProgramKind, programKind } from '../../../contracts/measuring/v1-2/records.js'
 import { SALT_BYTES, saltedInputHash } from '../../../metrology/rules/attestation.js'
@@ -72,14 +72,22 @@ export async function measureWithProgram(
       say(`keep the raw data with its salt ${toHex(salt)}, or use --out to save both`)
     return submit('measuring', 'measureAttested', args, intent)
   }
+  // No voter would run a version that is not in force, so none should see the raw data.
+  const isInForce = versionProblem(used, minHeight + 1, () => true) === undefined
+  const attempt = isInForce ? undefined : await saveAndSubmit({ system, version, inputHash, ...defined({ signed }) })
   const measurement = { system, version, rawData, salt, ...defined({ signed }) }
-  const { receipt, dissent, failures } = await client.measure(measurement, { minHeight, submit: saveAndSubmit })
+  const { receipt, dissent, failures } =
+    attempt === undefined || attempt.code === 'measuring/not-attested'
+      ? await client.measure(measurement, { minHeight: attempt?.height ?? minHeight, submit: saveAndSubmit })
+      : { receipt: attempt, dissent: [], failures: [] }
   for (const { url, error } of failures) say(`${shownAddress(url)} did not attest: ${error.message}`)
   for (const { replica, result } of dissent)
     say(`warning: replica ${replica} signed a different result: ${JSON.stringify(result)}`)
   const isEarlier = receipt.status === 'done' && !JSON.stringify(receipt.result).includes(inputHash)
-  if (isEarlier) say('warning: this is the result of an earlier run of this command, so it has the salt of that run')
-  else if (folder !== undefined) say(`raw data, salt and program written to ${folder.path}; keep them private`)
+  if (isEarlier) {
+    if (folder !== undefined) rmSync(folder.salt, { force: true })
+    say('warning: this is the result of an earlier run of this command, so keep the salt of that run')
+  } else if (folder !== undefined) say(`raw data, salt and program written to ${folder.path}; keep them private`)
   const fields = { ...(isEarlier ? {} : { salt: toHex(salt) }), dissent }
   printReceipt(client, receipt, { ...options, fields }, text)
 }

@@ -3,7 +3,14 @@ import { runsVersion } from '../../../apps/operations/governance.js'
 import { readInstrumentSigner } from '../../../apps/readers/instrument-key.js'
 import { toHex } from '../../../base/bytes.js'
 import { defined } from '../../../base/defined.js'
-import { type EtalonClient, inputHashStatement, rawDataStatement, type VerifiedReceipt } from '../../../client/index.js'
+import {
+  type EtalonClient,
+  inputHashStatement,
+  rawDataStatement,
+  type VerifiedReceipt,
+  type VerifiedState,
+} from '../../../client/index.js'
+import { PAGE_MAX } from '../../../contracts/engine/argument-types.js'
 import { explain } from '../../../contracts/engine/schema.js'
 import { isCode, measuringKeys, type SoftwareRecord, type SystemRecord } from '../../../contracts/measuring/records.js'
 import { Inputs } from '../../../contracts/measuring/schemas.js'
@@ -39,8 +46,8 @@ export const run = withTableOptions(submitting('run'))
   .option('--salt <hex>', "salt that the instrument hashed with a program's raw data (default: random)")
   .action(async (system, version, inputsText, options) => {
     const client = readerOf(options)
-    const record = (await client.state(measuringKeys.system(system))).value as SystemRecord | undefined
-    const found = record && (await client.state(measuringKeys.software(record.software, version)))
+    const record = (await currentState(client, measuringKeys.system(system))).value as SystemRecord | undefined
+    const found = record && (await currentState(client, measuringKeys.software(record.software, version)))
     const used = found?.value as SoftwareRecord | undefined
     const about = { network: toHex(client.light.networkId), instrument: record?.instrument ?? '', system }
     // This gets the contract's refusal of a mistyped system, without putting raw data on the ledger.
@@ -71,10 +78,16 @@ export const run = withTableOptions(submitting('run'))
     )
   })
 
-/** Returns whether a system's software has a program. Then a mistyped version must not put raw data on the ledger. */
+/** Reads a key. If it is absent, reads it again at the network's height, because the first replica may be behind. */
+async function currentState(client: EtalonClient, key: string): Promise<VerifiedState> {
+  const state = await client.state(key)
+  return state.value === undefined ? client.state(key, { minHeight: await client.height() }) : state
+}
+
+/** Returns whether a system's software may have a program. Then a mistyped version must not put raw data on the ledger. */
 async function hasProgram(client: EtalonClient, system: string): Promise<boolean> {
   const { versions } = await client.query('measuring', 'identify', { system, height: 0 })
-  return versions.some((it) => programKind(it) !== undefined)
+  return versions.length >= PAGE_MAX || versions.some((it) => programKind(it) !== undefined)
 }
 
 /** Returns the counter and the signature that the options give, and signs if they give a private key. */

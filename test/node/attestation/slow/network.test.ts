@@ -324,6 +324,19 @@ describe('a result', () => {
     })
   })
 
+  it('logs an attempt without any voter seeing the raw data, so a token is enough', async () => {
+    const token = [
+      '--token-file',
+      join(up, 'utility', 'client.token'),
+      '--organization',
+      'utility',
+      '--client',
+      'client',
+    ]
+    const run = await inProcess('measure', 'run', 'flat', '1.0.1', `@${at('raw')}`, '--up', up, ...token, '--json')
+    expect(lastJson(run), run.stderr).toMatchObject({ result: { reason: 'not-approved' } })
+  })
+
   it('is attested again if the view changes before it is recorded', async () => {
     const { client, measure } = clientOf()
     const codes: string[] = []
@@ -356,7 +369,10 @@ describe('a result', () => {
     await done('maker', ...proposal('2.0.0', code, '{"gram":300}', '{"tare":200}'))
     await done('notified', 'measure', 'approve', 'heat', '2.0.0', '--code', code)
     const raw = JSON.stringify({ gram: 700, note: SECRET })
+    await done('utility', 'measure', 'run', 'flat', '1.0.0', raw, '--out', at('net.json'))
+    rmSync(at('net.json'))
     const { result } = await done('utility', 'measure', 'run', 'flat', '2.0.0', raw, '--out', at('net.json'))
+    expect(readdirSync(at('net.json.data')).sort()).toEqual(['parameters.json', 'program.js', 'raw-data', 'salt.txt'])
     expect(result.finding).toMatchObject({ algorithm: 'program:js', values: [{ value: '500' }] })
     expect(await inProcess('measure', 'reevaluate', at('net.json'), ...genesis)).toMatchObject({ exit: 0 })
   })
