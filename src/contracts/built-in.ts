@@ -15,6 +15,7 @@ import { governance } from './governance/contract.js'
 import { contractSettings, contractVersions } from './governance/records.js'
 import { governance23 } from './governance/v2-3/contract.js'
 import { governance24 } from './governance/v2-4/contract.js'
+import { governance25 } from './governance/v2-5/contract.js'
 import { identity } from './identity/contract.js'
 import { memberKeys, organizations } from './identity/records.js'
 import { logbook } from './logbook/contract.js'
@@ -46,6 +47,7 @@ export const BUILT_IN_CONTRACTS: readonly Contract[] = [
   measuring11,
   fuel12,
   measuring12,
+  governance25,
 ]
 
 const SYSTEM: Omit<SystemContracts, 'deployed'> = {

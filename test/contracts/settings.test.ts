@@ -118,6 +118,7 @@ describe('the code of a contract', () => {
       'measuring@1.1.0',
       'fuel@1.2.0',
       'measuring@1.2.0',
+      'governance@2.5.0',
     ]
     expect([...Object.keys(CODE_HASHES), ...later]).toEqual(names)
     expect(new Set(BUILT_IN_CONTRACTS.map((it) => codeHashOf(it, nativeSuite))).size).toBe(names.length)
