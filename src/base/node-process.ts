@@ -2,6 +2,7 @@ type PromiseHook = (promise: Promise<unknown>) => void
 
 export interface ChildProcess {
   readonly pid: number | undefined
+  readonly killed: boolean
   readonly stdout: { on(event: 'data', listener: (chunk: unknown) => void): void; unref(): void }
   on(event: 'error', listener: (error: Error) => void): void
   on(event: 'close', listener: (status: number | null) => void): void
@@ -36,7 +37,8 @@ interface NodeModules {
 }
 
 interface NodeProcess {
-  readonly env: object
+  readonly env: { readonly PATH?: string }
+  readonly platform: string
   readonly hrtime: { bigint(): bigint }
   readonly versions: { readonly undici?: string }
   once(event: 'exit', listener: () => void): void

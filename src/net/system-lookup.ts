@@ -9,6 +9,8 @@ export const LOOKUP_MS_MAX = 60_000
 /** Exit status with which `getent` says that it found nothing. */
 const NOT_FOUND = 2
 
+/** Whether `getent` finds `localhost`. If not, its "not found" says nothing about a name. */
+let isGetentSound: Promise<boolean> | undefined
 let running: Set<ChildProcess> | undefined
 
 /**
@@ -18,9 +20,10 @@ let running: Set<ChildProcess> | undefined
  * silent would block all others. `getent` asks the same C library in a process of its own (ADR 23).
  */
 export async function systemLookup(name: string): Promise<readonly string[]> {
-  if (nodeProcess === undefined) return []
+  // No host name starts with a hyphen. `getent` would take it for an option, and Alpine's does not know `--`.
+  if (nodeProcess === undefined || name.startsWith('-')) return []
   const dns = nodeProcess.getBuiltinModule('node:dns')
-  const found = name === 'localhost' ? undefined : await getent(name).catch(() => undefined)
+  const found = name === 'localhost' ? undefined : await trustedAnswer(name).catch(() => undefined)
   if (found === undefined) {
     const answers = await dns.promises.lookup(name, { all: true, hints: dns.ADDRCONFIG }).catch(() => [])
     return answers.map(({ address }) => address)
@@ -31,12 +34,35 @@ export async function systemLookup(name: string): Promise<readonly string[]> {
 
 export const familyOf = (address: string): 4 | 6 => (address.includes(':') ? 6 : 4)
 
-/** Rejects if this system has no such program, or may not start it. It does not keep this process running. */
+/** Returns nothing if Node must look the name up itself. */
+async function trustedAnswer(name: string): Promise<string[] | undefined> {
+  const found = await getent(name)
+  if (found.length > 0) return found
+  isGetentSound ??= getent('localhost').then(
+    (addresses) => addresses.length > 0,
+    (error: unknown) => {
+      // The system may be out of processes only for now.
+      isGetentSound = undefined
+      throw error
+    },
+  )
+  return (await isGetentSound) ? found : undefined
+}
+
+/** Returns the PATH without its empty and relative entries, which depend on the current folder. */
+function absolutePath(path = ''): string {
+  const folders = path.split(':').filter((folder) => folder.startsWith('/'))
+  return folders.length > 0 ? folders.join(':') : '/usr/bin:/bin'
+}
+
+/** Rejects if this system has no such program, or if it fails. It does not keep this process running. */
 function getent(name: string): Promise<string[]> {
   return new Promise((resolve, reject) => {
-    if (nodeProcess === undefined) throw new Error('only Node starts programs')
+    // Windows has no getent of its own, and would search the current folder for one.
+    if (nodeProcess === undefined || nodeProcess.platform === 'win32') throw new Error('this system has no getent')
     const { spawn } = nodeProcess.getBuiltinModule('node:child_process')
-    const child = spawn('getent', ['ahosts', '--', name], { stdio: ['ignore', 'pipe', 'ignore'] })
+    const env = { ...nodeProcess.env, PATH: absolutePath(nodeProcess.env.PATH) }
+    const child = spawn('getent', ['ahosts', name], { env, stdio: ['ignore', 'pipe', 'ignore'] })
     child.on('error', reject)
     if (child.pid === undefined) return
     const children = endedAtExit()
@@ -49,8 +75,9 @@ function getent(name: string): Promise<string[]> {
     child.on('close', (status) => {
       cancel()
       children.delete(child)
-      if (status === 0) resolve(output.match(/^\S+(?=\s+STREAM)/gm) ?? [])
-      else if (status === NOT_FOUND || status === null) resolve([])
+      const addresses = output.match(/^\S+(?=\s+STREAM)/gm)
+      if (status === 0 && addresses !== null) resolve(addresses)
+      else if (status === NOT_FOUND || child.killed) resolve([])
       else reject(new Error(`getent ended with status ${status}`))
     })
     child.stdout.unref()

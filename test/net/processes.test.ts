@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
@@ -10,12 +10,12 @@ import { afterAll, beforeAll, expect, it } from 'vitest'
 import { WebSocketServer } from 'ws'
 import { ADDRESS_MS_MAX } from '../../src/net/names.js'
 
-/** Programs that use names, with a `getent` that is silent on some of them for longer than a test may take. */
+/** Programs that use names, with a `getent` that is silent on some for longer than a test may take. Like Alpine's, it has no options. */
 
 const GETENT = `#!/bin/sh
-echo "$3" >> "$0.log"
-case "$3" in
-  live*) echo '127.0.0.1       STREAM live'; echo '127.0.0.1       DGRAM' ;;
+echo "$2" >> "$0.log"
+case "$2" in
+  live*|localhost) echo '127.0.0.1       STREAM live'; echo '127.0.0.1       DGRAM' ;;
   silent*) exec sleep 900 ;;
   *) exit 2 ;;
 esac
@@ -117,4 +117,47 @@ it.each([
     process.env.PATH = ${JSON.stringify(path)}
     console.log(String(await inForeground(names.current('127.1'))))`)
   expect(printed).toBe('127.0.0.1')
+})
+
+/** Returns what a program finds for a name, after some code has run in it. */
+async function lookUp(name: string, before = '') {
+  return run(`
+    import { inForeground, names } from '${built('net/names')}'
+    ${before}
+    console.log(String(await inForeground(names.current('${name}'))))`)
+}
+
+function folderWithGetent(script: string): string {
+  const other = mkdtempSync(join(folder, 'other-'))
+  writeFileSync(join(other, 'getent'), `#!/bin/sh\n: > "$0.ran"\n${script}\n`, { mode: 0o755 })
+  return other
+}
+
+it.each([
+  ['finds no name at all', 'exit 2'],
+  ['does not know the database', 'exit 1'],
+  ['prints another format', 'echo 127.0.0.9 name'],
+  ['crashes', 'kill -KILL $$'],
+])('Node resolves a name itself if getent %s', async (_, script) => {
+  const { printed } = await lookUp('127.1', `process.env.PATH = '${folderWithGetent(script)}'`)
+  expect(printed).toBe('127.0.0.1')
+})
+
+it('a name that a sound getent does not find takes no thread of Node', async () => {
+  expect(await lookUp('127.1')).toEqual({ printed: '', asked: ['127.1', 'localhost'] })
+})
+
+it('a name is never passed as an option', async () => {
+  expect(await lookUp('--help')).toEqual({ printed: '', asked: [] })
+})
+
+it.each([
+  `process.env.PATH = '.:/nowhere'`,
+  `process.env.PATH = '/nowhere:'`,
+  `process.env.PATH = ''`,
+  `process.env.PATH = process.cwd(); Object.defineProperty(process, 'platform', { value: 'win32' })`,
+])('no getent is run from the current folder after %s', async (code) => {
+  const current = folderWithGetent('echo 127.0.0.9 STREAM')
+  const { printed } = await lookUp('127.1', `process.chdir('${current}'); ${code}`)
+  expect([printed, existsSync(join(current, 'getent.ran'))]).toEqual(['127.0.0.1', false])
 })
