@@ -2,7 +2,7 @@ import { fdatasync, write } from 'node:fs'
 import { mkdir, open, readFile, rename, rm, stat } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { promisify } from 'node:util'
-import { syncFolderOf } from '../platform/files.js'
+import { syncFolderInBackground } from '../platform/files.js'
 
 /** An open file of the write-ahead log. Every promise rejects when the disk fails. */
 export interface LogFile {
@@ -70,5 +70,5 @@ export const nodeLogFileSystem: LogFileSystem = {
   rename,
   remove: (path) => rm(path, { force: true }),
   sizeOf: async (path) => (await unlessMissing(stat(path)))?.size,
-  syncFolderOf: async (path) => syncFolderOf(path),
+  syncFolderOf: syncFolderInBackground,
 }

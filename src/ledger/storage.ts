@@ -2,7 +2,7 @@ import { open, readdir, readFile, rename } from 'node:fs/promises'
 import { join } from 'node:path'
 import { Level } from 'level'
 import { EtalonError } from '../base/errors.js'
-import { syncFolderOf } from '../platform/files.js'
+import { syncFolderInBackground } from '../platform/files.js'
 import type { Digest, Height } from '../protocol/types/index.js'
 import { type Checkpoint, Checkpoints, tableLink } from './checkpoint.js'
 import { corrupt } from './corrupt.js'
@@ -133,7 +133,7 @@ function diskStorage(
     async markCreated(networkId) {
       await writeSynced(`${marker}.new`, `${networkId}\n`)
       await rename(`${marker}.new`, marker)
-      syncFolderOf(marker)
+      await syncFolderInBackground(marker)
     },
   }
 }

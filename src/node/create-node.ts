@@ -216,7 +216,7 @@ export async function startNode(given: NodeConfig, tuned: TunedOptions): Promise
     )
     const tip = new LedgerTip(replica, ledger)
     // From here on the replica closes its modules.
-    opened.splice(0, opened.length, { close: () => replica.stop() })
+    opened.splice(0, opened.length, { close: () => replica.stop().finally(() => growth.saved()) })
     await replica.start()
     warnOfUnknownPeers(config, context.views.peers(), options.logger)
     const { live = new LiveOptions(config) } = options
@@ -247,6 +247,7 @@ export async function startNode(given: NodeConfig, tuned: TunedOptions): Promise
       queryTurns.close()
       attester.close()
       await api.close().finally(() => replica.stop().finally(() => watchdog.close()))
+      await growth.saved()
       countStop(config)
       run.end()
     }

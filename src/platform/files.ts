@@ -1,4 +1,5 @@
 import { closeSync, copyFileSync, fsyncSync, linkSync, openSync, symlinkSync } from 'node:fs'
+import { open } from 'node:fs/promises'
 import { dirname, relative, sep } from 'node:path'
 import { IS_WINDOWS } from './system.js'
 
@@ -10,6 +11,17 @@ export function syncFolderOf(path: string): void {
     fsyncSync(folder)
   } finally {
     closeSync(folder)
+  }
+}
+
+/** Like `syncFolderOf`, but the main thread does not wait for the disk. */
+export async function syncFolderInBackground(path: string): Promise<void> {
+  if (IS_WINDOWS) return
+  const folder = await open(dirname(path), 'r')
+  try {
+    await folder.sync()
+  } finally {
+    await folder.close()
   }
 }
 

@@ -15,20 +15,22 @@ function started(name, logger = silent) {
   return new LedgerGrowth(at(name), logger)
 }
 
-it('keeps its sums across a restart, counts no block twice, and says how many it has counted', () => {
+it('keeps its sums across a restart, counts no block twice, and says how many it has counted', async () => {
   const first = started('restart')
   for (const event of [final(1, { a: 5 }), final(2, { a: 1, constructor: 2 }), { kind: 'closing' }])
     first.observe(event, 0)
+  await first.saved()
   const second = started('restart')
   for (const event of [final(2, { a: 1, constructor: 2 }), final(9, { constructor: 10 })]) second.observe(event, 0)
   expect(second.sums()).toEqual({ height: 9, blocks: 3, bytes: { a: 6, constructor: 12 } })
 })
 
-it('saves its sums every minute, so that a crash loses little', () => {
+it('saves its sums every minute, so that a crash loses little', async () => {
   const growth = started('crash')
   const laterMs = performance.now() + 60_000
   for (const event of [final(1, { a: 5 }), { kind: 'written' }, final(2, { a: 1 }), { kind: 'written' }])
     growth.observe(event, laterMs)
+  await growth.saved()
   expect(started('crash').sums()).toEqual({ height: 1, blocks: 1, bytes: { a: 5 } })
 })
 
@@ -38,10 +40,11 @@ it.each(['{"hei', '{"height":1,"blocks":1,"bytes":{"a":{}}}'])('begins again if 
   expect(started('damaged').sums()).toEqual({ height: 0, blocks: 0, bytes: {} })
 })
 
-it('only warns if it cannot save', () => {
+it('only warns if it cannot save', async () => {
   const warn = vi.fn()
   const growth = started('gone', { ...silent, warn })
   rmSync(at('gone'), { recursive: true })
   for (const event of [final(1, { a: 5 }), { kind: 'closing' }]) growth.observe(event, 0)
+  await growth.saved()
   expect(warn).toHaveBeenCalledOnce()
 })

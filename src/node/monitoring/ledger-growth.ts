@@ -1,11 +1,12 @@
 import { readFileSync } from 'node:fs'
+import { rename, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import Type from 'typebox'
 import { Value } from 'typebox/value'
+import { OWNER_ONLY } from '../../platform/private-files.js'
 import type { Logger } from '../../protocol/ports.js'
 import type { ReplicaEvent } from '../../replica/index.js'
 import type { AddedBytes } from '../api/index.js'
-import { replaceFile } from '../files/replace-file.js'
 
 /** Interval at which the sums are saved while blocks are written, ms. A crash loses the blocks since then. */
 const SAVE_MS = 60_000
@@ -24,6 +25,7 @@ export class LedgerGrowth {
   #height: number
   #blocks: number
   #savedMs = performance.now()
+  #saving = Promise.resolve()
 
   constructor(data: string, logger: Logger) {
     this.#path = join(data, 'added-bytes.json')
@@ -48,11 +50,22 @@ export class LedgerGrowth {
       this.#bytes.set(organization, (this.#bytes.get(organization) ?? 0) + bytes)
   }
 
+  /** Resolves when the saves that have begun are over. It never rejects. */
+  saved(): Promise<void> {
+    return this.#saving
+  }
+
   #save(nowMs: number): void {
     this.#savedMs = nowMs
     if (this.#blocks === 0) return
+    const text = `${JSON.stringify(this.sums())}\n`
+    this.#saving = this.#saving.then(() => this.#write(text))
+  }
+
+  async #write(text: string): Promise<void> {
     try {
-      replaceFile(this.#path, `${JSON.stringify(this.sums())}\n`)
+      await writeFile(`${this.#path}.new`, text, { mode: OWNER_ONLY, flush: true })
+      await rename(`${this.#path}.new`, this.#path)
     } catch (error) {
       this.#logger.warn(
         { path: this.#path, problem: String(error) },

@@ -1,0 +1,55 @@
+import { globSync, readFileSync } from 'node:fs'
+import { expect, it } from 'vitest'
+
+/** A running replica never waits for a disk sync on its main thread, except to save its key file. */
+
+/** The files that may block, with the functions through which they make their callers block too. */
+const BLOCKING = {
+  // Helpers
+  'platform/files.ts': ['syncFolderOf'],
+  'platform/private-files.ts': ['writeNewSynced'],
+  'node/files/create-file.ts': ['createFile'],
+  'node/files/new-file.ts': ['writeNewFile', 'writeNewJson'],
+  'node/files/replace-file.ts': ['replaceFile'],
+  // The key file
+  'node/keys/keystore.ts': [
+    'writeReplicaKeys',
+    'replaceReplicaKeys',
+    'writeSecretFile',
+    'replaceSecretFile',
+    'writeSecretText',
+  ],
+  'node/keys/key-ring.ts': [],
+  // Before a replica starts, and after it has stopped
+  'node/create-node.ts': [],
+  'node/keys/writable-keys.ts': ['withWritableKeys'],
+  'node/startup/starts.ts': ['countStart', 'countStop'],
+  'node/storage/missing-contracts.ts': ['noteContracts'],
+  // Commands, which have a process of their own
+  'node/config/network-files.ts': [],
+  'node/keys/unused-key.ts': ['unusedKey'],
+  'node/storage/ledger-backup.ts': ['backUpLedger'],
+  'ledger/copy-bytes.ts': ['copyBytes'],
+  'ledger/live-copy.ts': ['copyLiveLedger', 'copyLiveDatabase'],
+}
+
+const HELPERS = Object.values(BLOCKING).flat()
+const sourceOf = (file: string): string => readFileSync(`src/${file}`, 'utf8')
+const importedBy = (source: string): string[] =>
+  [...source.matchAll(/^import \{([^}]*)\}/gm)].flatMap(([, names]) => names.match(/\w+/g) ?? [])
+
+function blocks(source: string): boolean {
+  if (/\bf(data)?syncSync\b|\bO_D?SYNC\b/.test(source)) return true
+  if (/\b(write|append)FileSync\b/.test(source) && /\bflush\b/.test(source)) return true
+  return importedBy(source).some((name) => HELPERS.includes(name))
+}
+
+it('only the listed files of a replica wait for a disk sync', () => {
+  const files = globSync('**/*.ts', { cwd: 'src' }).filter((file) => !/^(apps|cli|sim)\//.test(file))
+  expect(files.filter((file) => blocks(sourceOf(file))).sort()).toEqual(Object.keys(BLOCKING).sort())
+})
+
+it('a node calls them only to start and to stop', () => {
+  const calls = sourceOf('node/create-node.ts').match(new RegExp(`\\b(${HELPERS.join('|')})(?=\\()`, 'g'))
+  expect(calls).toEqual(['withWritableKeys', 'noteContracts', 'countStart', 'countStop'])
+})
