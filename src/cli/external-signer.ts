@@ -12,10 +12,22 @@ import type { KeyType } from '../protocol/types/index.js'
  */
 const SIGNER_MS_MAX = 120_000
 
-/** Returns a signer that runs a shell command, with the statement as its input and the signature as its output. */
+/** The last signature that was requested from each command. After a failure, it stays rejected. */
+const lastSignatures = new Map<string, Promise<unknown>>()
+let reportFailure: (error: EtalonError) => void
+
+/** Resolves when the signer fails. A service must keep running then, because its supervisor would restart it. */
+export const signerFailed = new Promise<EtalonError>((resolve) => {
+  reportFailure = resolve
+})
+
+/**
+ * Returns a signer that runs a shell command, with the statement as its input and the signature as its output.
+ * It runs one command at a time, and none after a failure, because a device locks after a few wrong PINs.
+ */
 export function externalSigner(command: string, keyType: KeyType, publicKey: string): ClientSigner {
   const key = fromHex(publicKey) as Uint8Array
-  const sign = async (statement: Uint8Array): Promise<Uint8Array> => {
+  const signNow = async (statement: Uint8Array): Promise<Uint8Array> => {
     const output = await outputOf(command, statement)
     // A replica could not say that the command is at fault.
     const isGood =
@@ -24,6 +36,12 @@ export function externalSigner(command: string, keyType: KeyType, publicKey: str
         : nativeSuite.verifyEd25519(key, statement, output)
     if (isGood) return output
     throw failed(`printed ${output.length} bytes that are not a valid signature for key ${publicKey}`)
+  }
+  const sign = (statement: Uint8Array): Promise<Uint8Array> => {
+    const signature = (lastSignatures.get(command) ?? Promise.resolve()).then(() => signNow(statement))
+    lastSignatures.set(command, signature)
+    signature.catch(reportFailure)
+    return signature
   }
   return { keyType, publicKey, sign }
 }

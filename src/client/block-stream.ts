@@ -79,6 +79,7 @@ export class BlockStream {
       const from = this.#options.from ?? (await this.#persist(() => this.#next()))
       const early = new Map<Height, Promise<BlockAnswer | undefined>>()
       let { previousHash } = this.#options
+      let signerFailure: { readonly error: unknown } | undefined
       // A request for a block that is not final occupies a replica.
       let final = to ?? 0
       for (let height = from ?? 0; height <= (to ?? height) && !signal?.aborted; height++) {
@@ -86,11 +87,15 @@ export class BlockStream {
         for (let next = height + early.size; next < height + ahead && next <= final; next++) {
           early.set(
             next,
-            this.#ask(next).catch(() => undefined),
+            this.#ask(next).catch((error: unknown) => {
+              if (this.#requests.readSigner.hasThrown(error)) signerFailure = { error }
+              return undefined
+            }),
           )
         }
         const answer = await early.get(height)
         early.delete(height)
+        if (answer === undefined && signerFailure !== undefined) throw signerFailure.error
         // The failure of an early request may be over by now.
         const block = answer && 'value' in answer ? answer.value : await this.#persist(() => this.#ask(height))
         if (block === undefined || signal?.aborted) return

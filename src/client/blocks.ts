@@ -88,6 +88,8 @@ export class Blocks {
       ask,
       (all) => all.length >= votes || all.some((tip) => tip !== undefined && suffices(tip)),
     )
+    const ofSigner = failed.find(({ error }) => this.#requests.readSigner.hasThrown(error))
+    if (tips.length === 0 && ofSigner !== undefined) throw ofSigner.error
     if (tips.length === 0) return { attempts: failed }
     return { value: tips.reduce((best, tip) => ((tip?.height ?? 0) > (best?.height ?? 0) ? tip : best)) }
   }

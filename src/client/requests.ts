@@ -1,6 +1,6 @@
 import type { CryptoSuite } from '../base/crypto/index.js'
 import { EtalonError } from '../base/errors.js'
-import { formatSignedRead, readStatement } from '../protocol/codec/signed-read.js'
+import { ALL_BLOCKS } from '../protocol/codec/signed-read.js'
 import { readViewLink, type ViewLinkDocument } from '../protocol/codec/view-links.js'
 import { quorumOf } from '../protocol/types/quorum.js'
 import { confirmedRefusal, errorOf, type FailedAttempt } from './attempts.js'
@@ -8,7 +8,7 @@ import { resolvedFirst, shownAddress } from './connections.js'
 import { type ClientClock, DEFAULT_TIMEOUT_MS, type Environment, fetchText, machineClock } from './environment.js'
 import type { LightClient } from './light-client.js'
 import { NetworkClock } from './network-clock.js'
-import { signWith } from './sign-with.js'
+import { ReadSigner } from './read-signer.js'
 import { UnknownView, unproven } from './state-answer.js'
 import type { Identity } from './transaction.js'
 
@@ -21,8 +21,7 @@ interface Problem {
 
 /** Time for which an address that failed is tried after the others, ms. */
 const AVOIDED_MS = 60_000
-/** Validity of the signature of a read, ms. */
-const SIGNED_READ_MS = 45_000
+const BLOCK_PATH = /^\/v1\/blocks\/\d+\/receipts/
 
 export interface RequestOptions extends Environment {
   /** API addresses, in order of preference. */
@@ -56,6 +55,7 @@ export class Requests {
   readonly clock: ClientClock
   readonly networkClock: NetworkClock
   readonly timeoutMs: number
+  readonly readSigner: ReadSigner
   readonly #options: RequestOptions
   readonly #urls: readonly string[]
   readonly #tokenUrls: readonly string[] | undefined
@@ -65,6 +65,8 @@ export class Requests {
   readonly #avoided = new Map<string, number>()
   /** Addresses that serve members only. */
   readonly #restricted = new Set<string>()
+  /** Monotonic time until which an address gets a signature for each block, as releases up to 0.5.0 need it. */
+  readonly #perBlock = new Map<string, number>()
 
   constructor(options: RequestOptions, light: LightClient, sha256: CryptoSuite['sha256']) {
     this.#options = options
@@ -72,6 +74,7 @@ export class Requests {
     this.#tokenUrls = options.tokenUrls && distinct(options.tokenUrls)
     this.#light = light
     this.#sha256 = sha256
+    this.readSigner = new ReadSigner(light.networkId)
     this.clock = options.clock ?? machineClock
     this.timeoutMs = options.timeoutMs ?? DEFAULT_TIMEOUT_MS
     this.networkClock = new NetworkClock(this.#urls, options, () => this.confirmations)
@@ -165,12 +168,28 @@ export class Requests {
     if (question.as === 'member') return send(await this.#reader(base, path))
     if (question.as !== undefined) return send(question.as === 'token' ? this.authorization(base) : {})
     const isKnown = this.#restricted.has(base)
-    const answer = await send(isKnown ? await this.#reader(base, path) : {})
+    const answer = await (isKnown ? this.#sendAsReader(base, path, send) : send({}))
     if ('value' in answer || answer.error.code !== 'api/unauthorized') return answer
     // Another replica may know this reader.
     if (isKnown || (this.#options.identity ?? this.#options.token) === undefined) return { ...answer, elsewhere: true }
     this.#restricted.add(base)
     return this.askOne(base, path, question, read)
+  }
+
+  /** Reads all blocks with one signature, unless the replica accepts only a signature of the path. */
+  async #sendAsReader<T>(
+    base: string,
+    path: string,
+    send: (identity: Record<string, string>) => Promise<Answer<T>>,
+  ): Promise<Answer<T>> {
+    const signs = 'signer' in (this.#options.identity ?? {})
+    const isPerBlock = this.clock.monotonicMs() < (this.#perBlock.get(base) ?? Number.NEGATIVE_INFINITY)
+    if (signs && !isPerBlock && BLOCK_PATH.test(path)) {
+      const answer = await send(await this.#reader(base, ALL_BLOCKS))
+      if ('value' in answer || answer.error.code !== 'api/unauthorized') return answer
+      this.#perBlock.set(base, this.clock.monotonicMs() + AVOIDED_MS)
+    }
+    return send(await this.#reader(base, path))
   }
 
   /** Identifies the reader by a signature of the path if it has a key, or else by its token. */
@@ -180,10 +199,7 @@ export class Requests {
       // Any replica can demand a token, and could then use it.
       return this.#tokenUrls !== undefined || base === this.#urls[0] ? this.authorization(base) : {}
     }
-    const { keyType, publicKey } = identity.signer
-    const validUntilMs = (await this.networkClock.nowMs()) + SIGNED_READ_MS
-    const signature = await signWith(identity.signer, readStatement(this.#light.networkId, path, validUntilMs))
-    return { authorization: formatSignedRead({ keyType, publicKey, validUntilMs, signature }) }
+    return { authorization: await this.readSigner.header(identity.signer, path, await this.networkClock.nowMs()) }
   }
 
   async #send<T>(url: string, path: string, question: Question, read: (text: string) => T): Promise<Answer<T>> {

@@ -10,14 +10,29 @@ export function withLowS(signature: Uint8Array): Uint8Array {
   return parsed.hasHighS() ? new p256.Signature(parsed.r, p256.Point.Fn.neg(parsed.s)).toBytes() : compact
 }
 
+/** The last signature that each asynchronous signer still owes. */
+const pending = new WeakMap<ClientSigner, Promise<Uint8Array>>()
+
+/** A device has few sessions, and locks after a few wrong PINs. So what waits behind a failure fails with it. */
+function signInTurn(signer: ClientSigner, statement: Uint8Array): Uint8Array | Promise<Uint8Array> {
+  const signature = pending.get(signer)?.then(() => signer.sign(statement)) ?? signer.sign(statement)
+  if (ArrayBuffer.isView(signature)) return signature
+  const last: Promise<Uint8Array> = Promise.resolve(signature).finally(() => {
+    if (pending.get(signer) === last) pending.delete(signer)
+  })
+  pending.set(signer, last)
+  return last
+}
+
 /**
  * Signs a statement, and returns the signature as replicas accept it. A device returns a P-256 signature with a high s half
- * of the time, which this makes low. The client does so for everything that it signs.
+ * of the time, which this makes low. The client does so for everything that it signs. A signer is asked for one
+ * signature at a time.
  * @example
  * const signature = await signWith(identity.signer, statement)
  */
 export function signWith(signer: ClientSigner, statement: Uint8Array): Uint8Array | Promise<Uint8Array> {
-  const signature = signer.sign(statement)
+  const signature = signInTurn(signer, statement)
   if (signer.keyType !== 'p256') return signature
   return ArrayBuffer.isView(signature) ? withLowS(signature) : Promise.resolve(signature).then(withLowS)
 }

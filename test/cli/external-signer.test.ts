@@ -120,6 +120,11 @@ describe('the command of ETALON_SIGNER', () => {
     expect(stdout + stderr).not.toContain('secret')
   })
 
+  it('never runs again after a failure', async () => {
+    for (let i = 0; i < 2; i++) expect((await submit(`echo tried >> '${at('attempts')}'; exit 1`)).exit).toBe(1)
+    expect(readFileSync(at('attempts'), 'utf8')).toBe('tried\n')
+  })
+
   it('is not used for a file with a secret', async () => {
     expect(lastJson(await submit('exit 1', cluster.adminKeyFile('nmi')))).toMatchObject({ status: 'done' })
   })

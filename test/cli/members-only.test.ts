@@ -1,8 +1,12 @@
-import { writeFileSync } from 'node:fs'
-import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest'
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { readFileSync, writeFileSync } from 'node:fs'
+import { createServer } from 'node:net'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { afterAll, afterEach, beforeAll, expect, it, onTestFinished, vi } from 'vitest'
 import { tokenHash } from '../../src/node/config/network-files.js'
 import { RealNode } from '../support/real-node.js'
-import { inProcess, temporaryFolder } from './support.js'
+import { BUILT, inProcess, temporaryFolder } from './support.js'
 
 const at = temporaryFolder()
 let node: RealNode
@@ -71,4 +75,35 @@ it('the key of the context reads, and is opened only if a replica demands it', a
   } finally {
     await open.close()
   }
+})
+
+it.each([
+  ['gateway --data DATA --port 0', '/v1/health', 'etalon_gateway_failing{part="signer"} 1'],
+  ['feed postgres://nobody@127.0.0.1:PORT/none --metrics-port 0', '/health', 'etalon_feed_failing{side="signer"} 1'],
+])('etalon %s runs a failing signer once, and reports it', async (line, health, metric) => {
+  const attempts = at(`${files++}`)
+  const database = createServer((socket) => socket.destroy()).listen(0, '127.0.0.1')
+  await once(database, 'listening')
+  const { organization, keyType, publicKey } = JSON.parse(readFileSync(node.path('admin.key.json'), 'utf8'))
+  writeFileSync(at('device.json'), JSON.stringify({ organization, keyType, publicKey }))
+  const words = line.replace('PORT', `${database.address().port}`).split(' ')
+  const args = [...words.map((it) => (it === 'DATA' ? at('gateway') : it)), '--key', at('device.json'), '--json']
+  const env = { ...process.env, ETALON_SIGNER: `echo tried >> '${attempts}'; exit 1` }
+  const service = spawn(process.execPath, [BUILT, ...args, ...network()], { env })
+  const closed = once(service, 'close')
+  onTestFinished(async () => {
+    service.kill('SIGKILL')
+    database.close()
+    await closed
+  })
+  let output = ''
+  for (const stream of [service.stdout, service.stderr]) stream.on('data', (chunk) => (output += chunk))
+  const address = () => /"(?:url|metrics)": ?"(http:[^"]+)"/.exec(output)?.[1]
+  await vi.waitUntil(() => output.includes('signs nothing until it is restarted') && address(), 60_000)
+  // Both services try their work again every second.
+  await sleep(1_500)
+  const answer = await fetch(new URL(health, address()))
+  expect([answer.status, await answer.text()]).toEqual([503, expect.stringContaining('signer')])
+  expect(await (await fetch(new URL('/metrics', address()))).text()).toContain(metric)
+  expect(readFileSync(attempts, 'utf8')).toBe('tried\n')
 })

@@ -76,6 +76,7 @@ export async function startGateway(options: GatewayOptions, network: Network, lo
   // Every request that waits for the leader listens to it.
   setMaxListeners(0, signal)
   const health = new Health(logger)
+  void network.signerFailed?.then((error) => health.report('signer', error))
   const disk = folder === undefined ? { freeBytes: async () => Number.POSITIVE_INFINITY } : diskOf(data)
   const inbox = new Inbox(store, disk, options.backlogMax, { health, signal })
   const common = { store, inbox, health, totals: new Totals(), logger }

@@ -1,8 +1,8 @@
 import { EtalonError } from '../../base/errors.js'
 import type { Logger } from '../../protocol/ports.js'
 
-/** The parts of a gateway that can fail for a while. */
-export const PARTS = ['network', 'folder', 'mqtt', 'archive', 'database', 'inbox', 'sorting'] as const
+/** The parts of a gateway that can fail. All but the signer are tried again. */
+export const PARTS = ['network', 'folder', 'mqtt', 'archive', 'database', 'inbox', 'sorting', 'signer'] as const
 export type Part = (typeof PARTS)[number]
 
 /** What an operator should know although the gateway works. docs/how-to/run-a-gateway.md explains each kind. */
@@ -57,7 +57,8 @@ export class Health {
     const problem = typeof code !== 'string' || message.includes(code) ? message : `${code}: ${message}`
     const part = isOfDatabase(error) ? 'database' : origin
     const isKnown = [...this.#problems.values()].some((known) => known.part === part && known.problem === problem)
-    if (!isKnown) this.#logger.warn({ part, problem }, 'a part failed, and is tried again')
+    if (part === 'signer') this.#logger.error({ part, problem }, 'the gateway signs nothing until it is restarted')
+    else if (!isKnown) this.#logger.warn({ part, problem }, 'a part failed, and is tried again')
     this.#problems.set(origin, { part, problem })
   }
 

@@ -8,6 +8,8 @@ export interface Network {
   readonly organization: string
   /** The distinct addresses that the client has, without a slash at the end. */
   readonly urls: readonly string[]
+  /** Resolves when the client's signer has failed for good. */
+  readonly signerFailed?: Promise<Error>
 }
 
 /** Returns f + 1: so many replicas include a correct one. */

@@ -1,5 +1,5 @@
 import { Feed } from '../../apps/export/feed/feed.js'
-import { FEED_METRICS } from '../../apps/export/feed/metrics.js'
+import { FEED_METRICS, healthOf } from '../../apps/export/feed/metrics.js'
 import { BlockReader } from '../../apps/operations/block-reader.js'
 import { networkOf } from '../../node/config/network-id.js'
 import { createLogger } from '../../node/monitoring/logger.js'
@@ -8,9 +8,10 @@ import { guardStandardStreams } from '../../node/monitoring/standard-streams.js'
 import { refuseFormat2 } from '../../protocol/codec/format-2.js'
 import { reading } from '../command.js'
 import { checkDatabase } from '../database-options.js'
+import { signerFailed } from '../external-signer.js'
 import { serveMetrics } from '../metrics-server.js'
 import { genesisOf, urlsOf } from '../network.js'
-import { EXIT, printJson, say, wholeNumber } from '../output.js'
+import { EXIT, printJson, say, sayError, wholeNumber } from '../output.js'
 import { handleSignals } from '../signals.js'
 import { optionalReader } from '../submitter.js'
 
@@ -25,8 +26,8 @@ export const feed = reading('feed')
   .option('--schema <name>', 'database schema; created if missing', 'public')
   .option('--from <height>', 'block at which new tables start (default: 1)')
   .option('--once', 'exit once the tables have caught up')
-  .option('--metrics-port <port>', 'serve GET /metrics on this port')
-  .option('--metrics-host <address>', 'address to serve it on', '127.0.0.1')
+  .option('--metrics-port <port>', 'serve GET /metrics and GET /health on this port')
+  .option('--metrics-host <address>', 'address to serve them on', '127.0.0.1')
   .addHelpText('after', '\ndocs/how-to/query-with-sql.md describes the tables and the guarantees.')
   .action(async (url, options) => {
     const { schema, json } = options
@@ -38,7 +39,11 @@ export const feed = reading('feed')
     const chain = new BlockReader(genesis, urlsOf(options), optionalReader(options))
     const running = new Feed(chain, { url, schema, network, from }, createLogger('info'))
     const { progress } = running
-    const metrics = await serveMetrics(options, () => registryOfFamilies(FEED_METRICS, progress))
+    const metrics = await serveMetrics(
+      options,
+      () => registryOfFamilies(FEED_METRICS, progress),
+      () => healthOf(progress),
+    )
     guardStandardStreams()
     const stopped = handleSignals()()
     if (json === true) printJson({ kind: 'started', metrics, pid: process.pid })
@@ -49,6 +54,9 @@ export const feed = reading('feed')
       if (unfilled > 0) say(`filling the new tables, with ${unfilled} blocks to go`)
     }, REPORT_MS).unref()
     const once = options.once === true
+    void signerFailed.then((error) => running.reportSigner(error))
+    // A single pass would otherwise wait for ever.
+    if (once) void signerFailed.then(sayError).then(() => process.exit(EXIT.failed))
     const isCutShort = await Promise.race([stopped.then(() => once), running.run(once).then(() => false)])
     const { position, rows } = progress
     if (json === true) printJson({ kind: 'ended', height: position.height, rows })

@@ -2,7 +2,7 @@ import type { FastifyRequest } from 'fastify'
 import { fromHex, fromUtf8 } from '../../base/bytes.js'
 import { IDENTITY, type KeyRecord, memberKeys } from '../../contracts/identity/records.js'
 import { isValidSignature } from '../../protocol/chain/index.js'
-import { parseSignedRead, readStatement, type SignedRead } from '../../protocol/codec/signed-read.js'
+import { ALL_BLOCKS, parseSignedRead, readStatement, type SignedRead } from '../../protocol/codec/signed-read.js'
 import { expulsionOf } from '../../replica/index.js'
 import { atLeast, clientOf, type RouteModules } from './modules.js'
 import { ProblemError } from './problems.js'
@@ -92,12 +92,13 @@ function verify({ context, replica }: RouteModules, read: SignedRead, paths: rea
 
 /**
  * Returns the path with its query as it arrived, and as the SDK writes it. A proxy that removes a prefix may decode the
- * path, such as `%2F` in a state key. Both forms name the same resource.
+ * path, such as `%2F` in a state key. Both forms name the same resource. Blocks also share one path.
  */
 function signedPaths({ url, params, routeOptions }: FastifyRequest): readonly string[] {
   const values = params as Readonly<Record<string, string>>
   const path = (routeOptions.url ?? '').replace(/:(\w+)|\*/g, (_, name = '*') => encodeURIComponent(values[name] ?? ''))
-  return [url, url.includes('?') ? `${path}${url.slice(url.indexOf('?'))}` : path]
+  const own = [url, url.includes('?') ? `${path}${url.slice(url.indexOf('?'))}` : path]
+  return routeOptions.url === '/v1/blocks/:height/receipts' ? [...own, ALL_BLOCKS] : own
 }
 
 const refusal = (detail: string): ProblemError => new ProblemError('api/unauthorized', detail)

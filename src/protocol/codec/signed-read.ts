@@ -15,6 +15,9 @@ const TAG = utf8('etalon/read/1\0')
 const HEADER =
   /^Etalon +key=(?<publicKey>[0-9a-f]{64,66}), *type=(?<keyType>ed25519|p256), *until=(?<until>[1-9][0-9]{0,14}), *signature=(?<signature>[0-9a-f]{128})$/i
 
+/** A member may sign this instead of the path of one block with its receipts, and so read all of them. */
+export const ALL_BLOCKS = '/v1/blocks/*/receipts'
+
 /** The bytes that a member signs to read a path of the API: tag, network id (32), time and path. */
 export const readStatement = (networkId: Uint8Array, path: string, validUntilMs: TimeMs): Uint8Array =>
   concatBytes(TAG, networkId, utf8(`${validUntilMs} ${path}`))

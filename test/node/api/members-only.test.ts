@@ -2,7 +2,7 @@ import { once } from 'node:events'
 import { get as httpGet, type IncomingMessage } from 'node:http'
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest'
 import { utf8 } from '../../../src/base/bytes.js'
-import { type ClientSigner, LightClient, p256Signer } from '../../../src/client/index.js'
+import { type ClientSigner, EtalonClient, LightClient, p256Signer, signWith } from '../../../src/client/index.js'
 import { IDENTITY, organizations } from '../../../src/contracts/identity/records.js'
 import { HEARTBEAT_MS } from '../../../src/node/api/events.js'
 import { SIGNED_READ_MS_MAX } from '../../../src/node/api/readers.js'
@@ -50,6 +50,72 @@ async function enroll(name: string, { keyType, publicKey }: ClientSigner): Promi
     kind: 'client',
   })
 }
+
+it('a signature for all blocks opens nothing else', async () => {
+  const headers = await signed(signerOf(0), '/v1/blocks/*/receipts')
+  expect((await get('/v1/blocks/1/receipts?minHeight=1', headers)).status).toBe(200)
+  for (const path of ['/v1/blocks/1', `/v1/transactions/${transaction}/content`, '/v1/state/v1/blocks/1/receipts'])
+    await refused(get(path, headers))
+  await refused(get('/v1/blocks/1/receipts', await signed(testSigner('stranger'), '/v1/blocks/*/receipts')))
+})
+
+describe('a client whose key is in a device', () => {
+  function deviceClient(sign: ClientSigner['sign'], options = {}) {
+    const signer = { ...signerOf(0), sign: vi.fn(sign) }
+    const identity = { organization: 'org0', signer }
+    return { client: new EtalonClient({ genesis: network.genesis, urls: [url], identity, ...options }), signer }
+  }
+  const working = async (statement: Uint8Array) => signerOf(0).sign(statement)
+  const readAll = async (client: EtalonClient) => {
+    const heights = []
+    for await (const { height } of client.blocks({ from: 1, to: 4, wait: true })) heights.push(height)
+    return heights
+  }
+  beforeAll(async () => {
+    for (let i = 0; i < 3; i++) await network.client(url).submit('logbook', 'append', ENTRY)
+  })
+
+  it('signs once for all blocks', async () => {
+    const { client, signer } = deviceClient(working)
+    expect([await readAll(client), signer.sign.mock.calls.length]).toEqual([[1, 2, 3, 4], 1])
+  })
+
+  it('signs each block for a replica that accepts nothing else', async () => {
+    let ofAllBlocks = 'none yet'
+    const sign = async (statement: Uint8Array) => {
+      const signature = await working(statement)
+      if (Buffer.from(statement).includes('*')) ofAllBlocks = Buffer.from(signature).toString('hex')
+      return signature
+    }
+    const older = (path, init) =>
+      fetch(path, init.headers?.authorization?.includes(ofAllBlocks) ? { ...init, headers: {} } : init)
+    const { client, signer } = deviceClient(sign, { fetch: older })
+    expect([await readAll(client), signer.sign.mock.calls.length]).toEqual([[1, 2, 3, 4], 5])
+  })
+
+  it('does not ask it again after a failure', async () => {
+    const { client, signer } = deviceClient(() => {
+      throw new Error('wrong PIN')
+    })
+    await expect(readAll(client)).rejects.toThrow('wrong PIN')
+    await expect(client.content(transaction)).rejects.toThrow('wrong PIN')
+    expect(signer.sign).toHaveBeenCalledOnce()
+  })
+
+  it('asks for one signature at a time, and for none that waited behind a failure', async () => {
+    const { client, signer } = deviceClient(async () => {
+      await new Promise((resolve) => setTimeout(resolve, 20))
+      throw new Error('wrong PIN')
+    })
+    const outcomes = await Promise.allSettled([1, 2, 3].map(() => signWith(signer, new Uint8Array(1))))
+    expect([outcomes.map(({ status }) => status), signer.sign.mock.calls.length]).toEqual([
+      Array(3).fill('rejected'),
+      1,
+    ])
+    signer.sign.mockImplementation(working)
+    expect((await client.submit('logbook', 'append', ENTRY)).status).toBe('done')
+  })
+})
 
 it('every route is known to be harmless, or needs a token or the signature of a member', async () => {
   const { paths } = (await (await get('/openapi.json')).json()) as { paths: Record<string, object> }

@@ -73,6 +73,7 @@ class Replicas:
         parameters = genesis.document["parameters"]
         self.dedup_window_ms: int = parameters["dedupWindowMs"]
         self._drift_ms: int = parameters["clockDriftMsMax"]
+        self._signer_failure: tuple[EtalonError, float] | None = None
         self._failed_at: dict[str, float] = {}
         self._behind_at: dict[str, float] = {}
         self._ahead_ms = 0.0
@@ -120,7 +121,14 @@ class Replicas:
         if not isinstance(key := self.identity, MemberKey):
             return {}
         until = (yield from self.now_ms()) + READ_VALID_MS
-        signature = _sign_with(key, b"etalon/read/1\0" + self.genesis.network_id + f"{until} {path}".encode())
+        # Callers repeat a read after an EtalonError, and a device locks after a few wrong PINs.
+        if self._signer_failure is not None and time.monotonic() < self._signer_failure[1]:
+            raise self._signer_failure[0]
+        try:
+            signature = _sign_with(key, b"etalon/read/1\0" + self.genesis.network_id + f"{until} {path}".encode())
+        except EtalonError as error:
+            self._signer_failure = (error, time.monotonic() + FAILED_SECONDS)
+            raise
         value = f"Etalon key={key.public_key.hex()}, type={key.key_type}, until={until}, signature={signature.hex()}"
         return {"authorization": value}
 

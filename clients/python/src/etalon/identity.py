@@ -3,6 +3,7 @@
 import json
 import os
 import re
+import threading
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -122,9 +123,12 @@ class _ExternalKey(MemberKey):
         self.key_type = key_type
         self.public_key = public_key
         self._sign = sign
+        # Threads may share a client, and a device has few sessions.
+        self._turn = threading.Lock()
 
     def sign(self, message: bytes) -> bytes:
-        return _with_low_s(self.key_type, self._sign(message))
+        with self._turn:
+            return _with_low_s(self.key_type, self._sign(message))
 
 
 def _with_low_s(key_type: str, signature: bytes) -> bytes:

@@ -2,6 +2,7 @@ import contextlib
 import pickle
 import threading
 import time
+from concurrent.futures import ThreadPoolExecutor
 from decimal import Decimal
 
 import httpx
@@ -10,7 +11,7 @@ from client_support import forward, is_submission, note, problem, raises
 from cryptography.hazmat.primitives import hashes
 from cryptography.hazmat.primitives.asymmetric import ec, ed25519, utils
 
-from etalon import MemberKey, OutcomeUnknownError, RefusedError, Verifier, result_of
+from etalon import EtalonError, MemberKey, OutcomeUnknownError, RefusedError, Verifier, result_of
 from etalon._drivers import Driver
 from etalon._replicas import Replicas
 
@@ -85,6 +86,35 @@ def test_a_device_signs_with_a_high_s(network, form):
     read = Replicas(network.genesis, urls, key, 30).ask(urls, f"/v1/transactions/{receipt.transaction}/content")
     with httpx.Client() as http:
         assert [it.status for it in Driver(urls, http, None).run(read)] == [200]
+
+
+def test_a_device_that_has_failed_is_not_asked_again_for_a_read(network):
+    statements = []
+
+    def sign(statement):
+        statements.append(statement)
+        raise EtalonError("keys/signer-failed", "wrong PIN")
+
+    replicas = Replicas(network.genesis, network.urls, MemberKey.external("nmi", "ed25519", bytes(32), sign), 30)
+    with httpx.Client() as http:
+        for _ in range(3):
+            with raises("keys/signer-failed"):
+                Driver(network.urls, http, None).run(replicas.ask(network.urls, "/v1/blocks/latest"))
+    assert len(statements) == 1
+
+
+def test_threads_use_a_device_in_turn():
+    session = threading.Lock()
+
+    def sign(statement):
+        assert session.acquire(blocking=False)
+        time.sleep(0.01)
+        session.release()
+        return statement
+
+    key = MemberKey.external("nmi", "ed25519", bytes(32), sign)
+    with ThreadPoolExecutor(4) as pool:
+        assert list(pool.map(key.sign, [b"text"] * 8)) == [b"text"] * 8
 
 
 def test_only_a_well_formed_signature_of_p256_is_converted():

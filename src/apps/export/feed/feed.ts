@@ -38,6 +38,7 @@ export interface Progress {
   /** Since the start. */
   readonly rows: Partial<Record<TableName, number>>
   readonly failing: Record<Side, boolean>
+  hasSignerFailed?: true
 }
 
 /**
@@ -85,6 +86,12 @@ export class Feed {
     } finally {
       database.close()
     }
+  }
+
+  /** Notes that the signer has failed for good. */
+  reportSigner({ message: problem }: Error): void {
+    this.progress.hasSignerFailed = true
+    this.#logger.error({ side: 'signer', problem }, 'the feed signs nothing until it is restarted')
   }
 
   /** Asks both sides, even if one is away or there is nothing to copy, so that the lag is true. */

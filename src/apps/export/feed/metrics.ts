@@ -3,6 +3,17 @@ import type { Progress } from './feed.js'
 
 const lagOf = ({ finalized, position }: Progress): number => Math.max(0, finalized - position.height)
 
+const failingOf = ({ failing, hasSignerFailed }: Progress): Record<string, boolean> => ({
+  ...failing,
+  signer: hasSignerFailed === true,
+})
+
+/** Returns the answer to `GET /health`. */
+export function healthOf(progress: Progress): { readonly healthy: boolean; readonly failing: readonly string[] } {
+  const failing = Object.entries(failingOf(progress)).flatMap(([side, fails]) => (fails ? side : []))
+  return { healthy: failing.length === 0, failing }
+}
+
 /** All metrics of a feed. */
 export const FEED_METRICS: readonly MetricFamily<Progress>[] = [
   { name: 'etalon_feed_height', help: 'Height of the last block in the database.', read: (it) => it.position.height },
@@ -24,8 +35,8 @@ export const FEED_METRICS: readonly MetricFamily<Progress>[] = [
   { name: 'etalon_feed_rows_total', help: 'Rows committed.', label: 'table', read: ({ rows }) => rows },
   {
     name: 'etalon_feed_failing',
-    help: '1 while the feed is waiting for the network or database. Without the network, the lag is unknown.',
+    help: '1 while the feed is waiting for the network or database, or after its signer has failed. Without the network, the lag is unknown.',
     label: 'side',
-    read: ({ failing }) => ({ network: Number(failing.network), database: Number(failing.database) }),
+    read: (it) => Object.fromEntries(Object.entries(failingOf(it)).map(([side, fails]) => [side, Number(fails)])),
   },
 ]

@@ -14,6 +14,7 @@ import { readSecretText } from '../../../node/keys/keystore.js'
 import { createLogger } from '../../../node/monitoring/logger.js'
 import { guardStandardStreams } from '../../../node/monitoring/standard-streams.js'
 import { collect, type OptionsOf, submittingAs } from '../../command.js'
+import { signerFailed } from '../../external-signer.js'
 import { EXIT, printJson, readDuration, readInteger, say, sayError, usage, wholeNumber } from '../../output.js'
 import { handleSignals } from '../../signals.js'
 import { submittingClient } from '../../submit-call.js'
@@ -73,7 +74,7 @@ export const run = declared
     const own = gatewayOptions(options)
     const { client, submitter, urls } = submittingClient(options)
     const distinct = new Set(urls.map((url) => url.replace(/\/+$/, '')))
-    const network = { client, organization: submitter.identity.organization, urls: [...distinct] }
+    const network = { client, organization: submitter.identity.organization, urls: [...distinct], signerFailed }
     resizeKeyCache(GATEWAY_KEY_BYTES_MAX)
     // LevelDB has no option for the mode of its files.
     const mask = process.umask(OWNER_ONLY)
