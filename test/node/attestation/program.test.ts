@@ -1,4 +1,4 @@
-import { describe, expect, it, onTestFinished } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { utf8 } from '../../../src/base/bytes.js'
 import { loadProgram } from '../../../src/node/attestation/program.js'
 import { ProgramProcess } from '../../../src/node/attestation/program-process.js'
@@ -151,6 +151,20 @@ describe('turns', () => {
     for (const job of ['a1', 'a2', 'b1', 'b2']) void request(job)
     await end('b1')
     expect([begun, turns.waiting]).toEqual([['a1', 'b1', 'b2'], 1])
+  })
+
+  it("end a process before it serves another organization, because it has seen the first one's raw data", async () => {
+    const { request, end } = turnsOf(1)
+    const stop = vi.spyOn(ProgramProcess.prototype, 'stop')
+    onTestFinished(() => stop.mockRestore())
+    const stops: number[] = []
+    for (const job of ['a1', 'a2', 'b1']) {
+      stop.mockClear()
+      void request(job)
+      await end(job)
+      stops.push(stop.mock.calls.length)
+    }
+    expect(stops.slice(1)).toEqual([0, 1])
   })
 
   it('skip a request whose client has hung up', async () => {
