@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest'
 import { toHex, utf8 } from '../../src/base/bytes.js'
+import { nativeSuite } from '../../src/base/crypto/native.js'
 import { ed25519Signer, p256Signer } from '../../src/client/keys.js'
-import { BUILT_IN_CONTRACTS, foundingVersions } from '../../src/contracts/index.js'
+import { BUILT_IN_CONTRACTS, codeHashOf, foundingVersions } from '../../src/contracts/index.js'
 import { REPLICA_CLIENT } from '../../src/protocol/types/index.js'
 import { Chain, ed25519Key, genesisOf, VIEW } from './support.js'
 
@@ -12,7 +13,8 @@ const REPLICAS = [
   { id: 3, organization: 'grid', consensusKey: ed25519Key(14), peerId: 'peer3', addresses: [] },
 ]
 const DELAY_MS = 60_000
-const start = () => new Chain(BUILT_IN_CONTRACTS, genesisOf({ replicas: REPLICAS, contracts: foundingVersions() }))
+const start = (versions = {}) =>
+  new Chain(BUILT_IN_CONTRACTS, genesisOf({ replicas: REPLICAS, contracts: { ...foundingVersions(), ...versions } }))
 const KEEP = { kind: 'keep-admins', organization: 'grid' }
 
 const signerOf = (seed, make = ed25519Signer) => make(new Uint8Array(32).fill(seed))
@@ -211,5 +213,97 @@ describe('a new admin for an organization', () => {
     decide(chain, await replacement())
     decide(chain, { kind: 'expel', organization: 'grid' }, { kind: 'remove', replica: 3 })
     expect(takeOver(chain).code).toBe('governance/not-due')
+  })
+})
+
+const ROLES = { kind: 'roles', organization: 'maker', roles: [] }
+const vote = (chain, sent, proposal, approve = true) =>
+  chain.send('governance.vote', { ...sent, args: { proposal, approve } })
+const approve = (chain, id) => VIEW.map(({ organization: from }) => vote(chain, { from }, id))[2].value.status
+const proposalOf = async (chain, id) => (await chain.ask('governance.proposal', { id })).value
+
+describe('what the old keys left open', () => {
+  /** The thief approves proposal 1, rejects proposal 2, and opens proposal 3, all during the delay. */
+  async function afterTheft(governance) {
+    const chain = start({ governance })
+    decide(chain, await replacement())
+    for (const isFor of [true, false]) vote(chain, { from: 'grid' }, propose(chain, ROLES).value.proposal, isFor)
+    vote(chain, { from: 'ptb' }, 1)
+    const changes = [{ kind: 'rotate', replica: 3, consensusKey: ed25519Key(15) }]
+    chain.send('governance.propose', { from: 'grid', args: { title: 't', changes, expiresMs: chain.timeMs + 1e6 } })
+    return { chain, events: takeOver(chain).events }
+  }
+
+  it('is cleared by the takeover, so the new admin votes afresh', async () => {
+    const { chain, events } = await afterTheft('2.5.0')
+    expect(events.slice(1)).toEqual([{ name: 'governance/closed', data: { proposal: 3, status: 'withdrawn' } }])
+    expect((await chain.ask('governance.candidates', {})).value).toEqual([])
+    expect(vote(chain, { from: 'ptb' }, 3).code).toBe('governance/not-open')
+    expect(vote(chain, { from: 'body' }, 1).value).toMatchObject({ status: 'open', approvals: 2 })
+    expect(vote(chain, signedBy(NEW), 2).value).toMatchObject({ approvals: 1, rejections: 0 })
+  })
+
+  it('stays in 2.4.0', async () => {
+    const { chain } = await afterTheft('2.4.0')
+    expect((await proposalOf(chain, 3)).status).toBe('open')
+    expect(vote(chain, { from: 'body' }, 1).value.status).toBe('approved')
+  })
+})
+
+function switchTo(version, from = 0) {
+  const contract = BUILT_IN_CONTRACTS.find((it) => it.name === 'governance' && it.version === version)
+  return { kind: 'contract', contract: 'governance', version, code: codeHashOf(contract, nativeSuite), from }
+}
+
+describe.each(['2.2.0', '2.3.0', '2.4.0'])('a switch back to governance %s', (version) => {
+  const REFUSED = 'governance/bad-takeover'
+
+  it('waits until a takeover is complete, however far ahead it is', async () => {
+    const chain = start()
+    const early = propose(chain, switchTo(version)).value.proposal
+    decide(chain, await replacement())
+    expect(propose(chain, switchTo(version, 1e6)).code).toBe(REFUSED)
+    expect(approve(chain, early)).toBe('void')
+    decide(chain, { ...switchTo(version, 1e6), contract: 'absent' })
+    takeOver(chain, undefined, { proposal: 1 })
+    decide(chain, switchTo(version))
+  })
+
+  it('keeps out a takeover until it is cancelled, and voids those that are proposed', async () => {
+    const [chain, change] = [start(), await replacement()]
+    for (const it of [change, ROLES]) propose(chain, it)
+    decide(chain, switchTo(version, 1_000), switchTo('2.5.0', 2_000))
+    expect([(await proposalOf(chain, 0)).status, (await proposalOf(chain, 1)).status]).toEqual(['void', 'open'])
+    expect(propose(chain, change).code).toBe(REFUSED)
+    decide(chain, change, { kind: 'cancel-switch', contract: 'governance' })
+  })
+
+  it('can share a proposal with the end of a takeover, but not with its start', async () => {
+    const [back, change] = [switchTo(version), await replacement()]
+    expect([propose(start(), back, change).code, propose(start(), change, back).code]).toEqual([REFUSED, REFUSED])
+    const expulsion = [
+      { kind: 'expel', organization: 'grid' },
+      { kind: 'remove', replica: 3 },
+    ]
+    for (const ending of [[KEEP], expulsion]) {
+      const chain = start()
+      decide(chain, change)
+      decide(chain, back, ...ending)
+    }
+  })
+
+  it('is no obstacle once it is history', async () => {
+    const chain = start()
+    decide(chain, switchTo(version, 20), switchTo('2.5.0', 21))
+    while (chain.height < 21) chain.block()
+    decide(chain, await replacement())
+  })
+
+  it('is not checked by 2.4.0, whose decisions block no other proposal', async () => {
+    const chain = start({ governance: '2.4.0' })
+    decide(chain, await replacement(), switchTo('2.5.0'), switchTo(version, 1_000))
+    while (chain.height < 20) chain.block()
+    expect(propose(chain, switchTo(version)).code).toBe(REFUSED)
+    decide(chain, ROLES)
   })
 })

@@ -4,6 +4,7 @@ import type { Build } from './build.js'
 import { Driver } from './driver.js'
 import { fileOf, writeHistory } from './files.js'
 import { generate, hasPrograms, storesCode } from './generate/generate.js'
+import { guardsTakeovers } from './generate/governance.js'
 import { genesisWith } from './generate/network.js'
 import { World } from './generate/world.js'
 import { declaredBy } from './reach.js'
@@ -11,6 +12,7 @@ import { readCaptured, runCaptured } from './scenarios/captured.js'
 import { fuelScenario } from './scenarios/fuel.js'
 import { governanceScenario } from './scenarios/governance.js'
 import { governanceCodeScenario } from './scenarios/governance-code.js'
+import { governanceTakeoverScenario } from './scenarios/governance-takeover.js'
 import { logbookScenario } from './scenarios/logbook.js'
 import { measuringScenario } from './scenarios/measuring.js'
 import { measuringCodeScenario } from './scenarios/measuring-code.js'
@@ -83,6 +85,8 @@ export async function record({ build, release, name, folder, captured }: Recordi
   if (plan.codeScenario && storesCode(driver, subject)) await plan.codeScenario(await start('code', genesisWith(1)))
   if (subject === 'measuring' && hasPrograms(driver))
     await measuringProgramsScenario(await start('programs', genesisWith(1)))
+  if (subject === 'governance' && guardsTakeovers(driver))
+    await governanceTakeoverScenario(await start('takeover', genesisWith(1)))
   for (const seed of plan.calls === 0 ? [] : [100, 101, 102]) {
     const world = new World(await start(`seed ${seed}`, genesisWith(seed % 3)), seed)
     await generate(world, { ...plan.others, [subject]: 1 }, plan.calls)

@@ -11,6 +11,7 @@ import {
   asJson,
   type Change,
   contractSettings,
+  GOVERNANCE,
   nextKeys,
   type ParametersRecord,
   type ReplicaRecord,
@@ -25,6 +26,7 @@ import { applySwitch, firstHeight, switchProblem } from './switches.js'
 import { isPossessed, releaseKey } from './v2-3/possession.js'
 import { applyDeployment, deployProblem } from './v2-4/deploy.js'
 import { applyTakeover, setTakeover, takeoverProblem } from './v2-4/takeover.js'
+import { wayBackProblem } from './v2-5/way-back.js'
 
 export type ChangeRefusal =
   | 'governance/bad-key'
@@ -84,6 +86,8 @@ export function changesProblem(
     const found = changeProblem(ctx, change, soFar)
     if (found !== undefined) return found
   }
+  const stranded = wayBackProblem(ctx, changes, soFar.versions.get(GOVERNANCE))
+  if (stranded !== undefined) return { code: 'governance/bad-takeover', detail: stranded }
   const outcome = changedReplicas(replicas, changes)
   if ('problem' in outcome) return problem('governance/no-view', outcome.problem)
   const left = outcome.replicas.find(({ organization }) => soFar.organizations.get(organization) === 'expelled')

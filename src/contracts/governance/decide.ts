@@ -16,6 +16,7 @@ import {
   type ViewRecord,
   views,
 } from './records.js'
+import { strandedBy } from './v2-5/way-back.js'
 
 /** Validity of the statement of a joining replica, in ms of block time (rule V4). */
 export const READY_MS = 60_000
@@ -63,6 +64,8 @@ function enact(ctx: Context, { id, changes }: ProposalRecord, newest: ViewRecord
   const replicas = withNextKeys(newest.replicas, (replica) => nextKeys.get(ctx.state, replica))
   if (changesProblem(ctx, changes, replicas) !== undefined) return 'void'
   applyChanges(ctx, id, changes, { ...newest, replicas })
+  // There may be more of them than a transaction has events.
+  for (const stranded of strandedBy(ctx, changes)) close(ctx, { ...stranded, status: 'void' })
   return 'approved'
 }
 

@@ -71,7 +71,28 @@ const CHANGES: readonly ((world: World) => object)[] = [
   }),
 ]
 
+/** Whether governance has settings and guards takeovers, which it does from version 2.5.0 on. */
+export const guardsTakeovers = ({ genesis }: Driver): boolean =>
+  !['2.2.0', '2.3.0', '2.4.0'].includes(genesis.contracts?.governance ?? '2.2.0')
+
+/** Returns a switch to an older governance that no history reaches. */
+export function switchBack({ build, height }: Driver, version: string): object {
+  const older = build.BUILT_IN_CONTRACTS.find((it) => it.name === 'governance' && it.version === version)
+  const code = older && build.codeHashOf(older, build.suite)
+  return { kind: 'contract', contract: 'governance', version, code, from: height + 1_000_000 }
+}
+
+const GUARDED_CHANGES: readonly ((world: World) => object)[] = [
+  (world) => switchBack(world.driver, world.pick(['2.3.0', '2.4.0'])),
+  () => ({ kind: 'cancel-switch', contract: 'governance' }),
+  (world) => {
+    const values = JSON.stringify({ dailyBytesMax: world.mostly(world.near(65_536), 0) })
+    return { kind: 'parameters', contract: 'governance', values }
+  },
+]
+
 function someChange(world: World): object {
+  if (guardsTakeovers(world.driver)) return world.pick([...CHANGES, ...LATER_CHANGES, ...GUARDED_CHANGES])(world)
   const deploys = provesAdmissions(world.driver) && world.driver.genesis.contracts?.governance !== '2.3.0'
   return world.pick(deploys ? [...CHANGES, ...LATER_CHANGES] : CHANGES)(world)
 }

@@ -8,7 +8,7 @@ import { proposeWith } from '../methods/propose.js'
 import type { refusals } from '../refusals.js'
 import { governance23 } from '../v2-3/contract.js'
 import { deployments } from './records.js'
-import { retireKeys } from './retire-keys.js'
+import { retireKeysWith } from './retire-keys.js'
 
 const added = {
   ...uploadRefusals('governance'),
@@ -40,7 +40,7 @@ export const changes = {
   },
   methods: {
     propose: proposeWith(DeployingChangeArgument, ['governance/bad-deployment', 'governance/bad-takeover']),
-    retireKeys,
+    retireKeys: retireKeysWith(),
     upload: uploadMethod('governance', 'contract', { roles: 'any', kinds: ['admin'] }),
   },
   queries: {

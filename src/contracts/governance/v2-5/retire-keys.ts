@@ -1,0 +1,22 @@
+import { announce } from '../../engine/audit.js'
+import type { MethodContext } from '../../engine/contract.js'
+import { close } from '../decide.js'
+import { proposals } from '../records.js'
+import { retireKeysWith } from '../v2-4/retire-keys.js'
+import { openProposals } from './way-back.js'
+
+export const retireKeys = retireKeysWith(['governance/closed'], clearOpen)
+
+/** Withdraws the organization's open proposals and removes its votes from the others, because a thief may have signed them. */
+function clearOpen(ctx: MethodContext, organization: string): void {
+  const others = (names: readonly string[]): readonly string[] => names.filter((name) => name !== organization)
+  for (const proposal of openProposals(ctx)) {
+    const { id, approvals, rejections } = proposal
+    if (proposal.organization === organization) {
+      close(ctx, { ...proposal, status: 'withdrawn' })
+      announce(ctx, 'governance/closed', { proposal: id, status: 'withdrawn' })
+    } else if (approvals.includes(organization) || rejections.includes(organization)) {
+      proposals.set(ctx.state, id, { ...proposal, approvals: others(approvals), rejections: others(rejections) })
+    }
+  }
+}

@@ -1,0 +1,73 @@
+import type { Call } from '../../engine/call.js'
+import type { MethodContext } from '../../engine/contract.js'
+import { compareVersions } from '../../engine/next-version.js'
+import {
+  type ApprovedVersion,
+  type Change,
+  contractVersions,
+  GOVERNANCE,
+  type ProposalRecord,
+  proposals,
+  register,
+  type VersionsRecord,
+} from '../records.js'
+import { takeovers } from '../v2-4/records.js'
+
+/**
+ * From version 2.5.0 on, a takeover and a switch to an older governance are never pending together. Versions before 2.4.0
+ * cannot retire the keys. 2.4.0 would keep a thief's votes, and allow a further switch back. A height is not a date, so
+ * it does not matter how far ahead the switch is.
+ */
+
+const isOlder = (version: string): boolean => compareVersions(version, '2.5.0') < 0
+
+const switchesBack = (change: Change): boolean =>
+  change.kind === 'contract' && change.contract === GOVERNANCE && isOlder(change.version)
+
+const takesOver = ({ kind }: Change): boolean => kind === 'replace-admin'
+
+/** Returns the first scheduled switch to an older governance. The older versions themselves ignore it. */
+function switchBack(ctx: MethodContext, versions: VersionsRecord | undefined): ApprovedVersion | undefined {
+  if (isOlder((ctx as Call).version)) return undefined
+  const approved = versions ?? contractVersions.get(ctx.state, GOVERNANCE) ?? []
+  return approved.find(({ version, from }) => from > ctx.height && isOlder(version))
+}
+
+/**
+ * Judges the outcome of the whole proposal, which may cancel either side.
+ * @param versions the versions of governance after the proposal, if it changes them
+ */
+export function wayBackProblem(
+  ctx: MethodContext,
+  changes: readonly Change[],
+  versions: VersionsRecord | undefined,
+): string | undefined {
+  // Version 2.4.0 may have approved both, which must not block other proposals.
+  if (!changes.some((change) => switchesBack(change) || takesOver(change))) return undefined
+  const back = switchBack(ctx, versions)
+  if (back === undefined) return undefined
+  const waiting = new Set(takeovers.get(ctx.state).map(({ organization }) => organization))
+  for (const change of changes) {
+    if (change.kind === 'replace-admin') waiting.add(change.organization)
+    if (change.kind === 'keep-admins' || change.kind === 'expel') waiting.delete(change.organization)
+  }
+  const [organization] = waiting
+  if (organization === undefined) return undefined
+  return `governance ${back.version} could not finish the takeover of ${organization}; a takeover and a switch back cannot both be pending, so wait for the earlier one or cancel it`
+}
+
+/** Returns the proposals that can still be voted on. */
+export const openProposals = (ctx: MethodContext): readonly ProposalRecord[] =>
+  register
+    .get(ctx.state)
+    .open.filter(({ expiresMs }) => expiresMs >= ctx.timeMs)
+    .map(({ id }) => proposals.expect(ctx.state, id))
+
+/**
+ * Returns the proposed takeovers that an approved switch back makes void, because the older version would still enact
+ * them. If they blocked the switch instead, any member could veto it.
+ */
+export function strandedBy(ctx: MethodContext, changes: readonly Change[]): readonly ProposalRecord[] {
+  if (!changes.some(switchesBack) || switchBack(ctx, undefined) === undefined) return []
+  return openProposals(ctx).filter((proposal) => proposal.changes.some(takesOver))
+}
