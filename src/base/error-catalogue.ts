@@ -532,6 +532,10 @@ export const ERROR_GROUPS = {
         remedy:
           'Write the contract with `defineContract`, or give it `genesisWhenAdded: true`, and restart the replicas. To add it with an empty state, pass `--without-initial-state`.',
       },
+      'org/change-unseen': {
+        title: 'The proposal contains a change that this release does not know',
+        remedy: 'Upgrade etalon on this machine, and read the proposal again. To approve it anyway, pass `--unseen`.',
+      },
       'org/version-unseen': {
         title:
           'This release lacks the proposed contract version, or has different code for it. Replicas without it would stop, and could not vote to revert',

@@ -10,6 +10,31 @@ import { durationText } from './output.js'
 /** Largest number of a proposal. */
 export const PROPOSAL_MAX = 99_999_999
 
+/** The fields of each kind of change that this release can show. */
+const FIELDS: { readonly [Kind in Change['kind']]: readonly (keyof Extract<Change, { readonly kind: Kind }>)[] } = {
+  add: ['replica'],
+  remove: ['replica'],
+  rotate: ['replica', 'consensusKey'],
+  bounds: ['transactionsMax', 'bytesMax', 'costMax'],
+  admit: ['organization', 'name', 'roles', 'admin', 'possession'],
+  expel: ['organization'],
+  roles: ['organization', 'roles'],
+  parameters: ['contract', 'values'],
+  contract: ['contract', 'version', 'code', 'from'],
+  code: ['contract', 'version', 'code'],
+  retire: ['contract'],
+  'cancel-switch': ['contract'],
+  'replace-admin': ['organization', 'admin', 'possession', 'delayMs'],
+  'keep-admins': ['organization'],
+}
+
+/** A later version of governance may add kinds of change, or fields to an existing kind. */
+export function isKnownChange({ kind, ...fields }: Change): boolean {
+  if (!Object.hasOwn(FIELDS, kind)) return false
+  const known: readonly string[] = FIELDS[kind]
+  return Object.keys(fields).every((field) => known.includes(field))
+}
+
 /** Formats a change in a few words. */
 export function changeText(change: Change | ProposedChange): string {
   switch (change.kind) {
@@ -48,6 +73,7 @@ export function changeText(change: Change | ProposedChange): string {
 
 /** Formats a change with all details that voters need. */
 export function changeDetail(change: Change): string {
+  if (!isKnownChange(change)) return `unknown to this release: ${JSON.stringify(change)}`
   const text = changeText(change)
   switch (change.kind) {
     case 'add':

@@ -1,7 +1,8 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { RELEASE } from '../../src/base/release.js'
+import { ConfirmingClient } from '../../src/cli/confirming-client.js'
 import { CODE_HASHES } from '../../src/contracts/code-hashes.js'
 // The compiled program. `npm test` compiles before it tests.
 import { NodeCluster } from '../support/node-cluster.js'
@@ -270,6 +271,34 @@ describe('votes', () => {
     expect(stdout).toMatch(
       new RegExp(`^proposal ${id}: change the roles of utility to owner\\n {2}status +rejected$`, 'm'),
     )
+  })
+
+  it.each([
+    { kind: 'hand-over', organization: 'utility' },
+    { kind: 'constructor' },
+    { kind: 'roles', organization: 'utility', roles: [], votes: 2 },
+  ])('show the unknown change %j, and approve it only with --unseen', async (change) => {
+    const [first, second] = [
+      await proposed('maker', 'roles', 'maker', 'manufacturer'),
+      await proposed('maker', 'bounds', '--bytes-max', '2097152'),
+    ]
+    const { query } = ConfirmingClient.prototype
+    const ofLaterVersion = (record) => ({ ...record, changes: [...record.changes, change] })
+    const spy = vi.spyOn(ConfirmingClient.prototype, 'query').mockImplementation(async function (...args) {
+      const answer = await query.apply(this, args)
+      if (args[1] === 'proposals') return answer.map(ofLaterVersion)
+      return args[1] === 'proposal' ? ofLaterVersion(answer) : answer
+    })
+    onTestFinished(() => spy.mockRestore())
+    const shown = `unknown to this release: ${JSON.stringify(change)}`
+    expect((await org('proposals', '--open')).stdout).toContain(shown)
+    const refused = await by('nmi', 'vote', first, '--approve')
+    for (const text of ['org/change-unseen', shown]) expectRefused(refused, 1, text)
+    expect((await by('nmi', 'vote', first, '--reject')).stdout).toContain('is rejected')
+    expect(await by('nmi', 'vote', second, '--approve', '--unseen')).toMatchObject({
+      stdout: expect.stringContaining('is approved'),
+      stderr: expect.stringContaining(shown),
+    })
   })
 
   it('do not approve a contract version that this release lacks by accident', async () => {

@@ -3,6 +3,7 @@ import { checkDeployment, proposedCode } from '../../../apps/operations/deployme
 import { allPages } from '../../../apps/operations/governance.js'
 import { sayTolerance } from '../../../apps/operations/tolerance.js'
 import { checkVersions } from '../../../apps/operations/versions.js'
+import { EtalonError } from '../../../base/errors.js'
 import { timeText } from '../../../base/time-text.js'
 import type { EtalonClient } from '../../../client/index.js'
 import type { Change, ProposalRecord } from '../../../contracts/governance/records.js'
@@ -10,7 +11,7 @@ import { quorumOf } from '../../../protocol/types/quorum.js'
 import { codeCard, codeDocument, codeRows } from '../../code-text.js'
 import { reading, submitting } from '../../command.js'
 import { urlsOf } from '../../network.js'
-import { changeDetail, changeText, PROPOSAL_MAX } from '../../org-change.js'
+import { changeDetail, changeText, isKnownChange, PROPOSAL_MAX } from '../../org-change.js'
 import { printResult, readInteger, say, usage } from '../../output.js'
 import { readerOf, submitCall } from '../../submit-call.js'
 import { card } from '../../table.js'
@@ -22,7 +23,10 @@ export const vote = submitting('vote')
   .argument('<proposal>', 'proposal number')
   .option('--approve', 'vote for the proposal')
   .option('--reject', 'vote against the proposal')
-  .option('--unseen', 'approve a contract version even though this release and some replicas lack it')
+  .option(
+    '--unseen',
+    'approve a change that this release does not know, or a contract version that it and some replicas lack',
+  )
   .action(async (id, options) => {
     const proposal = readProposal(id)
     const { approve = false, reject = false, unseen = false } = options
@@ -30,6 +34,7 @@ export const vote = submitting('vote')
     if (approve) {
       const client = readerOf(options)
       const record = (await client.query('governance', 'proposal', { id: proposal })) as ProposalRecord
+      checkKnown(record, unseen)
       await checkVersions(record, urlsOf(options), unseen, say)
       await sayTolerance(client, record.changes, urlsOf(options), say)
       for (const change of record.changes.filter(({ kind }) => kind === 'replace-admin'))
@@ -44,6 +49,13 @@ export const vote = submitting('vote')
       return status === 'open' && approvals >= needed ? `${counts}; ${waits(waitsFor)}` : counts
     })
   })
+
+function checkKnown({ id, changes }: ProposalRecord, unseen: boolean): void {
+  const unknown = changes.filter((change) => !isKnownChange(change))
+  for (const change of unknown) say(`warning: proposal ${id} has a change that is ${changeDetail(change)}`)
+  if (unknown.length > 0 && !unseen)
+    throw new EtalonError('org/change-unseen', `this release cannot tell what proposal ${id} would do`)
+}
 
 async function sayCode(client: EtalonClient, { id, changes }: ProposalRecord): Promise<void> {
   const files = await proposedCode(client, changes)
@@ -103,7 +115,8 @@ function proposalText(it: ProposalRecord, votes: number, now: number, files: rea
   const status = open ? (it.expiresMs < now ? `expired at ${until}` : `open until ${until}${waiting}`) : it.status
   const names = (list: readonly string[]) => (list.length === 0 ? 'none' : list.join(', '))
   const changeRows = (change: Change): readonly (readonly [string, string])[] => {
-    const file = open && change.kind === 'code' ? files.find(({ hash }) => hash === change.code) : undefined
+    const isCode = open && change.kind === 'code' && isKnownChange(change)
+    const file = isCode ? files.find(({ hash }) => hash === change.code) : undefined
     if (file === undefined) return [['change', changeDetail(change)]]
     return [['change', changeText(change)], ...codeRows(file), ['read it', readCommand(it.id, file)]]
   }

@@ -269,6 +269,7 @@ REMEDIES: dict[str, str] = {
     "node/key-in-use": "Keep only one of them. To move the replica, stop the other process first, and take its newest key file and data folder with you.",
     "node/votes-lost": "Restore the data folder as it was when the replica last ran. Without it this key must not vote again, because it could contradict itself.",
     "org/bad-public": "Use the file that `etalon keys` wrote with `--public`. To admit an organization, use `public.json` of `etalon init organization`.",
+    "org/change-unseen": "Upgrade etalon on this machine, and read the proposal again. To approve it anyway, pass `--unseen`.",
     "org/needs-governance": "Switch governance first: `etalon org propose contract governance 2.4.0`.",
     "org/no-initial-state": "Write the contract with `defineContract`, or give it `genesisWhenAdded: true`, and restart the replicas. To add it with an empty state, pass `--without-initial-state`.",
     "org/version-unseen": "Install a release that has the version, and vote with it. To vote without it, pass `--unseen`.",
