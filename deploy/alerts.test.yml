@@ -254,6 +254,21 @@ tests:
           - exp_labels: { severity: warning, instance: nmi }
             exp_annotations:
               summary: "The replica at nmi cannot run deployed code, and will halt at the first call."
+  - name: an organization nears its daily budget, and the day ends
+    interval: 1m
+    input_series:
+      - { series: 'etalon_budget_used_ratio{instance="nmi",organization="utility"}', values: "0.79 0.85 stale" }
+      - { series: 'etalon_budget_used_ratio{instance="bev",organization="utility"}', values: "0.7 0.8 stale" }
+      - { series: 'etalon_budget_used_ratio{instance="nmi",organization="maker"}', values: "0.1 0.1 stale" }
+    alert_rule_test:
+      - { eval_time: 0m, alertname: EtalonBudgetNearlyUsed, exp_alerts: [] }
+      - eval_time: 1m
+        alertname: EtalonBudgetNearlyUsed
+        exp_alerts:
+          - exp_labels: { severity: warning, organization: utility }
+            exp_annotations:
+              summary: "utility has used 85% of its daily budget. From 100%, its transactions are rejected until midnight UTC."
+      - { eval_time: 2m, alertname: EtalonBudgetNearlyUsed, exp_alerts: [] }
   - name: an organization is about to get a new admin
     interval: 30s
     input_series:

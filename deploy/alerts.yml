@@ -76,6 +76,11 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $value | humanize1024 }}B of disk space is left on {{ $labels.instance }}. Client requests will soon be rejected."
+      - alert: EtalonBudgetNearlyUsed
+        expr: max by (organization) (etalon_budget_used_ratio) >= 0.8
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.organization }} has used {{ $value | humanizePercentage }} of its daily budget. From 100%, its transactions are rejected until midnight UTC."
       - alert: EtalonCertificateExpires
         expr: etalon_certificate_expiry_seconds - time() < 14 * 86400
         labels: { severity: warning }

@@ -994,6 +994,13 @@ export const ERROR_GROUPS = {
         remedy:
           'Clients: use another replica. Operators: free space. The replica resumes by itself when `diskFreeBytesMin` (256 MiB by default) is free.',
       },
+      // Clients of 0.5.0 stop at once on this prefix and status. They would retry a 429, and report an unknown outcome.
+      'identity/over-budget': {
+        status: 403,
+        title: 'The organization has used up its daily budget',
+        remedy:
+          'Continue after midnight UTC, or propose a higher `dailyBytesMax`. If the volume is unexpected, look for a runaway script.',
+      },
       'replica/stopping': { status: 503, title: 'The replica is shutting down', remedy: 'Use another replica.' },
       'replica/halted': {
         status: 503,

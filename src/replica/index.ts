@@ -4,6 +4,8 @@ export { HEADER_FIELDS, withoutStateKey } from './execution/block-difference.js'
 export { type FinalBlock, loadFinalBlock } from './execution/final-block.js'
 export { FirstStage } from './execution/first-stage.js'
 export { expulsionOf } from './expulsion.js'
+export type { BudgetStatus } from './intake/daily-budget.js'
+export { DayCount } from './intake/day-count.js'
 export type {
   OnOutcome,
   Outcome,

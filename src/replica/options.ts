@@ -1,6 +1,7 @@
 import type { CoreTimings } from '../consensus/index.js'
 import type { Digest } from '../protocol/types/index.js'
 import type { ReplicaEvent } from './events.js'
+import type { DayCount } from './intake/day-count.js'
 
 export interface ReplicaOptions {
   readonly timings: CoreTimings
@@ -29,6 +30,8 @@ export interface ReplicaOptions {
   readonly answerBytesMax?: number
   /** Deviations from the default budgets of peers (rule P1). */
   readonly budgets?: Partial<PeerBudgetOptions>
+  /** What organizations have added today. The caller keeps it across restarts. Default: nothing. */
+  readonly today?: DayCount
   /** Called once if the replica halts by itself: a failed or full disk, or a divergence. */
   readonly onHalt?: (error: unknown) => void
   /** Called with every event before the replica handles it. It must not throw. */

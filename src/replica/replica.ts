@@ -14,6 +14,7 @@ import type { ForwardedEffect, NewBase, ReplicaEvent } from './events.js'
 import { Diverged } from './execution/executor.js'
 import type { FinalBlock } from './execution/final-block.js'
 import type { StagedBlock } from './execution/staged-block.js'
+import type { BudgetStatus } from './intake/daily-budget.js'
 import { publishBatch } from './intake/publish-batch.js'
 import { diskFull, halted } from './intake/submissions.js'
 import type { OnEachOutcome, OnOutcome, ReplicaInterface, ReplicaStatus, Submitter } from './interface.js'
@@ -135,6 +136,11 @@ export class Replica implements ReplicaInterface {
     return releasesOf(this.#parts)
   }
 
+  /** Returns how much of the daily budget each organization has used, or nothing if no budget is set. */
+  budget(): BudgetStatus | undefined {
+    return this.#parts.dailyBudget.status(this.timeMs)
+  }
+
   /** Returns whether blocks can become final, as this replica sees it. */
   network(): NetworkView {
     return networkOf(this.#parts)
@@ -243,7 +249,7 @@ export class Replica implements ReplicaInterface {
     }
   }
 
-  #onFinal(block: FinalBlock, { changes, heads, skipped, value }: StagedBlock): void {
+  #onFinal(block: FinalBlock, { changes, heads, own, skipped, value }: StagedBlock): void {
     const { announcer, chain, cores, counters, lane, ledger, snapshots, submissions, transport } = this.#parts
     const { self, views } = this.context
     counters.add('transactions', block.transactions.length)
@@ -253,6 +259,7 @@ export class Replica implements ReplicaInterface {
     const changed = views.note(changes)
     const isLast = block.sealed.header.height === views.lastHeight()
     if (isLast && cores.changing === undefined) cores.beginChange('view')
+    this.#parts.dailyBudget.onFinal(block.sealed.header, own)
     submissions.skipped(skipped)
     submissions.onFinal(block)
     this.#announce(block)

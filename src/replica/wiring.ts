@@ -5,6 +5,7 @@ import { HeaderComparison } from './execution/header-comparison.js'
 import { Chain } from './execution/staged-chain.js'
 import { BatchIntake } from './intake/batch-intake.js'
 import { BatchStore } from './intake/batch-store.js'
+import { DailyBudget } from './intake/daily-budget.js'
 import { Ingress } from './intake/ingress.js'
 import { Lane } from './intake/lane.js'
 import { defaultBudgets, PeerBudgets } from './intake/peer-budgets.js'
@@ -81,6 +82,7 @@ export function wire(
     ...executing,
     chain,
     lane: new Lane(context, { ...base, chain }, options.lane, options.start),
+    dailyBudget: new DailyBudget({ ...modules, chain }, options.today),
     intake: new BatchIntake(context, base),
     ownVotes: new OwnVotes(context, base),
     recoveries: new Recoveries(context, base),

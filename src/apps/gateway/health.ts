@@ -24,6 +24,7 @@ export const WARNINGS = [
   'lost-commits',
   'missing-records',
   'blocks-skipped',
+  'over-budget',
 ] as const
 export type Warning = (typeof WARNINGS)[number]
 

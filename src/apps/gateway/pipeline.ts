@@ -4,6 +4,7 @@ import { NetworkClock } from '../../client/network-clock.js'
 import type { TimeMs } from '../../protocol/types/index.js'
 import type { AnchoringEvents } from './anchoring/anchored.js'
 import { Batches } from './anchoring/batches.js'
+import { BudgetWait } from './anchoring/budget-wait.js'
 import { Singles } from './anchoring/singles.js'
 import type { ArchiveStore } from './archive/archive-store.js'
 import type { Archiver, PipelineStatus } from './archive/archiver.js'
@@ -68,6 +69,7 @@ export class Pipeline implements PipelineStatus {
   readonly #follower: Follower
   readonly #singles: Singles
   readonly #batches: Batches
+  readonly #budget: BudgetWait
   readonly #repair: Repair
   readonly #trimmer: Trimmer
   readonly #networkClock: NetworkClock
@@ -91,6 +93,7 @@ export class Pipeline implements PipelineStatus {
     // Both run in either mode, because an earlier start may have left records of the other one.
     this.#singles = new Singles(store, network, events)
     this.#batches = new Batches(options, store, network, events)
+    this.#budget = new BudgetWait(modules.health, BACKOFF_PASSES * this.#passMs)
     this.#repair = new Repair(modules, modules.recoveries, this.#follower, this.#batches)
   }
 
@@ -100,7 +103,8 @@ export class Pipeline implements PipelineStatus {
   }
 
   get isReady(): boolean {
-    return this.hasCaughtUp && !this.#repair.isDue && !this.#modules.health.problems.has('network')
+    const canSubmit = !this.#modules.health.problems.has('network') && this.#budget.reason === undefined
+    return this.hasCaughtUp && !this.#repair.isDue && canSubmit
   }
 
   get recoveries(): number {
@@ -132,7 +136,7 @@ export class Pipeline implements PipelineStatus {
   /** The problem that keeps the pipeline from making progress, if there is one. */
   get #obstacle(): string | undefined {
     const { problems } = this.#modules.health
-    return problems.get('network') ?? problems.get('database') ?? problems.get('sorting')
+    return problems.get('network') ?? problems.get('database') ?? problems.get('sorting') ?? this.#budget.reason
   }
 
   /** Waits for a state of the store, unless a part keeps failing. @returns whether it was reached */
@@ -188,12 +192,14 @@ export class Pipeline implements PipelineStatus {
     }
     await this.#trimmer.dateAside()
     await this.#trim(signal)
-    await this.#repeat(signal, () => this.#batches.anchor(this.#flushBelowPage))
+    // An erasure may have removed all records that were waiting.
+    if (store.counts.paged + store.counts.singles === 0) this.#budget.end()
+    await this.#repeat(signal, () => this.#budget.attempt(() => this.#batches.anchor(this.#flushBelowPage)))
     const due = receivedByMs === undefined ? undefined : (this.#singlesDue ?? { receivedByMs, inbox: inbox.next })
     this.#singlesDue = due
     if (due === undefined || !isSorted(store.counts, { ...admitted, inbox: due.inbox })) return
     this.#singlesDue = undefined
-    await this.#repeat(signal, () => this.#singles.anchor(due.receivedByMs))
+    await this.#repeat(signal, () => this.#budget.attempt(() => this.#singles.anchor(due.receivedByMs)))
   }
 
   /** Deleting a closing may take long, or wait for a backup of the database, so it can outlast the pass. */

@@ -1,6 +1,7 @@
 import type { EtalonError } from '../../base/errors.js'
 import { askReplica } from '../../client/ask.js'
 import type { AddedBytes } from '../../node/api/index.js'
+import type { BudgetStatus } from '../../replica/index.js'
 import type { ReplicaStatus } from '../../replica/interface.js'
 import type { Releases } from '../../replica/status/releases.js'
 
@@ -34,6 +35,7 @@ export interface ReplicaState
   readonly noQuorumSinceMs?: number
   readonly advice?: string
   readonly added?: AddedBytes
+  readonly budget?: BudgetStatus
 }
 
 /** The state of the replica at an address, or the code of the error. */

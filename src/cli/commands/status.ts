@@ -49,7 +49,7 @@ export const status = reading('status')
     const notes = [...standstill(rows), ...twinsIn(rows).map(twinText), ...adviceIn(rows)]
     const takeovers = new Set(statesIn(rows).flatMap((it) => (it.takeovers ?? []).map(takeoverText)))
     const decided = [...takeovers, ...pendingTexts(statesIn(rows)), ...missing]
-    const lines = [table, ...limits, ...addedLines(rows), ...notes, ...decided]
+    const lines = [table, ...limits, ...addedLines(rows), ...budgetLines(rows), ...notes, ...decided]
     if (missing.length > 0) lines.push(MISSING_REMEDY)
     lines.push(...sandboxWarnings(statesIn(rows)))
     const { archives, note } = await archivesOf(rows, options)
@@ -84,6 +84,16 @@ function addedLines(rows: readonly Row[]): readonly string[] {
   const more = largest.length > ADDED_SHOWN ? `, and ${largest.length - ADDED_SHOWN} more` : ''
   const part = added.blocks < added.height ? ` in ${added.blocks} of ${added.height} blocks` : ''
   return [`ledger space used${part}: ${shares.join(', ')}${more}`]
+}
+
+/** Shows the daily budget. The counts differ, so each organization gets the warning of the replica with the highest one. */
+function budgetLines(rows: readonly Row[]): readonly string[] {
+  const budgets = statesIn(rows).flatMap((state) => state.budget ?? [])
+  const limits = budgets.map(({ dailyBytesMax }) => `daily budget: ${sizeText(dailyBytesMax)} per organization`)
+  const warnings = budgets
+    .flatMap((it) => Object.entries(it.warnings).map(([name, text]) => ({ name, text, bytes: it.bytes[name] ?? 0 })))
+    .sort((a, b) => a.bytes - b.bytes)
+  return [...new Set(limits), ...new Map(warnings.map(({ name, text }) => [name, `warning: ${text}`])).values()]
 }
 
 function sizeText(bytes: number): string {

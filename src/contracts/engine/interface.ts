@@ -10,7 +10,7 @@ import type {
   Transaction,
 } from '../../protocol/types/index.js'
 import type { RefusalInfo } from './callers.js'
-import type { Contract, Json, RefusalEntry } from './contract.js'
+import type { Caller, Contract, Json, RefusalEntry } from './contract.js'
 import type { ContractDescription, RefusalMeaning } from './describe.js'
 import type { QueryReader } from './query-context.js'
 import type { TransactionAhead } from './task.js'
@@ -142,6 +142,10 @@ export interface Runtime {
    * @param height of the block that may contain the transaction
    */
   admit(transaction: Transaction, state: StateReader, height: Height): RefusalInfo | undefined
+  /** Returns who calls with a transaction, or `undefined` if the state does not identify anyone. @internal */
+  callerOf?(transaction: Transaction, state: StateReader, height: Height): Caller | undefined
+  /** Returns the settings of a contract, or `undefined` if its version at that height has none. @internal */
+  settingsOf?(contract: string, state: StateReader, height: Height): Json | undefined
   /**
    * Answers a query from the state of one height, if the reader can pin it. Rejects only if the reader fails or this release lacks the contract.
    * @param args parsed JSON

@@ -284,6 +284,22 @@ class ContractRuntime implements Runtime {
     return 'code' in caller ? caller : undefined
   }
 
+  callerOf(transaction: Transaction, reader: StateReader, height: Height): Caller | undefined {
+    const caller = this.#admissionAt(reader, height).callers.of(transaction)
+    return 'code' in caller ? undefined : caller
+  }
+
+  settingsOf(contract: string, reader: StateReader, height: Height): Json | undefined {
+    const read: ReadText = (key) => readText(reader, key)
+    try {
+      const registered = this.#versions.inForce(contract, height, read)
+      return registered && this.#settings.inForce(registered, read).values
+    } catch {
+      // Execution reports a missing contract or a damaged state, once it gets there.
+      return undefined
+    }
+  }
+
   #admissionAt(reader: StateReader, height: Height): Admission {
     const known = this.#admission
     if (known?.reader === reader && known.height === height) return known

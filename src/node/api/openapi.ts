@@ -45,6 +45,7 @@ const SUBMIT = [
   ...['transaction/foreign-vouching', 'transaction/expired', 'transaction/over-cost', 'transaction/valid-too-long'],
   ...['transaction/wrong-network', 'replica/busy', 'replica/disk-full', 'replica/following', 'replica/halted'],
   'replica/stopping',
+  'identity/over-budget',
 ]
 
 const ENCODED = {

@@ -22,6 +22,7 @@ export function operationRoutes(app: FastifyInstance, modules: RouteModules): vo
       attestation: modules.attester?.status() ?? { enabled: false, waiting: 0 },
       behind: blocksBehind(replica),
       added: modules.added?.(),
+      budget: replica.budget(),
       ...more,
     }
   })

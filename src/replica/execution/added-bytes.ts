@@ -39,3 +39,18 @@ export function addedBytes(view: View, batches: readonly Batch[], executed: Exec
   }
   return added
 }
+
+/**
+ * Returns what counts against each organization's daily budget: only the transactions that ran for one of its members.
+ * Others can make its replica pack duplicates, so those are left out. Deleting state earns no credit.
+ */
+export function ownBytes({ transactions, receipts, stateGrowth }: Executed): ReadonlyMap<string, number> {
+  const own = new Map<string, number>()
+  transactions.forEach(({ organization, bytes }, index) => {
+    const growth = stateGrowth[index]
+    if (growth === undefined) return
+    const added = bytes.length + (receipts[index]?.length ?? 0) + Math.max(0, growth)
+    own.set(organization, (own.get(organization) ?? 0) + added)
+  })
+  return own
+}

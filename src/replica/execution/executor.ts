@@ -19,7 +19,7 @@ import type {
 import type { ReplicaContext, ReplicaModules } from '../context.js'
 import type { Measures } from '../ordering/measures.js'
 import { mergeChanges, recoveryChanges, withChanges } from '../recovery/recovery-changes.js'
-import { addedBytes } from './added-bytes.js'
+import { addedBytes, ownBytes } from './added-bytes.js'
 import { FirstStage } from './first-stage.js'
 import { headChange, readHead } from './lane-heads.js'
 import { RecentIds } from './recent-ids.js'
@@ -144,6 +144,7 @@ export class Executor {
       transactions: transactions.length,
     }
     const ids = transactions.map(({ id }) => id)
+    const executed = { transactions, receipts: encoded, stateGrowth: growth }
     this.#modules.measures.executed(ids.length, this.#modules.clock.monotonicMs() - startMs)
     return {
       sealed: sealHeader(sha256, header),
@@ -161,7 +162,8 @@ export class Executor {
       changed: new Map(all.map((change) => [change.key, change])),
       staged,
       heads,
-      added: addedBytes(view, batches, { transactions, receipts: encoded, stateGrowth: growth }),
+      added: addedBytes(view, batches, executed),
+      own: ownBytes(executed),
     }
   }
 

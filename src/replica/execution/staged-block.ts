@@ -27,6 +27,8 @@ export interface StagedBlock {
   readonly heads: readonly HeldLane[]
   /** Bytes that it adds to the ledger, by organization. */
   readonly added: ReadonlyMap<string, number>
+  /** The part of them that counts against the daily budgets. */
+  readonly own: ReadonlyMap<string, number>
 }
 
 /** Returns the size of keys and values, bytes. */

@@ -18,6 +18,7 @@ import { Latencies, type Latency } from '../status/latencies.js'
 import { problemText } from '../status/problem-text.js'
 import { Admission } from './admission.js'
 import { CodeQuota } from './code-quota.js'
+import type { DailyBudget } from './daily-budget.js'
 import type { Ingress } from './ingress.js'
 import type { Lane } from './lane.js'
 
@@ -32,6 +33,7 @@ export interface SubmissionModules
   readonly clocks: ClockWatch
   readonly chain: Chain
   readonly cores: Pick<CurrentCore, 'signer'>
+  readonly dailyBudget: DailyBudget
   readonly disk: DiskWatch
   readonly ingress: Ingress
   readonly lane: Lane
@@ -56,6 +58,8 @@ interface Waiting {
   readonly sinceMs: number
   /** What it takes of the quota of its organization. */
   readonly codeCost: number
+  /** What it takes of the daily budget until it is counted. 0 if this replica did not accept it itself. */
+  readonly budgetBytes: number
   readonly listeners: Listener[]
 }
 
@@ -251,6 +255,11 @@ export class Submissions {
       this.#answerRefused(listener, refusal.code, refusal.detail)
       return
     }
+    const overBudget = this.#modules.dailyBudget.refusal(transaction, this.timeMs)
+    if (overBudget !== undefined) {
+      this.#refuse(listener, 'identity/over-budget', overBudget.detail, overBudget.retryAfterMs)
+      return
+    }
     const codeCost = this.#modules.chain.codeCostOf(transaction)
     const { costMax } = this.#context.views.current.bounds
     const isAdded =
@@ -260,21 +269,25 @@ export class Submissions {
       this.#refuse(listener, code, detail, retryAfterMs)
       return
     }
-    this.#wait(transaction, listener, codeCost)
+    this.#wait(transaction, listener, codeCost, transaction.bytes.length)
   }
 
   #remove(id: Digest): void {
     const waiting = this.#waiting.get(id)
-    if (waiting !== undefined) this.#quota.add(waiting.transaction.organization, -waiting.codeCost)
+    if (waiting === undefined) return
+    const { organization } = waiting.transaction
+    this.#quota.add(organization, -waiting.codeCost)
+    this.#modules.dailyBudget.addWaiting(organization, -waiting.budgetBytes)
     this.#waiting.delete(id)
   }
 
-  #wait(transaction: Transaction, listener: Listener, codeCost = 0): void {
+  #wait(transaction: Transaction, listener: Listener, codeCost = 0, budgetBytes = 0): void {
     const waiting = this.#waiting.get(transaction.id)
     if (waiting === undefined) {
       const sinceMs = this.#modules.clock.monotonicMs()
-      this.#waiting.set(transaction.id, { transaction, sinceMs, codeCost, listeners: [listener] })
+      this.#waiting.set(transaction.id, { transaction, sinceMs, codeCost, budgetBytes, listeners: [listener] })
       this.#quota.add(transaction.organization, codeCost)
+      this.#modules.dailyBudget.addWaiting(transaction.organization, budgetBytes)
     } else waiting.listeners.push(listener)
   }
 
@@ -321,6 +334,10 @@ export class Submissions {
   skipped(skipped: readonly Skipped[]): void {
     for (const { id, reason } of skipped) {
       if (reason === 'duplicate') continue
+      const waiting = this.#waiting.get(id)
+      // Nobody can submit it again, so it is charged at most once.
+      if (reason === 'expired' && waiting !== undefined && waiting.budgetBytes > 0)
+        this.#modules.dailyBudget.addExpired(waiting.transaction)
       if (reason === 'over-cost') this.#abandon(id, 'transaction/over-cost', 'its cost exceeded the rest of the block')
       else this.#abandon(id, `transaction/${reason}`, 'it was ordered outside its time of validity')
     }

@@ -106,6 +106,8 @@ class Submissions:
                 pause = min(pause, answer.retry_after)
                 if error.code in TRANSIENT:
                     may_be_taken |= answer.was_sent and error.code not in _DECLINED
+                elif error.code == "identity/over-budget" and may_be_taken:
+                    continue  # Execution ignores budgets, so a replica with a lower count may still have it ordered.
                 elif error.code != "transaction/expired":
                     alike = sum(it.code == error.code for it in errors.values())
                     if (alike >= replicas.witnesses) if can_confirm else not may_be_taken:

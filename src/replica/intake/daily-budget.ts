@@ -1,0 +1,132 @@
+import { timeText } from '../../base/time-text.js'
+import { type BlockHeader, REPLICA_CLIENT, type TimeMs, type Transaction } from '../../protocol/types/index.js'
+import type { ReplicaModules } from '../context.js'
+import type { Chain } from '../execution/staged-chain.js'
+import { DayCount, endOfDay } from './day-count.js'
+import { isExempt, Reserves } from './exempt-calls.js'
+
+/** Share of the budget from which a replica warns. `EtalonBudgetNearlyUsed` in deploy/alerts.yml has the same. */
+const WARNING_SHARE = 0.8
+
+/** The daily budget, by the count of one replica. */
+export interface BudgetStatus {
+  readonly dailyBytesMax: number
+  /** When the counts start again: the next midnight in UTC. */
+  readonly resetMs: TimeMs
+  /** What each organization has added today. */
+  readonly bytes: Readonly<Record<string, number>>
+  /** By organization, for those that have used most or all of their budget. */
+  readonly warnings: Readonly<Record<string, string>>
+}
+
+interface BudgetModules extends Pick<ReplicaModules, 'logger' | 'runtime'> {
+  readonly chain: Pick<Chain, 'final' | 'finalState'>
+}
+
+/**
+ * Limits the bytes that each organization adds per day. Replicas have different counts, so only the intake of clients'
+ * transactions may depend on it: never execution, a vote, or the acceptance of a peer's batch.
+ */
+export class DailyBudget {
+  readonly #modules: BudgetModules
+  readonly #count: DayCount
+  readonly #reserves = new Reserves()
+  /** Bytes that were accepted here and are not counted yet, by organization. A burst must not outrun the count. */
+  readonly #waiting = new Map<string, number>()
+  /** The last warning that was logged, by organization. */
+  readonly #logged = new Map<string, string>()
+  #setting = { height: -1, bytesMax: 0 }
+
+  constructor(modules: BudgetModules, count = new DayCount()) {
+    this.#modules = modules
+    this.#count = count
+  }
+
+  /** The voted budget, or 0 if there is none. */
+  get #bytesMax(): number {
+    const { chain, runtime } = this.#modules
+    const height = chain.final + 1
+    if (this.#setting.height !== height) {
+      const values = runtime.settingsOf?.('governance', chain.finalState, height)
+      const { dailyBytesMax = 0 } = (values ?? {}) as { readonly dailyBytesMax?: number }
+      this.#setting = { height, bytesMax: dailyBytesMax }
+    }
+    return this.#setting.bytesMax
+  }
+
+  /**
+   * Decides on a transaction whose caller is authenticated.
+   * @returns nothing if it may be ordered
+   */
+  refusal(transaction: Transaction, nowMs: TimeMs): { detail: string; retryAfterMs: number } | undefined {
+    const { organization, authentication } = transaction
+    const bytesMax = this.#bytesMax
+    if (bytesMax === 0 || (authentication.mode === 'vouched' && authentication.client === REPLICA_CLIENT)) return undefined
+    const used = (this.#count.on(nowMs).get(organization) ?? 0) + (this.#waiting.get(organization) ?? 0)
+    if (used < bytesMax) return undefined
+    const reserve = this.#reserveOf(transaction, nowMs)
+    if (reserve !== undefined && this.#reserves.take(reserve, transaction.bytes.length, nowMs)) return undefined
+    const detail = usedUpText(organization, bytesMax, nowMs)
+    return {
+      detail: reserve === undefined ? detail : `${detail}; the reserve for this call is used up too`,
+      retryAfterMs: Math.ceil(endOfDay(nowMs) - nowMs),
+    }
+  }
+
+  #reserveOf(transaction: Transaction, nowMs: TimeMs): string | undefined {
+    const { organization, contract, method, validUntilMs } = transaction
+    // It gets this far only if its client needs a later block as evidence that it was not executed.
+    if (validUntilMs < nowMs) return `${organization} expired`
+    if (!isExempt(transaction)) return undefined
+    const { chain, runtime } = this.#modules
+    const isAdmin = runtime.callerOf?.(transaction, chain.finalState, chain.final + 1)?.kind === 'admin'
+    return `${organization} ${contract}.${method} ${isAdmin ? 'admins' : 'others'}`
+  }
+
+  /** @param bytes negative for a transaction that no longer waits */
+  addWaiting(organization: string, bytes: number): void {
+    const waiting = (this.#waiting.get(organization) ?? 0) + bytes
+    if (waiting === 0) this.#waiting.delete(organization)
+    else this.#waiting.set(organization, waiting)
+  }
+
+  /** Charges a transaction that this replica authenticated, and that takes space in a block although it had expired. */
+  addExpired({ organization, bytes }: Transaction): void {
+    this.#count.add(organization, bytes.length)
+  }
+
+  /** @param own what the block's executed transactions add, by the organization of their identified caller */
+  onFinal({ height, timeMs }: Pick<BlockHeader, 'height' | 'timeMs'>, own: ReadonlyMap<string, number>): void {
+    this.#count.addBlock(height, timeMs, own)
+    for (const organization of own.keys()) {
+      const warning = this.#warning(organization, timeMs)
+      if (warning === undefined || warning === this.#logged.get(organization)) continue
+      this.#logged.set(organization, warning)
+      this.#modules.logger.warn({ organization }, warning)
+    }
+  }
+
+  /** Returns nothing if no budget is set. */
+  status(nowMs: TimeMs): BudgetStatus | undefined {
+    const dailyBytesMax = this.#bytesMax
+    if (dailyBytesMax === 0) return undefined
+    const today = this.#count.on(nowMs)
+    const warnings = [...today.keys()].flatMap((organization) => {
+      const warning = this.#warning(organization, nowMs)
+      return warning === undefined ? [] : [[organization, warning] as const]
+    })
+    const bytes = Object.fromEntries(today)
+    return { dailyBytesMax, resetMs: endOfDay(nowMs), bytes, warnings: Object.fromEntries(warnings) }
+  }
+
+  #warning(organization: string, nowMs: TimeMs): string | undefined {
+    const bytesMax = this.#bytesMax
+    const used = this.#count.on(nowMs).get(organization) ?? 0
+    if (bytesMax === 0 || used < WARNING_SHARE * bytesMax) return undefined
+    if (used >= bytesMax) return usedUpText(organization, bytesMax, nowMs)
+    return `${organization} has used at least ${100 * WARNING_SHARE} % of its daily budget of ${bytesMax} bytes, which resets at ${timeText(endOfDay(nowMs))}`
+  }
+}
+
+const usedUpText = (organization: string, bytesMax: number, nowMs: TimeMs): string =>
+  `${organization} has used up its daily budget of ${bytesMax} bytes, and may continue at ${timeText(endOfDay(nowMs))}`

@@ -1,0 +1,43 @@
+import type { TimeMs, Transaction } from '../../protocol/types/index.js'
+import { endOfDay } from './day-count.js'
+
+/**
+ * Votes, key changes or revocations that a replica accepts per day beyond an organization's budget. Each method has this
+ * reserve once for the admins, and once for all other members.
+ * @limit bytes: `identity/over-budget`
+ */
+const RESERVE_BYTES_MAX = 4 * 1024 * 1024
+
+/** Votes, key changes and revocations. A method that is not listed needs the budget, and so does every upload. */
+const EXEMPT: ReadonlyMap<string, readonly string[]> = new Map([
+  ['governance', ['propose', 'vote', 'withdraw']],
+  ['identity', ['enroll', 'rotate', 'retire']],
+  ['pki', ['addKey', 'rotate', 'emergencyRotate', 'revoke', 'suspend', 'retire', 'breakSeal', 'withdrawType']],
+  ['measuring', ['withdraw', 'retire']],
+  ['logbook', ['revokeDcc']],
+  ['fuel', ['rotateKey', 'withdrawDispenser', 'withdrawResults']],
+  ['privacy', ['destroyKey']],
+])
+
+export const isExempt = ({ contract, method }: Transaction): boolean => EXEMPT.get(contract)?.includes(method) === true
+
+/**
+ * Bounds what organizations add beyond their budgets. The reserves are separate, so that a script that repeats one call
+ * blocks no other, and a stolen member key cannot keep an admin from retiring it.
+ */
+export class Reserves {
+  #endMs: TimeMs = 0
+  readonly #used = new Map<string, number>()
+
+  /** Takes bytes from a reserve. @returns whether it had them */
+  take(reserve: string, bytes: number, nowMs: TimeMs): boolean {
+    if (endOfDay(nowMs) > this.#endMs) {
+      this.#endMs = endOfDay(nowMs)
+      this.#used.clear()
+    }
+    const used = (this.#used.get(reserve) ?? 0) + bytes
+    if (used > RESERVE_BYTES_MAX) return false
+    this.#used.set(reserve, used)
+    return true
+  }
+}
