@@ -201,6 +201,7 @@ export async function startNode(given: NodeConfig, tuned: TunedOptions): Promise
         ...DEFAULT_PROPOSALS,
         ...options.proposals,
         snapshots: snapshotOptions(config),
+        today: growth.today,
         ...(config.diskFreeBytesMin === undefined ? {} : { diskFreeBytesMin: config.diskFreeBytesMin }),
         ...(options.abandonedHeader === undefined ? {} : { abandonedHeader: options.abandonedHeader }),
         ...(options.budgets === undefined ? {} : { budgets: options.budgets }),

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { BUILT_IN_CONTRACTS } from '../../src/contracts/index.js'
-import { addedBytes } from '../../src/replica/execution/added-bytes.js'
+import { addedBytes, ownBytes } from '../../src/replica/execution/added-bytes.js'
 import { Chain, genesisOf, VIEW as REPLICAS, transaction } from '../contracts/support.js'
 
 const VIEW = { id: 0, replicas: ['honest', 'liar'].map((organization, id) => ({ id, organization })) }
@@ -25,6 +25,7 @@ it('charges a caller for what it caused, and a replica for what it repeated or s
       liar: 10 + 100 + 5_000 + 30,
     },
   )
+  expect(Object.fromEntries(ownBytes(executed))).toEqual({ victim: 100 + 20 + 300 + (7 + 2) })
 })
 
 it('gets from the runtime the exact growth of the state, and none for a caller that is not identified', () => {

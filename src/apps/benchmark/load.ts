@@ -269,7 +269,8 @@ export class Load {
 const isDone = (it: Submitted): boolean => it.kind === 'final' && it.proven.receipt.status === 'done'
 
 /** Returns when a busy replica wants to get a transaction again, or 0. */
-const retryMsOf = (it: Submitted): number => (it.kind === 'refused' && it.code !== 'identity/over-budget' ? it.retryAfterMs : 0)
+const retryMsOf = (it: Submitted): number =>
+  it.kind === 'refused' && it.code !== 'identity/over-budget' ? it.retryAfterMs : 0
 
 const isBusy = (it: Submitted): boolean => retryMsOf(it) > 0
 

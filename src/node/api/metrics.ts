@@ -188,11 +188,15 @@ function organizationGauges(registry: Registry, { added, replica }: ApiModules):
   gauge('added_bytes', 'Bytes of transactions, receipts and state added by the organization, before compression', () =>
     Object.entries(added?.().bytes ?? {}),
   )
-  gauge('budget_used_ratio', 'Share of its daily budget that the organization has used; absent without a budget', () => {
-    const budget = replica.budget()
-    if (budget === undefined) return []
-    return Object.entries(budget.bytes).map(([organization, bytes]) => [organization, bytes / budget.dailyBytesMax])
-  })
+  gauge(
+    'budget_used_ratio',
+    'Share of its daily budget that the organization has used; absent without a budget',
+    () => {
+      const budget = replica.budget()
+      if (budget === undefined) return []
+      return Object.entries(budget.bytes).map(([organization, bytes]) => [organization, bytes / budget.dailyBytesMax])
+    },
+  )
   gauge('takeover_due_seconds', "Unix time when a new admin replaces all of the organization's keys", () =>
     replica.releases().takeovers.map(({ organization, dueMs }) => [organization, dueMs / 1_000]),
   )

@@ -5,20 +5,25 @@ import Type from 'typebox'
 import { Value } from 'typebox/value'
 import { OWNER_ONLY } from '../../platform/private-files.js'
 import type { Logger } from '../../protocol/ports.js'
-import type { ReplicaEvent } from '../../replica/index.js'
+import { DayCount, type ReplicaEvent } from '../../replica/index.js'
 import type { AddedBytes } from '../api/index.js'
 
 /** Interval at which the sums are saved while blocks are written, ms. A crash loses the blocks since then. */
 const SAVE_MS = 60_000
 
+const Bytes = Type.Record(Type.String(), Type.Integer())
 const Sums = Type.Object({
   height: Type.Integer(),
   blocks: Type.Integer(),
-  bytes: Type.Record(Type.String(), Type.Integer()),
+  bytes: Bytes,
+  /** Absent in a note of 0.5.0. */
+  today: Type.Optional(Type.Object({ endMs: Type.Integer(), height: Type.Integer(), bytes: Bytes })),
 })
 
-/** Sums what organizations add, and keeps the sums in a note in the data folder. Nothing but reports depends on it. */
+/** Sums what organizations add, and keeps the sums in a note in the data folder. Consensus never depends on it. */
 export class LedgerGrowth {
+  /** The replica counts in it for the daily budget. It is saved with the sums. */
+  readonly today: DayCount
   readonly #path: string
   readonly #logger: Logger
   readonly #bytes: Map<string, number>
@@ -30,7 +35,8 @@ export class LedgerGrowth {
   constructor(data: string, logger: Logger) {
     this.#path = join(data, 'added-bytes.json')
     this.#logger = logger
-    const { height, blocks, bytes } = savedSums(this.#path)
+    const { height, blocks, bytes, today } = savedSums(this.#path)
+    this.today = new DayCount(today)
     this.#height = height
     this.#blocks = blocks
     this.#bytes = new Map(Object.entries(bytes))
@@ -58,7 +64,7 @@ export class LedgerGrowth {
   #save(nowMs: number): void {
     this.#savedMs = nowMs
     if (this.#blocks === 0) return
-    const text = `${JSON.stringify(this.sums())}\n`
+    const text = `${JSON.stringify({ ...this.sums(), today: this.today.saved() })}\n`
     this.#saving = this.#saving.then(() => this.#write(text))
   }
 
@@ -76,7 +82,7 @@ export class LedgerGrowth {
 }
 
 /** Without a sound note, the count begins again, which `blocks` shows. */
-function savedSums(path: string): AddedBytes {
+function savedSums(path: string): Type.Static<typeof Sums> {
   try {
     return Value.Parse(Sums, JSON.parse(readFileSync(path, 'utf8')))
   } catch {

@@ -1,5 +1,11 @@
 import { timeText } from '../../base/time-text.js'
-import { type BlockHeader, REPLICA_CLIENT, type TimeMs, type Transaction } from '../../protocol/types/index.js'
+import {
+  type BlockHeader,
+  type Digest,
+  REPLICA_CLIENT,
+  type TimeMs,
+  type Transaction,
+} from '../../protocol/types/index.js'
 import type { ReplicaModules } from '../context.js'
 import type { Chain } from '../execution/staged-chain.js'
 import { DayCount, endOfDay } from './day-count.js'
@@ -35,6 +41,8 @@ export class DailyBudget {
   readonly #waiting = new Map<string, number>()
   /** The last warning that was logged, by organization. */
   readonly #logged = new Map<string, string>()
+  /** Expiry of the skipped transactions that were charged. Until then, anyone can submit them again. */
+  readonly #skipped = new Map<Digest, TimeMs>()
   #setting = { height: -1, bytesMax: 0 }
 
   constructor(modules: BudgetModules, count = new DayCount()) {
@@ -61,7 +69,8 @@ export class DailyBudget {
   refusal(transaction: Transaction, nowMs: TimeMs): { detail: string; retryAfterMs: number } | undefined {
     const { organization, authentication } = transaction
     const bytesMax = this.#bytesMax
-    if (bytesMax === 0 || (authentication.mode === 'vouched' && authentication.client === REPLICA_CLIENT)) return undefined
+    if (bytesMax === 0 || (authentication.mode === 'vouched' && authentication.client === REPLICA_CLIENT))
+      return undefined
     const used = (this.#count.on(nowMs).get(organization) ?? 0) + (this.#waiting.get(organization) ?? 0)
     if (used < bytesMax) return undefined
     const reserve = this.#reserveOf(transaction, nowMs)
@@ -90,14 +99,20 @@ export class DailyBudget {
     else this.#waiting.set(organization, waiting)
   }
 
-  /** Charges a transaction that this replica authenticated, and that takes space in a block although it had expired. */
-  addExpired({ organization, bytes }: Transaction): void {
+  /** Charges a transaction that this replica authenticated, and that takes space in a block without being executed. */
+  addSkipped({ id, organization, bytes, validUntilMs }: Transaction): void {
+    if (this.#bytesMax === 0 || this.#skipped.has(id)) return
+    this.#skipped.set(id, validUntilMs)
     this.#count.add(organization, bytes.length)
   }
 
   /** @param own what the block's executed transactions add, by the organization of their identified caller */
   onFinal({ height, timeMs }: Pick<BlockHeader, 'height' | 'timeMs'>, own: ReadonlyMap<string, number>): void {
     this.#count.addBlock(height, timeMs, own)
+    for (const [id, validUntilMs] of this.#skipped) {
+      if (validUntilMs >= timeMs) break
+      this.#skipped.delete(id)
+    }
     for (const organization of own.keys()) {
       const warning = this.#warning(organization, timeMs)
       if (warning === undefined || warning === this.#logged.get(organization)) continue

@@ -335,9 +335,7 @@ export class Submissions {
     for (const { id, reason } of skipped) {
       if (reason === 'duplicate') continue
       const waiting = this.#waiting.get(id)
-      // Nobody can submit it again, so it is charged at most once.
-      if (reason === 'expired' && waiting !== undefined && waiting.budgetBytes > 0)
-        this.#modules.dailyBudget.addExpired(waiting.transaction)
+      if (waiting !== undefined && waiting.budgetBytes > 0) this.#modules.dailyBudget.addSkipped(waiting.transaction)
       if (reason === 'over-cost') this.#abandon(id, 'transaction/over-cost', 'its cost exceeded the rest of the block')
       else this.#abandon(id, `transaction/${reason}`, 'it was ordered outside its time of validity')
     }

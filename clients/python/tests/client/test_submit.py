@@ -212,6 +212,34 @@ def test_a_refusal_is_confirmed_by_two_replicas_but_not_by_two_spellings_of_one(
         assert raised.value.unconfirmed is unconfirmed
 
 
+def test_stops_at_once_if_the_budget_is_used_up(network):
+    sent = []
+
+    def refuse(replica, request):
+        if not is_submission(request):
+            return None
+        sent.append(replica)
+        return problem("identity/over-budget", 403, retryAfterMs=3_600_000)
+
+    with raises("identity/over-budget") as raised:
+        network.client(refuse).logbook.append(**note())
+    assert (sent, raised.value.unconfirmed) == ([0, 1], False)
+
+
+def test_a_used_up_budget_says_nothing_about_an_attempt_whose_answer_was_lost(network):
+    lost = []
+
+    def lose_then_refuse(replica, request):
+        if is_submission(request) and replica > 0:
+            return problem("identity/over-budget", 403, retryAfterMs=3_600_000)
+        if is_submission(request) and not lost:
+            lost.append(forward(request))
+            raise httpx.ReadError("reset")
+        return None
+
+    assert network.client(lose_then_refuse).logbook.append(**note()).status == "done"
+
+
 def test_nothing_was_sent_if_no_replica_can_be_reached(network):
     with raises("client/unreachable"):
         network.client(unreachable).logbook.append(**note())
