@@ -39,5 +39,5 @@ it('keeps the count across a restart, refuses on every path, and shows it to ope
   const channel = await client.channel()
   expect(await channel.submit(transaction)).toMatchObject(refusal)
   channel.close()
-  await expect(node.contract(logbook).submit('append', entry)).rejects.toMatchObject({ code: refusal.code })
+  await expect(node.contract(logbook).append(entry)).rejects.toMatchObject({ code: refusal.code })
 })

@@ -5,7 +5,7 @@ import { at, MODES, outcomes, reading, World } from './support.js'
 const world = new World()
 
 async function vote(dailyBytesMax: number): Promise<void> {
-  const admin = world.client(0, { identity: world.nodes.identity(0, 'admin') })
+  const admin = world.client(0)
   const changes = [{ kind: 'parameters', contract: 'governance', values: JSON.stringify({ dailyBytesMax }) }]
   const { result } = await admin.submit('governance', 'propose', {
     title: 't',
