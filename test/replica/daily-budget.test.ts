@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { EtalonClient } from '../../src/client/index.js'
-import { BUILT_IN_CONTRACTS } from '../../src/contracts/index.js'
+import { BUILT_IN_CONTRACTS, foundingVersions } from '../../src/contracts/index.js'
 import { DailyBudget } from '../../src/replica/intake/daily-budget.js'
 import { DayCount } from '../../src/replica/intake/day-count.js'
 import { isExempt } from '../../src/replica/intake/exempt-calls.js'
@@ -80,9 +80,11 @@ it('bounds an exempt call, without blocking other calls, the admins, or the next
 })
 
 it('stops a burst at intake, charges nobody else for copies and forgeries, and is lifted by a vote', async () => {
-  const network = await InProcessNetwork.start(4, PATIENT)
+  const network = new InProcessNetwork(4, PATIENT)
+  Object.assign(network.genesis, { contracts: foundingVersions() })
   onTestFinished(() => network.close())
   const all = [0, 1, 2, 3]
+  await Promise.all(all.map((id) => network.start(id)))
   const vote = async (dailyBytesMax) => {
     const values = JSON.stringify({ dailyBytesMax })
     await network.changeView([{ kind: 'parameters', contract: 'governance', values }], all)

@@ -173,6 +173,7 @@ REMEDIES: dict[str, str] = {
     "identity/not-authorized": "Run `etalon contracts CONTRACT METHOD` to see who may call the method.",
     "identity/not-yourself": "Ask one of the organization's admins to replace the key.",
     "identity/organization-expelled": "Submit as another organization.",
+    "identity/over-budget": "Continue after midnight UTC, or propose a higher `dailyBytesMax`. If the volume is unexpected, look for a runaway script.",
     "identity/unknown-key": "Use another key, or have an admin enroll this one.",
     "identity/unknown-member": "Check the name with `etalon org show ORG --members`.",
     "identity/unknown-organization": "Check the id with `etalon org list`.",
