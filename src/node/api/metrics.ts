@@ -88,6 +88,7 @@ export function measured(replica: ApiModules['replica'], { submissions }: Metric
     flush: () => replica.flush(),
     status: () => replica.status(),
     releases: () => replica.releases(),
+    budget: () => replica.budget(),
     peers: () => replica.peers(),
     snapshots: () => replica.snapshots(),
     network: () => replica.network(),
