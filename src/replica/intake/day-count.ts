@@ -7,7 +7,7 @@ const DAY_MS = 86_400_000
 export const endOfDay = (timeMs: TimeMs): TimeMs => (Math.floor(timeMs / DAY_MS) + 1) * DAY_MS
 
 /** A day's count, as it is kept across a restart. */
-export interface SavedDay {
+interface SavedDay {
   readonly endMs: TimeMs
   /** Height of the last block that was counted. */
   readonly height: Height
