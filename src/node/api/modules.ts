@@ -13,7 +13,16 @@ import type { TlsFiles } from './tls-certificate.js'
 export interface ApiModules {
   readonly replica: Pick<
     Replica,
-    'submitAll' | 'flush' | 'status' | 'peers' | 'releases' | 'network' | 'onFinal' | 'evidence' | 'snapshots' | 'budget'
+    | 'submitAll'
+    | 'flush'
+    | 'status'
+    | 'peers'
+    | 'releases'
+    | 'network'
+    | 'onFinal'
+    | 'evidence'
+    | 'snapshots'
+    | 'budget'
   >
   readonly context: ReplicaContext
   readonly ledger: Ledger
