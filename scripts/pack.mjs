@@ -58,10 +58,21 @@ const withoutRpc = {
   load: (id) => (id.endsWith('/protobufjs/src/rpc.js') ? 'module.exports = {}' : undefined),
 }
 
+/** The single file for web pages has a size limit, so it does not collect attestations. */
+const withoutAttesting = {
+  name: 'without-attesting',
+  /** @param {string} id */
+  load(id) {
+    if (id === join(compiled, 'client/attestation.js')) return 'export class Attesters {}'
+    if (id !== join(compiled, 'client/measure-program.js')) return undefined
+    return "export function measureProgram() { throw new Error('this build lacks measure; bundle etalon-client instead') }"
+  },
+}
+
 async function client() {
   const output = await bundle('index.js', 'index.js', { external: ['#web-socket'] })
-  const draft = await bundle('browser/index.js', 'browser.js')
-  const plugins = [withoutRpc, withoutLookups, await onlyErrorsOf(draft), onlyMessagesOf(draft)]
+  const draft = await bundle('browser/index.js', 'browser.js', { plugins: [withoutAttesting] })
+  const plugins = [withoutRpc, withoutLookups, withoutAttesting, await onlyErrorsOf(draft), onlyMessagesOf(draft)]
   await bundle('browser/index.js', 'browser.js', { minify: true, plugins })
   cpSync(join(compiled, 'client/browser/web-socket.js'), join(out, 'web-socket.js'))
   return {

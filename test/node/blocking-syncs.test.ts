@@ -1,4 +1,4 @@
-import { globSync, readFileSync } from 'node:fs'
+import { readdirSync, readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
 
 /** A running replica never waits for a disk sync on its main thread, except to save its key file. */
@@ -45,7 +45,7 @@ function blocks(source: string): boolean {
 }
 
 it('only the listed files of a replica wait for a disk sync', () => {
-  const files = globSync('**/*.ts', { cwd: 'src' }).filter((file) => !/^(apps|cli|sim)\//.test(file))
+  const files = readdirSync('src', { recursive: true }).filter((file) => /^(?!(apps|cli|sim)\/).*\.ts$/.test(file))
   expect(files.filter((file) => blocks(sourceOf(file))).sort()).toEqual(Object.keys(BLOCKING).sort())
 })
 

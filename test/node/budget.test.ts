@@ -1,9 +1,11 @@
 import { expect, it, onTestFinished } from 'vitest'
 import { logbook } from '../../src/contracts/index.js'
 import { inProcess } from '../cli/support.js'
+import { avoidMidnight } from '../support/midnight.js'
 import { RealNode } from '../support/real-node.js'
 
 it('keeps the count across a restart, refuses on every path, and shows it to operators', async () => {
+  await avoidMidnight()
   const files = await RealNode.create()
   onTestFinished(() => files.close())
   const first = await files.start()

@@ -5,6 +5,7 @@ import { DailyBudget } from '../../src/replica/intake/daily-budget.js'
 import { DayCount } from '../../src/replica/intake/day-count.js'
 import { isExempt } from '../../src/replica/intake/exempt-calls.js'
 import { InProcessNetwork, PATIENT, silent, until } from '../support/in-process.js'
+import { avoidMidnight } from '../support/midnight.js'
 
 const MIDNIGHT = Date.UTC(2030, 2, 31)
 const NOON = MIDNIGHT - 12 * 3_600_000
@@ -80,6 +81,7 @@ it('bounds an exempt call, without blocking other calls, the admins, or the next
 })
 
 it('stops a burst at intake, charges nobody else for copies and forgeries, and is lifted by a vote', async () => {
+  await avoidMidnight()
   const network = new InProcessNetwork(4, PATIENT)
   Object.assign(network.genesis, { contracts: foundingVersions() })
   onTestFinished(() => network.close())

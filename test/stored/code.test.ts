@@ -27,7 +27,9 @@ describe.each(releasesSince('7129efe'))('the code files of %s', (release) => {
   })
 
   it('give the same receipts and answers, and use exactly the same fuel', async () => {
-    const network = new TestNetwork([], { checkContracts: false })
+    // Transaction ids depend on the genesis, which names the versions that a release founds a network with.
+    const versions = jsonOf(at('network/genesis.json')).contracts
+    const network = new TestNetwork([], { checkContracts: false, versions })
     for (const step of runs.contracts) {
       if ('deploy' in step) network.deploy(fileOf(step.deploy))
       else if ('query' in step) {

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest'
+import { avoidMidnight } from '../../support/midnight.js'
 import { eventually } from '../../support/processes.js'
 import { at, MODES, outcomes, reading, World } from './support.js'
 
@@ -18,6 +19,7 @@ async function vote(dailyBytesMax: number): Promise<void> {
 it.each(MODES)(
   'in %s mode, keeps records while the budget is used up, says so, and anchors them later',
   async (mode) => {
+    await avoidMidnight()
     const meter = await world.enrol()
     const entry = { category: 'c', subject: 's', payload: 'a'.repeat(4_000) }
     await Promise.all(Array.from({ length: 17 }, () => world.client().submit('logbook', 'append', entry)))
