@@ -24,7 +24,12 @@ async function bundle(entry, file, { minify = false, ...options } = {}) {
   const input = join(compiled, 'client', entry)
   // protobufjs requires `long`, but codec/protobuf.ts turns it off.
   const build = await rolldown({ input, platform: 'browser', resolve: { alias: { long: false } }, ...options })
-  const { output } = await build.write({ file: join(out, file), codeSplitting: false, minify, comments })
+  const { output } = await build.write({
+    file: join(out, file),
+    codeSplitting: false,
+    minify,
+    comments: { ...comments, annotation: !minify },
+  })
   return output
 }
 
@@ -49,7 +54,11 @@ function onlyMessagesOf(output) {
   const used = new Set(modules.flatMap(([id, { code }]) => (id === WIRE ? [] : namesIn(code ?? ''))))
   for (const name of used) for (const part of namesIn(messages.get(name) ?? '')) used.add(part)
   const code = generated.replace(definition, (whole, name) => (used.has(name) ? whole : ''))
-  return { name: 'only-messages-of-client', load: (id) => (id === WIRE ? code : undefined) }
+  // The reader always discards unknown fields, so the code that keeps and writes them never runs.
+  const keeping = /^ *if \(!reader\.discardUnknown\) \{\n.*\n.*\n *\}\n/gm
+  const writing = /^ *if \(message\.\$unknowns != null .*\n *for .*\n *writer\.raw\(.*\n/gm
+  const load = (id) => (id === WIRE ? code.replace(keeping, '').replace(writing, '') : undefined)
+  return { name: 'only-messages-of-client', load }
 }
 
 /** etalon.proto defines no services. */
@@ -61,11 +70,12 @@ const withoutRpc = {
 /** The single file for web pages has a size limit, so it does not collect attestations. */
 const withoutAttesting = {
   name: 'without-attesting',
-  /** @param {string} id */
-  load(id) {
-    if (id === join(compiled, 'client/attestation.js')) return 'export class Attesters {}'
-    if (id !== join(compiled, 'client/measure-program.js')) return undefined
-    return "export function measureProgram() { throw new Error('this build lacks measure; bundle etalon-client instead') }"
+  /** @type {(code: string, id: string) => string | undefined} */
+  transform(code, id) {
+    if (id !== join(compiled, 'client/client.js')) return undefined
+    return code
+      .replace(/^ {4}async measure\(.*?^ {4}\}$/ms, "async measure() { throw new Error('not in the browser build') }")
+      .replace(/^.*(#attesters|attestation\.js|measure-program\.js).*$/gm, '')
   },
 }
 
@@ -74,6 +84,13 @@ async function client() {
   const draft = await bundle('browser/index.js', 'browser.js', { plugins: [withoutAttesting] })
   const plugins = [withoutRpc, withoutLookups, withoutAttesting, await onlyErrorsOf(draft), onlyMessagesOf(draft)]
   await bundle('browser/index.js', 'browser.js', { minify: true, plugins })
+  // Each module of a package repeats its notice.
+  const path = join(out, 'browser.js')
+  const code = readFileSync(path, 'utf8')
+  writeFileSync(
+    path,
+    code.replace(/\/\*! .*?\*\/\n?/g, (notice, at) => (code.indexOf(notice.trim()) === at ? notice : '')),
+  )
   cpSync(join(compiled, 'client/browser/web-socket.js'), join(out, 'web-socket.js'))
   return {
     output,
