@@ -39,6 +39,7 @@ import type {
   ViewRecord,
 } from '../governance/records.js'
 import type { Deployment } from '../governance/v2-4/records.js'
+import type { ObserverRecord } from '../governance/v2-5/records.js'
 import type { MemberRecord, OrganizationRecord } from '../identity/records.js'
 import type { DccItem, DccRecord, DccStatus } from '../logbook/records.js'
 import type { Finding, VersionProblem } from '../measuring/evaluation.js'
@@ -617,6 +618,9 @@ export interface GovernanceQueries {
 
   /** The decisions to deploy or retire code under a name, oldest first. */
   deployments(args: { readonly contract: string }): readonly Deployment[]
+
+  /** Replicas that receive the ledger and never vote, in order of admission. */
+  observers(args: Readonly<Record<string, never>>): readonly ObserverRecord[]
 }
 
 /** Methods of the contract `identity`. */

@@ -36,7 +36,7 @@ export const TAKEOVER_DELAY_MS_MAX = 90 * 24 * 3_600_000
 
 export const ProposalId = Type.Integer({ minimum: 0, maximum: 99_999_999 })
 export const ReplicaId = Type.Integer({ minimum: 0, maximum: 99_999_999 })
-const PeerId = Type.String({ minLength: 1, maxLength: 128, pattern: '^[A-Za-z0-9]+$' })
+export const PeerId = Type.String({ minLength: 1, maxLength: 128, pattern: '^[A-Za-z0-9]+$' })
 const Addresses = Type.Array(Type.String({ minLength: 1, maxLength: ADDRESS_LENGTH_MAX, pattern: '^/[!-~]+$' }), {
   maxItems: ADDRESSES_MAX,
 })

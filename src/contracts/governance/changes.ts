@@ -26,6 +26,7 @@ import { applySwitch, firstHeight, switchProblem } from './switches.js'
 import { isPossessed, releaseKey } from './v2-3/possession.js'
 import { applyDeployment, deployProblem } from './v2-4/deploy.js'
 import { applyTakeover, setTakeover, takeoverProblem } from './v2-4/takeover.js'
+import { applyToObservers, observersProblem, observerVote, voteProblem } from './v2-5/observers.js'
 import { wayBackProblem } from './v2-5/way-back.js'
 
 export type ChangeRefusal =
@@ -90,6 +91,8 @@ export function changesProblem(
   if (stranded !== undefined) return { code: 'governance/bad-takeover', detail: stranded }
   const outcome = changedReplicas(replicas, changes)
   if ('problem' in outcome) return problem('governance/no-view', outcome.problem)
+  const ofObservers = observersProblem(ctx, changes, outcome.replicas)
+  if (ofObservers !== undefined) return problem('governance/bad-parameters', ofObservers)
   const left = outcome.replicas.find(({ organization }) => soFar.organizations.get(organization) === 'expelled')
   if (left === undefined) return undefined
   return problem(
@@ -120,8 +123,12 @@ function changeProblem(ctx: Context, change: Change, soFar: SoFar): ChangeProble
       if (!isOrganization(ctx, change.organization, soFar)) return unknownOrganization(change.organization)
       return undefined
     case 'parameters': {
-      const found = ctx.parameterProblem(change.contract, change.values)
-      return found === undefined ? undefined : problem('governance/bad-parameters', found)
+      const vote = observerVote(ctx, change)
+      const found = vote === undefined ? ctx.parameterProblem(change.contract, change.values) : voteProblem(vote)
+      if (found !== undefined) return problem('governance/bad-parameters', found)
+      if (vote === undefined || !('addObserver' in vote)) return undefined
+      const { organization } = vote.addObserver
+      return isOrganization(ctx, organization, soFar) ? undefined : unknownOrganization(organization)
     }
     case 'contract':
     case 'cancel-switch': {
@@ -189,6 +196,7 @@ function admitProblem(ctx: Context, change: Of<'admit'>, soFar: SoFar): ChangePr
  */
 export function applyChanges(ctx: Context, proposal: number, changes: readonly Change[], newest: ViewRecord): void {
   for (const change of changes) applyChange(ctx, proposal, change)
+  applyToObservers(ctx, proposal, changes)
   const bounds = changedBounds(newest.bounds, changes)
   const concernsReplicas = changes.some(({ kind }) => kind === 'add' || kind === 'remove' || kind === 'rotate')
   const outcome = changedReplicas(newest.replicas, changes)
@@ -219,6 +227,7 @@ function applyChange(ctx: Context, proposal: number, change: Change): void {
       changeOrganization(ctx, change.organization, { roles: change.roles })
       return
     case 'parameters': {
+      if (observerVote(ctx, change) !== undefined) return
       const record: ParametersRecord = { values: change.values, proposal, set: at }
       contractSettings.set(ctx.state, change.contract, record)
       return

@@ -21,6 +21,9 @@ import { takeovers } from '../v2-4/records.js'
 
 const isOlder = (version: string): boolean => compareVersions(version, '2.5.0') < 0
 
+/** Returns whether the call runs a version before 2.5.0. */
+export const runsOlder = (ctx: MethodContext): boolean => isOlder((ctx as Call).version)
+
 const switchesBack = (change: Change): boolean =>
   change.kind === 'contract' && change.contract === GOVERNANCE && isOlder(change.version)
 
@@ -28,7 +31,7 @@ const takesOver = ({ kind }: Change): boolean => kind === 'replace-admin'
 
 /** Returns the first scheduled switch to an older governance. The older versions themselves ignore it. */
 function switchBack(ctx: MethodContext, versions: VersionsRecord | undefined): ApprovedVersion | undefined {
-  if (isOlder((ctx as Call).version)) return undefined
+  if (runsOlder(ctx)) return undefined
   const approved = versions ?? contractVersions.get(ctx.state, GOVERNANCE) ?? []
   return approved.find(({ version, from }) => from > ctx.height && isOlder(version))
 }

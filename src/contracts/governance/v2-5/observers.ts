@@ -1,0 +1,98 @@
+import { observerId } from '../../../protocol/types/observer.js'
+import { Name } from '../../engine/argument-types.js'
+import type { MethodContext } from '../../engine/contract.js'
+import { explain } from '../../engine/schema.js'
+import { object } from '../../engine/type.js'
+import { PeerId } from '../change-arguments.js'
+import { type Change, type ReplicaRecord, register, views } from '../records.js'
+import { disconnected, type ObserverChange, type ObserverRecord, observerChangeOf, observerList } from './records.js'
+import { runsOlder } from './way-back.js'
+
+/**
+ * Observers in a network.
+ * @limit observers: `governance/bad-parameters`
+ */
+export const OBSERVERS_MAX = 64
+
+const Addition = object({ addObserver: object({ organization: Name, peerId: PeerId }) })
+const Removal = object({ removeObserver: object({ peerId: PeerId }) })
+
+/** Returns the vote on an observer that a change carries. Earlier versions take it for settings, and refuse it. */
+export const observerVote = (ctx: MethodContext, change: Change): ObserverChange | undefined =>
+  runsOlder(ctx) ? undefined : observerChangeOf(change)
+
+export const voteProblem = (vote: ObserverChange): string | undefined =>
+  explain('addObserver' in vote ? Addition : Removal, vote)
+
+/**
+ * Judges the votes on observers against the outcome of the whole proposal, which may also demote a voter.
+ * @param voters the replicas of the view after the proposal
+ */
+export function observersProblem(
+  ctx: MethodContext,
+  changes: readonly Change[],
+  voters: readonly ReplicaRecord[],
+): string | undefined {
+  const votes = changes.flatMap((change) => observerVote(ctx, change) ?? [])
+  if (votes.length === 0) return undefined
+  const before = observerList.get(ctx.state)
+  const named = new Set<string>()
+  for (const vote of votes) {
+    const { peerId } = 'addObserver' in vote ? vote.addObserver : vote.removeObserver
+    if (named.has(peerId)) return `the proposal names ${peerId} twice`
+    named.add(peerId)
+    const voter = voters.find((replica) => replica.peerId === peerId)
+    if (voter !== undefined) return `${peerId} votes as replica ${voter.id}; remove that replica in the same proposal`
+    const isObserver = before.some((observer) => observer.peerId === peerId)
+    if ('addObserver' in vote && isObserver) return `${peerId} is already an observer`
+    if ('removeObserver' in vote && !isObserver && !isServedFormerVoter(ctx, peerId))
+      return `${peerId} is neither an observer nor a former voter that may still connect`
+  }
+  const after = changedObservers(before, changes, 0)
+  if (after.length > OBSERVERS_MAX) return `a network has at most ${OBSERVERS_MAX} observers`
+  const numbers = new Set(after.map(({ peerId }) => observerId(peerId)))
+  return numbers.size < after.length ? 'two observers would have the same number; create new keys' : undefined
+}
+
+function isServedFormerVoter(ctx: MethodContext, peerId: string): boolean {
+  if (disconnected.has(ctx.state, peerId)) return false
+  for (let id = register.get(ctx.state).view; id >= 0; id--) {
+    if (views.get(ctx.state, id)?.replicas.some((replica) => replica.peerId === peerId) === true) return true
+  }
+  return false
+}
+
+/** An observer also leaves the list when it is promoted, or when its organization is expelled. */
+function changedObservers(
+  before: readonly ObserverRecord[],
+  changes: readonly Change[],
+  proposal: number,
+): readonly ObserverRecord[] {
+  let list = before
+  for (const change of changes) {
+    const vote = observerChangeOf(change)
+    if (vote !== undefined && 'addObserver' in vote) list = [...list, { ...vote.addObserver, proposal }]
+    else if (vote !== undefined) list = list.filter(({ peerId }) => peerId !== vote.removeObserver.peerId)
+    else if (change.kind === 'add') list = list.filter(({ peerId }) => peerId !== change.replica.peerId)
+    else if (change.kind === 'expel') list = list.filter(({ organization }) => organization !== change.organization)
+  }
+  return list
+}
+
+/** Applies what an approved proposal means for observers. It must have passed `observersProblem`. */
+export function applyToObservers(ctx: MethodContext, proposal: number, changes: readonly Change[]): void {
+  if (runsOlder(ctx)) return
+  const before = observerList.get(ctx.state)
+  const after = changedObservers(before, changes, proposal)
+  if (after !== before && before.length + after.length > 0) observerList.set(ctx.state, after)
+  const readmit = (peerId: string): void => {
+    if (disconnected.has(ctx.state, peerId)) disconnected.delete(ctx.state, peerId)
+  }
+  for (const change of changes) {
+    if (change.kind === 'add') readmit(change.replica.peerId)
+    const vote = observerChangeOf(change)
+    if (vote === undefined) continue
+    if ('addObserver' in vote) readmit(vote.addObserver.peerId)
+    else disconnected.set(ctx.state, vote.removeObserver.peerId, { proposal })
+  }
+}
