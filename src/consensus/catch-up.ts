@@ -1,4 +1,4 @@
-import { LIMITS } from '../protocol/types/index.js'
+import { type Height, LIMITS, type ReplicaId } from '../protocol/types/index.js'
 import { onAnswer } from './abstention.js'
 import { resendAfterMs } from './clocks.js'
 import { beginDuties } from './duty.js'
@@ -12,6 +12,8 @@ const FETCH_PERIODS = 8
 const FETCH_TRIPS = 3
 /** Number of resend periods without a new final block after which blocks are requested from peers. */
 const STUCK_PERIODS = 4
+/** Time for which an observer avoids a peer that has left a request unanswered, ms. */
+const AVOID_MS = 10_000
 
 /** Handles the status of a peer of any view. Helps a peer that is behind, and fetches from one that is ahead. */
 export function onStatus(state: CoreState, input: Extract<Input, { kind: 'status' }>, out: Effect[]): void {
@@ -53,7 +55,8 @@ function claimed(state: CoreState): number {
 
 /**
  * Fetches blocks if votes no longer help. This is the case if this replica is behind by more than the window, if its
- * execution contradicts a certificate, or if it has not advanced for a while and a peer has more final blocks.
+ * execution contradicts a certificate, or if it has not advanced for a while and a peer has more final blocks. An
+ * observer gets no votes, so it does not wait.
  */
 export function fetchBlocks(state: CoreState, out: Effect[]): void {
   const { options } = state
@@ -66,21 +69,36 @@ export function fetchBlocks(state: CoreState, out: Effect[]): void {
   const periodMs = resendAfterMs(state)
   const following = blockFetch !== undefined && executedFinal >= blockFetch.to
   const patienceMs = Math.max(FETCH_PERIODS * options.timings.resendMs, FETCH_TRIPS * periodMs)
-  const waiting = blockFetch !== undefined && !following && nowMs - blockFetch.sentMs < patienceMs
-  if (waiting) return
+  const pending = following ? undefined : blockFetch
+  const waiting = pending !== undefined && nowMs - pending.sentMs < patienceMs
+  const observes = options.observes === true
+  if (observes && pending !== undefined && !waiting) state.fetches.avoid(pending.peer, nowMs + AVOID_MS)
+  const isAvoided = (peer: ReplicaId): boolean => state.fetches.isAvoided(peer, nowMs)
+  if (waiting && !isAvoided(pending.peer)) return
   const farBehind = target > executedFinal + options.window
   const stuck = nowMs - state.heights.advancedMs >= STUCK_PERIODS * periodMs
-  if (!farBehind && !stuck && !state.heights.contradicted) return
+  if (!observes && !farBehind && !stuck && !state.heights.contradicted) return
   const from = executedFinal + 1
   const to = Math.min(target, from + LIMITS.fetchBlocksMax - 1)
-  const offering = [...state.peers.statuses].filter(([, { final, oldest = 1 }]) => final >= from && oldest <= from)
-  // One of f + 1 members is correct. Other peers may all belong to one organization.
-  const members = offering.filter(([id]) => state.members.has(id))
-  const ahead = members.length > state.quorum.f ? members : offering
+  const ahead = peersWith(state, from)
+  const reliable = ahead.filter((id) => !isAvoided(id))
+  // A peer that advertises blocks and withholds them must not delay the request to another one (rule O2).
+  if (waiting && reliable.length === 0) return
+  const choices = reliable.length > 0 ? reliable : ahead
   // Selects another peer each time, because the last one may not answer.
-  const last = ahead.findIndex(([id]) => id === blockFetch?.peer)
-  const peer = ahead[(last + 1) % Math.max(1, ahead.length)]?.[0]
+  const last = choices.findIndex((id) => id === blockFetch?.peer)
+  const peer = choices[(last + 1) % Math.max(1, choices.length)]
   if (peer === undefined) return
   state.fetches.noteBlocks({ to, sentMs: nowMs, peer })
   out.push({ kind: 'fetch', what: { batches: [], values: [], blocks: { from, to } }, from: [peer] })
+}
+
+/** Returns the peers that claim to have a block. */
+function peersWith(state: CoreState, height: Height): readonly ReplicaId[] {
+  const offering = [...state.peers.statuses]
+    .filter(([, { final, oldest = 1 }]) => final >= height && oldest <= height)
+    .map(([id]) => id)
+  // One of f + 1 members is correct. Other peers may all belong to one organization.
+  const members = offering.filter((id) => state.members.has(id))
+  return members.length > state.quorum.f ? members : offering
 }

@@ -255,6 +255,8 @@ export interface CoreOptions {
   readonly lastHeight?: Height
   /** False for a replica that only follows: it is not in the view, or lacks its key. */
   readonly votes: boolean
+  /** It is an observer. No votes reach it, so it fetches each block as soon as a peer has it (rule O2). */
+  readonly observes?: boolean
   /**
    * Handling of messages that this replica signed and its log lacks (rules T1 and T5). `ask`: asks the others before
    * the first vote. `watch`: checks those that arrive. Absent: ignores them, as in a simulated twin.

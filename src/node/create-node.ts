@@ -134,7 +134,7 @@ export async function startNode(given: NodeConfig, tuned: TunedOptions): Promise
   const opened: { close(): Promise<unknown> }[] = []
   try {
     const votesLost = areVotesLost(config, keyFile)
-    if (votesLost) options.logger.warn({ data: config.data }, VOTES_LOST)
+    if (votesLost && config.observer === undefined) options.logger.warn({ data: config.data }, VOTES_LOST)
     const ledger = await openConfiguredLedger(config, {
       runtime,
       logger: options.logger,
@@ -192,6 +192,8 @@ export async function startNode(given: NodeConfig, tuned: TunedOptions): Promise
       },
       {
         abstains: votesLost,
+        peerId: peerIdOf(privateKey),
+        observer: config.observer,
         sandboxProblem: noSandbox,
         start,
         // Random, so that two processes with one key never share the number.

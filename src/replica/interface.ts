@@ -5,6 +5,7 @@ import type { ScrubStatus } from './options.js'
 import type { HealthState } from './status/health.js'
 import type { Latency } from './status/latencies.js'
 import type { LeaderChange } from './status/leader-changes.js'
+import type { ObserverStatus, ObserverSummary } from './status/observing.js'
 
 /** A replica as the API and other programs use it. */
 
@@ -56,7 +57,12 @@ export interface ReplicaStatus extends CoreStatus {
   readonly timeMs: TimeMs
   /** How far the clock of this replica is ahead of those of most peers, ms. */
   readonly clockAheadMs: number
+  /** Connected peers, apart from observers. */
   readonly connected: readonly ReplicaId[]
+  /** Present if this replica is an observer. */
+  readonly observer?: ObserverStatus
+  /** The observers that may connect to this replica. */
+  readonly observers?: readonly ObserverSummary[]
   /** Replicas whose key two processes use, as this one sees it (rule T5). */
   readonly twins: readonly ReplicaId[]
   /** Number of transactions whose outcome clients await here. */

@@ -13,6 +13,10 @@ export interface ReplicaOptions {
   readonly start: number
   /** Random number of this process, from 1 (rule T5). */
   readonly instance: number
+  /** Of its transport key, by which votes name observers. */
+  readonly peerId?: string
+  /** Present if its operator runs it as an observer. It has no effect while the replica votes. */
+  readonly observer?: { readonly allowSnapshots?: boolean } | undefined
   /** Ignores votes of the own key that this process did not cast. For simulated twins. */
   readonly ignoresOwnVotes?: boolean
   /** Checks all invariants of the core after every step. For the simulator and for tests. */

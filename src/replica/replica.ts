@@ -20,7 +20,7 @@ import { diskFull, halted } from './intake/submissions.js'
 import type { OnEachOutcome, OnOutcome, ReplicaInterface, ReplicaStatus, Submitter } from './interface.js'
 import { Housekeeping } from './maintenance/housekeeping.js'
 import type { ReplicaOptions } from './options.js'
-import { admittedPeers } from './ordering/admitted-peers.js'
+import { concernsPeers } from './ordering/admitted-peers.js'
 import type { NewestVotes } from './ordering/newest-votes.js'
 import { stopParts } from './ordering/orderly-stop.js'
 import { type RestoredLog, readLog } from './ordering/restored-log.js'
@@ -192,7 +192,7 @@ export class Replica implements ReplicaInterface {
       case 'failed':
         this.#halt(event.error)
         break
-      // Only the observer needs these.
+      // Only the `observe` callback needs these.
       case 'adopted':
       case 'closing':
         break
@@ -250,7 +250,7 @@ export class Replica implements ReplicaInterface {
   }
 
   #onFinal(block: FinalBlock, { changes, heads, own, skipped, value }: StagedBlock): void {
-    const { announcer, chain, cores, counters, lane, ledger, snapshots, submissions, transport } = this.#parts
+    const { announcer, chain, cores, counters, lane, roles, snapshots, statuses, submissions } = this.#parts
     const { self, views } = this.context
     counters.add('transactions', block.transactions.length)
     this.#parts.time.refund(value.batches)
@@ -264,9 +264,9 @@ export class Replica implements ReplicaInterface {
     submissions.onFinal(block)
     this.#announce(block)
     if (changed || snapshots.isDue(block.sealed.header.height)) chain.flush()
-    if (!changed) return
-    transport.setPeers(admittedPeers(this.context, ledger))
-    announcer.check()
+    statuses.tellObservers()
+    if (changed || concernsPeers(changes)) roles.update()
+    if (changed) announcer.check()
   }
 
   #announce(block: FinalBlock | undefined): void {

@@ -24,12 +24,14 @@ import { EffectRunner } from './ordering/effect-runner.js'
 import { EvidenceLog } from './ordering/evidence-log.js'
 import { Measures } from './ordering/measures.js'
 import { OwnVotes } from './ordering/own-votes.js'
+import { PeerRoles } from './ordering/peer-roles.js'
 import type { RestoredLog } from './ordering/restored-log.js'
 import { TwinWatch } from './ordering/twin-watch.js'
 import { Recoveries } from './recovery/recoveries.js'
 import { Ages } from './status/ages.js'
 import { Health } from './status/health.js'
 import { LeaderChanges } from './status/leader-changes.js'
+import { Observing } from './status/observing.js'
 import { PeerStatuses } from './status/peer-statuses.js'
 import { QuorumWatch } from './status/quorum-watch.js'
 import { StatusSender } from './status/status-sender.js'
@@ -70,7 +72,7 @@ export function wire(
     leaderChanges: new LeaderChanges(modules),
     disk: new DiskWatch(modules, options.diskFreeBytesMin),
     budgets: new PeerBudgets(modules, { ...budgets, ...options.budgets }),
-    time: new PeerTime(modules),
+    time: new PeerTime(modules, (peer) => views.current.members.has(self) && !views.isVoter(peer)),
     twins: new TwinWatch({ self, instance: options.instance }, modules),
     ingress: new Ingress(context, modules),
     cores: new CurrentCore(context, modules, options, log),
@@ -78,9 +80,12 @@ export function wire(
   }
   const executing = { ...base, executor: new Executor(context, base) }
   const chain = new Chain(context, executing)
+  const roles = new PeerRoles(context, { ...modules, chain })
   const ordering = {
     ...executing,
     chain,
+    roles,
+    observing: new Observing(context, { ...base, chain, roles }, options),
     lane: new Lane(context, { ...base, chain }, options.lane, options.start),
     dailyBudget: new DailyBudget({ ...modules, chain }, options.today),
     intake: new BatchIntake(context, base),

@@ -2,7 +2,6 @@ import { expect, it } from 'vitest'
 import { utf8 } from '../../src/base/bytes.js'
 import { nativeSuite } from '../../src/base/crypto/native.js'
 import { governanceKeys } from '../../src/contracts/index.js'
-import type { Ledger } from '../../src/protocol/ports.js'
 import { contextOf } from '../../src/replica/index.js'
 import { admittedPeers } from '../../src/replica/ordering/admitted-peers.js'
 import { testGenesis, testReplica } from '../support/in-process.js'
@@ -13,5 +12,5 @@ it('admits no candidate with the transport key of a member or of an earlier cand
   const candidate = (id: number, keysOf: number) => ({ proposal: id, replica: { ...testReplica(keysOf), id } })
   const candidates = [candidate(1, 1), candidate(5, 1), candidate(6, 4), candidate(4, 4)]
   context.views.note([{ key: governanceKeys.candidates, value: utf8(JSON.stringify(candidates)) }])
-  expect(admittedPeers(context, {} as Ledger).map(({ id }) => id)).toEqual([0, 1, 2, 3, 4])
+  expect(admittedPeers(context, { get: () => undefined }).map(({ id }) => id)).toEqual([0, 1, 2, 3, 4])
 })

@@ -31,8 +31,9 @@ import { decodeReceipt } from '../../src/protocol/codec/block.js'
 import type { Status } from '../../src/protocol/codec/frame.js'
 import { DEFAULT_PARAMETERS, networkIdOf, validityMs } from '../../src/protocol/codec/genesis.js'
 import { decodeLogRecord } from '../../src/protocol/codec/wal.js'
-import type { KeyRing, Ledger, Logger, Signer, WriteAheadLog } from '../../src/protocol/ports.js'
+import type { KeyRing, Ledger, Logger, Signer, Transport, WriteAheadLog } from '../../src/protocol/ports.js'
 import { type Genesis, ROLES } from '../../src/protocol/types/index.js'
+import { observerId } from '../../src/protocol/types/observer.js'
 import {
   contextOf,
   DEFAULT_LANE,
@@ -96,6 +97,7 @@ export interface InProcessReplica {
   readonly ledger: Ledger
   readonly runtime: Runtime
   readonly counters: CounterMap
+  readonly transport: Transport
 }
 
 /** Result of an executed call. */
@@ -149,7 +151,7 @@ export class InProcessNetwork {
   /** Budgets of peers, for replicas started from now on. */
   budgets: Partial<PeerBudgetOptions> = {}
   readonly #databases: Database[]
-  readonly #timings: CoreTimings
+  readonly timings: CoreTimings
   readonly #apis: Api[] = []
   readonly #keys: TestKeyRing[] = []
   readonly #starts: number[] = []
@@ -161,7 +163,7 @@ export class InProcessNetwork {
     organizations = n,
   ) {
     this.genesis = testGenesis(n, { dedupWindowMs: DEDUP_WINDOW_MS, ...parameters }, organizations)
-    this.#timings = { ...DEFAULT_TIMINGS, ...timings }
+    this.timings = { ...DEFAULT_TIMINGS, ...timings }
     this.replicas = Array.from({ length: n }, () => undefined)
     this.#databases = Array.from({ length: organizations }, () => newDatabase(() => this.ledgerWriteDelayMs))
   }
@@ -192,6 +194,8 @@ export class InProcessNetwork {
       readonly abstains?: boolean
       readonly abandonedHeader?: string
       readonly sandboxProblem?: string
+      /** Starts it as `etalon init observer` would, under the number of its transport key. */
+      readonly observer?: { readonly allowSnapshots?: boolean }
       /** Instead of those of the network. */
       readonly timings?: CoreTimings
       readonly warn?: Logger['warn']
@@ -200,7 +204,8 @@ export class InProcessNetwork {
     } = {},
   ): Promise<InProcessReplica> {
     const { genesis } = this
-    const info = { id, ...testReplica(id) }
+    const part = testReplica(id)
+    const info = { id: options.observer === undefined ? id : observerId(part.peerId), ...part }
     const context = contextOf(genesis, info, nativeSuite)
     const runtime = release(createRuntime({ contracts: this.contracts, suite: nativeSuite, genesis }))
     const ledger = await this.openLedger(id)
@@ -222,13 +227,14 @@ export class InProcessNetwork {
         context,
         { ...modules, suite: nativeSuite, logger: { ...silent, warn } },
         {
-          timings: this.#timings,
+          timings: this.timings,
           lane: DEFAULT_LANE,
           ...DEFAULT_PROPOSALS,
           snapshots: this.snapshots,
           budgets: this.budgets,
           start: this.#nextStart(id),
           instance: randomInt(1, 2 ** 47),
+          peerId: info.peerId,
           audits: true,
           ignoresOwnVotes: this.ignoresOwnVotes,
           ...options,
@@ -236,7 +242,7 @@ export class InProcessNetwork {
       )
     const replica = await closingOnFailure(make, wal, ledger)
     await replica.start()
-    const running = { replica, ledger, runtime, counters }
+    const running = { replica, ledger, runtime, counters, transport }
     this.replicas[id] = running
     return running
   }

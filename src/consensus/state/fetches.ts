@@ -21,6 +21,16 @@ export class Fetches {
   turn = 0
   #isTimerSet = false
   readonly #tries = new Map<Digest, number>()
+  readonly #avoidedUntilMs = new Map<ReplicaId, number>()
+
+  /** Notes that a peer has not sent the blocks that it advertised. */
+  avoid(peer: ReplicaId, untilMs: number): void {
+    this.#avoidedUntilMs.set(peer, untilMs)
+  }
+
+  isAvoided(peer: ReplicaId, nowMs: number): boolean {
+    return nowMs < (this.#avoidedUntilMs.get(peer) ?? Number.NEGATIVE_INFINITY)
+  }
 
   noteBlocks(fetch: BlockFetch): void {
     this.blocks = fetch

@@ -29,6 +29,7 @@ export const COUNTER_FAMILIES: Readonly<Record<string, string>> = {
   'log-lines-dropped': 'Lines that could not be written to standard error or standard output',
   lookupFailures: 'Failed periodic lookups of peer host names',
   misbehaviour: 'Proofs that a replica broke the protocol',
+  'non-voter-seconds': 'Main thread time charged to the budget that observers, candidates and former voters share',
   pausesIn: 'Times reading from a peer was paused',
   peers: 'Peer budget usage and bans',
   recovery: 'Messages about conflicting recoveries',

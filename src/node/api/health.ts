@@ -43,11 +43,11 @@ export function healthRoutes(app: FastifyInstance, modules: ApiModules): void {
 }
 
 function healthOf({ replica, context }: ApiModules) {
-  const { health, problem, sandboxProblem, connected } = replica.status()
+  const { health, problem, sandboxProblem, connected, observer } = replica.status()
   const { voting, needed, silent, ...more } = replica.network()
   const behind = blocksBehind(replica)
-  // Within the window, a replica still votes on the open heights.
-  const isFarBehind = behind > context.genesis.parameters.window
+  // Within the window, a replica still votes on the open heights. An observer is judged by its lag instead.
+  const isFarBehind = observer === undefined && behind > context.genesis.parameters.window
   const advice =
     more.advice ?? (isFarBehind ? `This replica catches up: it is ${behind} blocks behind the others.` : undefined)
   return {
@@ -61,6 +61,7 @@ function healthOf({ replica, context }: ApiModules) {
     votesNeeded: needed,
     silent,
     behind,
+    observer,
     ...more,
     advice,
   }
@@ -72,6 +73,7 @@ export function blocksBehind(replica: Pick<ApiModules['replica'], 'peers' | 'sta
   const heights = peers
     .map(({ finalized = 0, silentForMs = 0 }) => (silentForMs > STATUS_MS_MAX ? 0 : finalized))
     .sort((a, b) => b - a)
-  const confirmed = heights[quorumOf(peers.length + 1).f] ?? 0
-  return Math.max(0, confirmed - replica.status().finalized)
+  const { finalized, observer } = replica.status()
+  const confirmed = heights[quorumOf(peers.length + (observer === undefined ? 1 : 0)).f] ?? 0
+  return Math.max(0, confirmed - finalized)
 }

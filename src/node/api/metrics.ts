@@ -116,6 +116,19 @@ function replicaGauges(registry: Registry, { replica }: ApiModules): void {
   gauge('executed_height', 'Highest executed height', () => status().executed)
   gauge('regency', 'Current regency; increases with each leader change', () => status().regency)
   gauge('connected_peers', 'Peers with an open connection', () => status().connected.length)
+  gauge(
+    'connected_observers',
+    'Observers with an open connection',
+    () => status().observers?.filter((it) => it.connected).length,
+  )
+  gauge(
+    'observer_lag_seconds',
+    "Age of an observer's ledger; absent on a voter, or while too few voters are heard",
+    () => {
+      const lagMs = status().observer?.lagMs
+      return lagMs === undefined ? undefined : lagMs / 1_000
+    },
+  )
   gauge('voting_replicas', 'Voting replicas, as seen by this replica', () => replica.network().voting)
   gauge('votes_needed', 'Votes needed to finalize a block', () => replica.network().needed)
   gauge('twins', 'Replicas whose key is used by two processes, as seen by this replica', () => status().twins.length)

@@ -36,7 +36,7 @@ function listening({ genesisDocument, replica, listen, peers }: NodeConfig): rea
   const versionOf = (address: string): string | undefined => /^\/(?:ip|dns)([46])\//.exec(address)?.[1]
   const served = listen.map(versionOf)
   const missed = addresses.find((address) => versionOf(address) !== undefined && !served.includes(versionOf(address)))
-  if (missed === undefined || served.includes(undefined)) return []
+  if (missed === undefined || listen.length === 0 || served.includes(undefined)) return []
   const wildcard = versionOf(missed) === '6' ? '/ip6/::' : '/ip4/0.0.0.0'
   return warning(
     'config',

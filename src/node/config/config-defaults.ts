@@ -48,6 +48,7 @@ export function withDefaults({ genesisDocument, ...config }: NodeConfig) {
     verifyWorkers: verifyWorkersDefault(),
     retainBlocks: null,
     tracing: null,
+    observer: null,
     ...config,
     attestation: attestationOptions(config.attestation),
     api: { tls: null, origins: [], trustedProxies: [], requestsPerSecond: REQUESTS_PER_SECOND_MAX, ...config.api },

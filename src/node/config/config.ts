@@ -20,10 +20,18 @@ const RequestsPerSecond = Type.Integer({ minimum: 1, maximum: 1_000_000 })
 
 /** A multiaddr with a port, as in genesis files. */
 const PEER_ADDRESS = '^/(ip4|ip6|dns|dns4|dns6)/[^/\\s]+/tcp/[0-9]{1,5}$'
+/**
+ * Addresses to which an observer forwards transactions.
+ * @limit addresses: `config/invalid`
+ */
+export const FORWARD_URLS_MAX = 100
+/** The address of a replica's API, perhaps below a path. */
+export const API_ADDRESS = '^https?://[^/\\s?#@]+(/[^\\s?#]*)?$'
+
 /** Content of a config file. Its relative paths start at its folder. */
 export interface NodeConfigFile {
   readonly format: 'etalon-config-1'
-  /** Id of this replica, as assigned by the genesis or by the proposal that added it. */
+  /** Id of this replica, as assigned by the genesis, by the proposal that added it, or by `etalon init observer`. */
   readonly replica: number
   /** Organization of a replica that joins later and so is not in the genesis. */
   readonly organization?: string
@@ -52,7 +60,14 @@ export interface NodeConfigFile {
    * on state outside the ledger. For development: all replicas need the same value. Default: `false`.
    */
   readonly checkContracts?: boolean
-  /** Multiaddrs on which to listen for peers. */
+  /** Settings of an observer. They have no effect while the replica votes. */
+  readonly observer?: {
+    /** API addresses of voters, to which it forwards signed transactions. Without any, it only serves reads. */
+    readonly forwardTo?: readonly string[]
+    /** Lets it skip blocks by a snapshot instead of executing them. Default: `false`. */
+    readonly allowSnapshots?: boolean
+  }
+  /** Multiaddrs on which to listen for peers. An observer needs none. */
   readonly listen: readonly string[]
   /** Addresses of peers by replica id, if they differ from the genesis. */
   readonly peers?: Readonly<Record<string, readonly string[]>>
@@ -124,7 +139,16 @@ const ConfigSchema = Type.Object(
     data: Type.String({ minLength: 1 }),
     contracts: Type.Optional(Type.Array(Type.String({ minLength: 1 }), { maxItems: 64 })),
     checkContracts: Type.Optional(Type.Boolean()),
-    listen: Type.Array(Type.String({ minLength: 1 }), { minItems: 1, maxItems: 8 }),
+    observer: Type.Optional(
+      Type.Object(
+        {
+          forwardTo: Type.Optional(Type.Array(Type.String({ pattern: API_ADDRESS }), { maxItems: FORWARD_URLS_MAX })),
+          allowSnapshots: Type.Optional(Type.Boolean()),
+        },
+        Closed,
+      ),
+    ),
+    listen: Type.Array(Type.String({ minLength: 1 }), { maxItems: 8 }),
     peers: Type.Optional(
       Type.Record(
         Type.String({ pattern: '^[0-9]{1,9}$' }),
@@ -228,6 +252,9 @@ export function readStoredConfig(path: string): NodeConfig {
   if (!check.Check(document)) throw fail(path, problemOf(check.Errors(document)))
   if (document.clients?.some(({ name }) => name === REPLICA_CLIENT) === true) {
     throw fail(path, `the client name ${REPLICA_CLIENT} is reserved for the replica itself`)
+  }
+  if (document.listen.length === 0 && document.observer === undefined) {
+    throw fail(path, 'invalid value at /listen: only an observer may have no address')
   }
   if (document.firstStartBefore !== undefined && parseTime(document.firstStartBefore) === undefined) {
     throw fail(

@@ -28,6 +28,9 @@ const isPastFirstStart = ({ firstStartBefore }: NodeConfig): boolean =>
 export function areVotesLost(config: NodeConfig, { started = false, unused = [] }: ReplicaKeys): boolean {
   const known = existsSync(join(config.data, 'wal')) ? countIn(counterOf(config)) : 0
   if (known >= Math.max(countIn(markerOf(config)), Number(started || isPastFirstStart(config)))) return false
+  // A replica that is not a founder always has a peer to catch up from.
+  if (config.observer !== undefined && !config.genesisDocument.replicas.some(({ id }) => id === config.replica))
+    return true
   // A recovery may give this replica a key that has never voted (rule T3).
   if (config.genesisDocument.replicas.length > 1 || unused.length > 0) return true
   const isPresumed = !started && !existsSync(markerOf(config))

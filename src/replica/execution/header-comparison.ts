@@ -2,6 +2,7 @@ import type { HeaderConflict } from '../../consensus/index.js'
 import type { Frame } from '../../protocol/codec/frame.js'
 import type { Digest, ReplicaId } from '../../protocol/types/index.js'
 import type { ReplicaContext, ReplicaModules } from '../context.js'
+import type { PeerRoles } from '../ordering/peer-roles.js'
 import { trySendFrame } from '../send-frame.js'
 import { conflictError, problemText } from '../status/problem-text.js'
 import {
@@ -28,6 +29,7 @@ interface Subject {
 
 export interface HeaderComparisonModules extends Pick<ReplicaModules, 'clock' | 'counters' | 'logger' | 'transport'> {
   readonly chain: Pick<Chain, 'executed'>
+  readonly roles: Pick<PeerRoles, 'observers'>
 }
 
 /** Finds the first difference between the executions of this replica and of others (rule N8). */
@@ -90,9 +92,9 @@ export class HeaderComparison {
   /** @returns the size of the answer in bytes, or 0 if there is none */
   answer(from: ReplicaId, { height, header }: Extract<Frame, { kind: 'compare' }>): number {
     const nowMs = this.#modules.clock.monotonicMs()
-    const isMember = this.#context.views.current.members.has(from)
+    const mayAsk = this.#context.views.current.members.has(from) || this.#modules.roles.observers.has(from)
     const isEarly = nowMs - (this.#answeredMs.get(from) ?? Number.NEGATIVE_INFINITY) < COMPARE_MS_MIN / 2
-    if (!isMember || isEarly) return 0
+    if (!mayAsk || isEarly) return 0
     this.#answeredMs.set(from, nowMs)
     const block = this.#modules.chain.executed(height)
     if (block?.sealed.hash !== header) return 0

@@ -16,11 +16,13 @@ import type { FrameClass } from '../options.js'
 import type { CurrentCore } from '../ordering/current-core.js'
 import type { Measures } from '../ordering/measures.js'
 import type { OwnVotes } from '../ordering/own-votes.js'
+import type { PeerRoles } from '../ordering/peer-roles.js'
 import type { TwinWatch } from '../ordering/twin-watch.js'
 import type { Recoveries } from '../recovery/recoveries.js'
 import { sendFrame } from '../send-frame.js'
 import type { Health } from '../status/health.js'
 import type { PeerStatuses } from '../status/peer-statuses.js'
+import type { StatusSender } from '../status/status-sender.js'
 import { answerFetch } from '../transfer/answer-fetch.js'
 import { cutAtCertificates, openChain } from '../transfer/block-transfer.js'
 import { LongRun } from '../transfer/long-run.js'
@@ -39,6 +41,12 @@ import { type PeerTime, transportMs } from './peer-time.js'
 const NEXT_VIEW_ENVELOPES_MAX = 64
 /** The same limit in bytes. */
 const NEXT_VIEW_BYTES_MAX = 256 * 1024
+/** Size of the blocks in an answer to a non-voter, bytes. Smaller answers keep the voter's pauses short (rule O3). */
+const NON_VOTER_ANSWER_BYTES_MAX = 1024 * 1024
+/** Price of waking up for a non-voter's frame, which measurements miss, ms. */
+const NON_VOTER_FRAME_MS = 0.1
+/** All that an observer has to send. */
+const READING_FRAMES: ReadonlySet<Frame['kind']> = new Set(['status', 'pong', 'fetch', 'snapshot-request', 'compare'])
 
 export interface PeerFramesModules extends Pick<ReplicaModules, 'clock' | 'counters' | 'transport'> {
   readonly clocks: ClockWatch
@@ -60,6 +68,8 @@ export interface PeerFramesModules extends Pick<ReplicaModules, 'clock' | 'count
   readonly time: PeerTime
   readonly health: Health
   readonly peers: PeerStatuses
+  readonly roles: PeerRoles
+  readonly statuses: StatusSender
   readonly report: Report
 }
 
@@ -124,10 +134,11 @@ export class PeerFrames {
    * @returns a promise if reading from the peer must wait until it settles
    */
   take(from: ReplicaId, traffic: TrafficClass, bytes: Uint8Array): void | Promise<void> {
-    const { budgets, ingress, time } = this.#modules
+    const { budgets, ingress, roles, time } = this.#modules
     if (budgets.isBanned(from)) return
     const elapsedMs = time.stopwatch()
-    const frame = decodeFrame(this.#context.sha256, bytes)
+    const decoded = decodeFrame(this.#context.sha256, bytes)
+    const frame = decoded && (READING_FRAMES.has(decoded.kind) || !roles.onlyReads(from)) ? decoded : undefined
     // Votes stay in certificates. The copy lets the received chunk be freed.
     const carried = frame?.kind === 'envelope' ? ingress.open(copy(frame.bytes)) : undefined
     const of = classOf(frame, carried, traffic)
@@ -159,6 +170,7 @@ export class PeerFrames {
     const ms = arrival.decodedMs + transportMs(otherBytes) + (arrival.isFirst ? 0 : elapsedMs(bytes))
     // The transfer of a snapshot works only on answers that it has requested.
     if (frame?.kind !== 'snapshot-reply' || pending === undefined) time.charge(from, of, ms)
+    if (time.sharesBudget(from)) time.chargeUseful(from, NON_VOTER_FRAME_MS + (arrival.isFirst ? elapsedMs(bytes) : 0))
     if (arrival.brought !== undefined) time.deposit(from, of, arrival.brought, ms)
     const taking = this.#takeBatches(arrival, batches)
     budgets.chargeFrame(from, of, bytes, ingress.checks - checks, ingress.forgeries - forgeries)
@@ -322,13 +334,15 @@ export class PeerFrames {
   }
 
   #onStatus(from: ReplicaId, status: Status): void {
-    const { clock, ingress, measures, peers, readiness, recoveries, transfer, transport, twins } = this.#modules
+    const { clock, ingress, measures, peers, readiness, recoveries, roles, transfer, transport, twins } = this.#modules
     if (status.ping !== undefined) {
       const pong = encodeFrame({ kind: 'pong', ping: status.ping, timeMs: clock.nowMs() })
       transport.send(from, 'transfer', pong)
     }
     const atMs = measures.nowMs()
     peers.note(from, status, atMs)
+    recoveries.onStatus(from, status)
+    if (roles.onlyReads(from)) return
     const { members, view } = this.#context.views.current
     if (members.has(from)) twins.note(from, status, atMs)
     // One of f + 1 is correct, and a correct member never takes a restart for a second process (rule T5).
@@ -336,20 +350,20 @@ export class PeerFrames {
     if (reporters >= quorumOf(view.replicas.length).join) this.#feed({ kind: 'twin' })
     if (status.ready !== undefined) readiness.heard(from, status.ready)
     transfer.onStatus(from, status)
-    recoveries.onStatus(from, status)
     const finality = status.finality && ingress.finality(status.finality)
     this.#feed({ kind: 'status', from, status, ...(finality === undefined ? {} : { finality }) })
   }
 
   #onFetch(arrival: Arrival, { request }: Extract<Frame, { kind: 'fetch' }>): void {
     const { from, traffic } = arrival
-    const { budgets, cores, chain, store, time, transport } = this.#modules
-    const answered = answerFetch(
-      request,
-      { store, core: cores.core, chain },
-      this.#context.sha256,
-      this.#answerBytesMax,
-    )
+    const { budgets, cores, chain, roles, statuses, store, time, transport } = this.#modules
+    const lastHeight = roles.lastHeightFor(from)
+    const allowed =
+      lastHeight === undefined
+        ? request
+        : { ...request, batches: [], values: [], toHeight: Math.min(request.toHeight, lastHeight) }
+    const bytesMax = Math.min(this.#answerBytesMax, time.sharesBudget(from) ? NON_VOTER_ANSWER_BYTES_MAX : Infinity)
+    const answered = answerFetch(allowed, { store, core: cores.core, chain }, this.#context.sha256, bytesMax)
     if (request.batches.length > 0) this.#feed({ kind: 'fetched', from, batches: request.batches })
     if (answered === undefined) return
     const bytes = encodeFrame({ kind: 'reply', reply: answered.reply })
@@ -359,8 +373,10 @@ export class PeerFrames {
     const last = blocks.findLast(({ body }) => body.length > 0)?.sealed.header.height
     if (last !== undefined && batches.length === 0)
       arrival.isFirst = this.#firstTimes(from).heights('blocks', request.fromHeight, last)
-    if (!arrival.isFirst) time.charge(from, 'pulls', transportMs(handled))
+    if (arrival.isFirst) time.chargeUseful(from, transportMs(handled))
+    else time.charge(from, 'pulls', transportMs(handled))
     transport.send(from, traffic, bytes)
+    if (last !== undefined) statuses.served(from, last)
   }
 
   #onReply(arrival: Arrival, { reply }: Extract<Frame, { kind: 'reply' }>): void {
@@ -401,7 +417,8 @@ export class PeerFrames {
   /** Reading continues during the answer, because the number of pending answers is limited. */
   #onSnapshotRequest(arrival: Arrival, { request }: Extract<Frame, { kind: 'snapshot-request' }>): void {
     const { from } = arrival
-    const { budgets, chain, health, report, snapshots, time, transport } = this.#modules
+    const { budgets, chain, health, report, roles, snapshots, time, transport } = this.#modules
+    if (roles.lastHeightFor(from) !== undefined) return
     // It is charged below, when the answer is known.
     arrival.isFirst = true
     const elapsedMs = time.stopwatch()
@@ -414,7 +431,9 @@ export class PeerFrames {
         const heights = reply.blocks.map((_, i) => Math.min(request.toHeight, chain.final) - i)
         const parts = [...heights, ...request.chunks.slice(0, reply.chunks.length)]
         const isFirst = this.#firstTimes(from).parts(snapshots.newest(), parts)
-        if (!isFirst) time.charge(from, 'pulls', elapsedMs(bytes.length) + transportMs(bytes.length))
+        const ms = elapsedMs(bytes.length) + transportMs(bytes.length)
+        if (isFirst) time.chargeUseful(from, ms)
+        else time.charge(from, 'pulls', ms)
         transport.send(from, 'transfer', bytes)
       })
       .catch((error: unknown) => report({ kind: 'failed', error }))

@@ -5,6 +5,7 @@ import type { Clock } from '../../protocol/ports.js'
 import type { Batch, Digest, ReplicaId } from '../../protocol/types/index.js'
 import type { ReplicaModules } from '../context.js'
 import type { FrameClass } from '../options.js'
+import { NonVoterTime } from './non-voter-time.js'
 
 type Work = FrameClass | 'tasks'
 
@@ -86,15 +87,19 @@ export interface PeerTimeModules extends Pick<ReplicaModules, 'counters' | 'logg
  * limit does not depend on the load that a peer carries.
  */
 export class PeerTime {
+  readonly sharesBudget: (peer: ReplicaId) => boolean
   readonly #modules: PeerTimeModules
+  readonly #nonVoters = new NonVoterTime()
   readonly #accountsOf = memoize((_: Work) => new Map<ReplicaId, Account>())
   readonly #withDeposits = new Set<Account>()
   #final = new Set<Digest>()
   #finalBefore = new Set<Digest>()
   #stopped = false
 
-  constructor(modules: PeerTimeModules) {
+  /** @param sharesBudget whether a peer also pays from the budget of all non-voters (rule O3) */
+  constructor(modules: PeerTimeModules, sharesBudget: (peer: ReplicaId) => boolean = () => false) {
     this.#modules = modules
+    this.sharesBudget = sharesBudget
   }
 
   /** Begins to measure. The returned function takes the bytes that were handled, and returns the time since, ms. */
@@ -108,11 +113,13 @@ export class PeerTime {
   hold(peer: ReplicaId, of: FrameClass): Promise<boolean> | undefined {
     const { clock } = this.#modules
     const { budget } = this.#account(peer, of)
-    if (budget.left(clock.monotonicMs()) >= 0) return undefined
+    const isOverdrawn = (nowMs: number): boolean =>
+      budget.left(nowMs) < 0 || (this.sharesBudget(peer) && this.#nonVoters.isOverdrawn(peer, nowMs))
+    if (!isOverdrawn(clock.monotonicMs())) return undefined
     this.#report(peer, of)
     return new Promise((resolve) => {
       const check = (): void => {
-        if (this.#stopped || budget.left(clock.monotonicMs()) >= 0) resolve(!this.#stopped)
+        if (this.#stopped || !isOverdrawn(clock.monotonicMs())) resolve(!this.#stopped)
         else clock.after(PAUSE_MS, check)
       }
       check()
@@ -121,6 +128,14 @@ export class PeerTime {
 
   charge(peer: ReplicaId, of: Work, ms: number): void {
     this.#account(peer, of).budget.spend(ms, this.#modules.clock.monotonicMs())
+    this.chargeUseful(peer, ms)
+  }
+
+  /** Charges work that is not wasted. It is free for voters, but counts against the budget of the non-voters. */
+  chargeUseful(peer: ReplicaId, ms: number): void {
+    if (!this.sharesBudget(peer)) return
+    this.#nonVoters.charge(peer, ms, this.#modules.clock.monotonicMs())
+    this.#modules.counters.add('non-voter-seconds', ms / 1_000)
   }
 
   /** Notes charged time that `refund` gives back for this batch or block. It replaces an earlier deposit for it. */

@@ -49,6 +49,7 @@ export class Housekeeping {
     if (health.isRunning) oldKeys.check().catch((error: unknown) => report({ kind: 'failed', error }))
     this.#awaitSwitch()
     this.#checkShadow()
+    this.#parts.roles.check()
     this.#following.check(this.#parts)
     this.#measure()
     disk.check().catch((error: unknown) => report({ kind: 'failed', error }))
@@ -91,9 +92,9 @@ export class Housekeeping {
   }
 
   #careForLedger(): void {
-    const { maintenance, chain, health, transfer } = this.#parts
+    const { maintenance, chain, health, observing, transfer } = this.#parts
     if (!health.isRunning) return
-    transfer.tick()
+    if (observing.maySkipBlocks) transfer.tick()
     maintenance.tick(chain.length > 0)
   }
 }

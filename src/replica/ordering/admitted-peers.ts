@@ -1,5 +1,10 @@
-import type { Ledger } from '../../protocol/ports.js'
+import { fromUtf8 } from '../../base/bytes.js'
+import { GOVERNANCE } from '../../contracts/governance/records.js'
+import { disconnected, type ObserverRecord, observerList } from '../../contracts/governance/v2-5/records.js'
+import { IDENTITY, organizations } from '../../contracts/identity/records.js'
+import type { StateChange, StateReader } from '../../protocol/ports.js'
 import type { ReplicaInfo } from '../../protocol/types/index.js'
+import { observerId } from '../../protocol/types/observer.js'
 import type { ReplicaContext } from '../context.js'
 import { expulsionOf } from '../expulsion.js'
 
@@ -9,22 +14,50 @@ import { expulsionOf } from '../expulsion.js'
  */
 const FORMER_PEERS_MAX = 32
 
+const OBSERVERS_KEY = `${GOVERNANCE}/${observerList.key}`
+const DISCONNECTED = `${GOVERNANCE}/${disconnected.prefix}`
+const ORGANIZATIONS = `${IDENTITY}/${organizations.prefix}`
+
+/** Returns the observers that votes have admitted. */
+export function observersIn(state: StateReader): readonly ObserverRecord[] {
+  const listed = JSON.parse(fromUtf8(state.get(OBSERVERS_KEY) ?? new Uint8Array()) || '[]') as ObserverRecord[]
+  return listed.filter(({ organization }) => expulsionOf(state, organization) === undefined)
+}
+
+/** Returns whether a vote has removed this transport key as an observer. */
+export const isDisconnected = (state: StateReader, peerId: string): boolean =>
+  state.get(DISCONNECTED + peerId) !== undefined
+
+/** Returns whether the changes of a block may admit or remove a peer, other than through views and candidates. */
+export const concernsPeers = (changes: readonly StateChange[]): boolean =>
+  changes.some(({ key }) => key === OBSERVERS_KEY || key.startsWith(DISCONNECTED) || key.startsWith(ORGANIZATIONS))
+
 /**
- * Returns the replicas to connect with. They include former members, which follow the network as long as they run (rule
- * V3), unless their organization was expelled. Former members have no addresses: they connect, and nobody looks for them.
+ * Returns the replicas to connect with: members, candidates, former members (rule V3) and observers (rule O1). Earlier
+ * former members and observers have no addresses: they connect, and nobody looks for them.
  *
  * Each transport key occurs once. Any organization can propose a candidate with the key of another replica, and the
  * transport would then take that replica for the candidate.
  */
-export function admittedPeers({ views }: ReplicaContext, ledger: Ledger): readonly ReplicaInfo[] {
-  const former = views
-    .former()
-    .filter(({ organization }) => expulsionOf(ledger, organization) === undefined)
-    .slice(-FORMER_PEERS_MAX)
+export function admittedPeers({ views }: ReplicaContext, state: StateReader): readonly ReplicaInfo[] {
+  const hasLeft = ({ id }: ReplicaInfo): boolean => !views.isVoter(id) && views.lastViewOf(id) !== undefined
+  const isServed = (info: ReplicaInfo): boolean =>
+    views.isVoter(info.id) ||
+    (expulsionOf(state, info.organization) === undefined && !(hasLeft(info) && isDisconnected(state, info.peerId)))
+  const former = views.former().filter(isServed).slice(-FORMER_PEERS_MAX)
   // Members come first, then future members in the order of their proposals, then those that left.
-  const rank = ({ id }: ReplicaInfo): number =>
-    views.current.members.has(id) ? 0 : views.lastViewOf(id) === undefined ? 1 : 2
-  return [...views.peers(), ...former.map((info) => ({ ...info, addresses: [] }))]
-    .sort((a, b) => rank(a) - rank(b) || a.id - b.id)
-    .filter(({ peerId }, i, all) => all.findIndex((other) => other.peerId === peerId) === i)
+  const rank = (info: ReplicaInfo): number => (views.current.members.has(info.id) ? 0 : hasLeft(info) ? 2 : 1)
+  const replicas = [...views.peers().filter(isServed), ...former.map((info) => ({ ...info, addresses: [] }))]
+  const observers = observersIn(state)
+    .map(({ organization, peerId }) => ({
+      id: observerId(peerId),
+      organization,
+      peerId,
+      consensusKey: '',
+      addresses: [],
+    }))
+    .filter(({ id }) => !replicas.some((replica) => replica.id === id))
+  return [...replicas.sort((a, b) => rank(a) - rank(b) || a.id - b.id), ...observers].filter(
+    ({ peerId }, i, all) => all.findIndex((other) => other.peerId === peerId) === i,
+  )
 }

@@ -15,6 +15,7 @@ import type { Batch, Height, ViewId } from '../../protocol/types/index.js'
 import type { ReplicaContext, ReplicaModules } from '../context.js'
 import { readHeads } from '../execution/lane-heads.js'
 import type { ReplicaOptions } from '../options.js'
+import { observersIn } from './admitted-peers.js'
 import type { RestoredLog } from './restored-log.js'
 
 /** Maximum number of batches kept per lane, as a multiple of the number that a correct author has pending. */
@@ -214,6 +215,7 @@ export class CurrentCore {
       firstHeight: from,
       ...(lastHeight === undefined ? {} : { lastHeight }),
       votes: this.#signer !== undefined,
+      observes: this.#observes(),
       ...(this.#options.ignoresOwnVotes === true ? {} : { ownVotes: asks ? 'ask' : 'watch' }),
       ...(this.#options.abandonedHeader === undefined ? {} : { abandonedHeader: this.#options.abandonedHeader }),
       audits: this.#options.audits === true,
@@ -229,6 +231,12 @@ export class CurrentCore {
       readValue: (bytes) => decodeValue(sha256, bytes),
     }
     return new ReplicaCore(options, this.#restored(records))
+  }
+
+  #observes(): boolean {
+    if (this.#signer !== undefined) return false
+    const { observer, peerId } = this.#options
+    return observer !== undefined || observersIn(this.#modules.ledger).some((listed) => listed.peerId === peerId)
   }
 
   #restored(records: readonly WalRecord[]): Restored {

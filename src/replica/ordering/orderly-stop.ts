@@ -51,6 +51,7 @@ export async function stopParts(parts: ReplicaParts): Promise<void> {
   intake.release()
   budgets.stop()
   parts.time.stop()
+  parts.statuses.stop()
   await attempt(() => parts.verifier.close())
   if (isOrderly && health.state === 'stopped' && errors.length === 0) await attempt(() => appendMark(parts))
   await attempt(() => parts.wal.close())
@@ -75,7 +76,7 @@ async function stepDown({ clock, context, cores, health, runner, transport }: Re
     health.isRunning &&
     cores.core === core &&
     core.status().regency === regency &&
-    transport.connected().length + 1 >= votes
+    transport.connected().filter((id) => context.views.isVoter(id)).length + 1 >= votes
   while (isPending() && clock.monotonicMs() < endMs) {
     await new Promise<void>((resolve) => clock.after(HAND_OVER_POLL_MS, resolve))
   }

@@ -1,11 +1,10 @@
 import { encodeLogRecord } from '../../protocol/codec/wal.js'
 import type { ReplicaParts } from '../wiring.js'
-import { admittedPeers } from './admitted-peers.js'
 import type { RestoredLog } from './restored-log.js'
 
 /** Starts the core of a replica with what its log held. No message leaves before the log is durable. */
 export async function startCore(parts: ReplicaParts, log: RestoredLog): Promise<void> {
-  const { context, cores, disk, ingress, keys, ledger, report, runner, store, transport, wal } = parts
+  const { context, cores, disk, ingress, keys, report, roles, runner, store, wal } = parts
   const { self, views } = context
   const records = cores.newLogRecords()
   if (records !== undefined) await wal.rewrite(records.map(encodeLogRecord))
@@ -13,7 +12,7 @@ export async function startCore(parts: ReplicaParts, log: RestoredLog): Promise<
   await disk.check()
   cores.markKeyUsed()
   keys.retain(views.keysOf(self))
-  transport.setPeers(admittedPeers(context, ledger))
+  roles.update()
   runner.run(cores.start())
   // An ACCEPT of this replica promises that others can fetch the batches.
   for (const batch of log.batches) report({ kind: 'batch-verified', batch: ingress.ownBatch(batch) })

@@ -1,7 +1,6 @@
 import type { WalRecord } from '../../consensus/index.js'
 import { encodeLogRecord } from '../../protocol/codec/wal.js'
 import type { ReplicaParts } from '../wiring.js'
-import { admittedPeers } from './admitted-peers.js'
 
 /** Enters the next view after the last height of the current one is written. Its open heights are void (rule V2). */
 export async function enterNextView(parts: ReplicaParts): Promise<void> {
@@ -18,11 +17,11 @@ export async function startOver(parts: ReplicaParts): Promise<void> {
 
 /** Continues from the ledger with a new core, in the view that orders the next height. */
 async function resume(parts: ReplicaParts): Promise<void> {
-  const { context, cores, frames, health, ingress, ledger, logger, report, runner, store, transport } = parts
+  const { context, cores, frames, health, ingress, logger, report, roles, runner, store } = parts
   const { views } = context
   await cores.renew((records) => beginLog(parts, records))
   if (!health.isRunning) return
-  transport.setPeers(admittedPeers(context, ledger))
+  roles.update()
   const { view, from } = views.current
   logger.info({ view: view.id, from, votes: cores.signer !== undefined }, 'resumed from the ledger')
   runner.run(cores.start())

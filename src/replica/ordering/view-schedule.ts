@@ -266,6 +266,12 @@ export class ViewSchedule {
     return this.#views.findLast(({ view, members }) => view.id <= current && members.has(replica))?.view.id
   }
 
+  /** Returns whether a replica is a member of the current view or of a scheduled one. */
+  isVoter(replica: ReplicaId): boolean {
+    if (this.#current.members.has(replica)) return true
+    return this.#views.some(({ view, members }) => view.id > this.#current.view.id && members.has(replica))
+  }
+
   /** Returns the consensus keys of a replica in the current and all scheduled views. */
   keysOf(replica: ReplicaId): readonly string[] {
     return this.#views

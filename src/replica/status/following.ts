@@ -3,6 +3,7 @@ import type { ReplicaContext } from '../context.js'
 import type { Chain } from '../execution/staged-chain.js'
 import { expulsionOf } from '../expulsion.js'
 import type { CurrentCore } from '../ordering/current-core.js'
+import type { Observing } from './observing.js'
 import type { PeerStatuses } from './peer-statuses.js'
 
 interface FollowingParts {
@@ -11,21 +12,25 @@ interface FollowingParts {
   readonly cores: Pick<CurrentCore, 'signer'>
   readonly ledger: Ledger
   readonly logger: Logger
+  readonly observing: Observing
   readonly peers: PeerStatuses
 }
 
 const ADMISSION =
   'The other replicas will accept it once the organizations have approved it: etalon org proposals --open (docs/how-to/change-replicas.md).'
 
-/** Explains to the operator why this replica only follows, and what to do. Returns nothing if it is a voter. */
+/** Explains why this replica only follows, and what to do. Returns nothing for a voter, or an observer that keeps up. */
 export function followingText(parts: Omit<FollowingParts, 'logger'>): string | undefined {
-  const { chain, context, cores, ledger, peers } = parts
+  const { chain, context, cores, ledger, observing, peers } = parts
   const { genesis, organization, self, views } = context
   if (cores.signer !== undefined || views.isLeftBehind) return undefined
   const expelled = expulsionOf(ledger, organization)
   if (expelled !== undefined) {
     return `This replica does not vote: ${organization} was expelled at height ${expelled.height}. Stop it.`
   }
+  if (observing.isRemoved)
+    return 'This replica was removed as an observer. It gets no more blocks unless a vote admits it again.'
+  if (observing.isObserver) return observing.advice()
   // The ledger may be behind, and only the others can tell.
   if (peers.all.size === 0) {
     const isMember = views.current.members.has(self)

@@ -37,7 +37,8 @@ export function statusOf(parts: ReplicaParts): ReplicaStatus {
     health: health.state,
     timeMs: submissions.timeMs,
     clockAheadMs: clocks.aheadMs,
-    connected: transport.connected(),
+    connected: transport.connected().filter((id) => !parts.roles.observers.has(id)),
+    observers: parts.observing.others(),
     twins: parts.twins.replicas(measures.nowMs()),
     waiting: submissions.size,
     leaderChanges: parts.leaderChanges.all,
@@ -51,6 +52,8 @@ export function statusOf(parts: ReplicaParts): ReplicaStatus {
     ...problemOf(parts),
   }
   status.finalized = chain.final
+  const observer = parts.observing.status()
+  if (observer !== undefined) status.observer = observer
   if (latencyMs !== undefined) status.latencyMs = latencyMs
   if (parts.sandboxProblem !== undefined) status.sandboxProblem = parts.sandboxProblem
   if (pulling !== undefined) status.pulling = pulling

@@ -1,19 +1,25 @@
 import type { Runtime } from '../../contracts/index.js'
 import type { Status } from '../../protocol/codec/frame.js'
 import type { Release } from '../../protocol/codec/release.js'
-import type { Counters, Ledger, Transport } from '../../protocol/ports.js'
-import type { PeerStatus } from '../../protocol/types/index.js'
+import type { Clock, Counters, Ledger, Transport } from '../../protocol/ports.js'
+import type { Height, PeerStatus, ReplicaId } from '../../protocol/types/index.js'
 import type { Chain } from '../execution/staged-chain.js'
 import type { Readiness } from '../maintenance/readiness.js'
 import type { Measures } from '../ordering/measures.js'
+import type { PeerRoles } from '../ordering/peer-roles.js'
 import type { TwinWatch } from '../ordering/twin-watch.js'
 import { sendFrame } from '../send-frame.js'
 import type { SnapshotServer } from '../transfer/snapshot-server.js'
 import type { PeerStatuses } from './peer-statuses.js'
 import { ownRelease } from './releases.js'
 
+/** Minimum interval between two extra statuses to observers, so that one fetch brings several blocks, ms. */
+const TELL_MS = 100
+
 export interface StatusSenderModules {
   readonly chain: Chain
+  readonly clock: Clock
+  readonly roles: PeerRoles
   readonly counters: Counters
   readonly ledger: Ledger
   readonly measures: Measures
@@ -31,6 +37,10 @@ export class StatusSender {
   readonly #modules: StatusSenderModules
   readonly #instance: number
   readonly #release: Release
+  #last: Status | undefined
+  /** Observers that fetched from this replica and have not been told of later blocks, with the height that they got. */
+  readonly #served = new Map<ReplicaId, Height>()
+  #cancelPause: (() => void) | undefined
 
   constructor(modules: StatusSenderModules, instance: number) {
     this.#modules = modules
@@ -42,6 +52,7 @@ export class StatusSender {
   send(core: PeerStatus): void {
     const { chain, peers, transport } = this.#modules
     const status = this.#complete(core)
+    this.#last = status
     const abstaining = peers.abstaining()
     const connected = transport.connected()
     const others = connected.filter((peer) => !abstaining.has(peer))
@@ -50,6 +61,35 @@ export class StatusSender {
     const finality = chain.certificate()
     const proven = finality?.cid === core.final ? { ...status, finality } : status
     sendFrame(this.#modules, [...abstaining], 'transfer', { kind: 'status', status: proven })
+  }
+
+  /** Notes that a peer has fetched the blocks up to a height. */
+  served(peer: ReplicaId, height: Height): void {
+    if (!this.#modules.roles.observers.has(peer)) return
+    this.#served.set(peer, height)
+    this.tellObservers()
+  }
+
+  /** Tells the observers that last fetched here of new blocks, so that they need not wait for the next status (rule O2). */
+  tellObservers(): void {
+    if (this.#served.size === 0 || this.#cancelPause !== undefined || this.#last === undefined) return
+    const { chain, clock } = this.#modules
+    const { final } = chain
+    const behind = [...this.#served].filter(([, height]) => height < final).map(([peer]) => peer)
+    if (behind.length === 0) return
+    for (const peer of behind) this.#served.delete(peer)
+    const { ping: _, ...last } = this.#last
+    const status = { ...last, final, executed: Math.max(last.executed, final) }
+    sendFrame(this.#modules, behind, 'transfer', { kind: 'status', status })
+    this.#cancelPause = clock.after(TELL_MS, () => {
+      this.#cancelPause = undefined
+      this.tellObservers()
+    })
+  }
+
+  stop(): void {
+    this.#served.clear()
+    this.#cancelPause?.()
   }
 
   #complete(core: PeerStatus): Status {

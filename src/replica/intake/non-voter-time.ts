@@ -1,0 +1,44 @@
+import type { ReplicaId } from '../../protocol/types/index.js'
+
+/**
+ * CPU time of a voter's main thread for all observers, candidates and former voters together.
+ * @limit ms per second: The voter pauses reading from those that use more than their share.
+ */
+export const NON_VOTERS_MS_PER_SECOND = 100
+/** Debt up to which a peer is not paused, ms. It covers a status, a fetch and an answer of ordinary size. */
+const FREE_MS = 5
+
+/**
+ * Shares one budget among all peers that do not vote (rule O3). Each has its own debt, and the budget pays off all debts
+ * at the same speed. A peer that needs little therefore never waits for a greedy one.
+ */
+export class NonVoterTime {
+  readonly #debts = new Map<ReplicaId, number>()
+  #paidAtMs = 0
+
+  charge(peer: ReplicaId, ms: number, nowMs: number): void {
+    this.#pay(nowMs)
+    this.#debts.set(peer, (this.#debts.get(peer) ?? 0) + ms)
+  }
+
+  isOverdrawn(peer: ReplicaId, nowMs: number): boolean {
+    if ((this.#debts.get(peer) ?? 0) <= FREE_MS) return false
+    this.#pay(nowMs)
+    return (this.#debts.get(peer) ?? 0) > FREE_MS
+  }
+
+  /** Small debts come first, so that the others get what those leave of their share. */
+  #pay(nowMs: number): void {
+    // Paying at most once per millisecond keeps a flood of small frames from sorting the debts each time.
+    if (nowMs - this.#paidAtMs < 1) return
+    let leftMs = ((nowMs - this.#paidAtMs) / 1_000) * NON_VOTERS_MS_PER_SECOND
+    this.#paidAtMs = nowMs
+    const debts = [...this.#debts].sort(([, a], [, b]) => a - b)
+    for (const [i, [peer, debtMs]] of debts.entries()) {
+      const paidMs = Math.min(debtMs, leftMs / (debts.length - i))
+      leftMs -= paidMs
+      if (paidMs === debtMs) this.#debts.delete(peer)
+      else this.#debts.set(peer, debtMs - paidMs)
+    }
+  }
+}

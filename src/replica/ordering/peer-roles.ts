@@ -1,0 +1,83 @@
+import type { Height, ReplicaId, ReplicaInfo } from '../../protocol/types/index.js'
+import { observerId } from '../../protocol/types/observer.js'
+import type { ReplicaContext, ReplicaModules } from '../context.js'
+import type { Chain } from '../execution/staged-chain.js'
+import { admittedPeers, observersIn } from './admitted-peers.js'
+
+/** Time for which a removed peer may still fetch the blocks up to its removal, so that it can tell its operator, ms. */
+const LEAVE_MS = 3_000
+
+interface PeerRoleModules extends Pick<ReplicaModules, 'clock' | 'transport'> {
+  readonly chain: Pick<Chain, 'final' | 'finalState'>
+}
+
+interface Leaving {
+  readonly info: ReplicaInfo
+  readonly height: Height
+  readonly untilMs: number
+}
+
+/** Keeps the transport's peers in line with the final state, and knows which of them are observers (rule O1). */
+export class PeerRoles {
+  readonly #context: ReplicaContext
+  readonly #modules: PeerRoleModules
+  #admitted: readonly ReplicaInfo[] = []
+  #observers: ReadonlyMap<ReplicaId, ReplicaInfo> = new Map()
+  #observerKeys: ReadonlySet<string> = new Set()
+  readonly #leaving = new Map<ReplicaId, Leaving>()
+
+  constructor(context: ReplicaContext, modules: PeerRoleModules) {
+    this.#context = context
+    this.#modules = modules
+  }
+
+  /** Reads the peers from the views and the final state. */
+  update(): void {
+    const { chain, clock, transport } = this.#modules
+    const { self, views } = this.#context
+    const keys = new Set(observersIn(chain.finalState).map(({ peerId }) => peerId))
+    const all = admittedPeers(this.#context, chain.finalState)
+    // Observers do not connect to each other.
+    const isObserver = all.some((info) => info.id === self && hasObserverId(info))
+    const admitted = isObserver ? all.filter((info) => !hasObserverId(info)) : all
+    const nowMs = clock.monotonicMs()
+    for (const info of this.#admitted)
+      this.#leaving.set(info.id, { info, height: chain.final, untilMs: nowMs + LEAVE_MS })
+    for (const [id, { info, untilMs }] of this.#leaving) {
+      const stays = all.some((other) => other.id === id || other.peerId === info.peerId)
+      if (stays || nowMs >= untilMs) this.#leaving.delete(id)
+    }
+    const observers = admitted.filter(({ id, peerId }) => keys.has(peerId) && !views.current.members.has(id))
+    this.#admitted = admitted
+    this.#observerKeys = keys
+    this.#observers = new Map(observers.map((info) => [info.id, info]))
+    transport.setPeers([...admitted, ...[...this.#leaving.values()].map(({ info }) => info)])
+  }
+
+  /** Disconnects removed peers whose time is up. Called periodically. */
+  check(): void {
+    if (this.#leaving.size > 0) this.update()
+  }
+
+  /** The admitted observers, by the numbers under which they connect. A demoted voter keeps its number. */
+  get observers(): ReadonlyMap<ReplicaId, ReplicaInfo> {
+    return this.#observers
+  }
+
+  isObserverKey(peerId: string): boolean {
+    return this.#observerKeys.has(peerId)
+  }
+
+  /** Returns whether a peer may only read, so that nothing it says affects this replica. */
+  onlyReads(peer: ReplicaId): boolean {
+    const info = this.#observers.get(peer) ?? this.#leaving.get(peer)?.info
+    return info !== undefined && hasObserverId(info)
+  }
+
+  /** Returns the last height that a peer may fetch if it was removed, or nothing if it is still admitted. */
+  lastHeightFor(peer: ReplicaId): Height | undefined {
+    return this.#leaving.get(peer)?.height
+  }
+}
+
+const hasObserverId = ({ id, peerId }: ReplicaInfo): boolean => id === observerId(peerId)
