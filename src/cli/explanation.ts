@@ -111,10 +111,10 @@ const explainsItself = ({ replica, why }: SilentMember, states: readonly Replica
   why === 'following' && states.some((state) => state.replica === replica && state.advice !== undefined)
 
 function verdict(
-  { finalized, noQuorumSinceMs, peers, quorum, voting, votesNeeded, waiting }: ReplicaState,
+  { finalized, noQuorumSinceMs, observer, peers, quorum, voting, votesNeeded, waiting }: ReplicaState,
   isHealthy: boolean,
 ): string {
-  const votes = `${voting} of ${peers.length + 1} replicas are voting (${votesNeeded} needed).`
+  const votes = `${voting} of ${peers.length + (observer === undefined ? 1 : 0)} replicas are voting (${votesNeeded} needed).`
   if (quorum === 'present') {
     const queue = waiting === 0 ? 'No transactions are pending.' : `Pending transactions: ${waiting}.`
     return `${isHealthy ? 'Healthy' : 'Blocks are being finalized'}: ${votes} The final height is ${finalized}. ${queue}`

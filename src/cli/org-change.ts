@@ -1,7 +1,8 @@
 import type { ProposedChange } from '../apps/operations/founding/admission.js'
 import { timeText } from '../base/time-text.js'
-import type { Change, NewAdmin } from '../contracts/governance/records.js'
+import { type Change, GOVERNANCE, type NewAdmin } from '../contracts/governance/records.js'
 import type { Takeover } from '../contracts/governance/v2-4/records.js'
+import { observerChangeOf } from '../contracts/governance/v2-5/records.js'
 import { boundsText } from './bounds-text.js'
 import { durationText } from './output.js'
 
@@ -55,7 +56,7 @@ export function changeText(change: Change | ProposedChange): string {
     case 'roles':
       return `change the roles of ${change.organization} to ${rolesText(change.roles)}`
     case 'parameters':
-      return `set the parameters of ${change.contract}`
+      return observerText(change) ?? `set the parameters of ${change.contract}`
     case 'contract':
       return `run ${change.contract} ${change.version} ${change.from === 0 ? 'as soon as possible' : `from height ${change.from}`}`
     case 'code':
@@ -85,13 +86,24 @@ export function changeDetail(change: Change): string {
     case 'replace-admin':
       return `${text} ${durationText(change.delayMs)} after the approval; ${adminText(change.admin)}`
     case 'parameters':
-      return `${text} to ${JSON.stringify(change.values)}`
+      return observerText(change) === undefined
+        ? `${text} to ${JSON.stringify(change.values)}`
+        : `${text}: ${JSON.stringify(change.values)}`
     case 'contract':
     case 'code':
       return `${text}, code ${change.code}`
     default:
       return text
   }
+}
+
+function observerText(change: Extract<Change | ProposedChange, { readonly kind: 'parameters' }>): string | undefined {
+  // The argument of `propose` has its values as text.
+  const values =
+    typeof change.values === 'string' && change.contract === GOVERNANCE ? JSON.parse(change.values) : change.values
+  const vote = observerChangeOf({ ...change, values })
+  if (vote === undefined) return undefined
+  return 'addObserver' in vote ? `add an observer of ${vote.addObserver?.organization}` : 'remove an observer'
 }
 
 const adminText = ({ name, keyType, publicKey }: NewAdmin): string =>

@@ -21,7 +21,7 @@ export interface SilentMember extends Member {
 export interface ReplicaState
   extends Partial<Releases>,
     Pick<ReplicaStatus, 'replica' | 'organization' | 'health' | 'problem' | 'waiting' | 'connected' | 'twins'>,
-    Pick<ReplicaStatus, 'sandboxProblem'>,
+    Pick<ReplicaStatus, 'sandboxProblem' | 'observer' | 'observers'>,
     Pick<ReplicaStatus, 'executed' | 'finalized' | 'oldest' | 'view' | 'regency' | 'leader' | 'bounds'> {
   readonly network: string
   readonly peers: readonly Member[]
@@ -62,7 +62,7 @@ export function unansweredMembers(rows: readonly Row[]): readonly Member[] {
 
 /** Returns all members that these replicas know, ascending by number. */
 function membersIn(states: readonly ReplicaState[]): readonly Member[] {
-  const all = states.flatMap((state) => [state, ...state.peers])
+  const all = states.flatMap((state) => (state.observer === undefined ? [state, ...state.peers] : state.peers))
   const names = new Map(all.map(({ replica, organization }) => [replica, organization]))
   return [...names].map(([replica, organization]) => ({ replica, organization })).sort((a, b) => a.replica - b.replica)
 }
@@ -79,11 +79,12 @@ export async function statusOf(url: string): Promise<Row> {
 export const areHealthy = (rows: readonly Row[]): boolean => rows.every(isHealthy) && twinsIn(rows).length === 0
 
 export const isHealthy = (row: Row): boolean =>
-  'status' in row && healthOf(row.status) === 'running' && isServing(row.status)
+  'status' in row && ['running', 'observes'].includes(healthOf(row.status)) && isServing(row.status)
 
 /** A replica that runs but does not vote is not shown as running. */
-export function healthOf({ health, silent }: ReplicaState): string {
+export function healthOf({ health, observer, silent }: ReplicaState): string {
   if (health !== 'running' || silent === undefined) return health
+  if (observer !== undefined) return 'observes'
   return silent === 'following' ? 'follows' : 'abstains'
 }
 

@@ -25,7 +25,7 @@ import { columns } from '../table.js'
 
 const POLL_MS = 500
 
-/** Shows the state of replicas and archives. Succeeds if all replicas answer, vote, and see a quorum that votes. */
+/** Shows the state of replicas and archives. Succeeds if all replicas answer, vote or observe, and see a quorum that votes. */
 export const status = reading('status')
   .option('--wait <duration>', 'wait up to this long for all replicas to be voting')
   .action(async (options) => {
@@ -49,7 +49,15 @@ export const status = reading('status')
     const notes = [...standstill(rows), ...twinsIn(rows).map(twinText), ...adviceIn(rows)]
     const takeovers = new Set(statesIn(rows).flatMap((it) => (it.takeovers ?? []).map(takeoverText)))
     const decided = [...takeovers, ...pendingTexts(statesIn(rows)), ...missing]
-    const lines = [table, ...limits, ...addedLines(rows), ...budgetLines(rows), ...notes, ...decided]
+    const lines = [
+      table,
+      ...observerLines(rows),
+      ...limits,
+      ...addedLines(rows),
+      ...budgetLines(rows),
+      ...notes,
+      ...decided,
+    ]
     if (missing.length > 0) lines.push(MISSING_REMEDY)
     lines.push(...sandboxWarnings(statesIn(rows)))
     const { archives, note } = await archivesOf(rows, options)
@@ -68,6 +76,20 @@ function standstill(rows: readonly Row[]): readonly string[] {
   return since.length === 0 || states.some(({ quorum }) => quorum === 'present')
     ? []
     : [`the network has been stalled since ${timeText(Math.min(...since))}`]
+}
+
+/** Gives the lag of each observer that was asked, and the number of observers that the others serve. */
+function observerLines(rows: readonly Row[]): readonly string[] {
+  const states = statesIn(rows)
+  const lags = states.flatMap(({ observer, organization, replica }) =>
+    observer?.lagMs === undefined
+      ? []
+      : `observer ${replica} of ${organization}: ${(observer.lagMs / 1_000).toFixed(1)} s behind`,
+  )
+  const served = states.flatMap(({ observer, observers = [] }) => (observer === undefined ? observers : []))
+  const count = (list: typeof served): number => new Set(list.map(({ replica }) => replica)).size
+  const total = `observers: ${count(served.filter(({ connected }) => connected))} of ${count(served)} connected`
+  return served.length === 0 ? lags : [...lags, total]
 }
 
 /** Organizations that the text names with their bytes. `--json` has all. */
@@ -127,6 +149,7 @@ function reasons(rows: readonly Row[]): readonly string[] {
       const { organization, quorum, voting, votesNeeded } = row.status
       const health = healthOf(row.status)
       if (health === 'abstains') return `${organization} is not voting`
+      if (health === 'observes') return `the observer of ${organization} is not keeping up`
       if (health !== 'running')
         return `${organization} ${health === 'halted' || health === 'stopped' ? 'has ' : ''}${health}`
       return quorum === 'present'
@@ -194,8 +217,8 @@ function cells(row: Row, unanswered: readonly Member[]): readonly string[] {
 }
 
 /** Formats how many members vote, how many must, and why this replica abstains. */
-function votesText({ silent, silentUntil = 0, voting, votesNeeded }: ReplicaState): string {
+function votesText({ observer, silent, silentUntil = 0, voting, votesNeeded }: ReplicaState): string {
   const count = `${voting} (${votesNeeded} needed)`
-  if (silent === undefined) return count
+  if (silent === undefined || observer !== undefined) return count
   return silentUntil > 0 ? `${count}, ${silent} until ${silentUntil}` : `${count}, ${silent}`
 }

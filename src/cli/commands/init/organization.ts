@@ -59,17 +59,23 @@ function checkOptions({ id, admin, name, roles: text, replicaId, address = [], l
 }
 
 /** Returns `undefined` for an organization without a replica. @throws EtalonError `cli/usage` */
-function readSettings({ replicaId, apiHost, apiPort, apiReads: reads }: Options): Settings | undefined {
-  if (replicaId === undefined) return undefined
+function readSettings(options: Options): Settings | undefined {
+  if (options.replicaId === undefined) return undefined
+  return { id: readInteger('--replica-id', options.replicaId, 0, REPLICA_ID_MAX), api: readApi(options) }
+}
+
+/** @throws EtalonError `cli/usage` */
+export function readApi({
+  apiHost,
+  apiPort,
+  apiReads: reads,
+}: Pick<Options, 'apiHost' | 'apiPort' | 'apiReads'>): Settings['api'] {
   if (reads !== undefined && reads !== 'members' && reads !== 'open') {
     throw usage(`--api-reads ${reads} is not known`, 'Use members or open.')
   }
   // URLs put an IPv6 address in brackets, sockets do not.
   const host = apiHost.replace(/^\[(.*)\]$/, '$1')
-  return {
-    id: readInteger('--replica-id', replicaId, 0, REPLICA_ID_MAX),
-    api: { host, port: readInteger('--api-port', apiPort, 1, 65_535), ...(reads === undefined ? {} : { reads }) },
-  }
+  return { host, port: readInteger('--api-port', apiPort, 1, 65_535), ...(reads === undefined ? {} : { reads }) }
 }
 
 function report({ id, out, json }: Options, files: FounderFiles, replica: boolean): void {

@@ -8,6 +8,7 @@ import {
 } from '../../../apps/operations/founding/admission.js'
 import { badPublic, readReplicaPart } from '../../../apps/operations/founding/public-part.js'
 import { runsGovernance } from '../../../apps/operations/governance.js'
+import { observerAddition, observerRemoval } from '../../../apps/operations/observers.js'
 import { sayTolerance } from '../../../apps/operations/tolerance.js'
 import {
   builtInCode,
@@ -201,8 +202,11 @@ const retire = proposing('retire')
   })
 
 const addReplica = proposing('add-replica')
-  .description('propose a replica for an organization without one')
-  .argument('<file>', 'public part, written by `etalon keys replica --public` or `etalon init organization`')
+  .description('propose a voting replica for an organization without one, or promote its observer')
+  .argument(
+    '<file>',
+    'public part, written by `etalon keys replica --public`, `etalon init organization` or `etalon init observer`',
+  )
   .option(
     '--address <address>',
     'address at which peers reach the replica, e.g. /dns4/…/tcp/4001; may be repeated',
@@ -214,6 +218,16 @@ const removeReplica = proposing('remove-replica')
   .description('propose removing a replica')
   .argument('<replica>', 'replica id')
   .action((id, options) => submitProposal([{ kind: 'remove', replica: readReplica(id) }], options))
+
+const addObserver = proposing('add-observer')
+  .description('propose admitting an observer, which receives the whole ledger; or demoting a voter to one')
+  .argument('<file>', 'public.json from `etalon init observer`, or the id of a replica')
+  .action(async (given, options) => submitProposal(await observerAddition(readerOf(options), given), options))
+
+const removeObserver = proposing('remove-observer')
+  .description('propose disconnecting an observer or a former voter')
+  .argument('<observer>', 'its id, or its public.json')
+  .action(async (given, options) => submitProposal([await observerRemoval(readerOf(options), given)], options))
 
 const replaceReplica = proposing('replace-replica')
   .description('propose replacing a replica whose key file was lost or stolen')
@@ -281,3 +295,5 @@ export const propose = group('propose')
   .addCommand(removeReplica)
   .addCommand(replaceReplica)
   .addCommand(rotateReplica)
+  .addCommand(addObserver)
+  .addCommand(removeObserver)

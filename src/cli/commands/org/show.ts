@@ -1,4 +1,5 @@
 import { allPages, membersOf, replicasOf, resolveDid } from '../../../apps/operations/governance.js'
+import { observersOf } from '../../../apps/operations/observers.js'
 import { toHex } from '../../../base/bytes.js'
 import { timeText } from '../../../base/time-text.js'
 import type { EtalonClient } from '../../../client/index.js'
@@ -13,7 +14,7 @@ import { card, columns, indent } from '../../table.js'
 /** Commands that show organizations. The answers come from one replica, without proof. */
 
 export const list = reading('list')
-  .description('list the organizations with their roles and replicas')
+  .description('list the organizations with their roles, replicas and observers')
   .action(async (options) => {
     const client = readerOf(options)
     const organizations = await allPages<OrganizationRecord, string>(
@@ -21,14 +22,19 @@ export const list = reading('list')
       ({ id }) => id,
     )
     const replicas = await replicasOf(client)
+    const observers = await observersOf(client)
+    const runs = (id: string): readonly string[] => [
+      ...(replicas.has(id) ? [`replica ${replicas.get(id)}`] : []),
+      ...observers.filter(({ organization }) => organization === id).map(({ replica }) => `observer ${replica}`),
+    ]
     const rows = organizations.map((it) => [
       it.id,
-      replicas.has(it.id) ? `replica ${replicas.get(it.id)}` : '-',
+      runs(it.id).join(', ') || '-',
       rolesText(it.roles),
       [it.name, ...standing(it)].join('; '),
     ])
     const text = columns([['organization', 'replica', 'roles', 'name'], ...rows])
-    printResult(options.json, { organizations: organizations.map((it) => withReplica(it, replicas)) }, text)
+    printResult(options.json, { organizations: organizations.map((it) => withReplica(it, replicas)), observers }, text)
   })
 
 export const show = reading('show')

@@ -1,0 +1,65 @@
+import { existsSync } from 'node:fs'
+import { EtalonError, usage } from '../../base/errors.js'
+import type { EtalonClient } from '../../client/index.js'
+import type { ViewRecord } from '../../contracts/governance/records.js'
+import { type ObserverRecord, observerProposal } from '../../contracts/governance/v2-5/records.js'
+import { observerId } from '../../protocol/types/observer.js'
+import type { ProposedChange } from './founding/admission.js'
+import { type ReplicaPart, readReplicaPart } from './founding/public-part.js'
+import { allPages, runsGovernance } from './governance.js'
+
+/** Builds the changes that admit and remove observers. */
+
+/** Returns the observers with their numbers. A network has none before governance 2.5.0. */
+export async function observersOf(client: EtalonClient): Promise<readonly (ObserverRecord & { replica: number })[]> {
+  if (!(await runsGovernance(client, '2.5.0'))) return []
+  const listed = await client.query('governance', 'observers', {})
+  const replicas = listed.length === 0 ? [] : await allReplicas(client)
+  // A demoted voter keeps its number.
+  const numberOf = (peerId: string): number => replicas.findLast((it) => it.peerId === peerId)?.id ?? observerId(peerId)
+  return listed.map((observer) => ({ replica: numberOf(observer.peerId), ...observer }))
+}
+
+async function allReplicas(client: EtalonClient): Promise<ViewRecord['replicas']> {
+  const views = await allPages<ViewRecord, number>(
+    (page) => client.query('governance', 'views', page),
+    ({ id }) => id,
+  )
+  return views.flatMap(({ replicas }) => replicas)
+}
+
+async function needObservers(client: EtalonClient): Promise<void> {
+  if (await runsGovernance(client, '2.5.0')) return
+  const remedy = 'Upgrade all replicas, and then run `etalon org propose contract governance 2.5.0`.'
+  throw new EtalonError('org/needs-governance', 'observers need governance 2.5.0', { remedy })
+}
+
+/** @param given the path of a public part, or the number of a replica, which is demoted if it still votes */
+export async function observerAddition(client: EtalonClient, given: string): Promise<readonly ProposedChange[]> {
+  const { organization, peerId } = await identify(client, given)
+  const { replicas } = await client.query('governance', 'view', {})
+  const removals = replicas
+    .filter((it) => it.peerId === peerId)
+    .map(({ id }) => ({ kind: 'remove' as const, replica: id }))
+  return [...removals, observerProposal({ addObserver: { organization, peerId } })]
+}
+
+/** @param given the path of a public part, or the number of an observer or of a former voter */
+export async function observerRemoval(client: EtalonClient, given: string): Promise<ProposedChange> {
+  const { peerId } = await identify(client, given)
+  return observerProposal({ removeObserver: { peerId } })
+}
+
+async function identify(client: EtalonClient, given: string): Promise<Omit<ReplicaPart, 'consensusKey'>> {
+  const part = /^[0-9]+$/.test(given) && !existsSync(given) ? undefined : readReplicaPart(given)
+  await needObservers(client)
+  const found =
+    part ??
+    (await observersOf(client)).find(({ replica }) => replica === Number(given)) ??
+    (await allReplicas(client)).find(({ id }) => id === Number(given))
+  if (found !== undefined) return found
+  throw usage(
+    `no observer or replica has the number ${given}`,
+    'Use a number from `etalon org list`, or a public.json.',
+  )
+}

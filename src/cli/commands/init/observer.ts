@@ -1,0 +1,39 @@
+import { createObserver } from '../../../apps/operations/founding/observer.js'
+import { API_ADDRESS, FORWARD_URLS_MAX } from '../../../node/config/config.js'
+import { command } from '../../command.js'
+import { checkName } from '../../names.js'
+import { printResult, say, usage } from '../../output.js'
+import { columns, indent } from '../../table.js'
+import { readApi } from './organization.js'
+
+export const observer = command('observer')
+  .description('create the keys and files of an observer, a replica that verifies the ledger and never votes')
+  .requiredOption('--organization <id>', 'member organization that runs it')
+  .option('--forward-to <url...>', "voters' API addresses, to which it forwards transactions (default: reads only)")
+  .option('--allow-snapshots', 'let it skip blocks by a snapshot instead of executing them')
+  .option('--api-host <host>', 'API host', '127.0.0.1')
+  .option('--api-port <port>', 'API port', '8001')
+  .option('--api-reads <who>', 'who may read through the API: members, or open to all (default: open)')
+  .requiredOption('--out <dir>', 'output folder')
+  .action(async (options) => {
+    const { organization, out, allowSnapshots = false } = options
+    checkName('--organization', organization)
+    const forwardTo = (options.forwardTo ?? []).flatMap((text) => text.split(','))
+    const wrong = forwardTo.find((url) => !new RegExp(API_ADDRESS).test(url) || !URL.canParse(url))
+    if (wrong !== undefined)
+      throw usage(`--forward-to cannot be ${wrong}`, 'Use an API address such as https://replica.example:8001.')
+    if (forwardTo.length > FORWARD_URLS_MAX) throw usage('too many addresses', `Use at most ${FORWARD_URLS_MAX}.`)
+    const made = await createObserver(out, {
+      organization,
+      api: readApi(options),
+      observer: { forwardTo, allowSnapshots },
+    })
+    const rows = [
+      [made.keys, "secret: the observer's keys"],
+      [made.config, 'observer configuration'],
+      [made.public, 'public: an admin proposes it'],
+    ]
+    printResult(options.json, made, `observer ${made.replica} of ${organization}\n${indent(columns(rows))}`)
+    say(`next: an admin runs \`etalon org propose add-observer ${made.public}\`, and the organizations vote`)
+    say(`then: copy genesis.json to ${out}, and run \`etalon start ${made.config}\``)
+  })
