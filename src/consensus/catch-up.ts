@@ -86,7 +86,7 @@ export function fetchBlocks(state: CoreState, out: Effect[]): void {
   if (waiting && reliable.length === 0) return
   const choices = reliable.length > 0 ? reliable : ahead
   // Selects another peer each time, because the last one may not answer.
-  const last = choices.findIndex((id) => id === blockFetch?.peer)
+  const last = blockFetch === undefined ? -1 : choices.indexOf(blockFetch.peer)
   const peer = choices[(last + 1) % Math.max(1, choices.length)]
   if (peer === undefined) return
   state.fetches.noteBlocks({ to, sentMs: nowMs, peer })

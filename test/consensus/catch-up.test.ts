@@ -40,3 +40,23 @@ it('asks no peer outside the view while f + 1 members offer the blocks', () => {
   const asked = all(one.wait(10_000), 'fetch').flatMap(({ from }) => from)
   expect(new Set(asked)).toEqual(new Set([0, 1]))
 })
+
+const observer = () => new OneReplica(9, { votes: false, observes: true })
+const peersAsked = (effects: ReturnType<OneReplica['wait']>) => all(effects, 'fetch').flatMap(({ from }) => from)
+
+it('O2: an observer requests a single new block at once', () => {
+  expect(blocksAsked(observer().hear(PEER, { final: 1 }))).toEqual([{ from: 1, to: 1 }])
+  expect(blocksAsked(new OneReplica(2).hear(PEER, { final: 1 }))).toEqual([])
+})
+
+it('O2: an observer waits only once for a voter that withholds the blocks it advertises', () => {
+  const one = observer()
+  expect(peersAsked(one.hear(PEER, { final: 1_000 }))).toEqual([PEER])
+  expect(peersAsked(one.hear(1, { final: 1 }))).toEqual([])
+  expect(peersAsked(one.wait(900))).toEqual([1])
+  for (let height = 1; height < 5; height++) {
+    one.step({ kind: 'sent-blocks', from: 1, to: height })
+    expect(peersAsked(install(one, height, height))).toEqual([PEER])
+    expect(peersAsked(one.hear(1, { final: height + 1 }))).toEqual([1])
+  }
+})

@@ -88,7 +88,7 @@ describe('an observer', () => {
     await isLevel(network, 4)
   })
 
-  it('cannot make a voter fetch from it', async () => {
+  it('O1: cannot make a voter fetch from it', async () => {
     network = await observedNetwork()
     await network.stop(4)
     const liar = await impersonate(4)
@@ -100,7 +100,7 @@ describe('an observer', () => {
     await liar.transport.stop()
   })
 
-  it('is told of a new block at once by the voter that it last fetched from', async () => {
+  it('O2: is told of a new block at once by the voter that it last fetched from', async () => {
     network = observableNetwork()
     await Promise.all(VOTERS.map((id) => network.start(id, { timings: { ...network.timings, statusMs: 1e6 } })))
     await network.changeView([addObserver(4)], VOTERS)
@@ -111,6 +111,23 @@ describe('an observer', () => {
     await network.append(0, 'news')
     await until(() => peer.received.some((it) => it.status?.final > final), 'it is told', 20_000)
     expect(peer.received.filter(({ kind }) => kind === 'status').map(({ from }) => from)).toEqual([0])
+    await peer.transport.stop()
+  })
+
+  it('O3: pays for the blocks that it fetches, and a voter does not', async () => {
+    network = await observedNetwork()
+    await network.stop(4)
+    const paid = () => network.get(0).counters.get('non-voter-seconds')
+    const before = paid()
+    await network.stop(3)
+    for (let i = 0; i < 20; i++) await network.append(0, 'x'.repeat(4_000))
+    await network.start(3)
+    await network.written([0, 3])
+    expect(paid()).toBe(before)
+    const peer = await impersonate(4)
+    peer.fetchBlocks(1)
+    await until(() => peer.heights().length > 20, 'the blocks arrive')
+    expect(paid() - before).toBeGreaterThan(0.000_3)
     await peer.transport.stop()
   })
 
@@ -136,7 +153,7 @@ describe('an observer', () => {
   })
 })
 
-describe('a vote', () => {
+describe('O1: a vote', () => {
   it.each([
     ['removes an observer', removeObserver(4), 'removed as an observer'],
     ['expels its organization', { kind: 'expel', organization: 'org4' }, 'org4 was expelled'],

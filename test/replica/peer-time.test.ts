@@ -19,3 +19,23 @@ it('P3: each part of a snapshot is free once', () => {
   expect(requests.map((parts) => first.parts(10, parts))).toEqual([true, true, false, false, false])
   expect(first.parts(20, ['a'])).toBe(true)
 })
+
+it('O3: greedy non-voters share one budget, and neither a modest one nor a voter waits for them', () => {
+  let nowMs = 0
+  const clock = { monotonicMs: () => nowMs, after: () => () => undefined }
+  const [voter, modest] = [1, 100]
+  const time = new PeerTime({ clock, logger: silent, counters: { add: () => undefined } }, (peer) => peer !== voter)
+  const spentMs = Array.from({ length: 10 }, () => 0)
+  for (; nowMs < 60_000; nowMs += 10) {
+    for (const i of spentMs.keys()) {
+      if (time.hold(10 + i, 'pulls') !== undefined) continue
+      time.chargeUseful(10 + i, 20)
+      spentMs[i] += 20
+    }
+    time.chargeUseful(voter, 20)
+    if (nowMs % 200 === 0) time.charge(modest, 'status', 1)
+    expect([time.hold(voter, 'pulls'), time.hold(modest, 'pulls')]).toEqual([undefined, undefined])
+  }
+  // 100 ms per second, of which the modest peer takes 5.
+  for (const ms of spentMs) expect(Math.abs(ms - 570)).toBeLessThanOrEqual(30)
+})

@@ -6,6 +6,30 @@ import type { Mutant } from './mutant.js'
  */
 export const TESTED: readonly Mutant[] = [
   {
+    name: 'observer-is-believed',
+    rule: 'O1',
+    about: 'A voter fetches from an observer that claims to be ahead.',
+    in: 'PeerRoles.onlyReads',
+    replace: 'return false',
+    test: 'replica/observers.test.ts',
+  },
+  {
+    name: 'withholder-is-awaited',
+    rule: 'O2',
+    about: 'An observer waits each time for a voter that withholds blocks.',
+    in: 'Fetches.isAvoided',
+    replace: 'return false',
+    test: 'consensus/catch-up.test.ts',
+  },
+  {
+    name: 'non-voters-unlimited',
+    rule: 'O3',
+    about: 'Non-voters have only their own budgets.',
+    in: 'NonVoterTime.isOverdrawn',
+    replace: 'return false',
+    test: 'replica/peer-time.test.ts',
+  },
+  {
     name: 'task-of-old-key',
     rule: 'N4',
     about: 'Execution uses the output of a task that ran with another key.',

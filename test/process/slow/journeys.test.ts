@@ -1,80 +1,17 @@
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join, resolve } from 'node:path'
-import { setTimeout } from 'node:timers/promises'
-import { afterAll, afterEach, beforeAll, expect, it } from 'vitest'
-import { freePorts } from '../../../src/node/local-cluster.js'
-import { matches, stepsOf } from '../../support/console.js'
-import { Terminal } from '../../support/terminal.js'
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, it } from 'vitest'
+import { journey } from '../../support/journey.js'
 
 /**
  * The journeys of operators: every command in these pages runs against real replica processes, and must print what the
  * page shows. Each page needs only a newly founded network.
  */
 
-const PAGES = resolve('docs/how-to')
-/** Ports in the pages. */
-const PORTS = /\b[48]00[1-9]\b/g
-
 /** Files and folders that the pages create. */
 const FOUNDED = /^(nmi|notified|maker|utility|lab|safe|genesis)/
 
-const WAIT_MS_MAX = 120_000
-const POLL_MS = 200
-const LOG_TAIL_LENGTH = 4_000
-
-let folder: string
-let terminal: Terminal
-const ports = new Map<string, number>()
-
-/** Replaces the ports of the pages with free ones. */
-const withPorts = (text: string): string => text.replace(PORTS, (port) => String(ports.get(port)))
-
-beforeAll(async () => {
-  const free = await freePorts(18)
-  for (const [i, port] of free.entries()) ports.set(`${i < 9 ? 400 : 800}${(i % 9) + 1}`, port)
-  folder = mkdtempSync(join(tmpdir(), 'etalon-journeys-'))
-  terminal = new Terminal(folder)
-})
-
-afterEach(({ task }) => {
-  if (task.result?.state !== 'fail') return
-  const logs = readdirSync(folder).map((name) => join(folder, name, 'log'))
-  for (const log of logs.filter((path) => existsSync(path))) {
-    process.stderr.write(`end of ${log}:\n${readFileSync(log, 'utf8').slice(-LOG_TAIL_LENGTH)}\n`)
-  }
-})
-
-afterAll(() => {
-  terminal.close()
-  rmSync(folder, { recursive: true, force: true })
-})
-
-/** Runs the commands of a page, one after another. */
-async function follow(page: string): Promise<void> {
-  const steps = stepsOf(readFileSync(join(PAGES, page), 'utf8'))
-  expect(steps.length).toBeGreaterThan(2)
-  for (const { line, command, expected } of steps) {
-    const isExpected = (output: string): boolean => matches(expected.map(withPorts), output)
-    const output = await outputOf(withPorts(command), isExpected)
-    if (isExpected(output)) continue
-    expect.fail(`${page}:${line}\n$ ${command}\nprints\n${output}\nwhere the page says\n${expected.join('\n')}`)
-  }
-}
-
-/** Runs a command until its output is the expected one, because the state of replicas may need a moment. */
-async function outputOf(command: string, isExpected: (output: string) => boolean): Promise<string> {
-  const endMs = Date.now() + (/^etalon (status|why)/.test(command) ? WAIT_MS_MAX : 0)
-  for (;;) {
-    const output = await terminal.run(command)
-    if (isExpected(output) || Date.now() >= endMs) return output
-    await setTimeout(POLL_MS)
-  }
-}
-
-async function expectOutput(command: string, expected: RegExp): Promise<void> {
-  expect(await outputOf(withPorts(command), (output) => expected.test(output)), command).toMatch(expected)
-}
+const { expectOutput, folder, follow, terminal, withPorts } = await journey()
 
 /** Replaces the network, whose running replicas have these folders, with a new one. */
 async function foundAgain(running: string): Promise<void> {
