@@ -89,6 +89,11 @@ const GUARDED_CHANGES: readonly ((world: World) => object)[] = [
     const values = JSON.stringify({ dailyBytesMax: world.mostly(world.near(65_536), 0) })
     return { kind: 'parameters', contract: 'governance', values }
   },
+  (world) => {
+    const peerId = world.pick(['a', 'b', 'c'])
+    const vote = world.pick([{ addObserver: { organization: 'lab', peerId } }, { removeObserver: { peerId } }])
+    return { kind: 'parameters', contract: 'governance', values: JSON.stringify(vote) }
+  },
 ]
 
 function someChange(world: World): object {

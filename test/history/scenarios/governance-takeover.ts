@@ -1,3 +1,4 @@
+import { observerProposal } from '../../../src/contracts/governance/v2-5/records.js'
 import type { Driver } from '../driver.js'
 import { DELAY_MS, decision, replacement, retireKeys } from '../generate/deployments.js'
 import { switchBack } from '../generate/governance.js'
@@ -12,6 +13,23 @@ async function budget(driver: Driver): Promise<void> {
   for (const values of [{}, ...[65_535, 65_536, 0].map((dailyBytesMax) => ({ dailyBytesMax }))]) {
     const change = { kind: 'parameters', contract: 'governance', values: JSON.stringify(values) }
     await driver.block(decision(driver, [change]))
+  }
+}
+
+async function observers(driver: Driver): Promise<void> {
+  const add = (peerId: string, organization = 'lab') => observerProposal({ addObserver: { organization, peerId } })
+  const remove = (peerId: string) => observerProposal({ removeObserver: { peerId } })
+  for (const changes of [
+    [add('a'), add('b')],
+    [add('a')],
+    [add('c', 'nobody')],
+    [remove('a')],
+    [remove('a')],
+    [add('a', 'grid')],
+    [{ kind: 'expel', organization: 'lab' }],
+  ]) {
+    await driver.block(decision(driver, changes))
+    await driver.ask('governance.observers')
   }
 }
 
@@ -42,5 +60,5 @@ async function waysBack(driver: Driver): Promise<void> {
 }
 
 export async function governanceTakeoverScenario(driver: Driver): Promise<void> {
-  for (const part of [budget, openVotes, waysBack]) await driver.aside(() => part(driver))
+  for (const part of [budget, observers, openVotes, waysBack]) await driver.aside(() => part(driver))
 }
