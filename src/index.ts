@@ -20,6 +20,7 @@ export { type Network, type NetworkOptions, startNetwork } from './node/embedded
 export type { CallerOptions, FinalCall, FinalCallOf, NodeBlock, NodeBlocksOptions } from './node/embedded/types.js'
 export type { Node, NodeOptions } from './node/interface.js'
 export { type ClusterOptions, type ClusterReplica, LocalCluster } from './node/local-cluster.js'
+export type { ClusterObserver } from './node/local-observers.js'
 export { createLogger } from './node/monitoring/logger.js'
 export type { LogFields, Logger } from './protocol/ports.js'
 export type { Abstention, ProposalBounds } from './protocol/types/index.js'

@@ -1,17 +1,23 @@
 import { EtalonError } from '../base/errors.js'
+import type { EtalonClient } from '../client/index.js'
 import type { VerifiedReceipt } from '../client/verified-receipt.js'
 import { uploadCalls } from '../contracts/code/store.js'
-import type { Change } from '../contracts/governance/records.js'
+import { type Change, GOVERNANCE } from '../contracts/governance/records.js'
 import type { ContractFile } from '../contracts/initial-state-check.js'
 import { remedyOf } from '../contracts/remedies.js'
 import type { Height } from '../protocol/types/index.js'
 
-/** The `governance` calls that deploy a built contract. */
+/** The `governance` calls that deploy a built contract, or pass another change on a development network. */
 
 export type CodeChange = Extract<Change, { readonly kind: 'code' }>
 
 /** Calls a method of `governance` as the admin of one organization. */
 export type Admin = (method: 'upload' | 'propose' | 'vote', args: object) => Promise<VerifiedReceipt>
+
+export const adminOf =
+  (client: EtalonClient): Admin =>
+  (method, args) =>
+    client.submit(GOVERNANCE as string, method as string, args)
 
 /** Voting period on a development network, whose votes follow at once. */
 const DEVELOPMENT_VOTE_MS = 3_600_000
@@ -40,14 +46,28 @@ export async function deployByVotes(
   const proposer = admins[0] as Admin
   const { name, version, genesis } = file.declaration
   const changes = [await upload(proposer, file)]
-  const args = { title: `deploy ${name} ${version}`, changes, expiresMs: Date.now() + DEVELOPMENT_VOTE_MS }
-  const proposal = Number(resultOf(await proposer('propose', args)).proposal)
+  const { proposal, approval } = await approveByVotes(admins, `deploy ${name} ${version}`, changes)
+  if (approval === undefined) return { proposal }
+  // The next block writes an initial state. A repeated vote changes nothing, and gives an idle network that block.
+  const last = genesis ? await proposer('vote', { proposal, approve: true }) : approval
+  return { proposal, readyHeight: last.height }
+}
+
+/**
+ * Proposes changes as the first admin, and lets the admins vote until they are approved.
+ * @returns the proposal, and the receipt of the deciding vote. There is none if more votes are needed
+ * @throws EtalonError with the code of a refusal
+ */
+export async function approveByVotes(
+  admins: readonly Admin[],
+  title: string,
+  changes: readonly object[],
+): Promise<{ readonly proposal: number; readonly approval?: VerifiedReceipt }> {
+  const args = { title, changes, expiresMs: Date.now() + DEVELOPMENT_VOTE_MS }
+  const proposal = Number(resultOf(await (admins[0] as Admin)('propose', args)).proposal)
   for (const admin of admins) {
-    const vote = await admin('vote', { proposal, approve: true })
-    if (resultOf(vote).status !== 'approved') continue
-    // The next block writes an initial state. A repeated vote changes nothing, and gives an idle network that block.
-    const last = genesis ? await admin('vote', { proposal, approve: true }) : vote
-    return { proposal, readyHeight: last.height }
+    const approval = await admin('vote', { proposal, approve: true })
+    if (resultOf(approval).status === 'approved') return { proposal, approval }
   }
   return { proposal }
 }

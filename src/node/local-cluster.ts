@@ -3,7 +3,7 @@ import { randomInt } from 'node:crypto'
 import { createSocket, type Socket } from 'node:dgram'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { createServer, type Server } from 'node:net'
-import { resolve as absolute, join } from 'node:path'
+import { resolve as absolute, dirname, join } from 'node:path'
 import { toHex } from '../base/bytes.js'
 import { ed25519PublicKey } from '../base/crypto/native-keys.js'
 import { EtalonError } from '../base/errors.js'
@@ -11,7 +11,7 @@ import { decodeTransportKey, peerIdOf } from '../p2p/keys.js'
 import { askToStop } from '../platform/processes.js'
 import { refuseFormat2 } from '../protocol/codec/format-2.js'
 import { parseGenesis } from '../protocol/codec/genesis.js'
-import type { Genesis, ReplicaInfo } from '../protocol/types/index.js'
+import type { Genesis, Height, ReplicaInfo } from '../protocol/types/index.js'
 import type { NodeConfigFile } from './config/config.js'
 import { verifyWorkersDefault } from './config/config-defaults.js'
 import { loadContracts } from './config/contract-modules.js'
@@ -19,6 +19,13 @@ import { createDevelopmentNetwork, type DevelopmentOptions } from './config/netw
 import { forkReplica } from './fork-replica.js'
 import { readReplicaKeys } from './keys/keystore.js'
 import { type LinkRelay, startLinkRelay } from './link-relay.js'
+import {
+  admitObservers,
+  type ClusterObserver,
+  checkObserverCount,
+  earlierObservers,
+  prepareObservers,
+} from './local-observers.js'
 
 /** A running replica process. */
 export interface ClusterReplica {
@@ -41,6 +48,8 @@ export interface ClusterOptions {
    * @internal
    */
   readonly listsOnlyStarted?: boolean
+  /** For {@link LocalCluster.startObservers}. By default, as many as have run in the folder before. */
+  readonly observers?: number
   /** First API port; free ports by default. */
   readonly apiPort?: number
   readonly members?: DevelopmentOptions['members']
@@ -103,26 +112,31 @@ function endLeasesBefore(folder: string): void {
 export class LocalCluster {
   readonly folder: string
   readonly genesis: Genesis
+  /** Their ids work wherever a method takes the id of a replica. */
+  readonly observers: readonly ClusterObserver[]
+  /** Those of the organizations, then those of the observers. */
   readonly #slots: readonly Slot[]
+  /** API addresses of the founding replicas. */
+  #voterUrls: readonly string[] = []
   readonly #logTo: number | undefined
   readonly #program: NonNullable<ClusterOptions['program']>
   readonly #lease: Lease
   /** By the replica that dials, then by the one that it dials. */
   #relays: readonly (readonly LinkRelay[])[] = []
 
-  private constructor(options: ClusterOptions, genesis: Genesis, lease: Lease) {
+  private constructor(options: ClusterOptions, genesis: Genesis, observers: ClusterObserver[], lease: Lease) {
     this.#lease = lease
     this.folder = options.folder
     this.genesis = genesis
+    this.observers = observers
     this.#logTo = options.logTo
     this.#program = options.program ?? (() => undefined)
-    this.#slots = genesis.organizations.map(({ id: organization }, id) => ({
+    const own = genesis.organizations.map(({ id: organization }, id) => ({
       id,
       organization,
       configPath: join(options.folder, organization, 'config.json'),
-      child: undefined,
-      started: undefined,
     }))
+    this.#slots = [...own, ...observers].map((it) => ({ ...it, child: undefined, started: undefined }))
   }
 
   /**
@@ -130,6 +144,8 @@ export class LocalCluster {
    * replica.
    */
   static async prepare(options: ClusterOptions): Promise<LocalCluster> {
+    const { observers: observerCount = earlierObservers(options.folder) } = options
+    checkObserverCount(observerCount)
     const genesisPath = join(options.folder, 'genesis.json')
     const earlier = existsSync(genesisPath)
     const stored = earlier ? parseGenesis(readFileSync(genesisPath, 'utf8')) : undefined
@@ -141,9 +157,9 @@ export class LocalCluster {
         `the network in ${options.folder} has ${count} replicas, not ${options.replicas}`,
       )
     }
-    const organizations = Math.max(count, options.organizations ?? 0)
+    const organizations = Math.max(count, options.organizations ?? 0, stored?.organizations.length ?? 0)
     endLeasesBefore(absolute(options.folder))
-    const { p2p, api, claimed } = await choosePorts(options, organizations)
+    const { p2p, api, claimed } = await choosePorts(options, organizations, observerCount)
     if (!earlier) {
       const ports = p2p.map((port, i) => ({ p2p: port, api: api[i] ?? 0 }))
       const { folder, replicas, members, parameters } = options
@@ -160,16 +176,21 @@ export class LocalCluster {
     }
     const lease: Lease = { folder: absolute(options.folder), ports: claimed, isStopped: false }
     leases.add(lease)
-    const cluster = new LocalCluster(options, parseGenesis(readFileSync(genesisPath, 'utf8')), lease)
+    const genesis = parseGenesis(readFileSync(genesisPath, 'utf8'))
+    const observers = await prepareObservers(options.folder, genesis, observerCount)
+    const cluster = new LocalCluster(options, genesis, observers, lease)
+    cluster.#voterUrls = api.slice(0, count).map((port) => `http://127.0.0.1:${port}`)
     const { linkDelayMs: delayMs } = options
     if (delayMs !== undefined) {
       const relaysOf = (): Promise<readonly LinkRelay[]> =>
         Promise.all(p2p.map((port) => startLinkRelay(port, delayMs)))
-      cluster.#relays = await Promise.all(p2p.map(relaysOf))
+      cluster.#relays = await Promise.all(cluster.#slots.map(relaysOf))
     }
     const contracts = options.modules?.map((path) => absolute(path))
     const hasRun = ({ organization }: Slot): boolean => existsSync(join(options.folder, organization, 'data'))
-    const listed = cluster.#slots.filter((slot) => !options.listsOnlyStarted || slot.id < count || hasRun(slot))
+    const listed = cluster.#slots
+      .slice(0, genesis.organizations.length)
+      .filter((slot) => !options.listsOnlyStarted || slot.id < count || hasRun(slot))
     cluster.#setPorts(p2p, api, listed, { ...(contracts === undefined ? {} : { contracts }), ...options.config })
     return cluster
   }
@@ -181,16 +202,18 @@ export class LocalCluster {
     changes: ClusterOptions['config'],
   ): void {
     const address = (port: number | undefined): string => `/ip4/127.0.0.1/tcp/${port}`
-    for (const [i, { configPath }] of this.#slots.entries()) {
+    for (const [i, { id: self, configPath }] of this.#slots.entries()) {
       const reachedAt = this.#relays[i]?.map(({ port }) => port) ?? p2p
       const peers = Object.fromEntries(listed.map(({ id }) => [String(id), [address(reachedAt[id])]]))
       const config = JSON.parse(readFileSync(configPath, 'utf8')) as NodeConfigFile
-      const listen = [address(p2p[i])]
+      const role = this.#isObserver(self)
+        ? { observer: { ...config.observer, ...changes?.observer, forwardTo: this.#voterUrls } }
+        : { listen: [address(p2p[i])] }
       const changed = {
         verifyWorkers: verifyWorkersDefault(this.#slots.length),
         ...config,
         ...changes,
-        listen,
+        ...role,
         peers,
         api: { ...config.api, host: '127.0.0.1', port: api[i] ?? 0 },
       }
@@ -201,6 +224,24 @@ export class LocalCluster {
   /** Starts all founding replicas concurrently. @throws EtalonError `cluster/start-failed` */
   async start(): Promise<readonly ClusterReplica[]> {
     return Promise.all(this.genesis.replicas.map(({ id }) => this.startReplica(id)))
+  }
+
+  /**
+   * Admits the observers by votes unless they are admitted, and starts them. The founding replicas must be running.
+   * Resolves when their APIs answer, which may be before they have caught up.
+   * @throws EtalonError `cluster/start-failed`, or `org/needs-governance` if `governance` is older than 2.5.0
+   */
+  async startObservers(): Promise<readonly ClusterReplica[]> {
+    await this.admitObservers()
+    return Promise.all(this.observers.map(({ id }) => this.startReplica(id)))
+  }
+
+  /** Returns a height at which all observers are admitted. @internal */
+  async admitObservers(): Promise<Height> {
+    const { genesis, observers } = this
+    if (observers.length === 0) return 0
+    const adminKeys = genesis.replicas.map(({ organization }) => readFileSync(this.adminKeyFile(organization), 'utf8'))
+    return admitObservers({ genesis, urls: this.#voterUrls, adminKeys, observers })
   }
 
   /**
@@ -236,8 +277,17 @@ export class LocalCluster {
     })
   }
 
-  /** The running replicas. */
+  /** The running replicas, apart from observers. */
   running(): readonly ClusterReplica[] {
+    return this.#running().filter(({ id }) => !this.#isObserver(id))
+  }
+
+  /** The running observers. */
+  runningObservers(): readonly ClusterReplica[] {
+    return this.#running().filter(({ id }) => this.#isObserver(id))
+  }
+
+  #running(): readonly ClusterReplica[] {
     return this.#slots.flatMap(({ child, started }) => (child === undefined || started === undefined ? [] : [started]))
   }
 
@@ -291,7 +341,7 @@ export class LocalCluster {
   /** The replica data for a proposal to add an organization's replica. */
   async publicInfo(id: number): Promise<Omit<ReplicaInfo, 'id'>> {
     const { organization, configPath } = this.#slot(id)
-    const keys = readReplicaKeys(join(this.folder, organization, 'keys.json'))
+    const keys = readReplicaKeys(join(dirname(configPath), 'keys.json'))
     const { peers } = JSON.parse(readFileSync(configPath, 'utf8')) as NodeConfigFile
     return {
       organization,
@@ -317,6 +367,10 @@ export class LocalCluster {
     return join(this.folder, organization, 'admin.key.json')
   }
 
+  #isObserver(id: number): boolean {
+    return this.observers.some((observer) => observer.id === id)
+  }
+
   #slot(id: number): Slot {
     const slot = this.#slots.find((candidate) => candidate.id === id)
     if (slot === undefined) throw new EtalonError('cluster/no-replica', `no replica ${id}`)
@@ -324,10 +378,11 @@ export class LocalCluster {
   }
 }
 
-async function choosePorts({ apiPort }: ClusterOptions, count: number) {
+async function choosePorts({ apiPort }: ClusterOptions, count: number, observers: number) {
   // All at once, because a released port may be assigned again.
-  const ports = await freePorts(2 * count)
-  const api = apiPort === undefined ? ports.slice(count) : Array.from({ length: count }, (_, i) => apiPort + i)
+  const ports = await freePorts(2 * count + observers)
+  const api =
+    apiPort === undefined ? ports.slice(count) : Array.from({ length: count + observers }, (_, i) => apiPort + i)
   return { p2p: ports.slice(0, count), api, claimed: ports }
 }
 

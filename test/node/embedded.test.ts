@@ -1,11 +1,13 @@
-import { existsSync, mkdtempSync, rmSync } from 'node:fs'
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, expectTypeOf, it, onTestFinished } from 'vitest'
 import { Random } from '../../src/base/random.js'
 import { EtalonClient, LightClient, OutcomeUnknownError } from '../../src/client/index.js'
+import { governance25 } from '../../src/contracts/governance/v2-5/contract.js'
 import { Count, cell, defineContract, defineQuery, Name, object, table } from '../../src/contracts/index.js'
 import { type Network, startNetwork } from '../../src/index.js'
+import { LocalCluster } from '../../src/node/local-cluster.js'
 import { silent } from '../support/in-process.js'
 
 const count = cell('count', 0)
@@ -221,6 +223,45 @@ describe('a network of one', () => {
     await expect(handle.value()).rejects.toMatchObject(stopping)
   })
 
+  it('admits observers by votes, and continues with the same ones', async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'etalon-embedded-'))
+    onTestFinished(() => rmSync(folder, { recursive: true }))
+    const options = { replicas: 1, contracts: [counter], folder, logger: silent, parameters }
+    const admitted = ({ nodes }: Network) => nodes[0].contract(governance25).observers({})
+    const first = await startNetwork({ ...options, observers: 1 })
+    const before = await admitted(first)
+    await first.nodes[0].contract(counter).add({ by: 4 })
+    await first.stop()
+
+    const more = await startNetwork({ ...options, observers: 10 })
+    const after = await admitted(more)
+    const values = await Promise.all(more.observers.map((it) => it.contract(counter).value()))
+    await more.stop()
+    expect(more.nodes).toHaveLength(1)
+    expect(values).toEqual(Array(10).fill(4))
+    expect(after[0]).toEqual(before[0])
+    expect(after.map(({ proposal }) => proposal - (before[0]?.proposal ?? 0))).toEqual([0, 1, 1, 1, 1, 1, 1, 1, 1, 2])
+    const organizations = after.slice(0, 5).map(({ organization }) => organization)
+    expect(organizations).toEqual(['nmi', 'notified', 'maker', 'utility', 'nmi'])
+    const cluster = await LocalCluster.prepare({ folder, replicas: 1 })
+    await cluster.stop()
+    expect(cluster.observers.map(({ peerId }) => peerId)).toEqual(after.map(({ peerId }) => peerId))
+  })
+
+  it('explains that an older governance admits no observers, and still starts without them', async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'etalon-embedded-'))
+    onTestFinished(() => rmSync(folder, { recursive: true }))
+    const cluster = await LocalCluster.prepare({ folder, replicas: 1, parameters })
+    await cluster.stop()
+    const contracts = { ...cluster.genesis.contracts, governance: '2.4.0' }
+    writeFileSync(join(folder, 'genesis.json'), JSON.stringify({ ...cluster.genesis, contracts }))
+    const options = { replicas: 1, folder, logger: silent }
+    await expect(startNetwork({ ...options, observers: 1 })).rejects.toMatchObject({ code: 'org/needs-governance' })
+    const { observers, stop } = await startNetwork(options)
+    await stop()
+    expect(observers).toEqual([])
+  })
+
   it('answers more calls at once than the replica admits', async () => {
     const config = { checkContracts: false }
     const { nodes, stop } = await startNetwork({
@@ -255,5 +296,7 @@ it('refuses a wrong definition before it founds a network', async () => {
   const folder = join(tmpdir(), `etalon-never-${process.pid}`)
   await expect(startNetwork({ contracts: [{ ...counter, name: 'Counter' }], folder })).rejects.toThrow('invalid name')
   await expect(startNetwork({ replicas: 0, folder })).rejects.toMatchObject({ code: 'client/bad-arguments' })
+  for (const observers of [-1, 0.5, 65])
+    await expect(startNetwork({ observers, folder })).rejects.toMatchObject({ code: 'client/bad-arguments' })
   expect(existsSync(folder)).toBe(false)
 })

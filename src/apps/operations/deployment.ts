@@ -3,7 +3,7 @@ import type { EtalonClient } from '../../client/index.js'
 import { compareVersions } from '../../contracts/engine/next-version.js'
 import { type Change, GOVERNANCE, governanceKeys, type ProposalRecord } from '../../contracts/governance/records.js'
 import { type Deployment, deployments } from '../../contracts/governance/v2-4/records.js'
-import { type Admin, type CodeChange, deployByVotes, upload } from '../../node/deploy-by-votes.js'
+import { adminOf, type CodeChange, deployByVotes, upload } from '../../node/deploy-by-votes.js'
 import type { Digest } from '../../protocol/types/index.js'
 import { checkInitialState } from '../code/initial-state.js'
 import { type CodeFile, provenCode } from '../code/proven-code.js'
@@ -36,11 +36,6 @@ async function costWarnings(client: EtalonClient, { declaration }: CodeFile): Pr
   const remedy = `the block limit is ${costMax}. It cannot be called until the limit is raised with \`etalon org propose bounds --cost-max\``
   return methods.filter(({ cost }) => cost > costMax).map((it) => `warning: ${it.name} costs ${it.cost}, but ${remedy}`)
 }
-
-const adminOf =
-  (client: EtalonClient): Admin =>
-  (method, args) =>
-    client.submit(GOVERNANCE as string, method as string, args)
 
 /** Checks and uploads a contract, and returns the change that deploys it. */
 export async function uploadContract(client: EtalonClient, file: CodeFile<'contract'>, say: Say): Promise<CodeChange> {

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto'
-import { publicPart, publicPartOfReplica } from '../../apps/operations/founding/public-part.js'
+import { publicPart } from '../../apps/operations/founding/public-part.js'
 import { toHex, utf8 } from '../../base/bytes.js'
 import { EtalonError } from '../../base/errors.js'
 import { type MemberKey, readMemberKey } from '../../client/index.js'
@@ -16,6 +16,7 @@ import {
   writeSecretText,
 } from '../../node/keys/keystore.js'
 import { readPassphrase } from '../../node/keys/passphrase.js'
+import { publicPartOfReplica } from '../../node/keys/replica-part.js'
 import { takeoverStatement } from '../../protocol/codec/key-statement.js'
 import { command, group, reading } from '../command.js'
 import { checkName } from '../names.js'

@@ -8,9 +8,11 @@ import { SESSION_FILE } from '../../apps/demo/station.js'
 import { DemoWorld } from '../../apps/demo/world.js'
 import { compare, finalizedHeight, SETTLE_MS } from '../../apps/operations/compare-replicas.js'
 import { DEMO_REGION, DEMO_STATEMENT, surveyScene } from '../../apps/surveys/demo.js'
+import { OBSERVERS_MAX } from '../../contracts/governance/v2-5/observers.js'
 import { replaceFile } from '../../node/files/replace-file.js'
 import { readGenesisFile } from '../../node/files/whole-file.js'
 import { type ClusterReplica, claimPorts, LocalCluster } from '../../node/local-cluster.js'
+import { earlierObservers } from '../../node/local-observers.js'
 import { createPrivateFolder } from '../../platform/private-files.js'
 import { refuseFormat2 } from '../../protocol/codec/format-2.js'
 import { collect, command, MODULE, type OptionsOf } from '../command.js'
@@ -31,6 +33,7 @@ const PORT_DEFAULT = 8_001
 
 const declared = command('up')
   .option('--replicas <n>', 'number of organizations', '4')
+  .option('--observers <n>', 'number of replicas that verify and never vote (default: as in earlier runs, or 0)')
   .option('--data <dir>', "folder for the network's files and data", '.etalon/up')
   .option('--port <port>', 'first API port (default: 8001 if free, otherwise random ports)')
   .option('--for <duration>', 'stop after this time, e.g. 20s')
@@ -44,20 +47,24 @@ type UpOptions = OptionsOf<typeof declared>
 export const up = declared.action(async (options) => {
   const replicas = readInteger('--replicas', options.replicas, 1, REPLICAS_MAX)
   const organizations = Math.max(replicas, ORGANIZATIONS_MIN)
+  const observers =
+    wholeNumber('--observers', options.observers, 0, OBSERVERS_MAX) ??
+    (options.fresh === true ? 0 : earlierObservers(options.data))
   const port =
-    wholeNumber('--port', options.port, 1, PORT_MAX - REPLICAS_MAX) ??
-    ((await claimPorts(PORT_DEFAULT, organizations)) ? PORT_DEFAULT : undefined)
+    wholeNumber('--port', options.port, 1, PORT_MAX - REPLICAS_MAX - observers) ??
+    ((await claimPorts(PORT_DEFAULT, organizations + observers)) ? PORT_DEFAULT : undefined)
   const forMs = options.for === undefined ? undefined : readDuration(options.for)
   const built = (options.module ?? []).filter(isBuiltFile).map((path) => readBuiltFile(path, 'contract'))
   const trusted = (options.module ?? []).filter((path) => !isBuiltFile(path))
   const modules = trusted.length === 0 ? undefined : trusted
   const contracts = await prepareFolder(options, modules)
   if (port === undefined)
-    say(`port ${PORT_DEFAULT} or one of the next ${organizations - 1} is in use; using random ports`)
+    say(`port ${PORT_DEFAULT} or one of the next ${organizations + observers - 1} is in use; using random ports`)
   const cluster = await LocalCluster.prepare({
     folder: options.data,
     replicas,
     organizations,
+    observers,
     listsOnlyStarted: true,
     logTo: openSync(logIn(options.data), 'a'),
     ...(port === undefined ? {} : { apiPort: port }),
@@ -106,6 +113,7 @@ async function run(
   const started = await cluster.start()
   const restarted = Math.max(...started.map(({ finalizedAtStart }) => finalizedAtStart))
   const deployed = await deployOn(cluster, built)
+  const observers = await cluster.startObservers()
   const gateway = options.demo
     ? await startDemoGateway(cluster, started[0]?.url.endsWith(`:${PORT_DEFAULT}`) === true)
     : undefined
@@ -124,11 +132,12 @@ async function run(
   clearInterval(report)
   await demo?.stop()
   await gateway?.stop()
-  const running = cluster.running().map(({ url, organization }) => ({ url, token: cluster.token(organization) }))
+  const running = everyReplica(cluster).map(({ url, organization }) => ({ url, token: cluster.token(organization) }))
   const { finalizedHeight, divergent } = await compare(running, SETTLE_MS, say)
   writeReceipt(receiptPath, demo)
   const result = {
     replicas: started.length,
+    observers: observers.map(({ id, organization, url }) => ({ replica: id, organization, url })),
     finalizedHeight,
     transactions: demo?.transactions ?? 0,
     divergent,
@@ -141,6 +150,11 @@ async function run(
   if (options.json === true) printJson(result)
   failUnless(divergent === 0 && finalizedHeight >= restarted)
 }
+
+const everyReplica = (cluster: LocalCluster): readonly ClusterReplica[] => [
+  ...cluster.running(),
+  ...cluster.runningObservers(),
+]
 
 /** Replaces the file atomically, because it may be read at any time. */
 function writeReceipt(path: string, demo: DemoWorld | undefined): void {
@@ -157,6 +171,9 @@ function welcome(
   const names = new Map(cluster.genesis.organizations.map(({ id, name }) => [id, name]))
   for (const { id, organization, url } of started) {
     say(`  replica ${id}  ${organization.padEnd(10)} ${(names.get(organization) ?? '').padEnd(34)} ${url}`)
+  }
+  for (const { id, organization, url } of cluster.runningObservers()) {
+    say(`  observer   ${organization.padEnd(10)} ${`replica ${id}`.padEnd(34)} ${url}`)
   }
   say(`  dashboard  ${started[0]?.url}`)
   say(`  genesis    ${join(options.data, 'genesis.json')}`)
@@ -186,7 +203,7 @@ function endOf(forMs: number | undefined): Promise<void> {
 }
 
 async function reportHeights(cluster: LocalCluster, demo: DemoWorld | undefined): Promise<void> {
-  const heights = await Promise.all(cluster.running().map(({ url }) => finalizedHeight(url)))
+  const heights = await Promise.all(everyReplica(cluster).map(({ url }) => finalizedHeight(url)))
   const shown = heights.map((height) => height ?? 'down').join(' ')
   say(`finalized heights ${shown}${demo === undefined ? '' : `, ${demo.transactions} transactions proven`}`)
 }

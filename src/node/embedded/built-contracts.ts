@@ -54,6 +54,6 @@ function adminOf(node: Node, key: Identity): Admin {
   return (method, args) => governance[method]?.(args as never) as ReturnType<Admin>
 }
 
-async function reached(node: Node, height: Height): Promise<void> {
+export async function reached(node: Node, height: Height): Promise<void> {
   for await (const _ of node.blocks({ from: height, to: height })) return
 }

@@ -16,13 +16,16 @@ import { readConfig } from '../config/config.js'
 import { type NodeParts, startNode } from '../create-node.js'
 import type { Node } from '../interface.js'
 import { type ClusterOptions, LocalCluster } from '../local-cluster.js'
+import { checkObserverCount } from '../local-observers.js'
 import { createLogger } from '../monitoring/logger.js'
-import { contractFileOf, deployOnNodes } from './built-contracts.js'
+import { contractFileOf, deployOnNodes, reached } from './built-contracts.js'
 
 /** Options of {@link startNetwork}. */
 export interface NetworkOptions extends Pick<ClusterOptions, 'config' | 'parameters'> {
   /** Default: 4. Their organizations are those of `etalon up`: `nmi`, `notified`, `maker`, `utility`, `nmi-2` and so on. */
   readonly replicas?: number
+  /** Replicas that verify the ledger and never vote. By default none, or as many as have run in `folder` before. */
+  readonly observers?: number
   /** Those besides the built-in ones. A string is the text of a file from `etalon code build`, which is deployed. */
   readonly contracts?: readonly (Contract | string)[]
   /** Keeps keys and ledgers here, and continues from them. By default, a temporary folder that `stop` removes. */
@@ -35,6 +38,8 @@ export interface NetworkOptions extends Pick<ClusterOptions, 'config' | 'paramet
 export interface Network {
   /** In the order of their ids. */
   readonly nodes: readonly [Node, ...Node[]]
+  /** They are admitted and have caught up. */
+  readonly observers: readonly Node[]
   /** With it and the `url` of a node, an `EtalonClient` reaches the network. */
   readonly genesis: Genesis
   /** Has `genesis.json`, and a folder with the config and the keys of each organization. */
@@ -71,6 +76,7 @@ export async function startNetwork(options: NetworkOptions = {}): Promise<Networ
     const remedy = `Pass a whole number from 1 to ${LIMITS.replicasMax}.`
     throw new EtalonError('client/bad-arguments', `\`replicas\` cannot be ${replicas}`, { remedy })
   }
+  checkObserverCount(options.observers ?? 0)
   const files = given.filter((it) => typeof it === 'string').map(contractFileOf)
   const own = given.filter((it) => typeof it !== 'string')
   const contracts = [...new Set([...BUILT_IN_CONTRACTS, ...own])]
@@ -79,9 +85,10 @@ export async function startNetwork(options: NetworkOptions = {}): Promise<Networ
   for (const contract of own) assertNotAsync(contract)
   const folder = options.folder ?? mkdtempSync(join(tmpdir(), 'etalon-network-'))
   const nodes: NodeParts[] = []
+  const observers: NodeParts[] = []
   let prepared: LocalCluster | undefined
   const stop = async (): Promise<void> => {
-    const results = await Promise.allSettled(nodes.map((node) => node.stop()))
+    const results = await Promise.allSettled([...observers, ...nodes].flatMap((node) => node?.stop() ?? []))
     // It runs no process, but has claimed the ports.
     await prepared?.stop()
     if (options.folder === undefined) rmSync(folder, { recursive: true, force: true })
@@ -91,6 +98,7 @@ export async function startNetwork(options: NetworkOptions = {}): Promise<Networ
     const cluster = await LocalCluster.prepare({
       folder,
       replicas,
+      ...(options.observers === undefined ? {} : { observers: options.observers }),
       organizations: ORGANIZATIONS_MIN,
       contracts,
       parameters,
@@ -98,12 +106,13 @@ export async function startNetwork(options: NetworkOptions = {}): Promise<Networ
     })
     prepared = cluster
     const { genesis } = cluster
+    const start = (id: number, configPath: string): Promise<NodeParts> =>
+      startNode(readConfig(configPath), { logger: options.logger ?? quietLogger(id), contracts })
     const starts = genesis.replicas.map(async ({ id, organization }) => {
-      const { logger = quietLogger(id) } = options
-      nodes[id] = await startNode(readConfig(join(folder, organization, 'config.json')), { logger, contracts })
+      nodes[id] = await start(id, join(folder, organization, 'config.json'))
     })
     throwFirst(await Promise.allSettled(starts))
-    await connected(nodes)
+    await connected(nodes, genesis.replicas.length - 1)
     const adminKey = (organization: string): Identity =>
       readMemberKey(readFileSync(cluster.adminKeyFile(organization), 'utf8')) as Identity
     const started = nodes as [NodeParts, ...NodeParts[]]
@@ -111,7 +120,11 @@ export async function startNetwork(options: NetworkOptions = {}): Promise<Networ
       const keys = genesis.replicas.map(({ organization }) => adminKey(organization))
       await deployOnNodes(started, genesis, keys, file)
     }
-    return { nodes: started, genesis, folder, adminKey, stop }
+    const height = await cluster.admitObservers()
+    for (const { id, configPath } of cluster.observers) observers.push(await start(id, configPath))
+    await connected(observers, genesis.replicas.length)
+    await Promise.all(observers.map((observer) => reached(observer, height)))
+    return { nodes: started, observers, genesis, folder, adminKey, stop }
   } catch (error) {
     await stop().catch(() => undefined)
     throw error
@@ -134,9 +147,9 @@ function quietLogger(replica: number): Logger {
   }
 }
 
-async function connected(nodes: readonly NodeParts[]): Promise<void> {
+async function connected(nodes: readonly NodeParts[], peers: number): Promise<void> {
   const endMs = performance.now() + CONNECT_MS_MAX
-  while (nodes.some(({ transport }) => transport.connected().length < nodes.length - 1)) {
+  while (nodes.some(({ transport }) => transport.connected().length < peers)) {
     if (performance.now() > endMs) {
       const remedy = 'Pass a `logger` to see what the replicas report.'
       throw new EtalonError('cluster/start-failed', `the replicas did not connect in ${CONNECT_MS_MAX} ms`, { remedy })

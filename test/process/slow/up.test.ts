@@ -29,6 +29,7 @@ interface UpResult {
   readonly code: number | null
   readonly result: {
     readonly replicas: number
+    readonly observers: readonly { readonly replica: number }[]
     readonly finalizedHeight: number
     readonly transactions: number
     readonly divergent: number
@@ -40,8 +41,12 @@ interface UpResult {
  * Runs `etalon up` until it exits, and returns the last line of its standard output.
  * @param onText called with all output while the program runs
  */
-function up(duration: string, onText: (text: string, pid: number) => void = () => undefined): Promise<UpResult> {
-  const started = spawn(process.execPath, [MAIN, 'up', '--for', duration, '--json', '--data', folder], {
+function up(
+  duration: string,
+  onText: (text: string, pid: number) => void = () => undefined,
+  flags: readonly string[] = [],
+): Promise<UpResult> {
+  const started = spawn(process.execPath, [MAIN, 'up', '--for', duration, '--json', '--data', folder, ...flags], {
     stdio: ['ignore', 'pipe', 'pipe'],
     // A separate process group, as created by a terminal.
     detached: true,
@@ -66,26 +71,34 @@ function up(duration: string, onText: (text: string, pid: number) => void = () =
 }
 
 /** Runs `etalon up` until it reports final transactions and has saved a receipt, and then stops it as a terminal does. */
-async function upUntilFinal(): Promise<UpResult> {
+async function upUntilFinal(...flags: string[]): Promise<UpResult> {
   let sent = false
-  const ended = await up('200s', (text, pid) => {
-    if (sent || !/finalized heights [1-9].* [1-9]\d* transactions proven/.test(text)) return
-    if (!existsSync(join(folder, 'last-receipt.json'))) return
-    sent = true
-    process.kill(-pid, 'SIGINT')
-  })
+  const ended = await up(
+    '200s',
+    (text, pid) => {
+      if (sent || !/finalized heights [1-9].* [1-9]\d* transactions proven/.test(text)) return
+      if (!existsSync(join(folder, 'last-receipt.json'))) return
+      sent = true
+      process.kill(-pid, 'SIGINT')
+    },
+    flags,
+  )
   expect(sent).toBe(true)
   return ended
 }
 
 test('Ctrl-C, which a terminal sends to the whole process group, stops `etalon up` in order, and it continues from its folder', async () => {
-  const first = await upUntilFinal()
+  const first = await upUntilFinal('--observers', '1')
   expect(first).toMatchObject({ code: 0, result: { replicas: 4, restarted: 0, divergent: 0 } })
+  expect(first.result.observers).toEqual([
+    { replica: expect.any(Number), organization: 'nmi', url: expect.stringMatching(/^http:/) },
+  ])
   expect(first.result.transactions).toBeGreaterThan(0)
   expect(first.result.finalizedHeight).toBeGreaterThan(0)
 
   const second = await upUntilFinal()
   expect(second).toMatchObject({ code: 0, result: { replicas: 4, divergent: 0 } })
+  expect(second.result.observers).toMatchObject([{ replica: first.result.observers[0]?.replica }])
   expect(second.result.restarted).toBeGreaterThan(0)
   expect(second.result.restarted).toBeGreaterThanOrEqual(first.result.finalizedHeight)
   expect(second.result.finalizedHeight).toBeGreaterThan(second.result.restarted)

@@ -5,12 +5,12 @@ import type { NodeConfigFile } from '../../../node/config/config.js'
 import { generateMemberKey } from '../../../node/config/network-files.js'
 import { refuseExisting, writeNewJson } from '../../../node/files/new-file.js'
 import { generateReplicaKeys, writeReplicaKeys, writeSecretFile } from '../../../node/keys/keystore.js'
+import { publicPartOfReplica } from '../../../node/keys/replica-part.js'
 import { createPrivateFolder } from '../../../platform/private-files.js'
 import { admissionStatement } from '../../../protocol/codec/key-statement.js'
 import type { Member, Role } from '../../../protocol/types/index.js'
 import type { Founder } from './founder.js'
 import { listenAddresses } from './listen-addresses.js'
-import { publicPartOfReplica } from './public-part.js'
 
 interface Options extends Readonly<Record<'id' | 'name' | 'admin' | 'out', string>> {
   readonly address?: readonly string[]

@@ -1,12 +1,11 @@
 import Type, { type Static } from 'typebox'
-import { toHex } from '../../../base/bytes.js'
-import { ed25519PublicKey } from '../../../base/crypto/native-keys.js'
 import { EtalonError } from '../../../base/errors.js'
 import { readMemberKey } from '../../../client/index.js'
 import { keyProblem } from '../../../contracts/identity/keys.js'
 import { readDocument } from '../../../node/files/json-document.js'
-import { type ReplicaKeys, readReplicaKeys, readSecretFile } from '../../../node/keys/keystore.js'
-import { decodeTransportKey, isTransportPeerId, peerIdOf } from '../../../p2p/keys.js'
+import { readReplicaKeys, readSecretFile } from '../../../node/keys/keystore.js'
+import { publicPartOfReplica } from '../../../node/keys/replica-part.js'
+import { isTransportPeerId } from '../../../p2p/keys.js'
 import { badPublic, readAnyMemberPart } from './member-part.js'
 
 export { badPublic }
@@ -44,16 +43,6 @@ export function readReplicaPart(path: string): ReplicaPart {
   if (problem !== undefined) throw badPublic(path, problem)
   if (!isTransportPeerId(part.peerId)) throw badPublic(path, `${part.peerId} is not the peer id of an Ed25519 key`)
   return part
-}
-
-/** Returns the public part of a replica's keys in the form of the genesis, with the newest consensus key. */
-export async function publicPartOfReplica(
-  keys: ReplicaKeys,
-): Promise<{ readonly consensusKey: string; readonly peerId: string }> {
-  return {
-    consensusKey: toHex(ed25519PublicKey(keys.consensusSeeds.at(-1) as Uint8Array)),
-    peerId: peerIdOf(await decodeTransportKey(keys.transportSeed)),
-  }
 }
 
 /** Public contents of a key file. */

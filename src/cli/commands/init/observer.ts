@@ -1,5 +1,5 @@
-import { createObserver } from '../../../apps/operations/founding/observer.js'
 import { API_ADDRESS, FORWARD_URLS_MAX } from '../../../node/config/config.js'
+import { createObserver } from '../../../node/config/observer-files.js'
 import { command } from '../../command.js'
 import { checkName } from '../../names.js'
 import { printResult, say, usage } from '../../output.js'

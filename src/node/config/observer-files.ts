@@ -1,12 +1,13 @@
 import { join } from 'node:path'
-import type { NodeConfigFile } from '../../../node/config/config.js'
-import { refuseExisting, writeNewJson } from '../../../node/files/new-file.js'
-import { generateReplicaKeys, writeReplicaKeys } from '../../../node/keys/keystore.js'
-import { createPrivateFolder } from '../../../platform/private-files.js'
-import { observerId } from '../../../protocol/types/observer.js'
-import { publicPartOfReplica, type ReplicaPart } from './public-part.js'
+import { createPrivateFolder } from '../../platform/private-files.js'
+import { observerId } from '../../protocol/types/observer.js'
+import { refuseExisting, writeNewJson } from '../files/new-file.js'
+import { generateReplicaKeys, writeReplicaKeys } from '../keys/keystore.js'
+import { publicPartOfReplica } from '../keys/replica-part.js'
+import type { NodeConfigFile } from './config.js'
 
-type ObserverSettings = Required<Pick<NodeConfigFile, 'organization' | 'api' | 'observer'>>
+type ObserverSettings = Required<Pick<NodeConfigFile, 'organization' | 'api' | 'observer'>> &
+  Partial<Pick<NodeConfigFile, 'genesis' | 'clients'>>
 
 /** Writes the keys, the config and the public part of an observer. Its consensus key stays unused until a promotion. */
 export async function createObserver(folder: string, settings: ObserverSettings) {
@@ -18,8 +19,8 @@ export async function createObserver(folder: string, settings: ObserverSettings)
   refuseExisting(...Object.values(files))
   createPrivateFolder(folder)
   const keys = generateReplicaKeys()
-  const { organization, api, observer } = settings
-  const part: ReplicaPart = { organization, ...(await publicPartOfReplica(keys)) }
+  const { organization, ...rest } = settings
+  const part = { organization, ...(await publicPartOfReplica(keys)) }
   const replica = observerId(part.peerId)
   const config: NodeConfigFile = {
     format: 'etalon-config-1',
@@ -28,9 +29,8 @@ export async function createObserver(folder: string, settings: ObserverSettings)
     genesis: 'genesis.json',
     keys: 'keys.json',
     data: 'data',
-    observer,
     listen: [],
-    api,
+    ...rest,
   }
   writeReplicaKeys(files.keys, keys)
   writeNewJson(files.config, config)

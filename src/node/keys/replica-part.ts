@@ -1,0 +1,14 @@
+import { toHex } from '../../base/bytes.js'
+import { ed25519PublicKey } from '../../base/crypto/native-keys.js'
+import { decodeTransportKey, peerIdOf } from '../../p2p/keys.js'
+import type { ReplicaKeys } from './keystore.js'
+
+/** Returns the public part of a replica's keys in the form of the genesis, with the newest consensus key. */
+export async function publicPartOfReplica(
+  keys: ReplicaKeys,
+): Promise<{ readonly consensusKey: string; readonly peerId: string }> {
+  return {
+    consensusKey: toHex(ed25519PublicKey(keys.consensusSeeds.at(-1) as Uint8Array)),
+    peerId: peerIdOf(await decodeTransportKey(keys.transportSeed)),
+  }
+}
