@@ -240,7 +240,7 @@ export class Requests {
 }
 
 /** Errors after which another replica may succeed: this one failed, is slow or busy, or has pruned the block. */
-const isElsewhere = (status: number): boolean => status >= 500 || [408, 410, 429].includes(status)
+export const isElsewhere = (status: number): boolean => status >= 500 || [408, 410, 429].includes(status)
 
 /** Refusals that any number of correct replicas may give while another one has the answer. */
 const NOT_HERE: ReadonlySet<string> = new Set(['transaction/not-held', 'transaction/unknown', 'block/unknown'])

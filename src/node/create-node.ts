@@ -35,6 +35,7 @@ import { loadContracts } from './config/contract-modules.js'
 import { LiveOptions } from './config/live-options.js'
 import { LedgerTip } from './embedded/ledger-tip.js'
 import { programServices } from './embedded/services.js'
+import { VoterForwarder } from './forwarder.js'
 import type { Node, NodeOptions } from './interface.js'
 import { checkFoundingKeys } from './keys/founding-keys.js'
 import { FileKeyRing } from './keys/key-ring.js'
@@ -174,6 +175,9 @@ export async function startNode(given: NodeConfig, tuned: TunedOptions): Promise
     const growth = new LedgerGrowth(config.data, options.logger)
     const keyRing = new FileKeyRing(config.keys, keys)
     const addressed = withAddresses(transport, config.peers)
+    const { forwardTo = [] } = config.observer ?? {}
+    const forwarder =
+      forwardTo.length === 0 ? undefined : new VoterForwarder(forwardTo, context, { ...options, counters })
     const replica: Replica = new Replica(
       context,
       {
@@ -181,6 +185,7 @@ export async function startNode(given: NodeConfig, tuned: TunedOptions): Promise
         keys: keyRing,
         verifier,
         workers,
+        forwarder,
         disk: diskOf(config.data),
         transport: options.wrapTransport?.(addressed, context, keyRing) ?? addressed,
         wal,
@@ -250,6 +255,7 @@ export async function startNode(given: NodeConfig, tuned: TunedOptions): Promise
       queryTurns.close()
       attester.close()
       await api.close().finally(() => replica.stop().finally(() => watchdog.close()))
+      forwarder?.close()
       await growth.saved()
       countStop(config)
       run.end()

@@ -15,6 +15,7 @@ import type {
   WriteAheadLog,
 } from '../protocol/ports.js'
 import type { Genesis, ReplicaId, ReplicaInfo } from '../protocol/types/index.js'
+import type { Forwarder } from './interface.js'
 import { ViewSchedule } from './ordering/view-schedule.js'
 
 /** Adapters that a replica needs. The composition root creates them. */
@@ -25,6 +26,8 @@ export interface ReplicaModules {
   readonly transport: Transport
   /** Without them, execution has no first stage. */
   readonly workers?: TaskWorkers | undefined
+  /** Without it, an observer only serves reads. */
+  readonly forwarder?: Forwarder | undefined
   readonly disk: Disk
   readonly wal: WriteAheadLog
   readonly ledger: Ledger

@@ -7,6 +7,7 @@ export { expulsionOf } from './expulsion.js'
 export type { BudgetStatus } from './intake/daily-budget.js'
 export { DayCount } from './intake/day-count.js'
 export type {
+  Forwarder,
   OnOutcome,
   Outcome,
   Refusal,

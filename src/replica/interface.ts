@@ -1,5 +1,13 @@
 import type { CoreStatus } from '../consensus/core-status.js'
-import type { Evidence, Height, ProposalBounds, ReplicaId, TimeMs, ViewId } from '../protocol/types/index.js'
+import type {
+  Evidence,
+  Height,
+  ProposalBounds,
+  ReplicaId,
+  TimeMs,
+  Transaction,
+  ViewId,
+} from '../protocol/types/index.js'
 import type { FinalBlock } from './execution/final-block.js'
 import type { ScrubStatus } from './options.js'
 import type { HealthState } from './status/health.js'
@@ -18,6 +26,16 @@ export interface Refusal {
   readonly detail: string
   /** Time after which to retry, ms. Absent if the same bytes can never succeed. */
   readonly retryAfterMs?: number
+  /** An observer passes on what voters answered. */
+  readonly forwarded?: boolean
+}
+
+/** Passes an observer's transactions on to the voters. */
+export interface Forwarder {
+  /** Why the last transaction reached no voter, if it did not. */
+  readonly problem: string | undefined
+  /** Resolves to nothing once a voter proves that the transaction is final, or it is no longer awaited. */
+  forward(transaction: Transaction, settles: boolean, isAwaited: () => boolean): Promise<Refusal | undefined>
 }
 
 /** Outcome of a submitted transaction: its place in a final block, or a refusal. */
@@ -31,6 +49,8 @@ export interface Submitter {
    * there is none, the transaction is ordered, so that an idle network creates one.
    */
   readonly settles?: boolean
+  /** The submitter is an observer. Its transactions are not forwarded again, so they cannot loop. */
+  readonly forwarded?: boolean
 }
 
 /** Receives the outcome of a transaction, exactly once. */

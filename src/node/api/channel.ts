@@ -13,7 +13,7 @@ import {
 import type { ViewId, ViewLink } from '../../protocol/types/index.js'
 import { type FinalBlock, type Outcome, viewLinks } from '../../replica/index.js'
 import { AddressQuota } from './address-quota.js'
-import { type ApiModules, clientNamed, clientOf } from './modules.js'
+import { type ApiModules, clientNamed, submitterOf } from './modules.js'
 import { ProblemError } from './problems.js'
 import type { TrustedProxies } from './proxies.js'
 
@@ -68,7 +68,7 @@ export function channelServer(server: Server, modules: ApiModules, proxies: Trus
     socket.once('close', () => quota.release(address, 1))
     try {
       const { authorization } = request.headers
-      const submitter = clientOf(modules, authorization)
+      const submitter = submitterOf(modules, request.headers)
       sockets.handleUpgrade(request, socket, head, (webSocket) => {
         dropWhenSilent(webSocket, socket)
         new ServerChannel(webSocket, modules, submitter, authorization)

@@ -21,6 +21,8 @@ export const COUNTER_FAMILIES: Readonly<Record<string, string>> = {
   dialFailures: 'Failed attempts to reach a peer',
   dials: 'Attempts to reach a peer',
   'disk-short': 'Times the disk became nearly full',
+  forwarded: 'Transactions that this observer forwarded, or tried to',
+  'forwarding-failed': 'Forwarded transactions that voters refused, or that ended with another error',
   frames: 'Messages to and from peers, by kind',
   framesDiscarded: 'Messages discarded because a newer one replaced them',
   'ledger-rolled-back': 'Blocks found missing from a damaged ledger at startup',

@@ -1,9 +1,10 @@
+import type { IncomingHttpHeaders } from 'node:http'
 import type { Histogram, Registry } from 'prom-client'
 import Type from 'typebox'
 import type { Runtime } from '../../contracts/index.js'
 import type { Ledger, Logger } from '../../protocol/ports.js'
 import { REPLICA_CLIENT } from '../../protocol/types/index.js'
-import type { Replica, ReplicaContext } from '../../replica/index.js'
+import type { Replica, ReplicaContext, Submitter } from '../../replica/index.js'
 import type { Attester } from './attester.js'
 import type { HeightGate } from './height-gate.js'
 import { ProblemError } from './problems.js'
@@ -132,3 +133,11 @@ export function clientOf(modules: ApiModules, authorization: string | undefined)
     throw new ProblemError('api/unauthorized', 'the bearer token is not known here')
   return { client }
 }
+
+/** Marks the requests of an observer that forwards transactions. */
+export const FORWARDED_HEADER = 'etalon-forwarded'
+
+export const submitterOf = (modules: ApiModules, headers: IncomingHttpHeaders): Submitter => ({
+  ...clientOf(modules, headers.authorization),
+  ...(FORWARDED_HEADER in headers ? { forwarded: true } : {}),
+})

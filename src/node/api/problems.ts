@@ -43,6 +43,10 @@ export function reportedProblem(code: string, detail: string, retryAfterMs?: num
   }
 }
 
+/** Clients up to 0.5.0 count equal refusals by address, unless their status says that another replica may succeed. */
+export const asForwarded = (problem: Problem): Problem =>
+  problem.status >= 500 || problem.status === 429 ? problem : { ...problem, status: 502 }
+
 /** Thrown by a route and rendered by the error handler. */
 export class ProblemError extends Error {
   override readonly name = 'ProblemError'
@@ -50,6 +54,7 @@ export class ProblemError extends Error {
   readonly retryAfterMs: number | undefined
   /** Replaces the remedy of the code. */
   readonly remedy: string | undefined = undefined
+  readonly forwarded: boolean | undefined = undefined
 
   constructor(code: ErrorCode, detail: string, retryAfterMs?: number) {
     super(detail)
@@ -58,8 +63,8 @@ export class ProblemError extends Error {
   }
 
   /** A refusal that the replica or a contract reported. */
-  static reported(refusal: Pick<Problem, 'code' | 'detail'> & Partial<Problem>): ProblemError {
-    const { code, detail, retryAfterMs, remedy } = refusal
-    return Object.assign(new ProblemError('api/internal', detail, retryAfterMs), { code, remedy })
+  static reported(refusal: Pick<Problem, 'code' | 'detail'> & Partial<Problem & { forwarded: boolean }>): ProblemError {
+    const { code, detail, retryAfterMs, remedy, forwarded } = refusal
+    return Object.assign(new ProblemError('api/internal', detail, retryAfterMs), { code, remedy, forwarded })
   }
 }

@@ -10,7 +10,7 @@ import { httpServer } from './http-server.js'
 import { measured, metricsOf } from './metrics.js'
 import type { ApiModules, ApiOptions } from './modules.js'
 import { answerUnknownRoutes } from './not-found.js'
-import { type Problem, ProblemError, problem, reportedProblem } from './problems.js'
+import { asForwarded, type Problem, ProblemError, problem, reportedProblem } from './problems.js'
 import { TrustedProxies } from './proxies.js'
 import { registerRoutes } from './routes.js'
 import { TlsCertificate } from './tls-certificate.js'
@@ -102,7 +102,7 @@ function problemOf(
 ): Problem {
   if (error instanceof ProblemError) {
     const reported = reportedProblem(error.code, error.message, error.retryAfterMs, runtime.explain(error.code))
-    return { ...reported, remedy: error.remedy ?? reported.remedy }
+    return { ...(error.forwarded === true ? asForwarded(reported) : reported), remedy: error.remedy ?? reported.remedy }
   }
   if (error.statusCode === 413) return problem('api/too-large', excessOf(request))
   if (error.statusCode !== undefined && error.statusCode < 500) return problem('api/invalid-request', error.message)

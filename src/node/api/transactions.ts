@@ -6,8 +6,8 @@ import { decodeReceipt } from '../../protocol/codec/block.js'
 import { formatProvenReceipt, type ProvenReceipt } from '../../protocol/codec/proven-receipt.js'
 import { type Digest, type Height, LIMITS } from '../../protocol/types/index.js'
 import { type FinalBlock, loadFinalBlock, type Outcome, type Submitter, viewLinks } from '../../replica/index.js'
-import { atLeast, clientOf, MinHeight, type MinHeightQuery, type RouteModules } from './modules.js'
-import { ProblemError, problem, reportedProblem } from './problems.js'
+import { atLeast, MinHeight, type MinHeightQuery, type RouteModules, submitterOf } from './modules.js'
+import { asForwarded, ProblemError, problem, reportedProblem } from './problems.js'
 import { requireOwnReader } from './readers.js'
 import { clientHas, markUnchanging } from './unchanged.js'
 
@@ -78,7 +78,7 @@ export function transactionRoutes(app: FastifyInstance, modules: RouteModules): 
         throw new ProblemError('api/invalid-request', 'the body must be application/octet-stream')
       }
       const settles = request.query.settle === 'true'
-      const outcome = await submit(request.body, { ...clientOf(modules, request.headers.authorization), settles })
+      const outcome = await submit(request.body, { ...submitterOf(modules, request.headers), settles })
       if (outcome.kind === 'refused') throw ProblemError.reported(outcome)
       return reply.type('application/json').send(fileOf(outcome))
     },
@@ -95,14 +95,15 @@ export function transactionRoutes(app: FastifyInstance, modules: RouteModules): 
       },
     },
     async (request) => {
-      const submitter = clientOf(modules, request.headers.authorization)
+      const submitter = submitterOf(modules, request.headers)
       const results = request.body.transactions.map(async (text) => {
         const bytes = fromBase64(text)
         if (bytes === undefined) return { problem: problem('transaction/malformed', 'not base64') }
         const outcome = await submit(bytes, submitter)
         if (outcome.kind === 'final') return { receipt: fileOf(outcome) }
         const { code, detail, retryAfterMs } = outcome
-        return { problem: reportedProblem(code, detail, retryAfterMs, modules.runtime.explain(code)) }
+        const reported = reportedProblem(code, detail, retryAfterMs, modules.runtime.explain(code))
+        return { problem: outcome.forwarded === true ? asForwarded(reported) : reported }
       })
       return { results: await Promise.all(results) }
     },

@@ -9,12 +9,13 @@ import type { ReplicaContext, ReplicaModules } from '../context.js'
 import type { Report } from '../events.js'
 import type { FinalBlock } from '../execution/final-block.js'
 import type { Chain } from '../execution/staged-chain.js'
-import type { OnEachOutcome, Outcome, Refusal, Submitter } from '../interface.js'
+import type { Forwarder, OnEachOutcome, Outcome, Refusal, Submitter } from '../interface.js'
 import type { ClockWatch } from '../maintenance/clock-watch.js'
 import type { DiskWatch } from '../maintenance/disk-watch.js'
 import type { CurrentCore } from '../ordering/current-core.js'
 import { renewed } from '../renewed.js'
 import { Latencies, type Latency } from '../status/latencies.js'
+import type { Observing } from '../status/observing.js'
 import { problemText } from '../status/problem-text.js'
 import { Admission } from './admission.js'
 import { CodeQuota } from './code-quota.js'
@@ -27,9 +28,14 @@ const RETRY_AFTER_MS = 250
  * Time after which clients may retry while the disk is full, ms. An operator must free space first, so it is longer.
  */
 const DISK_RETRY_AFTER_MS = 5_000
+/**
+ * Forwarded transactions whose outcome an observer awaits.
+ * @limit bytes: `replica/busy`
+ */
+export const FORWARDED_BYTES_MAX = 32 * 1024 * 1024
 
 export interface SubmissionModules
-  extends Pick<ReplicaModules, 'clock' | 'counters' | 'ledger' | 'logger' | 'runtime'> {
+  extends Pick<ReplicaModules, 'clock' | 'counters' | 'forwarder' | 'ledger' | 'logger' | 'runtime'> {
   readonly clocks: ClockWatch
   readonly chain: Chain
   readonly cores: Pick<CurrentCore, 'signer'>
@@ -37,6 +43,7 @@ export interface SubmissionModules
   readonly disk: DiskWatch
   readonly ingress: Ingress
   readonly lane: Lane
+  readonly observing: Pick<Observing, 'isObserver'>
   readonly report: Report
 }
 
@@ -61,11 +68,13 @@ interface Waiting {
   /** What it takes of the daily budget until it is counted. 0 if this replica did not accept it itself. */
   readonly budgetBytes: number
   readonly listeners: Listener[]
+  isForwarded?: boolean
 }
 
 interface Incoming {
   readonly transaction: Transaction
   readonly listener: Listener
+  readonly settles: boolean
 }
 
 /** Accepts transactions of clients and reports the outcome of each. */
@@ -80,6 +89,7 @@ export class Submissions {
   /** Groups of transactions whose signatures are being verified. */
   readonly #groups = new Set<readonly Incoming[]>()
   #verifying = 0
+  #forwardedBytes = 0
   /** Refusal for all clients, once this replica accepts nothing more. */
   #stopped: OwnRefusal | undefined
 
@@ -131,7 +141,7 @@ export class Submissions {
       this.#admit(transaction, listener)
       return
     }
-    this.#incoming.push({ transaction, listener })
+    this.#incoming.push({ transaction, listener, settles: submitter.settles === true })
     if (this.#incoming.length === 1) this.#modules.clock.soon(() => this.#verifyIncoming())
   }
 
@@ -168,6 +178,7 @@ export class Submissions {
         detail: `it is valid until ${timeText(validUntilMs)}, more than ${dedupWindowMs} ms after the time of the network, ${timeText(nowMs)}`,
       }
     }
+    if (this.#modules.observing.isObserver) return this.#unforwardable(transaction, submitter)
     if (authentication.mode === 'vouched') {
       if (organization !== this.#context.organization) {
         return {
@@ -187,6 +198,19 @@ export class Submissions {
       }
     }
     return undefined
+  }
+
+  #unforwardable({ authentication }: Transaction, { forwarded }: Submitter): OwnRefusal | undefined {
+    const refusal = (why: string): OwnRefusal => ({
+      code: 'replica/following',
+      detail: `this replica is an observer, and ${why}; voters: ${this.#members().join(', ')}`,
+      retryAfterMs: RETRY_AFTER_MS,
+    })
+    if (authentication.mode === 'vouched') return refusal('forwards only transactions signed with a member key')
+    if (this.#modules.forwarder === undefined) return refusal('only serves reads, because observer.forwardTo is empty')
+    return forwarded === true
+      ? refusal('does not forward for observers: observer.forwardTo must name voters')
+      : undefined
   }
 
   /** Returns when a client must retry because this replica is busy. Its own calls keep the network working. */
@@ -232,13 +256,13 @@ export class Submissions {
       .then((verdicts) => {
         assert(verdicts.length === incoming.length, 'each transaction must have one verdict')
         this.#verifying -= incoming.length
-        incoming.forEach(({ transaction, listener }, i) => {
+        incoming.forEach(({ transaction, listener, settles }, i) => {
           // A halt or a stop has refused it in the meantime.
           if (listener.isAnswered) return
           if (verdicts[i] !== true)
             this.#refuse(listener, 'transaction/bad-signature', 'the signature does not match key and content')
           // The transaction may have been executed while its signature was verified.
-          else if (!this.#answerKnown(transaction, listener)) this.#admit(transaction, listener)
+          else if (!this.#answerKnown(transaction, listener)) this.#admit(transaction, listener, settles)
         })
         // After an error the group stays, so that the halt answers the rest of it.
         this.#groups.delete(incoming)
@@ -246,7 +270,34 @@ export class Submissions {
       .catch((error: unknown) => this.#modules.report({ kind: 'failed', error }))
   }
 
-  #admit(transaction: Transaction, listener: Listener): void {
+  /** Leaves admission to the voters, because this ledger may lag. The receipt comes from this replica's own execution. */
+  #forward(forwarder: Forwarder, { transaction, listener, settles }: Incoming): void {
+    const { id, bytes } = transaction
+    if (this.#forwardedBytes + bytes.length > FORWARDED_BYTES_MAX) {
+      this.#refuse(listener, 'replica/busy', busy().detail, RETRY_AFTER_MS)
+      return
+    }
+    const waiting = this.#wait(transaction, listener)
+    if (waiting.isForwarded === true) return
+    waiting.isForwarded = true
+    this.#forwardedBytes += waiting.transaction.bytes.length
+    const isAwaited = (): boolean => this.#waiting.get(id) === waiting
+    forwarder
+      .forward(transaction, settles, isAwaited)
+      .then((refusal) => {
+        if (refusal === undefined || !isAwaited()) return
+        this.#remove(id)
+        for (const listener of waiting.listeners) answer(listener, { ...refusal, forwarded: true })
+      })
+      .catch((error: unknown) => this.#modules.logger.error({ problem: problemText(error) }, 'forwarding failed'))
+  }
+
+  #admit(transaction: Transaction, listener: Listener, settles = false): void {
+    const { forwarder, observing } = this.#modules
+    if (forwarder !== undefined && observing.isObserver) {
+      this.#forward(forwarder, { transaction, listener, settles })
+      return
+    }
     // Reads the final state, not the ledger: receipts leave before their block is written, and a client may submit as
     // soon as it is enrolled.
     const { finalState, final } = this.#modules.chain
@@ -278,17 +329,20 @@ export class Submissions {
     const { organization } = waiting.transaction
     this.#quota.add(organization, -waiting.codeCost)
     this.#modules.dailyBudget.addWaiting(organization, -waiting.budgetBytes)
+    if (waiting.isForwarded === true) this.#forwardedBytes -= waiting.transaction.bytes.length
     this.#waiting.delete(id)
   }
 
-  #wait(transaction: Transaction, listener: Listener, codeCost = 0, budgetBytes = 0): void {
-    const waiting = this.#waiting.get(transaction.id)
+  #wait(transaction: Transaction, listener: Listener, codeCost = 0, budgetBytes = 0): Waiting {
+    let waiting = this.#waiting.get(transaction.id)
     if (waiting === undefined) {
       const sinceMs = this.#modules.clock.monotonicMs()
-      this.#waiting.set(transaction.id, { transaction, sinceMs, codeCost, budgetBytes, listeners: [listener] })
+      waiting = { transaction, sinceMs, codeCost, budgetBytes, listeners: [listener] }
+      this.#waiting.set(transaction.id, waiting)
       this.#quota.add(transaction.organization, codeCost)
       this.#modules.dailyBudget.addWaiting(transaction.organization, budgetBytes)
     } else waiting.listeners.push(listener)
+    return waiting
   }
 
   #refuse(listener: Listener, code: ErrorCode, detail: string, retryAfterMs?: number): void {

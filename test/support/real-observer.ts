@@ -1,0 +1,70 @@
+import { cpSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { nativeSuite } from '../../src/base/crypto/native.js'
+import { EtalonClient } from '../../src/client/index.js'
+import { readConfig } from '../../src/node/config/config.js'
+import { type NodeParts, startNode } from '../../src/node/create-node.js'
+import { freePorts } from '../../src/node/local-cluster.js'
+import { inProcess } from '../cli/support.js'
+import { silent, until } from './in-process.js'
+import { VOTERS } from './observed-network.js'
+import { RealNetwork } from './real-network.js'
+
+/** Four voters and an admitted observer in this process, with real disks and sockets. */
+export class RealObserver {
+  readonly network: RealNetwork
+  readonly url: string
+  readonly warnings: string[] = []
+  node: NodeParts | undefined
+
+  private constructor(network: RealNetwork, port: number) {
+    this.network = network
+    this.url = `http://127.0.0.1:${port}`
+  }
+
+  static async create() {
+    const network = await RealNetwork.create(4)
+    await Promise.all(VOTERS.map((id) => network.start(id)))
+    const [port = 0] = await freePorts(1)
+    const made = new RealObserver(network, port)
+    await inProcess('init', 'observer', '--organization', 'nmi', '--api-port', String(port), '--out', made.path())
+    cpSync(join(network.folder, 'network', 'genesis.json'), made.path('genesis.json'))
+    const access = ['--url', network.get(0).url, '--genesis', made.path('genesis.json')]
+    const key = ['--key', join(network.folder, 'network', 'nmi', 'admin.key.json')]
+    await inProcess('org', 'propose', 'add-observer', made.path('public.json'), ...access, ...key)
+    for (const id of [0, 1, 2])
+      await made.client(made.voters, id).submit('governance', 'vote', { proposal: 0, approve: true })
+    return made
+  }
+
+  get voters() {
+    return VOTERS.map((id) => this.network.get(id).url)
+  }
+
+  path(...names: string[]) {
+    return join(this.network.folder, 'observer', ...names)
+  }
+
+  /** Starts or restarts the observer, and waits until it hears the voters. */
+  async start(forwardTo: readonly string[]) {
+    await this.node?.stop()
+    const path = this.path('config.json')
+    const config = JSON.parse(readFileSync(path, 'utf8'))
+    writeFileSync(path, JSON.stringify({ ...config, verifyWorkers: 0, observer: { forwardTo } }))
+    const logger = { ...silent, warn: (_: object, message: string) => void this.warnings.push(message) }
+    const node = await startNode(readConfig(path), { logger })
+    this.node = node
+    await until(() => node.replica.status().observer?.lagMs === 0, 'the observer keeps up')
+    return node
+  }
+
+  client(urls = [this.url], admin = 0) {
+    const { genesis } = this.network.get(0).context
+    return new EtalonClient({ genesis, urls, identity: this.network.identity(admin), suite: nativeSuite })
+  }
+
+  async close() {
+    await this.node?.stop()
+    await this.network.close()
+  }
+}
