@@ -3,7 +3,7 @@ import { decodeFrame, type Frame } from '../protocol/codec/frame.js'
 import type { CodecContext } from '../protocol/codec/transaction.js'
 import type { MessageKind, Signed } from '../protocol/types/index.js'
 import type { Fault } from './fault.js'
-import type { Machine } from './machine.js'
+import { type Machine, mayVote } from './machine.js'
 import type { Address } from './network.js'
 import type { World } from './world.js'
 
@@ -101,7 +101,7 @@ export class Blackout {
   }
 
   #others = (lone: Address): readonly Machine[] =>
-    this.#world.machines.filter(({ address, gone }) => address !== lone && !gone)
+    this.#world.machines.filter(mayVote).filter(({ address, gone }) => address !== lone && !gone)
 
   #withholds(lone: Address, from: Address, to: Address, bytes: Uint8Array): boolean {
     if (to === lone || this.#isThawed) return false

@@ -69,7 +69,7 @@ export interface BootOptions {
   readonly hasWorkers?: (id: number) => boolean
 }
 
-/** The environment of one life of a replica, with its observers. */
+/** The environment of one life of a replica, with its callbacks. */
 export interface Life {
   readonly machine: Machine
   readonly process: SimProcess
@@ -138,6 +138,8 @@ export async function boot(options: BootOptions, life: Life): Promise<Running | 
       audits: true,
       ignoresOwnVotes: machine.twin || machine.adversary !== undefined,
       abstains: votesLost,
+      // Voters that take snapshots also prune.
+      ...(machine.observer && { ...machine.observer, observer: { allowSnapshots: snapshots !== undefined } }),
       onHalt: life.onHalt,
       diskFreeBytesMin: SIM_FREE_BYTES_MIN,
       ...(answerBytesMax === undefined ? {} : { answerBytesMax }),

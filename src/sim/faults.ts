@@ -3,7 +3,7 @@ import { Blackout } from './blackout.js'
 import { type DiskStep, GOOD_DISK } from './disk.js'
 import type { Fault } from './fault.js'
 import { LinkFaults } from './link-faults.js'
-import { type Backup, backupOf, type Machine } from './machine.js'
+import { type Backup, backupOf, type Machine, mayVote } from './machine.js'
 import type { Address } from './network.js'
 import type { World } from './world.js'
 
@@ -58,7 +58,7 @@ export class Faults {
    * before its own.
    */
   #target({ parameters }: Fault, address: Address): Machine {
-    const { machines } = this.#world
+    const machines = this.#world.machines.filter(mayVote)
     const joined = machines.findLast(({ id, running, gone }) => id >= this.#founders && running !== undefined && !gone)
     return (parameters.joined === 1 ? joined : undefined) ?? this.#world.machine(address)
   }

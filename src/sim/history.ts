@@ -25,6 +25,7 @@ import { leaveBlocksBehind } from './left-behind.js'
 import { LivenessCheck } from './liveness-check.js'
 import { isByzantine, type Machine } from './machine.js'
 import type { Address } from './network.js'
+import { addObservers, admitObservers } from './observers.js'
 import type { Plan } from './plan.js'
 import { Reconfiguration } from './reconfiguration.js'
 import { loseQuorum } from './recovery.js'
@@ -89,11 +90,13 @@ export class History {
     this.seed = seed
     this.#plan = plan
     this.#random = new Random(seed)
-    const { n, link, rounds: _, twins = [], adversaries = [], ...rest } = plan
+    const { n, link, rounds: _, twins = [], adversaries = [], observers = 0, ...rest } = plan
     const organizations = rest.organizations ?? n
-    const contracts = plan.deploysCode === true ? { contracts: { governance: '2.4.0' } } : {}
+    const governance = observers > 0 ? '2.5.0' : '2.4.0'
+    const contracts = observers > 0 || plan.deploysCode === true ? { contracts: { governance } } : {}
     this.world = new World({ ...rest, ...contracts, n, organizations, random: this.#random, link })
     for (const id of twins) this.world.addTwin(id)
+    addObservers(this.world, observers)
     const { crypto, genesis } = this.world
     this.#workload = new Workload(this.world, this.#random, (_, machine, block) => this.#onReceipt(machine, block))
     this.#faults = new Faults(this.world)
@@ -123,6 +126,7 @@ export class History {
     try {
       for (const machine of world.machines) world.start(machine)
       this.#look()
+      if (this.#plan.observers !== undefined) await admitObservers(world, this.#workload, this.#failed)
       if (this.#grows) this.#reconfiguration.start()
       for (const round of this.#plan.rounds) {
         if (this.#failed() || world.scheduler.nowMs >= endMs) break

@@ -2,7 +2,7 @@ import { quorumOf } from '../consensus/index.js'
 import { DEFAULT_TIMINGS } from '../consensus/interface.js'
 import type { Height } from '../protocol/types/index.js'
 import type { Agreement } from './checkers.js'
-import type { Machine } from './machine.js'
+import { type Machine, mayVote } from './machine.js'
 import type { LinkQuality } from './network.js'
 import type { SimMs } from './scheduler.js'
 import type { Served, Workload } from './workload.js'
@@ -100,7 +100,7 @@ export class LivenessCheck {
     const taken: { readonly served: Served; handed: Height | undefined }[] = []
     const pauseMs = amount > FEW ? BUSY_PAUSE_MS : CALM_PAUSE_MS
     for (let i = 0; i < amount && !failed(); i++) {
-      for (const machine of this.#world.correct()) {
+      for (const machine of this.#world.correct().filter(mayVote)) {
         const one: (typeof taken)[number] = { served: this.#workload.serve(machine), handed: undefined }
         taken.push(one)
         scheduler.after(HANDED_OVER_MS, () => {
@@ -150,11 +150,13 @@ export class LivenessCheck {
   #mayChange(): boolean {
     const unable = ({ faulty, running }: Machine): boolean =>
       faulty || running === undefined || running.replica.status().silent !== undefined
-    return this.#world.machines.some(unable)
+    return this.#world.machines.filter(mayVote).some(unable)
   }
 
   #highestRegency(): number {
-    return Math.max(...this.#world.machines.map(({ running }) => running?.replica.status().regency ?? 0))
+    return Math.max(
+      ...this.#world.machines.filter(mayVote).map(({ running }) => running?.replica.status().regency ?? 0),
+    )
   }
 
   #judge({ machine, outcome, submission, takenAt }: Served, handed: Height | undefined, terms: ServiceTerms): void {

@@ -28,6 +28,8 @@ export interface Machine {
   readonly disk: SimDisk
   readonly database: SimDatabase
   readonly keys: SimKeyRing
+  /** Present if its replica is an observer. */
+  observer?: { readonly peerId: string }
   /** Start counter of its key. It is stored beside the key, so it survives a lost disk. */
   starts: number
   /** The start counter on the disk. If it is behind, the disk is lost or old, and the votes with it. */
@@ -100,6 +102,9 @@ export function newMachine(
 
 /** Returns whether checkers ignore what it sends and holds. */
 export const isByzantine = ({ byzantine, adversary }: Machine): boolean => byzantine || adversary !== undefined
+
+/** Returns whether it runs a replica that votes, has voted, or is meant to. */
+export const mayVote = ({ observer }: Machine): boolean => observer === undefined
 
 export const backupOf = ({ disk, database, startsOnDisk, faulty, running }: Machine): Backup => ({
   disk: disk.copy(),

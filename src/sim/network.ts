@@ -1,7 +1,7 @@
 import type { Random } from '../base/random.js'
 import { DEFAULT_LIMITS, OUTBOX_FRAME_OVERHEAD_BYTES, type PerClass, TRAFFIC_CLASSES } from '../p2p/limits.js'
 import type { FrameHandler, TrafficClass, Transport } from '../protocol/ports.js'
-import type { ReplicaId } from '../protocol/types/index.js'
+import type { ReplicaId, ReplicaInfo } from '../protocol/types/index.js'
 import { describeFrame } from './describe.js'
 import type { SimProcess } from './process.js'
 import type { Scheduler } from './scheduler.js'
@@ -77,8 +77,8 @@ export class SimNetwork {
   }
 
   /** Returns a transport for one life of a process. */
-  transport(address: Address, replica: ReplicaId, process: SimProcess): Transport {
-    return new SimEndpoint(this, address, replica, process)
+  transport(address: Address, replica: ReplicaId, process: SimProcess, isObserver = false): Transport {
+    return new SimEndpoint(this, address, replica, process, isObserver)
   }
 
   quality(from: Address, to: Address): LinkQuality {
@@ -156,8 +156,9 @@ export class SimNetwork {
 
   connectedTo(address: Address): readonly ReplicaId[] {
     const peers: ReplicaId[] = []
-    for (const [other, { replica }] of this.#endpoints) {
-      if (other !== address && this.link(address, other).open) peers.push(replica)
+    const own = this.#endpoints.get(address)
+    for (const [other, endpoint] of this.#endpoints) {
+      if (other !== address && own?.accepts(endpoint) && this.link(address, other).open) peers.push(endpoint.replica)
     }
     return peers
   }
@@ -166,8 +167,8 @@ export class SimNetwork {
   send(from: SimEndpoint, to: ReplicaId, traffic: TrafficClass, frame: Uint8Array): boolean {
     if (traffic === 'consensus') this.onConsensus(from.address, frame)
     let taken = false
-    for (const [address, { replica }] of this.#endpoints) {
-      if (replica !== to || address === from.address) continue
+    for (const [address, endpoint] of this.#endpoints) {
+      if (endpoint.replica !== to || address === from.address || !from.accepts(endpoint)) continue
       if (this.#offer(from, address, traffic, frame)) taken = true
     }
     return taken
@@ -234,9 +235,12 @@ class SimEndpoint implements Transport {
   readonly #network: SimNetwork
   readonly #inbound = new Map<ReplicaId, PerClass<Inbound>>()
   readonly #barredUntilMs = new Map<ReplicaId, number>()
+  readonly #isObserver: boolean
+  #peers: ReadonlySet<ReplicaId> = new Set()
   #handler: FrameHandler | undefined
 
-  constructor(network: SimNetwork, address: Address, replica: ReplicaId, process: SimProcess) {
+  constructor(network: SimNetwork, address: Address, replica: ReplicaId, process: SimProcess, isObserver: boolean) {
+    this.#isObserver = isObserver
     this.#network = network
     this.address = address
     this.replica = replica
@@ -248,8 +252,14 @@ class SimEndpoint implements Transport {
     this.#network.join(this)
   }
 
-  setPeers(): void {
-    // Admission belongs to the real transport. Here every running process is a member.
+  setPeers(peers: readonly ReplicaInfo[]): void {
+    this.#peers = new Set(peers.map(({ id }) => id))
+  }
+
+  /** A link of an observer needs the consent of both ends. All other processes may always connect. */
+  accepts(other: SimEndpoint): boolean {
+    if (!this.#isObserver && !other.#isObserver) return true
+    return this.#peers.has(other.replica) && other.#peers.has(this.replica)
   }
 
   send(to: ReplicaId, traffic: TrafficClass, frame: Uint8Array): boolean {

@@ -1,12 +1,12 @@
 import { quorumOf } from '../consensus/index.js'
 import type { Signed } from '../protocol/types/index.js'
-import { type Backup, isByzantine, type Machine, type OldDisk } from './machine.js'
+import { type Backup, isByzantine, type Machine, mayVote, type OldDisk } from './machine.js'
 
 /**
  * Whatever the first Q - 1 answers are, one of them names an ACCEPT that no log from the time of the copy can contain.
  */
 export function oldDiskOf(machine: Machine, { height }: Backup, machines: readonly Machine[], window: number): OldDisk {
-  const holders = machines.filter((other) => {
+  const holders = machines.filter(mayVote).filter((other) => {
     if (other === machine || other.running === undefined || isByzantine(other)) return false
     const accept = other.running.replica.votesHeld(machine.id).accept
     return accept !== undefined && height !== undefined && accept.message.height > height + window

@@ -9,6 +9,8 @@ import { Planner } from './planner.js'
 /** All faults of one history. */
 export interface Plan {
   readonly n: number
+  /** Number of observers, at the addresses after those of the replicas and their twins. */
+  readonly observers?: number
   /** Number of organizations, if the network is to grow and shrink among them. */
   readonly organizations?: number
   /** Time between two changes of such a network, ms; some minutes by default. */
@@ -64,6 +66,7 @@ const SHORT_ANSWERS_SALT = 0x2f0b
 const UNWRITTEN_SALT = 0x51a7
 const SCENARIO_SALT = 0x3c5d
 const CODE_SALT = 0x10825
+const OBSERVERS_SALT = 0x0b5e
 
 /** Histories that need a certain network, and that leave no room for other lasting faults. */
 export const SCENARIOS = [
@@ -80,13 +83,19 @@ const SCENARIO_PERIOD = 20
 const SCENARIO_FIRST = 10
 /** Changes of the view that fit into a history, if each followed its pause at once. */
 const CHANGES = 30
+/** Time between two changes of a network with a given number of voters, ms. */
+const CHANGE_PAUSE_MS = 15_000
 
 export interface PlanOptions {
   /** Every history has this scenario. */
   readonly scenario?: Scenario
   /** Almost no rest between faults. */
   readonly dense?: boolean
-  /** Every network of four grows and shrinks. */
+  /** Every network begins with this number of voters. */
+  readonly voters?: number
+  /** Every network has this number of observers. */
+  readonly observers?: number
+  /** Every network of four, or with the given number of voters, grows and shrinks. */
   readonly grows?: boolean
   /** Every network of at least four has a Byzantine replica of this kind. */
   readonly strategy?: Strategy
@@ -94,11 +103,11 @@ export interface PlanOptions {
 
 /** Creates the plan of a seed. */
 export function makePlan(seed: number, hours: number, options: PlanOptions = {}): Plan {
-  const { dense = false, grows = false, strategy } = options
+  const { dense = false, grows = false, strategy, voters, observers } = options
   const random = new Random(seed ^ 0x5eed)
-  const isPlain = !dense && !grows && strategy === undefined
+  const isPlain = !dense && !grows && strategy === undefined && voters === undefined && observers === undefined
   const scenario = options.scenario ?? (isPlain ? SCENARIOS[(seed % SCENARIO_PERIOD) - SCENARIO_FIRST] : undefined)
-  const n = networkSize(random, scenario)
+  const n = voters ?? networkSize(random, scenario)
   const link = { ...GOOD_LINK, delayMs: random.pick([1, 2, 5, 20, 60, 150]), jitterMs: random.pick([0, 1, 3, 10]) }
   const rounds: Round[] = []
   const endMs = hours * 3_600_000
@@ -112,6 +121,7 @@ export function makePlan(seed: number, hours: number, options: PlanOptions = {})
   const plan: Plan = {
     n,
     ...(n === 4 && (other.chance(0.2) || grows) ? { organizations: 7 } : {}),
+    ...(grows && voters !== undefined ? { organizations: Math.max(7, n + 1), changePauseMs: CHANGE_PAUSE_MS } : {}),
     ...(other.chance(0.25) ? { snapshots: { everyBlocks: 20 + other.below(60), retainBlocks: 1 } } : {}),
     ...(other.chance(0.3) ? { logBytesMax: other.pick([4, 8, 64, 256]) * 1024 } : {}),
     ...(other.chance(0.2) ? { parameters: smallBounds(other) } : {}),
@@ -126,7 +136,21 @@ export function makePlan(seed: number, hours: number, options: PlanOptions = {})
   const recovered = withRecovery(withBusyReplicas(full, new Random(seed ^ BUSY_SALT)), new Random(seed ^ RECOVERY_SALT))
   const short = withShortAnswers(recovered, new Random(seed ^ SHORT_ANSWERS_SALT))
   const unwritten = withUnwrittenBlocks(short, new Random(seed ^ UNWRITTEN_SALT))
+  if (observers !== undefined) return withObservers(unwritten, new Random(seed ^ OBSERVERS_SALT), observers)
   return isPlain ? withCode(unwritten, new Random(seed ^ CODE_SALT)) : unwritten
+}
+
+/** In every round, observers suffer faults of their own, of the kinds that a heal repairs. */
+function withObservers(plan: Plan, random: Random, observers: number): Plan {
+  const planner = new Planner(random, observers, REST_MS_DENSE)
+  const rounds = plan.rounds.map((round): Round => {
+    const own = planner
+      .mixedFaults(round.lastsMs)
+      .filter(({ kind }) => !LASTING.includes(kind))
+      .map((fault) => ({ ...fault, targets: fault.targets.map((index) => plan.n + index) }))
+    return { ...round, faults: [...round.faults, ...own].sort((a, b) => a.at - b.at) }
+  })
+  return { ...plan, observers, rounds }
 }
 
 /** The operators of reconfiguration.ts speak an older version of `governance`, so a network that grows deploys nothing. */

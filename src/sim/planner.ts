@@ -80,7 +80,12 @@ export class Planner {
       if (random.chance(BLACKOUTS_CHANCE)) return this.#inTurn(lastsMs, (at) => this.#blackout(at))
       if (random.chance(ROLLING_CHANCE)) return this.#rolling(lastsMs)
     }
-    const faults = Array.from({ length: 1 + random.below(6) }, () => this.#fault(lastsMs))
+    return this.mixedFaults(lastsMs)
+  }
+
+  /** Draws a few faults of any kinds that need no round of their own. */
+  mixedFaults(lastsMs: SimMs): readonly Fault[] {
+    const faults = Array.from({ length: 1 + this.#random.below(6) }, () => this.#fault(lastsMs))
     return faults.sort((a, b) => a.at - b.at)
   }
 

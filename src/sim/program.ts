@@ -1,6 +1,8 @@
 import { spawnSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { parseArgs } from 'node:util'
+import { OBSERVERS_MAX } from '../contracts/governance/v2-5/observers.js'
+import { LIMITS } from '../protocol/types/index.js'
 import { STRATEGIES } from './adversary/strategies.js'
 import { type BatchResult, type Failure, failuresOf, runBatch, summary } from './batch.js'
 import { faultText } from './fault.js'
@@ -21,6 +23,8 @@ const USAGE = `usage: npm run sim -- --seeds N [--hours H] [--first-seed S] [--j
   --plan FILE     with --seed: take the faults from a file, as a failure prints them
   --dense         faults with hardly any rest between them
   --grows         every network of four grows to seven and shrinks, again and again
+  --voters N      every network begins with N voters; with --grows, its view changes often
+  --observers N   every network has N observers, which votes admit, and which suffer faults too
   --strategy NAME every network of four and more has a Byzantine replica of this kind
   --scenario NAME every history is of this kind: ${SCENARIOS.join(', ')}
   --brief         with --seeds: end at the first failure, and do not explain it
@@ -45,6 +49,8 @@ const OPTIONS = {
   brief: { type: 'boolean', default: false },
   dense: { type: 'boolean', default: false },
   grows: { type: 'boolean', default: false },
+  voters: { type: 'string' },
+  observers: { type: 'string' },
   strategy: { type: 'string' },
   scenario: { type: 'string' },
   planted: { type: 'boolean', default: false },
@@ -101,6 +107,8 @@ async function explain(hours: number, of: PlanOptions, { seed, kind, plan }: Fai
   const flags = [...(dense === true ? ['--dense'] : []), ...(grows === true ? ['--grows'] : [])]
   const options = [...flags, ...(strategy === undefined ? [] : ['--strategy', strategy])]
   if (scenario !== undefined) options.push('--scenario', scenario)
+  if (of.voters !== undefined) options.push('--voters', `${of.voters}`)
+  if (of.observers !== undefined) options.push('--observers', `${of.observers}`)
   const from = isOwn ? options : ['--plan FILE, with the plan below']
   const replay = ['npm run sim -- --seed', seed, '--hours', hours, ...from].join(' ')
   say(`\nseed ${seed} failed: ${kind}; commit ${commit() ?? 'unknown'}; replay: ${replay}`)
@@ -230,6 +238,17 @@ function planOptions(values: { dense: boolean; grows: boolean; strategy?: string
   return { dense, strategy }
 }
 
+function sizeOptions(values: { voters?: string; observers?: string; scenario?: string }): PlanOptions {
+  const read = (name: 'voters' | 'observers', max: number): PlanOptions => {
+    const text = values[name]
+    if (text === undefined) return {}
+    if (values.scenario !== undefined) throw new WrongUsage(`--scenario chooses the network, so it excludes --${name}`)
+    if (count(name, text) > max) throw new WrongUsage(`--${name} ${text}: at most ${max}`)
+    return { [name]: Number(text) }
+  }
+  return { ...read('voters', LIMITS.replicasMax), ...read('observers', OBSERVERS_MAX) }
+}
+
 async function command(args: string[]): Promise<number> {
   const { values } = parseArgs({ args, options: OPTIONS, allowPositionals: false })
   if (values.help) {
@@ -244,7 +263,7 @@ async function command(args: string[]): Promise<number> {
   }
   if (values.sample !== undefined || values.disjoint) throw new WrongUsage('--sample and --disjoint go with --twins')
   const hours = count('hours', values.hours, false)
-  const plan = planOptions(values)
+  const plan = { ...planOptions(values), ...sizeOptions(values) }
   if ((values.seed === undefined) === (values.seeds === undefined)) throw new WrongUsage('give --seeds or --seed')
   if (values.seeds !== undefined) {
     if (values.plan !== undefined) throw new WrongUsage('--plan goes with --seed')

@@ -3,7 +3,7 @@ import { governanceKeys, type ProposalRecord } from '../contracts/index.js'
 import { resultOf } from './acknowledged.js'
 import { organizationName } from './genesis.js'
 import { SimKeyRing } from './key-ring.js'
-import type { Machine } from './machine.js'
+import { type Machine, mayVote } from './machine.js'
 import { EPOCH_MS } from './process.js'
 import type { SimMs } from './scheduler.js'
 import type { Workload } from './workload.js'
@@ -57,7 +57,7 @@ export class Reconfiguration {
     this.#world = world
     this.#random = random
     this.#workload = workload
-    for (const machine of world.machines) this.#members.set(machine.organization, machine)
+    for (const machine of world.machines.filter(mayVote)) this.#members.set(machine.organization, machine)
   }
 
   start(): void {

@@ -2,7 +2,7 @@ import type { Random } from '../base/random.js'
 import type { Digest, TimeMs } from '../protocol/types/index.js'
 import type { FinalBlock, Outcome } from '../replica/index.js'
 import type { Acknowledged } from './acknowledged.js'
-import type { Machine } from './machine.js'
+import { type Machine, mayVote } from './machine.js'
 import type { Address } from './network.js'
 import { EPOCH_MS } from './process.js'
 import type { SimMs } from './scheduler.js'
@@ -139,9 +139,9 @@ export class Workload {
     const { made } = submission
     if (submission.acknowledged !== undefined || EPOCH_MS + world.scheduler.nowMs > made.validUntilMs) return
     submission.tries += 1
-    const able = world.machines.filter(
-      ({ gone, organization }) => !gone && (made.vouchedBy === undefined || made.vouchedBy === organization),
-    )
+    const able = world.machines
+      .filter(mayVote)
+      .filter(({ gone, organization }) => !gone && (made.vouchedBy === undefined || made.vouchedBy === organization))
     if (able.length === 0) return
     const near = able.filter(({ address }) => first.includes(address))
     const machine = this.#random.pick(near.length > 0 ? near : able)

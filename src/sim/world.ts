@@ -16,7 +16,7 @@ import { type BootOptions, boot, SIM_FREE_BYTES_MIN } from './boot.js'
 import { SimCrypto } from './crypto.js'
 import { replicaKeyName, simGenesis } from './genesis.js'
 import { SimKeyRing } from './key-ring.js'
-import { type Backup, isByzantine, type Machine, mayHalt, newMachine } from './machine.js'
+import { type Backup, isByzantine, type Machine, mayHalt, mayVote, newMachine } from './machine.js'
 import { MessageTap } from './message-tap.js'
 import { type Address, type LinkQuality, SimNetwork } from './network.js'
 import { isVote, oldDiskOf } from './old-disks.js'
@@ -186,7 +186,7 @@ export class World {
     machine.starts += 1
     const start = machine.starts
     if (!votesLost) machine.startsOnDisk = start
-    const transport = this.network.transport(machine.address, machine.id, process)
+    const transport = this.network.transport(machine.address, machine.id, process, !mayVote(machine))
     const running = await boot(this.#boot, {
       machine,
       process,
@@ -251,7 +251,8 @@ export class World {
   }
 
   #onSent(from: Address, signed: Signed): void {
-    const { id, adversary, forgetful, running } = this.machine(from)
+    const { id, adversary, forgetful, observer, running } = this.machine(from)
+    if (observer !== undefined) this.violate('broken-promise', from, `an observer sent ${signed.message.kind}`)
     this.#onVoteFromOldDisk(this.machine(from), signed)
     // Relayed messages come from another replica.
     if (adversary !== undefined || forgetful || signed.sender !== id) return
