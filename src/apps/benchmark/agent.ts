@@ -16,6 +16,7 @@ import { verifyWorkersDefault } from '../../node/config/config-defaults.js'
 import { forkReplica } from '../../node/fork-replica.js'
 import { type LinkRelay, startLinkRelay } from '../../node/link-relay.js'
 import { freePorts } from '../../node/local-cluster.js'
+import { type Admission, admitObservers } from '../../node/local-observers.js'
 import { usableCores } from '../../node/machine/cgroup.js'
 import { IS_LINUX } from '../../platform/system.js'
 import { type Comparison, compare } from '../operations/compare-replicas.js'
@@ -97,6 +98,8 @@ const AWAKE_MS = 50
 export class Agent {
   readonly #folder = mkdtempSync(join(tmpdir(), 'etalon-bench-'))
   readonly #replicas = new Map<number, ChildProcess>()
+  /** Their CPU time and memory do not count as that of the replicas. */
+  readonly #observers: ChildProcess[] = []
   #ledgers = this.#folder
   #load: Load | undefined
   #steps: readonly Step[] = []
@@ -169,6 +172,10 @@ export class Agent {
     return Object.fromEntries([...this.#replicas].map(([id, { pid }]) => [id, pid as number]))
   }
 
+  async admitObservers(admission: Admission): Promise<void> {
+    await admitObservers(admission)
+  }
+
   protected configOf(config: NodeConfigFile): NodeConfigFile {
     return config
   }
@@ -191,7 +198,8 @@ export class Agent {
     const log = openSync(join(dirname(path), 'log'), 'a')
     this.#ledgers = resolve(dirname(path), config.data)
     const child = this.fork(config.replica, path, log)
-    this.#replicas.set(config.replica, child)
+    if (config.observer === undefined) this.#replicas.set(config.replica, child)
+    else this.#observers.push(child)
     const hasStarted = await Promise.race([
       once(child, 'message').then(() => true),
       once(child, 'exit').then(() => false),
@@ -252,6 +260,12 @@ export class Agent {
     return { leader, regency, finalized }
   }
 
+  /** Returns the lag of an observer in ms, or `null` while it hears too few voters. */
+  async observerLag(url: string): Promise<number | null> {
+    const status = await askReplica(url, '/v1/status', { signal: AbortSignal.timeout(START_TIMEOUT_MS) })
+    return (status as { readonly observer?: { readonly lagMs?: number } }).observer?.lagMs ?? null
+  }
+
   compare(urls: readonly string[]): Promise<Comparison> {
     return compare(urls.map((url) => ({ url })))
   }
@@ -306,7 +320,7 @@ export class Agent {
   /** Kills the replicas, and deletes their files. */
   async stop(): Promise<void> {
     const exits: Promise<unknown>[] = []
-    for (const child of this.#replicas.values()) {
+    for (const child of [...this.#replicas.values(), ...this.#observers]) {
       const wasRunning = child.kill('SIGKILL')
       if (wasRunning) exits.push(once(child, 'exit'))
     }

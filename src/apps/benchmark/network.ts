@@ -1,6 +1,6 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { BUILT_IN_CONTRACTS } from '../../contracts/index.js'
 import type { NodeConfigFile } from '../../node/config/config.js'
 import {
@@ -8,6 +8,8 @@ import {
   type DevelopmentOptions,
   developmentOrganization,
 } from '../../node/config/network-files.js'
+import { prepareObservers } from '../../node/local-observers.js'
+import { parseGenesis } from '../../protocol/codec/genesis.js'
 import { LIMITS, type NetworkParameters } from '../../protocol/types/index.js'
 import { multiaddrOf, type ReplicasOrder } from './agent.js'
 import type { Host } from './host.js'
@@ -28,6 +30,7 @@ export interface RunningReplica {
 export interface Network {
   readonly genesis: string
   readonly replicas: readonly RunningReplica[]
+  readonly observers: readonly Pick<RunningReplica, 'host' | 'url'>[]
 }
 
 /** What the benchmarks of a clone change in a network. */
@@ -41,7 +44,10 @@ export interface Founding {
 /** The manufacturer of the meters is among the first four organizations. */
 const ORGANIZATIONS_MIN = 4
 
-/** Founds a throwaway network, and starts its replicas on the machines in turn. The dead ones are the last. */
+const urlOf = (address: string, port: number): string =>
+  `http://${address.includes(':') ? `[${address}]` : address}:${port}`
+
+/** Founds a throwaway network, and starts its replicas and observers on the machines in turn. The last replicas are dead. */
 export async function startNetwork(
   settings: Settings,
   sites: readonly Site[],
@@ -54,22 +60,34 @@ export async function startNetwork(
     const [p2p = 0, api = 0] = await site.host.call('ports', 2)
     placed.push({ id, ...site, p2p, api })
   }
-  const { genesis, files } = await found(settings, placed, founding)
+  const { genesis, files, observerFiles, adminKeys } = await found(settings, placed, founding)
   const peers = placed.map(({ address, p2p }) => ({ address, port: p2p }))
   const living = placed.slice(0, settings.replicas - settings.dead).map(({ id, host, address, p2p, api }) => {
     const { config: usual, keys, organization, token } = files[id] as (typeof files)[number]
     const listen = [multiaddrOf({ address, port: p2p })]
     const config: NodeConfigFile = { ...usual, listen, api: { host: address, port: api }, logLevel: 'warn' }
-    const url = `http://${address.includes(':') ? `[${address}]` : address}:${api}`
-    return { id, host, organization, url, token, order: { config, keys } }
+    return { id, host, organization, url: urlOf(address, api), token, order: { config, keys } }
   })
-  const orderFor = (host: Host): ReplicasOrder => {
-    const replicas = living.filter((it) => it.host === host).map(({ order }) => order)
-    return { genesis, replicas, peers, delays: delaysOf(settings), modulePath }
+  const start = (all: readonly { readonly host: Host; readonly order: ReplicasOrder['replicas'][number] }[]) =>
+    sites.map(({ host }) => {
+      const replicas = all.filter((it) => it.host === host).map(({ order }) => order)
+      return host.call('startReplicas', { genesis, replicas, peers, delays: delaysOf(settings), modulePath })
+    })
+  const pids: Record<number, number> = Object.assign({}, ...(await Promise.all(start(living))))
+  const observers = []
+  for (const [index, { config: usual, keys }] of observerFiles.entries()) {
+    const { host, address } = sites[index % sites.length] as Site
+    const [port = 0] = await host.call('ports', 1)
+    const config: NodeConfigFile = { ...usual, api: { host: address, port }, logLevel: 'warn' }
+    observers.push({ host, url: urlOf(address, port), order: { config, keys } })
   }
-  const started = await Promise.all(sites.map(({ host }) => host.call('startReplicas', orderFor(host))))
-  const pids: Record<number, number> = Object.assign({}, ...started)
-  return { genesis, replicas: living.map((it) => ({ ...it, pid: pids[it.id] as number })) }
+  if (observers.length > 0) {
+    const urls = living.map(({ url }) => url)
+    const named = observerFiles.map(({ organization, peerId }) => ({ organization, peerId }))
+    await living[0]?.host.call('admitObservers', { genesis: parseGenesis(genesis), urls, adminKeys, observers: named })
+    await Promise.all(start(observers))
+  }
+  return { genesis, observers, replicas: living.map((it) => ({ ...it, pid: pids[it.id] as number })) }
 }
 
 async function found(
@@ -107,7 +125,16 @@ async function found(
         token: read(organization, 'client.token').trim(),
       }
     })
-    return { genesis: read('genesis.json'), files }
+    const genesis = read('genesis.json')
+    const observers = settings.observers ? await prepareObservers(root, parseGenesis(genesis), settings.observers) : []
+    const observerFiles = observers.map(({ configPath, ...observer }) => ({
+      ...observer,
+      config: JSON.parse(readFileSync(configPath, 'utf8')) as NodeConfigFile,
+      keys: readFileSync(join(dirname(configPath), 'keys.json'), 'utf8'),
+    }))
+    const adminKeys =
+      observers.length === 0 ? [] : files.map(({ organization }) => read(organization, 'admin.key.json'))
+    return { genesis, files, observerFiles, adminKeys }
   } finally {
     rmSync(folder, { recursive: true })
   }

@@ -81,9 +81,8 @@ const COLUMNS =
   `replicas rate clients workload auth payloadBytes meters batch window delayMs dead killLeaderAtMs forMs warmUpMs
   repetition tps p50Ms p90Ms p99Ms maxMs done refused unanswered retries gapMs txPerBlock cpuMicrosPerTxReplica verifyMicros
   rssMiBMax generatorBusy generatorLagP99Ms generatorLimited divergent
-  leaderChanges backlog costFalling inMemory warmedUpMs untilSteady delays slowLeaderAtMs pauseMs module cold`.split(
-    /\s+/,
-  )
+  leaderChanges backlog costFalling inMemory warmedUpMs untilSteady delays slowLeaderAtMs pauseMs module cold
+  observers observerLagP99Ms`.split(/\s+/)
 
 /** No cell has a comma, a quote or a formula, so none needs quotes. */
 function csvOf(runs: readonly Run[]): string {

@@ -33,6 +33,7 @@ export interface Settings {
   readonly pauseMs?: number | undefined
   /** Name and hash of the file with the user's workload. */
   readonly module?: string | undefined
+  readonly observers?: number | undefined
 }
 
 export const delaysOf = ({ delays, delayMs }: Pick<Settings, 'delays' | 'delayMs'>): readonly (readonly number[])[] =>
@@ -66,6 +67,8 @@ export interface Figures {
   readonly inMemory?: boolean
   /** Length of the warm-up, including the wait for its last answers. */
   readonly warmedUpMs?: number
+  /** Only with observers. `null` if they often heard too few voters to know their lag. */
+  readonly observerLagP99Ms?: number | null
 }
 
 export interface Run {
@@ -88,6 +91,8 @@ export interface Observed {
   readonly blocks: number
   readonly divergent: number
   readonly leaderChanges: number
+  /** Samples of the observers' lag, ms. `null`: it was unknown. */
+  readonly observerLags?: readonly (number | null)[]
   readonly costs: readonly CostSample[]
   readonly warmUp: { readonly ms: number; readonly costs: readonly CostSample[]; readonly isSteady?: boolean }
 }
@@ -117,6 +122,12 @@ function backlogOf({ rate, forMs }: Settings, growth: number): NonNullable<Figur
 function isCostFalling({ killLeaderAtMs, slowLeaderAtMs }: Settings, { warmUp, costs }: Observed): boolean {
   const judged = killLeaderAtMs === null && slowLeaderAtMs === undefined ? [warmUp.costs, costs] : [warmUp.costs]
   return judged.some((samples) => (costFall(samples) ?? 0) > COST_FALL_MAX)
+}
+
+function observerLagOf({ observerLags = [] }: Observed): Pick<Figures, 'observerLagP99Ms'> {
+  if (observerLags.length === 0) return {}
+  const known = observerLags.filter((ms) => ms !== null).sort((a, b) => a - b)
+  return { observerLagP99Ms: known[Math.ceil(0.99 * observerLags.length) - 1] ?? null }
 }
 
 export function runOf(settings: Settings, observed: Observed, machines: Run['machines']): Run {
@@ -155,6 +166,7 @@ export function runOf(settings: Settings, observed: Observed, machines: Run['mac
     cold: isCold(observed.costs[0], settings.replicas - settings.dead),
     inMemory: usages.some(({ inMemory }) => inMemory),
     warmedUpMs: round(observed.warmUp.ms, 0),
+    ...observerLagOf(observed),
   }
   const intervals = Math.min(...loads.map(({ timeline }) => timeline.length))
   const timeline = Array.from({ length: intervals }, (_, i) => sumOf(loads.map((it) => it.timeline[i] ?? 0)))

@@ -33,6 +33,8 @@ export interface Variation extends Founding {
 const SETTLE_MS = 2_000
 /** Interval at which the cost of a transaction is sampled, ms. */
 const SAMPLE_MS = 500
+/** Interval at which each observer is asked for its lag, ms. */
+const LAG_SAMPLE_MS = 500
 /** Shortest warm-up after which the cost can count as steady, ms. */
 const STEADY_MS_MIN = 20_000
 /** Fall of the cost below which it counts as steady. */
@@ -186,6 +188,16 @@ async function warmUp(running: Running): Promise<Observed['warmUp']> {
   return { ms: performance.now() - beganMs, costs, isSteady }
 }
 
+async function sampleLags({ observers, settings }: Running): Promise<readonly (number | null)[]> {
+  const endMs = performance.now() + settings.forMs
+  const lags = []
+  while (observers.length > 0 && performance.now() < endMs) {
+    lags.push(...(await Promise.all(observers.map(({ host, url }) => host.call('observerLag', url)))))
+    await wait(LAG_SAMPLE_MS)
+  }
+  return lags
+}
+
 async function measure(running: Running): Promise<Omit<Observed, 'warmUp'>> {
   const { generators, settings, variation } = running
   const { forMs, killLeaderAtMs, slowLeaderAtMs, pauseMs = 0 } = settings
@@ -219,15 +231,16 @@ async function measure(running: Running): Promise<Omit<Observed, 'warmUp'>> {
   const before = await status()
   await Promise.all(hosts.map((host) => host.call('beginUsage')))
   await variation.watch?.('begin', () => living)
-  const [loads, { costs, usages, after }] = await Promise.all([
+  const [loads, { costs, usages, after }, observerLags] = await Promise.all([
     Promise.all(generators.map((host) => host.call('measure', forMs))),
     atTheEnd(),
+    sampleLags(running),
     wait(forMs / 2).then(() => variation.watch?.('half', () => living)),
     killLeaderAtMs === null ? undefined : killLeader(killLeaderAtMs),
     slowLeaderAtMs === undefined ? undefined : slowLeader(slowLeaderAtMs),
   ])
-  const urls = living.map(({ url }) => url)
+  const urls = [...living, ...running.observers].map(({ url }) => url)
   const { divergent } = await (generators[0] as Host).call('compare', urls)
   const blocks = after.finalized - before.finalized
-  return { loads, usages, costs, blocks, divergent, leaderChanges: after.regency - before.regency }
+  return { loads, usages, costs, blocks, divergent, observerLags, leaderChanges: after.regency - before.regency }
 }

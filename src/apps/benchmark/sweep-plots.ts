@@ -26,6 +26,7 @@ const LABELS: { readonly [Name in keyof Settings]-?: (value: NonNullable<Setting
   slowLeaderAtMs: (it) => `leader slow from ${it / 1_000} s on`,
   pauseMs: (it) => `pauses of ${it} ms`,
   module: (it) => it,
+  observers: (it) => (it === 1 ? '1 observer' : `${it} observers`),
 }
 
 type Name = keyof Settings

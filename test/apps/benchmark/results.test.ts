@@ -56,6 +56,16 @@ describe('the figures of a run', () => {
     expect(timeline).toEqual([100, 0])
   })
 
+  it("include the observers' lag, unless it was unknown too often", () => {
+    const lagOf = (observerLags) => {
+      const usages = [{ cpuMicros: 1, verifyMicros: 1, rssMiB: 1 }]
+      const observed = { loads: [load(100, 2)], usages, blocks: 1, divergent: 0, ...CALM, observerLags }
+      return runOf(SETTINGS, observed, {}).figures.observerLagP99Ms
+    }
+    const lags = Array.from({ length: 99 }, (_, i) => 99 - i)
+    expect([[], [...lags, 500], [null, ...lags], [null, null, ...lags]].map(lagOf)).toEqual([undefined, 99, 99, null])
+  })
+
   it('blame a generator that is always busy, or whose lag is most of the latency', () => {
     const isLimited = (ms, more) => run({}, load(10, 5), load(100, ms, more)).figures.generatorLimited
     expect(isLimited(20, { busy: 0.95 })).toBe(true)

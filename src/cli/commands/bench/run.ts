@@ -13,6 +13,7 @@ import { canFinish, combinationsOf, type Progress, runSweep, type Sweep } from '
 import { labelOf, varyingIn } from '../../../apps/benchmark/sweep-plots.js'
 import { WORKLOADS } from '../../../apps/benchmark/workloads.js'
 import { DAY_MS } from '../../../base/units.js'
+import { OBSERVERS_MAX } from '../../../contracts/governance/v2-5/observers.js'
 import { PAYLOAD_LENGTH_MAX } from '../../../contracts/logbook/methods/entries.js'
 import { loadContracts } from '../../../node/config/contract-modules.js'
 import { readTextFile } from '../../../node/files/whole-file.js'
@@ -43,6 +44,7 @@ const declared = command('run')
   .description('start throwaway networks, measure every combination of the settings, and plot the results')
   .optionsGroup('Settings that take a list, such as 4,7,10:')
   .option('--replicas <n>', 'number of replicas', '4')
+  .option('--observers <n>', 'further replicas that verify and never vote (default: 0)')
   .option('--rate <n>', 'open loop: offered transactions per second')
   .addOption(
     new Option('--clients <n>', 'closed loop: clients that wait for their receipts (default: 200)').conflicts('rate'),
@@ -221,6 +223,7 @@ function sweepOf(options: Options, generators: number): Sweep {
       slowLeaderAt === undefined ? undefined : [durationOf('--slow-leader-at', slowLeaderAt, 0, forMs - 500)],
     pauseMs: slowLeaderAt === undefined ? undefined : list('--pause', options.pause ?? '200', 1, 5_000),
     module: module === undefined ? undefined : [moduleName(module)],
+    observers: options.observers === undefined ? undefined : list('--observers', options.observers, 0, OBSERVERS_MAX),
   }
 }
 

@@ -69,10 +69,12 @@ it('applies a delay, a dead replica and a size of batches, with signing clients 
   expect(Number(row.txPerBlock)).toBeLessThan(5)
 })
 
-it('anchors the readings of a fleet that two generators share', async () => {
+it('anchors the readings of a fleet that two generators share, with an observer', async () => {
   const settings = ['--workload', 'readings', '--meters', '400', '--replicas', '1', '--rate', '30', '--generators', '2']
-  const { exit, stderr } = await bench(...settings, ...SHORT).ended
+  const { exit, stderr } = await bench(...settings, '--observers', '1', ...SHORT).ended
   expect(exit, stderr).toBe(0)
+  expect(rowsOf(out)).toMatchObject([{ observers: '1', observerLagP99Ms: expect.stringMatching(/^\d+$/) }])
+  expect([processesIn(folder), filesIn(folder)]).toEqual([[], []])
   expect(rowsOf(out)).toMatchObject([{ meters: '400', payloadBytes: '', refused: '0' }])
 })
 
@@ -136,6 +138,7 @@ it.each([
 it.each([
   [['--rate', '100,,200'], '--rate cannot be'],
   [['--rate', '1', '--clients', '1'], 'cannot be used with'],
+  [['--observers', '0,65'], 'from 0 to 64'],
   [['--dead', '2'], '3f + 1'],
   [['--kill-leader-at', '1m'], '--kill-leader-at cannot be 1m'],
   [['--workload', 'log', '--payload', '5000'], 'from 1 to 4096'],
