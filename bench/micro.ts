@@ -272,7 +272,12 @@ async function block(
     const digest = batchDigest(sha256, networkId, body)
     const batch: Batch = { digest, lane: 0, incarnation: 1, number: height, transactions, bytes }
     const value = makeValue(sha256, Date.now(), [digest])
-    const below = { sealed: ledger.tip(), staged: undefined, state: ledger, locate: (id: string) => ledger.locate(id) }
+    const below = {
+      sealed: ledger.tip(),
+      staged: undefined,
+      state: ledger,
+      isExecuted: (id: string) => ledger.locate(id) !== undefined,
+    }
     const {
       sealed,
       body: blockBody,

@@ -16,6 +16,7 @@ export const FILE_FORMATS: Readonly<Record<string, number>> = {
   config: 1,
   contexts: 1,
   disclosure: 1,
+  divergence: 1,
   encrypted: 1,
   envelope: 1,
   'fleet-record': 1,

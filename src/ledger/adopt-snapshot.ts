@@ -138,6 +138,7 @@ async function switchTo(databases: Databases, sha256: Sha256, { manifest, first 
   blocks.putTip(batch, manifest.sealed)
   blocks.putCertificate(batch, manifest.finality)
   blocks.putOldest(batch, { block: first, header: first })
+  blocks.putExecutedFrom(batch, manifest.sealed.header.height + 1, first)
   putRow(batch, metaKey('views'), manifest.views)
   batch.del(metaKey('install'))
   await batch.write(SYNCED)

@@ -89,6 +89,24 @@ export class BlockStore {
     return { block: readHeight(row, 0), header: readHeight(row, 8) }
   }
 
+  /** Returns the first height above the last adopted snapshot, unless an older release adopted it. */
+  executedFrom(): Height | undefined {
+    const { header } = this.oldest()
+    const row = readRow(this.#reader(), metaKey('executed'))
+    // After a downgrade, the row may be that of an earlier snapshot.
+    if (row?.length === 16) return readHeight(row, 8) === header ? readHeight(row, 0) : undefined
+    // Every release writes the row `views` when it adopts a snapshot.
+    return header === 1 && readRow(this.#reader(), metaKey('views')) === undefined ? 1 : undefined
+  }
+
+  /** @param first first height of the snapshot's blocks */
+  putExecutedFrom(batch: WriteBatch, height: Height, first: Height): void {
+    const row = Buffer.allocUnsafe(16)
+    writeHeight(row, height, 0)
+    writeHeight(row, first, 8)
+    putRow(batch, metaKey('executed'), row)
+  }
+
   putOldest(batch: WriteBatch, { block, header }: Oldest): void {
     const row = Buffer.allocUnsafe(16)
     writeHeight(row, block, 0)

@@ -12,7 +12,8 @@ const PREFIXES = {
    * height whose whole block is held, u64 first height whose header is held (both 1 if absent); `install`: u64 first
    * height of the blocks and the encoded manifest of a snapshot that is being adopted, otherwise absent; `views`:
    * encoded view links that came with a snapshot; `recoveries`: encoded links to views that began by a recovery; `index`:
-   * list of the runs of the transaction index (index-runs.ts), absent before the first one.
+   * list of the runs of the transaction index (index-runs.ts), absent before the first one; `executed`: u64 height above
+   * the last adopted snapshot, u64 first height of its blocks.
    */
   meta: 'm',
   /** height -> encoded BlockHeader, as hashed. */
@@ -72,8 +73,9 @@ export function readHeight(source: Buffer, at: number): Height {
   return source.readUInt32BE(at) * 0x1_0000_0000 + source.readUInt32BE(at + 4)
 }
 
-export const metaKey = (name: 'format' | 'tip' | 'oldest' | 'install' | 'views' | 'recoveries' | 'index'): Buffer =>
-  Buffer.from(PREFIXES.meta + name)
+export const metaKey = (
+  name: 'format' | 'tip' | 'oldest' | 'install' | 'views' | 'recoveries' | 'index' | 'executed',
+): Buffer => Buffer.from(PREFIXES.meta + name)
 export const stateKey = (key: string): Buffer => Buffer.from(PREFIXES.state + key)
 export const treeKey = (path: string): Buffer => Buffer.from(PREFIXES.tree + path)
 export const chunkKey = (name: string): Buffer => Buffer.from(PREFIXES.chunk + name)

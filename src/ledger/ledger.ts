@@ -86,6 +86,7 @@ export class LevelLedger implements Ledger {
   readonly #journal: LiveJournal
   #values = new StateValues(() => this.#reader)
   #chain: WrittenChain
+  #executedFrom: Height | undefined
   #recoveries: readonly ViewLink[]
   #recovered: RecoveredHeights
   readonly #access = new AccessQueue()
@@ -107,6 +108,7 @@ export class LevelLedger implements Ledger {
     this.#journal = new LiveJournal(database, start.journal, start.journalSizes)
     this.#blocks = new BlockStore(databases, sha256, () => this.#reader)
     this.staging = new FetchedSnapshot(database, sha256, (task) => this.#inTurn(() => this.#written(task())))
+    this.#executedFrom = this.#blocks.executedFrom()
     this.#recoveries = readRecoveries(database, sha256)
     this.#recovered = recoveredHeights(sha256, this.#recoveries)
     this.#scrubber = new Scrubber(databases, sha256, {
@@ -278,6 +280,14 @@ export class LevelLedger implements Ledger {
     return proveKey(this.#sha256, this.#tree, this.#reader, key)
   }
 
+  path(keyHash: Uint8Array): ReturnType<Ledger['path']> {
+    return this.#tree.path(keyHash)
+  }
+
+  executedFrom(): Height | undefined {
+    return this.#executedFrom
+  }
+
   viewLinks(): Uint8Array {
     return readRow(this.#database, metaKey('views')) ?? new Uint8Array()
   }
@@ -339,6 +349,7 @@ export class LevelLedger implements Ledger {
     this.#tree = this.#treeOf(sealed)
     this.#values = new StateValues(() => this.#reader)
     this.#index = this.#indexUpTo(sealed)
+    this.#executedFrom = this.#blocks.executedFrom()
     this.#readRecoveries()
   }
 

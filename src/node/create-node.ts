@@ -59,6 +59,7 @@ import { beginRun } from './startup/run-note.js'
 import { refuseSecondProcess } from './startup/second-process.js'
 import { areVotesLost, countStart, countStop } from './startup/starts.js'
 import { openConfiguredLedger } from './storage/configured-ledger.js'
+import { openDivergenceStore } from './storage/divergence-store.js'
 import { addedVersions, noteContracts } from './storage/missing-contracts.js'
 import { inlineVerifier } from './workers/inline-verifier.js'
 import { WorkerPool } from './workers/worker-pool.js'
@@ -199,6 +200,9 @@ export async function startNode(given: NodeConfig, tuned: TunedOptions): Promise
         abstains: votesLost,
         peerId: peerIdOf(privateKey),
         observer: config.observer,
+        divergence: await openDivergenceStore(config.data, options.logger, () =>
+          createRuntime({ contracts, suite: nativeSuite, genesis }),
+        ),
         sandboxProblem: noSandbox,
         start,
         // Random, so that two processes with one key never share the number.

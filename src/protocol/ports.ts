@@ -269,6 +269,8 @@ export interface Ledger extends StateReader {
    * block.
    */
   oldest(): Height
+  /** First height since which every block was executed into this ledger. Unknown if an older release adopted a snapshot. */
+  executedFrom(): Height | undefined
   /** Reads keys of the state together and off the main thread, so that `get` finds them in memory. Never rejects. */
   prefetch(keys: readonly string[]): Promise<void>
   /**
@@ -310,6 +312,8 @@ export interface Ledger extends StateReader {
   pin(): PinnedState
   /** Returns the value of a key at the tip, if any, with its proof under the tip's state root. */
   prove(key: string): { readonly value: Uint8Array | undefined; readonly proof: StateProof }
+  /** Returns the siblings on the path of a key hash at the tip, and the leaf at its end: key hash and value hash. */
+  path(keyHash: Uint8Array): Pick<StateProof, 'siblings'> & { readonly leaf?: Uint8Array | undefined }
   /** A block with its receipts. */
   whole(height: Height): WholeBlock | undefined
   /** Captures the state as of the tip. Not allowed while blocks are being written. @throws Error if the disk fails */

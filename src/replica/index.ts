@@ -1,3 +1,4 @@
+export { DIVERGENCE_FILE, type DivergenceStore } from './audit/divergence-file.js'
 export { contextOf, type ReplicaContext, type ReplicaModules } from './context.js'
 export type { ReplicaEvent } from './events.js'
 export { HEADER_FIELDS, withoutStateKey } from './execution/block-difference.js'

@@ -1,5 +1,6 @@
 import type { CoreTimings } from '../consensus/index.js'
 import type { Digest } from '../protocol/types/index.js'
+import type { DivergenceStore } from './audit/divergence-file.js'
 import type { ReplicaEvent } from './events.js'
 import type { DayCount } from './intake/day-count.js'
 
@@ -17,6 +18,8 @@ export interface ReplicaOptions {
   readonly peerId?: string
   /** Present if its operator runs it as an observer. It has no effect while the replica votes. */
   readonly observer?: { readonly allowSnapshots?: boolean } | undefined
+  /** Without it, an observer halts on a divergence but saves no evidence. */
+  readonly divergence?: DivergenceStore
   /** Ignores votes of the own key that this process did not cast. For simulated twins. */
   readonly ignoresOwnVotes?: boolean
   /** Checks all invariants of the core after every step. For the simulator and for tests. */

@@ -1,4 +1,5 @@
 import { isDiskFull } from '../base/disk-full.js'
+import { EtalonError } from '../base/errors.js'
 import { shield } from '../base/shield.js'
 import type {
   Batch,
@@ -9,6 +10,7 @@ import type {
   TimeMs,
   Verified,
 } from '../protocol/types/index.js'
+import { EVIDENCE_SAVED } from './audit/auditor.js'
 import type { ReplicaContext, ReplicaModules } from './context.js'
 import type { ForwardedEffect, NewBase, ReplicaEvent } from './events.js'
 import { Diverged } from './execution/executor.js'
@@ -44,6 +46,8 @@ export class Replica implements ReplicaInterface {
   readonly #housekeeping: Housekeeping
   onHalt: (error: unknown) => void
   readonly #observe: ReplicaOptions['observe']
+  /** Why an earlier run halted, if its evidence is still there. */
+  readonly #claim: string | undefined
   readonly #listeners = new Set<(block: FinalBlock) => void>()
   /** Present until the start. */
   #log: RestoredLog | undefined
@@ -57,6 +61,7 @@ export class Replica implements ReplicaInterface {
     this.#log = log
     this.onHalt = options.onHalt ?? (() => undefined)
     this.#observe = options.observe
+    this.#claim = options.divergence?.claim
     this.#parts = wire(context, modules, options, log, {
       report: (event) => this.#dispatch(event),
       rebase: (base) => this.#rebase(base),
@@ -73,6 +78,7 @@ export class Replica implements ReplicaInterface {
     health.state = 'running'
     snapshots.start()
     await startCore(this.#parts, log)
+    if (this.#claim !== undefined) this.#halt(new EtalonError(Diverged.code, this.#claim, EVIDENCE_SAVED))
     announcer.check()
     this.#housekeeping.start()
     await transport.start((from, traffic, frame) => frames.take(from, traffic, frame))

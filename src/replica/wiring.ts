@@ -1,3 +1,4 @@
+import { Auditor } from './audit/auditor.js'
 import type { ReplicaContext, ReplicaModules } from './context.js'
 import type { Rebase, Report } from './events.js'
 import { Executor } from './execution/executor.js'
@@ -78,7 +79,8 @@ export function wire(
     cores: new CurrentCore(context, modules, options, log),
     snapshots: new SnapshotServer(context, modules, { everyBlocks }, options.answerBytesMax),
   }
-  const executing = { ...base, executor: new Executor(context, base) }
+  const auditor = new Auditor(context, base, (): boolean => ordering.observing.audits, options.divergence)
+  const executing = { ...base, auditor, executor: new Executor(context, base) }
   const chain = new Chain(context, executing)
   const roles = new PeerRoles(context, { ...modules, chain })
   const ordering = {

@@ -30,6 +30,8 @@ export class ObservedLedger implements Ledger {
   list = (prefix: string, limit: number, after?: string) => this.#ledger.list(prefix, limit, after)
   pin = () => this.#ledger.pin()
   prove = (key: string) => this.#ledger.prove(key)
+  path = (keyHash: Uint8Array) => this.#ledger.path(keyHash)
+  executedFrom = () => this.#ledger.executedFrom()
   oldest = () => this.#ledger.oldest()
   viewLinks = () => this.#ledger.viewLinks()
   recoveries = () => this.#ledger.recoveries()

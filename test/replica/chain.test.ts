@@ -58,7 +58,7 @@ beforeEach(async () => {
     lookAhead: nothing,
     stop: nothing,
   } as unknown as Executor
-  chain = new Chain(context, { ...modules, executor, ingress, report })
+  chain = new Chain(context, { ...modules, auditor: { isActive: () => false }, executor, ingress, report })
 })
 
 afterEach(() => chain.stop())

@@ -34,6 +34,7 @@ it.each(['staged', 'written'])(
     const executor = new Executor(context, { ...modules, runtime })
     const chain = new Chain(context, {
       ...modules,
+      auditor: { isActive: () => false },
       executor,
       ingress: { finality: () => undefined },
       report: () => undefined,

@@ -59,6 +59,7 @@ describe('an observer', () => {
     await isLevel(network, 4)
     expect(network.get(4).ledger.tip().hash).toBe(network.get(0).ledger.tip().hash)
     expect(network.get(4).counters.get('blocks-executed')).toBe(status(4).finalized)
+    expect(status(4).observer?.executedFrom).toBe(1)
     expect(network.get(4).counters.get('signatures-made')).toBe(0)
     expect(await health(4)).toMatchObject({ status: 200, voting: 4, observer: { lagMs: 0 } })
     expect(status(0).connected.toSorted()).toEqual([1, 2, 3])
@@ -150,6 +151,14 @@ describe('an observer', () => {
     await network.start(4, { observer: { allowSnapshots: true } })
     await isLevel(network, 4)
     expect(network.get(4).counters.get('snapshot.installed')).toBe(1)
+    const executedFrom = status(4).finalized - network.get(4).counters.get('blocks-executed') + 1
+    expect(executedFrom).toBeGreaterThan(4)
+    expect(status(4).observer?.executedFrom).toBe(executedFrom)
+    await network.stop(4)
+    await network.start(4, { observer: {} })
+    expect(status(4).observer?.executedFrom).toBe(executedFrom)
+    expect(status(0).oldest).toBeGreaterThan(1)
+    expect(network.get(0).ledger.executedFrom()).toBe(1)
   })
 })
 

@@ -43,6 +43,7 @@ const KINDS: readonly (readonly [string, string, string])[] = [
   ['config', 'new', 'start /new'],
   ['contexts', 'etalon/contexts.json', 'context list'],
   ['disclosure', 'new', 'privacy verify-disclosure /new G'],
+  ['divergence', 'new', 'verify /new G'],
   ['encrypted', 'new', 'keys show /new'],
   ['envelope', 'new', 'privacy disclose /new --secret /files/recipient.key.json --out /out G'],
   ['fleet-record', 'new', 'verify /new G'],

@@ -11,6 +11,7 @@ import type { KeyCurve } from '../../metrology/formats/frozen/public-key.js'
 import type { Genesis } from '../../protocol/types/index.js'
 import type { ExportSummary } from './block-export.js'
 import type { Certificate } from './dcc/certificate.js'
+import type { DivergenceVerdict } from './divergence-verdict.js'
 import type { FuelEvidence } from './fuel/evidence.js'
 import type { ReceiptVerdict } from './receipt.js'
 import type { RecordsVerdict } from './record-file.js'
@@ -18,7 +19,7 @@ import type { SignatureReport } from './x509/report.js'
 
 /** What the caller trusts. Each option applies to some kinds of files, and is an error with the others. */
 export interface EvidenceOptions {
-  /** Genesis of the network. Receipts, proofs, records of batches, series and exports need it. */
+  /** Genesis of the network. Receipts, proofs, records of batches, series, exports and an observer's evidence need it. */
   readonly genesis?: Genesis | undefined
   /** Text of a newer file of `etalon meter proof`, for an anchored record or a series. It shows later revocations of the key. */
   readonly proof?: string | undefined
@@ -75,5 +76,6 @@ export type EvidenceVerdict =
   | ({ readonly kind: 'records' } & RecordsVerdict)
   | ({ readonly kind: 'certificate' } & CertificateVerdict)
   | ({ readonly kind: 'series' } & SeriesVerdict)
+  | ({ readonly kind: 'divergence' } & DivergenceVerdict)
 
 export const badOption = (message: string): EtalonError => new EtalonError('verify/bad-option', message)

@@ -16,6 +16,7 @@ export type EvidenceKind =
   | 'records'
   | 'certificate'
   | 'series'
+  | 'divergence'
 
 type OptionName =
   | 'genesis'
@@ -54,6 +55,7 @@ export const KINDS: Readonly<Record<EvidenceKind, { readonly name: string; reado
     },
     'log-export': { name: 'a logbook export', options: ['genesis', ...AGE] },
     'block-export': { name: 'a block export', options: ['genesis'] },
+    divergence: { name: "an observer's evidence", options: ['genesis'] },
     records: { name: 'a file of signed meter records', options: ['publicKey', 'curve', ...LINE] },
     certificate: { name: 'a calibration certificate', options: ['trust', 'crl'] },
   }
@@ -65,6 +67,7 @@ const BY_FORMAT = new Map<unknown, EvidenceKind>([
   ['etalon-fleet-record-1', 'fleet-record'],
   ['etalon-series-1', 'series'],
   ['etalon-log-export-1', 'log-export'],
+  ['etalon-divergence-1', 'divergence'],
 ])
 
 /** Bytes at the start of a file that show an export of blocks, and most series and certificates. */

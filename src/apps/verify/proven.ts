@@ -28,6 +28,7 @@ export async function headersOf(
     kind === 'ledger' ||
     kind === 'records' ||
     kind === 'certificate' ||
+    kind === 'divergence' ||
     kind === 'block-export'
   ) {
     throw usage(
@@ -70,6 +71,9 @@ export async function verifyProven(
       return { kind, ...(await readSeries(light, nativeSuite, text, options)) }
     case 'log-export':
       return { kind, valid: true, ...verifyLogExport(light, text) }
+    case 'divergence':
+      // Only this kind needs the contracts, which are large.
+      return { kind, ...(await (await import('./divergence.js')).verifyDivergence(light.genesis, text)) }
     case 'block-export':
       return { kind, ...(await verifyExport(light, () => text.split(/\r\n?|\n/), 'the file')) }
   }

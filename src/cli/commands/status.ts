@@ -81,11 +81,13 @@ function standstill(rows: readonly Row[]): readonly string[] {
 /** Gives the lag of each observer that was asked, and the number of observers that the others serve. */
 function observerLines(rows: readonly Row[]): readonly string[] {
   const states = statesIn(rows)
-  const lags = states.flatMap(({ observer, organization, replica }) =>
-    observer?.lagMs === undefined
-      ? []
-      : `observer ${replica} of ${organization}: ${(observer.lagMs / 1_000).toFixed(1)} s behind`,
-  )
+  const lags = states.flatMap(({ observer: { lagMs, executedFrom } = {}, organization, replica }) => {
+    const facts = [
+      ...(lagMs === undefined ? [] : [`${(lagMs / 1_000).toFixed(1)} s behind`]),
+      ...(executedFrom === undefined ? [] : [`executed every block from height ${executedFrom}`]),
+    ]
+    return facts.length === 0 ? [] : `observer ${replica} of ${organization}: ${facts.join(', ')}`
+  })
   const served = states.flatMap(({ observer, observers = [] }) => (observer === undefined ? observers : []))
   const count = (list: typeof served): number => new Set(list.map(({ replica }) => replica)).size
   const total = `observers: ${count(served.filter(({ connected }) => connected))} of ${count(served)} connected`

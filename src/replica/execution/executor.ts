@@ -1,10 +1,11 @@
 import { assert } from '../../base/assert.js'
 import { toHex } from '../../base/bytes.js'
 import { MerkleTree } from '../../base/crypto/index.js'
-import { EtalonError } from '../../base/errors.js'
+import { type ErrorOptions, EtalonError } from '../../base/errors.js'
+import type { Block, Runtime } from '../../contracts/index.js'
 import { selectTransactions, takeInOrder, transactionTree } from '../../protocol/chain/index.js'
 import { decodeReceipt, encodeBlockBody, encodeReceipts, sealHeader } from '../../protocol/codec/block.js'
-import type { StagedState, StateReader, TransactionLocation } from '../../protocol/ports.js'
+import type { Ledger, StagedState, StateReader, TransactionLocation } from '../../protocol/ports.js'
 import type {
   Batch,
   BlockHeader,
@@ -40,8 +41,8 @@ export interface Below {
   readonly sealed: SealedHeader
   readonly staged: StagedState | undefined
   readonly state: StateReader
-  /** Returns where a transaction was executed. Knows only transactions that may still be valid. */
-  locate(id: Digest): TransactionLocation | undefined
+  /** Returns whether a transaction was executed. Knows only transactions that may still be valid. */
+  readonly isExecuted: (id: Digest) => boolean
 }
 
 /** This replica executed the value of a certified block on the same chain and computed another header (rule N8). */
@@ -51,11 +52,12 @@ export class Diverged extends EtalonError {
   readonly own: StagedBlock
   readonly certified: SealedHeader
 
-  constructor(own: StagedBlock, certified: SealedHeader) {
+  constructor(own: StagedBlock, certified: SealedHeader, options: ErrorOptions = {}) {
     const { height } = certified.header
     super(
       Diverged.code,
       `This replica computed the header ${own.sealed.hash} for height ${height}; a quorum holds ${certified.hash}.`,
+      options,
     )
     this.height = height
     this.own = own
@@ -71,7 +73,74 @@ export interface ExecutorModules extends Pick<ReplicaModules, 'clock' | 'counter
 const transactionsOf = (batches: readonly Batch[]): readonly Transaction[] =>
   ([] as readonly Transaction[]).concat(...batches.map((batch) => batch.transactions))
 
-/** Turns values into blocks: contracts, state, receipts, header. Writes nothing. */
+/** Turns a value into a block: contracts, state, receipts, header. Writes nothing. */
+export async function executeBlock(
+  { sha256, genesis, views }: Pick<ReplicaContext, 'sha256' | 'genesis' | 'views'>,
+  { runtime, ledger }: { readonly runtime: Runtime; readonly ledger: Pick<Ledger, 'stage'> },
+  { height, value, batches }: Proposed,
+  below: Below,
+  run = async (...args: Parameters<Runtime['execute']>) => runtime.execute(...args),
+): Promise<StagedBlock> {
+  assert(height === below.sealed.header.height + 1, 'a block must be executed on the one below it')
+  const timeMs = Math.max(below.sealed.header.timeMs, value.timestampMs)
+  const places = new Map<ReplicaId, LanePlace>()
+  const taken = takeInOrder(batches, places, (lane) => readHead(below.state, lane))
+  const heads = [...places].map(([lane, place]) => ({ lane, ...place })).sort((a, b) => a.lane - b.lane)
+  const recovery = views.recoveryAt(height)
+  const begun = recovery === undefined ? [] : recoveryChanges(below.state, recovery, views.at(height).bounds)
+  const state = withChanges(below.state, begun)
+  // The final blocks are not enough: a certificate may decide a block more than a window above them.
+  const { bounds, view } = views.inState(height, state)
+  const { transactions, positions, skipped } = selectTransactions(transactionsOf(taken), {
+    timeMs,
+    dedupWindowMs: genesis.parameters.dedupWindowMs,
+    costMax: bounds.costMax,
+    costOf: runtime.inForce(height, state).costOf,
+    isExecuted: below.isExecuted,
+  })
+  const { receipts, changes, contractSet, stateGrowth } = await run({ height, timeMs }, transactions, state)
+  assert(receipts.length === transactions.length, 'each transaction must have one receipt')
+  const encoded = encodeReceipts(receipts)
+  const all = mergeChanges(begun, changes, heads.map(headChange))
+  const staged = ledger.stage(all, below.staged)
+  const growth = stateGrowth?.settle(staged.addedKeys?.() ?? new Set()) ?? []
+  const receiptTree = MerkleTree.ofData(sha256, encoded)
+  const header: BlockHeader = {
+    height,
+    previous: below.sealed.hash,
+    value: value.digest,
+    transactionRoot: toHex(transactionTree(sha256, transactions).root),
+    receiptRoot: toHex(receiptTree.root),
+    stateRoot: staged.root,
+    timeMs,
+    view: views.inState(height + 1, state).hash,
+    contracts: contractSet,
+    transactions: transactions.length,
+  }
+  const ids = transactions.map(({ id }) => id)
+  const executed = { transactions, receipts: encoded, stateGrowth: growth }
+  return {
+    sealed: sealHeader(sha256, header),
+    value,
+    body: encodeBlockBody(
+      value.bytes,
+      batches.map(({ bytes }) => bytes),
+    ),
+    transactions: ids,
+    positions,
+    receipts: encoded,
+    receiptTree,
+    skipped,
+    changes: all,
+    changed: new Map(all.map((change) => [change.key, change])),
+    staged,
+    heads,
+    added: addedBytes(view, batches, executed),
+    own: ownBytes(executed),
+  }
+}
+
+/** Executes the blocks of a running replica, with its workers and without blocking its event loop. */
 export class Executor {
   readonly #context: ReplicaContext
   readonly #modules: ExecutorModules
@@ -102,76 +171,19 @@ export class Executor {
     this.#firstStage?.clear()
   }
 
-  async execute({ height, value, batches }: Proposed, below: Below): Promise<StagedBlock> {
-    assert(height === below.sealed.header.height + 1, 'a block must be executed on the one below it')
-    const { sha256 } = this.#context
-    const { ledger } = this.#modules
-    const startMs = this.#modules.clock.monotonicMs()
-    const timeMs = Math.max(below.sealed.header.timeMs, value.timestampMs)
-    const { views } = this.#context
-    const places = new Map<ReplicaId, LanePlace>()
-    const taken = takeInOrder(batches, places, (lane) => readHead(below.state, lane))
-    const heads = [...places].map(([lane, place]) => ({ lane, ...place })).sort((a, b) => a.lane - b.lane)
-    const recovery = views.recoveryAt(height)
-    const begun = recovery === undefined ? [] : recoveryChanges(below.state, recovery, views.at(height).bounds)
-    const state = withChanges(below.state, begun)
-    // The final blocks are not enough: a certificate may decide a block more than a window above them.
-    const { bounds, view } = views.inState(height, state)
-    const { transactions, positions, skipped } = selectTransactions(transactionsOf(taken), {
-      timeMs,
-      dedupWindowMs: this.#context.genesis.parameters.dedupWindowMs,
-      costMax: bounds.costMax,
-      costOf: this.#modules.runtime.inForce(height, state).costOf,
-      isExecuted: (id) => below.locate(id) !== undefined,
-    })
-    const { receipts, changes, contractSet, stateGrowth } = await this.#run(height, timeMs, transactions, state)
-    assert(receipts.length === transactions.length, 'each transaction must have one receipt')
-    const encoded = encodeReceipts(receipts)
-    const all = mergeChanges(begun, changes, heads.map(headChange))
-    const staged = ledger.stage(all, below.staged)
-    const growth = stateGrowth?.settle(staged.addedKeys?.() ?? new Set()) ?? []
-    const receiptTree = MerkleTree.ofData(sha256, encoded)
-    const header: BlockHeader = {
-      height,
-      previous: below.sealed.hash,
-      value: value.digest,
-      transactionRoot: toHex(transactionTree(sha256, transactions).root),
-      receiptRoot: toHex(receiptTree.root),
-      stateRoot: staged.root,
-      timeMs,
-      view: views.inState(height + 1, state).hash,
-      contracts: contractSet,
-      transactions: transactions.length,
-    }
-    const ids = transactions.map(({ id }) => id)
-    const executed = { transactions, receipts: encoded, stateGrowth: growth }
-    this.#modules.measures.executed(ids.length, this.#modules.clock.monotonicMs() - startMs)
-    return {
-      sealed: sealHeader(sha256, header),
-      value,
-      body: encodeBlockBody(
-        value.bytes,
-        batches.map(({ bytes }) => bytes),
-      ),
-      transactions: ids,
-      positions,
-      receipts: encoded,
-      receiptTree,
-      skipped,
-      changes: all,
-      changed: new Map(all.map((change) => [change.key, change])),
-      staged,
-      heads,
-      added: addedBytes(view, batches, executed),
-      own: ownBytes(executed),
-    }
+  async execute(proposed: Proposed, below: Below): Promise<StagedBlock> {
+    const { clock, measures } = this.#modules
+    const startMs = clock.monotonicMs()
+    const block = await executeBlock(this.#context, this.#modules, proposed, below, (...args) => this.#run(...args))
+    measures.executed(block.transactions.length, clock.monotonicMs() - startMs)
+    return block
   }
 
   /**
    * Executes in slices, so that votes are read and written in between. A slice may contain several blocks, because a
    * replica that catches up executes many short ones in a row.
    */
-  async #run(height: Height, timeMs: number, transactions: readonly Transaction[], state: StateReader) {
+  async #run({ height, timeMs }: Block, transactions: readonly Transaction[], state: StateReader) {
     const { clock, runtime } = this.#modules
     const steps = runtime.execution({ height, timeMs }, transactions, state)
     this.#firstStage?.begin(transactions, state, height)

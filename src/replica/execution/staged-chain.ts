@@ -1,4 +1,5 @@
 import { assert } from '../../base/assert.js'
+import { type ErrorOptions, EtalonError } from '../../base/errors.js'
 import type { Effect, ExecutedHeight, Input } from '../../consensus/index.js'
 import type { StateReader, TransactionLocation } from '../../protocol/ports.js'
 import type {
@@ -7,15 +8,17 @@ import type {
   Digest,
   FinalityCertificate,
   Height,
+  SealedHeader,
   Transaction,
 } from '../../protocol/types/index.js'
+import type { Auditor } from '../audit/auditor.js'
 import type { ReplicaContext, ReplicaModules } from '../context.js'
 import type { Report } from '../events.js'
 import type { BatchStore } from '../intake/batch-store.js'
 import type { Ingress } from '../intake/ingress.js'
 import type { Measures } from '../ordering/measures.js'
 import { otherContracts } from '../status/problem-text.js'
-import type { CarriedRun } from '../transfer/block-transfer.js'
+import type { CarriedBlock, CarriedRun, CarriedSegment } from '../transfer/block-transfer.js'
 import type { ExecutedBlock } from './block-difference.js'
 import { type Below, Diverged, type Executor } from './executor.js'
 import type { FinalBlock } from './final-block.js'
@@ -29,6 +32,7 @@ type Job =
   | { readonly kind: 'carried'; readonly run: CarriedRun }
 
 export interface ChainModules extends Pick<ReplicaModules, 'clock' | 'counters' | 'ledger' | 'runtime'> {
+  readonly auditor: Auditor
   readonly executor: Executor
   readonly ingress: Pick<Ingress, 'finality'>
   readonly measures: Measures
@@ -233,28 +237,30 @@ export class Chain {
       if (carried.view !== this.#context.views.current.view.id) return
       const needed = blocks.filter(({ sealed }) => sealed.header.height > this.final)
       const first = needed[0]?.sealed.header
+      const segment = { blocks: needed, certificate: carried }
       if (first?.previous !== this.#blocks.hashAt(this.final)) {
         // The hash of the genesis header covers the contract set.
         if (first?.height === 1 && this.#modules.ingress.finality(carried) !== undefined)
           throw otherContracts(first.contracts)
-        return
+        return await this.#checkFork(segment)
       }
       const certificate = this.#modules.ingress.finality(carried)
       if (certificate === undefined) return
       const transactions = needed.flatMap(({ batches }) => batches.flatMap((batch) => batch.transactions))
       executor.lookAhead(transactions, this.#below())
       let kept = true
-      for (const { sealed, value, batches } of needed) {
+      for (const next of needed) {
+        const { sealed, value } = next
         const { height } = sealed.header
         const known = this.#blocks.at(height)
         if (known?.sealed.hash === sealed.hash) continue
         // Execution of the same value on the same chain produced another header, so this replica computes differently
         // from a quorum (rule N8).
-        if (known?.value.digest === value.digest) throw new Diverged(known, sealed)
+        if (known?.value.digest === value.digest) throw await this.#diverged(known, sealed, segment)
         if (known !== undefined) kept = false
         this.#blocks.truncate(height)
-        const block = await executor.execute({ height, value, batches }, this.#below())
-        if (block.sealed.hash !== sealed.hash) throw new Diverged(block, sealed)
+        const block = await this.#executeCarried(next, segment)
+        if (block.sealed.hash !== sealed.hash) throw await this.#diverged(block, sealed, segment)
         this.#add(block)
         counters.add('blocks-from-peers')
       }
@@ -265,6 +271,39 @@ export class Chain {
       const heights = run.map((block) => this.#summary(block))
       this.#report({ kind: 'adopted', blocks: heights, certificate, kept })
     }
+  }
+
+  /** An observer checks the signatures of clients meanwhile. Other replicas rely on the quorum for them. */
+  async #executeCarried(carried: CarriedBlock, segment: CarriedSegment): Promise<StagedBlock> {
+    const { auditor, executor } = this.#modules
+    const { height } = carried.sealed.header
+    const forgery = auditor.isActive() ? auditor.forgedIn(carried) : undefined
+    const [forged, block] = await Promise.all([forgery, executor.execute({ ...carried, height }, this.#below())])
+    if (forged === undefined) return block
+    const claim = `A quorum certified the forged transaction ${forged.id} at height ${height}.`
+    throw new EtalonError(Diverged.code, claim, await this.#saveEvidence(claim, segment, height))
+  }
+
+  /** Halts an observer if a segment that does not continue its chain is certified, and begins at the next height. */
+  async #checkFork(segment: CarriedSegment): Promise<void> {
+    const { auditor, ingress } = this.#modules
+    const height = this.final + 1
+    if (!auditor.isActive() || segment.blocks[0]?.sealed.header.height !== height) return
+    if (ingress.finality(segment.certificate) === undefined) return
+    const claim = `A quorum certified a fork: its block ${height} does not follow the final block ${height - 1}.`
+    throw new EtalonError(Diverged.code, claim, await this.#saveEvidence(claim, segment, height))
+  }
+
+  async #diverged(own: StagedBlock, certified: SealedHeader, segment: CarriedSegment): Promise<Diverged> {
+    const error = new Diverged(own, certified)
+    if (!this.#modules.auditor.isActive()) return error
+    return new Diverged(own, certified, await this.#saveEvidence(error.message, segment, error.height))
+  }
+
+  /** The evidence builds on the ledger's tip, so the final blocks are written first. */
+  async #saveEvidence(claim: string, segment: CarriedSegment, height: Height): Promise<ErrorOptions> {
+    await this.flushed()
+    return await this.#modules.auditor.save(claim, segment, height)
   }
 
   #report(input: Extract<Input, { kind: 'executed' | 'adopted' }>): void {
@@ -290,7 +329,8 @@ export class Chain {
 
   #below(): Below {
     const staged = this.#blocks.all.at(-1)
-    return { sealed: this.#blocks.top(), staged: staged?.staged, state: this.#state, locate: (id) => this.locate(id) }
+    const isExecuted = (id: Digest): boolean => this.locate(id) !== undefined
+    return { sealed: this.#blocks.top(), staged: staged?.staged, state: this.#state, isExecuted }
   }
 
   /** Forgets the oldest staged blocks, which are in the ledger now. */

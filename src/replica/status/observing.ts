@@ -1,3 +1,4 @@
+import { defined } from '../../base/defined.js'
 import { quorumOf } from '../../consensus/index.js'
 import type { Height, ReplicaId } from '../../protocol/types/index.js'
 import { observerId } from '../../protocol/types/observer.js'
@@ -22,6 +23,8 @@ const HOW_TO = '(docs/how-to/run-an-observer.md)'
 export interface ObserverStatus {
   /** How old its ledger is, ms, or 0 if it has every block that the voters report. Absent while it hears too few of them. */
   readonly lagMs?: number
+  /** First height since which it has executed every block itself. Absent if the ledger of an older release cannot tell. */
+  readonly executedFrom?: Height
 }
 
 /** An observer, as another replica sees it. */
@@ -80,12 +83,13 @@ export class Observing {
     // One of f + 1 voters is correct.
     const heights = this.#heardVoters().map(({ final }) => final)
     const confirmed = heights.sort((a, b) => b - a)[quorumOf(this.#context.views.current.members.size).f]
-    if (confirmed === undefined) return {}
+    const executed = defined({ executedFrom: ledger.executedFrom() })
+    if (confirmed === undefined) return executed
     const nowMs = clock.monotonicMs()
     if (chain.final >= confirmed) this.#levelMs = nowMs
     // Both are upper bounds. The first is too high under constant load, and the second after a quiet period.
     const ageMs = clocks.networkMs() - ledger.tip().header.timeMs
-    return { lagMs: Math.max(0, Math.round(Math.min(nowMs - this.#levelMs, ageMs))) }
+    return { lagMs: Math.max(0, Math.round(Math.min(nowMs - this.#levelMs, ageMs))), ...executed }
   }
 
   /** Whether a vote has disconnected this replica. */

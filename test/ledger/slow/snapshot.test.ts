@@ -183,6 +183,20 @@ describe('an adopted snapshot', () => {
     expect(await database.keys(spaceRange('chunk')).all()).toEqual([])
   })
 
+  it('sets the first executed height, which is unknown if an older release adopted it', async () => {
+    const ledger = await source()
+    const database = memoryDatabase()
+    const target = await openWith({ database })
+    expect(target.executedFrom()).toBe(1)
+    await target.adopt(await fetch(ledger, target, 1), 1)
+    await target.prune(3)
+    expect(target.executedFrom()).toBe(ledger.tip().header.height + 1)
+    await target.close()
+    await database.open()
+    await database.del(metaKey('executed'))
+    expect((await openWith({ database })).executedFrom()).toBeUndefined()
+  })
+
   it('reuses unchanged chunks when a newer snapshot replaces it', async () => {
     const ledger = await source()
     const target = await openWith({ database: memoryDatabase() })

@@ -38,6 +38,8 @@ export async function printProven(
       const { printLogExport } = await import('../log/entries.js')
       return printLogExport(options.json, verifyLogExport(light, text), { kind, valid: true, ...check.finish() })
     }
+    case 'divergence':
+      return await (await import('./divergence.js')).printDivergence(light.genesis, text, options.json)
     case 'block-export': {
       const lines = () => (bytes === undefined ? linesOf(path) : text.split(/\r\n?|\n/))
       const summary = { kind, ...(await verifyExport(light, lines, path)) }

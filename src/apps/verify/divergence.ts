@@ -1,0 +1,138 @@
+import { fromBase64, toHex } from '../../base/bytes.js'
+import { nativeSuite } from '../../base/crypto/native.js'
+import { EtalonError } from '../../base/errors.js'
+import { parseExactJson } from '../../base/exact-json.js'
+import { LightClient } from '../../client/index.js'
+import { BUILT_IN_CONTRACTS, createRuntime } from '../../contracts/index.js'
+import { clientSignature, foreignVouching, isValidSignature, openBody } from '../../protocol/chain/index.js'
+import { decodeHeader, viewHash } from '../../protocol/codec/block.js'
+import { type CertificateDocument, readCertificateDocument } from '../../protocol/codec/view-links.js'
+import type { Batch, Genesis, SealedHeader, Transaction, View } from '../../protocol/types/index.js'
+import type { DivergenceDocument } from '../../replica/audit/divergence-file.js'
+import { type Excerpt, executeAgain } from '../../replica/audit/execute-again.js'
+import { PartialState } from '../../replica/audit/partial-state.js'
+import { HEADER_FIELDS } from '../../replica/execution/block-difference.js'
+import { linksProblem } from './block-export.js'
+import type { DivergenceVerdict } from './divergence-verdict.js'
+
+const { sha256 } = nativeSuite
+
+type Finding = Omit<DivergenceVerdict, 'valid' | 'signers'>
+
+/**
+ * Judges the evidence of an observer, who may be lying.
+ * @throws EtalonError `proof/other-network`, `proof/not-proven`
+ */
+export async function verifyDivergence(genesis: Genesis, text: string): Promise<DivergenceVerdict> {
+  const { signers, rivalSigners, view, ...excerpt } = read(new LightClient(genesis, nativeSuite), text)
+  const { base, blocks } = excerpt
+  const { height } = base.header
+  let found: Finding
+  if (rivalSigners !== undefined) {
+    const reason = `two different blocks are certified at height ${height}`
+    found = { finding: 'fork', reason, height, rivalSigners }
+  } else if (blocks.length === 0) {
+    found = undecided(height, 'the two chains are of different views, and a recovery may have left one behind')
+  } else if (base.header.view !== toHex(viewHash(sha256, view))) {
+    // No header binds the statement of a recovery, and it changes the state.
+    found = undecided(height + 1, 'the block below names another view, as it does before a recovery')
+  } else found = forgery(view, blocks) ?? (await execution(genesis, excerpt))
+  return { valid: found.finding === 'quorum-right', ...found, signers }
+}
+
+const undecided = (height: number, reason: string): Finding => ({ finding: 'undecided', reason, height })
+
+function forgery(view: View, blocks: Excerpt['blocks']): Finding | undefined {
+  const isUnsigned = (transaction: Transaction): boolean => {
+    const job = clientSignature(transaction)
+    return job !== undefined && !isValidSignature(nativeSuite, job)
+  }
+  const forgedIn = (batch: Batch) =>
+    foreignVouching(batch, organizationOf(view, batch.lane)) ?? batch.transactions.find(isUnsigned) ?? []
+  for (const { sealed, batches } of blocks) {
+    const [forged] = batches.flatMap(forgedIn)
+    if (forged === undefined) continue
+    const reason = `transaction ${forged.id} is in the name of ${forged.organization}, which neither signed it nor vouched for it`
+    return { finding: 'forged-transaction', reason, height: sealed.header.height, transaction: forged.id }
+  }
+  return undefined
+}
+
+async function execution(genesis: Genesis, excerpt: Excerpt): Promise<Finding> {
+  const last = excerpt.base.header.height + excerpt.blocks.length
+  const result = await Promise.resolve()
+    .then(() => createRuntime({ contracts: BUILT_IN_CONTRACTS, suite: nativeSuite, genesis }))
+    .then((runtime) => executeAgain({ sha256, genesis }, runtime, excerpt))
+    .catch((error: unknown) => `this verifier cannot execute the block: ${(error as Error).message}`)
+  if (excerpt.state.isIncomplete) return undecided(last, 'the file lacks a part of the state that execution needs')
+  if (typeof result === 'string') return undecided(last, result)
+  if (result === undefined)
+    return { finding: 'quorum-right', reason: 'executing the block gives the certified header', height: last }
+  const [own, certified] = [result.own.header, result.certified.header]
+  const { height } = certified
+  const field = HEADER_FIELDS.find((name) => own[name] !== certified[name])
+  if (field === undefined) return undecided(height, 'the header has content that this verifier does not know')
+  if (field === 'contracts' && own.contracts !== result.below.header.contracts)
+    return undecided(height, 'this verifier lacks the contracts that the header names')
+  // The list of duplicates is the observer's word, unless it leads to the certified transactions.
+  if (field !== 'timeMs' && field !== 'contracts' && own.transactionRoot !== certified.transactionRoot)
+    return undecided(height, 'other transactions were executed, and only earlier blocks show which are duplicates')
+  const reason = `executing the block gives the ${field} ${own[field]}, but the certified header has ${certified[field]}`
+  return { finding: 'wrong-result', reason, height, field }
+}
+
+const organizationOf = ({ replicas }: View, replica: number): string =>
+  replicas.find(({ id }) => id === replica)?.organization ?? ''
+
+function reject(problem: string): never {
+  throw new EtalonError('proof/not-proven', `the evidence is not proven: ${problem}`)
+}
+
+const bytesOf = (text: string): Uint8Array => fromBase64(text) ?? reject('it contains invalid base64')
+
+function read(light: LightClient, text: string) {
+  try {
+    return authenticate(light, parseExactJson(text) as DivergenceDocument)
+  } catch (error) {
+    if (error instanceof EtalonError) throw error
+    return reject('the file is malformed')
+  }
+}
+
+/** Returns the content of a file. A certificate covers all of it, except the duplicates. */
+function authenticate(light: LightClient, file: DivergenceDocument) {
+  const { networkId } = light
+  if (file.network !== toHex(networkId))
+    throw new EtalonError('proof/other-network', 'the evidence belongs to another network')
+  const problem = linksProblem(light, file.views)
+  if (problem !== undefined) reject(problem)
+  const { view } = light
+  const signersOf = (document: CertificateDocument, sealed: SealedHeader) => {
+    const certificate = readCertificateDocument(document, sealed)
+    const invalid = light.headerProblem(sealed, certificate)
+    if (invalid !== undefined || certificate.view !== view.id) reject(invalid ?? 'a certificate is of another view')
+    return certificate.signatures.map(({ replica }) => ({ replica, organization: organizationOf(view, replica) }))
+  }
+  const [base, ...above] = file.headers.map((it) => decodeHeader(sha256, bytesOf(it)) ?? reject('a header is invalid'))
+  if (base === undefined || above.length === 0) reject('it has fewer than two headers')
+  let below = base
+  for (const sealed of above) {
+    const isLinked = sealed.header.previous === below.hash
+    const isForked = below === base && file.rival !== undefined
+    if (sealed.header.height !== below.header.height + 1 || isLinked === isForked)
+      reject(isForked ? 'the chains do not conflict' : 'the headers do not form a chain')
+    below = sealed
+  }
+  const signers = signersOf(file.certificate, below)
+  const rivalSigners = file.rival?.view === view.id ? signersOf(file.rival, base) : undefined
+  const blocks = (file.rival === undefined ? file.bodies : []).map((body, i) => {
+    const sealed = above[i] ?? reject('a body has no header')
+    const opened = openBody({ networkId, sha256 }, { sealed, body: bytesOf(body) })
+    if ('problem' in opened) reject(opened.problem)
+    return { sealed, value: opened.value, batches: opened.batches.map(({ batch }) => batch) }
+  })
+  if (blocks.length === 0 && file.rival === undefined) reject('it contains no block')
+  const state = new PartialState(sha256, base.header.stateRoot, file.preimages.map(bytesOf))
+  const duplicates = new Set(file.duplicates)
+  return { signers, rivalSigners, view, base, blocks, state, isDuplicate: (id: string) => duplicates.has(id) }
+}

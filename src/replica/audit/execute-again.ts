@@ -1,0 +1,43 @@
+import type { Runtime } from '../../contracts/index.js'
+import type { Digest, SealedHeader } from '../../protocol/types/index.js'
+import type { ReplicaContext } from '../context.js'
+import { type Below, executeBlock } from '../execution/executor.js'
+import { ViewSchedule } from '../ordering/view-schedule.js'
+import type { CarriedBlock } from '../transfer/block-transfer.js'
+import type { PartialState } from './partial-state.js'
+
+/** Consecutive blocks, and what their execution needs from the chain below them. */
+export interface Excerpt {
+  readonly base: SealedHeader
+  readonly blocks: readonly CarriedBlock[]
+  /** The state after `base`. */
+  readonly state: PartialState
+  /** Returns whether a block up to `base` contains the transaction. */
+  readonly isDuplicate: (id: Digest) => boolean
+}
+
+/**
+ * Executes blocks without a ledger, up to the first one that yields another header. The observer runs this to collect
+ * the state that the verifier needs to run it.
+ * @param runtime one that has cached nothing yet
+ */
+export async function executeAgain(
+  { sha256, genesis }: Pick<ReplicaContext, 'sha256' | 'genesis'>,
+  runtime: Runtime,
+  { base, blocks, state, isDuplicate }: Excerpt,
+): Promise<Readonly<Record<'own' | 'certified' | 'below', SealedHeader>> | undefined> {
+  const views = new ViewSchedule(sha256, genesis)
+  views.load(state, base.header.height + 1)
+  const executed = new Set<Digest>()
+  const isExecuted = (id: Digest): boolean => executed.has(id) || isDuplicate(id)
+  let below: Below = { sealed: base, staged: undefined, state, isExecuted }
+  for (const { sealed, value, batches } of blocks) {
+    const proposed = { height: sealed.header.height, value, batches }
+    const own = await executeBlock({ sha256, genesis, views }, { runtime, ledger: state }, proposed, below)
+    if (own.sealed.hash !== sealed.hash) return { own: own.sealed, certified: sealed, below: below.sealed }
+    for (const id of own.transactions) executed.add(id)
+    state.root = own.staged.root
+    below = { ...below, sealed }
+  }
+  return undefined
+}
