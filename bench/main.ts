@@ -249,6 +249,14 @@ program
   })
 
 program
+  .command('observers')
+  .description('lag of an observer, and what honest and greedy observers cost the voters')
+  .option('--seconds <s>', 'measured time of each part', number(1, 600), 30)
+  .action(async ({ seconds }: { readonly seconds: number }) => {
+    printJson(await (await import('./observers/main.js')).benchObservers(seconds, say))
+  })
+
+program
   .command('statement')
   .description('time and memory of etalon fuel survey, on an invented statement')
   .option('--rows <n>', 'refuels', number(1_000, 3_000_000), 1_000_000)

@@ -49,6 +49,10 @@ step 'chaos'
 expect 'ackedLost === 0 && divergent === 0 && stuck === 0 && executedTwice === 0 && falseNotExecuted === 0 && transactions > 0' \
   dist/bench/chaos/main.js --minutes 0.5 --json
 
+step 'chaos with observers'
+expect 'ackedLost === 0 && divergent === 0 && stuck === 0 && executedTwice === 0 && falseNotExecuted === 0 && transactions > 0' \
+  dist/bench/chaos/main.js --observers 2 --seed 2 --minutes 1 --json
+
 step 'chaos with dead names'
 expect 'ackedLost === 0 && stuck === 0 && longestGap.ms <= 10000 && Object.keys(faults).length === 3' \
   dist/bench/chaos/main.js --names --minutes 0.5 --json

@@ -1,13 +1,13 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { compare, finalizedHeight } from '../../src/apps/operations/compare-replicas.js'
 import { Random } from '../../src/base/random.js'
 import { createSigner } from '../../src/node/keys/signer.js'
 import { type LinkRelay, startLinkRelay } from '../../src/node/link-relay.js'
 import { LocalCluster } from '../../src/node/local-cluster.js'
 import { Load, type LoadTarget, type Seen } from './clients.js'
-import { canMount, dataMiBOf, FAULTS, type Fault, mountSmall, NAME_FAULTS } from './faults.js'
+import { canMount, dataMiBOf, FAULTS, type Fault, idsOf, mountSmall, NAME_FAULTS, runningIn } from './faults.js'
 import { LogPipe } from './log-pipe.js'
 import { nameOf, Zone } from './names.js'
 import { Programs, type Verdict } from './programs.js'
@@ -17,6 +17,7 @@ export interface ChaosOptions {
   /** Determines the order of the faults, their targets and their durations. */
   readonly seed: number
   readonly replicas: number
+  readonly observers?: number
   /** Replicas and clients use names, and the faults hit these. It needs the namespaces of names.ts. */
   readonly names?: boolean
   /** Only the fault with this name. */
@@ -60,21 +61,26 @@ export async function runChaos(options: ChaosOptions, say: (text: string) => voi
   const cluster = await LocalCluster.prepare({
     folder,
     replicas: options.replicas,
+    observers: options.observers ?? 0,
     linkDelayMs: 0,
     logTo: log.descriptor,
     program: () => ({ path: new URL('replica.js', import.meta.url), args: ['start'] }),
     config: { logLevel: 'info', diskFreeBytesMin: DISK_FREE_BYTES_MIN },
   })
-  const dataOf = (id: number): string => join(folder, cluster.genesis.organizations[id]?.id ?? '', 'data')
+  const dataOf = (id: number): string => {
+    const observer = cluster.observers.find((it) => it.id === id)
+    const own = observer ? dirname(observer.configPath) : join(folder, cluster.genesis.organizations[id]?.id ?? '')
+    return join(own, 'data')
+  }
   const dataMiB = dataMiBOf(options.minutes)
-  const unmounts = canMount() ? cluster.genesis.replicas.map(({ id }) => mountSmall(dataOf(id), dataMiB)) : []
+  const unmounts = canMount() ? idsOf(cluster).map((id) => mountSmall(dataOf(id), dataMiB)) : []
   try {
     const zone = options.names ? await Zone.of(cluster) : undefined
-    const started = await cluster.start()
+    const started = [...(await cluster.start()), ...(await cluster.startObservers())]
     const doors = await Promise.all(started.map(({ url }) => startLinkRelay(Number(new URL(url).port), 0)))
     return await new Campaign({ cluster, dataOf, dataMiB, doors, log, zone }, options, say).run()
   } finally {
-    for (const { id } of cluster.running()) cluster.signal(id, 'SIGCONT')
+    for (const { id } of runningIn(cluster)) cluster.signal(id, 'SIGCONT')
     await cluster.stop('SIGKILL')
     log.close()
     for (const unmount of unmounts) unmount()
@@ -118,7 +124,7 @@ class Campaign {
   }
 
   async run(): Promise<ChaosResult> {
-    const { minutes, only, names, replicas } = this.#options
+    const { minutes, only, names } = this.#options
     const chosen = (names ? NAME_FAULTS : FAULTS).filter(({ name }) => only === undefined || name === only)
     const missing = Object.fromEntries(
       chosen.flatMap((fault) => {
@@ -137,8 +143,8 @@ class Campaign {
     this.#load.stop()
     await this.#programs.stop()
     const seen = [...this.#load.seen.values()]
-    const { divergent } = await compare(this.#cluster.running(), RECOVERY_MS_MAX)
-    const ledgers = await Promise.all(this.#cluster.running().map(({ url }) => ledgerOf(url)))
+    const { divergent } = await compare(runningIn(this.#cluster), RECOVERY_MS_MAX)
+    const ledgers = await Promise.all(runningIn(this.#cluster).map(({ url }) => ledgerOf(url)))
     const { lost, ...verdict } = this.#programs.verdict(new Set(ledgers.flatMap((ledger) => [...ledger.keys()])))
     return {
       faults: this.#counts,
@@ -146,7 +152,7 @@ class Campaign {
       transactions: seen.length,
       ...verdict,
       ackedLost: lost + this.#lost(seen, ledgers),
-      divergent: divergent + replicas - this.#cluster.running().length,
+      divergent: divergent + idsOf(this.#cluster).length - runningIn(this.#cluster).length,
       stuck: this.#stuck,
       longestGap: this.#longestGap,
     }
@@ -154,12 +160,14 @@ class Campaign {
 
   /** Causes one fault for a random time, and waits until the network has recovered. */
   async #hit(fault: Fault): Promise<void> {
-    const replica = this.#random.below(this.#options.replicas)
+    const ids = idsOf(this.#cluster)
+    const position = this.#random.below(ids.length)
+    const replica = ids[position] as number
     const forMs = FAULT_MS_MIN + this.#random.below(FAULT_MS_SPREAD)
     this.#say(`${fault.name}, replica ${replica}, ${forMs} ms; ${this.#load.seen.size} transactions so far`)
     const beganMs = performance.now()
     const { dataOf, ...setting } = this.#setting
-    const own = { replica, data: dataOf(replica), door: setting.doors[replica] as LinkRelay }
+    const own = { replica, position, data: dataOf(replica), door: setting.doors[position] as LinkRelay }
     const end = await fault.begin({ ...setting, ...own, programs: this.#programs, random: this.#random })
     await sleep(forMs)
     if (fault.isMasked && !(await this.#progress())) {
@@ -192,9 +200,9 @@ class Campaign {
     await this.#progress()
     const height = Math.max(0, ...[...this.#load.seen.values()].slice(-1).map((seen) => seen.height))
     for (;;) {
-      const heights = await Promise.all(this.#cluster.running().map(({ url }) => finalizedHeight(url)))
+      const heights = await Promise.all(runningIn(this.#cluster).map(({ url }) => finalizedHeight(url)))
       const haveIt = heights.filter((one) => one !== undefined && one >= height).length
-      if (this.#load.since(sinceMs) > 0 && haveIt === this.#options.replicas) return
+      if (this.#load.since(sinceMs) > 0 && haveIt === idsOf(this.#cluster).length) return
       if (signal.aborted) return
       if (performance.now() > endMs) break
       await sleep(POLL_MS)
@@ -234,8 +242,8 @@ interface BlockDocument {
 
 /** One administrator per organization, who signs, so that any replica can take the transactions. */
 function targetsOf({ cluster, doors, zone }: Setting): readonly LoadTarget[] {
-  return cluster.running().map(({ id, organization }) => {
-    const url = `http://${zone === undefined ? '127.0.0.1' : nameOf(id, 'api')}:${doors[id]?.port}`
+  return runningIn(cluster).map(({ id, organization }, position) => {
+    const url = `http://${zone === undefined ? '127.0.0.1' : nameOf(id, 'api')}:${doors[position]?.port}`
     const file = JSON.parse(readFileSync(cluster.adminKeyFile(organization), 'utf8')) as {
       readonly seed: string
       readonly publicKey: string

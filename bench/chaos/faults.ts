@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { Random } from '../../src/base/random.js'
 import { DAY_MS } from '../../src/base/units.js'
 import type { LinkRelay } from '../../src/node/link-relay.js'
-import type { LocalCluster } from '../../src/node/local-cluster.js'
+import type { ClusterReplica, LocalCluster } from '../../src/node/local-cluster.js'
 import { clockFileOf } from './clock-file.js'
 import type { LogPipe } from './log-pipe.js'
 import type { Zone } from './names.js'
@@ -18,6 +18,8 @@ export interface Target {
   readonly cluster: LocalCluster
   /** One replica; a fault that hits all of them ignores it. */
   readonly replica: number
+  /** Its place among the voters and then the observers. */
+  readonly position: number
   /** Data folder of the replica. */
   readonly data: string
   /** Size of the file system of the data folder, MiB. It is small enough to be filled. */
@@ -43,6 +45,15 @@ export interface Fault {
   begin(target: Target): Promise<() => Promise<unknown>>
 }
 
+/** Returns the ids of the voters, and then those of the observers. */
+export const idsOf = ({ genesis, observers }: LocalCluster): readonly number[] =>
+  [...genesis.replicas, ...observers].map(({ id }) => id)
+
+export const runningIn = (cluster: LocalCluster): readonly ClusterReplica[] => [
+  ...cluster.running(),
+  ...cluster.runningObservers(),
+]
+
 const nothingMissing = (): undefined => undefined
 const ended = (child: ChildProcess): Promise<unknown> => new Promise((resolve) => child.once('exit', resolve))
 
@@ -60,7 +71,7 @@ const killAll: Fault = {
   missing: nothingMissing,
   async begin({ cluster }) {
     await cluster.stop('SIGKILL')
-    return () => cluster.start()
+    return () => Promise.all(idsOf(cluster).map((id) => cluster.startReplica(id)))
   },
 }
 
@@ -103,7 +114,7 @@ const slowDisk: Fault = {
   name: 'slow-disk',
   missing: () => (spawnSync('strace', ['--version']).status === 0 ? undefined : 'needs strace'),
   async begin({ cluster, replica }) {
-    const pid = cluster.running().find(({ id }) => id === replica)?.pid
+    const pid = runningIn(cluster).find(({ id }) => id === replica)?.pid
     if (pid === undefined) return async () => undefined
     const inject = `inject=fsync,fdatasync:delay_enter=${SYNC_MICROS}`
     const tracer = spawn(
@@ -129,8 +140,10 @@ const garbage: Fault = {
   name: 'garbage',
   missing: nothingMissing,
   async begin({ cluster, replica }) {
-    const { url } = cluster.running().find(({ id }) => id === replica) ?? {}
-    const ports = [cluster.peerPort(replica), ...(url === undefined ? [] : [Number(new URL(url).port)])]
+    const { url } = runningIn(cluster).find(({ id }) => id === replica) ?? {}
+    const ports = [cluster.peerPort(replica), ...(url === undefined ? [] : [Number(new URL(url).port)])].filter(
+      Number.isInteger,
+    )
     const sockets = Array.from({ length: GARBAGE_CONNECTIONS }, (_, i) => {
       const socket = connect(ports[i % ports.length] as number, '127.0.0.1')
       socket.on('error', () => socket.destroy())
@@ -190,8 +203,8 @@ const wrongClientClock: Fault = {
   name: 'wrong-client-clock',
   isMasked: true,
   missing: nothingMissing,
-  async begin({ programs, replica, random }) {
-    programs.clockErrorsMs[replica] = clockErrorMs(random)
+  async begin({ programs, position, random }) {
+    programs.clockErrorsMs[position] = clockErrorMs(random)
     return async () => programs.clockErrorsMs.fill(0)
   },
 }

@@ -30,6 +30,7 @@ const program = new Command('npm run chaos --')
   .option('--minutes <m>', 'duration', positive, 5)
   .option('--seed <n>', 'determines the order of the faults', positive, 1)
   .option('--replicas <n>', 'size of the network', positive, 4)
+  .option('--observers <n>', 'observers, which also serve clients and suffer faults', positive)
   .option('--names', 'use DNS names, and let them die; needs unshare and ip')
   .addOption(
     new Option('--only <fault>', 'only this fault').choices([...FAULTS, ...NAME_FAULTS].map(({ name }) => name)),
@@ -39,6 +40,7 @@ const program = new Command('npm run chaos --')
   .showHelpAfterError()
   .action(async ({ json, ...options }: Omit<ChaosOptions, 'signal'> & { json?: boolean }) => {
     const names = options.names === true || NAME_FAULTS.some(({ name }) => name === options.only)
+    if (names && options.observers !== undefined) program.error('--observers does not work with names')
     if (names && !isInNamespaces()) {
       process.exitCode = await rerunInNamespaces(abort.signal)
       return

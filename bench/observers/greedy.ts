@@ -1,0 +1,72 @@
+// Connects with the keys of admitted observers, and requests as much as the voters read. Arguments: kind, height, configs.
+import '../../src/base/polyfill.js'
+import { setTimeout } from 'node:timers/promises'
+import { readConfig } from '../../src/node/config/config.js'
+import { networkOf } from '../../src/node/config/network-id.js'
+import { readReplicaKeys } from '../../src/node/keys/keystore.js'
+import { createLogger } from '../../src/node/monitoring/logger.js'
+import { decodeTransportKey } from '../../src/p2p/keys.js'
+import { createLibp2pTransport } from '../../src/p2p/libp2p-transport.js'
+import { encodeFrame, type Frame } from '../../src/protocol/codec/frame.js'
+import type { TrafficClass } from '../../src/protocol/ports.js'
+import { LIMITS } from '../../src/protocol/types/index.js'
+
+const RETRY_MS = 20
+/** Frames that are queued at once. The process would otherwise not read its answers. */
+const BURST = 200
+
+const [kind = '', top = '', ...configPaths] = process.argv.slice(2)
+const heightAt = (i: number): number => 1 + ((i * LIMITS.fetchBlocksMax) % Number(top))
+
+const blocks = (i: number): Frame => ({
+  kind: 'fetch',
+  request: {
+    batches: [],
+    values: [],
+    held: [],
+    fromHeight: heightAt(i),
+    toHeight: heightAt(i) + LIMITS.fetchBlocksMax,
+  },
+})
+const snapshots = (i: number): Frame => ({
+  kind: 'snapshot-request',
+  request: { height: 0, manifest: i % 2 === 0, chunks: [], fromHeight: heightAt(i), toHeight: heightAt(i) + 63 },
+})
+const LEVEL = { view: 0, regency: 1, requested: 1, executed: 0, final: 0, abstainsUntil: 0, awaitsSync: false }
+const REST = { lanes: [], roundTripMs: 0, oldest: 1, snapshot: 0, instance: 0, twins: [], roundTrips: [] }
+const pings = (i: number): Frame => ({ kind: 'status', status: { ...LEVEL, ...REST, ping: i + 1 } })
+
+const STREAMS: Readonly<Record<string, Partial<Record<TrafficClass, (i: number) => Frame>>>> = {
+  blocks: { transfer: blocks },
+  snapshots: { transfer: snapshots },
+  pings: { transfer: pings },
+  all: { consensus: pings, batch: blocks, transfer: snapshots },
+}
+
+async function request(configPath: string): Promise<void> {
+  const config = readConfig(configPath)
+  const { genesisDocument: genesis } = config
+  const transport = createLibp2pTransport({
+    privateKey: await decodeTransportKey(readReplicaKeys(config.keys).transportSeed),
+    self: config.replica,
+    networkId: networkOf(genesis),
+    listen: [],
+    peers: genesis.replicas.map((info) => ({ ...info, addresses: config.peers?.[info.id] ?? info.addresses })),
+    security: 'both',
+    logger: createLogger('silent', {}),
+  })
+  await transport.start(() => undefined)
+  const pour = async (to: number, traffic: TrafficClass, frameAt: (i: number) => Frame): Promise<void> => {
+    for (let i = 0; ; await setTimeout(RETRY_MS)) {
+      const end = i + BURST
+      while (i < end && transport.send(to, traffic, encodeFrame(frameAt(i)))) i += 1
+    }
+  }
+  for (const { id } of genesis.replicas) {
+    for (const [traffic, frameAt] of Object.entries(STREAMS[kind] ?? {}))
+      void pour(id, traffic as TrafficClass, frameAt)
+  }
+}
+
+process.once('disconnect', () => process.exit(0))
+await Promise.all(configPaths.map(request))
