@@ -67,6 +67,12 @@ export const DEFAULT_LIMITS: TransportLimits = {
   strangerHostPerSecondMax: 32,
 }
 
+/**
+ * Frames of one class that wait for an observer. A single larger frame is still sent.
+ * @limit bytes: Further frames are dropped, and the observer asks again.
+ */
+export const OBSERVER_OUTBOX_BYTES_MAX = 2 * MIB
+
 /** Bytes charged per queued frame besides its length, so that many empty frames are bounded too. */
 export const OUTBOX_FRAME_OVERHEAD_BYTES = 64
 

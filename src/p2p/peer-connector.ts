@@ -1,11 +1,12 @@
 import type { Connection, Stream } from '@libp2p/interface'
 import type { Clock, Logger } from '../protocol/ports.js'
 import type { ReplicaInfo } from '../protocol/types/index.js'
+import { hasObserverId } from '../protocol/types/observer.js'
 import { backoffMs, Wait } from './backoff.js'
 import type { TransportCounters } from './counters.js'
 import { cutConnection } from './libp2p-host.js'
 import { libp2pSendEnd } from './libp2p-stream-ends.js'
-import { type PerClass, perClass, TRAFFIC_CLASSES, type TransportLimits } from './limits.js'
+import { OBSERVER_OUTBOX_BYTES_MAX, type PerClass, perClass, TRAFFIC_CLASSES, type TransportLimits } from './limits.js'
 import { watchLiveness } from './liveness.js'
 import { OutgoingLink } from './outgoing-link.js'
 import type { ProtocolIds } from './protocol-ids.js'
@@ -55,7 +56,11 @@ export class PeerConnector {
     this.#peer = peer
     this.#modules = modules
     this.#wait = new Wait(modules.clock)
-    this.link = new OutgoingLink(modules.limits, modules.counters, modules.clock.soon)
+    // Dozens of observers that stop reading must not fill a voter's memory.
+    const outboxBytesMax = hasObserverId(peer)
+      ? perClass(() => OBSERVER_OUTBOX_BYTES_MAX)
+      : modules.limits.outboxBytesMax
+    this.link = new OutgoingLink({ ...modules.limits, outboxBytesMax }, modules.counters, modules.clock.soon)
   }
 
   get peer(): ReplicaInfo {

@@ -1,15 +1,16 @@
 import { expect, it } from 'vitest'
 import { systemClock } from '../../src/node/machine/system-clock.js'
 import { TransportCounters } from '../../src/p2p/counters.js'
-import { DEFAULT_LIMITS } from '../../src/p2p/limits.js'
+import { DEFAULT_LIMITS, perClass } from '../../src/p2p/limits.js'
 import { PeerConnector } from '../../src/p2p/peer-connector.js'
+import { observerId } from '../../src/protocol/types/observer.js'
 import { silentLogger, until } from './harness.js'
 
 /** Returns the warnings of a connector whose peer never answers, after some attempts. */
 async function warnings(unreachableMsMax: number): Promise<readonly string[]> {
   const warned: string[] = []
   let dials = 0
-  const peer = { id: 1, addresses: ['/ip4/127.0.0.1/tcp/1'] }
+  const peer = { id: 1, peerId: 'key', addresses: ['/ip4/127.0.0.1/tcp/1'] }
   const connector = new PeerConnector(peer as never, {
     dial: async () => {
       dials += 1
@@ -31,4 +32,16 @@ async function warnings(unreachableMsMax: number): Promise<readonly string[]> {
 it('warns that a peer is unreachable only after it had time to start', async () => {
   expect(await warnings(600_000)).toEqual([])
   expect(await warnings(0)).toEqual(['cannot reach the peer; retrying'])
+})
+
+it.each([
+  ['an observer', observerId('key'), 1],
+  ['a voter', 1, 19],
+])('limits the frames that wait for %s', (_, id, mebibytes) => {
+  const modules = { limits: DEFAULT_LIMITS, counters: new TransportCounters(), clock: { soon: () => undefined } }
+  const { link } = new PeerConnector({ id, peerId: 'key', addresses: [] } as never, modules as never)
+  link.open(perClass(() => ({ onDrain: () => undefined })) as never)
+  let accepted = 0
+  while (link.send('transfer', new Uint8Array(1024 * 1024))) accepted += 1
+  expect(accepted).toBe(mebibytes)
 })

@@ -414,15 +414,21 @@ export class PeerFrames {
     this.#feed({ kind: 'sent-blocks', from, to })
   }
 
-  /** Reading continues during the answer, because the number of pending answers is limited. */
-  #onSnapshotRequest(arrival: Arrival, { request }: Extract<Frame, { kind: 'snapshot-request' }>): void {
+  /**
+   * Reading continues during the answer, because the number of pending answers is limited. A non-voter waits for each
+   * answer, so that it cannot take all of these places before it has paid. Only a manifest may take too long for that.
+   */
+  #onSnapshotRequest(
+    arrival: Arrival,
+    { request }: Extract<Frame, { kind: 'snapshot-request' }>,
+  ): void | Promise<void> {
     const { from } = arrival
     const { budgets, chain, health, report, roles, snapshots, time, transport } = this.#modules
     if (roles.lastHeightFor(from) !== undefined) return
     // It is charged below, when the answer is known.
     arrival.isFirst = true
     const elapsedMs = time.stopwatch()
-    snapshots
+    const answering = snapshots
       .answer(request)
       .then((reply) => {
         if (reply === undefined || !health.isRunning) return
@@ -437,6 +443,7 @@ export class PeerFrames {
         transport.send(from, 'transfer', bytes)
       })
       .catch((error: unknown) => report({ kind: 'failed', error }))
+    return time.sharesBudget(from) && !request.manifest ? answering : undefined
   }
 }
 

@@ -1,5 +1,5 @@
 import type { Height, ReplicaId, ReplicaInfo } from '../../protocol/types/index.js'
-import { observerId } from '../../protocol/types/observer.js'
+import { hasObserverId } from '../../protocol/types/observer.js'
 import type { ReplicaContext, ReplicaModules } from '../context.js'
 import type { Chain } from '../execution/staged-chain.js'
 import { admittedPeers, observersIn } from './admitted-peers.js'
@@ -79,5 +79,3 @@ export class PeerRoles {
     return this.#leaving.get(peer)?.height
   }
 }
-
-const hasObserverId = ({ id, peerId }: ReplicaInfo): boolean => id === observerId(peerId)
