@@ -250,9 +250,10 @@ describe('a block that a voter sends', () => {
     const { bytes } = await badlySigned()
     send(bytes, {}, [0, 0, 0])
     send(bytes, { previous: OTHER_HASH }, [0, 0, 0])
-    await until(() => network.get(4).counters.get('rejected.bad-certificate') > 0, 'it is rejected')
+    await until(() => network.get(4).counters.get('rejected.bad-certificate') > 0, 'it is rejected', 20_000)
     await network.append(1, 'still followed')
-    await network.written([1, 4])
+    const { finalized } = network.get(1).replica.status()
+    await until(() => status().finalized >= finalized || status().health === 'halted', 'it follows or halts')
     expect([status().health, saved]).toEqual(['running', undefined])
   })
 

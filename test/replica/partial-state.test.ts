@@ -10,7 +10,8 @@ const { sha256 } = nativeSuite
 it.each([0, 1, 2, 3, 40, 300])('reads and changes a state of %i keys as the ledger does', async (count) => {
   const ledger = await openWith({ database: memoryDatabase() })
   const keys = Array.from({ length: count + 5 }, (_, i) => `test/${i}`)
-  await appendBlocks(ledger, [{ changes: keys.slice(0, count).map((key) => ({ key, value: utf8(key) })) }])
+  await appendBlocks(ledger, 1, { changes: keys.slice(0, count).map((key) => ({ key, value: utf8(key) })) })
+  expect(await ledger.list('test/', 1_000)).toHaveLength(count)
   const { stateRoot } = ledger.tip().header
   const subsets = [keys, ...keys.slice(-45).map((key) => [key]), keys.filter((_, i) => i % 3 > 0)]
   for (const subset of subsets) {
