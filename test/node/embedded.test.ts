@@ -223,14 +223,17 @@ describe('a network of one', () => {
     await expect(handle.value()).rejects.toMatchObject(stopping)
   })
 
-  it('admits observers by votes, and continues with the same ones', async () => {
+  it('admits observers by votes, lets them forward, and continues with the same ones', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'etalon-embedded-'))
     onTestFinished(() => rmSync(folder, { recursive: true }))
     const options = { replicas: 1, contracts: [counter], folder, logger: silent, parameters }
     const admitted = ({ nodes }: Network) => nodes[0].contract(governance25).observers({})
     const first = await startNetwork({ ...options, observers: 1 })
     const before = await admitted(first)
-    await first.nodes[0].contract(counter).add({ by: 4 })
+    const urls = first.observers.map(({ url }) => url)
+    await new EtalonClient({ genesis: first.genesis, urls, identity: first.adminKey('nmi') })
+      .contract(counter)
+      .add({ by: 4 })
     await first.stop()
 
     const more = await startNetwork({ ...options, observers: 10 })

@@ -26,7 +26,7 @@ it('observers reach the headers of the voters through crashes, a leader change a
   const voter = history.world.correct()[0].running
   for (const { running } of observers) {
     expect(running.ledger.header(height).hash).toBe(voter.ledger.header(height).hash)
-    expect(running.replica.status().observer).toEqual({ lagMs: 0 })
+    expect(running.replica.status().observer).toEqual({ lagMs: 0, executedFrom: 1 })
     expect(running.replica.status().observers ?? []).toEqual([])
   }
 })
