@@ -61,10 +61,11 @@ function onlyMessagesOf(output) {
   return { name: 'only-messages-of-client', load }
 }
 
-/** etalon.proto defines no services. */
-const withoutRpc = {
-  name: 'without-rpc',
-  load: (id) => (id.endsWith('/protobufjs/src/rpc.js') ? 'module.exports = {}' : undefined),
+/** etalon.proto defines no services and no floating-point fields. */
+const withoutUnused = {
+  name: 'without-unused',
+  load: (id) =>
+    /\/protobufjs\/src\/(rpc|util\/eventemitter|util\/float)\.js$/.test(id) ? 'module.exports = {}' : undefined,
 }
 
 /** The single file for web pages has a size limit, so it does not collect attestations. */
@@ -82,7 +83,7 @@ const withoutAttesting = {
 async function client() {
   const output = await bundle('index.js', 'index.js', { external: ['#web-socket'] })
   const draft = await bundle('browser/index.js', 'browser.js', { plugins: [withoutAttesting] })
-  const plugins = [withoutRpc, withoutLookups, withoutAttesting, await onlyErrorsOf(draft), onlyMessagesOf(draft)]
+  const plugins = [withoutUnused, withoutLookups, withoutAttesting, await onlyErrorsOf(draft), onlyMessagesOf(draft)]
   await bundle('browser/index.js', 'browser.js', { minify: true, plugins })
   // Each module of a package repeats its notice.
   const path = join(out, 'browser.js')

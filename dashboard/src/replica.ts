@@ -44,6 +44,9 @@ export interface Status {
   readonly silentMembers: readonly SilentMember[]
   readonly quorum: 'present' | 'forming' | 'lost'
   readonly peers: readonly Peer[]
+  /** Present if this replica is an observer. */
+  readonly observer?: { readonly lagMs?: number; readonly forwardingProblem?: string }
+  readonly observers?: readonly Peer[]
   readonly roundTripMs: number
   /** How far the clock of the replica is ahead of those of most peers, ms. */
   readonly clockAheadMs: number

@@ -504,7 +504,7 @@ export const ERROR_GROUPS = {
       },
       'client/no-quorum': {
         title: 'Too few replicas returned a proven or matching answer',
-        remedy: 'Pass the addresses of all replicas, and check which ones are not responding.',
+        remedy: 'Pass the addresses of all voters, and check which ones are not responding. Observers do not count.',
       },
       'block/left-behind': {
         title: 'A network recovery abandoned a block that was read earlier',

@@ -25,7 +25,7 @@ export interface Search {
 
 /**
  * Returns the receipt of an expired transaction, or nothing if it was not executed. That needs evidence which a faulty
- * or lagging replica cannot give: the word of f + 1 replicas that hold all blocks of its time of validity, or else these
+ * or lagging replica cannot give: the word of f + 1 voters that hold all blocks of its time of validity, or else these
  * blocks themselves.
  * @throws EtalonError if there is no such evidence
  */
@@ -49,6 +49,7 @@ async function wordOf(search: Search, url: string, signal: AbortSignal): Promise
   const path = `/v1/transactions/${transaction.id}?minHeight=${later.height}`
   const answer = await requests.askOne(url, path, { signal }, readReceipt)
   if ('value' in answer) return answer.value
+  if (answer.observer) throw answer.error
   // Only a replica that has pruned nothing gives this answer.
   if (answer.error.code === 'transaction/unknown') return undefined
   if (answer.error.code !== 'transaction/not-held') throw answer.error

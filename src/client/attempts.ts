@@ -7,6 +7,8 @@ export interface FailedAttempt {
   readonly error: EtalonError
   /** Whether another replica may succeed. */
   readonly elsewhere: boolean
+  /** An observer's refusal is never counted. */
+  readonly observer?: boolean
   /** Time after which a busy replica may accept the same request, ms. */
   readonly retryAfterMs?: number
 }
@@ -21,7 +23,7 @@ export function busyMs(attempts: readonly FailedAttempt[]): number | undefined {
 
 /** Returns a refusal that so many replicas gave, and that no other replica would decide differently. */
 export function confirmedRefusal(attempts: readonly FailedAttempt[], needed: number): EtalonError | undefined {
-  const refusals = attempts.flatMap(({ error, elsewhere }) => (elsewhere ? [] : error))
+  const refusals = attempts.flatMap(({ error, elsewhere, observer }) => (elsewhere || observer ? [] : error))
   return refusals.find(({ code }) => refusals.filter((other) => other.code === code).length >= needed)
 }
 

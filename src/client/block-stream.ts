@@ -140,7 +140,8 @@ export class BlockStream {
       }
       const { attempts } = answer
       const count = (code: string): number => attempts.filter(({ error }) => error.code === code).length
-      const [behind, pruned] = [count('read/behind'), count('block/pruned')]
+      const behind = count('read/behind')
+      const pruned = attempts.filter(({ error, observer }) => error.code === 'block/pruned' && !observer).length
       if (this.#isPositional && pruned >= Math.max(witnesses, attempts.length - 1))
         throw this.#requests.errorOf(attempts)
       limitedMs = count('api/too-many-requests') > 0 ? limitedMs + RETRY_MS : 0

@@ -49,19 +49,25 @@ export class Blocks {
     return decodeHeader(this.#sha256, fromBase64(proof.header) ?? new Uint8Array())?.header.previous
   }
 
-  /** Returns the first or the last block that one replica claims to hold, or nothing if it claims to have none. */
+  /**
+   * Returns the first or the last block that one replica claims to hold, or nothing if it claims to have none.
+   * @param observers receives the address if it belongs to an observer
+   */
   async edgeOf(
     url: string,
     edge: 'oldest' | 'finalized',
     signal: AbortSignal,
+    observers?: Set<string>,
   ): Promise<ProvenBlockDocument | undefined> {
-    const height = await this.#requests.valueOf(url, '/v1/status', { signal }, (text) => readJson(text)[edge] as Height)
+    const status = await this.#requests.valueOf(url, '/v1/status', { signal }, readJson)
+    if (status.observer) observers?.add(url)
+    const height = status[edge] as Height
     if (!Number.isSafeInteger(height)) throw unproven(`${url} names no height`)
     return height === 0 ? undefined : this.#requests.valueOf(url, pathOf(height), { signal }, this.#reader(height))
   }
 
   /**
-   * Returns the newest block that a replica proves, or nothing if none has a block. Waits for a quorum of replicas, as
+   * Returns the newest block that a replica proves, or nothing if none has a block. Waits for a quorum of voters, as
    * far as they answer.
    * @param suffices ends the wait early
    * @throws EtalonError if no replica answers
@@ -77,8 +83,9 @@ export class Blocks {
     suffices = (_: ProvenBlockDocument): boolean => false,
   ): Promise<BlockAnswer<ProvenBlockDocument | undefined>> {
     const failed: FailedAttempt[] = []
+    const observers = new Set<string>()
     const ask = (url: string, signal: AbortSignal): Promise<ProvenBlockDocument | undefined> =>
-      this.edgeOf(url, 'finalized', signal).catch((error: EtalonError) => {
+      this.edgeOf(url, 'finalized', signal, observers).catch((error: EtalonError) => {
         failed.push({ url, error, elsewhere: error.code === 'client/unexpected-answer' })
         throw error
       })
@@ -86,7 +93,7 @@ export class Blocks {
     const tips = await gather(
       this.#requests.urls,
       ask,
-      (all) => all.length >= votes || all.some((tip) => tip !== undefined && suffices(tip)),
+      (all) => all.length - observers.size >= votes || all.some((tip) => tip !== undefined && suffices(tip)),
     )
     const ofSigner = failed.find(({ error }) => this.#requests.readSigner.hasThrown(error))
     if (tips.length === 0 && ofSigner !== undefined) throw ofSigner.error

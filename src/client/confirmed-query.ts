@@ -25,7 +25,8 @@ type Word = Answer<QueryAnswer> & { readonly url: string }
 
 /** Parses the answer to POST /v1/query. It has no proof. */
 export function readQueryAnswer(text: string): QueryAnswer {
-  const { height, value } = readJson(text)
+  const { height, value, observer } = readJson(text)
+  if (observer) throw new EtalonError('client/no-quorum', 'observers do not count')
   if (!Number.isSafeInteger(height)) throw unproven('the answer names no height')
   return { height: height as Height, value }
 }
@@ -43,8 +44,9 @@ export async function confirmQuery(
   const round = await retryWhileBusy(requests, () => confirmOnce(requests, path, question, minHeight))
   if ('value' in round) return round.value
   const { witnesses, urls } = requests
-  const text = `fewer than ${witnesses} of ${urls.length} addresses gave the same answer`
   const cause = round.attempts[0]?.error
+  const hasObserver = round.attempts.some(({ error, observer }) => observer || error.code === 'client/no-quorum')
+  const text = `fewer than ${witnesses} of ${urls.length} addresses gave the same answer${hasObserver ? '; observers do not count' : ''}`
   throw confirmedRefusal(round.attempts, witnesses) ?? new EtalonError('client/no-quorum', text, { cause })
 }
 

@@ -10,6 +10,12 @@ export const CLOCK_AGE_MS_MAX = 300_000
 /** The same after a measurement without a result, ms. */
 const RETRY_MS = 5_000
 
+/** How far this machine is ahead of one replica. */
+interface Reading {
+  readonly ms: number
+  readonly observer: object | undefined
+}
+
 /**
  * The time by which transactions expire. The clock of a client may be wrong, so it asks the replicas: first, after its
  * own clock has jumped, and every few minutes. While too few of them agree, it takes the earliest time that it knows: a
@@ -66,24 +72,29 @@ export class NetworkClock {
   }
 
   async #measure(): Promise<void> {
-    const ask = async (base: string, signal: AbortSignal): Promise<number> => {
+    const ask = async (base: string, signal: AbortSignal): Promise<Reading> => {
       const { text } = await fetchText(this.#environment, `${base}/v1/status`, { signal }, TIMEOUT_MS)
-      const { timeMs } = JSON.parse(text) as { readonly timeMs: number }
+      const { timeMs, observer } = JSON.parse(text) as { readonly timeMs: number; readonly observer?: object }
       if (!Number.isSafeInteger(timeMs)) throw new Error('no time')
-      return this.#clock.nowMs() - timeMs
+      return { ms: this.#clock.nowMs() - timeMs, observer }
     }
     const answers = await gather(this.#urls, ask, (all) => this.#agreed(all) !== undefined)
     const agreedMs = this.#agreed(answers)
     if (agreedMs === undefined) this.#dueMs = this.#clock.monotonicMs() + (answers.length === 0 ? 0 : RETRY_MS)
     else this.#isAgreed = true
-    const aheadMs = agreedMs ?? Math.max(this.#aheadMs, ...(this.#isAgreed ? [] : answers))
+    const aheadMs = agreedMs ?? Math.max(this.#aheadMs, ...(this.#isAgreed ? [] : answers.map(({ ms }) => ms)))
     this.#aheadMs = Math.abs(aheadMs) < TOLERANCE_MS ? 0 : aheadMs
   }
 
-  /** Returns a difference that enough replicas measure alike. Answers differ by the time that they travel. */
-  #agreed(answers: readonly number[]): number | undefined {
-    return answers.find(
-      (one) => answers.filter((other) => Math.abs(one - other) <= TIMEOUT_MS).length >= this.#needed(),
-    )
+  /**
+   * Returns a difference that enough voters measure alike. Answers differ by the time that they travel. Observers do not
+   * count, so a client with too few other addresses has to trust those, or its observers if it has no others.
+   */
+  #agreed(answers: readonly Reading[]): number | undefined {
+    const voters = answers.filter(({ observer }) => !observer)
+    const needed = Math.min(this.#needed(), this.#urls.length - answers.length + voters.length)
+    return (needed === 0 ? answers : voters).find(
+      (one) => voters.filter((other) => Math.abs(one.ms - other.ms) <= TIMEOUT_MS).length >= needed,
+    )?.ms
   }
 }

@@ -17,6 +17,7 @@ interface Problem {
   readonly detail?: unknown
   readonly remedy?: unknown
   readonly retryAfterMs?: unknown
+  readonly observer?: unknown
 }
 
 /** Time for which an address that failed is tried after the others, ms. */
@@ -246,7 +247,13 @@ export const isElsewhere = (status: number): boolean => status >= 500 || [408, 4
 const NOT_HERE: ReadonlySet<string> = new Set(['transaction/not-held', 'transaction/unknown', 'block/unknown'])
 
 /** Refusals of a replica that works well, and stays preferred. */
-const PASSING: ReadonlySet<string> = new Set([...NOT_HERE, 'block/pruned', 'replica/busy', 'api/unauthorized'])
+const PASSING: ReadonlySet<string> = new Set([
+  ...NOT_HERE,
+  'block/pruned',
+  'replica/busy',
+  'api/unauthorized',
+  'client/no-quorum',
+])
 
 export function readJson(text: string): Record<string, unknown> {
   const document: unknown = JSON.parse(text)
@@ -254,7 +261,7 @@ export function readJson(text: string): Record<string, unknown> {
   return document as Record<string, unknown>
 }
 
-function problemError(text: string, status: number): Pick<FailedAttempt, 'error' | 'retryAfterMs'> {
+function problemError(text: string, status: number): Pick<FailedAttempt, 'error' | 'observer' | 'retryAfterMs'> {
   let problem: Problem = {}
   try {
     problem = readJson(text)
@@ -268,5 +275,5 @@ function problemError(text: string, status: number): Pick<FailedAttempt, 'error'
     textOr(problem.remedy, 'see docs/reference/errors.md'),
   )
   const { retryAfterMs } = problem
-  return { error, ...(typeof retryAfterMs === 'number' ? { retryAfterMs } : {}) }
+  return { error, observer: problem.observer === true, ...(typeof retryAfterMs === 'number' ? { retryAfterMs } : {}) }
 }

@@ -48,7 +48,7 @@ export class VoterForwarder implements Forwarder {
 
   async forward(transaction: Transaction, settles: boolean, isAwaited: () => boolean): Promise<Refusal | undefined> {
     const { urls, clock } = this.#requests
-    const needed = Math.min(quorumOf(this.#context.views.current.members.size).join, urls.length)
+    const needed = Math.min(this.#witnesses, urls.length)
     const attempts: FailedAttempt[] = []
     const answers: Promise<FailedAttempt | undefined>[] = []
     this.#modules.counters.add('forwarded')
@@ -83,6 +83,11 @@ export class VoterForwarder implements Forwarder {
     for (const socket of this.#sockets) socket.terminate()
   }
 
+  /** f + 1. The light client learns of a view only from a receipt, so its count may be old. */
+  get #witnesses(): number {
+    return quorumOf(this.#context.views.current.members.size).join
+  }
+
   #refusalOf(attempts: readonly FailedAttempt[], needed: number): Refusal {
     const confirmed = confirmedRefusal(attempts, needed)
     const { code, message } = confirmed ?? errorOf(attempts)
@@ -93,8 +98,10 @@ export class VoterForwarder implements Forwarder {
     const answered = attempts.filter(wasAnswered)
     this.#note(answered.some(({ error }) => error.code !== 'replica/following') ? undefined : message)
     if (!attempts.some(mayHaveArrived)) {
-      if (confirmed !== undefined)
-        return refusal(code, message, attempts.find(({ error }) => error === confirmed)?.retryAfterMs)
+      if (confirmed !== undefined) {
+        const { retryAfterMs } = attempts.find(({ error }) => error === confirmed) ?? {}
+        return { ...refusal(code, message, retryAfterMs), unconfirmed: needed < this.#witnesses }
+      }
       const retryMs = busyMs(attempts)
       if (retryMs !== undefined) return refusal('replica/busy', "this observer's voters are busy", retryMs)
       // A faulty voter can keep a transaction that it turns away, so that answer needs confirmation too.

@@ -28,6 +28,8 @@ export interface Refusal {
   readonly retryAfterMs?: number
   /** An observer passes on what voters answered. */
   readonly forwarded?: boolean
+  /** Fewer than f + 1 voters gave this forwarded refusal. */
+  readonly unconfirmed?: boolean
 }
 
 /** Passes an observer's transactions on to the voters. */

@@ -128,6 +128,11 @@ export class Replica implements ReplicaInterface {
     return this.#parts.submissions.timeMs
   }
 
+  /** Cheaper than `status().observer`. */
+  isObserver(): boolean {
+    return this.#parts.observing.isObserver
+  }
+
   status(): ReplicaStatus {
     return statusOf(this.#parts)
   }

@@ -1,35 +1,31 @@
-import { mkdirSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
-import { expect, it } from 'vitest'
-import { journey } from '../support/journey.js'
-import { isCampaign, releaseFolder } from './builds.js'
+import { expect, it, onTestFinished } from 'vitest'
+import { RealObserver } from '../support/real-observer.js'
+import { importReleased } from './builds.js'
 
-const { expectOutput, folder, follow, stepsIn, terminal, withPorts } = await journey()
-
-it.skipIf(isCampaign)(
-  'adds an observer to a running network that 0.5.0 founded, and promotes, demotes and removes it',
-  async () => {
-    const main = join(releaseFolder('7129efe'), 'dist/bundle/cli/main.js')
-    mkdirSync(join(folder, 'old'))
-    writeFileSync(join(folder, 'old/etalon'), `#!/bin/sh\nexec '${process.execPath}' '${main}' "$@" 3>&-\n`, {
-      mode: 0o755,
+it('the client of 0.5.0 sees a forwarded refusal, and does not count it as a second voter', async () => {
+  const { EtalonClient } = await importReleased<typeof import('../../src/client/index.js')>(
+    '7129efe',
+    'src/client/index.js',
+  )
+  const observer = await RealObserver.create()
+  onTestFinished(() => observer.close())
+  const [first, second] = observer.voters
+  const { genesis } = (await observer.start([first])).context
+  const member = observer.network.identity(0)
+  const stranger = { ...observer.network.identity(1), organization: 'nmi' }
+  const append = (identity, ...urls) =>
+    new EtalonClient({ genesis, urls, identity }).submit('logbook', 'append', {
+      category: 'c',
+      subject: 's',
+      payload: 'p',
     })
-    await terminal.run('current=$PATH; PATH=$PWD/old:$PATH')
-    // That release words its output differently.
-    for (const { command } of stepsIn('found-a-network.md')) await terminal.run(withPorts(command))
-    await terminal.run('PATH=$current')
-    await expectOutput('etalon status --wait 3m', /(?:running .* 0\.5\.0\n.*){4}/)
-    await terminal.run('etalon init observer --organization nmi --out early')
-    const early = await terminal.run('etalon org propose add-observer early/public.json --key nmi/admin.key.json')
-    expect(early).toContain('observers need governance 2.5.0')
-    for (const name of ['nmi', 'notified', 'maker', 'utility'])
-      await terminal.run(`stop ${name}; start ${name}; etalon status --wait 3m`)
 
-    await follow('run-an-observer.md')
-
-    const listed = await terminal.run('old/etalon org proposals --key nmi/admin.key.json')
-    expect(listed).toMatch(/governance to \{"addObserver":\{"organization":"lab","peerId":"12D3/)
-    expect(listed).toMatch(/governance to \{"removeObserver"/)
-  },
-  600_000,
-)
+  expect(await append(member, observer.url)).toMatchObject({ code: '' })
+  const { code, message, unconfirmed } = await append(stranger, first, second).catch((error) => error)
+  expect([code, unconfirmed]).toEqual([expect.stringMatching(/^identity\//), undefined])
+  await expect(append(stranger, observer.url)).rejects.toMatchObject({ code, message, unconfirmed: true })
+  await expect(append(stranger, observer.url, first)).rejects.toMatchObject({
+    code: 'transaction/outcome-unknown',
+    reportedCode: code,
+  })
+})

@@ -38,6 +38,7 @@ import {
   contextOf,
   DEFAULT_LANE,
   DEFAULT_PROPOSALS,
+  type Forwarder,
   type Outcome,
   type PeerBudgetOptions,
   Replica,
@@ -187,10 +188,12 @@ export class InProcessNetwork {
   async start(
     id: number,
     {
+      forwarder,
       warn = silent.warn,
       release = (runtime) => runtime,
       ...options
     }: {
+      readonly forwarder?: Forwarder
       readonly abstains?: boolean
       readonly abandonedHeader?: string
       readonly sandboxProblem?: string
@@ -225,7 +228,7 @@ export class InProcessNetwork {
     const make = () =>
       new Replica(
         context,
-        { ...modules, suite: nativeSuite, logger: { ...silent, warn } },
+        { ...modules, forwarder, suite: nativeSuite, logger: { ...silent, warn } },
         {
           timings: this.timings,
           lane: DEFAULT_LANE,

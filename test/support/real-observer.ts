@@ -16,6 +16,7 @@ export class RealObserver {
   readonly url: string
   readonly warnings: string[] = []
   node: NodeParts | undefined
+  #forwardTo: readonly string[] = []
 
   private constructor(network: RealNetwork, port: number) {
     this.network = network
@@ -45,17 +46,24 @@ export class RealObserver {
     return join(this.network.folder, 'observer', ...names)
   }
 
-  /** Starts or restarts the observer, and waits until it hears the voters. */
+  /** Like `launch`, but waits until the observer has caught up. */
   async start(forwardTo: readonly string[]) {
+    const node = await this.launch(forwardTo)
+    await until(() => node.replica.status().observer?.lagMs === 0, 'the observer keeps up')
+    return node
+  }
+
+  /** Starts the observer, unless it already runs with these addresses. */
+  async launch(forwardTo: readonly string[]) {
+    if (this.node !== undefined && String(forwardTo) === String(this.#forwardTo)) return this.node
+    this.#forwardTo = forwardTo
     await this.node?.stop()
     const path = this.path('config.json')
     const config = JSON.parse(readFileSync(path, 'utf8'))
     writeFileSync(path, JSON.stringify({ ...config, verifyWorkers: 0, observer: { forwardTo } }))
     const logger = { ...silent, warn: (_: object, message: string) => void this.warnings.push(message) }
-    const node = await startNode(readConfig(path), { logger })
-    this.node = node
-    await until(() => node.replica.status().observer?.lagMs === 0, 'the observer keeps up')
-    return node
+    this.node = await startNode(readConfig(path), { logger })
+    return this.node
   }
 
   client(urls = [this.url], admin = 0) {

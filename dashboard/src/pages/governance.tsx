@@ -1,6 +1,7 @@
 import { useState } from 'preact/hooks'
 import type { AuditEntry } from '../../../src/contracts/engine/audit.js'
 import {
+  type Change,
   governanceKeys,
   type ParametersRecord,
   type ProposalRecord,
@@ -9,6 +10,7 @@ import {
   type VersionsRecord,
   type ViewRecord,
 } from '../../../src/contracts/governance/records.js'
+import { observerChangeOf } from '../../../src/contracts/governance/v2-5/records.js'
 import type { OrganizationRecord } from '../../../src/contracts/identity/records.js'
 import type { Genesis } from '../../../src/protocol/types/genesis.js'
 import { quorumOf } from '../../../src/protocol/types/quorum.js'
@@ -159,11 +161,24 @@ function Proposal({ title, organization, changes }: ProposalRecord) {
       </summary>
       {changes.map((change, at) => (
         <div key={at}>
-          <Value value={change} />
+          <ChangeValue of={change} />
           {isOpen && change.kind === 'code' ? <ContractCode hash={change.code} /> : null}
         </div>
       ))}
     </details>
+  )
+}
+
+/** A vote on an observer has the form of governance settings, but changes none. */
+function ChangeValue({ of }: { readonly of: Change }) {
+  const vote = observerChangeOf(of)
+  if (vote === undefined) return <Value value={of} />
+  const isAdded = 'addObserver' in vote
+  return (
+    <>
+      <p>{t(isAdded ? 'addObserver' : 'removeObserver')}</p>
+      <Value value={isAdded ? vote.addObserver : vote.removeObserver} />
+    </>
   )
 }
 

@@ -36,8 +36,14 @@ export function OverviewPage({ live }: { readonly live: Live }) {
       <Card title={t('replicas')} note={t('replicasNote', { ...status })}>
         <Replicas status={status} members={members} isKnown={isReachable} />
       </Card>
+      <Observers status={status} />
       {members.length < 2 ? null : (
-        <Card title={t('roundTrips')} note={t('roundTripsNote', { ...status })}>
+        <Card
+          title={t('roundTrips')}
+          note={t('roundTripsNote', {
+            organization: status.observer === undefined ? status.organization : status.replica,
+          })}
+        >
           <RoundTrips status={status} members={members} />
         </Card>
       )}
@@ -51,13 +57,13 @@ export function OverviewPage({ live }: { readonly live: Live }) {
   )
 }
 
-const membersOf = ({ replica, organization, peers }: Status): readonly Member[] =>
-  [{ replica, organization }, ...peers].sort((a, b) => a.replica - b.replica)
+const membersOf = ({ replica, organization, observer, peers }: Status): readonly Member[] =>
+  [...(observer === undefined ? [{ replica, organization }] : []), ...peers].sort((a, b) => a.replica - b.replica)
 
 /** One sentence on whether the network works, and what to do if it does not. */
 function Headline(properties: { readonly live: Live; readonly status: Status; readonly members: number }) {
   const { live, status, members } = properties
-  const { voting, votesNeeded: needed, quorum, problem, advice, health } = status
+  const { voting, votesNeeded: needed, quorum, problem, advice, health, observer } = status
   const values = { voting, needed, members }
   const isIdle = Date.now() - (live.blocks[0]?.timeMs ?? 0) > IDLE_MS
   const [kind, text] =
@@ -65,10 +71,16 @@ function Headline(properties: { readonly live: Live; readonly status: Status; re
       ? ['bad', t('halted', { problem: problem ?? health })]
       : quorum !== 'present'
         ? ['bad', t('stalled', values)]
-        : ['good', t(isIdle ? 'idle' : 'finalizing', values)]
+        : observer !== undefined && advice !== undefined
+          ? ['bad', t('observerBehind')]
+          : ['good', t(isIdle ? 'idle' : 'finalizing', values)]
   return (
     <div class={`headline ${kind}`} role="status">
       <h1>{text}</h1>
+      {observer === undefined ? null : <p>{t('isObserver', { ...status })}</p>}
+      {observer?.forwardingProblem === undefined ? null : (
+        <p>{t('notForwarding', { problem: observer.forwardingProblem })}</p>
+      )}
       {status.silentMembers.map((member) => (
         <p key={member.replica}>{`${member.organization} ${silenceText(status, member)}`}</p>
       ))}
@@ -137,6 +149,26 @@ function Replicas(properties: {
     { title: t('release'), cell: (member) => (peerOf(member) ?? status).release ?? '–' },
   ]
   return <Table label={t('replicas')} rows={members} keyOf={({ replica }) => replica} columns={columns} />
+}
+
+const OBSERVERS: readonly Column<Peer>[] = [
+  { title: t('organization'), cell: ({ organization }) => <strong>{organization}</strong> },
+  { title: t('replica'), cell: ({ replica }) => String(replica) },
+  {
+    title: t('state'),
+    cell: ({ connected }) => <Mark isGood={connected}>{t(connected ? 'connected' : 'notConnected')}</Mark>,
+  },
+  { title: t('height'), cell: ({ finalized }) => (finalized === undefined ? '–' : <Count of={finalized} />) },
+]
+
+/** Observers connect only to voters, so only a voter knows their state. */
+function Observers({ status: { observer, observers = [] } }: { readonly status: Status }) {
+  if (observer !== undefined || observers.length === 0) return null
+  return (
+    <Card title={t('observers')} note={t('observersNote')}>
+      <Table label={t('observers')} rows={observers} keyOf={({ replica }) => replica} columns={OBSERVERS} />
+    </Card>
+  )
 }
 
 function Voting({ status, member }: { readonly status: Status; readonly member: Member }) {

@@ -11,7 +11,7 @@ export function Figures(properties: {
   readonly members: readonly Member[]
 }) {
   const { status, blocks, members } = properties
-  const { clockAheadMs: aheadMs, diskFreeBytes, keySinceMs, latencyMs, view, viewSinceMs } = status
+  const { clockAheadMs: aheadMs, diskFreeBytes, keySinceMs, latencyMs, observer, view, viewSinceMs } = status
   const nowMs = Date.now()
   const recent = blocks.filter(({ timeMs }) => nowMs - timeMs <= MINUTE_MS)
   const count = recent.reduce((sum, { transactions }) => sum + transactions.length, 0)
@@ -19,6 +19,9 @@ export function Figures(properties: {
   return (
     <dl class="figures">
       <Figure term={t('height')} value={formatNumber(status.finalized)} />
+      {observer === undefined ? null : (
+        <Figure term={t('lag')} value={observer.lagMs === undefined ? '–' : `${formatNumber(observer.lagMs)} ms`} />
+      )}
       <Figure term={t('lastBlock')} value={blocks[0] === undefined ? '–' : formatAgo(blocks[0].timeMs, nowMs)} />
       <Figure term={t('rate')} value={formatNumber(count / 60)} note={t('rateNote')} />
       <Figure term={t('leader')} value={leader} note={`${t('regency')} ${status.regency}`} />
@@ -35,7 +38,9 @@ export function Figures(properties: {
       />
       {diskFreeBytes === undefined ? null : <Figure term={t('diskFree')} value={formatBytes(diskFreeBytes)} />}
       <Figure term={t('view')} value={formatNumber(view)} note={sinceNote(viewSinceMs, nowMs)} />
-      {keySinceMs === undefined ? null : <Figure term={t('votingKey')} value={formatAge(keySinceMs, nowMs)} />}
+      {keySinceMs === undefined || observer !== undefined ? null : (
+        <Figure term={t('votingKey')} value={formatAge(keySinceMs, nowMs)} />
+      )}
     </dl>
   )
 }

@@ -5,6 +5,7 @@ import { Scroll } from './scroll.js'
 
 /** A matrix of the round trips between all members. Only the row of this replica contains its own measurements. */
 export function RoundTrips({ status, members }: { readonly status: Status; readonly members: readonly Member[] }) {
+  const rows = status.observer === undefined ? members : [...members, status]
   return (
     <Scroll label={t('roundTrips')}>
       <table class="round-trips">
@@ -20,7 +21,7 @@ export function RoundTrips({ status, members }: { readonly status: Status; reado
           </tr>
         </thead>
         <tbody>
-          {members.map(({ replica, organization }) => {
+          {rows.map(({ replica, organization }) => {
             const row = rowOf(status, replica)
             return (
               <tr key={replica}>

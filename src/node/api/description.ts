@@ -22,6 +22,8 @@ export interface Answer<Tag extends string = string> {
   readonly kept?: true
   /** Schema of the answer 202, if the client need not wait. */
   readonly accepted?: Schema
+  /** An observer forwards the request. */
+  readonly forwarded?: true
   /** Other statuses with the same schema. */
   readonly also?: Readonly<Record<number, string>>
 }
@@ -31,6 +33,7 @@ export const flag: Schema = { type: 'boolean' }
 export const count: Schema = { type: 'integer', minimum: 0, maximum: Number.MAX_SAFE_INTEGER }
 export const hash: Schema = { type: 'string', pattern: '^[0-9a-f]{64}$' }
 export const open: Schema = { type: 'object', additionalProperties: true }
+export const mark: Schema = { const: true, description: 'The answer comes from an observer, so it must not be counted' }
 export const listOf = (items: Schema): Schema => ({ type: 'array', items })
 export const object = (
   properties: Readonly<Record<string, Schema>>,
@@ -44,8 +47,10 @@ export const object = (
 
 const PROBLEM: Schema = object(
   { type: text, title: text, status: count, code: text, detail: text, remedy: text },
-  { retryAfterMs: count },
+  { retryAfterMs: count, observer: mark },
 )
+
+const PROBLEM_CONTENT = { 'application/problem+json': { schema: { $ref: '#/components/schemas/Problem' } } }
 
 type Info = Json & { readonly title: string; readonly version: string }
 
@@ -77,6 +82,8 @@ export function described(operation: Operation, answer: Answer, everywhere: read
     const content = { 'application/json': { schema: accepted } }
     responses.push(['202', { description: 'The request was accepted, and its outcome is pending', content }])
   }
+  if (answer.forwarded === true)
+    responses.push(['502', { description: "An observer passes on the voters' refusal", content: PROBLEM_CONTENT }])
   if (kept === true) responses.push(['304', { description: "The client's cached response is still current" }])
   const parameters = operation.parameters?.map((it) => (it.name === '*' ? { ...it, name: 'key' } : it))
   return {
@@ -97,6 +104,7 @@ function problemsOf(codes: readonly string[]): Json {
     const { status } = reportedProblem(code, '')
     byStatus.set(status, [...(byStatus.get(status) ?? []), code])
   }
-  const content = { 'application/problem+json': { schema: { $ref: '#/components/schemas/Problem' } } }
-  return Object.fromEntries([...byStatus].map(([status, its]) => [status, { description: its.join(', '), content }]))
+  return Object.fromEntries(
+    [...byStatus].map(([status, its]) => [status, { description: its.join(', '), content: PROBLEM_CONTENT }]),
+  )
 }

@@ -87,6 +87,7 @@ export function measured(replica: ApiModules['replica'], { submissions }: Metric
     },
     flush: () => replica.flush(),
     status: () => replica.status(),
+    isObserver: () => replica.isObserver(),
     releases: () => replica.releases(),
     budget: () => replica.budget(),
     peers: () => replica.peers(),

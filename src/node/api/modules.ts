@@ -17,6 +17,7 @@ export interface ApiModules {
     | 'submitAll'
     | 'flush'
     | 'status'
+    | 'isObserver'
     | 'peers'
     | 'releases'
     | 'network'
@@ -133,6 +134,10 @@ export function clientOf(modules: ApiModules, authorization: string | undefined)
     throw new ProblemError('api/unauthorized', 'the bearer token is not known here')
   return { client }
 }
+
+/** Marks an observer's answers that carry no proof, so that clients leave them out when they count. */
+export const observerMark = ({ replica }: ApiModules): { readonly observer?: true } =>
+  replica.isObserver() ? { observer: true } : {}
 
 /** Marks the requests of an observer that forwards transactions. */
 export const FORWARDED_HEADER = 'etalon-forwarded'

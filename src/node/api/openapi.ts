@@ -7,6 +7,7 @@ import {
   hash,
   type Json,
   listOf,
+  mark,
   type Operation,
   object,
   open,
@@ -33,6 +34,8 @@ const TAGS = {
 
 const receipt = object({ format: { const: 'etalon-receipt-1' } })
 const proof = { header: text, certificate: { type: ['object', 'null'] } }
+const observer = object({}, { lagMs: count, executedFrom: count, forwardingProblem: text })
+const observers = listOf(object({ replica: count, organization: text, connected: flag }, { finalized: count }))
 const READ = ['api/unauthorized', 'read/behind', 'state/not-final', 'replica/busy']
 const SUBMIT = [
   ...[
@@ -59,7 +62,8 @@ const ANSWERS: Readonly<Record<string, Answer<keyof typeof TAGS>>> = {
     id: 'submitTransaction',
     tag: 'Transactions',
     schema: receipt,
-    problems: SUBMIT,
+    problems: [...SUBMIT, 'transaction/outcome-unknown'],
+    forwarded: true,
     body: ENCODED,
   },
   'post /v1/transactions/batch': {
@@ -121,13 +125,16 @@ const ANSWERS: Readonly<Record<string, Answer<keyof typeof TAGS>>> = {
   'post /v1/query/{contract}/{query}': {
     id: 'query',
     tag: 'Reads',
-    schema: object({ height: count, value: {} }),
+    schema: object({ height: count, value: {} }, { observer: mark }),
     problems: [...READ, 'api/too-large', 'runtime/invalid-arguments', 'identity/unknown-organization'],
   },
   'get /v1/blocks/{height}': {
     id: 'getBlock',
     tag: 'Reads',
-    schema: object({ hash, height: count, previous: hash, timeMs: count, proof: open, receipts: listOf(open) }),
+    schema: object(
+      { hash, height: count, previous: hash, timeMs: count, proof: open, receipts: listOf(open) },
+      { observer: mark },
+    ),
     problems: [...READ, 'block/unknown', 'block/pruned'],
   },
   'get /v1/blocks/{height}/receipts': {
@@ -161,7 +168,11 @@ const ANSWERS: Readonly<Record<string, Answer<keyof typeof TAGS>>> = {
       replicas: listOf(open),
     }),
   },
-  'get /v1/views': { id: 'getViews', tag: 'Network', schema: object({ view: count, links: listOf(open) }) },
+  'get /v1/views': {
+    id: 'getViews',
+    tag: 'Network',
+    schema: object({ view: count, links: listOf(open) }, { observer: mark }),
+  },
   'get /v1/evidence': {
     id: 'getEvidence',
     tag: 'Network',
@@ -171,7 +182,10 @@ const ANSWERS: Readonly<Record<string, Answer<keyof typeof TAGS>>> = {
   'get /v1/status': {
     id: 'getStatus',
     tag: 'Operation',
-    schema: object({ replica: count, organization: text, network: text, health: text, view: count, finalized: count }),
+    schema: object(
+      { replica: count, organization: text, network: text, health: text, view: count, finalized: count },
+      { observer, observers },
+    ),
   },
   'get /v1/snapshots': {
     id: 'getSnapshots',
@@ -185,7 +199,10 @@ const ANSWERS: Readonly<Record<string, Answer<keyof typeof TAGS>>> = {
   'get /v1/health': {
     id: 'getHealth',
     tag: 'Operation',
-    schema: object({ healthy: flag, health: text, voting: count, votesNeeded: count, quorum: text }, { problem: text }),
+    schema: object(
+      { healthy: flag, health: text, voting: count, votesNeeded: count, quorum: text },
+      { problem: text, observer },
+    ),
     also: { 503: 'The replica does not work, is far behind, or too few replicas vote' },
   },
   'get /v1/live': {

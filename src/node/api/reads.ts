@@ -5,7 +5,7 @@ import { decodeReceipt } from '../../protocol/codec/block.js'
 import { provenBlockDocument } from '../../protocol/codec/proven-block.js'
 import { finalityDocument, viewLinkDocument } from '../../protocol/codec/view-links.js'
 import { loadFinalBlock, viewLinks } from '../../replica/index.js'
-import { atLeast, MinHeight, type MinHeightQuery, type RouteModules } from './modules.js'
+import { atLeast, MinHeight, type MinHeightQuery, observerMark, type RouteModules } from './modules.js'
 import { ProblemError } from './problems.js'
 import { clientHas, markUnchanging } from './unchanged.js'
 
@@ -71,7 +71,7 @@ export function readRoutes(app: FastifyInstance, modules: RouteModules): void {
       await atLeast(modules, query)
       const { height } = ledger.tip().header
       const answer = await runtime.query(params.contract, params.query, body ?? {}, ledger, height)
-      if (answer.ok) return { height, value: answer.value }
+      if (answer.ok) return { height, value: answer.value, ...observerMark(modules) }
       const mayPass = answer.code === 'replica/busy' || answer.code === 'read/overtaken'
       throw ProblemError.reported(mayPass ? { ...answer, retryAfterMs: RETRY_AFTER_MS } : answer)
     },
@@ -98,7 +98,7 @@ export function readRoutes(app: FastifyInstance, modules: RouteModules): void {
     async ({ query }) => {
       const { view } = context.views.current
       const links = viewLinks(context, ledger, view.id, Number(query.after ?? 0))
-      return { view: view.id, links: links.slice(0, LINKS_MAX).map(viewLinkDocument) }
+      return { view: view.id, links: links.slice(0, LINKS_MAX).map(viewLinkDocument), ...observerMark(modules) }
     },
   )
   app.get('/v1/evidence', { schema: { summary: 'Returns conflicting messages signed by replicas' } }, async () => ({
@@ -139,6 +139,7 @@ function blockRoute(app: FastifyInstance, modules: RouteModules): void {
       return {
         hash: sealed.hash,
         ...sealed.header,
+        ...(params.height === 'latest' ? observerMark(modules) : {}),
         proof: { header: toBase64(sealed.bytes), ...finalityDocument(finality) },
         receipts: receipts.map((bytes) => {
           const receipt = decodeReceipt(bytes)

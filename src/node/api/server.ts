@@ -8,7 +8,7 @@ import { answerClientError } from './client-errors.js'
 import { HeightGate } from './height-gate.js'
 import { httpServer } from './http-server.js'
 import { measured, metricsOf } from './metrics.js'
-import type { ApiModules, ApiOptions } from './modules.js'
+import { type ApiModules, type ApiOptions, observerMark } from './modules.js'
 import { answerUnknownRoutes } from './not-found.js'
 import { asForwarded, type Problem, ProblemError, problem, reportedProblem } from './problems.js'
 import { TrustedProxies } from './proxies.js'
@@ -63,7 +63,9 @@ export async function createApi(options: ApiOptions, modules: ApiModules): Promi
       done(new ProblemError('api/invalid-request', `the body is not JSON: ${(error as Error).message}`))
     }
   })
-  app.setErrorHandler((error: FastifyError, request, reply) => send(reply, problemOf(error, request, modules)))
+  app.setErrorHandler((error: FastifyError, request, reply) =>
+    send(reply, { ...problemOf(error, request, modules), ...observerMark(modules) }),
+  )
   answerUnknownRoutes(app)
   const gate = new HeightGate(modules.replica, modules.ledger)
   await registerAccess(app, options, modules)

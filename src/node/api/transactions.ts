@@ -1,12 +1,19 @@
-import type { FastifyInstance } from 'fastify'
+import type { FastifyInstance, FastifyRequest } from 'fastify'
 import Type from 'typebox'
 import { fromBase64, toBase64 } from '../../base/bytes.js'
 import { openBody } from '../../protocol/chain/index.js'
 import { decodeReceipt } from '../../protocol/codec/block.js'
 import { formatProvenReceipt, type ProvenReceipt } from '../../protocol/codec/proven-receipt.js'
 import { type Digest, type Height, LIMITS } from '../../protocol/types/index.js'
-import { type FinalBlock, loadFinalBlock, type Outcome, type Submitter, viewLinks } from '../../replica/index.js'
-import { atLeast, MinHeight, type MinHeightQuery, type RouteModules, submitterOf } from './modules.js'
+import {
+  type FinalBlock,
+  loadFinalBlock,
+  type Outcome,
+  type Refusal,
+  type Submitter,
+  viewLinks,
+} from '../../replica/index.js'
+import { atLeast, MinHeight, type MinHeightQuery, observerMark, type RouteModules, submitterOf } from './modules.js'
 import { asForwarded, ProblemError, problem, reportedProblem } from './problems.js'
 import { requireOwnReader } from './readers.js'
 import { clientHas, markUnchanging } from './unchanged.js'
@@ -79,7 +86,7 @@ export function transactionRoutes(app: FastifyInstance, modules: RouteModules): 
       }
       const settles = request.query.settle === 'true'
       const outcome = await submit(request.body, { ...submitterOf(modules, request.headers), settles })
-      if (outcome.kind === 'refused') throw ProblemError.reported(outcome)
+      if (outcome.kind === 'refused') throw ProblemError.reported(isOldPython(request) ? uncounted(outcome) : outcome)
       return reply.type('application/json').send(fileOf(outcome))
     },
   )
@@ -103,7 +110,9 @@ export function transactionRoutes(app: FastifyInstance, modules: RouteModules): 
         if (outcome.kind === 'final') return { receipt: fileOf(outcome) }
         const { code, detail, retryAfterMs } = outcome
         const reported = reportedProblem(code, detail, retryAfterMs, modules.runtime.explain(code))
-        return { problem: outcome.forwarded === true ? asForwarded(reported) : reported }
+        return {
+          problem: { ...(outcome.forwarded === true ? asForwarded(reported) : reported), ...observerMark(modules) },
+        }
       })
       return { results: await Promise.all(results) }
     },
@@ -155,6 +164,18 @@ export function transactionRoutes(app: FastifyInstance, modules: RouteModules): 
     },
   )
 }
+
+/** Recognizes the Python client up to 0.5.0, which counts equal codes by address whatever their status. */
+const isOldPython = ({ headers }: FastifyRequest): boolean =>
+  /^python-httpx\//.test(headers['user-agent'] ?? '') &&
+  headers['accept-encoding'] === 'identity' &&
+  !('etalon-client' in headers)
+
+/** Moves the code of a refusal into its detail if only the observer's few voters stand behind it. */
+const uncounted = (refusal: Refusal): Refusal =>
+  refusal.unconfirmed === true
+    ? { kind: 'refused', code: 'transaction/outcome-unknown', detail: `unconfirmed ${refusal.code}: ${refusal.detail}` }
+    : refusal
 
 /** Finds a transaction in the body of its block. */
 function transactionIn({ context, ledger }: RouteModules, height: Height, id: Digest): Uint8Array | undefined {

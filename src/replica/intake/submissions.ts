@@ -15,7 +15,7 @@ import type { DiskWatch } from '../maintenance/disk-watch.js'
 import type { CurrentCore } from '../ordering/current-core.js'
 import { renewed } from '../renewed.js'
 import { Latencies, type Latency } from '../status/latencies.js'
-import type { Observing } from '../status/observing.js'
+import { OBSERVER_LAG_MS_MAX, type Observing } from '../status/observing.js'
 import { problemText } from '../status/problem-text.js'
 import { Admission } from './admission.js'
 import { CodeQuota } from './code-quota.js'
@@ -286,6 +286,8 @@ export class Submissions {
       .forward(transaction, settles, isAwaited)
       .then((refusal) => {
         if (refusal === undefined || !isAwaited()) return
+        // The client will ask here for the block that proves the expiry, so the answer waits for that block.
+        if (settles && refusal.code === 'transaction/expired') return
         this.#remove(id)
         for (const listener of waiting.listeners) answer(listener, { ...refusal, forwarded: true })
       })
@@ -404,10 +406,12 @@ export class Submissions {
     const { clockDriftMsMax } = this.#context.genesis.parameters
     const finalMs = this.#modules.ledger.tip().header.timeMs
     const latest: TimeMs = this.timeMs - 2 * clockDriftMsMax
-    for (const [id, { transaction }] of this.#waiting) {
+    const recentMs = this.#modules.clock.monotonicMs() - OBSERVER_LAG_MS_MAX
+    for (const [id, { transaction, isForwarded, sinceMs }] of this.#waiting) {
       const { validUntilMs } = transaction
+      const isUnderWay = isForwarded === true && sinceMs > recentMs
       if (validUntilMs < finalMs) this.#abandon(id, 'transaction/expired', 'it was not ordered before it expired')
-      else if (validUntilMs < latest) {
+      else if (validUntilMs < latest && !isUnderWay) {
         this.#abandon(
           id,
           'transaction/outcome-unknown',

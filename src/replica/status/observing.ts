@@ -25,6 +25,8 @@ export interface ObserverStatus {
   readonly lagMs?: number
   /** First height since which it has executed every block itself. Absent if the ledger of an older release cannot tell. */
   readonly executedFrom?: Height
+  /** Present if the last transaction that it tried to forward reached no voter. */
+  readonly forwardingProblem?: string
 }
 
 /** An observer, as another replica sees it. */

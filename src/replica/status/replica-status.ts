@@ -53,7 +53,9 @@ export function statusOf(parts: ReplicaParts): ReplicaStatus {
   }
   status.finalized = chain.final
   const observer = parts.observing.status()
-  if (observer !== undefined) status.observer = observer
+  const forwardingProblem = parts.forwarder?.problem
+  if (observer !== undefined)
+    status.observer = forwardingProblem === undefined ? observer : { ...observer, forwardingProblem }
   if (latencyMs !== undefined) status.latencyMs = latencyMs
   if (parts.sandboxProblem !== undefined) status.sandboxProblem = parts.sandboxProblem
   if (pulling !== undefined) status.pulling = pulling

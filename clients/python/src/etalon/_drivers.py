@@ -24,7 +24,8 @@ def _build(http: httpx.Client | httpx.AsyncClient, request: Request, deadline: f
     return http.build_request(
         "GET" if request.body is None else "POST",
         request.url + request.path,
-        headers={"accept-encoding": "identity", **request.headers},
+        # Without `etalon-client`, an observer assumes an old client that would count its refusals.
+        headers={"accept-encoding": "identity", "etalon-client": "python", **request.headers},
         content=request.body,
         timeout=max(deadline - GRACE_SECONDS - time.monotonic(), min(request.timeout, GRACE_SECONDS)),
     )

@@ -72,7 +72,9 @@ class Reads:
             return [it for it in answers if it.code == "block/unknown" or (not it.code and it.count("height"))]
 
         answers = yield from replicas.ask(
-            replicas.urls, "/v1/blocks/latest", enough=lambda it: len(usable(it)) >= replicas.quorum
+            replicas.urls,
+            "/v1/blocks/latest",
+            enough=lambda it: len(_of_voters(usable(it))) >= replicas.quorum,
         )
         errors = []
         for height in sorted({it.count("height") or 0 for it in usable(answers)}, reverse=True):
@@ -130,7 +132,7 @@ class Reads:
 
         def confirmed(answers: list[Answer]) -> Answer | None:
             alike: dict[tuple[str, str], list[Answer]] = {}
-            for answer in answers:
+            for answer in _of_voters(answers):
                 error = _query_error(answer, min_height)
                 if error is None:
                     value = json.dumps(answer.document["value"], sort_keys=True, default=float)
@@ -148,10 +150,18 @@ class Reads:
                 if answer.error is not None:
                     raise answer.error
                 return with_decimals(answer.document["value"])
-        told = ", ".join(
-            f"{it.url}: {it.code} ({it.error.message})" if it.error else f"{it.url}: a result" for it in answers
-        )
+        told = ", ".join(f"{it.url}: {_summary(it)}" for it in answers)
         raise EtalonError("client/no-quorum", f"no {replicas.witnesses} replicas gave the same answer ({told})")
+
+
+def _of_voters(answers: list[Answer]) -> list[Answer]:
+    return [it for it in answers if not it.is_observer]
+
+
+def _summary(answer: Answer) -> str:
+    if answer.is_observer:
+        return "an observer, which does not count"
+    return f"{answer.code} ({answer.error.message})" if answer.error else "a result"
 
 
 def _is_local(code: str) -> bool:

@@ -192,7 +192,7 @@ class Replicas:
             self.verifier.follow(links)
 
     def now_ms(self) -> Steps[int]:
-        """Returns the time of the network: the one on which f + 1 replicas agree, or else that of this machine."""
+        """Returns the time of the network: the one on which f + 1 voters agree, or else that of this machine."""
         # The two clocks part if the machine was suspended, or if its time was set.
         if time.monotonic() > self._time_valid_until or abs(time.time() - time.monotonic() - self._clock_base) > 1:
             yield from self._learn_time()
@@ -203,7 +203,7 @@ class Replicas:
 
         def agreed(answers: list[Answer]) -> float | None:
             for answer in answers:
-                if (time_ms := answer.count("timeMs")) is not None:
+                if (time_ms := answer.count("timeMs")) is not None and not answer.is_observer:
                     ahead.setdefault(answer.url, time_ms - time.time() * 1_000)
             values, n = sorted(ahead.values()), self.witnesses
             groups = (values[i : i + n] for i in range(len(values) - n + 1))

@@ -78,6 +78,11 @@ class Answer:
         return "" if self.error is None else self.error.code
 
     @property
+    def is_observer(self) -> bool:
+        """An observer marks its answers, which must not be counted."""
+        return self.document.get("observer") is not None
+
+    @property
     def retry_after(self) -> float:
         """Seconds to wait. A replica cannot make this long."""
         return min(max(self.count("retryAfterMs") or 250, 20), 2_000) / 1_000

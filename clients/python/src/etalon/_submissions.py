@@ -93,6 +93,7 @@ class Submissions:
         yield from replicas.now_ms()  # learns the newest view, and with it f
         can_confirm = not replicas.token_urls and len(replicas.urls) >= replicas.witnesses
         errors: dict[str, EtalonError] = {}
+        observers: set[str] = set()
         was_sent = may_be_taken = not is_new
         while urls := [url for url in self._targets() if url not in errors or errors[url].code in TRANSIENT]:
             pause = float("inf")
@@ -102,6 +103,8 @@ class Submissions:
                     return (yield from self._receipt_in(answer, transaction))
                 except EtalonError as raised:
                     error = errors[url] = raised
+                if answer.is_observer:
+                    observers.add(url)
                 was_sent |= answer.was_sent
                 pause = min(pause, answer.retry_after)
                 if error.code in TRANSIENT:
@@ -109,7 +112,7 @@ class Submissions:
                 elif error.code == "identity/over-budget" and may_be_taken:
                     continue  # Execution ignores budgets, so a replica with a lower count may still have it ordered.
                 elif error.code != "transaction/expired":
-                    alike = sum(it.code == error.code for it in errors.values())
+                    alike = sum(it.code == error.code for at, it in errors.items() if at not in observers)
                     if (alike >= replicas.witnesses) if can_confirm else not may_be_taken:
                         raise RefusedError(error, transaction, unconfirmed=not can_confirm)
             if not was_sent:
@@ -157,7 +160,7 @@ class Submissions:
 
         def deniers(answers: list[Answer]) -> int:
             # A replica that has pruned blocks answers `transaction/not-held`, which does not count.
-            return sum(it.code == "transaction/unknown" for it in answers)
+            return sum(it.code == "transaction/unknown" and not it.is_observer for it in answers)
 
         path = f"/v1/transactions/{transaction.id}?minHeight={later.height}"
         answers = yield from replicas.ask(replicas.urls, path, enough=lambda it: deniers(it) >= replicas.witnesses)

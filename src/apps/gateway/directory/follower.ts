@@ -133,7 +133,8 @@ export class Follower {
     minHeight: Height,
   ): Promise<QueryResult<'pki', Q>> {
     const { client, urls } = this.#network
-    if (urls.length < witnessesOf(this.#network)) return client.query('pki', query, args, { minHeight })
+    // A single address may be an observer's, which confirms nothing.
+    if (urls.length < Math.max(2, witnessesOf(this.#network))) return client.query('pki', query, args, { minHeight })
     return (await client.confirmedQuery('pki', query, args, { minHeight })).value
   }
 

@@ -40,9 +40,10 @@ export class Recoveries {
    */
   learn(): Promise<void> {
     const network = this.#network
-    const ask = (url: string, signal: AbortSignal): Promise<string | undefined> => this.#follow(url, signal)
+    const observers = new Set<string>()
+    const ask = (url: string, signal: AbortSignal): Promise<string | undefined> => this.#follow(url, signal, observers)
     const needed = answersNeeded(network)
-    this.#learning ??= gather(network.urls, ask, ({ length }) => length >= needed).then((problems) => {
+    this.#learning ??= gather(network.urls, ask, ({ length }) => length - observers.size >= needed).then((problems) => {
       if (problems.length >= needed) this.#conflict = problems.includes(undefined) ? undefined : problems[0]
       this.#staleMs = performance.now() + (problems.length === 0 ? SILENT_MS : this.#freshMs)
       this.#learning = undefined
@@ -56,12 +57,13 @@ export class Recoveries {
   }
 
   /** Passes all links of a replica to the client, also those that it knows. @returns why it rejects one */
-  async #follow(url: string, signal: AbortSignal): Promise<string | undefined> {
+  async #follow(url: string, signal: AbortSignal, observers: Set<string>): Promise<string | undefined> {
     const { light } = this.#network.client
     let after = 0
     while (after <= light.newestView) {
       const { text } = await fetchText({}, `${url}/v1/views?after=${after}`, { signal }, TIMEOUT_MS)
-      const { view, links } = JSON.parse(text) as { readonly view: number; readonly links: readonly ViewLinkDocument[] }
+      const { view, links, observer } = JSON.parse(text) as { view: number; links: ViewLinkDocument[]; observer?: true }
+      if (observer === true) observers.add(url)
       const problem = light.follow(links.flatMap((link) => readViewLink(nativeSuite.sha256, link) ?? []))
       after += links.length
       if (problem !== undefined || links.length === 0 || after >= view) return problem

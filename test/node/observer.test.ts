@@ -1,10 +1,13 @@
 import { once } from 'node:events'
+import { readFileSync } from 'node:fs'
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
 import { WebSocketServer } from 'ws'
-import { encodeCall } from '../../src/client/index.js'
+import { EtalonClient, encodeCall } from '../../src/client/index.js'
+import { NetworkClock } from '../../src/client/network-clock.js'
 import { logbook } from '../../src/contracts/index.js'
 import { freePorts } from '../../src/node/local-cluster.js'
 import { decodeChannelRequest, encodeChannelAnswer } from '../../src/protocol/codec/channel.js'
+import { inProcess, lastJson } from '../cli/support.js'
 import { RealObserver } from '../support/real-observer.js'
 
 const entry = { category: 'c', subject: 's', payload: 'p' }
@@ -33,9 +36,9 @@ async function faultyVoter(code?) {
   return { url: `http://127.0.0.1:${server.address().port}`, headers }
 }
 
-async function post({ bytes }, query = '') {
-  const headers = { 'content-type': 'application/octet-stream' }
-  const response = await fetch(`${observer.url}/v1/transactions${query}`, { method: 'POST', headers, body: bytes })
+async function post({ bytes }, more = {}) {
+  const headers = { 'content-type': 'application/octet-stream', ...more }
+  const response = await fetch(`${observer.url}/v1/transactions`, { method: 'POST', headers, body: bytes })
   return { ...(await response.json()), status: response.status }
 }
 
@@ -104,7 +107,7 @@ it.each([
   ['f + 1 voters refuse', ['dead', 'identity/revoked', 'identity/revoked'], 502, 'identity/revoked'],
   ['the voters are busy', ['replica/busy', 'dead'], 429, 'replica/busy'],
 ])('says no more than it knows if %s', async (_, voters, status, code) => {
-  await observer.start(
+  await observer.launch(
     await Promise.all(voters.map(async (it) => (it === 'dead' ? dead : (await faultyVoter(it)).url))),
   )
   expect(await post(await signed())).toMatchObject({ status, code })
@@ -115,9 +118,106 @@ it.each([
   ['forwards to itself', () => [observer.url], 'does not forward for observers', 1],
   ['reaches no voter', () => [dead], 'does not answer', 1],
 ])('explains that it %s', async (_, forwardTo, why, warnings) => {
-  await observer.start(forwardTo())
+  await observer.launch(forwardTo())
   observer.warnings.length = 0
   for (const transaction of [await signed(), await signed()])
     expect(await post(transaction)).toMatchObject({ code: 'replica/following', detail: expect.stringContaining(why) })
   expect(observer.warnings.filter((text) => text.startsWith('cannot forward'))).toHaveLength(warnings)
+  const health = await (await fetch(`${observer.url}/v1/health`)).json()
+  expect('forwardingProblem' in health.observer).toBe(warnings > 0)
+})
+
+it('serves proofs, blocks, an export and a backup', async () => {
+  const node = await observer.start(observer.voters)
+  const client = observer.client()
+  const { height, transaction } = await client.submit('logbook', 'append', entry)
+  expect(await client.state('identity/organizations/nmi', { minHeight: height })).toMatchObject({
+    value: { id: 'nmi' },
+  })
+  expect(await client.receipt(transaction)).toMatchObject({ height })
+  for await (const block of node.blocks({ from: height })) {
+    expect(block).toMatchObject({ height, calls: [{ method: 'append', args: entry }] })
+    break
+  }
+  const genesis = ['--genesis', observer.path('genesis.json')]
+  await inProcess('export', '--url', observer.url, ...genesis, '--to', String(height), '--out', observer.path('export'))
+  expect(readFileSync(observer.path('export'), 'utf8')).toContain(transaction)
+  expect(await inProcess('export', 'verify', observer.path('export'), ...genesis)).toMatchObject({ exit: 0 })
+  const backup = await inProcess(
+    'backup',
+    '--config',
+    observer.path('config.json'),
+    '--out',
+    observer.path('backup'),
+    '--json',
+  )
+  expect(lastJson(backup).height).toBeGreaterThanOrEqual(height)
+})
+
+it('is left out wherever a client counts answers', async () => {
+  await observer.start(observer.voters.slice(0, 1))
+  const [first, second] = observer.voters
+  const mixed = observer.client([observer.url, first])
+  const enough = observer.client([observer.url, first, second])
+  const query = (client, id) => client.confirmedQuery('identity', 'organization', { id })
+  for (const id of ['nmi', 'nobody'])
+    await expect(query(mixed, id)).rejects.toMatchObject({
+      code: 'client/no-quorum',
+      message: expect.stringContaining('observers do not count'),
+    })
+  expect((await query(enough, 'nmi')).urls).toEqual([first, second])
+  await expect(enough.quorumState('identity/organizations/nmi')).rejects.toMatchObject({ code: 'client/no-quorum' })
+
+  // The observer gives this refusal itself.
+  const call = { contract: 'logbook', method: 'append', args: entry, validUntilMs: Date.now() + 86_400_000 }
+  const tooLong = await encodeCall(observer.node.context, observer.network.identity(0), call)
+  await expect(mixed.submitEncoded(tooLong)).rejects.toMatchObject({ code: 'transaction/outcome-unknown' })
+})
+
+it('is no witness that a transaction was not executed', async () => {
+  const { context } = await observer.start(observer.voters)
+  const call = { contract: 'logbook', method: 'append', args: entry, validUntilMs: Date.now() - 2_000 }
+  const expired = await encodeCall(context, observer.network.identity(0), call)
+  await observer.client().submit('logbook', 'append', entry)
+  const blocksRead = async (urls) => {
+    const paths = new Set()
+    const spy = (url, init) => {
+      if (url.includes('/v1/blocks/')) paths.add(new URL(url).pathname)
+      return fetch(url, init)
+    }
+    expect(await new EtalonClient({ genesis: context.genesis, urls, fetch: spy }).outcome(expired)).toBeUndefined()
+    return paths.size
+  }
+  expect(await blocksRead([observer.url, observer.voters[0]])).toBeGreaterThan(
+    (await blocksRead(observer.voters.slice(0, 2))) + 1,
+  )
+})
+
+it.each([
+  ['does not confirm the time of a voter', ['observer', 'late', 'right', 'right2'], 0],
+  ['gives the time to a client that knows no voter', ['observer'], -60_000],
+])('%s', async (_, urls, aheadMs) => {
+  const answer = async (url) => {
+    const isRight = url.startsWith('right')
+    if (isRight) await new Promise((resolve) => setTimeout(resolve, 20))
+    const mark = url.startsWith('observer') ? { observer: {} } : {}
+    return Response.json({ timeMs: Date.now() + (isRight ? 0 : 60_000), ...mark })
+  }
+  const clock = new NetworkClock(urls, { fetch: answer }, () => Math.min(2, urls.length))
+  await clock.nowMs()
+  expect(clock.aheadMs).toBeCloseTo(aheadMs, -3)
+})
+
+it('gives the Python client of 0.5.0 no code to count unless f + 1 voters agree', async () => {
+  const old = { 'user-agent': 'python-httpx/0.28.1', 'accept-encoding': 'identity' }
+  await observer.launch(observer.voters.slice(0, 1))
+  const transaction = await ofStranger()
+  const { code } = await post(transaction, { ...old, 'etalon-client': 'python' })
+  expect(code).toMatch(/^identity\//)
+  expect(await post(transaction, old)).toMatchObject({
+    code: 'transaction/outcome-unknown',
+    detail: expect.stringContaining(code),
+  })
+  await observer.launch(observer.voters)
+  expect(await post(transaction, old)).toMatchObject({ code })
 })

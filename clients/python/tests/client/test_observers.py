@@ -1,0 +1,37 @@
+"""The first replica marks its answers as an observer does, so the client must not count them."""
+
+import time
+
+import httpx
+from client_support import forward, note, raises
+
+
+def observe(replica, request):
+    assert request.headers["etalon-client"] == "python"
+    if replica != 0:
+        return None
+    response = forward(request)
+    is_marked = response.status_code != 200 or request.url.path.startswith(("/v1/query", "/v1/status"))
+    return httpx.Response(response.status_code, json={**response.json(), "observer": True}) if is_marked else response
+
+
+def test_confirms_a_query_without_the_observer(network):
+    assert network.client(observe, urls=network.urls[:1]).identity.organization(id="nmi")
+    assert network.client(observe, urls=network.urls[:3]).identity.organization(id="nmi", confirmed=True)
+    with raises("client/no-quorum", "an observer, which does not count"):
+        network.client(observe, urls=network.urls[:2]).identity.organization(id="nmi", confirmed=True)
+
+
+def test_confirms_a_refusal_without_the_observer(network):
+    for count, code in [(1, "valid-too-long"), (2, "outcome-unknown"), (3, "valid-too-long")]:
+        with raises(f"transaction/{code}"):
+            network.client(observe, urls=network.urls[:count], valid_for=3_600).logbook.append(**note())
+
+
+def test_takes_no_time_from_the_observer(network):
+    def late(replica, request):
+        if request.url.path == "/v1/status":
+            mark = {"observer": {}} if replica == 0 else {}
+            return httpx.Response(200, json={"timeMs": int(time.time() + 7_200) * 1_000, **mark})
+
+    assert network.client(late, urls=network.urls[:2]).logbook.append(**note()).status == "done"

@@ -1,0 +1,25 @@
+import { expect, onTestFinished, test } from 'vitest'
+import { isInstalled, launchBrowser, violations } from '../../support/browser.js'
+import { RealObserver } from '../../support/real-observer.js'
+
+test.skipIf(!isInstalled)('an observer says what it is and counts only voters, and a voter lists it', async () => {
+  const [observer, browser] = await Promise.all([RealObserver.create(), launchBrowser()])
+  onTestFinished(() => browser.close().then(() => observer.close()))
+  await observer.start(observer.voters)
+  const page = await browser.newPage()
+  page.setDefaultTimeout(120_000)
+  await page.goto(`${observer.url}/#/overview`)
+  await page.getByText('This is an observer run by nmi').waitFor()
+  await page.getByText('4 of 4 replicas are voting').waitFor()
+  await page.getByText(/^Observer lag[\d,]+ ms$/).waitFor()
+  expect(await page.getByText('voting', { exact: true }).count()).toBe(4)
+  expect(await violations(page)).toEqual([])
+
+  await page.goto(`${observer.url}/#/governance`)
+  await page.locator('details.plain summary').click()
+  await page.getByText('Add an observer, which receives the whole ledger').waitFor()
+
+  await page.goto(`${observer.voters[1]}/#/overview`)
+  await page.getByRole('row', { name: `nmi ${observer.node.context.self} connected` }).waitFor()
+  expect(await page.getByText('This is an observer').count()).toBe(0)
+})
