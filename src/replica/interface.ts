@@ -13,7 +13,7 @@ import type { ScrubStatus } from './options.js'
 import type { HealthState } from './status/health.js'
 import type { Latency } from './status/latencies.js'
 import type { LeaderChange } from './status/leader-changes.js'
-import type { ObserverStatus, ObserverSummary } from './status/observing.js'
+import type { ObserverStatus, ObserverSummary } from './status/observer-status.js'
 
 /** A replica as the API and other programs use it. */
 

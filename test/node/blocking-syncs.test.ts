@@ -27,6 +27,7 @@ const BLOCKING = {
   'node/storage/missing-contracts.ts': ['noteContracts'],
   // Commands, which have a process of their own
   'node/config/network-files.ts': [],
+  'node/config/observer-files.ts': [],
   'node/keys/unused-key.ts': ['unusedKey'],
   'node/storage/ledger-backup.ts': ['backUpLedger'],
   'ledger/copy-bytes.ts': ['copyBytes'],

@@ -33,5 +33,7 @@ export async function observedNetwork(network = observableNetwork()) {
 /** Waits until a replica has written all that replica 0 has finalized, and reports no trouble. */
 export async function isLevel(network: InProcessNetwork, id: number) {
   await network.written([0, id])
-  await until(() => network.get(id).replica.network().advice === undefined, `replica ${id} keeps up`)
+  const keepsUp = ({ advice, silent } = network.get(id).replica.network()) =>
+    advice === undefined && silent.length === 0
+  await until(() => keepsUp(), `replica ${id} keeps up`)
 }

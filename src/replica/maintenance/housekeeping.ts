@@ -42,7 +42,8 @@ export class Housekeeping {
     const { announcer, clocks, cores, disk, health, oldKeys, quorums, readiness, report, submissions } = this.#parts
     clocks.check()
     // A replica that only follows may know an old view, whose members tell nothing about the network.
-    if (health.isRunning && cores.signer !== undefined) quorums.check(networkOf(this.#parts))
+    const seesNetwork = cores.signer !== undefined || this.#parts.observing.status()?.lagMs === 0
+    if (health.isRunning && seesNetwork) quorums.check(networkOf(this.#parts))
     submissions.sweep()
     announcer.check()
     readiness.check()

@@ -1,6 +1,6 @@
 import { defined } from '../../base/defined.js'
 import { quorumOf } from '../../consensus/index.js'
-import type { Height, ReplicaId } from '../../protocol/types/index.js'
+import type { Status } from '../../protocol/codec/frame.js'
 import { observerId } from '../../protocol/types/observer.js'
 import type { ReplicaContext, ReplicaModules } from '../context.js'
 import type { Chain } from '../execution/staged-chain.js'
@@ -9,6 +9,7 @@ import type { ReplicaOptions } from '../options.js'
 import { isDisconnected } from '../ordering/admitted-peers.js'
 import type { CurrentCore } from '../ordering/current-core.js'
 import type { PeerRoles } from '../ordering/peer-roles.js'
+import type { ObserverStatus, ObserverSummary } from './observer-status.js'
 import type { PeerStatuses } from './peer-statuses.js'
 
 /**
@@ -18,25 +19,6 @@ import type { PeerStatuses } from './peer-statuses.js'
 export const OBSERVER_LAG_MS_MAX = 5_000
 
 const HOW_TO = '(docs/how-to/run-an-observer.md)'
-
-/** The status of a replica that is an observer. */
-export interface ObserverStatus {
-  /** How old its ledger is, ms, or 0 if it has every block that the voters report. Absent while it hears too few of them. */
-  readonly lagMs?: number
-  /** First height since which it has executed every block itself. Absent if the ledger of an older release cannot tell. */
-  readonly executedFrom?: Height
-  /** Present if the last transaction that it tried to forward reached no voter. */
-  readonly forwardingProblem?: string
-}
-
-/** An observer, as another replica sees it. */
-export interface ObserverSummary {
-  readonly replica: ReplicaId
-  readonly organization: string
-  readonly connected: boolean
-  /** The height that its last status claims. Absent without a recent one. */
-  readonly finalized?: Height
-}
 
 interface ObservingModules extends Pick<ReplicaModules, 'clock' | 'ledger' | 'transport'> {
   readonly chain: Pick<Chain, 'final' | 'finalState'>
@@ -123,7 +105,7 @@ export class Observing {
     })
   }
 
-  #heardVoters() {
+  #heardVoters(): readonly Status[] {
     const { clock, peers } = this.#modules
     const heard = [...this.#context.views.current.members.keys()].filter((id) => peers.isHeard(id, clock.monotonicMs()))
     return heard.flatMap((id) => peers.all.get(id)?.status ?? [])

@@ -30,6 +30,14 @@ export const TESTED: readonly Mutant[] = [
     test: 'replica/peer-time.test.ts',
   },
   {
+    name: 'observer-trusts-signatures',
+    rule: 'O4',
+    about: 'An observer accepts a forged transaction that a quorum has certified.',
+    in: 'Auditor.forgedIn',
+    replace: 'return undefined',
+    test: 'replica/divergence.test.ts',
+  },
+  {
     name: 'task-of-old-key',
     rule: 'N4',
     about: 'Execution uses the output of a task that ran with another key.',

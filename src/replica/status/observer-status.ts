@@ -1,0 +1,20 @@
+import type { Height, ReplicaId } from '../../protocol/types/index.js'
+
+/** The status of a replica that is an observer. */
+export interface ObserverStatus {
+  /** How old its ledger is, ms, or 0 if it has every block that the voters report. Absent while it hears too few of them. */
+  readonly lagMs?: number
+  /** First height since which it has executed every block itself. Absent if the ledger of an older release cannot tell. */
+  readonly executedFrom?: Height
+  /** Present if the last transaction that it tried to forward reached no voter. */
+  readonly forwardingProblem?: string
+}
+
+/** An observer, as another replica sees it. */
+export interface ObserverSummary {
+  readonly replica: ReplicaId
+  readonly organization: string
+  readonly connected: boolean
+  /** The height that its last status claims. Absent without a recent one. */
+  readonly finalized?: Height
+}
