@@ -48,7 +48,7 @@ async function halted() {
   return status().problem
 }
 
-describe('a quorum that certifies a wrong state root', () => {
+describe('O4: a quorum that certifies a wrong state root', () => {
   let height = 0
   beforeAll(async () => {
     network = observableNetwork()

@@ -305,6 +305,10 @@ class Governance(_Calls[Submitted, Answered]):
         """The decisions to deploy or retire code under a name, oldest first."""
         return self._query("governance", "deployments", _given({"contract": contract}), confirmed)
 
+    def observers(self, *, confirmed: bool = False) -> Answered:
+        """Replicas that receive the ledger and never vote, in order of admission."""
+        return self._query("governance", "observers", _given({}), confirmed)
+
 
 class Identity(_Calls[Submitted, Answered]):
     """Organizations, their roles, and the members and keys that act for them."""

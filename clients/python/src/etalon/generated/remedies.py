@@ -27,7 +27,7 @@ REMEDIES: dict[str, str] = {
     "cli/usage": "Follow the message. Add `--help` to the command to see its options.",
     "client/bad-arguments": "Pass an object with finite numbers only.",
     "client/no-identity": "Configure an identity for the client.",
-    "client/no-quorum": "Pass the addresses of all replicas, and check which ones are not responding.",
+    "client/no-quorum": "Pass the addresses of all voters, and check which ones are not responding. Observers do not count.",
     "client/unexpected-answer": "Check that the address points to a replica's API.",
     "client/unproven": "Do not rely on it. Use another replica, and tell the operator of this one.",
     "client/unreachable": "Check the addresses, and that the replicas are running. Pass the addresses of several replicas.",
