@@ -251,7 +251,7 @@ program
 program
   .command('observers')
   .description('lag of an observer, and what honest and greedy observers cost the voters')
-  .option('--seconds <s>', 'measured time of each part', number(1, 600), 30)
+  .option('--seconds <s>', 'measured time of each part', number(1, 600), 20)
   .action(async ({ seconds }: { readonly seconds: number }) => {
     printJson(await (await import('./observers/main.js')).benchObservers(seconds, say))
   })

@@ -5,27 +5,41 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { processUsage } from '../../src/apps/benchmark/process-usage.js'
+import { nativeSuite } from '../../src/base/crypto/native.js'
+import { EtalonClient } from '../../src/client/index.js'
+import { createSigner } from '../../src/node/keys/signer.js'
 import { LocalCluster } from '../../src/node/local-cluster.js'
 import type { ClusterObserver } from '../../src/node/local-observers.js'
 import { median, rounded, verifyMicros } from '../figures.js'
-import { clientOf } from '../programs/network.js'
 import { BenchError } from '../report/bench-error.js'
 
 /** How far observers lag, and what they cost the voters. bench/README.md describes the methods. */
 
 const RATE = 500
 const TICK_MS = 10
-const GREEDY = 10
+const FURTHER = 10
 const WITHHOLDER = 3
-const PAIRS = 10
 const ENTRY = { category: 'bench', subject: 'observers', payload: 'x'.repeat(256) }
+
+/** Signs with native code, because the portable signer cannot keep up with the rate. */
+function fastClient(cluster: LocalCluster, organization: string, url: string): EtalonClient {
+  const file = readFileSync(cluster.adminKeyFile(organization), 'utf8')
+  const { seed, publicKey } = JSON.parse(file) as Readonly<Record<'seed' | 'publicKey', string>>
+  const signer = { keyType: 'ed25519', publicKey, sign: createSigner(Buffer.from(seed, 'hex')).sign } as const
+  return new EtalonClient({
+    genesis: cluster.genesis,
+    urls: [url],
+    identity: { organization, signer },
+    suite: nativeSuite,
+  })
+}
 
 /** Submits signed log entries at a fixed rate, to the first three voters. */
 async function startLoad(cluster: LocalCluster) {
   const clients = cluster
     .running()
     .slice(0, WITHHOLDER)
-    .map(({ organization, url }) => clientOf(cluster, organization, [url]))
+    .map(({ organization, url }) => fastClient(cluster, organization, url))
   const senders = await Promise.all(clients.map(async (client) => ({ client, channel: await client.channel() })))
   const startMs = performance.now()
   let [sent, final] = [0, 0]
@@ -34,7 +48,8 @@ async function startLoad(cluster: LocalCluster) {
     if (kind === 'final') final += 1
   }
   const timer = setInterval(() => {
-    const due = ((performance.now() - startMs) / 1_000) * RATE
+    // A backlog must not keep this process from measuring. The result states the rate that was reached.
+    const due = Math.min(((performance.now() - startMs) / 1_000) * RATE, sent + RATE / 5)
     for (; sent < due; sent++) void send(senders[sent % senders.length] as (typeof senders)[number])
   }, TICK_MS)
   return {
@@ -80,36 +95,15 @@ async function metric(url: string, name: string): Promise<number> {
   return Number(new RegExp(`^${name}(?:\\{.*\\})? (.+)$`, 'm').exec(text)?.[1] ?? 0)
 }
 
-/** Compares periods in which the observer runs with periods in which its process is paused. */
-async function addedCost(cluster: LocalCluster, { id }: ClusterObserver, seconds: number): Promise<object> {
-  const charged = async (): Promise<number> =>
-    sum(await Promise.all(cluster.running().map(({ url }) => metric(url, 'etalon_non_voter_seconds_total'))))
-  const [ratios, chargedRatios] = [[] as number[], [] as number[]]
-  const periodSeconds = Math.min(4, seconds / 4)
-  for (let pair = 0; pair < PAIRS; pair++) {
-    const chargedBefore = await charged()
-    const withIt = await shares(cluster, periodSeconds, 'cpuMicros')
-    const chargedShare = ((await charged()) - chargedBefore) / periodSeconds
-    cluster.signal(id, 'SIGSTOP')
-    const without = await shares(cluster, periodSeconds, 'cpuMicros')
-    cluster.signal(id, 'SIGCONT')
-    await setTimeout(periodSeconds * 1_000)
-    const oneVoter = sum(without) / without.length
-    ratios.push((sum(withIt) - sum(without)) / oneVoter)
-    chargedRatios.push(chargedShare / oneVoter)
-  }
-  return { ofOneVoter: rounded(median(ratios)), pairs: ratios.map(rounded), charged: rounded(median(chargedRatios)) }
-}
-
-/** Runs work while ten observers request as much as they can. */
-async function besideGreedy<T>(cluster: LocalCluster, kind: string, work: () => Promise<T>): Promise<T> {
+/** Runs work while ten further observers send requests of a kind for the blocks up to a height. */
+async function beside<T>(cluster: LocalCluster, kind: string, loaded: Loaded, work: () => Promise<T>): Promise<T> {
   const url = cluster.running()[0]?.url ?? ''
   const configs = cluster.observers.slice(1).map(({ configPath }) => configPath)
-  const height = await metric(url, 'etalon_finalized_height')
-  const child = fork(new URL('greedy.js', import.meta.url), [kind, String(height), ...configs])
+  const args = [kind, String(loaded.height), String(loaded.blocksPerSecond), ...configs]
+  const child = fork(new URL('requesters.js', import.meta.url), args)
   try {
-    for (const endMs = Date.now() + 60_000; (await metric(url, 'etalon_connected_observers')) <= GREEDY; ) {
-      if (Date.now() > endMs) throw new BenchError('the greedy observers did not connect')
+    for (const endMs = Date.now() + 60_000; (await metric(url, 'etalon_connected_observers')) <= FURTHER; ) {
+      if (Date.now() > endMs) throw new BenchError('the further observers did not connect')
       await setTimeout(100)
     }
     return await work()
@@ -121,12 +115,39 @@ async function besideGreedy<T>(cluster: LocalCluster, kind: string, work: () => 
   }
 }
 
+/** What the load looks like before any observer runs. */
+interface Loaded {
+  readonly height: number
+  readonly blocksPerSecond: number
+  /** CPU time of one voter, in cores. */
+  readonly voterCores: number
+}
+
+async function measureLoad(cluster: LocalCluster, seconds: number): Promise<Loaded> {
+  const finalized = (): Promise<number> => metric(cluster.running()[0]?.url ?? '', 'etalon_finalized_height')
+  const before = await finalized()
+  const used = await shares(cluster, seconds, 'cpuMicros')
+  const height = await finalized()
+  return { height, blocksPerSecond: rounded((height - before) / seconds), voterCores: rounded(sum(used) / used.length) }
+}
+
+/**
+ * Loaded voters take whatever CPU time a small machine has left, so an observer's cost would not show. It is measured on
+ * idle voters instead, to which ten imitators repeat its traffic.
+ */
+async function addedCost(cluster: LocalCluster, loaded: Loaded, seconds: number): Promise<object> {
+  const total = async (): Promise<number> => sum(await shares(cluster, seconds, 'cpuMicros'))
+  const idle = await total()
+  const cores = ((await beside(cluster, 'honest', loaded, total)) - idle) / FURTHER
+  return { corePercent: rounded(100 * cores), percentOfOneVoter: rounded((100 * cores) / loaded.voterCores) }
+}
+
 export async function benchObservers(seconds: number, say: (text: string) => void): Promise<object> {
   const folder = mkdtempSync(join(tmpdir(), 'etalon-bench-observers-'))
   const roles = new Map<number, string>()
   const program = (id: number) =>
     roles.has(id) ? { path: new URL('replica.js', import.meta.url), args: [roles.get(id) ?? ''] } : undefined
-  const cluster = await LocalCluster.prepare({ folder, replicas: 4, observers: 1 + GREEDY, program })
+  const cluster = await LocalCluster.prepare({ folder, replicas: 4, observers: 1 + FURTHER, program })
   const observer = cluster.observers[0] as ClusterObserver
   const result: Record<string, unknown> = {
     node: process.versions.node,
@@ -141,25 +162,34 @@ export async function benchObservers(seconds: number, say: (text: string) => voi
   try {
     await cluster.start()
     await cluster.admitObservers()
-    roles.set(observer.id, 'timed')
-    await cluster.startReplica(observer.id)
     const running = await startLoad(cluster)
     load = running
     await setTimeout(seconds * 1_000)
+    const loaded = await measureLoad(cluster, seconds / 2)
+    note('loaded', loaded)
+    roles.set(observer.id, 'timed')
+    const { url } = await cluster.startReplica(observer.id)
+    for (const endMs = Date.now() + 120_000; !(await fetch(`${url}/v1/health`)).ok; await setTimeout(500)) {
+      if (Date.now() > endMs) throw new BenchError('the observer did not catch up')
+    }
+    await setTimeout(seconds * 500)
     note('lag', await lag(observer, running, seconds))
-    note('addedCost', await addedCost(cluster, observer, seconds))
-    note('lagBesideGreedy', await besideGreedy(cluster, 'all', () => lag(observer, running, seconds)))
+    note('lagBesideGreedy', await beside(cluster, 'all', loaded, () => lag(observer, running, seconds)))
     await cluster.stopReplica(WITHHOLDER)
     roles.set(WITHHOLDER, 'withholding')
     await cluster.startReplica(WITHHOLDER)
-    await setTimeout(seconds * 1_000)
+    await setTimeout(seconds * 500)
     note('lagBesideWithholder', await lag(observer, running, seconds))
     running.stop()
     await cluster.stopReplica(WITHHOLDER)
+    roles.delete(WITHHOLDER)
+    await cluster.startReplica(WITHHOLDER)
+    await setTimeout(seconds * 500)
     for (const kind of ['blocks', 'snapshots', 'pings', 'all']) {
-      const used = await besideGreedy(cluster, kind, () => shares(cluster, seconds / 2, 'mainMicros'))
+      const used = await beside(cluster, kind, loaded, () => shares(cluster, seconds / 2, 'mainMicros'))
       note(`greedyMainThread.${kind}`, rounded(Math.max(...used)))
     }
+    note('addedCost', await addedCost(cluster, loaded, seconds / 2))
     return result
   } finally {
     load?.stop()

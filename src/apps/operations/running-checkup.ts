@@ -31,9 +31,12 @@ const ownSandbox = ({ sandboxProblem, contractVersions = [] }: Status): readonly
   sandboxFindings(sandboxProblem, contractVersions.some(isDeployed))
 
 /** Returns the connections of the running replica. It knows the current view, and a peer may have only dialled it. */
-function connections({ peers, votesNeeded }: Status): Finding {
+function connections({ observer, peers, votesNeeded }: Status): Finding {
   const missing = peers.filter(({ connected }) => !connected).map(({ organization }) => organization)
-  return peerFinding('are connected', missing, { others: peers.length, needed: votesNeeded - 1 })
+  return peerFinding('are connected', missing, {
+    others: peers.length,
+    needed: observer === undefined ? votesNeeded - 1 : votesNeeded,
+  })
 }
 
 function replicaFindings({ advice, clockAheadMs, health, organization, problem, replica }: Status): readonly Finding[] {

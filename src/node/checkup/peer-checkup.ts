@@ -42,7 +42,9 @@ export async function checkPeers(config: NodeConfig, views: ViewSchedule): Promi
     }
   }
   const missing = others.filter((_, i) => !reached[i]).map(({ organization }) => organization)
-  return peerFinding('answer', missing, { others: others.length, needed: quorumOf(replicas.length).votes - 1 })
+  const needed =
+    quorumOf(replicas.length).votes - (config.observer !== undefined && others.length === replicas.length ? 0 : 1)
+  return peerFinding('answer', missing, { others: others.length, needed })
 }
 
 /** @param verb what the other peers do */

@@ -1,4 +1,4 @@
-// Connects with the keys of admitted observers, and requests as much as the voters read. Arguments: kind, height, configs.
+// Connects with the keys of admitted observers, and requests as much as the voters read, or imitates an honest observer.
 import '../../src/base/polyfill.js'
 import { setTimeout } from 'node:timers/promises'
 import { readConfig } from '../../src/node/config/config.js'
@@ -8,14 +8,17 @@ import { createLogger } from '../../src/node/monitoring/logger.js'
 import { decodeTransportKey } from '../../src/p2p/keys.js'
 import { createLibp2pTransport } from '../../src/p2p/libp2p-transport.js'
 import { encodeFrame, type Frame } from '../../src/protocol/codec/frame.js'
-import type { TrafficClass } from '../../src/protocol/ports.js'
+import type { TrafficClass, Transport } from '../../src/protocol/ports.js'
 import { LIMITS } from '../../src/protocol/types/index.js'
 
 const RETRY_MS = 20
 /** Frames that are queued at once. The process would otherwise not read its answers. */
 const BURST = 200
 
-const [kind = '', top = '', ...configPaths] = process.argv.slice(2)
+/** An honest observer fetches at most this often, ms. */
+const FETCH_MS = 100
+
+const [kind = '', top = '', blocksPerSecond = '', ...configPaths] = process.argv.slice(2)
 const heightAt = (i: number): number => 1 + ((i * LIMITS.fetchBlocksMax) % Number(top))
 
 const blocks = (i: number): Frame => ({
@@ -43,6 +46,21 @@ const STREAMS: Readonly<Record<string, Partial<Record<TrafficClass, (i: number) 
   all: { consensus: pings, batch: blocks, transfer: snapshots },
 }
 
+/** Repeats the traffic of an observer that follows the load. A pong stands in for the voter's extra status. */
+async function imitate(transport: Transport, voters: number): Promise<void> {
+  const send = (to: number, frame: Frame): boolean => transport.send(to, 'transfer', encodeFrame(frame))
+  const count = Math.ceil((Number(blocksPerSecond) * FETCH_MS) / 1_000)
+  await setTimeout(Math.random() * FETCH_MS)
+  for (let i = 0; ; i++) {
+    const fromHeight = 1 + ((i * count) % Number(top))
+    const request = { batches: [], values: [], held: [], fromHeight, toHeight: fromHeight + count - 1 }
+    send(i % voters, { kind: 'fetch', request })
+    await setTimeout(FETCH_MS / 2)
+    send((i + 1) % voters, pings(i))
+    await setTimeout(FETCH_MS / 2)
+  }
+}
+
 async function request(configPath: string): Promise<void> {
   const config = readConfig(configPath)
   const { genesisDocument: genesis } = config
@@ -56,6 +74,7 @@ async function request(configPath: string): Promise<void> {
     logger: createLogger('silent', {}),
   })
   await transport.start(() => undefined)
+  if (kind === 'honest') return await imitate(transport, genesis.replicas.length)
   const pour = async (to: number, traffic: TrafficClass, frameAt: (i: number) => Frame): Promise<void> => {
     for (let i = 0; ; await setTimeout(RETRY_MS)) {
       const end = i + BURST
