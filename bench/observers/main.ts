@@ -18,6 +18,7 @@ import { BenchError } from '../report/bench-error.js'
 const RATE = 500
 const TICK_MS = 10
 const FURTHER = 10
+const IDLE_SHARE = 0.05
 const WITHHOLDER = 3
 const ENTRY = { category: 'bench', subject: 'observers', payload: 'x'.repeat(256) }
 
@@ -90,6 +91,13 @@ async function shares(cluster: LocalCluster, seconds: number, of: 'cpuMicros' | 
 
 const sum = (values: readonly number[]): number => values.reduce((a, b) => a + b, 0)
 
+/** Waits until the voters have finished the background work that follows a load or a start. */
+async function untilIdle(cluster: LocalCluster): Promise<void> {
+  for (const endMs = Date.now() + 120_000; Math.max(...(await shares(cluster, 3, 'mainMicros'))) > IDLE_SHARE; ) {
+    if (Date.now() > endMs) throw new BenchError('the voters did not become idle')
+  }
+}
+
 async function metric(url: string, name: string): Promise<number> {
   const text = await (await fetch(`${url}/metrics`)).text()
   return Number(new RegExp(`^${name}(?:\\{.*\\})? (.+)$`, 'm').exec(text)?.[1] ?? 0)
@@ -137,6 +145,7 @@ async function measureLoad(cluster: LocalCluster, seconds: number): Promise<Load
  */
 async function addedCost(cluster: LocalCluster, loaded: Loaded, seconds: number): Promise<object> {
   const total = async (): Promise<number> => sum(await shares(cluster, seconds, 'cpuMicros'))
+  await untilIdle(cluster)
   const idle = await total()
   const cores = ((await beside(cluster, 'honest', loaded, total)) - idle) / FURTHER
   return { corePercent: rounded(100 * cores), percentOfOneVoter: rounded((100 * cores) / loaded.voterCores) }
@@ -184,10 +193,10 @@ export async function benchObservers(seconds: number, say: (text: string) => voi
     await cluster.stopReplica(WITHHOLDER)
     roles.delete(WITHHOLDER)
     await cluster.startReplica(WITHHOLDER)
-    await setTimeout(seconds * 500)
     for (const kind of ['blocks', 'snapshots', 'pings', 'all']) {
+      await untilIdle(cluster)
       const used = await beside(cluster, kind, loaded, () => shares(cluster, seconds / 2, 'mainMicros'))
-      note(`greedyMainThread.${kind}`, rounded(Math.max(...used)))
+      note(`greedyMainThread.${kind}`, used.map(rounded))
     }
     note('addedCost', await addedCost(cluster, loaded, seconds / 2))
     return result

@@ -36,6 +36,6 @@ it('O3: greedy non-voters share one budget, and neither a modest one nor a voter
     if (nowMs % 200 === 0) time.charge(modest, 'status', 1)
     expect([time.hold(voter, 'pulls'), time.hold(modest, 'pulls')]).toEqual([undefined, undefined])
   }
-  // 100 ms per second, of which the modest peer takes 5.
-  for (const ms of spentMs) expect(Math.abs(ms - 570)).toBeLessThanOrEqual(30)
+  // 80 ms per second, of which the modest peer takes 5.
+  for (const ms of spentMs) expect(Math.abs(ms - 450)).toBeLessThanOrEqual(30)
 })

@@ -4,7 +4,7 @@ import type { ReplicaId } from '../../protocol/types/index.js'
  * CPU time of a voter's main thread for all observers, candidates and former voters together.
  * @limit ms per second: The voter pauses reading from those that use more than their share.
  */
-export const NON_VOTERS_MS_PER_SECOND = 100
+export const NON_VOTERS_MS_PER_SECOND = 80
 /** Debt up to which a peer is not paused, ms. It covers a status, a fetch and an answer of ordinary size. */
 const FREE_MS = 5
 
