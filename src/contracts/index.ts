@@ -172,6 +172,7 @@ export {
   type ViewRecord,
 } from './governance/records.js'
 export type { Deployment } from './governance/v2-4/records.js'
+export type { ObserverRecord } from './governance/v2-5/records.js'
 export type { MemberRecord, OrganizationRecord } from './identity/records.js'
 export { DCC_ITEMS_MAX } from './logbook/methods/dcc.js'
 export {

@@ -10,6 +10,7 @@ import {
 } from '../client/attempts.js'
 import { Channel, type WebSocketLike } from '../client/channel.js'
 import { socketOptions } from '../client/connections.js'
+import { pause } from '../client/environment.js'
 import { LightClient } from '../client/light-client.js'
 import { isElsewhere, Requests } from '../client/requests.js'
 import { unproven } from '../client/state-answer.js'
@@ -47,11 +48,32 @@ export class VoterForwarder implements Forwarder {
   }
 
   async forward(transaction: Transaction, settles: boolean, isAwaited: () => boolean): Promise<Refusal | undefined> {
-    const { urls, clock } = this.#requests
+    const { clock, urls } = this.#requests
     const needed = Math.min(this.#witnesses, urls.length)
+    const earlier: FailedAttempt[] = []
+    this.#modules.counters.add('forwarded')
+    while (isAwaited()) {
+      const attempts = await this.#askInTurn(transaction, settles, isAwaited, needed)
+      if (attempts === undefined) return undefined
+      // A faulty voter can claim to be busy and keep the transaction, so the client must not hear that it was refused.
+      const retryMs = needed > 1 && confirmedRefusal(attempts, needed) === undefined ? busyMs(attempts) : undefined
+      if (retryMs === undefined) return this.#refusalOf(attempts, earlier, needed)
+      earlier.push(...attempts)
+      await pause(clock, Math.min(Math.max(retryMs, REDIAL_MS), FORWARD_WAIT_MS_MAX))
+    }
+    return undefined
+  }
+
+  /** Resolves to the failed attempts, or to nothing if the transaction is final or no longer awaited. */
+  async #askInTurn(
+    transaction: Transaction,
+    settles: boolean,
+    isAwaited: () => boolean,
+    needed: number,
+  ): Promise<readonly FailedAttempt[] | undefined> {
+    const { urls, clock } = this.#requests
     const attempts: FailedAttempt[] = []
     const answers: Promise<FailedAttempt | undefined>[] = []
-    this.#modules.counters.add('forwarded')
     for (const url of urls) {
       const answer = settles ? this.#settle(url, transaction) : this.#send(url, transaction)
       answers.push(answer)
@@ -70,12 +92,12 @@ export class VoterForwarder implements Forwarder {
           url,
           attempts.filter(({ elsewhere }) => elsewhere),
         )
-        return this.#refusalOf(attempts, needed)
+        return attempts
       }
     }
     // Voters that are only slow may still order it.
     const late = await Promise.all(answers)
-    return late.every((it) => it !== undefined) && isAwaited() ? this.#refusalOf(late, needed) : undefined
+    return late.every((it) => it !== undefined) && isAwaited() ? late : undefined
   }
 
   /** Closes all channels. The replica must have stopped. */
@@ -88,7 +110,8 @@ export class VoterForwarder implements Forwarder {
     return quorumOf(this.#context.views.current.members.size).join
   }
 
-  #refusalOf(attempts: readonly FailedAttempt[], needed: number): Refusal {
+  /** @param earlier the attempts of rounds in which a voter was busy */
+  #refusalOf(attempts: readonly FailedAttempt[], earlier: readonly FailedAttempt[], needed: number): Refusal {
     const confirmed = confirmedRefusal(attempts, needed)
     const { code, message } = confirmed ?? errorOf(attempts)
     const refusal = (code: string, detail: string, retryAfterMs?: number): Refusal => {
@@ -97,15 +120,15 @@ export class VoterForwarder implements Forwarder {
     }
     const answered = attempts.filter(wasAnswered)
     this.#note(answered.some(({ error }) => error.code !== 'replica/following') ? undefined : message)
-    if (!attempts.some(mayHaveArrived)) {
+    if (![...earlier, ...attempts].some(mayHaveArrived)) {
       if (confirmed !== undefined) {
         const { retryAfterMs } = attempts.find(({ error }) => error === confirmed) ?? {}
         return { ...refusal(code, message, retryAfterMs), unconfirmed: needed < this.#witnesses }
       }
       const retryMs = busyMs(attempts)
       if (retryMs !== undefined) return refusal('replica/busy', "this observer's voters are busy", retryMs)
-      // A faulty voter can keep a transaction that it turns away, so that answer needs confirmation too.
-      if (answered.length === 0 || answered.filter(({ elsewhere }) => elsewhere).length >= needed)
+      // A faulty voter can keep a transaction that it turns away, unless it is the only one and so must be trusted.
+      if (needed === 1 || answered.length + earlier.length === 0)
         return refusal('replica/following', `no voter accepted it from this observer: ${message}`, REDIAL_MS)
     }
     return refusal('transaction/outcome-unknown', `a voter may have accepted it; last result: ${code}: ${message}`)

@@ -82,7 +82,7 @@ export function wire(
   const auditor = new Auditor(context, base, (): boolean => ordering.observing.audits, options.divergence)
   const executing = { ...base, auditor, executor: new Executor(context, base) }
   const chain = new Chain(context, executing)
-  const roles = new PeerRoles(context, { ...modules, chain })
+  const roles = new PeerRoles(context, { ...modules, chain }, options.peerId)
   const ordering = {
     ...executing,
     chain,
@@ -94,7 +94,7 @@ export function wire(
     ownVotes: new OwnVotes(context, base),
     recoveries: new Recoveries(context, base),
     transfer: new SnapshotTransfer(context, base, maintenanceOptions.retainBlocks !== undefined),
-    maintenance: new LedgerMaintenance(context, base, maintenanceOptions),
+    maintenance: new LedgerMaintenance(context, { ...base, roles }, maintenanceOptions),
   }
   const serving = {
     ...ordering,

@@ -21,12 +21,15 @@ beforeAll(async () => {
 afterAll(() => observer.close())
 
 /** Starts a stand-in for a voter that refuses everything with a code, or never answers. */
-async function faultyVoter(code?) {
+async function faultyVoter(given?) {
   const server = new WebSocketServer({ host: '127.0.0.1', port: 0 })
   const headers = []
+  // Codes that are separated by spaces are used one after another.
+  const codes = given?.split(' ') ?? []
   server.on('connection', (socket, request) => {
     headers.push(request.headers)
     socket.on('message', (data) => {
+      const code = codes.length > 1 ? codes.shift() : codes[0]
       const refusals = decodeChannelRequest(data).map(({ ref }) => ({ ref, code, detail: 'no', retryAfterMs: 10 }))
       if (code !== undefined) socket.send(encodeChannelAnswer({ blocks: [], refusals }))
     })
@@ -105,7 +108,14 @@ it.each([
     'transaction/outcome-unknown',
   ],
   ['f + 1 voters refuse', ['dead', 'identity/revoked', 'identity/revoked'], 502, 'identity/revoked'],
-  ['the voters are busy', ['replica/busy', 'dead'], 429, 'replica/busy'],
+  ['its only voter is busy', ['replica/busy'], 429, 'replica/busy'],
+  [
+    'one of two voters is busy at first',
+    ['replica/busy replica/following', 'dead'],
+    504,
+    'transaction/outcome-unknown',
+  ],
+  ['f + 1 voters turn it away for now', ['replica/following', 'replica/disk-full'], 504, 'transaction/outcome-unknown'],
 ])('says no more than it knows if %s', async (_, voters, status, code) => {
   await observer.launch(
     await Promise.all(voters.map(async (it) => (it === 'dead' ? dead : (await faultyVoter(it)).url))),

@@ -227,11 +227,14 @@ describe('a block that a voter sends', () => {
     expect(verdict.rivalSigners.length).toBeGreaterThanOrEqual(3)
   })
 
-  it('proves a wrong contract set, if the verifier has that of the block below', async () => {
+  it('is undecided if it names other contracts, because a vote may have added a trusted module', async () => {
     await setUp()
     send((await call()).bytes, { contracts: OTHER_HASH })
     await halted()
-    expect(await verify(saved)).toMatchObject({ finding: 'wrong-result', field: 'contracts' })
+    expect(await verify(saved)).toMatchObject({
+      finding: 'undecided',
+      reason: expect.stringContaining('lacks the contracts'),
+    })
   })
 
   it('is undecided if it executes a transaction again, because the file lacks the earlier block', async () => {

@@ -34,7 +34,7 @@ async function maintenanceOf(
   const modules = { clock: systemClock, counters: new CounterMap(), logger: silent, ledger, transport, report }
   return new LedgerMaintenance(
     context,
-    { ...modules, ingress: {} as Ingress, snapshots: { firstHeight: servedFrom } },
+    { ...modules, ingress: {} as Ingress, roles: { onlyReads: () => false }, snapshots: { firstHeight: servedFrom } },
     retainBlocks === undefined ? {} : { retainBlocks },
   )
 }

@@ -188,6 +188,20 @@ describe('O1: a vote', () => {
     expect(advice(3)).toContain('removed as an observer')
   })
 
+  it.each([
+    ['its proposer is expelled', { kind: 'expel', organization: 'org4' }],
+    ['its key is removed as an observer', removeObserver(4)],
+  ])('disconnects a candidate if %s', async (_, change) => {
+    network = await observedNetwork()
+    const changes = [{ kind: 'add', ...testReplica(4), organization: 'org5' }]
+    const proposal = { title: 'under another name', changes, expiresMs: Date.now() + 3_600_000 }
+    expect((await network.call(0, network.identity(4, 'admin'), 'governance', 'propose', proposal)).code).toBe('')
+
+    await network.changeView([change], VOTERS)
+    await isAlone(4)
+    expect(status(0).connected.toSorted()).toEqual([1, 2, 3])
+  })
+
   it('disconnects the voter of an expelled organization when its view ends', async () => {
     network = await observedNetwork()
     await network.changeView(
@@ -212,6 +226,13 @@ describe('O1: a vote', () => {
     await until(() => network.get(0).replica.network().voting === 5, 'five replicas vote')
     expect(status(4).observer).toBeUndefined()
     expect(status(0).observers).toEqual([])
+
+    await network.stop(4)
+    await network.start(4, { observer: {} })
+    await until(() => advice(4).includes('was promoted. Set "replica": 4'), 'the old config is noticed')
+    await network.stop(4)
+    await network.start(4)
+    await until(() => network.get(0).replica.network().voting === 5, 'five replicas vote again')
 
     await network.changeView([{ kind: 'remove', replica: 1 }, addObserver(1)], [0, 1, 2, 3, 4])
     await until(() => status(1).view === 2 && status(0).view === 2, 'the view changes')

@@ -72,10 +72,10 @@ async function execution(genesis: Genesis, excerpt: Excerpt): Promise<Finding> {
   const { height } = certified
   const field = HEADER_FIELDS.find((name) => own[name] !== certified[name])
   if (field === undefined) return undecided(height, 'the header has content that this verifier does not know')
-  if (field === 'contracts' && own.contracts !== result.below.header.contracts)
-    return undecided(height, 'this verifier lacks the contracts that the header names')
+  // A vote may have added a trusted module at this very height, which the verifier would not know of.
+  if (field === 'contracts') return undecided(height, 'this verifier lacks the contracts that the header names')
   // The list of duplicates is the observer's word, unless it leads to the certified transactions.
-  if (field !== 'timeMs' && field !== 'contracts' && own.transactionRoot !== certified.transactionRoot)
+  if (field !== 'timeMs' && own.transactionRoot !== certified.transactionRoot)
     return undecided(height, 'other transactions were executed, and only earlier blocks show which are duplicates')
   const reason = `executing the block gives the ${field} ${own[field]}, but the certified header has ${certified[field]}`
   return { finding: 'wrong-result', reason, height, field }

@@ -25,7 +25,7 @@ export async function executeAgain(
   { sha256, genesis }: Pick<ReplicaContext, 'sha256' | 'genesis'>,
   runtime: Runtime,
   { base, blocks, state, isDuplicate }: Excerpt,
-): Promise<Readonly<Record<'own' | 'certified' | 'below', SealedHeader>> | undefined> {
+): Promise<Readonly<Record<'own' | 'certified', SealedHeader>> | undefined> {
   const views = new ViewSchedule(sha256, genesis)
   views.load(state, base.header.height + 1)
   const executed = new Set<Digest>()
@@ -34,7 +34,7 @@ export async function executeAgain(
   for (const { sealed, value, batches } of blocks) {
     const proposed = { height: sealed.header.height, value, batches }
     const own = await executeBlock({ sha256, genesis, views }, { runtime, ledger: state }, proposed, below)
-    if (own.sealed.hash !== sealed.hash) return { own: own.sealed, certified: sealed, below: below.sealed }
+    if (own.sealed.hash !== sealed.hash) return { own: own.sealed, certified: sealed }
     for (const id of own.transactions) executed.add(id)
     state.root = own.staged.root
     below = { ...below, sealed }

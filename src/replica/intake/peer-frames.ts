@@ -443,7 +443,8 @@ export class PeerFrames {
         transport.send(from, 'transfer', bytes)
       })
       .catch((error: unknown) => report({ kind: 'failed', error }))
-    return time.sharesBudget(from) && !request.manifest ? answering : undefined
+    const isManifest = request.manifest && request.fromHeight === 0 && request.fromReceipt === undefined
+    return time.sharesBudget(from) && !isManifest ? answering : undefined
   }
 }
 

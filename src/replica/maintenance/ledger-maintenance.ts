@@ -6,6 +6,7 @@ import type { ReplicaContext, ReplicaModules } from '../context.js'
 import type { Report } from '../events.js'
 import type { Ingress } from '../intake/ingress.js'
 import type { LedgerMaintenanceOptions, ScrubStatus } from '../options.js'
+import type { PeerRoles } from '../ordering/peer-roles.js'
 import { BlockAssembler } from '../transfer/block-parts.js'
 import type { SnapshotServer } from '../transfer/snapshot-server.js'
 import { snapshotFirstHeight } from '../transfer/snapshot-window.js'
@@ -29,6 +30,7 @@ export interface LedgerMaintenanceModules
   extends Pick<ReplicaModules, 'clock' | 'counters' | 'ledger' | 'logger' | 'transport'> {
   readonly ingress: Ingress
   readonly report: Report
+  readonly roles: Pick<PeerRoles, 'onlyReads'>
   readonly snapshots: Pick<SnapshotServer, 'firstHeight'>
 }
 
@@ -148,9 +150,9 @@ export class LedgerMaintenance {
   }
 
   #askForRepairs(): void {
-    const { clock, transport } = this.#modules
+    const { clock, roles, transport } = this.#modules
     const nowMs = clock.monotonicMs()
-    const peers = transport.connected()
+    const peers = transport.connected().filter((peer) => !roles.onlyReads(peer))
     for (const [height, askedMs] of this.#repairs) {
       if (peers.length === 0 || (askedMs !== undefined && nowMs - askedMs < REPAIR_MS_MAX)) continue
       this.#turn += 1

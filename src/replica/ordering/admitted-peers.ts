@@ -1,12 +1,17 @@
-import { fromUtf8 } from '../../base/bytes.js'
-import { GOVERNANCE } from '../../contracts/governance/records.js'
+import {
+  type CandidatesRecord,
+  GOVERNANCE,
+  governanceKeys,
+  type ProposalRecord,
+} from '../../contracts/governance/records.js'
 import { disconnected, type ObserverRecord, observerList } from '../../contracts/governance/v2-5/records.js'
 import { IDENTITY, organizations } from '../../contracts/identity/records.js'
 import type { StateChange, StateReader } from '../../protocol/ports.js'
-import type { ReplicaInfo } from '../../protocol/types/index.js'
+import type { ReplicaId, ReplicaInfo } from '../../protocol/types/index.js'
 import { observerId } from '../../protocol/types/observer.js'
 import type { ReplicaContext } from '../context.js'
 import { expulsionOf } from '../expulsion.js'
+import { readRecord } from './view-schedule.js'
 
 /**
  * Former members of the view that are still served.
@@ -20,13 +25,22 @@ const ORGANIZATIONS = `${IDENTITY}/${organizations.prefix}`
 
 /** Returns the observers that votes have admitted. */
 export function observersIn(state: StateReader): readonly ObserverRecord[] {
-  const listed = JSON.parse(fromUtf8(state.get(OBSERVERS_KEY) ?? new Uint8Array()) || '[]') as ObserverRecord[]
+  const listed = readRecord<readonly ObserverRecord[]>(state.get(OBSERVERS_KEY)) ?? []
   return listed.filter(({ organization }) => expulsionOf(state, organization) === undefined)
 }
 
 /** Returns whether a vote has removed this transport key as an observer. */
 export const isDisconnected = (state: StateReader, peerId: string): boolean =>
   state.get(DISCONNECTED + peerId) !== undefined
+
+/** An organization can propose its own key under another one's name, so a candidate also depends on its proposer. */
+function proposedByExpelled(state: StateReader): readonly ReplicaId[] {
+  const candidates = readRecord<CandidatesRecord>(state.get(governanceKeys.candidates)) ?? []
+  return candidates.flatMap(({ proposal, replica }) => {
+    const proposer = readRecord<ProposalRecord>(state.get(governanceKeys.proposal(proposal)))?.organization
+    return proposer !== undefined && expulsionOf(state, proposer) !== undefined ? replica.id : []
+  })
+}
 
 /** Returns whether the changes of a block may admit or remove a peer, other than through views and candidates. */
 export const concernsPeers = (changes: readonly StateChange[]): boolean =>
@@ -41,9 +55,10 @@ export const concernsPeers = (changes: readonly StateChange[]): boolean =>
  */
 export function admittedPeers({ views }: ReplicaContext, state: StateReader): readonly ReplicaInfo[] {
   const hasLeft = ({ id }: ReplicaInfo): boolean => !views.isVoter(id) && views.lastViewOf(id) !== undefined
-  const isServed = (info: ReplicaInfo): boolean =>
-    views.isVoter(info.id) ||
-    (expulsionOf(state, info.organization) === undefined && !(hasLeft(info) && isDisconnected(state, info.peerId)))
+  const orphans = proposedByExpelled(state)
+  const isServed = ({ id, organization, peerId }: ReplicaInfo): boolean =>
+    views.isVoter(id) ||
+    (expulsionOf(state, organization) === undefined && !isDisconnected(state, peerId) && !orphans.includes(id))
   const former = views.former().filter(isServed).slice(-FORMER_PEERS_MAX)
   // Members come first, then future members in the order of their proposals, then those that left.
   const rank = (info: ReplicaInfo): number => (views.current.members.has(info.id) ? 0 : hasLeft(info) ? 2 : 1)

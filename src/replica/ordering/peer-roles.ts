@@ -2,7 +2,7 @@ import type { Height, ReplicaId, ReplicaInfo } from '../../protocol/types/index.
 import { hasObserverId } from '../../protocol/types/observer.js'
 import type { ReplicaContext, ReplicaModules } from '../context.js'
 import type { Chain } from '../execution/staged-chain.js'
-import { admittedPeers, observersIn } from './admitted-peers.js'
+import { admittedPeers, isDisconnected, observersIn } from './admitted-peers.js'
 
 /** Time for which a removed peer may still fetch the blocks up to its removal, so that it can tell its operator, ms. */
 const LEAVE_MS = 3_000
@@ -23,10 +23,13 @@ export class PeerRoles {
   readonly #modules: PeerRoleModules
   #admitted: readonly ReplicaInfo[] = []
   #observers: ReadonlyMap<ReplicaId, ReplicaInfo> = new Map()
-  #observerKeys: ReadonlySet<string> = new Set()
+  readonly #peerId: string
+  #own: 'admitted' | 'removed' | undefined
   readonly #leaving = new Map<ReplicaId, Leaving>()
 
-  constructor(context: ReplicaContext, modules: PeerRoleModules) {
+  /** @param peerId of this replica's transport key */
+  constructor(context: ReplicaContext, modules: PeerRoleModules, peerId = '') {
+    this.#peerId = peerId
     this.#context = context
     this.#modules = modules
   }
@@ -49,7 +52,8 @@ export class PeerRoles {
     }
     const observers = admitted.filter(({ id, peerId }) => keys.has(peerId) && !views.current.members.has(id))
     this.#admitted = admitted
-    this.#observerKeys = keys
+    this.#own = keys.has(this.#peerId) ? 'admitted' : undefined
+    if (isDisconnected(chain.finalState, this.#peerId)) this.#own = 'removed'
     this.#observers = new Map(observers.map((info) => [info.id, info]))
     transport.setPeers([...admitted, ...[...this.#leaving.values()].map(({ info }) => info)])
   }
@@ -64,8 +68,9 @@ export class PeerRoles {
     return this.#observers
   }
 
-  isObserverKey(peerId: string): boolean {
-    return this.#observerKeys.has(peerId)
+  /** What votes have decided about this replica as an observer, if anything. */
+  get own(): 'admitted' | 'removed' | undefined {
+    return this.#own
   }
 
   /** Returns whether a peer may only read, so that nothing it says affects this replica. */

@@ -313,7 +313,7 @@ export function leftBehindError(height: Height, { view, sealed }: RecoveryLink):
   )
 }
 
-function readRecord<T>(value: Uint8Array | undefined): T | undefined {
+export function readRecord<T>(value: Uint8Array | undefined): T | undefined {
   const text = value && fromUtf8(value)
   return text === undefined ? undefined : (JSON.parse(text) as T)
 }

@@ -37,7 +37,7 @@ export function followingText(parts: Omit<FollowingParts, 'logger'>): string | u
     return `This replica does not vote yet: it has not heard from any other replica.${isMember ? '' : ` ${ADMISSION}`}`
   }
   if (peers.highest() > chain.final + genesis.parameters.window) {
-    return 'This replica does not vote yet: it is still catching up.'
+    return observing.prunedText() ?? 'This replica does not vote yet: it is still catching up.'
   }
   const { id } = views.current.view
   const member = views.current.members.get(self)

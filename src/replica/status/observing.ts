@@ -6,7 +6,6 @@ import type { ReplicaContext, ReplicaModules } from '../context.js'
 import type { Chain } from '../execution/staged-chain.js'
 import type { ClockWatch } from '../maintenance/clock-watch.js'
 import type { ReplicaOptions } from '../options.js'
-import { isDisconnected } from '../ordering/admitted-peers.js'
 import type { CurrentCore } from '../ordering/current-core.js'
 import type { PeerRoles } from '../ordering/peer-roles.js'
 import type { ObserverStatus, ObserverSummary } from './observer-status.js'
@@ -21,7 +20,7 @@ export const OBSERVER_LAG_MS_MAX = 5_000
 const HOW_TO = '(docs/how-to/run-an-observer.md)'
 
 interface ObservingModules extends Pick<ReplicaModules, 'clock' | 'ledger' | 'transport'> {
-  readonly chain: Pick<Chain, 'final' | 'finalState'>
+  readonly chain: Pick<Chain, 'final'>
   readonly clocks: Pick<ClockWatch, 'networkMs'>
   readonly cores: Pick<CurrentCore, 'signer'>
   readonly peers: PeerStatuses
@@ -44,11 +43,11 @@ export class Observing {
     this.#options = observer
   }
 
-  /** Whether it does not vote, and was either created or admitted as an observer. */
+  /** Whether it does not vote, and was created, admitted or removed as an observer. */
   get isObserver(): boolean {
     const { cores, roles } = this.#modules
     const isCreated = this.#context.self === observerId(this.#peerId)
-    return cores.signer === undefined && (isCreated || roles.isObserverKey(this.#peerId))
+    return cores.signer === undefined && (isCreated || roles.own !== undefined)
   }
 
   /** Whether it must execute and check every block itself. Its config counts too, because a new ledger knows no votes. */
@@ -78,7 +77,7 @@ export class Observing {
 
   /** Whether a vote has disconnected this replica. */
   get isRemoved(): boolean {
-    return isDisconnected(this.#modules.chain.finalState, this.#peerId)
+    return this.#modules.roles.own === 'removed'
   }
 
   /** Explains why this observer does not keep up. Returns nothing if it does. */
@@ -87,11 +86,19 @@ export class Observing {
     if (lagMs === undefined) {
       return `This observer hears too few voters. They accept it once the organizations have approved it: etalon org propose add-observer ${HOW_TO}. If they have, check that it can reach the voters.`
     }
-    if (lagMs <= OBSERVER_LAG_MS_MAX) return undefined
+    const { self, views } = this.#context
+    const seat = views.current.view.replicas.find(({ id, peerId }) => peerId === this.#peerId && id !== self)
+    if (seat !== undefined)
+      return `This observer was promoted. Set "replica": ${seat.id} in its config, and restart it.`
+    return lagMs <= OBSERVER_LAG_MS_MAX ? undefined : (this.prunedText() ?? 'This observer is catching up.')
+  }
+
+  /** Explains why this replica cannot catch up, if it may not skip blocks that the voters no longer have. */
+  prunedText(): string | undefined {
     const { final } = this.#modules.chain
-    const isOffered = this.#heardVoters().some((status) => status.final > final && status.oldest <= final + 1)
-    if (isOffered || this.maySkipBlocks) return 'This observer is catching up.'
-    return `This observer needs block ${final + 1}, which the voters have pruned. Start a voter that keeps all blocks, or set observer.allowSnapshots to skip them ${HOW_TO}.`
+    const ahead = this.#heardVoters().filter((status) => status.final > final)
+    if (this.maySkipBlocks || ahead.length === 0 || ahead.some(({ oldest }) => oldest <= final + 1)) return undefined
+    return `This replica needs block ${final + 1}, which the voters have pruned. Start a voter that keeps all blocks, or set observer.allowSnapshots to skip them ${HOW_TO}.`
   }
 
   /** Describes the observers that this replica serves. */
