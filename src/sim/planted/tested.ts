@@ -365,8 +365,8 @@ export const TESTED: readonly Mutant[] = [
     rule: 'N4',
     about: 'The time of a speculative block expires the ids of executed transactions.',
     in: 'Executor.execute',
-    find: 'const ids = $IDS',
-    replace: 'const ids = $IDS; this.#recent.add([], timeMs);',
+    find: 'return $BLOCK',
+    replace: 'this.#recent.add([], $BLOCK.sealed.header.timeMs); return $BLOCK',
     test: 'replica/exactly-once.test.ts',
   },
   {

@@ -41,6 +41,10 @@ it.each([
   const client = files.client(voter)
   await decide(client, observerProposal({ addObserver: { organization: 'nmi', peerId } }))
   if (isDeployed) await decide(client, await uploaded(client, handWritten(`return '["done",7]'`)))
+  // While a proposal was open, the voter may have begun to announce its next key, which would add a block.
+  const decided = voter.replica.status().finalized
+  await expect.poll(() => voter.ledger.tip().header.height, WAIT).toBeGreaterThanOrEqual(decided)
+  await expect.poll(() => voter.replica.status().waiting, WAIT).toBe(0)
   const call = () => (isDeployed ? client.submit('probe', 'call', {}) : files.append(voter, 'entry'))
   const { height: good, status: outcome } = await call()
   expect(outcome).toBe('done')
