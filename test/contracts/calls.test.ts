@@ -6,6 +6,7 @@ import type { changes as fuel11 } from '../../src/contracts/fuel/v1-1/contract.j
 import type { BuiltInCalls } from '../../src/contracts/generated/calls.js'
 import type { governance } from '../../src/contracts/governance/contract.js'
 import type { changes as governance24 } from '../../src/contracts/governance/v2-4/contract.js'
+import type { changes as governance25 } from '../../src/contracts/governance/v2-5/contract.js'
 import type { identity } from '../../src/contracts/identity/contract.js'
 import type { logbook } from '../../src/contracts/logbook/contract.js'
 import type { measuring } from '../../src/contracts/measuring/contract.js'
@@ -23,7 +24,7 @@ type Changed<C extends Calls, N extends Calls> = { [K in keyof Calls]: Omit<C[K]
 
 interface Contracts {
   readonly fuel: Changed<typeof fuel, typeof fuel11>
-  readonly governance: Changed<typeof governance, typeof governance24>
+  readonly governance: Changed<Changed<typeof governance, typeof governance24>, typeof governance25>
   readonly identity: typeof identity
   readonly logbook: typeof logbook
   readonly measuring: Changed<Changed<typeof measuring, typeof measuring11>, typeof measuring12>

@@ -4,7 +4,6 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, expectTypeOf, it, onTestFinished } from 'vitest'
 import { Random } from '../../src/base/random.js'
 import { EtalonClient, LightClient, OutcomeUnknownError } from '../../src/client/index.js'
-import { governance25 } from '../../src/contracts/governance/v2-5/contract.js'
 import { Count, cell, defineContract, defineQuery, Name, object, table } from '../../src/contracts/index.js'
 import { type Network, startNetwork } from '../../src/index.js'
 import { LocalCluster } from '../../src/node/local-cluster.js'
@@ -227,7 +226,8 @@ describe('a network of one', () => {
     const folder = mkdtempSync(join(tmpdir(), 'etalon-embedded-'))
     onTestFinished(() => rmSync(folder, { recursive: true }))
     const options = { replicas: 1, contracts: [counter], folder, logger: silent, parameters }
-    const admitted = ({ nodes }: Network) => nodes[0].contract(governance25).observers({})
+    const admitted = ({ genesis, nodes }: Network) =>
+      new EtalonClient({ genesis, urls: [nodes[0].url] }).query('governance', 'observers', {})
     const first = await startNetwork({ ...options, observers: 1 })
     const before = await admitted(first)
     const urls = first.observers.map(({ url }) => url)

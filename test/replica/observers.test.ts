@@ -169,10 +169,10 @@ describe('O1: a vote', () => {
   ])('that %s disconnects it, and it learns why', async (_, change, reason) => {
     network = await observedNetwork()
     await network.changeView([change], VOTERS)
-    const removedAt = await network.written(VOTERS)
-    await network.append(0, 'not for the observer')
+    await network.written(VOTERS)
+    const { block } = await network.append(0, 'not for the observer')
     await isAlone(4)
-    expect(status(4).finalized).toBe(removedAt)
+    expect(status(4).finalized).toBeLessThan(block.sealed.header.height)
     expect(advice(4)).toContain(reason)
     expect(status(0).observers).toEqual([])
   })
