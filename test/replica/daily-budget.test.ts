@@ -90,10 +90,7 @@ it('stops a burst at intake, charges nobody else for copies and forgeries, and i
   const vote = async (dailyBytesMax) => {
     const values = JSON.stringify({ dailyBytesMax })
     await network.changeView([{ kind: 'parameters', contract: 'governance', values }], all)
-    await network.written(all)
-    // While the proposal was open, replicas may have begun to announce their next keys.
-    await until(() => all.every((id) => network.get(id).replica.status().waiting === 0), 'their own calls are final')
-    await network.written(all)
+    await network.settled(all)
   }
   const entry = (identity, payload) =>
     network.encode(identity, 'logbook', 'append', { category: 'c', subject: 's', payload: payload.repeat(4_000) })

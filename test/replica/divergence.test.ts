@@ -52,20 +52,21 @@ describe('O4: a quorum that certifies a wrong state root', () => {
   let height = 0
   beforeAll(async () => {
     network = observableNetwork()
-    let isLying = false
+    // The content decides, because replicas add blocks of their own at any time after a vote.
+    const isLyingAbout = (transactions) => transactions.some(({ args }) => Buffer.from(args).includes('dishonest'))
     const release = (runtime) => {
       const [honest, other] = [
         runtime.execution.bind(runtime),
         otherRelease({ execution: runtime.execution.bind(runtime) }),
       ]
-      return Object.assign(runtime, { execution: (...args) => (isLying ? other.execution(...args) : honest(...args)) })
+      const execution = (...args) => (isLyingAbout(args[1]) ? other.execution(...args) : honest(...args))
+      return Object.assign(runtime, { execution })
     }
     await Promise.all(VOTERS.map((id) => network.start(id, { release })))
     await network.changeView([{ kind: 'remove', replica: 3 }, addObserver(4)], VOTERS)
     await until(() => network.get(0).replica.status().view === 1, 'the view changes')
     await network.append(0, 'honest')
     await network.written([0, 1, 2])
-    isLying = true
     height = (await network.append(0, 'dishonest')).block.sealed.header.height
     await observe()
     await halted()

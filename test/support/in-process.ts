@@ -420,6 +420,13 @@ export class InProcessNetwork {
     throw new Error('the votes do not make a quorum')
   }
 
+  /** Like `written`, after a vote. While a proposal is open, voters announce their next keys, which adds blocks later. */
+  async settled(ids: readonly number[]): Promise<number> {
+    await this.written(ids)
+    await until(() => ids.every((id) => this.get(id).replica.status().waiting === 0), 'their own calls are final')
+    return this.written(ids)
+  }
+
   #isApproved(proposal: number): boolean {
     const record = this.get(0).ledger.get(governanceKeys.proposal(proposal))
     return (

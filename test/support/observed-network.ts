@@ -25,10 +25,7 @@ export function observableNetwork() {
 export async function observedNetwork(network = observableNetwork()) {
   await Promise.all(VOTERS.map((id) => network.start(id)))
   await network.changeView([addObserver(4)], VOTERS)
-  // While the proposal was open, voters may have begun to announce their next keys, which adds blocks.
-  await network.written(VOTERS)
-  await until(() => VOTERS.every((id) => network.get(id).replica.status().waiting === 0), 'their own calls are final')
-  await network.written(VOTERS)
+  await network.settled(VOTERS)
   await network.start(4, { observer: {} })
   await isLevel(network, 4)
   return network
