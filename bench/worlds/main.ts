@@ -5,6 +5,7 @@ import { printJson, say, sayError } from '../../src/cli/output.js'
 import { columns } from '../../src/cli/table.js'
 import { usableCores } from '../../src/node/machine/cgroup.js'
 import { WorkerPool } from '../../src/sim/worker-pool.js'
+import { runClubs } from './clubs.js'
 import { reportOf, type WorldReport } from './report.js'
 import type { Outcome } from './run-world.js'
 import { runOwnSurveys } from './survey-run.js'
@@ -165,6 +166,10 @@ worldsCommand('years', 3)
   .action(printing(runYears))
 
 worldsCommand('weekends', 2).description("fraud at weekends in the fleets' own surveys").action(printing(runWeekends))
+
+worldsCommand('clubs', 20)
+  .description("an automobile club's survey, from its members' files")
+  .action(printing(runClubs))
 
 try {
   await program.parseAsync()

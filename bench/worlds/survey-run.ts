@@ -13,8 +13,8 @@ import { readStatement } from '../../src/apps/readers/fuel/statement.js'
 import { chunks } from '../../src/apps/surveys/listings.js'
 import type { Period } from '../../src/apps/surveys/period.js'
 import { resultsOf } from '../../src/apps/surveys/results.js'
-import { groupBy } from '../../src/apps/surveys/statistics.js'
 import { surveyRefuels } from '../../src/apps/surveys/survey.js'
+import { groupBy } from '../../src/base/group-by.js'
 import { Random } from '../../src/base/random.js'
 import { LISTED_STATIONS_MAX } from '../../src/contracts/fuel/v1-1/list.js'
 import { REPORTED_RESULTS_MAX } from '../../src/contracts/fuel/v1-1/report.js'
@@ -24,6 +24,7 @@ import {
   type ReportedResult,
   type StationEvidence,
 } from '../../src/contracts/index.js'
+import { depotFiles } from './depots.js'
 import { MemoryLedger, resultOf } from './memory-ledger.js'
 import type { SurveyOutcome, SurveyWorld } from './survey-worlds.js'
 
@@ -134,13 +135,16 @@ async function statementsOf(
 export async function statementOf(
   random: Random,
   stations: readonly InventedStation[],
-  fleet: InventedFleet,
+  fleet: InventedFleet & Pick<SurveyWorld, 'hasDepot'>,
 ): Promise<readonly Refuel[]> {
   const folder = mkdtempSync(join(tmpdir(), 'etalon-worlds-'))
   try {
-    const path = join(folder, 'statement.csv')
-    writeFileSync(path, [...statementLines(random, stations, fleet)].join(''))
-    return (await readStatement([path])).refuels
+    const texts = fleet.hasDepot
+      ? depotFiles(random, stations, fleet)
+      : [[...statementLines(random, stations, fleet)].join('')]
+    const files = new Map(texts.map((text, i) => [join(folder, `${i}.csv`), text]))
+    for (const [path, text] of files) writeFileSync(path, text)
+    return (await readStatement([...files.keys()])).refuels
   } finally {
     rmSync(folder, { recursive: true })
   }

@@ -33,6 +33,8 @@ export interface SurveyWorld {
   /** Refuels that a short station cheats on. By default, all. */
   readonly cheats?: 'one-of-four' | 'weekends'
   readonly saturates?: boolean
+  /** Fleets also refuel at their own pumps, which only their telematics shows. */
+  readonly hasDepot?: boolean
   /** Half the drivers of one fleet have 15 % more charged to their cards at every tenth station. */
   readonly driversCheat?: boolean
   /** Fleets that clear all short stations, and accuse every tenth station. */
@@ -56,6 +58,14 @@ export const SURVEY_WORLDS: Readonly<Record<string, SurveyWorld>> = {
   level: { ...LEVEL, ...finds(0.85) },
   'small-fraud': { ...LEVEL, shortage: 0.03 },
   counter: { ...LEVEL, method: 'counter', noise: 0.07, shortage: 0.1, ...finds(0.9) },
+  depots: {
+    ...LEVEL,
+    method: 'counter',
+    noise: 0.07,
+    shortage: 0.1,
+    hasDepot: true,
+    targets: { falseDiscoveryRateMax: 0.05 },
+  },
   odometer: ODOMETER,
   routes: { ...ODOMETER, bias: 0.04, shortage: 0, targets: { suspectsMax: 0, coveredLeadShareMax: 0.02 } },
   'one-dispenser': { ...LEVEL, shortage: 0.1, cheats: 'one-of-four' },

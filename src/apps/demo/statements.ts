@@ -57,8 +57,23 @@ export function inventStations(random: Random, count: number, bias: number): Inv
   })
 }
 
-export const registerText = (stations: readonly InventedStation[]): string =>
-  `id,name,address,city\n${stations.map(({ id, name, address, city }) => `${id},${name},${address},${city}\n`).join('')}`
+/** Returns latitude and longitude. The stations form a grid in the Atlantic, about a kilometre apart. */
+export const positionOf = ({ id }: InventedStation): number[] => [
+  30 + (Number(id) % 10) / 100,
+  -40 + Math.floor(Number(id) / 10) / 100,
+]
+
+export function registerText(stations: readonly InventedStation[], withPositions = false): string {
+  const rows = stations.map((it) => [
+    it.id,
+    it.name,
+    it.address,
+    it.city,
+    ...positionOf(it).map((degrees) => degrees.toFixed(5)),
+  ])
+  const table = [['id', 'name', 'address', 'city', 'latitude', 'longitude'], ...rows]
+  return table.map((cells) => `${(withPositions ? cells : cells.slice(0, -2)).join()}\n`).join('')
+}
 
 const MEASURED_TITLES = { level: 'Level before,Level after', counter: 'Total fuel used', odometer: 'Odometer' } as const
 const STATIONS_OF_VEHICLE = 13
@@ -107,13 +122,16 @@ export function* statementLines(
   }
 }
 
-function stationsOf(random: Random, stations: readonly InventedStation[]): InventedStation[] {
+/** Draws a station by its popularity. */
+export function popularStation(random: Random, stations: readonly InventedStation[]): InventedStation {
   const exponent = 1 - POPULARITY_POWER
   const [low, high] = [0.5 ** exponent, (stations.length + 0.5) ** exponent]
+  const rank = Math.round((low + (high - low) * uniform(random)) ** (1 / exponent))
+  return stations[rank - 1] as InventedStation
+}
+
+function stationsOf(random: Random, stations: readonly InventedStation[]): InventedStation[] {
   const chosen = new Set<InventedStation>()
-  while (chosen.size < Math.min(STATIONS_OF_VEHICLE, stations.length)) {
-    const rank = Math.round((low + (high - low) * uniform(random)) ** (1 / exponent))
-    chosen.add(stations[rank - 1] as InventedStation)
-  }
+  while (chosen.size < Math.min(STATIONS_OF_VEHICLE, stations.length)) chosen.add(popularStation(random, stations))
   return [...chosen]
 }

@@ -1,4 +1,12 @@
+import { groupBy } from '../../base/group-by.js'
 import type { Place } from '../readers/fuel/places.js'
+import {
+  type Difference,
+  MEMBER_NOISE_MIN,
+  MEMBER_REFUELS_MAX,
+  RESULT_MEMBERS_MIN,
+  trimmedByMember,
+} from './members.js'
 import type { Observation } from './observations.js'
 import { huberWeight, MAD_SCALE, median, sumOf } from './statistics.js'
 
@@ -35,6 +43,7 @@ interface Visits {
 
 interface Vehicle {
   readonly name: string
+  readonly member: string | undefined
   readonly visits: Visits[]
   baseline: number
   weight: number
@@ -60,14 +69,16 @@ type Valuation = (observation: Observation) => number
 export function compareStations(series: readonly Series[], corrected: Valuation, habit: number): Comparison[] {
   const stations = new Map<Place, Station>()
   const vehicles = series.map((it) => vehicleOf(it, corrected, stations))
+  const isPool = vehicles[0]?.member !== undefined
+  const fit = isPool ? fitStationOfPool : fitStation
   for (let round = 0; round < REWEIGHTINGS; round++) {
     reweigh(vehicles, habit)
     for (let i = 0; i < ITERATIONS; i++) {
-      for (const station of stations.values()) fitStation(station)
+      for (const station of stations.values()) fit(station)
       for (const vehicle of vehicles) fitBaseline(vehicle)
     }
   }
-  return [...stations].map(([place, station]) => ({ place, ...compared(station) }))
+  return [...stations].flatMap(([place, station]) => compared(place, station, isPool) ?? [])
 }
 
 function vehicleOf(
@@ -75,7 +86,8 @@ function vehicleOf(
   corrected: Valuation,
   stations: Map<Place, Station>,
 ): Vehicle {
-  const vehicle: Vehicle = { name, visits: [], baseline: median(observations.map(corrected)), weight: 0 }
+  const member = observations[0]?.refuel.member
+  const vehicle: Vehicle = { name, member, visits: [], baseline: median(observations.map(corrected)), weight: 0 }
   for (const observation of observations) {
     const { place } = observation
     const value = corrected(observation)
@@ -103,14 +115,16 @@ function reweigh(vehicles: readonly Vehicle[], habit: number): void {
     return { count, variance: ((MAD_SCALE * median(residuals)) ** 2 * count) / (count - 1) }
   })
   const fleetVariance = Math.max(NOISE_MIN ** 2, median(noises.map(({ variance }) => variance)))
-  for (const [i, { visits, baseline }] of vehicles.entries()) {
+  for (const [i, { member, visits, baseline }] of vehicles.entries()) {
     const { count = 0, variance: own = 0 } = noises[i] ?? {}
-    const variance = (count * own + FLEET_NOISE_REFUELS * fleetVariance) / (count + FLEET_NOISE_REFUELS)
+    const estimated = (count * own + FLEET_NOISE_REFUELS * fleetVariance) / (count + FLEET_NOISE_REFUELS)
+    const variance = member === undefined ? estimated : Math.max(estimated, fleetVariance, MEMBER_NOISE_MIN ** 2)
     for (const it of visits) {
       const weightOf = (value: number): number => huberWeight(value - baseline - it.station.deviation, variance)
       const total = sumOf(it.values, weightOf)
       it.mean = sumOf(it.values, (value) => value * weightOf(value)) / total
-      it.weight = 1 / (variance / total + habit ** 2)
+      const countedShare = member === undefined ? 1 : Math.min(1, MEMBER_REFUELS_MAX / it.values.length)
+      it.weight = 1 / (variance / (total * countedShare) + habit ** 2)
     }
   }
 }
@@ -120,19 +134,36 @@ function fitStation(station: Station): void {
   station.deviation = sumOf(station.visits, (it) => it.weight * (it.mean - it.vehicle.baseline)) / weight
 }
 
+/** The fit corrects the baselines of everyone who uses the station, so it must limit each member too. */
+function fitStationOfPool(station: Station): void {
+  const counted = trimmedByMember(
+    station.visits.map(({ vehicle, mean, weight }) => ({
+      member: vehicle.member,
+      value: mean - vehicle.baseline,
+      variance: 1 / weight,
+    })),
+  )
+  const weight = sumOf(counted, (it) => 1 / it.variance) + 1 / STATION_PRIOR ** 2
+  station.deviation = sumOf(counted, (it) => it.value / it.variance) / weight
+}
+
 function fitBaseline(vehicle: Vehicle): void {
   vehicle.weight = sumOf(vehicle.visits, (it) => it.weight)
   vehicle.baseline = sumOf(vehicle.visits, (it) => it.weight * (it.mean - it.station.deviation)) / vehicle.weight
 }
 
 /** Averages over the vehicles how their refuels at a station differ from those elsewhere. */
-function compared({ visits, deviation: fitted }: Station): Omit<Comparison, 'place'> {
-  const differences = visits.map(({ vehicle, mean, weight }) => {
+function compared(place: Place, { visits, deviation: fitted }: Station, isPool: boolean): Comparison | undefined {
+  const counts = [...groupBy(visits, ({ vehicle }) => vehicle.member ?? vehicle.name).values()].map((own) =>
+    sumOf(own, ({ values }) => values.length),
+  )
+  if (isPool && counts.length < RESULT_MEMBERS_MIN) return undefined
+  const all = visits.map(({ vehicle, mean, weight }): Difference => {
     const otherWeight = vehicle.weight - weight
     const elsewhere = (vehicle.baseline * vehicle.weight - (mean - fitted) * weight) / otherWeight
-    return { value: mean - elsewhere, variance: 1 / weight + 1 / otherWeight }
+    return { member: vehicle.member, value: mean - elsewhere, variance: 1 / weight + 1 / otherWeight }
   })
-  type Difference = (typeof differences)[number]
+  const differences = isPool ? trimmedByMember(all) : all
   let deviation = median(differences.map(({ value }) => value))
   const weightOf = ({ value, variance }: Difference): number => huberWeight(value - deviation, variance) / variance
   for (let i = 0; i < ITERATIONS; i++) {
@@ -142,9 +173,10 @@ function compared({ visits, deviation: fitted }: Station): Omit<Comparison, 'pla
   const chiSquare = sumOf(differences, (it) => (it.value - deviation) ** 2 * weightOf(it))
   const inflation = Math.max(1, chiSquare / Math.max(1, differences.length - 1))
   return {
+    place,
     deviation,
     variance: inflation / sumOf(differences, weightOf),
-    refuels: sumOf(visits, ({ values }) => values.length),
-    vehicles: new Set(visits.map(({ vehicle }) => vehicle.name)).size,
+    refuels: sumOf(counts, (count) => (isPool ? Math.min(count, MEMBER_REFUELS_MAX) : count)),
+    vehicles: counts.length,
   }
 }

@@ -1,8 +1,16 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { Random } from '../../base/random.js'
 import { monthNumber, monthStartMs } from '../../contracts/fuel/v1-1/months.js'
+import { writeDriver } from '../demo/club.js'
 import type { Scene } from '../demo/stage.js'
-import { type InventedFleet, inventStations, registerText, statementLines } from '../demo/statements.js'
+import {
+  type InventedFleet,
+  type InventedStation,
+  inventStations,
+  registerText,
+  statementLines,
+} from '../demo/statements.js'
 import { readRegister } from '../readers/fuel/register.js'
 import { listStations, planImport } from './listings.js'
 import { prepareReport, submitReport } from './report.js'
@@ -12,6 +20,8 @@ export const DEMO_REGION = 'exampleton'
 /** Files in the folder of the network. Each fleet has its statement in the folder of its organization. */
 export const DEMO_REGISTER = 'stations.csv'
 export const DEMO_STATEMENT = 'statement.csv'
+/** Has one folder for each member of an automobile club. */
+export const DEMO_CLUB = 'club-members'
 
 const STATIONS = 24
 /** One station keeps this share of what it bills. */
@@ -26,9 +36,32 @@ const FLEETS: readonly Pick<InventedFleet, 'name' | 'method' | 'noise' | 'habit'
   { name: 'nmi', method: 'odometer', noise: 0.12, habit: 0.02 },
 ]
 
+const CLUB_MEMBERS = 80
+/** This station is short only of gasoline, which no fleet buys. */
+const SHORT_GASOLINE_STATION = '1009'
+
+function writeClub(
+  folder: string,
+  stations: readonly InventedStation[],
+  period: Pick<InventedFleet, 'fromMs' | 'untilMs'>,
+): void {
+  // A step must not use the scene's generator, because it is skipped when the scene is played again.
+  const random = new Random(1)
+  for (let i = 1; i <= CLUB_MEMBERS; i++) {
+    writeDriver(join(folder, `driver-${String(i).padStart(2, '0')}`), random, stations, {
+      ...period,
+      product: 'gasoline',
+      refuels: 4 * MONTHS,
+      loggedShare: i % 5 === 2 ? 0 : 0.8,
+      route: () => 0,
+      shortage: ({ id }) => (id === SHORT_GASOLINE_STATION ? SHORTAGE : 0),
+    })
+  }
+}
+
 const silent = (): void => undefined
 
-/** An authority lists the stations of a town, and three fleets find the one that delivers too little. */
+/** An authority lists the stations of a town, and three fleets find the one that delivers too little. A club can find another. */
 export const surveyScene: Scene = {
   name: 'surveys',
   mark: `fuel/registers/${DEMO_REGION}`,
@@ -41,7 +74,7 @@ export const surveyScene: Scene = {
     const stations = inventStations(random, STATIONS, 0.004)
     await step('register', async () => {
       const path = join(folder, DEMO_REGISTER)
-      writeFileSync(path, registerText(stations))
+      writeFileSync(path, registerText(stations, true))
       const { added } = planImport((await readRegister(path)).entries, [])
       await listStations(clientOf('utility'), DEMO_REGION, added, silent)
     })
@@ -57,5 +90,6 @@ export const surveyScene: Scene = {
         await submitReport(client, keepReport(at(defaultPathOf(prepared.report)), prepared.report), prepared, silent)
       })
     }
+    await step('club', () => writeClub(join(folder, DEMO_CLUB), stations, period))
   },
 }

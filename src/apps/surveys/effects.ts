@@ -1,3 +1,4 @@
+import { groupBy } from '../../base/group-by.js'
 import type { EtalonClient } from '../../client/index.js'
 import { lnMilli } from '../../contracts/fuel/v1-1/judge.js'
 import { type ReportedResult, type StationEvidence, stationEvidence } from '../../contracts/fuel/v1-1/records.js'
@@ -5,7 +6,6 @@ import type { SurveyRules } from '../../contracts/fuel/v1-1/settings.js'
 import { evidenceWithRecent, figuresOf } from '../../contracts/fuel/v1-2/judge.js'
 import { standingBeside } from '../../contracts/fuel/v1-2/standing.js'
 import type { ReportFile } from './report-file.js'
-import { groupBy } from './statistics.js'
 
 /** Tells a fleet what its report will do to the evidence on the ledger, before anything is sent. */
 

@@ -1,4 +1,5 @@
 import { existsSync } from 'node:fs'
+import { groupBy } from '../../base/group-by.js'
 import type { StationListing } from '../../contracts/fuel/v1-1/records.js'
 import { csvLine } from '../../metrology/formats/spreadsheet.js'
 import { replaceFile } from '../../node/files/replace-file.js'
@@ -7,7 +8,6 @@ import { type Place, placeKey } from '../readers/fuel/places.js'
 import type { Refuel } from '../readers/fuel/refuel.js'
 import { badTable, HEAD_LINES_MAX, quoted, readTableText, rowsOf, withPathInErrors } from '../readers/table/records.js'
 import { Matcher } from './matching.js'
-import { groupBy } from './statistics.js'
 
 /** The table in which a fleet sees how its stations were matched, and corrects that. The corrections stay for later reports. */
 

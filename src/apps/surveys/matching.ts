@@ -1,7 +1,7 @@
+import { groupBy } from '../../base/group-by.js'
 import type { StationListing } from '../../contracts/fuel/v1-1/records.js'
 import { plainText } from '../readers/fuel/columns.js'
 import { type Place, plainNumber } from '../readers/fuel/places.js'
-import { groupBy } from './statistics.js'
 
 /** Finds the stations of a statement in an authority's list. A wrong match accuses the wrong owner, so it never guesses. */
 

@@ -1,7 +1,6 @@
 import type { FuelProduct, SurveyMethod } from '../../contracts/fuel/v1-1/records.js'
-import { inOrder, orZero } from '../readers/fuel/join.js'
 import type { Place } from '../readers/fuel/places.js'
-import type { Refuel } from '../readers/fuel/refuel.js'
+import { inOrder, orZero, type Refuel } from '../readers/fuel/refuel.js'
 
 /** From the refuels of one vehicle to what each says about the volume that was delivered. */
 
@@ -40,6 +39,7 @@ export function distinct(rows: readonly Refuel[], leaveOut: LeaveOut): Refuel[] 
         isRound: row.isRound,
         rise,
         level: row.level,
+        ...(row.followsGap && { followsGap: true }),
       }
     } else refuels.push(row)
     previous = row
@@ -64,6 +64,8 @@ function usedSince(before: Refuel | undefined, refuel: Refuel, method: 'odometer
   if (!isReading(before[method])) return `no ${method} at the refuel before`
   if (refuel[method] <= before[method]) return `the ${method} does not rise`
   if (before.product !== refuel.product) return 'first refuel after a change of product'
+  if (refuel.followsGap) return 'may follow a refuel that no statement has'
+  if (refuel.member !== undefined && (refuel.isRound || before.isRound)) return 'partial fill, or the refuel after one'
   if (refuel.isRound) return 'round volume or amount, so probably no full tank'
   return before.isRound ? 'follows a round volume or amount' : refuel[method] - before[method]
 }

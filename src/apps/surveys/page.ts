@@ -1,17 +1,8 @@
-import type { StatementFile } from '../readers/fuel/refuel.js'
+import { fileName, type StatementFile } from '../readers/fuel/refuel.js'
 import { deviationText } from '../verify/fuel/station-report.js'
 import { fields, html, list, section, table, webPage } from '../verify/page.js'
 import type { Period } from './period.js'
-import {
-  contrastTexts,
-  fileName,
-  fileRows,
-  headline,
-  NOT_PROVEN,
-  placeText,
-  resultRows,
-  summaryRows,
-} from './summary.js'
+import { contrastTexts, fileRows, headline, notProven, placeText, resultRows, summaryRows } from './summary.js'
 import type { StationResult, Survey } from './survey.js'
 
 /** A fleet's survey as one web page. It names no vehicle and no driver. */
@@ -75,7 +66,7 @@ export function surveyPage(survey: Survey, period: Period, files: readonly State
     `<section>${fields(summaryRows(survey, period))}</section>`,
     ...(results.length === 0 ? [] : [section('Stations', plot(results.slice(0, PLOTTED_MAX)) + legend)]),
     ...(contrasts.length === 0 ? [] : [section('Stations compared with themselves', list(contrasts))]),
-    section('What is not proven', list(NOT_PROVEN)),
+    section('What is not proven', list(notProven(survey))),
     ...(results.length === 0 ? [] : [section('Numbers', numbers)]),
     ...files.map((file) => section(html(fileName(file)), fields(fileRows(file)))),
   ])

@@ -20,7 +20,7 @@ const ReportFile = Type.Object(
   {
     format: Type.Literal('etalon-fuel-report-1'),
     /** Version of the rules by which the statement is read. Absent in the reports of release 0.4.0. */
-    reading: Type.Optional(Type.Literal(2)),
+    reading: Type.Optional(Type.Union([Type.Literal(2), Type.Literal(3)])),
     organization: Type.String(),
     region: Type.String(),
     from: Month,
@@ -28,6 +28,8 @@ const ReportFile = Type.Object(
     calculation: Type.Integer(),
     /** SHA-256 of each file of the statement. */
     files: Texts,
+    /** For each file, `FOLDER/FILE` if it is a log of levels, because that may name its vehicle or date. Absent without logs. */
+    logNames: Type.Optional(Texts),
     /** Options with which the files were read. */
     options: Type.Object(
       {
@@ -35,6 +37,9 @@ const ReportFile = Type.Object(
         product: Type.Optional(Texts),
         dates: Type.Optional(Type.String()),
         part: Type.Optional(Type.Union([Type.String(), Texts])),
+        /** Hashes of files, and names of parts. */
+        telematics: Type.Optional(Texts),
+        forceJoin: Type.Optional(Type.Boolean()),
       },
       CLOSED,
     ),

@@ -16,8 +16,16 @@ import { digestAfter, REPORTED_RESULTS_MAX } from '../../contracts/fuel/v1-1/rep
 import { sinceMsOf } from '../../contracts/fuel/v1-2/standing.js'
 import { unreadable } from '../../node/files/bounded-file.js'
 import type { Say } from '../progress.js'
+import { logNameOf } from '../readers/fuel/logs/level-log.js'
 import type { Place } from '../readers/fuel/places.js'
-import { readStatement, type Statement, type StatementOptions } from '../readers/fuel/statement.js'
+import { READING } from '../readers/fuel/refuel.js'
+import {
+  allPaths,
+  type RepeatOptions,
+  readStatement,
+  type Statement,
+  type StatementOptions,
+} from '../readers/fuel/statement.js'
 import { counted } from '../verify/fuel/report.js'
 import { readEvidence, warningsOf } from './effects.js'
 import { chunks, hasDates, readListings, resultOf, surveyRules } from './listings.js'
@@ -26,7 +34,7 @@ import { Matcher } from './matching.js'
 import { monthOf, type PeriodOptions, periodOf } from './period.js'
 import { type ReportFile, surveyIdOf } from './report-file.js'
 import { resultsOf } from './results.js'
-import { CALCULATION, type StationResult } from './survey.js'
+import { CALCULATIONS, calculationOf, type StationResult } from './survey.js'
 
 /** From a statement to the results on the ledger, and the inspector's way to repeat that. */
 
@@ -71,6 +79,31 @@ async function hashOf(path: string): Promise<string> {
   return hash.digest('hex')
 }
 
+/** Returns what a report must record, so that its files can be read the same way under other names. */
+async function inputsOf(
+  paths: readonly string[],
+  options: StatementOptions,
+  statement: Statement,
+): Promise<Pick<ReportFile, 'files' | 'logNames' | 'options'>> {
+  const { column, product, dates, part, forceJoin } = options
+  const named = options.telematics?.map(async (it) => (part?.includes(it) ? it : await hashOf(it)))
+  const telematics = named && (await Promise.all(named))
+  const logs = new Set(statement.files.filter(({ isLog }) => isLog).map(({ path }) => path))
+  return {
+    files: await hashesOf(paths),
+    ...(logs.size > 0 && { logNames: paths.map((it) => (logs.has(it) ? logNameOf(it) : '')) }),
+    // JSON leaves out the options that were not given.
+    options: JSON.parse(JSON.stringify({ column, product, dates, part, telematics, forceJoin })),
+  }
+}
+
+/** A fleet may have more logs than a process can open at once. */
+async function hashesOf(paths: readonly string[]): Promise<string[]> {
+  const hashes: string[] = []
+  for (const path of paths) hashes.push(await hashOf(path))
+  return hashes
+}
+
 export interface ReportOptions extends StatementOptions, PeriodOptions {
   readonly organization: string
   readonly region: string
@@ -81,8 +114,9 @@ export interface ReportOptions extends StatementOptions, PeriodOptions {
 }
 
 /** Surveys a statement and matches its stations. It sends nothing of it. @throws EtalonError `fuel/bad-period` */
-export async function prepareReport(client: EtalonClient, paths: readonly string[], options: ReportOptions) {
-  const { organization, region, column, product, dates, part } = options
+export async function prepareReport(client: EtalonClient, given: readonly string[], options: ReportOptions) {
+  const { organization, region } = options
+  const paths = allPaths(given, options)
   const rules = await surveyRules(client)
   const listings = await readListings(client, region)
   const statement = await readStatement(paths, options)
@@ -99,15 +133,13 @@ export async function prepareReport(client: EtalonClient, paths: readonly string
   const isDated = await hasDates(client, listings[0] as StationListing)
   const report: ReportFile = {
     format: 'etalon-fuel-report-1',
-    reading: 2,
+    reading: READING,
     organization,
     region,
     from,
     to,
-    calculation: CALCULATION,
-    files: await Promise.all(paths.map(hashOf)),
-    // JSON leaves out the options that were not given.
-    options: JSON.parse(JSON.stringify({ column, product, dates, part })),
+    calculation: calculationOf(statement.refuels),
+    ...(await inputsOf(paths, options, statement)),
     matches: matches.pairs,
     ...(isDated && { since: since.filter(([, month]) => month >= from && month < to) }),
     salt: '',
@@ -172,19 +204,18 @@ export async function repeatReport(
   const failed = (problem: string) => ({ published: [], unmatched: [], problem })
   const record = await recordOf(client, report)
   if (record === undefined) return failed('the ledger has no such report: the file was changed, or never submitted')
-  if (report.calculation !== CALCULATION)
+  if (!Object.values<number>(CALCULATIONS).includes(report.calculation))
     return failed(`this release does not support version ${report.calculation} of the calculation`)
-  const given = new Map(await Promise.all(paths.map(async (path) => [await hashOf(path), path] as const)))
+  const given = new Map((await hashesOf(paths)).map((hash, i) => [hash, paths[i] ?? '']))
   const other = [...given].find(([hash]) => !report.files.includes(hash))
   if (other !== undefined) return failed(`${other[1]} is not part of the report, or has been saved again since`)
   const ordered = report.files.flatMap((hash) => given.get(hash) ?? [])
   if (ordered.length < report.files.length)
     return failed(`the report has ${report.files.length} files, and some are missing`)
-  const computed = compute(
-    await readStatement(ordered, optionsOf(report)),
-    report,
-    await readListings(client, report.region),
-  )
+  const statement = await readStatement(ordered, optionsOf(report, given))
+  if (calculationOf(statement.refuels) !== report.calculation)
+    return failed('the report names another calculation than its files need')
+  const computed = compute(statement, report, await readListings(client, report.region))
   const results = computed.published.map(({ result }) => result)
   const isSameHead = (['region', 'from', 'to', 'calculation'] as const).every(
     (field) => record[field] === report[field],
@@ -204,8 +235,15 @@ export async function repeatReport(
   return { ...computed, replaced, problem: replaced.length === 0 ? null : problem }
 }
 
-function optionsOf({ reading, options }: ReportFile): StatementOptions {
-  return { ...options, part: [options.part ?? []].flat(), isFirstEdition: reading === undefined }
+/** @param paths by the hashes of the files */
+function optionsOf(
+  { reading, options, logNames = [] }: ReportFile,
+  paths: ReadonlyMap<string, string>,
+): StatementOptions & RepeatOptions {
+  const part = [options.part ?? []].flat()
+  // Anything else would be a path, and a report must not choose which of the inspector's files are read.
+  const telematics = options.telematics?.flatMap((it) => paths.get(it) ?? (part.includes(it) ? it : []))
+  return { ...options, part, telematics, reading: reading ?? 1, logNames }
 }
 
 /** A fleet could publish a lie after an honest report, and show the honest one. */

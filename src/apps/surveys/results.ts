@@ -1,9 +1,10 @@
+import { groupBy } from '../../base/group-by.js'
 import { PERIOD_MONTHS_MIN } from '../../contracts/fuel/v1-1/months.js'
 import type { ReportedResult } from '../../contracts/fuel/v1-1/records.js'
 import { type Place, placeKey } from '../readers/fuel/places.js'
 import type { Refuel } from '../readers/fuel/refuel.js'
 import { monthAfter, monthOf, monthsOf, type Period } from './period.js'
-import { groupBy, toPpm } from './statistics.js'
+import { toPpm } from './statistics.js'
 import { type StationResult, type Survey, surveyRefuels } from './survey.js'
 
 /** From the refuels of a fleet to the results that it publishes. */

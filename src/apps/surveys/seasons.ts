@@ -1,5 +1,7 @@
+import { groupBy } from '../../base/group-by.js'
+import { MEMBER_REFUELS_MAX } from './members.js'
 import type { Observation } from './observations.js'
-import { groupBy, median } from './statistics.js'
+import { median } from './statistics.js'
 
 /** Fewest refuels of a vehicle at one station that show how its consumption changes over the months. */
 const VISITS_MIN = 4
@@ -12,6 +14,11 @@ export function monthNumberOf({ refuel }: Observation): number {
   return 12 * date.getUTCFullYear() + date.getUTCMonth()
 }
 
+function withinMemberLimit(observations: readonly Observation[]): readonly Observation[] {
+  if (observations[0]?.refuel.member === undefined) return observations
+  return [...groupBy(observations, monthNumberOf).values()].flatMap((ofMonth) => ofMonth.slice(0, MEMBER_REFUELS_MAX))
+}
+
 /**
  * Vehicles use more fuel in some months, so by odometer a station would look short if it was used only then. Refuels of
  * one vehicle at one station show the months' effect without that of the station.
@@ -21,7 +28,7 @@ export function monthNumberOf({ refuel }: Observation): number {
 export function seasonOf(series: readonly (readonly Observation[])[]): (observation: Observation) => number {
   const residuals = new Map<number, number[]>()
   for (const observations of series) {
-    for (const visits of groupBy(observations, ({ place }) => place).values()) {
+    for (const visits of groupBy(withinMemberLimit(observations), ({ place }) => place).values()) {
       if (visits.length < VISITS_MIN) continue
       const middle = median(visits.map(({ value }) => value))
       for (const visit of visits) {

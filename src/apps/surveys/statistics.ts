@@ -26,17 +26,6 @@ export function median(values: readonly number[]): number {
 /** Standard deviation of a normal distribution whose median absolute value is 1. */
 export const MAD_SCALE = 1.4826
 
-export function groupBy<T, Key>(items: Iterable<T>, keyOf: (item: T) => Key): Map<Key, T[]> {
-  const groups = new Map<Key, T[]>()
-  for (const item of items) {
-    const key = keyOf(item)
-    const group = groups.get(key) ?? []
-    groups.set(key, group)
-    group.push(item)
-  }
-  return groups
-}
-
 /** Beyond this many standard deviations, a residual has no more influence (Huber 1964). */
 const HUBER_LIMIT = 1.5
 

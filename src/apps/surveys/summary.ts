@@ -4,7 +4,7 @@ import { droppedFields } from '../readers/table/dropped.js'
 import { counted, oddsText, type Row } from '../verify/fuel/report.js'
 import { deviationText } from '../verify/fuel/station-report.js'
 import type { Period } from './period.js'
-import type { StationResult, Survey } from './survey.js'
+import { CALCULATIONS, type StationResult, type Survey } from './survey.js'
 
 /** A survey as JSON and in words. The terminal and the page say the same. */
 
@@ -17,15 +17,14 @@ export const resultJson = ({ place, ...result }: StationResult) => ({
 })
 
 export const filesJson = (files: readonly StatementFile[]) =>
-  files.map(({ path, part, columns, leftOut, joined }) => ({
+  files.map(({ path, part, columns, leftOut, joined, notes }) => ({
     file: path,
     part,
     columns,
     dropped: leftOut.reasons,
     joined,
+    notes,
   }))
-
-export const fileName = ({ path, part }: StatementFile): string => (part === undefined ? path : `${path}, ${part}`)
 
 /** Returns the shortage that the statement could show at its best-known station, and at the median one. */
 export function sensitivityOf({ results }: Survey): { bestPpm: number | null; medianPpm: number | null } {
@@ -36,8 +35,9 @@ export function sensitivityOf({ results }: Survey): { bestPpm: number | null; me
 const percent = (ppm: number | null): string =>
   ppm === null ? 'over 50 %' : `${Number((ppm / 10_000).toPrecision(2))} %`
 
-export function headline({ results }: Survey): string {
-  if (results.length === 0) return 'No station can be judged: none has three vehicles that also refuel elsewhere.'
+export function headline({ results, calculation }: Survey): string {
+  const needed = calculation === CALCULATIONS.club ? 'six members who' : 'three vehicles that'
+  if (results.length === 0) return `No station can be judged: none has ${needed} also refuel elsewhere.`
   const stations = new Set(results.map(({ place }) => place)).size
   const leads = new Set(results.filter(({ verdict }) => verdict === 'lead').map(({ place }) => place)).size
   if (leads === 0) return `None of ${counted(stations, 'station')} shows a shortage beyond chance.`
@@ -104,17 +104,26 @@ function joinedRows({ joined }: Pick<StatementFile, 'joined'>): Row[] {
 }
 
 /** Says which columns of a file were read, and which rows were left out. */
-export function fileRows(file: Pick<StatementFile, 'columns' | 'leftOut' | 'joined'>): Row[] {
-  const { columns, leftOut } = file
+export function fileRows(
+  file: Pick<StatementFile, 'columns' | 'leftOut' | 'joined'> & { readonly notes?: readonly string[] },
+): Row[] {
+  const { columns, leftOut, notes = [] } = file
   const titles = Object.entries(columns).map(([role, title]) => `${role}=${title}`)
   return [
     ['columns', titles.join(', ')],
     ...joinedRows(file),
+    ...notes.map((note): Row => ['warning', note]),
     ...droppedFields(leftOut.reasons).map(([, text]): Row => ['left out', text]),
   ]
 }
 
-export const NOT_PROVEN = [
+const NOT_PROVEN = [
   'A lead shows where to inspect; it does not prove fraud. A driver who charges more to the card than the vehicle received looks the same. Poor fuel or an attendant who tops up the tank can mislead the odometer and counter methods, and a hilly route can mislead the odometer method.',
   '"Inconclusive" does not clear a station. A shortage below the "detectable" figure usually goes unnoticed, as does fraud at only one of several dispensers.',
 ] as const
+
+const MEMBERS_CAN_LIE =
+  'Members log their own refuels. Each counts for at most four per station, and the highest and the lowest member are dropped, but a few who collude can still accuse a station or cover for it.'
+
+export const notProven = ({ calculation }: Survey): readonly string[] =>
+  calculation === CALCULATIONS.club ? [...NOT_PROVEN, MEMBERS_CAN_LIE] : NOT_PROVEN

@@ -1,3 +1,4 @@
+import { groupBy } from '../../base/group-by.js'
 import { evidenceOf, lnMilli } from '../../contracts/fuel/v1-1/judge.js'
 import { monthNumber, monthStartMs } from '../../contracts/fuel/v1-1/months.js'
 import type { FuelProduct, SurveyMethod } from '../../contracts/fuel/v1-1/records.js'
@@ -11,15 +12,18 @@ import { type Contrast, contrastsOf } from './contrasts.js'
 import { distinct, type LeaveOut, type Observation, observe } from './observations.js'
 import type { Period } from './period.js'
 import { seasonOf } from './seasons.js'
-import { centreOf, groupBy, MAD_SCALE, median, scatterOf, sumOf, toPpm } from './statistics.js'
+import { centreOf, MAD_SCALE, median, scatterOf, sumOf, toPpm } from './statistics.js'
 
 /** A fleet's survey of the stations in its own statement. */
 
 /**
- * Version of the calculation from refuels to results, which a report names. A change of any result needs a new one, and
+ * Versions of the calculation from refuels to results, which a report names. A change of any result needs a new one, and
  * the old one must stay. The report's file also says how its statement is read.
  */
-export const CALCULATION = 1
+export const CALCULATIONS = { fleet: 1, club: 2 } as const
+
+export const calculationOf = (refuels: readonly Refuel[]): number =>
+  refuels[0]?.member === undefined ? CALCULATIONS.fleet : CALCULATIONS.club
 
 export interface StationResult {
   readonly place: Place
@@ -38,6 +42,7 @@ export interface StationResult {
 }
 
 export interface Survey {
+  readonly calculation: number
   /** The strongest sign of a shortage comes first. */
   readonly results: readonly StationResult[]
   /** Refuels that were compared. */
@@ -73,11 +78,16 @@ const tellFile: LeaveOut = ({ file, line }, reason) => file.leftOut.add(line, re
 
 /** Surveys the stations at which at least three vehicles can be compared. */
 export function surveyRefuels(refuels: readonly Refuel[], period: Period, options: SurveyOptions = {}): Survey {
-  const { withContrasts = false, leaveOut = tellFile } = options
+  const { leaveOut = tellFile } = options
+  const calculation = calculationOf(refuels)
+  // A contrast rests on as few as three vehicles, so a single member could fake one.
+  const withContrasts = options.withContrasts === true && calculation === CALCULATIONS.fleet
   const fromMs = monthStartMs(monthNumber(period.from))
   const untilMs = monthStartMs(monthNumber(period.to) + 1)
   const isInPeriod = (timeMs: number): boolean => timeMs >= fromMs && timeMs < untilMs
-  const byVehicle = [...groupBy(refuels, ({ vehicle }) => vehicle)]
+  const byVehicle = [
+    ...groupBy(refuels, ({ member, vehicle }) => (member === undefined ? vehicle : `${member}|${vehicle}`)),
+  ]
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([, rows]) => distinct(rows, leaveOut))
   const series = byVehicle.map((rows) => seriesOf(observe(rows, isInPeriod, leaveOut), leaveOut))
@@ -98,6 +108,7 @@ export function surveyRefuels(refuels: readonly Refuel[], period: Period, option
   const results = mostSensitive(all).sort(byEvidence)
   const billed = byVehicle.flatMap((rows) => rows.filter((it) => isInPeriod(it.timeMs) && it.product !== 'gas'))
   return {
+    calculation,
     results,
     refuels: sumOf(series, (ofVehicle) => refuelsOf(ofVehicle).size),
     vehicles: series.filter((ofVehicle) => ofVehicle.length > 0).length,

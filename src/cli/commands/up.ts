@@ -7,7 +7,7 @@ import { HOUSEHOLD_OPERATOR, SERIES_FILE } from '../../apps/demo/households.js'
 import { SESSION_FILE } from '../../apps/demo/station.js'
 import { DemoWorld } from '../../apps/demo/world.js'
 import { compare, finalizedHeight, SETTLE_MS } from '../../apps/operations/compare-replicas.js'
-import { DEMO_REGION, DEMO_STATEMENT, surveyScene } from '../../apps/surveys/demo.js'
+import { DEMO_CLUB, DEMO_REGION, DEMO_STATEMENT, surveyScene } from '../../apps/surveys/demo.js'
 import { OBSERVERS_MAX } from '../../contracts/governance/v2-5/observers.js'
 import { replaceFile } from '../../node/files/replace-file.js'
 import { readGenesisFile } from '../../node/files/whole-file.js'
@@ -183,6 +183,7 @@ function welcome(
   if (options.demo) {
     const statement = join(options.data, 'maker', DEMO_STATEMENT)
     say(`  survey     ${statement}, a fleet's fuel card statement; see \`etalon fuel ranking ${DEMO_REGION}\``)
+    say(`  club       ${join(options.data, DEMO_CLUB)}, private drivers' fuel logs; see \`etalon fuel pool --help\``)
   }
   if (gateway !== undefined) {
     say(`  gateway    ${gateway}, run by ${HOUSEHOLD_OPERATOR}, with a charging station and three households`)

@@ -7,6 +7,7 @@ import { readReportFile, surveyIdOf } from '../../../src/apps/surveys/report-fil
 import type { ReportedResult } from '../../../src/contracts/index.js'
 import { Nodes } from '../../support/processes.js'
 import { monthsAgoMs, SHORT, STATIONS, statement, withRows } from '../../support/statements.js'
+import { CARD, SENSOR, samplesOf, stamp, table, trips } from '../../support/trucks.js'
 import { inProcess, lastJson, temporaryFolder } from '../support.js'
 
 /** From an authority's register and fleets' statements to the ranking, against one replica. */
@@ -55,6 +56,26 @@ beforeAll(async () => {
 afterAll(async () => {
   vi.unstubAllEnvs()
   await network?.close(false)
+})
+
+it('repeats a report whose files need options and names, after they were renamed', async () => {
+  await list('joined')
+  const all = trips({ startMs: monthsAgoMs(4), days: 90, shortage: 0.1 })
+  const own = all.filter(({ vehicle }) => vehicle === '101')
+  const contents = [
+    table(all, CARD),
+    table(
+      all.filter((it) => !own.includes(it)),
+      SENSOR,
+    ),
+    table(samplesOf(own), { 'Device Time': stamp, 'Fuel level (%)': (it) => it.level }),
+  ]
+  const paths = ['card.csv', 'sensor.csv', '101.csv'].map((name) => at(name))
+  for (const [i, path] of paths.entries()) writeFileSync(path, contents[i])
+  const sent = lastJson(await report('nmi', 'joined', paths[0], paths[2], '--telematics', paths[1], '--submit'))
+  expect(sent.results.find((it) => it.station === `joined/${SHORT}`).deviationPpm).toBeLessThan(-90_000)
+  expect(readReportFile(at('joined-nmi.json'))).toMatchObject({ reading: 3, calculation: 1 })
+  expect(await repeat(at('joined-nmi.json'), ...contents.map(file).reverse())).toEqual([0, null])
 })
 
 describe('a station that bills 30 L and delivers 27 L', () => {

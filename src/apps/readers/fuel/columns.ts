@@ -7,7 +7,7 @@ import { columnNamed, plainTitle, titleList } from '../table/table.js'
 /** Finds the columns of a statement or a register by their titles. */
 
 /** The titles that each column may have, separated by commas. An earlier one is preferred. */
-export type Titles<Role extends string> = Readonly<Record<Role, string>>
+export type Titles<Role extends string> = Readonly<Partial<Record<Role, string>>>
 
 /** Further titles of some columns, as regular expressions for titles without spaces. They may end with a unit. */
 export type Forms<Role extends string> = Readonly<Partial<Record<Role, string>>>
@@ -36,20 +36,23 @@ export class Columns<Role extends string> {
   constructor(head: readonly Row[], titles: Titles<Role>, named: readonly string[], forms?: Forms<Role>) {
     const chosen = chosenTitles(titles, named)
     const roles = Object.keys(titles) as Role[]
-    const known = new Set([...roles.flatMap((role) => titles[role].split(',')), ...chosen.values()].map(keyOf))
+    const titlesOf = (role: Role): string[] => titles[role]?.split(',') ?? []
+    const known = new Set([...roles.flatMap(titlesOf), ...chosen.values()].map(keyOf))
     const patterns = roles.flatMap((role) =>
       forms?.[role] ? { role, form: new RegExp(`^(?:${forms[role]})${UNIT}$`) } : [],
     )
     const isKnown = (key: string): boolean => known.has(key) || patterns.some(({ form }) => form.test(key))
-    const scoreOf = ({ cells }: Row): number => cells.filter((cell) => cell !== '' && isKnown(keyOf(cell))).length
-    const [header] = head.toSorted((a, b) => scoreOf(b) - scoreOf(a))
+    // Most cells are numbers or dates, and normalizing them would take most of the time for a small file.
+    const mayBeTitle = (cell: string): boolean => cell !== '' && (chosen.size > 0 || !/^-?\d/.test(cell))
+    const scores = head.map(({ cells }) => cells.filter((cell) => mayBeTitle(cell) && isKnown(keyOf(cell))).length)
+    const header = head[scores.indexOf(Math.max(...scores))]
     if (header === undefined) throw badTable('the file is empty', 'Use a table with a header and rows.')
     this.header = header
     for (const [role, title] of chosen) if (title !== '') this.#indexes.set(role, columnNamed(header.cells, title))
     const taken = new Set(this.#indexes.values())
     const keys = header.cells.map((cell, i) => (taken.has(i) ? '' : keyOf(cell)))
     for (const role of roles.filter((it) => !chosen.has(it))) {
-      const found = titles[role].split(',').map((title) => keys.indexOf(keyOf(title)))
+      const found = titlesOf(role).map((title) => keys.indexOf(keyOf(title)))
       const index = found.find((it) => it >= 0)
       if (index !== undefined) this.#indexes.set(role, index)
     }

@@ -27,7 +27,11 @@ export class LeftOut {
 }
 
 /** Returns the error for a file of which nothing can be used, with the most frequent reason. */
-export function noRows(what: string, { reasons: [first] }: LeftOut): EtalonError {
+export function noRows(
+  what: string,
+  { reasons: [first] }: LeftOut,
+  remedy = 'Check the file, or map its columns with --column NAME=TITLE.',
+): EtalonError {
   const why = first === undefined ? '' : `; the most common reason is: ${first.reason} (line ${first.lines[0]})`
-  return badTable(`no row is ${what}${why}`, 'Check the file, or map its columns with --column NAME=TITLE.')
+  return badTable(`no row is ${what}${why}`, remedy)
 }

@@ -1,5 +1,6 @@
 import { badTable, quoted } from '../table/records.js'
 import { plainText } from './columns.js'
+import { numbersOf } from './values.js'
 
 /** A station as a statement names it. */
 export interface Place {
@@ -9,6 +10,21 @@ export interface Place {
   readonly address: string
   readonly city: string
   readonly taxId: string
+}
+
+export interface Position {
+  readonly latitude: number
+  readonly longitude: number
+}
+
+/** Reads two columns of degrees. Apps write 0 and 0 if they have no position. */
+export function positionsOf(latitudes: readonly string[], longitudes: readonly string[]): (Position | undefined)[] {
+  const east = numbersOf(longitudes, 'decimal')
+  return Array.from(numbersOf(latitudes, 'decimal'), (latitude, i) => {
+    const longitude = east[i] ?? Number.NaN
+    const isValid = Math.abs(latitude) <= 90 && Math.abs(longitude) <= 180 && (latitude !== 0 || longitude !== 0)
+    return isValid ? { latitude, longitude } : undefined
+  })
 }
 
 /** Titles of the columns that describe a station, in statements and in registers. */

@@ -1,6 +1,7 @@
 import { usage } from '../../../base/errors.js'
 import type { FuelProduct } from '../../../contracts/fuel/v1-1/records.js'
 import { plainText } from './columns.js'
+import type { Reading } from './refuel.js'
 
 /** `gas` moves a vehicle too, but is not sold by the litre. `other` is no fuel. */
 export type Product = FuelProduct | 'gas' | 'other'
@@ -36,14 +37,9 @@ function certain(plain: string): Product | undefined {
   return rest.every((word) => GRADE.test(word)) ? fuel : undefined
 }
 
-/**
- * Returns a function that tells the product from its name in a statement.
- * @param named options such as `V-Power=gasoline`. A product without a name applies to the rows that name none.
- * @param mayGuess as release 0.4.0 did, to repeat its reports
- * @throws EtalonError `cli/usage`
- */
-export function productReader(named: readonly string[], mayGuess = false): (name: string) => Product | undefined {
-  const known = new Map<string, Product | undefined>()
+/** Reads options such as `V-Power=gasoline`, by their plain names. @throws EtalonError `cli/usage` */
+export function namedProducts(named: readonly string[]): ReadonlyMap<string, Product> {
+  const known = new Map<string, Product>()
   const products = new Set(WORDS.map(([product]) => product))
   for (const option of named) {
     const split = option.lastIndexOf('=')
@@ -53,8 +49,19 @@ export function productReader(named: readonly string[], mayGuess = false): (name
     }
     known.set(plainText(option.slice(0, Math.max(split, 0))), product)
   }
+  return known
+}
+
+/**
+ * Returns a function that tells the product from its name in a statement.
+ * @param named options such as `V-Power=gasoline`. A product without a name applies to the rows that name none.
+ * @throws EtalonError `cli/usage`
+ */
+export function productReader(named: readonly string[], reading: Reading): (name: string) => Product | undefined {
+  const known = namedProducts(named)
   return (name) => {
     const plain = plainText(name)
-    return known.get(plain) ?? (mayGuess ? guessed(plain) : certain(plain))
+    const spelledOut = reading < 3 ? plain : plain.replace(/\bulsd(?=\d?\b)/, 'diesel ')
+    return known.get(plain) ?? (reading === 1 ? guessed(plain) : certain(spelledOut))
   }
 }

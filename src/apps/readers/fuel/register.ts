@@ -14,9 +14,9 @@ import {
   withPathInErrors,
 } from '../table/records.js'
 import { whyNoData, widthOf } from '../table/table.js'
-import { Columns, plainText } from './columns.js'
+import { Columns, plainText, type Titles } from './columns.js'
 import { LeftOut, noRows } from './left-out.js'
-import { PLACE_FORMS, PLACE_TITLES, plainNumber, refuseRounded } from './places.js'
+import { PLACE_FORMS, PLACE_TITLES, type Position, plainNumber, positionsOf, refuseRounded } from './places.js'
 
 /** An authority's register of fuel stations: one row for each station. */
 
@@ -28,10 +28,18 @@ const TITLES = {
   area: 'uf, provincia, merchant state province, state, province, area, bundesland',
 } as const
 
-type Role = keyof typeof TITLES
+const LOCATED_TITLES = {
+  ...TITLES,
+  latitude: 'latitude, latitudine, latitud, lat, breitengrad',
+  longitude: 'longitude, longitudine, longitud, lon, lng, langengrad',
+  aliases: 'aliases, alias',
+} as const
+
+type Role = keyof typeof LOCATED_TITLES
 
 /** Names of the columns that `--column` can set. */
 export const REGISTER_COLUMNS = Object.keys(TITLES)
+export const LOCATED_COLUMNS = Object.keys(LOCATED_TITLES)
 
 export type RegisterEntry = { readonly id: string } & Readonly<Record<keyof typeof LISTING_LENGTHS_MAX, string>>
 
@@ -41,6 +49,13 @@ export interface Register {
   readonly leftOut: LeftOut
 }
 
+/** A station with what a driver's app may record of it. */
+export interface LocatedStation {
+  readonly entry: RegisterEntry
+  readonly position: Position | undefined
+  readonly names: readonly string[]
+}
+
 export interface RegisterOptions {
   readonly column?: readonly string[] | undefined
   readonly part?: string | undefined
@@ -48,18 +63,44 @@ export interface RegisterOptions {
 
 /** @throws EtalonError `cli/unreadable`, `cli/bad-table`, `cli/usage` */
 export async function readRegister(path: string, options: RegisterOptions = {}): Promise<Register> {
+  const { entries, columns, leftOut } = await readTable(path, TITLES, options)
+  return { entries, columns: columns.used, leftOut }
+}
+
+/** @throws EtalonError `cli/unreadable`, `cli/bad-table`, `cli/usage` */
+export async function readLocatedStations(path: string, options: RegisterOptions = {}): Promise<LocatedStation[]> {
+  const { entries, rows, columns } = await readTable(path, LOCATED_TITLES, options)
+  const cellsOf = (role: Role): string[] => rows.map((row) => columns.cell(row, role))
+  const positions = positionsOf(cellsOf('latitude'), cellsOf('longitude'))
+  const brands = new Set(cellsOf('brand').map(plainText))
+  return entries.map((entry, i) => {
+    const cell = (role: Role): string => columns.cell(rows[i] as Row, role)
+    const { address, city } = entry
+    const labels = [cell('name'), cell('brand')].filter((it) => it !== '')
+    const names = labels.flatMap((it) => [it, `${it} ${address}`, `${it} ${city}`, `${it} ${address} ${city}`])
+    // A brand alone names no station, even if the register has only one of it.
+    const telling = names.filter((it) => !brands.has(plainText(it)))
+    return { entry, position: positions[i], names: [...telling, ...cell('aliases').split('|')] }
+  })
+}
+
+/** `rows` has the row of each entry. */
+type RegisterTable = Omit<Register, 'columns'> & { readonly rows: readonly Row[]; readonly columns: Columns<Role> }
+
+async function readTable(path: string, titles: Titles<Role>, options: RegisterOptions): Promise<RegisterTable> {
   const text = await readTableText(path, options)
-  return withPathInErrors(path, () => registerOf(registerRows(text), options.column ?? []))
+  return withPathInErrors(path, () => registerOf(registerRows(text), titles, options.column ?? []))
 }
 
 const ID = new RegExp(Id.pattern ?? '')
 
-function registerOf(rows: readonly Row[], named: readonly string[]): Register {
-  const columns = new Columns(rows.slice(0, HEAD_LINES_MAX), TITLES, named, PLACE_FORMS)
+function registerOf(rows: readonly Row[], titles: Titles<Role>, named: readonly string[]): RegisterTable {
+  const columns = new Columns<Role>(rows.slice(0, HEAD_LINES_MAX), titles, named, PLACE_FORMS)
   columns.need('name', 'brand')
   columns.need('address')
   const { header } = columns
   const entries = new Map<string, RegisterEntry>()
+  const kept: Row[] = []
   const leftOut = new LeftOut()
   const whyLeftOut = (row: Row, { id, address, city }: RegisterEntry): string | undefined => {
     if (widthOf(row) > header.cells.length) return 'more cells than the header'
@@ -77,11 +118,13 @@ function registerOf(rows: readonly Row[], named: readonly string[]): Register {
     const entry = all[i] as RegisterEntry
     refuseRounded(entry.taxId, row.line)
     const reason = whyNoData(row, header) ?? whyLeftOut(row, entry)
-    if (reason === undefined) entries.set(plainNumber(entry.id), entry)
-    else leftOut.add(row.line, reason)
+    if (reason === undefined) {
+      entries.set(plainNumber(entry.id), entry)
+      kept.push(row)
+    } else leftOut.add(row.line, reason)
   }
   if (entries.size === 0) throw noRows('a station', leftOut)
-  return { entries: [...entries.values()], columns: columns.used, leftOut }
+  return { entries: [...entries.values()], rows: kept, columns, leftOut }
 }
 
 /** Makes ids from addresses, which outlast a change of owner. Stations that share an address also need their names. */

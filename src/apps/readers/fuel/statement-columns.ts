@@ -2,11 +2,12 @@ import type { Row } from '../table/records.js'
 import { plainTitle } from '../table/table.js'
 import { Columns, type Forms } from './columns.js'
 import { PLACE_FORMS, PLACE_TITLES } from './places.js'
+import type { Reading } from './refuel.js'
 
 /** The columns of a statement. */
 
 /** Reports of release 0.4.0 rest on exactly these. Further titles belong into `FORMS`. */
-const TITLES = {
+export const TITLES = {
   vehicle: 'vehicle id, placa, vehicle, veiculo, plate, license plate, kennzeichen, targa, device id, device',
   date: 'transaction date, data transacao, data, date, date time, data hora, datum, timestamp',
   time: 'transaction time, hora, time, uhrzeit',
@@ -23,14 +24,17 @@ const TITLES = {
   measured: 'derived volume, measured volume',
 } as const
 
-export type Role = keyof typeof TITLES
+/** The further columns of a club's pool. */
+const POOL_TITLES = { member: 'member', full: 'full' } as const
+
+export type Role = keyof typeof TITLES | keyof typeof POOL_TITLES
 
 /** Names of the columns that `--column` can set. */
-export const STATEMENT_COLUMNS = Object.keys(TITLES)
+export const STATEMENT_COLUMNS = [...Object.keys(TITLES), ...Object.keys(POOL_TITLES), 'level']
 
 const level = (when: string): string => `(?:fuel|tank|fueltank)?level(?:${when})|(?:${when})(?:fuel|tank)?level`
 
-const FORMS: Forms<Role> = {
+export const FORMS: Forms<Role> = {
   vehicle:
     '(?:vehicle|licen[cs]e|number|kfz)?(?:plate|registration|reg|kennzeichen)(?:no|number)?|(?:vehicle|asset|truck|unit|fahrzeug)(?:id|no|nr|number|name)|asset|truck|fahrzeug|immatriculation|vehicule|vehiculo|veicolo|matricula|kenteken',
   date: '(?:transaction|trans|purchase|fuel|fuell?ing|refuel|fill|event)?(?:date(?:and)?(?:time)?|timestamp)|dateofpurchase|date(?:et)?heure|fecha(?:y?hora)?|(?:beleg|tank|liefer)datum|datumuhrzeit|dataora',
@@ -61,14 +65,27 @@ export function needBill(columns: Columns<Role>): void {
   columns.need(...STATION_ROLES)
 }
 
-/** @param isFirstEdition as release 0.4.0 found them @throws EtalonError `cli/bad-table`, `cli/usage` */
-export function columnsOf(head: readonly Row[], named: readonly string[], isFirstEdition: boolean): Columns<Role> {
-  const plain = new Columns(head, TITLES, named)
-  if (isFirstEdition) return plain
+/** @throws EtalonError `cli/bad-table`, `cli/usage` */
+export function columnsOf(head: readonly Row[], named: readonly string[], reading: Reading): Columns<Role> {
+  if (reading >= 3) {
+    const pool = new Columns(head, { ...TITLES, ...POOL_TITLES }, named, WITH_PLACES)
+    // A cooperative's card statement may have a column "Member" too.
+    if (pool.has('member') && (pool.has('full') || named.some((it) => it.startsWith('member=')))) return pool
+  }
+  return fleetColumns(
+    head,
+    named.filter((it) => it !== 'member='),
+    reading,
+  )
+}
+
+function fleetColumns(head: readonly Row[], named: readonly string[], reading: Reading): Columns<Role> {
+  const plain = new Columns<Role>(head, TITLES, named)
+  if (reading === 1) return plain
   // A further column of the station would change its key, and the fleet's table of matches would no longer apply.
   const isWhole =
     isBill(plain) && plain.has('vehicle') && plain.has('date') && MEASURE_ROLES.some((it) => plain.has(it))
-  return new Columns(head, TITLES, named, isWhole ? FORMS : WITH_PLACES)
+  return new Columns<Role>(head, TITLES, named, isWhole ? FORMS : WITH_PLACES)
 }
 
 /** Returns whether an option such as `vehicle=Unit No` can apply to a file. */

@@ -37,6 +37,15 @@ export function numbersOf(cells: readonly string[], ambiguousAs: 'decimal' | 'th
   return Float64Array.from(cells, (cell) => (isWhole(cell) ? Number(cell) : (numbers.get(cell) ?? Number.NaN)))
 }
 
+export const GALLON_LITRES = 3.785_411_784
+
+/** Reads a yes or a no, as apps and spreadsheets write them. @throws EtalonError `cli/bad-table` */
+export function flagOf(cell: string, line: number): boolean {
+  if (/^(?:1(?:[.,]0+)?|y|yes|true|wahr|ja|sim|s[iíì]|oui|tak)$/i.test(cell)) return true
+  if (/^(?:|0(?:[.,]0+)?|n|no|false|falsch|nein|nee|n[aã]o|non|nie)$/i.test(cell)) return false
+  throw badTable(`${quoted(cell)} is neither yes nor no`, 'Correct the cell, or export the file in English.', line)
+}
+
 /** @throws EtalonError `cli/usage` */
 export function dateOrderOption(text: string | undefined): DateOrder | undefined {
   if (text === undefined || text === 'dmy' || text === 'mdy') return text

@@ -15,7 +15,7 @@ export interface Channel {
   readonly index: number
 }
 
-const NAME = /^(?:pid|parameter|parametro|sensor|signal|name|nome|messgro(?:ss|ß)e)(?: name)?$/
+const NAME = /^(?:pid|parameter|parametro|sensor|signal|name|nome|diagnostic|messgro(?:ss|ß)e)(?: name)?$/
 const VALUE = /^(?:value|wert|messwert|valor)$/
 const UNIT = /^(?:units?|einheit(?:en)?|unidades?)$/
 const LEVEL =
@@ -28,9 +28,10 @@ const OTHER_QUANTITY =
 const isLevel = (name: string, form: RegExp): boolean =>
   form.test(plainTitle(name)) && !OTHER_QUANTITY.test(plainTitle(name))
 
+export const isLevelTitle = (title: string): boolean => isLevel(title, LEVEL) || isLevel(title, VAGUE_LEVEL)
+
 /** Returns whether a title belongs to the header of a log of levels. */
-export const isLogTitle = (title: string): boolean =>
-  isLevel(title, LEVEL) || isLevel(title, VAGUE_LEVEL) || VALUE.test(plainTitle(title))
+export const isLogTitle = (title: string): boolean => isLevelTitle(title) || VALUE.test(plainTitle(title))
 
 const UNITS = {
   '%': /^(?:%|percent(?:age)?|per cent|pct|prozent|por ?cento|percentual)$/,
@@ -82,7 +83,7 @@ export const levelUnitOf = (unit: string): LevelUnit | undefined =>
   (['%', 'ppm', 'L'] as const).find((it) => UNITS[it].test(unit.toLowerCase()))
 
 /** Returns the unit at the end of a title: `level (%)`, `level [L]`, `level in %` or `level_pct`. */
-function unitIn(title: string): string {
+export function unitIn(title: string): string {
   const plain = plainTitle(title)
   const words = plain.split(/[^a-z%]+|(?=%)/).filter((it) => it !== '')
   const bracket = /[([]([^()[\]]{0,12})[)\]]$/.exec(plain)?.[1]?.replace(/^ ?(?:in|em) /, '')
@@ -116,7 +117,9 @@ export function channelsOf({ header, rows }: Table): Channel[] {
   }))
 }
 
-const listOf = (channels: readonly Channel[]): string => titleList(channels.map(({ name }) => name))
+export type Quantity = Pick<Channel, 'name' | 'unit'>
+
+const listOf = (channels: readonly Quantity[]): string => titleList(channels.map(({ name }) => name))
 
 /** Returns the channel with a name, or with a number from 1. @throws EtalonError `cli/usage` */
 export function namedChannel(channels: readonly Channel[], name: string): Channel {
@@ -125,13 +128,13 @@ export function namedChannel(channels: readonly Channel[], name: string): Channe
 }
 
 /** Returns the channel whose title says that it is the level. @throws EtalonError `cli/bad-table` if several do */
-export function levelChannel(channels: readonly Channel[]): Channel | undefined {
+export function levelChannel<T extends Quantity>(channels: readonly T[], option = '--column'): T | undefined {
   const clear = channels.filter(({ name }) => isLevel(name, LEVEL))
   const named = clear.length > 0 ? clear : channels.filter(({ name }) => isLevel(name, VAGUE_LEVEL))
   // Per cent is preferred, because apps compute litres from it with a tank size that the driver typed.
   const inPercent = named.filter(({ unit }) => levelUnitOf(unit) === '%')
   const best = inPercent.length > 0 ? inPercent : named
-  if (best.length > 1) throw badTable(`several columns may be the level: ${listOf(best)}`, 'Choose one with --column.')
+  if (best.length > 1) throw badTable(`several columns may be the level: ${listOf(best)}`, `Choose one with ${option}.`)
   return best[0]
 }
 

@@ -6,7 +6,7 @@ import type { Log } from './log.js'
 
 /** The odometer of a log, or the distance of its trips. */
 
-const ODOMETER = /odomet|\bodo\b|kilometerstand|km ?stand|tachostand|laufleistung|quilometragem|mileage|^km km$/
+export const ODOMETER = /odomet|\bodo\b|kilometerstand|km ?stand|tachostand|laufleistung|quilometragem|mileage|^km km$/
 const DISTANCE = /^(?=.*(?:distan|strecke))(?=.*\b(?:km|mi|miles)\b)/
 /** Titles of other quantities, such as the remaining range, the distance with the warning lamp (MIL) on, or km/h. */
 const OTHER_DISTANCE = /empty|remaining|\bmil\b|\brest|\//

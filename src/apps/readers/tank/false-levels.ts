@@ -20,7 +20,11 @@ type Segment = readonly Sample[]
  * Returns a log with its false samples among the dropped lines, or the log itself if it has none.
  * @param samples those of the log with the oldest first
  */
-export function withoutFalseLevels(log: Log, samples: readonly Sample[], context: LogContext): Log {
+export function withoutFalseLevels<T extends Pick<Log, 'samples' | 'dropped'>>(
+  log: T,
+  samples: readonly Sample[],
+  context: LogContext,
+): T {
   const withoutParked = withoutValues(samples, parkedLevels(samples, context), context.full)
   const varying = withoutValues(withoutParked, recurringLevel(excursionsIn(withoutParked, context)), context.full)
   // A short trip between two peaks looks like a dip. Once it is removed, a second pass finds the peaks as one.

@@ -1,13 +1,13 @@
 import { decimalMarkOf, possibleNumbersWith } from '../table/numbers.js'
 import { plainTitle } from '../table/table.js'
-import type { Channel } from './channels.js'
+import type { Channel, Quantity } from './channels.js'
 import { firstFrom, KM_PER_MILE } from './distance.js'
 import type { Log, Sample } from './log.js'
 
 /** The speed and the ignition at each sample, if a log has them. */
 
 /** Speed below which a vehicle counts as stationary, km/h. It is above 0, because a GPS position drifts even at rest. */
-const STATIONARY_KMH = 5
+export const STATIONARY_KMH = 5
 
 const SPEED = /speed|geschwindigkeit|veloci|vitesse|^km ?\/?h\b|^mph\b/
 const OTHER_SPEED = /engine|motor|rpm|fan|turbo|wind|limit|aver|avg|mean|max|durchschn|media|cruise|diff|shaft/
@@ -15,6 +15,19 @@ const IGNITION =
   /\b(?:ign|ignition|zue?ndung|ignicao|klemme 15|kl ?15)\b|^(?:acc|engine|motor) ?(?:on|running|status|state)?$/
 const OFF = /^(?:0(?:[.,]0+)?|off|false|no|stopped|aus|nein|falsch|desligad[ao]|n[aã]o|falso)$/i
 const ON = /^(?:1(?:[.,]0+)?|on|true|yes|running|an|ein|ja|wahr|ligad[ao]|sim|verdadeiro)$/i
+
+export const isSpeed = ({ name, unit }: Quantity): boolean =>
+  SPEED.test(plainTitle(name)) && !OTHER_SPEED.test(`${plainTitle(name)} ${unit}`)
+
+export const isIgnition = ({ name }: Quantity): boolean => IGNITION.test(plainTitle(name))
+
+export const ignitionIn = (cell: string): number | undefined => (OFF.test(cell) ? 0 : ON.test(cell) ? 1 : undefined)
+
+/** Returns the km/h that one unit of a speed stands for. */
+export function speedFactorOf({ name, unit }: Quantity): number {
+  const words = `${plainTitle(name)} ${unit}`
+  return /\bm(?:eters?)?\/s/.test(words) ? 3.6 : /\bmph\b|\bmi(?:les)?\/h/.test(words) ? KM_PER_MILE : 1
+}
 
 export interface Motion {
   kmPerHour(sample: Sample): number | undefined
@@ -26,13 +39,13 @@ export interface Motion {
 export function motionOf({ channels, samples }: Log): Motion {
   const firstLine = samples[0]?.line ?? 0
   const speeds = channels
-    .filter(({ name, unit }) => SPEED.test(plainTitle(name)) && !OTHER_SPEED.test(`${plainTitle(name)} ${unit}`))
+    .filter(isSpeed)
     .map(speedsOf)
     // A speed that is always 0 comes from a receiver without a signal.
     .find((readings) => readings.some(({ value }) => value >= STATIONARY_KMH))
   const states = channels
-    .filter(({ name }) => IGNITION.test(plainTitle(name)))
-    .map((channel) => readingsIn(channel, (cell) => (OFF.test(cell) ? 0 : ON.test(cell) ? 1 : undefined)))
+    .filter(isIgnition)
+    .map((channel) => readingsIn(channel, ignitionIn))
     .find((readings) => readings.some(({ value }) => value === 1))
   const kmPerHour = ({ line }: Sample): number | undefined => speeds && valueAt(speeds, line, firstLine)
   const isIgnitionOff = ({ line }: Sample): boolean => states !== undefined && valueAt(states, line, firstLine) === 0
@@ -56,8 +69,7 @@ function readingsIn({ rows, index }: Channel, read: (cell: string) => number | u
 }
 
 function speedsOf(channel: Channel): Reading[] {
-  const words = `${plainTitle(channel.name)} ${channel.unit}`
-  const factor = /\bm(?:eters?)?\/s/.test(words) ? 3.6 : /\bmph\b|\bmi(?:les)?\/h/.test(words) ? KM_PER_MILE : 1
+  const factor = speedFactorOf(channel)
   const numberIn = (cell: string): string => cell.replace(/ ?(?:km\/?h|mph)$/i, '')
   const mark = decimalMarkOf(channel.rows.map(({ cells }) => numberIn(cells[channel.index] ?? '')))
   return readingsIn(channel, (cell) => {

@@ -29,6 +29,6 @@ export interface LogContext {
   /** Level of a full tank. */
   readonly full: number
   readonly distances: Distances | undefined
-  readonly timeline: Timeline | undefined
+  readonly timeline: Pick<Timeline, 'momentsOf' | 'longestStepMs'> | undefined
   readonly motion: Motion
 }

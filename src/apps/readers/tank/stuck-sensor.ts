@@ -17,7 +17,7 @@ export const STUCK_KM_MAX = 50
  * @throws EtalonError `cli/bad-table`
  */
 export function stuckCheck(
-  { samples }: Log,
+  { samples }: Pick<Log, 'samples'>,
   distances: Distances | undefined,
   rowZeroLine: number,
 ): (refuel: Refuel) => EtalonError | undefined {

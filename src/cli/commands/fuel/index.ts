@@ -1,5 +1,6 @@
 import { group } from '../../command.js'
 import { importRegister } from './import.js'
+import { pool } from './pool.js'
 import { ranking } from './ranking.js'
 import { read } from './read.js'
 import { commit, declare, reveal } from './refuel.js'
@@ -10,6 +11,7 @@ import { verdict } from './verdicts.js'
 
 export const fuel = group('fuel')
   .addCommand(survey)
+  .addCommand(pool)
   .addCommand(report)
   .addCommand(withdraw)
   .addCommand(importRegister)

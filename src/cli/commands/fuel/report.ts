@@ -1,4 +1,5 @@
 import { atMostEvery } from '../../../apps/progress.js'
+import { fileName } from '../../../apps/readers/fuel/refuel.js'
 import { type Computed, prepareReport, repeatReport, submitReport } from '../../../apps/surveys/report.js'
 import {
   defaultPathOf,
@@ -7,7 +8,7 @@ import {
   readReportFile,
   surveyIdOf,
 } from '../../../apps/surveys/report-file.js'
-import { fileName, filesJson, placeText, resultJson } from '../../../apps/surveys/summary.js'
+import { filesJson, placeText, resultJson } from '../../../apps/surveys/summary.js'
 import { counted } from '../../../apps/verify/fuel/report.js'
 import { deviationText, listingText } from '../../../apps/verify/fuel/station-report.js'
 import { reading, submittingAs } from '../../command.js'
@@ -38,6 +39,7 @@ export const report = withStatementOptions(
   for (const file of statement.files) {
     const unknown = file.leftOut.reasons.filter(({ reason }) => reason.startsWith('unknown product'))
     for (const { reason, count } of unknown) say(`${fileName(file)}: ${counted(count, 'row')} left out: ${reason}`)
+    for (const note of file.notes) say(`${fileName(file)}: ${note}`)
   }
   for (const warning of warnings) say(warning)
   const what = `The report publishes the columns from "station" to "last 3 months", its period, and a salted hash of the statement. No vehicle, driver or refuelling time leaves this machine.`

@@ -1,20 +1,20 @@
+import { fileName } from '../../../apps/readers/fuel/refuel.js'
 import { readStatement, type StatementOptions } from '../../../apps/readers/fuel/statement.js'
 import { STATEMENT_COLUMNS } from '../../../apps/readers/fuel/statement-columns.js'
 import { surveyPage } from '../../../apps/surveys/page.js'
 import { type PeriodOptions, periodOf } from '../../../apps/surveys/period.js'
 import {
   contrastTexts,
-  fileName,
   fileRows,
   filesJson,
   headline,
-  NOT_PROVEN,
+  notProven,
   resultJson,
   resultRows,
   sensitivityOf,
   summaryRows,
 } from '../../../apps/surveys/summary.js'
-import { CALCULATION, surveyRefuels } from '../../../apps/surveys/survey.js'
+import { surveyRefuels } from '../../../apps/surveys/survey.js'
 import { refuseExisting, writeNewFile } from '../../../node/files/new-file.js'
 import { addingOptions, collect, command } from '../../command.js'
 import { LISTED_MAX, printResult, readInteger, say } from '../../output.js'
@@ -25,7 +25,7 @@ export const STATEMENTS = [
   'fuel-card statements and telematics exports (CSV or xlsx); they may overlap',
 ] as const
 
-export const withStatementOptions = addingOptions<Omit<StatementOptions, 'isFirstEdition'> & PeriodOptions>({
+export const withStatementOptions = addingOptions<StatementOptions & PeriodOptions>({
   from: ['--from <month>', 'first month, such as 2026-01'],
   to: ['--to <month>', 'last month'],
   column: [
@@ -44,11 +44,17 @@ export const withStatementOptions = addingOptions<Omit<StatementOptions, 'isFirs
     'which worksheet (xlsx) or ZIP entry to read, if there are several; may be repeated',
     collect,
   ],
+  telematics: [
+    '--telematics <file>',
+    'a file or part whose volumes were measured, not billed; may be repeated',
+    collect,
+  ],
+  forceJoin: ['--force-join', 'join the files even if they disagree on most refuels'],
 })
 
 export const survey = withStatementOptions(
   command('survey')
-    .description("find stations that under-deliver in a fleet's statement, offline")
+    .description("find stations that under-deliver in a fleet's statement or a club's pool, offline")
     .argument(...STATEMENTS)
     .option('--page <file>', 'write a web page with a plot of the stations')
     .option('--limit <n>', 'number of results to print; leads are always printed', '10'),
@@ -67,10 +73,10 @@ export const survey = withStatementOptions(
     ...(shown.length === 0 ? [] : [columns(resultRows(shown)) + more]),
     ...contrastTexts(results).map((text) => wrap(text)),
     ...files.map((file) => card(fileName(file), fileRows(file))),
-    ...NOT_PROVEN.map((text) => wrap(text)),
+    ...notProven(found).map((text) => wrap(text)),
   ]
   const stations = results.map(resultJson)
-  const json = { stations, ...period, ...totals, detectable: sensitivityOf(found), calculation: CALCULATION }
+  const json = { stations, ...period, ...totals, detectable: sensitivityOf(found) }
   printResult(options.json, { ...json, files: filesJson(files) }, parts.join('\n\n'))
   if (options.page === undefined) return
   writeNewFile(options.page, surveyPage(found, period, files))

@@ -1,0 +1,155 @@
+import type { Titles } from '../columns.js'
+import type { Product } from '../products.js'
+
+/** The CSV exports of fuel-log apps: their columns, flags and product codes. */
+
+export type Role =
+  | 'car'
+  | 'date'
+  | 'odometer'
+  | 'trip'
+  | 'volume'
+  | 'second-fuel'
+  | 'price'
+  | 'product'
+  | 'tank'
+  | 'fill'
+  | 'missed'
+  | 'excluded'
+  | 'station'
+  | 'city'
+  | 'latitude'
+  | 'longitude'
+
+export interface AppRow {
+  text(role: Role): string
+  number(role: Role): number
+  flag(role: Role): boolean
+  /** Returns a setting of the vehicle, from the section above the log. */
+  setting(title: string): string
+}
+
+export interface App {
+  readonly name: string
+  readonly titles: Titles<Role>
+  /** A column that tells its export from a home-made table, beside `REQUIRED_ROLES`. */
+  readonly mark: Role
+  /** Returns a product, or a name to look up. That is empty if the export has none. */
+  product(row: AppRow): { readonly kind: Product } | { readonly name: string }
+  isFull(row: AppRow): boolean
+  /** Whether the driver marked the distance since the previous refuel as unusable. */
+  followsGap(row: AppRow): boolean
+}
+
+/** A table with all these columns of an app is its export. */
+export const REQUIRED_ROLES = ['date', 'odometer', 'volume', 'fill'] as const
+
+const POSITION = { latitude: 'latitude, breitengrad', longitude: 'longitude, langengrad' } as const
+
+function coded(app: string, code: number, kind: Product | undefined): ReturnType<App['product']> {
+  if (kind !== undefined) return { kind }
+  return { name: code > 0 ? `${app} ${code}` : '' }
+}
+
+/** By the hundreds of the code. Electricity counts as `gas`, because it moves the car and is not sold by the litre. */
+const FUELIO_PRODUCTS = [undefined, 'gasoline', 'diesel', 'ethanol', 'gas', 'gas', 'gas'] as const
+/** In the column `Full`: a partial fill, for which the driver estimated the level. */
+const FUELIO_ESTIMATED = 2
+
+const FUELIO: App = {
+  name: 'Fuelio',
+  mark: 'missed',
+  titles: {
+    date: 'data, date',
+    odometer: 'odo',
+    volume: 'fuel, kg, kwh, m3, gge',
+    product: 'fuel type',
+    tank: 'tank number',
+    fill: 'full',
+    missed: 'missed',
+    excluded: 'exclude distance',
+    station: 'city',
+    ...POSITION,
+  },
+  product(row) {
+    const code = row.number('product') || Number(row.setting(`Tank${row.number('tank') || 1}Type`))
+    return coded('Fuelio', code, FUELIO_PRODUCTS[Math.floor(code / 100)])
+  },
+  isFull: (row) => row.number('fill') !== FUELIO_ESTIMATED && row.flag('fill'),
+  followsGap: (row) => row.flag('missed') || row.number('excluded') > 0,
+}
+
+const DRIVVO: App = {
+  name: 'Drivvo',
+  mark: 'product',
+  titles: {
+    car: 'vehicle, vehicle name, veiculo, nome do veiculo, vehiculo',
+    date: 'date, data, fecha',
+    odometer: 'odometer, odometro',
+    volume: 'volume, volumen',
+    'second-fuel': 'second fuel, segundo combustivel, segundo combustible',
+    price: 'price l, price gal, price gallon, preco l, precio l, precio gal',
+    product: 'fuel, combustivel, combustible',
+    fill: 'filled tank completely, full tank, completou o tanque, tanque cheio, tanque lleno',
+    station: 'gas station, posto de combustivel, gasolinera',
+    ...POSITION,
+  },
+  // The app abbreviates gasoline, as in "Gas Premium".
+  product: (row) => ({
+    name: row.text('product').replace(/^gas\.? (?=regular|mid|premium|comum|aditiv)/i, 'Gasoline '),
+  }),
+  isFull: (row) => row.flag('fill'),
+  followsGap: () => false,
+}
+
+const FUELLY: App = {
+  name: 'Fuelly',
+  mark: 'missed',
+  titles: {
+    car: 'car name',
+    date: 'fuelup date',
+    odometer: 'odometer',
+    volume: 'gallons, litres, liters',
+    fill: 'partial fuelup',
+    missed: 'missed fuelup',
+    station: 'brand',
+    ...POSITION,
+  },
+  product: () => ({ name: '' }),
+  isFull: (row) => !row.flag('fill'),
+  followsGap: (row) => row.flag('missed'),
+}
+
+const SPRITMONITOR_PRODUCTS: readonly (readonly [Product, readonly number[]])[] = [
+  ['diesel', [1, 2, 4, 25]],
+  ['gasoline', [6, 7, 8, 9, 16, 18, 20, 22]],
+  ['ethanol', [15]],
+  ['gas', [12, 13, 14, 19, 23, 24]],
+  ['other', [21]],
+]
+/** The other types are 0 for an invalid entry, and 2 for a partial fill. */
+const [SPRITMONITOR_FULL, SPRITMONITOR_FIRST] = [1, 3]
+
+const SPRITMONITOR: App = {
+  name: 'Spritmonitor',
+  mark: 'trip',
+  titles: {
+    date: 'datum, date',
+    odometer: 'km stand, odometer',
+    trip: 'teil km, trip',
+    volume: 'spritmenge, quantity',
+    product: 'kraftstoff, fuel',
+    fill: 'tankart, type',
+    station: 'tankstelle, company',
+    city: 'ort, location',
+    ...POSITION,
+  },
+  product(row) {
+    const code = row.number('product')
+    return coded('Spritmonitor', code, SPRITMONITOR_PRODUCTS.find(([, codes]) => codes.includes(code))?.[0])
+  },
+  isFull: (row) => [SPRITMONITOR_FULL, SPRITMONITOR_FIRST].includes(row.number('fill')),
+  followsGap: (row) => row.number('fill') === SPRITMONITOR_FIRST,
+}
+
+export const APPS: readonly App[] = [FUELIO, DRIVVO, FUELLY, SPRITMONITOR]

@@ -1,0 +1,66 @@
+import { assert } from '../../../../base/assert.js'
+import { groupBy } from '../../../../base/group-by.js'
+import { type Alignment, type Entry, reachMsOf } from './pairs.js'
+
+/**
+ * Finds the intervals between two bills in which a vehicle also refuelled elsewhere, at a depot or on another card. That
+ * fuel would make the next station look generous, and the others short by comparison.
+ */
+
+/** Share of a vehicle's remaining intervals that may hide such a refuel. Up to here, the survey rejects them as outliers. */
+const HIDDEN_SHARE_MAX = 0.2
+
+export class Gaps {
+  /** Bills whose refuel a measurement shows too. */
+  readonly confirmed = new Set<Entry>()
+  readonly #afterGap = new Set<Entry>()
+  readonly #billsOf: ReadonlyMap<string, readonly Entry[]>
+
+  /** @param bills sorted by vehicle and time */
+  constructor(bills: readonly Entry[]) {
+    this.#billsOf = groupBy(bills, ({ refuel }) => refuel.vehicle)
+  }
+
+  add(measurements: readonly Entry[], { fits, aheadMs }: Alignment): void {
+    const billed = new Set<Entry>()
+    for (const [bill, [only, rival]] of groupBy(fits, ({ known }) => known)) {
+      // One refuel may be paid in parts, but one bill does not explain two refuels.
+      if (only === undefined || rival !== undefined) continue
+      this.confirmed.add(bill)
+      billed.add(only.added)
+    }
+    for (const { refuel, timeMs } of measurements.filter((it) => !billed.has(it))) {
+      const { vehicle, earliestMs } = refuel
+      const { during, next } = this.#around(vehicle, (earliestMs ?? timeMs) - aheadMs, timeMs - aheadMs)
+      if (earliestMs !== undefined && during.length > 0) {
+        for (const bill of during) this.confirmed.add(bill)
+      } else {
+        // The refuel may have come before or after a bill of about the same time.
+        for (const bill of during.concat(next ?? [])) this.#afterGap.add(bill)
+      }
+    }
+  }
+
+  /** Sets `followsGap` in the bills. */
+  mark(): void {
+    for (const bills of this.#billsOf.values()) {
+      const intervals = bills.slice(1)
+      const broken = intervals.filter((it) => this.#afterGap.has(it))
+      const seen = bills.filter((it) => this.confirmed.has(it)).length
+      // Measurements that miss billed refuels miss unbilled ones just as often.
+      const hidden = (broken.length * (bills.length - seen)) / Math.max(1, seen)
+      const isReliable = hidden <= HIDDEN_SHARE_MAX * (intervals.length - broken.length)
+      for (const bill of isReliable ? broken : intervals) bill.refuel = { ...bill.refuel, followsGap: true }
+    }
+  }
+
+  #around(vehicle: string, fromMs: number, toMs: number): { during: Entry[]; next: Entry | undefined } {
+    assert(fromMs <= toMs, 'a pause in a log must not end before it begins')
+    const bills = this.#billsOf.get(vehicle) ?? []
+    const isLater = (bill: Entry): boolean => bill.timeMs - reachMsOf(bill) > toMs
+    return {
+      during: bills.filter((it) => it.timeMs + reachMsOf(it) >= fromMs && !isLater(it)),
+      next: bills.find(isLater),
+    }
+  }
+}

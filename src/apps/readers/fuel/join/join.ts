@@ -1,0 +1,137 @@
+import { groupBy } from '../../../../base/group-by.js'
+import { DAY_MS } from '../../../../base/units.js'
+import type { Place } from '../places.js'
+import { type FileRefuels, hasClock, inOrder, orZero, type Reading, type Refuel } from '../refuel.js'
+import { refuseDailyTotals, refuseFewPartners, refuseOtherVolumes } from './agreement.js'
+import { Gaps } from './gaps.js'
+import {
+  align,
+  byVehicleAndTime,
+  candidatesOf,
+  clockDifference,
+  closestPairs,
+  type Entry,
+  isSameSale,
+  nearPairs,
+  type Pair,
+  uniquePairs,
+} from './pairs.js'
+
+/**
+ * Finds the rows of several files that are one refuel, and merges them. The order of the files does not matter.
+ *
+ * Files about a vehicle must agree on its refuels. Where they disagree on a few, the affected intervals are not used.
+ * Where they disagree on most, the join stops. Reading 2 lacks this rule.
+ */
+
+export interface JoinOptions {
+  readonly reading: Reading
+  /** Joins the files even if they disagree on most refuels. */
+  readonly isForced: boolean
+  /** How the files spell each vehicle, for messages. */
+  readonly spellings?: ReadonlyMap<string, string>
+}
+
+/** @throws EtalonError `cli/bad-table` */
+export function joinFiles(files: readonly FileRefuels[], { reading, isForced, spellings }: JoinOptions): Refuel[] {
+  const sorted = files.map((it) => ({ ...it, key: precedenceOf(it) })).sort((a, b) => (a.key < b.key ? -1 : 1))
+  const statements = sorted.filter(({ file }) => file.isBill)
+  const measurements = sorted.filter(({ file }) => !file.isBill)
+  const isChecked = reading >= 3 && !isForced
+  if (isChecked) refuseDailyTotals(measurements, statements)
+  const bills = joinBills(statements, isChecked)
+  if (reading < 3) {
+    for (const read of measurements) addUnchecked(bills, entriesOf(read))
+  } else if (measurements.length > 0) {
+    const gaps = new Gaps(bills)
+    for (const read of measurements) addMeasurements(bills, entriesOf(read), gaps)
+    if (isChecked) refuseFewPartners(bills, gaps.confirmed, measurements, spellings)
+    gaps.mark()
+  }
+  return bills.map(({ refuel }) => refuel)
+}
+
+function joinBills(statements: readonly FileRefuels[], isChecked: boolean): Entry[] {
+  let bills: Entry[] = []
+  for (const read of statements) {
+    const entries = entriesOf(read)
+    const candidates = candidatesOf(bills, entries).filter(isSameSale)
+    const aheadMs = clockDifference(candidates)
+    const pairs = closestPairs(nearPairs(candidates, aheadMs), aheadMs)
+    if (isChecked) refuseOtherVolumes(bills, entries, pairs)
+    for (const { added } of pairs) read.file.leftOut.add(added.refuel.line, 'repeats another row')
+    const alone = bills.length === 0 ? entries : mergeAll(entries, pairs, aheadMs)
+    bills = bills.concat(alone).sort(byVehicleAndTime)
+  }
+  return bills
+}
+
+function addMeasurements(bills: readonly Entry[], entries: readonly Entry[], gaps: Gaps): void {
+  const alignment = align(
+    bills,
+    entries.filter(({ refuel }) => refuel.earliestMs === undefined),
+  )
+  gaps.add(entries, alignment)
+  leaveOut(mergeAll(entries, uniquePairs(alignment.fits), alignment.aheadMs))
+}
+
+function addUnchecked(bills: readonly Entry[], entries: readonly Entry[]): void {
+  const candidates = candidatesOf(bills, entries)
+  const aheadMs = clockDifference(candidates)
+  leaveOut(mergeAll(entries, uniquePairs(nearPairs(candidates, aheadMs)), aheadMs))
+}
+
+function leaveOut(measurements: readonly Entry[]): void {
+  for (const { file, line, rise } of measurements.map(({ refuel }) => refuel)) {
+    const hasReason = file.isLog && Number.isNaN(rise)
+    if (!hasReason) file.leftOut.add(line, 'no refuel in a statement fits it, or several do')
+  }
+}
+
+/** Merges the pairs, and returns the entries without a partner. */
+function mergeAll(entries: readonly Entry[], pairs: readonly Pair[], aheadMs: number): Entry[] {
+  for (const pair of pairs) merge(pair)
+  const paired = new Set(pairs.map(({ added }) => added))
+  for (const [file, own] of groupBy(entries, ({ refuel }) => refuel.file)) {
+    file.joined = { refuels: own.length, partners: own.filter((it) => paired.has(it)).length, aheadMs }
+  }
+  return entries.filter((it) => !paired.has(it))
+}
+
+/** Returns a text that sorts bills first, and of those the most precise one. Where two files have a value, the first one counts. */
+function precedenceOf({ file, refuels, stepLitres }: FileRefuels): string {
+  const hasSeconds = refuels.some(({ timeMs }) => timeMs % 60_000 !== 0)
+  const sums = (['timeMs', 'litres', 'odometer', 'counter', 'rise'] as const).map((field) =>
+    refuels.reduce((sum, it) => sum + orZero(it[field]), 0),
+  )
+  return [!file.isBill, !hasClock(refuels), !hasSeconds, stepLitres.toFixed(4), ...sums].join()
+}
+
+/** Leaves out the rows that a file repeats, because each of them would need a partner. */
+function entriesOf({ file, refuels, stepLitres }: FileRefuels): Entry[] {
+  const isTimed = hasClock(refuels)
+  const entries = refuels
+    .map((refuel) => ({ refuel, stepLitres, hasClock: isTimed, timeMs: refuel.timeMs + (isTimed ? 0 : DAY_MS / 2) }))
+    .sort((a, b) => byVehicleAndTime(a, b) || inOrder(a.refuel, b.refuel))
+  return entries.filter(({ refuel }, i) => {
+    const before = entries[i - 1]?.refuel
+    const isAlike =
+      before?.vehicle === refuel.vehicle && before.product === refuel.product && inOrder(before, refuel) === 0
+    const isRepeated = isAlike && (file.isBill || Object.is(before.rise, refuel.rise))
+    if (isRepeated) refuel.file.leftOut.add(refuel.line, 'repeats another row')
+    return !isRepeated
+  })
+}
+
+const detailsOf = (place: Place | undefined): number => Object.values(place ?? {}).filter((it) => it !== '').length
+
+function merge({ known, added }: Pair): void {
+  const [a, b] = [known.refuel, added.refuel]
+  const { litres, isRound } = added.stepLitres < known.stepLitres ? b : a
+  const { rise, level } = Number.isNaN(a.rise) ? b : a
+  const odometer = Number.isNaN(a.odometer) ? b.odometer : a.odometer
+  const counter = Number.isNaN(a.counter) ? b.counter : a.counter
+  const place = detailsOf(b.place) > detailsOf(a.place) ? b.place : a.place
+  known.refuel = { ...a, place, litres, isRound, odometer, counter, rise, level }
+  known.stepLitres = Math.min(known.stepLitres, added.stepLitres)
+}

@@ -1,0 +1,173 @@
+import { groupBy } from '../../../../base/group-by.js'
+import { badTable, quoted, withPathInErrors } from '../../table/records.js'
+import { levelChannel, levelUnitOf } from '../../tank/channels.js'
+import { KM_PER_MILE } from '../../tank/distance.js'
+import { type Rise, risesOf, type Timed } from '../../tank/merged-log.js'
+import { STATIONARY_KMH, speedFactorOf } from '../../tank/motion.js'
+import { JOINED_APART_MS_MAX } from '../join/pairs.js'
+import { plainNumber } from '../places.js'
+import { type FileRefuels, fileName, type Refuel, type StatementFile } from '../refuel.js'
+import type { Kind, LevelLog, LogChannel } from './level-log.js'
+
+/** Merges the logs of each vehicle, and turns them into refuels. A refuel often lies between two files. */
+
+/**
+ * Usual time between two samples of the level.
+ * @limit ms: A warning says that refuels will be missed.
+ */
+const LOG_STEP_MS_MAX = 120_000
+const KMH_PER_KNOT = 1.852
+/** Without a unit, this quantile of the levels counts as a full tank, so that a sensor's error code does not. */
+const FULL_QUANTILE = 0.98
+
+/** What one file has about one vehicle. */
+interface Track {
+  readonly log: LevelLog
+  readonly vehicle: string
+  readonly level: LogChannel
+  readonly channels: readonly LogChannel[]
+}
+
+type Point = Timed & Pick<Refuel, 'file' | 'line'>
+type VehicleOf = (log: LevelLog, cell: string) => string
+
+/**
+ * Returns the name of a vehicle in a log. OBD apps name none, and Traccar has only its internal number, so the name of the
+ * worksheet, the file or its folder may stand in.
+ * @throws EtalonError `cli/bad-table`
+ */
+export function vehicleInLog({ file, name, channels }: LevelLog, cell: string, known: ReadonlySet<string>): string {
+  const isAlone = channels.every(({ vehicle }) => vehicle === cell)
+  if (!isAlone || (cell !== '' && !/^deviceid$/i.test(file.columns.vehicle ?? ''))) return cell
+  const names = [file.part ?? '', ...name.split('/').reverse()].map((it) => it.replace(/\.[a-z]{3,4}$/i, ''))
+  const found = names.find((it) => plainNumber(it) !== '' && known.has(plainNumber(it))) ?? cell
+  if (found !== '') return found
+  const remedy =
+    'Name the file or its folder after the vehicle, as the statement spells it, or use --column vehicle=TITLE.'
+  throw badTable('the log does not say which vehicle it belongs to', remedy)
+}
+
+/** Returns the refuels for each kind of export, because each may have its own time zone. @throws EtalonError `cli/bad-table` */
+export function refuelsOfLogs(logs: readonly LevelLog[], vehicleOf: VehicleOf): FileRefuels[] {
+  const tracks = logs.flatMap((log) => withPathInErrors(log.file.path, () => tracksOf(log, vehicleOf)))
+  for (const own of groupBy(tracks, ({ vehicle }) => vehicle).values()) refuseMixedUnits(own)
+  const kindOf = ({ file }: LevelLog): string | undefined => file.columns.date
+  return [...groupBy(logs, kindOf)].map(([kind, [first]]) => {
+    const byVehicle = groupBy(
+      tracks.filter(({ log }) => kindOf(log) === kind),
+      ({ vehicle }) => vehicle,
+    )
+    const refuels = [...byVehicle.values()].flatMap(refuelsOf)
+    return { file: first?.file as StatementFile, refuels, stepLitres: Number.POSITIVE_INFINITY }
+  })
+}
+
+function tracksOf(log: LevelLog, vehicleOf: VehicleOf): Track[] {
+  const tracks = [...groupBy(log.channels, ({ vehicle }) => vehicle)].flatMap(([cell, channels]) => {
+    const levels = channels.filter(({ kind, values }) => kind === 'level' && values.some((it) => it > 0))
+    const level = levels.length === 1 ? levels[0] : levelChannel(levels, '--column level=TITLE')
+    return level === undefined ? [] : { log, vehicle: vehicleOf(log, cell), level, channels }
+  })
+  if (tracks.length === 0) log.file.notes.push('the log has no fuel level')
+  else if (log.stepMs > LOG_STEP_MS_MAX && Number.isFinite(log.stepMs)) {
+    const minutes = Math.round(log.stepMs / 60_000)
+    log.file.notes.push(`the level is logged only every ${minutes} minutes, which misses refuels; log it every minute`)
+  }
+  return tracks
+}
+
+const unitOf = ({ level: { unit } }: Track): string => levelUnitOf(unit) ?? (/percent/.test(unit) ? '%' : unit)
+
+function refuseMixedUnits([first, ...others]: readonly Track[]): void {
+  const other = first && others.find((it) => unitOf(it) !== unitOf(first))
+  if (first === undefined || other === undefined) return
+  const [a, b] = [first, other].map((it) => `${quoted(unitOf(it))} in ${fileName(it.log.file)}`)
+  throw badTable(`the level of one vehicle has the unit ${a}, and ${b}`, 'Use only the logs with one of these units.')
+}
+
+function refuelsOf(tracks: readonly Track[]): Refuel[] {
+  const first = tracks[0] as Track
+  const isPercent = unitOf(first) === '%'
+  const level = merged(tracks, 'level').filter(({ file, line, value }) => {
+    const isPossible = value > 0 && (!isPercent || value <= 100)
+    if (!isPossible) file.leftOut.add(line, value > 0 ? 'level above 100 %' : 'sensor drop-out')
+    return isPossible
+  })
+  if (level.length === 0) return []
+  const full = isPercent
+    ? 100
+    : Float64Array.from(level, ({ value }) => value).sort()[Math.floor(FULL_QUANTILE * level.length)]
+  const odometer = merged(tracks, 'odometer').filter(({ value }) => value > 0)
+  const log = { level, odometer, speed: merged(tracks, 'speed'), ignition: merged(tracks, 'ignition') }
+  return risesOf(log, full ?? 0).map((rise) => refuelOf(rise, first.vehicle))
+}
+
+/** Returns the readings of one quantity in the order of time. Where files overlap, only one of them counts. */
+function merged(tracks: readonly Track[], kind: Kind): Point[] {
+  // A speed or an ignition that is always 0 comes from an input that is not connected.
+  const least = kind === 'speed' ? STATIONARY_KMH : 1
+  const isUsable = (it: LogChannel): boolean => it.kind === kind && it.values.some((value) => value >= least)
+  // Two odometers of one vehicle differ, so all files must use the same one.
+  const [name] = tracks.flatMap(({ channels }) => channels.filter(isUsable).map((it) => it.name)).sort()
+  const points = tracks
+    .flatMap(({ log, level, channels }) => {
+      const channel = kind === 'level' ? level : channels.find((it) => it.name === name)
+      return channel === undefined ? [] : pointsOf(log, channel)
+    })
+    .sort((a, b) => a.timeMs - b.timeMs)
+  const kept: Point[] = []
+  for (const point of points) {
+    const last = kept.at(-1)
+    if (last?.timeMs !== point.timeMs || last.file === point.file) kept.push(point)
+  }
+  return kept
+}
+
+function pointsOf({ file, isTraccar }: LevelLog, channel: LogChannel): Point[] {
+  const factor = factorOf(channel, isTraccar)
+  const points: Point[] = []
+  for (const [i, line] of channel.lines.entries()) {
+    const [timeMs = Number.NaN, value = Number.NaN] = [channel.timesMs[i], channel.values[i]]
+    if (!Number.isNaN(timeMs + value)) points.push({ file, line, timeMs, value: value * factor })
+    else if (channel.kind === 'level')
+      file.leftOut.add(line, Number.isNaN(timeMs) ? 'no date' : 'the level is not a number')
+  }
+  return points
+}
+
+function factorOf(channel: LogChannel, isTraccar: boolean): number {
+  const { kind, unit } = channel
+  if (kind === 'speed') return isTraccar && unit === '' ? KMH_PER_KNOT : speedFactorOf(channel)
+  if (kind !== 'odometer') return 1
+  if (/^mi$|mile/.test(unit)) return KM_PER_MILE
+  const isMetres =
+    unit === '' ? isTraccar || channel.name.startsWith('Diagnostic') : /^m$|(?<!kilo)met(?:er|re)/.test(unit)
+  return isMetres ? 0.001 : 1
+}
+
+/** A rise without a volume is a refuel too, because it ends an interval if no bill explains it. */
+function refuelOf({ before, after, levels }: Rise<Point>, vehicle: string): Refuel {
+  const { file, line, timeMs } = after
+  const isPaused = timeMs - before.timeMs > JOINED_APART_MS_MAX
+  const known = isPaused ? 'the log pauses across this refuel' : levels
+  if (typeof known === 'string') file.leftOut.add(line, known)
+  const unmeasured = {
+    litres: Number.NaN,
+    odometer: Number.NaN,
+    counter: Number.NaN,
+    rise: Number.NaN,
+    level: Number.NaN,
+  }
+  return {
+    file,
+    line,
+    vehicle,
+    timeMs,
+    place: undefined,
+    product: 'gas',
+    isRound: false,
+    ...unmeasured,
+    ...(typeof known !== 'string' && known),
+    ...(isPaused && { earliestMs: before.timeMs }),
+  }
+}

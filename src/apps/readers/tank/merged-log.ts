@@ -1,0 +1,137 @@
+import { assert } from '../../../base/assert.js'
+import type { Distances } from './distance.js'
+import { withoutFalseLevels } from './false-levels.js'
+import { findRefuels } from './find-refuels.js'
+import { FULL_PPM, type Sample } from './log.js'
+import { measureRefuel } from './measure.js'
+import { type Motion, STATIONARY_KMH } from './motion.js'
+import { type LogContext, type Refuel, RISE_SHARE_MIN, SIDE_SAMPLES_MAX } from './refuel.js'
+import { median } from './side-level.js'
+import { stuckCheck } from './stuck-sensor.js'
+
+/**
+ * Finds the refuels in readings that were merged from several files. Their quantities belong together by time and not
+ * by row, so a sample's `line` is its position among the levels.
+ */
+
+export interface Timed {
+  readonly timeMs: number
+  readonly value: number
+}
+
+/** The readings of one vehicle, the oldest first. The odometer is in km, the speed in km/h, and the ignition is 0 or 1. */
+export type MergedLog<T extends Timed> = Readonly<Record<'level' | 'odometer' | 'speed' | 'ignition', readonly T[]>>
+
+export interface Rise<T> {
+  /** The readings on either side of it. */
+  readonly before: T
+  readonly after: T
+  /** The levels at the pump in the unit of the log, or why they are not known. */
+  readonly levels: { readonly rise: number; readonly level: number } | string
+}
+
+/** A speed reading says nothing about a level that is further from it. */
+const SPEED_AGE_MS_MAX = 60_000
+/** Time on each side over which an unsteady rise must last to be a refuel. */
+const LASTING_MS = 30 * 60_000
+const NO_CELLS: readonly string[] = []
+
+/** @param full the level of a full tank */
+export function risesOf<T extends Timed>(log: MergedLog<T>, full: number): Rise<T>[] {
+  assert(full > 0, 'a full tank must have a positive level')
+  const scale = FULL_PPM / full
+  const all = log.level.map(
+    ({ value }, line): Sample => ({ line, level: Math.round(value * scale), cells: NO_CELLS, text: '' }),
+  )
+  const { samples } = withoutFalseLevels({ samples: all, dropped: [] }, all, contextOf(log))
+  // The time of the false samples now counts as a pause.
+  const kept = { ...log, level: samples.map(({ line }) => log.level[line] as T) }
+  const renumbered = samples.map((it, line) => ({ ...it, line }))
+  const context = contextOf(kept)
+  const stuck = stuckCheck({ samples: renumbered }, context.distances, 0)
+  const levelsOf = (refuel: Refuel): Rise<T>['levels'] => {
+    if (stuck(refuel) !== undefined) return 'refuel next to a stuck sensor'
+    const { doubt, rise, after } = measureRefuel(refuel, context)
+    if (doubt !== undefined) return 'rise of unknown volume, because the vehicle may have driven between the samples'
+    return { rise: rise / scale, level: median(after) / scale }
+  }
+  const at = (line = 0): T => kept.level[line] as T
+  const { refuels, unsteady } = findRefuels(renumbered, context)
+  const lasting = unsteady.filter(
+    ({ line }) => usualLevel(kept.level, line, 1) - usualLevel(kept.level, line - 1, -1) >= 2 * RISE_SHARE_MIN * full,
+  )
+  return [
+    ...refuels.map((it) => ({
+      before: at(it.before.at(-1)?.line),
+      after: at(it.after[0]?.line),
+      levels: levelsOf(it),
+    })),
+    ...lasting.map(({ line }) => ({
+      before: at(line - 1),
+      after: at(line),
+      levels: 'rise without steady levels around it',
+    })),
+  ]
+}
+
+/** Returns the median level from a position forwards (1) or backwards (-1). */
+function usualLevel(levels: readonly Timed[], edge: number, step: 1 | -1): number {
+  const side = Array.from({ length: 4 * SIDE_SAMPLES_MAX }, (_, i) => levels[edge + i * step] ?? []).flat()
+  return median(
+    side.filter(({ timeMs }) => Math.abs(timeMs - (side[0]?.timeMs ?? 0)) <= LASTING_MS).map(({ value }) => value),
+  )
+}
+
+type Clock = (line: number) => number
+
+function contextOf(log: MergedLog<Timed>): LogContext {
+  const timeAt: Clock = (line) => log.level[line]?.timeMs ?? Number.NaN
+  return {
+    full: FULL_PPM,
+    distances: log.odometer.length === 0 ? undefined : distancesOf(log.odometer, timeAt),
+    motion: motionOf(log, timeAt),
+    timeline: {
+      momentsOf: ({ line }) => [timeAt(line)],
+      longestStepMs(earlier, later) {
+        let longest: number | undefined
+        for (let i = earlier.line; i < later.line; i++) longest = Math.max(longest ?? 0, timeAt(i + 1) - timeAt(i))
+        return longest
+      },
+    },
+  }
+}
+
+/** Returns the last reading up to a time, and the first one from that time on. */
+function around(readings: readonly Timed[], timeMs: number): [Timed | undefined, Timed | undefined] {
+  let [low, high] = [0, readings.length]
+  while (low < high) {
+    const middle = (low + high) >> 1
+    if ((readings[middle] as Timed).timeMs < timeMs) low = middle + 1
+    else high = middle
+  }
+  return [readings[low]?.timeMs === timeMs ? readings[low] : readings[low - 1], readings[low]]
+}
+
+function distancesOf(odometer: readonly Timed[], timeAt: Clock): Distances {
+  const upTo = (line: number): number | undefined => around(odometer, timeAt(line))[0]?.value
+  const from = (line: number): number | undefined => around(odometer, timeAt(line))[1]?.value
+  const driven = (start = Number.NaN, end = Number.NaN): number | undefined => (end >= start ? end - start : undefined)
+  return {
+    at: (line) => from(line) ?? upTo(line),
+    over: (first, last) => driven(from(first), upTo(last)) ?? 0,
+    between: (earlier, later) => driven(upTo(earlier), from(later)),
+  }
+}
+
+function motionOf({ speed, ignition }: MergedLog<Timed>, timeAt: Clock): Motion {
+  const kmPerHour = ({ line }: Sample): number | undefined =>
+    around(speed, timeAt(line)).find((it) => it && Math.abs(it.timeMs - timeAt(line)) <= SPEED_AGE_MS_MAX)?.value
+  return {
+    kmPerHour,
+    isStationary(sample) {
+      const value = kmPerHour(sample)
+      return value === undefined ? undefined : value < STATIONARY_KMH
+    },
+    isIgnitionOff: ({ line }) => around(ignition, timeAt(line))[0]?.value === 0,
+  }
+}

@@ -1,0 +1,31 @@
+import { assert } from '../../base/assert.js'
+import { groupBy } from '../../base/group-by.js'
+import { sumOf } from './statistics.js'
+
+/** Limits what one member of a club can do to a result. Unlike a card issuer's statement, a member's file may be invented. */
+
+/** Refuels of one member that count at one station, or for the seasonal correction of one month. */
+export const MEMBER_REFUELS_MAX = 4
+/** No member counts as more precise than this, or than the pool's median. */
+export const MEMBER_NOISE_MIN = 0.04
+/** Members that a result needs, including the two that are dropped. */
+export const RESULT_MEMBERS_MIN = 6
+
+/** How a vehicle's refuels at one station differ from its others. */
+export interface Difference {
+  readonly member: string | undefined
+  readonly value: number
+  readonly variance: number
+}
+
+/** Returns one difference for each member, without the highest and the lowest. A second car or baseline adds no weight. */
+export function trimmedByMember(differences: readonly Difference[]): Difference[] {
+  const byMember = groupBy(differences, ({ member }) => member)
+  assert(!byMember.has(undefined), 'every refuel in a pool must have a member')
+  const combined = [...byMember].map(([member, own]) => ({
+    member,
+    value: sumOf(own, (it) => it.value / it.variance) / sumOf(own, (it) => 1 / it.variance),
+    variance: own.reduce((least, it) => Math.min(least, it.variance), Number.POSITIVE_INFINITY),
+  }))
+  return combined.sort((a, b) => a.value - b.value).slice(1, -1)
+}

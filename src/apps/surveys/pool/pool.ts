@@ -1,0 +1,145 @@
+import { basename, join } from 'node:path'
+import { EtalonError, usage } from '../../../base/errors.js'
+import { groupBy } from '../../../base/group-by.js'
+import { DAY_MS } from '../../../base/units.js'
+import { csvLine } from '../../../metrology/formats/spreadsheet.js'
+import type { Say } from '../../progress.js'
+import { plainText } from '../../readers/fuel/columns.js'
+import type { LoggedRefuel } from '../../readers/fuel/drivers/fuel-log.js'
+import { namedProducts, productReader } from '../../readers/fuel/products.js'
+import { inOrder, READING } from '../../readers/fuel/refuel.js'
+import type { LocatedStation, RegisterEntry } from '../../readers/fuel/register.js'
+import type { StatementOptions } from '../../readers/fuel/statement.js'
+import { STATEMENT_ROWS_MAX } from '../../readers/fuel/statement-rows.js'
+import { dateOrderOption } from '../../readers/fuel/values.js'
+import { badTable } from '../../readers/table/records.js'
+import { listFolder, type Member, readMember } from './member.js'
+import { StationFinder } from './stations.js'
+
+/** Turns the folders of a club's members into one statement, without names, plates, notes or positions. */
+
+/** Fewest equal refuels in two folders that can be more than a coincidence. */
+const COPIES_MIN = 3
+
+export interface PooledRefuel extends LoggedRefuel {
+  readonly station: RegisterEntry | undefined
+}
+
+export interface PooledMember extends Member {
+  /** `null` without refuels. */
+  readonly pseudonym: string | null
+  readonly refuels: readonly PooledRefuel[]
+}
+
+type PoolOptions = Pick<StatementOptions, 'product' | 'dates'>
+
+/**
+ * @param say gets the problems of further folders, so that a club learns of all in one run
+ * @throws EtalonError `cli/unreadable`, `cli/bad-table`, `cli/usage`
+ */
+export async function readPool(
+  folder: string,
+  stations: readonly LocatedStation[],
+  options: PoolOptions,
+  say: Say,
+): Promise<PooledMember[]> {
+  const members = await readMembers(folder, options, say)
+  refuseCopies(folder, members)
+  // Numbers in the order of the folders would give away the initials.
+  const firsts = members.flatMap(({ refuels }) => refuels[0] ?? []).sort(inOrder)
+  const pseudonyms = new Map<LoggedRefuel | undefined, string>(firsts.map((it, i) => [it, `m${i + 1}`]))
+  const finder = new StationFinder(stations)
+  return members.map((member) => ({
+    ...member,
+    pseudonym: pseudonyms.get(member.refuels[0]) ?? null,
+    refuels: member.refuels.map((it) => ({ ...it, station: finder.find(it) })),
+  }))
+}
+
+async function readMembers(folder: string, { product = [], dates }: PoolOptions, say: Say): Promise<Member[]> {
+  const [order, named, byName] = [dateOrderOption(dates), namedProducts(product), productReader(product, READING)]
+  const { files, folders } = listFolder(folder)
+  if (folders.length === 0)
+    throw usage(`${folder} has no folders`, "Put each member's files into a folder of their own.")
+  for (const path of files) say(`${path} was not read, because it is in no member's folder`)
+  const members: Member[] = []
+  let problem: EtalonError | undefined
+  let rows = 0
+  for (const path of folders) {
+    const usual = named.get(plainText(basename(path))) ?? named.get('')
+    try {
+      const member = await readMember(path, { order, productOf: (name) => (name === '' ? usual : byName(name)) })
+      members.push(member)
+      rows += member.refuels.length
+    } catch (error) {
+      if (!(error instanceof EtalonError)) throw error
+      if (problem !== undefined) say(`${problem.message}. ${problem.remedy}`)
+      problem = error
+    }
+    if (rows > STATEMENT_ROWS_MAX)
+      throw badTable(`the members have more than ${STATEMENT_ROWS_MAX} refuels`, 'Pool each region by itself.')
+  }
+  if (problem !== undefined) throw problem
+  return members
+}
+
+/** A copy would give one car two votes. The day and the volume survive an import into another app. */
+function refuseCopies(folder: string, members: readonly Member[]): void {
+  const saleOf = ({ timeMs, litres }: LoggedRefuel): string => `${Math.floor(timeMs / DAY_MS)} ${litres.toFixed(2)}`
+  const exact = sharedRefuels(members, (it) =>
+    it.odometer > 0 ? `${saleOf(it)} ${Math.round(it.odometer)}` : undefined,
+  )
+  // A cheat may change the odometer. Without it, round volumes and partial fills are often equal by chance.
+  const alike = sharedRefuels(members, (it) => (it.isRound || Number.isInteger(it.litres) ? undefined : saleOf(it)))
+  const copy = exact[0] ?? alike.find(({ pair, count }) => pair.some(({ refuels }) => 2 * count >= refuels.length))
+  if (copy === undefined) return
+  const both = copy.pair.map((it) => join(folder, it.folder)).join(' and ')
+  throw badTable(`${both} have the same refuels (${copy.count} of them)`, 'Keep each car in one folder only.')
+}
+
+interface Overlap {
+  readonly pair: readonly Member[]
+  readonly count: number
+}
+
+/** Returns the pairs of members who have at least `COPIES_MIN` keys in common. */
+function sharedRefuels(members: readonly Member[], keyOf: (refuel: LoggedRefuel) => string | undefined): Overlap[] {
+  const owners = new Map<string, readonly Member[]>()
+  const overlaps: Overlap[] = []
+  for (const member of members) {
+    const keys = [...new Set(member.refuels.flatMap((it) => keyOf(it) ?? []))]
+    const others = keys.flatMap((key) => owners.get(key) ?? [])
+    for (const [other, { length }] of groupBy(others, (it) => it)) {
+      if (length >= COPIES_MIN) overlaps.push({ pair: [other, member], count: length })
+    }
+    for (const key of keys) owners.set(key, [...(owners.get(key) ?? []), member])
+  }
+  return overlaps
+}
+
+const HEADER =
+  'member,vehicle,date,product,litres,full,odometer,level before,level after,station id,station,address,city,tax id'
+
+/** Returns the statement. A refuel without a station stays in it, because it ends an interval. */
+export function poolText(members: readonly PooledMember[]): string {
+  const numberOf = ({ pseudonym }: PooledMember): number => Number(pseudonym?.slice(1) ?? 0)
+  const fixed = (value: number, digits: number): string =>
+    Number.isNaN(value) ? '' : String(Number(value.toFixed(digits)))
+  const lines = members
+    .toSorted((a, b) => numberOf(a) - numberOf(b))
+    .flatMap(({ pseudonym, refuels }) =>
+      refuels.map((it, i) => {
+        const { id = '', name = '', address = '', city = '', taxId = '' } = it.station ?? {}
+        const date = new Date(it.timeMs).toISOString().slice(0, 16).replace('T', ' ')
+        const product = it.product === 'gas' ? 'LPG/CNG' : it.product
+        // The survey drops a row without a product.
+        const isFirst = it.followsGap === true || (it.hasProduct && refuels[i - 1]?.hasProduct === false)
+        const full = it.isRound ? 'no' : isFirst ? 'first' : 'yes'
+        const readings = [fixed(it.odometer, 1), fixed(it.level - it.rise, 2), fixed(it.level, 2)]
+        const own = [pseudonym, pseudonym, date, it.hasProduct ? product : '', fixed(it.litres, 3), full, ...readings]
+        return `${own.join()},${csvLine([id, name, address, city, taxId], ',')}`
+      }),
+    )
+  // With the byte order mark, Excel reads UTF-8.
+  return `\uFEFF${HEADER}\r\n${lines.join('')}`
+}

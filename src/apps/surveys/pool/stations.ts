@@ -1,0 +1,57 @@
+import { groupBy } from '../../../base/group-by.js'
+import { plainText } from '../../readers/fuel/columns.js'
+import type { LoggedRefuel } from '../../readers/fuel/drivers/fuel-log.js'
+import type { Position } from '../../readers/fuel/places.js'
+import type { LocatedStation, RegisterEntry } from '../../readers/fuel/register.js'
+
+/** Finds the station of a driver's refuel in a register. A wrong match accuses the wrong owner, so it never guesses. */
+
+/**
+ * Distance from a refuel's position to its station. No other station may be within twice this.
+ * @limit metres: The refuel is matched by name, or not at all.
+ */
+const STATION_METRES_MAX = 50
+/** A name does not match a station that is further than this from the refuel's position. */
+const NAMED_METRES_MAX = 1_000
+/** Beyond this, a station with the same name is a coincidence. */
+const TOWN_METRES = 20_000
+const METRES_PER_DEGREE = 111_195
+
+function metresBetween(a: Position, b: Position): number {
+  const east = (a.longitude - b.longitude) * Math.cos((a.latitude * Math.PI) / 180)
+  return METRES_PER_DEGREE * Math.hypot(a.latitude - b.latitude, east)
+}
+
+const bandOf = ({ latitude }: Position): number => Math.floor((latitude * METRES_PER_DEGREE) / (2 * STATION_METRES_MAX))
+
+export class StationFinder {
+  readonly #byBand: ReadonlyMap<number | undefined, readonly LocatedStation[]>
+  readonly #byName: ReadonlyMap<string, readonly { readonly station: LocatedStation }[]>
+
+  constructor(stations: readonly LocatedStation[]) {
+    this.#byBand = groupBy(stations, ({ position }) => position && bandOf(position))
+    const names = stations.flatMap((station) =>
+      [...new Set(station.names.map(plainText))].map((name) => ({ name, station })),
+    )
+    this.#byName = groupBy(
+      names.filter(({ name }) => name !== ''),
+      ({ name }) => name,
+    )
+  }
+
+  find({ position, stationName }: Pick<LoggedRefuel, 'position' | 'stationName'>): RegisterEntry | undefined {
+    const named = (this.#byName.get(plainText(stationName)) ?? []).map(({ station }) => station)
+    if (position === undefined) return only(named)?.entry
+    const metresTo = (station: LocatedStation): number => metresBetween(position, station.position ?? position)
+    const around = [-1, 0, 1].flatMap((step) => this.#byBand.get(bandOf(position) + step) ?? [])
+    const nearest = only(around.filter((it) => metresTo(it) <= 2 * STATION_METRES_MAX))
+    if (nearest === undefined || metresTo(nearest) > STATION_METRES_MAX) {
+      return only(named.filter((it) => metresTo(it) <= NAMED_METRES_MAX))?.entry
+    }
+    // The driver may have entered the refuel later, while at another station.
+    const inTown = named.filter((it) => metresTo(it) <= TOWN_METRES)
+    return inTown.length === 0 || inTown.includes(nearest) ? nearest.entry : undefined
+  }
+}
+
+const only = <T>(items: readonly T[]): T | undefined => (items.length === 1 ? items[0] : undefined)
