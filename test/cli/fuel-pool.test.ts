@@ -185,6 +185,7 @@ describe('`etalon fuel pool`', () => {
       /a\/1.csv: it has neither.*b\/1.csv: it has neither/s,
     ],
     [{ 'a/1.csv': 'Date,Odometer,Quantity,Type\n2026-01-01,500,30,Diesel\n' }, /a\/1.csv: it has neither/],
+    [{ 'a/1.csv': 'Date,Fuel (L)\n2026-01-01 08:00,30\n2026-01-09 09:00,41\n' }, /a\/1.csv: it has neither/],
     [{ 'a/1.csv': DRIVVO.replace('Gas Premium', 'Rocket') }, /a\/1.csv: line 3: the product "Rocket" is unknown/],
     [{ 'a/1.csv': fuelio(['03/04/2026,1500,40,1,,,,,0,110']) }, /a\/1.csv: "03\/04\/2026" is ambiguous/],
     [{ 'a/1.csv': fuelio(['46037,1500,40,1,,,,,0,110']) }, /line 6: "46037" is not a date/],

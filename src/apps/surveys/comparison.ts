@@ -70,11 +70,11 @@ export function compareStations(series: readonly Series[], corrected: Valuation,
   const stations = new Map<Place, Station>()
   const vehicles = series.map((it) => vehicleOf(it, corrected, stations))
   const isPool = vehicles[0]?.member !== undefined
-  const fit = isPool ? fitStationOfPool : fitStation
+  const fitDeviation = isPool ? fitStationOfPool : fitStation
   for (let round = 0; round < REWEIGHTINGS; round++) {
     reweigh(vehicles, habit)
     for (let i = 0; i < ITERATIONS; i++) {
-      for (const station of stations.values()) fit(station)
+      for (const station of stations.values()) fitDeviation(station)
       for (const vehicle of vehicles) fitBaseline(vehicle)
     }
   }

@@ -12,7 +12,12 @@ import { Terminal } from '../../support/terminal.js'
 
 /** The pages on fuel, command by command, in a network with the demo's survey. Each page continues the one before. */
 
-const PAGES = ['how-to/survey-stations.md', 'how-to/inspect-stations.md', 'explanation/contracts/fuel.md']
+const PAGES = [
+  'how-to/survey-stations.md',
+  'how-to/pool-a-club.md',
+  'how-to/inspect-stations.md',
+  'explanation/contracts/fuel.md',
+]
 
 const at = temporaryFolder()
 let network: Processes

@@ -5,7 +5,7 @@ import { findRefuels } from './find-refuels.js'
 import { FULL_PPM, type Sample } from './log.js'
 import { measureRefuel } from './measure.js'
 import { type Motion, STATIONARY_KMH } from './motion.js'
-import { type LogContext, type Refuel, RISE_SHARE_MIN, SIDE_SAMPLES_MAX } from './refuel.js'
+import { type LogContext, type Refuel, RISE_SHARE_MIN, SIDE_SAMPLES_MAX, SIDE_SAMPLES_MIN } from './refuel.js'
 import { median } from './side-level.js'
 import { stuckCheck } from './stuck-sensor.js'
 
@@ -60,13 +60,17 @@ export function risesOf<T extends Timed>(log: MergedLog<T>, full: number): Rise<
   const lasting = unsteady.filter(
     ({ line }) => usualLevel(kept.level, line, 1) - usualLevel(kept.level, line - 1, -1) >= 2 * RISE_SHARE_MIN * full,
   )
+  // A sample that was taken while filling splits one rise in two.
+  const distinct = lasting.filter(
+    ({ line }, i) => line - (lasting[i - 1]?.line ?? Number.NEGATIVE_INFINITY) > SIDE_SAMPLES_MIN,
+  )
   return [
     ...refuels.map((it) => ({
       before: at(it.before.at(-1)?.line),
       after: at(it.after[0]?.line),
       levels: levelsOf(it),
     })),
-    ...lasting.map(({ line }) => ({
+    ...distinct.map(({ line }) => ({
       before: at(line - 1),
       after: at(line),
       levels: 'rise without steady levels around it',

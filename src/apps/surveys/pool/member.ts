@@ -3,6 +3,7 @@ import { basename, join } from 'node:path'
 import { groupBy } from '../../../base/group-by.js'
 import { DAY_MS } from '../../../base/units.js'
 import { unreadable } from '../../../node/files/bounded-file.js'
+import { plainText } from '../../readers/fuel/columns.js'
 import { APPS } from '../../readers/fuel/drivers/apps.js'
 import {
   appOf,
@@ -100,7 +101,9 @@ async function readFile(
   // An export's quotes may be too irregular for this reader. `readFuelLog` then repairs them, or reports the error.
   const head = await table.head().catch(() => undefined)
   if (head !== undefined && appOf(head) === undefined && isLevelLog(head)) {
-    return readLevelLog(table, { name: logNameOf(path), usualOrder: options.order, earlier })
+    const levels = await readLevelLog(table, { name: logNameOf(path), usualOrder: options.order, earlier })
+    // With days between its rows, it is a list of refuels whose column "Fuel" has the volumes.
+    if (levels.isPeriodic || !Number.isFinite(levels.stepMs)) return levels
   }
   const log = readFuelLog(path, await readTableText(path), options)
   if (log !== undefined) return log
@@ -130,8 +133,9 @@ function signOfTwoCars(exports: readonly FuelLog[], logs: readonly LevelLog[]): 
     ...[...groupBy(exports, ({ app }) => app).values()].map((ofApp) => ofApp.flatMap(({ cars }) => cars)),
     logs.flatMap(({ channels }) => channels.flatMap(({ vehicle }) => vehicle || [])),
   ]
-  for (const [one, other] of names.map((it) => new Set(it))) {
-    if (one !== undefined && other !== undefined) return `${quoted(one)} and ${quoted(other)}`
+  for (const [one = '', ...rest] of names) {
+    const other = rest.find((it) => plainText(it) !== plainText(one))
+    if (other !== undefined) return `${quoted(one)} and ${quoted(other)}`
   }
   const readings = exports.flatMap(({ refuels }) => refuels.filter(({ odometer }) => odometer > 0)).sort(inOrder)
   const steps = readings.slice(1).map((to, i) => ({ from: readings[i] as LoggedRefuel, to }))

@@ -7,8 +7,9 @@ import { align, type Entry, isSameSale, isTimed, type Pair, uniquePairs } from '
 /** Stops a join whose files disagree on the refuels, and names the likely cause. Every error is `cli/bad-table`. */
 
 const FORCE = 'To join the files anyway, add --force-join.'
-/** Fewest refuels, and smallest share, with two different volumes that are more than corrections. */
+/** Fewest refuels with two different volumes that are more than corrections. */
 const CONFLICTS_MIN = 3
+/** The same, as a share of the refuels that two files have in common. */
 const CONFLICT_SHARE_MIN = 0.01
 /** Two clocks that record the same events typically agree this well, apart from their offset. */
 const SAME_EVENT_MS = 15 * 60_000
