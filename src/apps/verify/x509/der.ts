@@ -1,4 +1,5 @@
-import { type AsnType, Constructed, fromBER, ObjectIdentifier, OctetString } from 'asn1js'
+import { isUtf8 } from 'node:buffer'
+import { type AsnType, Constructed, fromBER, ObjectIdentifier, OctetString, Utf8String } from 'asn1js'
 
 /** Takes DER apart and puts it together without encoding its members again, because hashes cover their bytes. */
 
@@ -44,8 +45,9 @@ export function toDer(value: AsnType): Buffer {
 /** The universal types that occur in X.509 and CMS. */
 const TYPES = [1, 2, 3, 4, 5, 6, 10, 12, 18, 19, 20, 22, 23, 24, 26, 28, 30, TAG.sequence, TAG.set]
 
-/** Returns whether all types are known and all lengths are exact. The parser forgives both. */
+/** Returns whether all types are known, all lengths are exact, and all UTF-8 is valid. The parser checks none of that. */
 export function isWellFormed(value: AsnType): boolean {
+  if (value instanceof Utf8String && !isUtf8(value.valueBlock.valueHexView)) return false
   const [tag, members] = [tagOf(value), membersOf(value)]
   const length = members.reduce((sum, it) => sum + it.valueBeforeDecodeView.length, 0)
   const isKnown = TYPES.includes(tag) || (tag & 0xc0) === 0x80

@@ -96,6 +96,15 @@ describe.skipIf(spawnSync('openssl', ['version']).status !== 0)('evidence record
   const changed = () =>
     pairs.filter(({ name }) => shortOrLong(/single 1 plain|tree 1 rehashed and/, / 1 /).test(name)).flatMap(changesOf)
 
+  it("are not valid if a space in the signer's unsigned identifier becomes one of Latin-1", () => {
+    const pair = named('single 1 plain')
+    const damaged = []
+    for (let i = pair.record.indexOf('Other '); i >= 0; i = pair.record.indexOf('Other ', i + 1))
+      damaged.push(verdictOn({ ...pair, record: flipped(pair.record, i + 'Other'.length, 7) }))
+    expect(damaged).toContainEqual(expect.stringContaining('not in DER'))
+    expect(damaged).not.toContain('valid')
+  })
+
   it('are valid for etalon, unless they are changed', () => {
     expect(
       decodeRecord(named('tree 7 rehashed and renewed').record).map((it) => `${it.hash} ${it.stamps.length}`),
