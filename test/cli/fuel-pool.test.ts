@@ -3,6 +3,7 @@ import { dirname } from 'node:path'
 import { parse } from 'csv-parse/sync'
 import { describe, expect, it } from 'vitest'
 import { readStatement } from '../../src/apps/readers/fuel/statement.js'
+import { seasonOf } from '../../src/apps/surveys/seasons.js'
 import { SHORT } from '../support/statements.js'
 import { CARD, LEVELS, table, trips } from '../support/trucks.js'
 import { inProcess, lastJson, temporaryFolder } from './support.js'
@@ -239,6 +240,18 @@ describe("a club's survey", () => {
       vehicle: `x${it.vehicle}`,
     }))
     expect((await resultOf([...members(6), ...rows])).verdict).toBe('inconclusive')
+  })
+
+  it('lets no member invent a season', () => {
+    const place = {}
+    const year = (member, perMonth, inJanuary) =>
+      Array.from({ length: 12 * perMonth }, (_, i) => ({
+        place,
+        value: i % 12 === 0 ? inJanuary : 0,
+        refuel: { member, timeMs: Date.UTC(2026, i % 12) },
+      }))
+    const honest = Array.from({ length: 10 }, (_, i) => year(`m${i}`, 4, -0.05))
+    expect(seasonOf([...honest, year('liar', 100, 0.3)])(honest[0][0])).toBe(-0.05)
   })
 
   it("is not chosen by a cooperative's column, and takes no second file", async () => {

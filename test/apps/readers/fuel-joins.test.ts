@@ -53,7 +53,8 @@ describe('a refuel that no statement has', () => {
 
   it.each([3, 4, 7, 20])('accuses nobody if the telematics misses one refuel in %i', async (n) => {
     const some = rows.filter(({ timeMs }) => (timeMs / 1_000) % n !== 0)
-    expect(await leads([file(billed(rows), CARD), file(some, COUNTERS)])).toEqual([])
+    const { results } = await survey([file(billed(rows), CARD), file(some, COUNTERS)])
+    expect(results.filter((it) => it.verdict === 'lead' || Math.abs(it.deviationPpm) > 50_000)).toEqual([])
   })
 
   it('ends both intervals if it shares its date with a bill', async () => {

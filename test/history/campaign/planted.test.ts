@@ -130,7 +130,7 @@ const PLANTS: readonly (readonly [what: string, history: string, edit: Edit, rep
   [
     'the state tree',
     'runtime@1e5742b',
-    ['VALUE_TAG = Uint8Array.of(5)', 'VALUE_TAG = Uint8Array.of(6)'],
+    ['VALUE_TAG: Uint8Array = Uint8Array.of(5)', 'VALUE_TAG: Uint8Array = Uint8Array.of(6)'],
     'stateRoot differs',
   ],
 ]
