@@ -1,4 +1,4 @@
-// Makes up a day of two charging stations for docs/how-to/bill-charges.md: the log of their backend, and its list of charges.
+// Makes up a day of two charging stations for docs/how-to/bill-charges.md: the log of their backend, and two lists of charges.
 // Usage: node examples/charging.mjs FOLDER
 import { generateKeyPairSync, sign } from 'node:crypto'
 import { mkdirSync, writeFileSync } from 'node:fs'
@@ -21,6 +21,9 @@ const CHARGES = /** @type {const} */ ([
 /** @type {string[]} */
 const log = []
 const rows = ['bill,meter,card,start,stop,kWh']
+const transactions = [
+  'transaction_pk,charge_box_id,connector_id,id_tag,start_timestamp,start_value,stop_timestamp,stop_value',
+]
 
 /** @type {(time: string, station: string, action: string, payload: object) => void} */
 function receive(time, station, action, payload) {
@@ -67,6 +70,9 @@ for (const meterSerial of new Set(CHARGES.map(([serial]) => serial))) {
       meterStop: wh,
       transactionData,
     })
+    transactions.push(
+      [rows.length, station, 1, card, `2026-03-02T${begin}Z`, wh - usedWh, `2026-03-02T${end}Z`, wh].join(','),
+    )
     const times = [begin, end].map((time) => `2026-03-02 ${time.slice(0, 5)}`)
     rows.push([`B-${rows.length}`, meterSerial, card, ...times, billed].join(','))
   }
@@ -75,4 +81,5 @@ for (const meterSerial of new Set(CHARGES.map(([serial]) => serial))) {
 mkdirSync(folder, { recursive: true })
 writeFileSync(join(folder, 'ocpp.log'), `${log.sort().join('\n')}\n`)
 writeFileSync(join(folder, 'charges.csv'), `${rows.join('\n')}\n`)
-console.log(`wrote ocpp.log and charges.csv to ${folder}`)
+writeFileSync(join(folder, 'transactions.csv'), `${transactions.join('\n')}\n`)
+console.log(`wrote ocpp.log, charges.csv and transactions.csv to ${folder}`)

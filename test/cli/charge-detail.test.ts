@@ -101,6 +101,42 @@ describe('a charge detail record', () => {
     expect((await verify(cdr('11.75', undefined, { ...idle, start_date_time: '2026-03-01T10:30:00Z' }))).exit).toBe(1)
   })
 
+  it('with a relative clock is not decided on another day, and differs if it is longer', async () => {
+    const relative = [BEGIN, record(2, 'E', 11, 111_750, { TM: ocmfTime(START_MS + 11 * HOUR_MS, 'R') })]
+    const later = { start_date_time: '2026-04-01T10:00:00Z', end_date_time: '2026-04-01T11:00:00Z' }
+    expect((await verify(cdr('11.75', relative), '--strict')).exit).toBe(0)
+    const { exit, stdout } = await verify(cdr('11.75', relative, later), '--strict')
+    expect([exit, stdout]).toEqual([1, expect.stringMatching(/NOT DECIDED: its energy matches.*another charge/s)])
+    expect((await verify(cdr('11.75', relative, { ...later, total_time: 9 }))).title).toMatch(
+      /DIFFERS .* in total_time$/,
+    )
+  })
+
+  it('has the precision of its own operator in a list', async () => {
+    const other = [record(7, 'B', 10.01, 200_000), record(8, 'E', 11, 206_512)]
+    const second = async (party_id) =>
+      (await verdictOf(`[${cdr('11.75')},${cdr('7', other, { id: '2', party_id })}]`)).chargeDetails[1].verdict
+    expect([await second(undefined), await second('XYZ')]).toEqual(['differs', 'matches'])
+  })
+
+  it.each([
+    ['11.75', {}, 0],
+    ['31.75', {}, 0],
+    ['31.75', { total_energy: -31.75 }, 0],
+    ['11.75', { total_cost: { excl_vat: -0.01 } }, 1],
+    ['11.75', { credit_reference_id: 'C-9' }, 1],
+    ['11.75', { party_id: 'XYZ' }, 1],
+    ['11.75', { credit: false }, 1],
+  ])('of %s kWh is cancelled only by its own full credit: %j', async (energy, change, exit) => {
+    const credit = { id: 'C-1-C', credit: true, credit_reference_id: 'c-1', total_cost: { excl_vat: -5 }, ...change }
+    const list = [
+      cdr(energy, undefined, { total_cost: { excl_vat: 5 } }),
+      cdr(energy, undefined, credit),
+      cdr('11.75', undefined, { id: 'C-2' }),
+    ]
+    expect((await verify(`[${list}]`, '--strict')).exit).toBe(exit)
+  })
+
   it('is compared with its own values, also in a list, in a log, and in base64', async () => {
     const other = [record(7, 'B', 10, 200_000), record(8, 'E', 11, 205_000)].map((it) => btoa(it))
     const list = `{"data":[${cdr('11.75')},${cdr('11.75', other)}]}`

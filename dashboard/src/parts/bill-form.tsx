@@ -111,18 +111,11 @@ export function BillForm(properties: {
           submit(event.currentTarget)
         }}
       >
-        {of === 'records' ? (
-          <Field name="publicKey" label={t('meterKey')} />
-        ) : (
-          <>
-            <Field name="from" label={t('billFirstDay')} type="date" />
-            <Field name="to" label={t('billLastDay')} type="date" />
-          </>
-        )}
-        {of !== 'sum' && <Field name="serial" label={t('billedSerial')} />}
-        <Field name="register" label={t('billedRegister')} placeholder="1.8.0" />
-        {sessions.length > 0 && <Field name="user" label={t('billedCard')} />}
-        {sessions.length > 0 && <Field name="outlet" label={t('billedOutlet')} />}
+        <label>
+          {t('billedEnergy')}
+          <input name="billed" inputMode="decimal" autoComplete="off" />
+        </label>
+        {of === 'records' && <Field name="publicKey" label={t('meterKey')} />}
         {sessions.length > 0 && (
           <label class="wide">
             {t('billCovers')}
@@ -136,11 +129,18 @@ export function BillForm(properties: {
             </select>
           </label>
         )}
-        <label>
-          {t('billedEnergy')}
-          <input name="billed" inputMode="decimal" autoComplete="off" />
-        </label>
         <button type="submit">{t('compareBill')}</button>
+        <details>
+          <summary>{t('moreOfBill')}</summary>
+          <div class="bill">
+            {of !== 'records' && <Field name="from" label={t('billFirstDay')} type="date" />}
+            {of !== 'records' && <Field name="to" label={t('billLastDay')} type="date" />}
+            {of !== 'sum' && <Field name="serial" label={t('billedSerial')} />}
+            <Field name="register" label={t('billedRegister')} placeholder="1.8.0" />
+            {sessions.length > 0 && <Field name="user" label={t('billedCard')} />}
+            {sessions.length > 0 && <Field name="outlet" label={t('billedOutlet')} />}
+          </div>
+        </details>
       </form>
       {unread !== undefined && <p role="alert">{t('amountUnread', { text: unread })}</p>}
     </section>

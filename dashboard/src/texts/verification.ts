@@ -190,6 +190,11 @@ export const VERIFICATION = {
   ],
   signedEnergy: ['Energy and readings', 'Energie und Messwerte', 'Energia e leituras'],
   asOnBill: ['What does the bill say?', 'Was steht auf der Rechnung?', 'O que diz a conta?'],
+  moreOfBill: [
+    'More from the bill (optional)',
+    'Weitere Angaben der Rechnung (optional)',
+    'Mais dados da conta (opcional)',
+  ],
   billFirstDay: ['First day', 'Erster Tag', 'Primeiro dia'],
   billLastDay: ['Last day', 'Letzter Tag', 'Último dia'],
   billedSerial: ['Meter serial number', 'Zählernummer', 'Número do medidor'],
@@ -245,7 +250,7 @@ export const VERIFICATION = {
     '{name} é um documento gênese e não foi usado. Esta página só verifica arquivos da rede embutida nela.',
   ],
   billedEnergy: ['Energy on the bill, kWh', 'Energie laut Rechnung, kWh', 'Energia na conta, kWh'],
-  billedRegister: ['Register (optional)', 'Register (optional)', 'Registrador (opcional)'],
+  billedRegister: ['Register', 'Register', 'Registrador'],
   compareBill: ['Compare', 'Vergleichen', 'Comparar'],
   readingFiles: ['Reading the files …', 'Die Dateien werden gelesen …', 'Lendo os arquivos …'],
   noCode: [

@@ -3,6 +3,7 @@ import type { PublicKey } from '../../metrology/formats/frozen/public-key.js'
 import { csvLine } from '../../metrology/formats/spreadsheet.js'
 import { parseKey } from '../verify/loose-keys.js'
 import { type Checked, check, checkAll, isContainer } from '../verify/signatures.js'
+import { connectorIn, entriesOf, type LogEntry } from './log-entries.js'
 
 /** Finds the keys of meters in the log of an OCPP backend. Nothing in a log proves that a key is that of a meter. */
 
@@ -17,63 +18,116 @@ export interface LogKeys {
 interface Found {
   readonly key: Pick<PublicKey, 'curve' | 'key'>
   /** The serial number with which the station announced the key. */
-  announced?: string
+  announced?: string | undefined
   /** The serial numbers that all of its records have. */
   signed?: readonly string[]
+  /** The connectors that it signs for, by their stations. */
+  readonly stations: Map<string, Set<string>>
 }
 
 /** A call of OCPP, or a member that only its messages have. */
-const OCPP = /\[\s*2\s*,\s*\\?"|setMeterConfiguration|"(?:sampledValue|signedMeterData)\\?"/
+const OCPP = /\[\s*2\s*,\s*\\?"|setMeterConfiguration|"MeterPublicKey\[?\d|"(?:sampledValue|signedMeterData)\\?"/
 const SIGNED = /signed|OCMF\||\bAP;/i
 
 export const isOcppLog = (text: string): boolean => OCPP.test(text)
 
+/**
+ * Keys without a serial number that are tried on the records of one meter.
+ * @limit keys: Its key is reported as missing.
+ */
+const UNNAMED_KEYS_MAX = 1_024
+
+type Site = Pick<LogEntry, 'station' | 'connector'>
+
 export function keysInLog(text: string): LogKeys {
   const found = new Map<string, Found>()
-  const add = (key: Found['key']): Found => found.get(key.key) ?? (found.set(key.key, { key }).get(key.key) as Found)
-  const notes: string[] = []
-  for (const [line, serial, stated] of announcements(text)) {
-    const key = parseKey(stated, undefined) ?? parseKey(stated, 'p256')
-    if (key === undefined) notes.push(`line ${line} announces a key that cannot be read`)
-    else add(key).announced = serial
+  const add = (key: Found['key'], { station, connector }: Site): Found => {
+    const entry: Found = found.get(key.key) ?? { key, stations: new Map() }
+    found.set(key.key, entry)
+    if (station !== undefined)
+      entry.stations.set(station, new Set([...(entry.stations.get(station) ?? [])].concat(connector ?? [])))
+    return entry
   }
-  const announced = new Map([...found.values()].map((it) => [it.announced, it.key as PublicKey]))
+  const notes: string[] = []
+  for (const { line, serial, stated, ...site } of announcements(text)) {
+    const key = parseKey(stated, undefined) ?? parseKey(stated, 'p256')
+    const entry = key && add(key, site)
+    if (entry === undefined) notes.push(`line ${line} announces a key that cannot be read`)
+    else entry.announced = serial ?? entry.announced
+  }
+  const signerOf = signerFinder([...found.values()])
   const keyless = new Set<string>()
-  for (const { record, verdict } of recordsIn(text)) {
-    const { serials } = verdict
-    const candidates = record?.signer === undefined ? serials.flatMap((it) => announced.get(it) ?? []) : []
-    const tried = candidates.map((key) => record && check(nativeSuite, record.bare, () => key).verdict)
-    const { key } = [verdict, ...tried].find((it) => it?.cryptographic.verdict === 'good') ?? {}
-    const entry = key && add(key)
+  for (const [checked, site] of recordsIn(text)) {
+    const { serials } = checked.verdict
+    const key = signerOf(checked, site)
+    const entry = key && add(key, site)
     if (entry) entry.signed = (entry.signed ?? serials).filter((it) => serials.includes(it))
     else if (serials.length > 0) keyless.add(serials.at(-1) as string)
   }
-  const rows = [...found.values()].map(({ key, announced, signed = [] }) => {
-    const serial = signed.at(-1) ?? ''
-    const name = (announced || serial).replaceAll(/[^A-Za-z0-9._:-]/g, '-')
-    return [name, key.key, key.curve, serial]
-  })
+  const rows = [...found.values()].map(rowOf)
   for (const [, , , serial = ''] of rows) keyless.delete(serial)
   notes.push(...[...keyless].map((serial) => `the log has records of ${serial}, but not the key that signed them`))
-  const lines = [['instrument', 'public-key', 'curve', 'serial'], ...rows].map((row) => csvLine(row, ','))
+  const lines = [['instrument', 'public-key', 'curve', 'serial', 'connectors'], ...rows].map((row) => csvLine(row, ','))
   return { list: lines.join(''), count: rows.length, notes }
 }
 
-/** Yields the line, the serial number and the key of each meter in a message `setMeterConfiguration`. */
-function* announcements(text: string): Generator<readonly [line: number, serial: string, key: string]> {
-  for (const [index, line] of text.split('\n').entries()) {
-    if (!line.includes('meterSerial')) continue
-    // The meters are JSON within a string of JSON, which a log may quote again.
-    const plain = line.replaceAll(/\\+(?=["/])/g, '').replaceAll('""', '"')
-    for (const [meter] of plain.matchAll(/\{[^{}]*\}/g)) {
-      const serial = /"meterSerial"\s*:\s*"([^"]+)"/.exec(meter)?.[1]
-      const key = /"publicKey"\s*:\s*"([^"]{8,})"/.exec(meter)?.[1]
-      if (serial !== undefined && key !== undefined) yield [index + 1, serial, key]
+function rowOf({ key, announced, signed = [], stations }: Found): string[] {
+  const connectors = [...stations].flatMap(([station, all]) =>
+    all.size === 0 ? station : [...all].map((it) => `${station}:${it}`),
+  )
+  const serial = signed.at(-1) ?? ''
+  const name = (announced || serial || (connectors[0] ?? '')).replaceAll(/[^A-Za-z0-9._:-]/g, '-')
+  return [name, key.key, key.curve, serial, connectors.join('|')]
+}
+
+/** Returns a function that finds the key of a record. Only a signature shows whose key an unnamed one is. */
+function signerFinder(announced: readonly Found[]): (checked: Checked, site: Site) => Found['key'] | undefined {
+  const bySerial = new Map(announced.map((it) => [it.announced, it.key]))
+  const unnamed = announced.filter((it) => it.announced === undefined)
+  const searched = new Set<string>()
+  return ({ record, verdict }, { station }) => {
+    if (record === undefined) return undefined
+    if (record.signer !== undefined) return verdict.key ?? undefined
+    const meter = verdict.serials.join()
+    const isFirst = !searched.has(meter)
+    searched.add(meter)
+    const ofStation = unnamed.filter(({ stations }) =>
+      station === undefined || stations.size === 0 ? isFirst : stations.has(station),
+    )
+    const candidates = [
+      ...verdict.serials.flatMap((it) => bySerial.get(it) ?? []),
+      ...ofStation.slice(0, UNNAMED_KEYS_MAX).map(({ key }) => key),
+    ]
+    const signer = candidates.find(
+      (key) => check(nativeSuite, record.bare, () => key as PublicKey).record?.signer !== undefined,
+    )
+    if (signer !== undefined && meter !== '' && !bySerial.has(verdict.serials.at(-1)))
+      bySerial.set(verdict.serials.at(-1), signer)
+    return signer
+  }
+}
+
+type Announcement = Site & { readonly line: number; readonly serial?: string; readonly stated: string }
+
+/** Yields each meter in a message `setMeterConfiguration`, and each configuration key `MeterPublicKeyN`. */
+function* announcements(text: string): Generator<Announcement> {
+  for (const { line, plain, station } of entriesOf(text)) {
+    for (const [object] of /meterSerial|MeterPublicKey/.test(plain) ? plain.matchAll(/\{[^{}]*\}/g) : []) {
+      const serial = /"meterSerial"\s*:\s*"([^"]+)"/.exec(object)?.[1]
+      const connector = /"MeterPublicKey\[?(\d+)\]?"/.exec(object)?.[1]
+      const stated = (connector === undefined ? /"publicKey"\s*:\s*"([^"]{8,})"/ : /"value"\s*:\s*"([^"]{8,})"/).exec(
+        object,
+      )?.[1]
+      if (stated !== undefined && connector !== undefined) yield { line, station, connector, stated }
+      else if (stated !== undefined && serial !== undefined)
+        yield { line, station, connector: connectorIn(object), serial, stated }
     }
   }
 }
 
-function* recordsIn(text: string): Generator<Checked> {
-  for (const line of text.split('\n'))
-    if (SIGNED.test(line) && isContainer(line)) yield* checkAll(nativeSuite, line, undefined)
+function* recordsIn(log: string): Generator<readonly [Checked, Site]> {
+  for (const { text, ...site } of entriesOf(log)) {
+    if (SIGNED.test(text) && isContainer(text))
+      for (const it of checkAll(nativeSuite, text, undefined)) yield [it, site]
+  }
 }

@@ -20,7 +20,7 @@ export const fitsName = (name: string, billed: string): boolean =>
   plain(billed).length >= NAME_END_LENGTH_MIN ? plain(name).endsWith(plain(billed)) : plain(name) === plain(billed)
 
 /** A backend often names an outlet by its number at the station, which is the last part of its id. */
-const fitsOutlet = (name: string, billed: string): boolean =>
+export const fitsOutlet = (name: string, billed: string): boolean =>
   fitsName(name, billed) || name.split(/[* ]/).at(-1) === billed
 
 export const isOfMeter = ({ counted }: Pick<Value, 'counted'>, serial: string | undefined): boolean =>

@@ -18,25 +18,76 @@ const rowsOf = (...lines: string[]) =>
   keysInLog(lines.join('\r\n')).list.trim().replaceAll('"', '').split(/\r?\n/).slice(1)
 
 it('takes an announced key, and its serial number only once the key has signed it', () => {
-  expect(rowsOf(announced('M 1', key.key))).toEqual([`M-1,${key.key},p256,`])
-  expect(rowsOf(sampled(recordOf(key, 'M1')), announced('M1', key.key))).toEqual([`M1,${key.key},p256,M1`])
+  expect(rowsOf(announced('M 1', key.key))).toEqual([`M-1,${key.key},p256,,CP1`])
+  expect(rowsOf(sampled(recordOf(key, 'M1')), announced('M1', key.key))).toEqual([`M1,${key.key},p256,M1,CP1`])
 })
 
 it('takes the key that comes with a signed value of OCPP 2.0.1, unless its signature is bad', () => {
   const event = (publicKey: string) =>
     line('TransactionEvent', { signedMeterData: btoa(recordOf(key, 'M1')), publicKey })
-  expect(rowsOf(event(key.key))).toEqual([`M1,${key.key},p256,M1`])
+  expect(rowsOf(event(key.key))).toEqual([`M1,${key.key},p256,M1,CP1`])
   expect(keysInLog(event(other.key))).toMatchObject({ count: 0, notes: [expect.stringContaining('records of M1')] })
 })
 
 it('reads the base32 of Alfen, and lists a key once', () => {
   const printed = base32nopad.encode(Buffer.from(weak.compressed, 'hex')).toLowerCase().replaceAll(/.{4}/g, '$& ')
   expect(rowsOf(announced('ALF1', printed), sampled(alfenRecord(weak)))).toEqual([
-    `ALF1,${weak.key},secp192r1,0a01545354000000b002`,
+    `ALF1,${weak.key},secp192r1,0a01545354000000b002,CP1`,
   ])
 })
 
 it('names a key that cannot be read, and goes on after a cut line', () => {
   const log = [announced('M1', 'no key at all'), sampled(recordOf(key, 'M2')).slice(0, -90), announced('M3', other.key)]
   expect(keysInLog(log.join('\n'))).toMatchObject({ count: 1, notes: ['line 1 announces a key that cannot be read'] })
+})
+
+const signedValue = (signer, serial) => ({
+  signedMeterValue: { signedMeterData: btoa(recordOf(signer, serial)), publicKey: signer.key },
+})
+
+it.each([
+  [
+    'SteVe',
+    (station, frame) =>
+      `[INFO ] 2026-03-02 10:00:00,123 Logger (qtp-1) - [chargeBoxId=${station}, sessionId=5f] Received: ${JSON.stringify(frame)}`,
+  ],
+  ["Python's ocpp", (station, frame) => `INFO:ocpp:${station}: receive message ${JSON.stringify(frame)}`],
+  ['JSON lines', (chargePointId, frame) => JSON.stringify({ message: JSON.stringify(frame), chargePointId })],
+  ['an indented log', (station, frame) => `10:00 [DEBUG] ${station} received ${JSON.stringify(frame, null, 2)}`],
+  ['one with headings', (station, frame) => `10:00 [${station}] received:\n${JSON.stringify(frame, null, '\t')}`],
+])('follows a transaction to its connector in %s', (_, entry) => {
+  const log = [
+    entry('CP1', [2, 'a', 'StartTransaction', { connectorId: 2 }]),
+    entry('CP2', [
+      2,
+      'a',
+      'TransactionEvent',
+      { evse: { connectorId: 1, id: 3 }, transactionInfo: { transactionId: '7' } },
+    ]),
+    entry('CP1', [3, 'a', { transactionId: 7 }]),
+    entry('CP1', [2, 'b', 'StopTransaction', { transactionId: 7, sampledValue: [signedValue(key, 'M1')] }]),
+    entry('CP2', [
+      2,
+      'b',
+      'TransactionEvent',
+      { transactionInfo: { transactionId: '7' }, sampledValue: [signedValue(other, 'M2')] },
+    ]),
+  ]
+  expect(rowsOf(...log)).toEqual([`M1,${key.key},p256,M1,CP1:2`, `M2,${other.key},p256,M2,CP2:3`])
+})
+
+it('takes neither a time nor a log level for a station', () => {
+  const frame = JSON.stringify([2, '1', 'MeterValues', signedValue(key, 'M1')])
+  expect(rowsOf(`10:00:01 received ${frame}`, `[INFO] ${frame}`)).toEqual([`M1,${key.key},p256,M1,`])
+})
+
+it.each([0, 2])("finds the meter of EVerest's `MeterPublicKey2` by its signature, with an indent of %i", (indent) => {
+  const configurationKey = [other, key].map((it, i) => ({
+    key: `MeterPublicKey${i + 1}`,
+    readonly: true,
+    value: it.key,
+  }))
+  expect(
+    rowsOf(`[CP1] <- ${JSON.stringify([3, '9', { configurationKey }], null, indent)}`, sampled(recordOf(key, 'M2'))),
+  ).toEqual([`CP1:1,${other.key},p256,,CP1:1`, `M2,${key.key},p256,M2,CP1:2`])
 })

@@ -36,6 +36,7 @@ const verify = (...more: readonly string[]) =>
 
 async function compare(billed: string, register = ''): Promise<void> {
   await page.getByLabel('Energy on the bill').fill(billed)
+  if (await page.getByLabel('Register').isHidden()) await page.getByText('More from the bill').click()
   await page.getByLabel('Register').fill(register)
   await page.getByRole('button', { name: 'Compare' }).click()
 }
@@ -125,6 +126,7 @@ describe.skipIf(!isInstalled)('a series in the browser', () => {
     writeFileSync(at('series.json'), GOOD)
     await pick('series.json')
     await says(/^Die signierten Messwerte ergeben 28,8 kWh/)
+    await page.getByText('Weitere Angaben').click()
     await ask({
       'Erster Tag': '2026-03-02',
       'Letzter Tag': '2026-03-02',
@@ -153,6 +155,9 @@ describe.skipIf(!isInstalled)('a series in the browser', () => {
     await open(seriesText(oneCharge(), START_MS, START_MS + DAY_MS))
     const chosen = page.getByLabel('The bill is for').locator('option:checked')
     await expect.poll(() => chosen.textContent(), WAIT).toBe('1 Mar 2026, 09:00–10:00')
+    expect(await page.locator('form input:visible').evaluateAll((all) => all.map(({ name }) => name))).toEqual([
+      'billed',
+    ])
     await compare('18,432')
     await says(/^The bill matches: the meter signed 18.432 kWh for this charging session/)
     expect(await page.getByText('04A1A1A1A1').count()).toBe(1)

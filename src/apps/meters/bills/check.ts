@@ -1,22 +1,20 @@
-import { nativeSuite } from '../../../base/crypto/native.js'
 import { EtalonError } from '../../../base/errors.js'
-import { timeText } from '../../../base/time-text.js'
-import type { LightClient } from '../../../client/light-client.js'
+import { DAY_MS } from '../../../base/units.js'
 import { parseBilled } from '../../../client/series/bill.js'
-import { quantityOf } from '../../../client/series/billed-register.js'
-import { chargeKey } from '../../../client/series/energy.js'
-import type { Period } from '../../../client/series/findings.js'
-import { SESSION_APART_MS } from '../../../client/series/line.js'
-import { type SeriesSum, sumSeries } from '../../../client/series/sum.js'
-import { readSeries, type SeriesOptions, type SeriesVerdict } from '../../../client/series/verdict.js'
+import type { SeriesCharge } from '../../../client/series/energy.js'
+import { makesIncomplete, type SeriesFinding } from '../../../client/series/findings.js'
+import { exactText } from '../../../client/series/values.js'
+import type { SeriesVerdict } from '../../../client/series/verdict.js'
 import { isProblem } from '../../../metrology/formats/frozen/problem.js'
-import { isSameUser } from '../../../metrology/formats/user.js'
-import { callGateway } from '../../gateway/http/call.js'
-import type { Bill, BillRow, BillTable } from '../../readers/lists/bills.js'
+import { paddedNote } from '../../readers/lists/amounts.js'
+import type { Bill, BillRow } from '../../readers/lists/bills.js'
+import { findingText } from '../../verify/bill/finding-text.js'
 import { seriesReport, sumReport } from '../../verify/bill/report.js'
-import type { Wording } from '../../verify/bill/wording.js'
+import { fitByDays } from './days.js'
+import { judge, rivalOf } from './judge.js'
+import { type Cause, type Checker, hasLosses, type Others, verdictAround, whyNoCharge } from './nearby.js'
 
-/** Checks one row of a billing run as its customer will. */
+/** Gives one row of a billing run its result, and says why. */
 
 export const BILL_RESULTS = ['matches', 'differs', 'undecided', 'invalid', 'unchecked'] as const
 export type BillResult = (typeof BILL_RESULTS)[number]
@@ -32,128 +30,150 @@ export interface CheckedBill {
   readonly series: ReadonlyMap<string, string>
 }
 
-export interface Checker {
-  readonly gateway: string
-  readonly token: string | undefined
-  readonly light: LightClient
-  readonly wording: Wording
-  /** Each row is one charge, with its begin and its end. */
-  readonly isOfCharges: boolean
-  readonly shared: BillTable['shared']
-}
-
-/**
- * Successive meters whose series a billing run adds up for one bill.
- * @limit meters: The bill is undecided.
- */
-const METERS_OF_BILL_MAX = 8
-
 /** These concern one bill. Any other error would repeat for all, so it ends the run. */
 const OF_ONE_BILL =
   /^(?:gateway\/(?:not-closed|not-found|invalid-request)|proof\/(?:too-large|not-proven)|verify\/bad-option)$/
 
+const unchecked = (sentence: string): CheckedBill => ({
+  result: 'unchecked',
+  signedKWh: '',
+  sentence,
+  findings: [],
+  series: new Map(),
+})
+
+const withNote = (checked: CheckedBill, note: string): CheckedBill => ({
+  ...checked,
+  sentence: `${checked.sentence} ${note}`,
+})
+
+function undecided(checked: CheckedBill, { sentence, finding }: Cause): CheckedBill {
+  if (checked.result === 'invalid') return checked
+  return { ...checked, result: 'undecided', sentence, findings: checked.findings.concat(finding ?? []) }
+}
+
+const billedTwice = (line: number): Cause => ({
+  sentence: `Line ${line} of the table bills the same signed charge.`,
+  finding: 'billed-twice',
+})
+
 /** @throws EtalonError if the gateway does not answer, or serves another network */
 export async function checkBill({ bill, line }: BillRow, checker: Checker): Promise<CheckedBill> {
-  const series = new Map<string, string>()
-  const unchecked = (sentence: string): CheckedBill => ({
-    result: 'unchecked',
-    signedKWh: '',
-    sentence,
-    findings: [],
-    series,
-  })
   if (isProblem(bill)) return unchecked(bill.problem)
+  const others = [...(checker.shared.get(bill.instrument) ?? [])].filter(([otherLine]) => otherLine !== line)
   try {
-    const verdict = await judge(bill, series, checker)
-    const isSum = 'series' in verdict
-    const findings = (isSum ? verdict.series : [verdict]).flatMap((it) => it.findings.map(({ code }) => code))
-    const checked: CheckedBill = {
-      result: verdict.valid ? (verdict.bill?.verdict ?? 'undecided') : 'invalid',
-      signedKWh: (isSum ? verdict.kWh : verdict.energy?.kWh) ?? '',
-      sentence: (isSum ? sumReport(verdict, checker.wording) : seriesReport(verdict, checker.wording)).sentence,
-      findings: [...new Set(findings)],
-      series,
-    }
-    const own = isSum ? (verdict.series[0] as SeriesVerdict) : verdict
-    const rival = checked.result === 'matches' && (await rivalOf(line, bill, own, series, checker))
-    if (!rival) return checked
-    const sentence = `Line ${rival} of the table bills the same signed charge.`
-    return { ...checked, result: 'undecided', sentence, findings: [...checked.findings, 'billed-twice'] }
+    const check = checker.isOfCharges && bill.isOfDays ? checkByDays : checkByTimes
+    const checked = await check(bill, others, checker)
+    return bill.padded === undefined || checked.result === 'matches'
+      ? checked
+      : withNote(checked, paddedNote(bill.padded))
   } catch (error) {
     if (error instanceof EtalonError && OF_ONE_BILL.test(error.code)) return unchecked(error.message)
     throw error
   }
 }
 
-function questionOf(bill: Bill, { isOfCharges, wording }: Checker): SeriesOptions & Period {
-  const { instrument: _, isOfDays, ...line } = bill
-  const question = { ...line, offsetAt: wording.isMeterZone ? wording.zone.offsetAt : undefined }
-  if (!isOfCharges) return question
-  if (isOfDays) return { ...question, session: true }
-  const { fromMs, toMs } = bill
-  return {
-    ...question,
-    session: { fromMs, toMs },
-    fromMs: fromMs - SESSION_APART_MS,
-    toMs: toMs + SESSION_APART_MS + 1,
+async function checkByTimes(bill: Bill, others: Others, checker: Checker): Promise<CheckedBill> {
+  const { checked, own } = await checkAsCustomer(bill, others, checker)
+  const isUnfit = ({ code, count }: SeriesFinding): boolean => code === 'session-unclear' && count === 0
+  const hasNoCharge = own.registers.length === 0 || own.findings.some(isUnfit)
+  const isSelective = checker.isOfCharges || bill.user !== undefined
+  if (checked.result !== 'undecided' || !hasNoCharge || !isSelective) return checked
+  const around = await verdictAround(bill, DAY_MS, checker)
+  const charges = around.energy?.charges ?? []
+  if (bill.user !== undefined && charges.length > 0 && charges.every(({ user }) => user === null)) {
+    const sentence = 'The meter signs no card, so nothing proves who charged.'
+    // The times still identify one session, but not one customer's share of a period.
+    if (!checker.isOfCharges) return undecided(checked, { sentence })
+    return withNote(await checkByTimes({ ...bill, user: undefined }, others, checker), sentence)
   }
+  return checker.isOfCharges && !lacksRegister(around)
+    ? undecided(checked, whyNoCharge(bill, around, checker))
+    : checked
 }
 
-/**
- * Returns another line of the table that selects a charge of this one. It asks the same series, so neither the order of
- * the lines nor a restart of the run matters.
- */
-async function rivalOf(
-  line: number,
-  bill: Bill,
-  verdict: SeriesVerdict,
-  series: ReadonlyMap<string, string>,
-  checker: Checker,
-): Promise<number | undefined> {
-  const keysOf = ({ energy }: SeriesVerdict): readonly string[] =>
-    (energy?.charges ?? [])
-      .filter(({ kWh }) => kWh !== null)
-      .map((it) => quantityOf(energy?.register ?? '') + chargeKey(it))
-  const own = new Set(keysOf(verdict))
-  const mayShare = (a?: string, b?: string): boolean => !a || !b || isSameUser(a, b) || isSameUser(b, a)
-  for (const [otherLine, other] of own.size > 0 ? (checker.shared.get(bill.instrument) ?? []) : []) {
-    const question = questionOf(other, checker)
-    const overlaps = question.fromMs < verdict.toMs && verdict.fromMs < question.toMs
-    if (otherLine === line || !overlaps || !mayShare(bill.user, other.user)) continue
-    const ofOther = await readSeries(checker.light, nativeSuite, series.get(bill.instrument) ?? '', {
-      ...question,
-      billed: undefined,
-      // The verdict on the own line has found all signatures good.
-      checkSignatures: async (checks) => checks.map(() => 'good'),
+const lacksRegister = ({ energy, registers }: SeriesVerdict): boolean => energy === null && registers.length > 0
+
+async function checkByDays(bill: Bill, others: Others, checker: Checker): Promise<CheckedBill> {
+  const { around, touching, fitting, rival } = await fitByDays(bill, others, checker)
+  const { beginMs = null, endMs = null } = fitting[0] ?? {}
+  if (fitting.length !== 1 || beginMs === null || endMs === null) {
+    const { checked } = await checkAsCustomer(bill, [], checker)
+    if (lacksRegister(around) && checked.result === 'undecided') return checked
+    const several = `The row has only dates, which fit ${fitting.length} signed sessions. Add the times of day.`
+    const sentence =
+      fitting.length > 1 ? several : `The only session on this date has no signed ${endMs === null ? 'end' : 'start'}.`
+    return undecided(
+      { ...checked, signedKWh: '' },
+      fitting.length === 0 ? whyNoCharge(bill, around, checker) : { sentence },
+    )
+  }
+  const timed = { ...bill, fromMs: beginMs, toMs: endMs, isOfDays: false }
+  const checked = await checkByTimes(
+    timed,
+    others.filter(([, it]) => !it.isOfDays),
+    checker,
+  )
+  if (rival !== undefined) return undecided(checked, billedTwice(rival))
+  if (checked.result !== 'differs') return checked
+  // An amount never selects a charge, but it can withhold an accusation that rests on the other rows.
+  if (touching.some((it) => it !== fitting[0] && mayHaveAmount(it, bill))) {
+    return undecided(checked, {
+      sentence: 'The row has only dates, and its amount may be that of another session on them. Add the times of day.',
     })
-    if (keysOf(ofOther).some((key) => own.has(key))) return otherLine
   }
-  return undefined
+  const mayBeLater =
+    beginMs < bill.fromMs &&
+    around.energy?.charges.at(-1) === fitting[0] &&
+    around.findings.some(({ code }) => code === 'end-unproven')
+  if (!hasLosses(around) && !mayBeLater) return checked
+  const amounts = `It states ${exactText(parseBilled(bill.billed))} kWh, and the signed session on its date has ${checked.signedKWh} kWh.`
+  return undecided(checked, {
+    sentence: `The row has only dates, and may mean a session whose records are missing. ${amounts}`,
+  })
 }
 
-/** @param series receives the series of the meter, and those of the meters that served in its place during the period */
-async function judge(bill: Bill, series: Map<string, string>, checker: Checker): Promise<SeriesVerdict | SeriesSum> {
-  const { gateway, token, light } = checker
-  const { instrument, billed, user } = bill
-  const { serial, ...question } = questionOf(bill, checker)
-  const { fromMs, toMs } = question
-  parseBilled(billed)
-  const add = async (id: string): Promise<string> => {
-    const path = `/v1/instruments/${encodeURIComponent(id)}/series`
-    const text = await callGateway(gateway, token, path, { from: timeText(fromMs), to: timeText(toMs), user })
-    series.set(id, text)
-    return text
+function mayHaveAmount({ kWh }: SeriesCharge, { billed }: Bill): boolean {
+  const amount = parseBilled(billed)
+  return kWh === null || Math.abs(Number(kWh) - Number(exactText(amount))) < 10 ** -Math.min(3, amount.places)
+}
+
+async function checkAsCustomer(
+  bill: Bill,
+  others: Others,
+  checker: Checker,
+): Promise<{ checked: CheckedBill; own: SeriesVerdict }> {
+  const { wording } = checker
+  const series = new Map<string, string>()
+  const verdict = await judge(bill, series, checker)
+  const isSum = 'series' in verdict
+  const parts = isSum ? verdict.series : [verdict]
+  const own = parts[0] as SeriesVerdict
+  const result = verdict.valid ? (verdict.bill?.verdict ?? 'undecided') : 'invalid'
+  const isRounded = result === 'matches' && verdict.bill?.differenceKWh !== '0'
+  const sentences = [
+    (isSum ? sumReport(verdict, wording) : seriesReport(verdict, wording)).sentence,
+    ...(isRounded ? [`The bill rounds this to ${verdict.bill?.billedKWh} kWh.`] : []),
+    ...(result === 'undecided' || result === 'invalid' ? parts.flatMap((it) => causeOf(it, checker)) : []),
+  ]
+  const checked: CheckedBill = {
+    result,
+    signedKWh: (isSum ? verdict.kWh : verdict.energy?.kWh) ?? '',
+    sentence: sentences.join(' '),
+    findings: [...new Set(parts.flatMap((it) => it.findings.map(({ code }) => code)))],
+    series,
   }
-  const own = await readSeries(light, nativeSuite, await add(instrument), { ...question, serial })
-  if (own.instrument !== instrument)
-    throw new EtalonError('gateway/no-answer', `${gateway} sent the series of another instrument`)
-  if (own.findings.some(({ code }) => code === 'other-meter')) return own
-  let verdict: SeriesVerdict | SeriesSum = own
-  let missing: readonly string[] = own.findings.flatMap((it) => it.instrument || [])
-  while (missing.length > 0 && series.size < METERS_OF_BILL_MAX && !missing.some((id) => series.has(id))) {
-    for (const id of missing) await add(id)
-    verdict = await sumSeries(light, nativeSuite, [...series.values()], question)
-    missing = verdict.missing
+  const rival = result === 'matches' ? await rivalOf(bill, others, own, series, checker) : undefined
+  return { checked: rival === undefined ? checked : undecided(checked, billedTwice(rival)), own }
+}
+
+function causeOf(verdict: SeriesVerdict, { wording }: Checker): string[] {
+  const { energy, findings, registers } = verdict
+  if (verdict.valid && lacksRegister(verdict)) {
+    return [
+      `The column "register" must name one of the signed registers: ${registers.map((it) => it.register).join(', ')}.`,
+    ]
   }
-  return verdict
+  const cause = findings.find(({ code }) => code === energy?.undecided) ?? findings.find(makesIncomplete)
+  return cause === undefined ? [] : [findingText(cause, wording)]
 }

@@ -1,6 +1,7 @@
 import type { BillRow, BillTable } from '../../readers/lists/bills.js'
-import { type CheckedBill, type Checker, checkBill } from './check.js'
+import { type CheckedBill, checkBill } from './check.js'
 import type { BillFolder } from './folder.js'
+import type { Checker } from './nearby.js'
 
 /** The gateway writes the next series while one is verified. */
 const BILLS_AT_ONCE = 2

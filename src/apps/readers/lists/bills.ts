@@ -1,12 +1,16 @@
 import { DAY_MS } from '../../../base/units.js'
+import { cleanAmount } from '../../../client/series/precision.js'
 import { isProblem, type Problem } from '../../../metrology/formats/frozen/problem.js'
 import { type DateOrder, dateOrdersOf, readDate } from '../table/dates.js'
 import { type DecimalMark, possibleDecimals } from '../table/numbers.js'
 import type { PartOptions, Row } from '../table/records.js'
 import type { Dropped } from '../table/table.js'
 import type { Zone } from '../table/zones.js'
+import { type Amount, amountBetween, amountOf, atPlaces, placesInNote, unitIn, withoutUnit } from './amounts.js'
+import { openBillList } from './bill-columns.js'
+import { type ConnectedMeter, type MeterAt, readConnectors } from './connectors.js'
 import { lostValue } from './damage.js'
-import { type Field, type ListFile, openList, requireFields } from './list-file.js'
+import type { Field, ListFile } from './list-file.js'
 import { expandedDate, readListTime } from './times.js'
 
 /** An operator's table of bills: for each one a meter, a period and the billed energy. */
@@ -17,6 +21,8 @@ export interface Bill {
   readonly toMs: number
   /** With its unit, as `parseBilled` reads it. */
   readonly billed: string
+  /** The amount in kWh, if the cell has fewer decimal places than its list. */
+  readonly padded?: string
   readonly register: string | undefined
   readonly serial: string | undefined
   readonly user: string | undefined
@@ -45,19 +51,21 @@ export interface BillTableOptions extends PartOptions {
   readonly isEndExcluded: boolean
   /** Each row is one charge, which may begin and end within one minute. */
   readonly isOfCharges?: true | undefined
+  readonly order?: DateOrder | undefined
+  /** Path of the list that has the meter of each connector. */
+  readonly meters?: string | undefined
 }
 
 /** How the table writes dates and numbers. Absent where none of its cells shows it. */
 interface Notation {
   readonly order: DateOrder | undefined
   readonly mark: DecimalMark | undefined
+  /** The most decimal places of an amount in kWh. */
+  readonly places: number
 }
 
-const NEEDED = ['instrument', 'from', 'end', 'billed'] as const
-const OPTIONAL = ['register', 'serial', 'user', 'outlet'] as const
-const FIELDS = { found: [...NEEDED, 'bill', ...OPTIONAL] } as const
-const UNIT = /\s*\b(?<![a-z])([km]?wh)[\])]?$|(?<=\d)([km]?wh)$/i
-const UNITS: Readonly<Record<string, string>> = { wh: 'Wh', kwh: 'kWh', mwh: 'MWh' }
+/** OCPP.Core exports the name of a card instead of its id, if it has one. */
+const CARD_ID = /^[\da-f]{8,}$/i
 
 /** Reads the table to count its rows, and to learn its notation and which meters have several bills. @throws EtalonError as `openList` */
 export async function openBills(
@@ -65,44 +73,28 @@ export async function openBills(
   options: BillTableOptions,
   onDropped: (dropped: Dropped) => void,
 ): Promise<BillTable> {
-  const list = await openList(path, FIELDS, options.columns, options)
-  requireFields(list, { needs: NEEDED, fields: FIELDS }, {})
-  const cellOf = ({ cells }: Row, field: Field): string => cells[list.columns.get(field) ?? -1] ?? ''
-  const orders = new Set<DateOrder>(['dmy', 'mdy'])
+  const meterAt = options.meters === undefined ? undefined : await readConnectors(options.meters)
+  const list = await openBillList(path, options.columns ?? [], meterAt !== undefined, options)
+  const orders = new Set<DateOrder>(options.order === undefined ? ['dmy', 'mdy'] : [options.order])
   const marks = new Set<DecimalMark>(['.', ','])
   const meters = new Set<string>()
   const shared = new Map<string, Map<number, Bill>>()
   let count = 0
   for await (const row of list.rows(onDropped)) {
     count += 1
-    const meter = cellOf(row, 'instrument')
-    if (meters.has(meter)) shared.set(meter, new Map())
-    meters.add(meter)
-    for (const date of [cellOf(row, 'from'), cellOf(row, 'end')])
+    const meter = meterOf(list, row, meterAt)
+    if (!isProblem(meter) && meters.has(meter.instrument)) shared.set(meter.instrument, new Map())
+    if (!isProblem(meter)) meters.add(meter.instrument)
+    for (const date of [cellOf(list, row, 'from'), cellOf(list, row, 'end')])
       keepPossible(orders, (it) => readDate(date, it) !== undefined)
-    const number = cellOf(row, 'billed').replace(UNIT, '')
+    const number = withoutUnit(cellOf(list, row, list.columns.has('billed') ? 'billed' : 'stop-value'))
     keepPossible(marks, (it) => possibleDecimals(number, it).length > 0)
   }
-  const notation = { order: onlyOne(orders), mark: onlyOne(marks) }
-  const title = list.titles[list.columns.get('billed') ?? -1] ?? ''
-  const billOf = (row: Row): Bill | Problem => {
-    const instrument = cellOf(row, 'instrument')
-    const damage = instrument === '' ? 'is empty' : lostValue(instrument)
-    if (damage !== undefined) return { problem: `the meter ${damage}` }
-    const fromMs = timeOf(cellOf(row, 'from'), false, notation, options.zone)
-    if (typeof fromMs !== 'number') return { problem: `the begin ${fromMs.problem}` }
-    const toMs = timeOf(cellOf(row, 'end'), !options.isEndExcluded, notation, options.zone)
-    if (typeof toMs !== 'number') return { problem: `the end ${toMs.problem}` }
-    if (fromMs > toMs || (fromMs === toMs && !options.isOfCharges))
-      return { problem: 'the period ends before it begins' }
-    const billed = amountOf(cellOf(row, 'billed'), unitIn(title) ?? 'kWh', notation)
-    if (typeof billed !== 'string') return billed
-    const [register, serial, user, outlet] = OPTIONAL.map((it) => cellOf(row, it) || undefined)
-    const isOfDays = !/\d:\d/.test(cellOf(row, 'from') + cellOf(row, 'end'))
-    return { instrument, fromMs, toMs, billed, register, serial, user, outlet, isOfDays }
-  }
+  const mark = onlyOne(marks)
+  const notation = { order: onlyOne(orders), mark, places: await finestPlaces(list, mark, options) }
+  const billIn = (row: Row): Bill | Problem => billOf(list, row, meterOf(list, row, meterAt), notation, options)
   for await (const row of shared.size > 0 ? list.rows() : []) {
-    const bill = billOf(row)
+    const bill = billIn(row)
     if (!isProblem(bill)) shared.get(bill.instrument)?.set(row.line, bill)
   }
   return {
@@ -112,10 +104,86 @@ export async function openBills(
     shared,
     async *rows() {
       for await (const row of list.rows()) {
-        yield { ...row, name: cellOf(row, 'bill') || cellOf(row, 'instrument'), bill: billOf(row) }
+        const name = (['bill', 'instrument', 'station', 'connector'] as const)
+          .map((it) => cellOf(list, row, it))
+          .find(Boolean)
+        yield { ...row, name: name ?? '', bill: billIn(row) }
       }
     },
   }
+}
+
+const cellOf = ({ columns }: ListFile, { cells }: Row, field: Field): string => cells[columns.get(field) ?? -1] ?? ''
+
+function meterOf(list: ListFile, row: Row, meterAt: MeterAt | undefined): ConnectedMeter | Problem {
+  if (meterAt !== undefined) return meterAt(cellOf(list, row, 'station'), cellOf(list, row, 'connector'))
+  const instrument = cellOf(list, row, 'instrument')
+  const damage = instrument === '' ? 'is empty' : lostValue(instrument)
+  return damage === undefined ? { instrument } : { problem: `the meter ${damage}` }
+}
+
+function billOf(
+  list: ListFile,
+  row: Row,
+  meter: ConnectedMeter | Problem,
+  notation: Notation,
+  options: BillTableOptions,
+): Bill | Problem {
+  if (isProblem(meter)) return meter
+  const cell = (field: Field): string => cellOf(list, row, field)
+  const fromMs = timeOf(cell('from'), false, notation, options.zone)
+  if (typeof fromMs !== 'number') return { problem: `the begin ${fromMs.problem}` }
+  if (options.isOfCharges && cell('end') === '') return { problem: 'the session has not ended' }
+  const toMs = timeOf(cell('end'), !options.isEndExcluded, notation, options.zone)
+  if (typeof toMs !== 'number') return { problem: `the end ${toMs.problem}` }
+  if (fromMs > toMs || (fromMs === toMs && !options.isOfCharges)) return { problem: 'the period ends before it begins' }
+  const amount = energyOf(list, row, notation.mark)
+  if (isProblem(amount)) return amount
+  return {
+    instrument: meter.instrument,
+    fromMs,
+    toMs,
+    ...atPlaces(amount, notation.places),
+    register: cell('register') || undefined,
+    serial: cell('serial') || undefined,
+    user: cell('user') || CARD_ID.exec(cell('tag'))?.[0],
+    outlet: cell('outlet') || meter.outlet,
+    // A time may also be written as 10.45, 202603011045 or milliseconds.
+    isOfDays: ![cell('from'), cell('end')].some((it) => /\d:\d|\d{8}\D?\d{4}|\d\d \d\d?\.\d\d/.test(it)),
+  }
+}
+
+/** OCPP counts its start and stop values in Wh. */
+function energyOf(list: ListFile, row: Row, mark: DecimalMark | undefined): Amount | Problem {
+  const read = (field: Field, what: string, usualUnit: string): Amount | Problem => {
+    const amount = amountOf(
+      cellOf(list, row, field),
+      unitIn(list.titles[list.columns.get(field) ?? -1] ?? '') ?? usualUnit,
+      mark,
+    )
+    return isProblem(amount) ? { problem: `the ${what} ${amount.problem}` } : amount
+  }
+  if (list.columns.has('billed')) return read('billed', 'billed energy', 'kWh')
+  const [start, stop] = [read('start-value', 'start value', 'Wh'), read('stop-value', 'stop value', 'Wh')]
+  if (isProblem(start)) return start
+  return isProblem(stop) ? stop : amountBetween(start, stop)
+}
+
+async function finestPlaces(
+  list: ListFile,
+  mark: DecimalMark | undefined,
+  { isOfCharges }: BillTableOptions,
+): Promise<number> {
+  const usualMark = list.separator === ';' ? ',' : '.'
+  let places = 0
+  for await (const row of list.rows()) {
+    const amount = energyOf(list, row, mark)
+    if (isProblem(amount) || amount.kWh === undefined) continue
+    // A household may use 1.048 kWh in the German sense, but no charging session does.
+    const isDecimal = (amount.doubtfulMark ?? usualMark) === usualMark || (isOfCharges && amount.billed.endsWith('kWh'))
+    places = Math.max(places, isDecimal ? cleanAmount(amount.kWh).places : 0, placesInNote(row.cells.join()))
+  }
+  return places
 }
 
 /** Removes the notations in which a cell cannot be read. If it cannot be read in any, it is damaged, and all stay. */
@@ -126,27 +194,14 @@ function keepPossible<T>(notations: Set<T>, canRead: (notation: T) => boolean): 
 
 const onlyOne = <T>(set: ReadonlySet<T>): T | undefined => (set.size === 1 ? [...set][0] : undefined)
 
-function unitIn(text: string): string | undefined {
-  const [, apart, joined] = UNIT.exec(text.replaceAll('_', ' ').replace(/\b([km]) (?=wh)/i, '$1')) ?? []
-  return UNITS[(apart ?? joined ?? '').toLowerCase()]
-}
-
 /** @param includesDay whether a date without a time stands for the end of its day */
 function timeOf(cell: string, includesDay: boolean, { order }: Notation, zone: Zone | undefined): number | Problem {
   const text = expandedDate(cell) ?? cell
-  const isAmbiguous = order === undefined && dateOrdersOf([text]).length > 1
-  const moment = isAmbiguous || /^\d\d-\d\d-\d\d(?!\d)/.test(text) ? undefined : readDate(text, order ?? 'dmy')
+  if (/^\d\d-\d\d-\d\d(?!\d)/.test(text)) return readListTime(cell, zone)
+  if (order === undefined && dateOrdersOf([text]).length > 1)
+    return { problem: 'can have the day or the month first; add --dates dmy or --dates mdy' }
+  const moment = readDate(text, order ?? 'dmy')
   if (moment === undefined) return readListTime(cell, zone)
   const isWholeDay = includesDay && !moment.iso.includes('T')
   return readListTime(isWholeDay ? new Date(moment.ms + DAY_MS).toISOString().slice(0, 10) : moment.iso, zone)
-}
-
-function amountOf(cell: string, usualUnit: string, { mark }: Notation): string | Problem {
-  const number = cell.replace(UNIT, '')
-  const unit = unitIn(cell) ?? usualUnit
-  const [exact, other] = possibleDecimals(number, mark)
-  if (exact === undefined) return { problem: `the billed energy ${lostValue(cell) ?? 'is not a number'}` }
-  // A leading zero tells `parseBilled` that the point is a decimal mark. An ambiguous number gets none, so that both of its
-  // meanings are compared.
-  return other === undefined ? `0${exact} ${unit}` : `${number.replace(',', '.')} ${unit}`
 }

@@ -50,6 +50,21 @@ const TITLES = {
   register: ['obis'],
   user: ['card', 'rfid'],
   outlet: [],
+  station: [
+    'station id',
+    'charge box id',
+    'chargebox id',
+    'charge point',
+    'charge point id',
+    'charging station',
+    'ladestation',
+  ],
+  connector: ['connector id', 'anschluss'],
+  connectors: [],
+  // The id of a card, or its name.
+  tag: [],
+  'start-value': [],
+  'stop-value': [],
 } as const satisfies Record<string, readonly string[]>
 
 export type Field = keyof typeof TITLES
@@ -78,6 +93,7 @@ const OTHER_TITLES: Readonly<Partial<Record<Field, RegExp>>> = {
   from: /^(?:(?:zeitraum)?von|beginn|de|inicio|start(?:date)?time(?:stamp)?)$/,
   end: /^(?:(?:zeitraum)?bis|ende|ate|fim|stop|(?:stop|end)(?:date)?time(?:stamp)?)$/,
   user: /^(?:(?:ocpp)?id(?:tag|token)|(?:lade)?karte|cartao)$/,
+  connector: /^evseid$/,
   outlet: /^(?:ladepunkt|pontoderecarga)$/,
   billed: /^(?:(?:billed|energy|energi[ea]|consumption|verbrauch|consumo)(?:[[(]?[km]?wh[\])]?)?|[km]?wh)$/,
 }
@@ -94,6 +110,10 @@ export interface Fields {
   readonly found: readonly Field[]
   /** Read only if `--column` names them. */
   readonly named?: readonly Field[]
+  /** The header has one of these. By default, the instrument. */
+  readonly keys?: readonly Field[]
+  /** Titles, as `looseTitle` returns them, for fields that have no column otherwise. The first that fits counts. */
+  readonly lastResort?: Readonly<Partial<Record<Field, RegExp>>>
 }
 
 export interface ListFile {
@@ -203,18 +223,23 @@ function matches(cells: readonly string[], field: Field, title: string | undefin
 }
 
 /** Returns the first row with the most titles of fields, or nothing for a bare column of ids. */
-function headerOf(head: readonly Row[], { found }: Fields, given: ReadonlyMap<Field, string>): Row | undefined {
+function headerOf(
+  head: readonly Row[],
+  { found, keys = ['instrument'] }: Fields,
+  given: ReadonlyMap<Field, string>,
+): Row | undefined {
   const [first] = head
   if (first === undefined) throw badTable('the file is empty', 'Use a table with a header and rows.')
   const has = (row: Row, field: Field) => matches(row.cells, field, given.get(field)).length > 0
   const scoreOf = (row: Row) => found.filter((field) => has(row, field)).length
-  const [header] = head.filter((row) => has(row, 'instrument')).sort((a, b) => scoreOf(b) - scoreOf(a))
+  const [header] = head.filter((row) => keys.some((key) => has(row, key))).sort((a, b) => scoreOf(b) - scoreOf(a))
   if (header !== undefined) return header
   const widest = head.reduce((best, row) => (widthOf(row) > widthOf(best) ? row : best), first)
   if (widthOf(widest) === 1 && given.size === 0) return undefined
+  const [key = 'instrument'] = keys
   throw badTable(
-    `no column has the title ${quoted(given.get('instrument') ?? 'instrument')}; found ${titleList(widest.cells)}`,
-    'Give every column a title. Name the id column with --column instrument=TITLE.',
+    `no column has the title ${quoted(given.get(key) ?? key)}; found ${titleList(widest.cells)}`,
+    `Give every column a title. Name the id column with --column ${key}=TITLE.`,
     widest.line,
   )
 }
@@ -230,6 +255,10 @@ function columnsOf(titles: readonly string[], fields: Fields, given: ReadonlyMap
     }
     if (index !== undefined) columns.set(field, index)
     else if (title) throw usage(`the table has no column ${title}`, `Use one of: ${titleList(titles)}.`)
+  }
+  for (const [field, form] of Object.entries(fields.lastResort ?? {}) as [Field, RegExp][]) {
+    const index = titles.findIndex((title) => form.test(looseTitle(plainTitle(title))))
+    if (index >= 0 && !columns.has(field) && !given.has(field)) columns.set(field, index)
   }
   return columns
 }

@@ -1,12 +1,16 @@
 import { createHash } from 'node:crypto'
 import { createReadStream } from 'node:fs'
 import { join } from 'node:path'
+import { callGateway } from '../../../apps/gateway/http/call.js'
 import { BILL_RESULTS } from '../../../apps/meters/bills/check.js'
 import { BillFolder, MISMATCHES_FILE, RESULTS_FILE } from '../../../apps/meters/bills/folder.js'
+import type { Checker } from '../../../apps/meters/bills/nearby.js'
 import { runBills } from '../../../apps/meters/bills/run.js'
 import { atMostEvery, timeLeft } from '../../../apps/progress.js'
+import { dateOrderOption } from '../../../apps/readers/fuel/values.js'
 import { openBills } from '../../../apps/readers/lists/bills.js'
 import { toHex } from '../../../base/bytes.js'
+import { timeText } from '../../../base/time-text.js'
 import { wordingOf } from '../../bill-period.js'
 import { lightOf } from '../../check.js'
 import { checking } from '../../command.js'
@@ -28,23 +32,40 @@ export const bills = checking('bills')
   .option(...LIST_OPTIONS.zone)
   .option('--end-excluded', 'treat end dates as exclusive: the first day after the period')
   .option('--charges', 'each row is one charging session, with from and to as its start and end')
+  .option(
+    '--meters <file>',
+    'list from `meter import --prepare`, if the table names stations and connectors; implies --charges',
+  )
+  .option('--dates <order>', 'dmy or mdy: whether 03/04/2026 has the day or the month first')
   .option(...LIST_OPTIONS.column)
   .option(...LIST_OPTIONS.part)
   .option('--gateway <url>', 'gateway URL', 'http://127.0.0.1:8100')
   .option('--token-file <file>', "file with the gateway's operator token")
   .action(async (path, options) => {
-    const { out, column: columns, part, gateway } = options
+    const { out, column: columns, part, gateway, meters } = options
     const light = lightOf(options)
     const wording = wordingOf(options)
     const token = options.tokenFile === undefined ? undefined : readToken(options.tokenFile)
     const zone = options.zone === undefined ? undefined : wording.zone.offsetAt
-    const reading = { columns, part, zone, isEndExcluded: options.endExcluded === true, isOfCharges: options.charges }
+    const isOfCharges = meters === undefined ? options.charges : true
+    const order = dateOrderOption(options.dates)
+    const reading = { columns, part, zone, isEndExcluded: options.endExcluded === true, isOfCharges, order, meters }
     const table = await openBills(path, reading, ({ line, reason }) => say(`line ${line} is left out: ${reason}`))
-    const folder = new BillFolder(out, table, await idOfRun(path, [toHex(light.networkId), options.zone, reading]))
+    const folder = new BillFolder(
+      out,
+      table,
+      await idOfRun([path].concat(meters ?? []), [toHex(light.networkId), options.zone, reading]),
+    )
     const earlier = BILL_RESULTS.reduce((sum, it) => sum + folder.counts[it], 0)
     if (earlier > 0) say(`${earlier} of ${table.count} bills were checked earlier`)
     const [startMs, report] = [performance.now(), atMostEvery(PROGRESS_MS, say)]
-    const checker = { gateway, token, light, wording, isOfCharges: options.charges === true, shared: table.shared }
+    const seriesOf: Checker['seriesOf'] = (id, { fromMs, toMs }, user) =>
+      callGateway(gateway, token, `/v1/instruments/${encodeURIComponent(id)}/series`, {
+        from: timeText(fromMs),
+        to: timeText(toMs),
+        user,
+      })
+    const checker = { seriesOf, light, wording, isOfCharges: isOfCharges === true, shared: table.shared }
     try {
       await runBills(table, folder, checker, (added) =>
         report(`${earlier + added} of ${table.count} bills, ${timeLeft(startMs, added, table.count - earlier)}`),
@@ -60,8 +81,8 @@ export const bills = checking('bills')
     failUnless(counts.matches === table.count)
   })
 
-async function idOfRun(path: string, settings: readonly unknown[]): Promise<string> {
+async function idOfRun(paths: readonly string[], settings: readonly unknown[]): Promise<string> {
   const hash = createHash('sha256').update(JSON.stringify(settings))
-  for await (const bytes of createReadStream(path)) hash.update(bytes)
+  for (const path of paths) for await (const bytes of createReadStream(path)) hash.update(bytes)
   return hash.digest('hex')
 }

@@ -24,7 +24,10 @@ export const importList = withListOptions(
       '<file>',
       'table with the columns instrument and public-key, and others named like the options of `propose`; or the log of an OCPP backend',
     )
-    .option('--prepare <file>', "only extract a log's keys into a list, for someone authorized to register them")
+    .option(
+      '--prepare <file>',
+      "only list a log's keys and their connectors, for registration and for `meter bills --meters`",
+    )
     .option('--type <type>', 'instrument type')
     .option('--operator <organization>', 'organization that operates the instruments (default: the manufacturer)')
     .option('--approval <id>', 'type approval of the instruments')

@@ -1,4 +1,5 @@
-import type { ChargeDetailVerdict, StatedTime } from '../../../apps/verify/bill/charge-details.js'
+import type { ChargeDetailVerdict } from '../../../apps/verify/bill/charge-details.js'
+import type { StatedTime } from '../../../apps/verify/bill/charge-times.js'
 import type { RecordsBill } from '../../../apps/verify/bill/records-bill.js'
 import { partyRows, registerText } from '../../../apps/verify/bill/report.js'
 import { billText, rangeText } from '../../../apps/verify/bill/sentence.js'
@@ -15,7 +16,14 @@ export const billCard = (bill: RecordsBill): string =>
     ['not proven', 'that the file contains every billed transaction, or that they are yours'],
   ])
 
-export function chargeDetailCard({ id, energy, times, wholeTransactions }: ChargeDetailVerdict): string {
+export function chargeDetailCard({
+  id,
+  energy,
+  times,
+  wholeTransactions,
+  problem,
+  cancelled,
+}: ChargeDetailVerdict): string {
   const name = `the charge detail record${id === null ? '' : ` ${id}`}`
   const other = times.filter(({ verdict }) => verdict === 'differs').map(({ member }) => member)
   const title =
@@ -23,7 +31,9 @@ export function chargeDetailCard({ id, energy, times, wholeTransactions }: Charg
       ? `${name} DIFFERS from its signed values in ${other.join(', ')}`
       : titleOf(name, energy)
   const isAssumed = !wholeTransactions && energy.leastKWh !== null
-  return card(title, [
+  return card(problem === undefined ? title : `${name} is NOT DECIDED: its energy matches, but its times do not`, [
+    ...(cancelled ? [['cancelled', 'it is a credit record or has one, so it bills nothing'] as const] : []),
+    ...(problem === undefined ? [] : [['cause', problem] as const]),
     ...energyRows(energy),
     ...times.map((it): Row => [it.member, timeRow(it)]),
     ...(isAssumed
@@ -50,9 +60,10 @@ const energyRows = (bill: RecordsBill): readonly Row[] => [
   ...bill.registers.filter(Boolean).map((it): Row => ['register', registerText(it, ENGLISH)]),
 ]
 
-function timeRow({ member, stated, signed, verdict }: StatedTime): string {
+function timeRow({ member, stated, signed, verdict, withinSession }: StatedTime): string {
   const unit = member === 'total_time' ? ' h' : ''
   if (signed === null) return `${stated}${unit}, not compared: there is no reliable signed time for it`
-  const result = { matches: 'agrees with', differs: 'DIFFERS from', undecided: 'cannot be compared with' }[verdict]
+  if (withinSession) return `${stated}; the signed ${signed} includes idle time within the stated session`
+  const result = { matches: 'agrees with', differs: 'DIFFERS from', undecided: 'is not confirmed by' }[verdict]
   return `${stated}${unit}, which ${result} the signed ${signed}${unit}`
 }

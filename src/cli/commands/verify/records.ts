@@ -25,7 +25,7 @@ export function printRecords(
   )
   const isAsBilled = bill === undefined || bill.verdict === 'matches'
   const failing = options.strict === true ? ['differs', 'undecided'] : ['differs']
-  failUnless(valid && isAsBilled && !chargeDetails.some((it) => failing.includes(it.verdict)))
+  failUnless(valid && isAsBilled && !chargeDetails.some((it) => !it.cancelled && failing.includes(it.verdict)))
 }
 
 function givenKey({ publicKey, curve: name }: VerifyOptions): GivenKey | undefined {

@@ -13,8 +13,16 @@ export interface ChargeDetail {
   readonly start: string | undefined
   readonly end: string | undefined
   readonly hours: string | undefined
-  /** Whether it states a time of reservation or parking. */
-  readonly hasIdleTime: boolean
+  /** OICP's session, which surrounds the time in which the car charged. */
+  readonly sessionStart: string | undefined
+  readonly sessionEnd: string | undefined
+  /** The time of reservation or parking that it states. It is infinite if it states no length. */
+  readonly idleHours: number
+  /** The operator that wrote it, within which its id is unique. */
+  readonly party: string
+  /** For a credit record, the id of the record that it cancels. */
+  readonly credits: string | undefined
+  readonly cost: string | undefined
   /** The ids of the card and of its contract. */
   readonly users: readonly string[]
   /** The id of the EVSE. */
@@ -45,6 +53,7 @@ export function chargeDetailOf(members: Members): ChargeDetail | undefined {
   if (names === undefined || (members.signed_data ?? members.SignedMeteringValues ?? id) === undefined) return undefined
   const tokens = [members.cdr_token, ...Object.values(objectOf(members.Identification))].map(objectOf)
   const users = [members.auth_id, ...tokens.flatMap((it) => [it.uid, it.contract_id, it.UID, it.EvcoID])]
+  const price = objectOf(members.total_cost)
   return {
     id,
     names,
@@ -53,15 +62,31 @@ export function chargeDetailOf(members: Members): ChargeDetail | undefined {
     // OCPI 2.1.1 has the second name.
     end: text(members[names.end] ?? members.stop_date_time),
     hours: text(members[names.hours]),
-    hasIdleTime: hasIdleTime(members),
+    sessionStart: text(members.SessionStart),
+    sessionEnd: text(members.SessionEnd),
+    idleHours: idleHoursOf(members),
+    // An EVSE id begins with the country and the operator.
+    party: [members.country_code, members.party_id, text(members.EvseID)?.replaceAll('*', '').slice(0, 5)]
+      .map(text)
+      .join()
+      .toLowerCase(),
+    credits: members.credit === true ? text(members.credit_reference_id) : undefined,
+    cost: text(price.excl_vat ?? price.before_taxes ?? members.total_cost),
     users: users.flatMap((it) => text(it) || []),
     outlet: text(objectOf(members.cdr_location).evse_id ?? members.EvseID),
   }
 }
 
-function hasIdleTime(members: Members): boolean {
-  const dimensions = listOf(members.charging_periods).flatMap((period) => listOf(period.dimensions))
-  if (dimensions.some(({ type }) => type === 'RESERVATION_TIME' || type === 'PARKING_TIME')) return true
+function idleHoursOf(members: Members): number {
   const { total_parking_time: parking, total_reservation_cost: reservation } = members
-  return (typeof parking === 'number' && parking > 0) || (typeof reservation === 'object' && reservation !== null)
+  const dimensions = listOf(members.charging_periods).flatMap((period) => listOf(period.dimensions))
+  const hoursOf = (kind: string): number =>
+    dimensions
+      .filter(({ type }) => type === kind)
+      .reduce((sum, { volume }) => sum + (typeof volume === 'number' ? volume : Number.POSITIVE_INFINITY), 0)
+  const unstated = typeof reservation === 'object' && reservation !== null ? Number.POSITIVE_INFINITY : 0
+  return (
+    Math.max(hoursOf('PARKING_TIME'), typeof parking === 'number' ? parking : 0) +
+    (hoursOf('RESERVATION_TIME') || unstated)
+  )
 }

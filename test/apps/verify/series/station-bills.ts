@@ -17,8 +17,8 @@ type Verdict = 'matches' | 'differs' | 'undecided'
 /** Receives the kind of a bill, its verdict, and the verdicts that it may have. */
 export type Judge = (kind: string, verdict: Verdict | undefined, allowed: readonly Verdict[]) => void
 
-const HONEST: readonly Verdict[] = ['matches', 'undecided']
-const WRONG: readonly Verdict[] = ['differs', 'undecided']
+export const HONEST: readonly Verdict[] = ['matches', 'undecided']
+export const WRONG: readonly Verdict[] = ['differs', 'undecided']
 const sum = (parts: readonly number[]): number => parts.reduce((a, b) => a + b, 0)
 const isInPeriod = (timeMs: number): boolean => timeMs >= PERIOD.fromMs && timeMs < PERIOD.toMs
 const textOf = (records: readonly Signed[]): string => records.map(({ record }) => record.message).join('\n')

@@ -8,10 +8,11 @@ import { verdictOn } from '../series/cases.js'
 import { GENESIS } from '../series/operator.js'
 import { STATION_TRAITS, stationOf } from '../series/station.js'
 import { type Tools, writeBills } from '../series/station-bills.js'
+import { writeList, writeTimedRecords } from '../series/station-lists.js'
 
 /** ETALON_FIRST_SEED and ETALON_SEEDS select further histories. */
 const FIRST_SEED = Number(process.env.ETALON_FIRST_SEED ?? 0)
-const SEEDS = Number(process.env.ETALON_SEEDS ?? shortOrLong(500, 5_000))
+const SEEDS = Number(process.env.ETALON_SEEDS ?? shortOrLong(400, 5_000))
 /** A meter with a constant counter loses several charges, and the bill rounds each one up. Such a history is rare. */
 const RARE_SEEDS = [56_896]
 
@@ -31,11 +32,14 @@ it('no verdict on the bills of generated stations is false', { timeout: 60_000 +
   for (const seed of [...RARE_SEEDS, ...Array.from({ length: SEEDS }, (_, index) => FIRST_SEED + index)]) {
     const random = new Random(seed)
     const station = stationOf(random)
-    await writeBills(station, random, tools, (kind, verdict, allowed) => {
+    const judge = (kind, verdict, allowed) => {
       seen.add(verdict)
       if (!allowed.some((it) => it === verdict))
         faults.push(`seed ${seed} (${station.traits}), a bill ${kind}: ${verdict}`)
-    })
+    }
+    await writeBills(station, random, tools, judge)
+    if (seed % 4 === 0) await writeList(station, random, judge)
+    if (seed % 4 === 1) await writeTimedRecords(station, random, judge)
     for (const trait of station.traits) seen.add(trait)
   }
   expect(faults.slice(0, 40)).toEqual([])

@@ -1,0 +1,79 @@
+import { DAY_MS } from '../../../base/units.js'
+import type { SeriesCharge } from '../../../client/series/energy.js'
+import type { SeriesVerdict } from '../../../client/series/verdict.js'
+import type { Bill } from '../../readers/lists/bills.js'
+import { type Checker, type Others, otherParty, verdictAround } from './nearby.js'
+
+/**
+ * Finds the charges that a row with only dates may mean. A list gives the day on which each charge began, the day on which
+ * it ended, or both. The meter's other rows show which, and the amounts play no part.
+ */
+
+/** Days on either side of a row whose other rows are considered. */
+const DAYS_AROUND_MS = 7 * DAY_MS
+
+type Dating = (row: Bill, charge: SeriesCharge) => boolean
+
+/** A charge whose start or end is lost is taken to last up to a day. */
+const begins: Dating = ({ fromMs, toMs }, { beginMs, endMs }) =>
+  (beginMs ?? endMs ?? 0) >= fromMs && (beginMs ?? (endMs ?? 0) - DAY_MS) < toMs
+const ends: Dating = ({ fromMs, toMs }, { beginMs, endMs }) =>
+  (endMs ?? (beginMs ?? 0) + DAY_MS) >= fromMs && (endMs ?? beginMs ?? 0) < toMs
+
+/** A day has 23 to 25 hours. */
+const isOneDay = ({ fromMs, toMs }: Bill): boolean => toMs - fromMs < 1.5 * DAY_MS
+
+const spans: Dating = (row, charge) =>
+  begins(isOneDay(row) ? row : { ...row, toMs: row.fromMs + DAY_MS }, charge) &&
+  ends(isOneDay(row) ? row : { ...row, fromMs: row.toMs - DAY_MS }, charge)
+
+export interface DayFit {
+  readonly around: SeriesVerdict
+  /** The charges that began or ended on the row's days. */
+  readonly touching: readonly SeriesCharge[]
+  /** Those that remain, given how the list is dated. */
+  readonly fitting: readonly SeriesCharge[]
+  /** The line of another row that fits only the same charge. */
+  readonly rival: number | undefined
+}
+
+export async function fitByDays(bill: Bill, others: Others, checker: Checker): Promise<DayFit> {
+  // One more day shows the other end of the outermost charges.
+  const fitWithin = async (marginMs: number): Promise<DayFit> => {
+    const near = others.filter(
+      ([, it]) => it.isOfDays && it.toMs > bill.fromMs - marginMs && it.fromMs < bill.toMs + marginMs,
+    )
+    return fitAmong(bill, near, await verdictAround(bill, marginMs + DAY_MS, checker))
+  }
+  const narrow = await fitWithin(0)
+  // The dating matters only for a charge across midnight, and verifying two weeks of records is slow.
+  const isInside = narrow.touching.every((it) => begins(bill, it) && ends(bill, it))
+  return others.length === 0 || (isInside && isOneDay(bill)) ? narrow : fitWithin(DAYS_AROUND_MS)
+}
+
+function fitAmong(bill: Bill, near: Others, around: SeriesVerdict): DayFit {
+  const charges = around.energy?.charges ?? []
+  const touchingOf = (row: Bill): SeriesCharge[] =>
+    charges.filter((it) => (begins(row, it) || ends(row, it)) && otherParty(row, it, charges) === undefined)
+  const rows = [bill, ...near.map(([, it]) => it)].map((row) => ({ row, touching: touchingOf(row) }))
+  // A row without any charge says nothing about the dating.
+  const explains = (dating: Dating): boolean =>
+    rows.every(({ row, touching }) => touching.length === 0 || touching.some((it) => dating(row, it)))
+  const hasBothDates = rows.some(({ row }) => !isOneDay(row)) && explains(spans)
+  const datings = hasBothDates ? [spans] : [begins, ends].filter(explains)
+  const [fitting = [], ...ofOthers] = rows.map(({ row, touching }) =>
+    touching.filter((it) => datings.length === 0 || datings.some((dating) => dating(row, it))),
+  )
+  const rival = near.find(
+    ([, row], i) => ofOthers[i]?.length === 1 && ofOthers[i][0] === fitting[0] && isSameQuantity(bill, row),
+  )
+  return { around, touching: touchingOf(bill), fitting, rival: rival?.[0] }
+}
+
+/** One charge may have a row for its import, and another for its export. */
+function isSameQuantity(a: Bill, b: Bill): boolean {
+  const [first, second] = [a, b].map(({ register = '1.8.0' }) =>
+    register.replace(/^.*:|\*.*$/g, '').replace(/^17[6-9]\./, '1.'),
+  )
+  return first === second
+}

@@ -1,0 +1,70 @@
+import { cleanAmount, withPlaces } from '../../../client/series/precision.js'
+import {
+  type Decimal,
+  formatDecimal,
+  parseDecimal,
+  subtractDecimals,
+} from '../../../metrology/formats/frozen/decimal.js'
+import type { Problem } from '../../../metrology/formats/frozen/problem.js'
+import { type DecimalMark, possibleDecimals } from '../table/numbers.js'
+import { lostValue } from './damage.js'
+
+/** The billed energy in a cell of a list. */
+
+const UNIT = /\s*\b(?<![a-z])([km]?wh)[\])]?$|(?<=\d)([km]?wh)$/i
+const UNITS: Readonly<Record<string, string>> = { wh: 'Wh', kwh: 'kWh', mwh: 'MWh' }
+const POWERS: Readonly<Record<string, number>> = { Wh: -3, MWh: 3 }
+
+export interface Amount {
+  /** With its unit, as `parseBilled` reads it. */
+  readonly billed: string
+  /** Absent if the number is too long. */
+  readonly kWh: Decimal | undefined
+  /** Set if the mark in it may also separate thousands. */
+  readonly doubtfulMark?: DecimalMark
+}
+
+export const withoutUnit = (cell: string): string => cell.replace(UNIT, '')
+
+export function unitIn(text: string): string | undefined {
+  const [, apart, joined] = UNIT.exec(text.replaceAll('_', ' ').replace(/\b([km]) (?=wh)/i, '$1')) ?? []
+  return UNITS[(apart ?? joined ?? '').toLowerCase()]
+}
+
+export function amountOf(cell: string, usualUnit: string, mark: DecimalMark | undefined): Amount | Problem {
+  const number = withoutUnit(cell)
+  const unit = unitIn(cell) ?? usualUnit
+  const inKWh = (text: string): Decimal | undefined => parseDecimal(`${text}e${POWERS[unit] ?? 0}`)
+  const [exact, other] = possibleDecimals(number, mark)
+  if (exact === undefined) return { problem: lostValue(cell) ?? 'is not a number' }
+  // A leading zero tells `parseBilled` that the point is a decimal mark. An ambiguous number gets none, so that both of its
+  // meanings are compared.
+  if (other === undefined) return { billed: `0${exact} ${unit}`, kWh: inKWh(exact) }
+  const pointed = number.replace(',', '.')
+  return { billed: `${pointed} ${unit}`, kWh: inKWh(pointed), doubtfulMark: pointed === number ? '.' : ',' }
+}
+
+const exactly = (kWh: Decimal): Amount => ({ billed: `0${formatDecimal(kWh)} kWh`, kWh })
+
+/** Returns the energy between two meter readings. */
+export function amountBetween(start: Amount, stop: Amount): Amount | Problem {
+  if (start.kWh === undefined || stop.kWh === undefined) return { problem: 'the start or stop value is too long' }
+  if (start.doubtfulMark ?? stop.doubtfulMark)
+    return { problem: 'the start or stop value may have a thousands separator' }
+  const kWh = subtractDecimals(stop.kWh, start.kWh)
+  return kWh.unscaled < 0n ? { problem: 'the stop value is below the start value' } : exactly(kWh)
+}
+
+/** Returns an amount without noise, and with the decimal places of its list. `padded` is its text if it had fewer. */
+export function atPlaces(amount: Amount, places: number): { readonly billed: string; readonly padded?: string } {
+  if (amount.kWh === undefined || amount.doubtfulMark !== undefined) return { billed: amount.billed }
+  const kWh = withPlaces(cleanAmount(amount.kWh), places)
+  if (kWh === amount.kWh) return { billed: amount.billed }
+  return { billed: exactly(kWh).billed, ...(amount.kWh.places < places && { padded: formatDecimal(kWh) }) }
+}
+
+export const paddedNote = (padded: string): string => `At the precision of its list, the amount is ${padded} kWh.`
+
+/** Returns the places in such a note. The mismatches of a run can then be checked again without the rest of their list. */
+export const placesInNote = (text: string): number =>
+  /of its list, the amount is \d+\.(\d{1,9}) kWh/.exec(text)?.[1]?.length ?? 0

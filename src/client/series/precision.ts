@@ -1,0 +1,22 @@
+import { type Decimal, roundDecimal } from '../../metrology/formats/frozen/decimal.js'
+import { withoutNoise } from './bill.js'
+import { exactDecimal, exactText } from './values.js'
+
+/** Spreadsheets and JSON drop trailing zeros, so every amount in a list counts at the finest precision that the list has. */
+
+/** No bill states more than a tenth of a watt hour on purpose. */
+const STATED_PLACES_MAX = 4
+/** Relative error of a single-precision float, with room for the rounding of its last printed digit. */
+const FLOAT_ERROR = 2 ** -22
+
+/** Removes floating-point noise from an amount in kWh, as in 18.439999999999998 or 18.440001. */
+export function cleanAmount(amount: Decimal): Decimal {
+  if (amount.places <= STATED_PLACES_MAX) return amount
+  const rounded = exactText(roundDecimal(amount, STATED_PLACES_MAX, 'half-up'))
+  const error = Math.abs(Number(exactText(amount)) / Number(rounded) - 1)
+  return error > 0 && error < FLOAT_ERROR ? exactDecimal(rounded) : withoutNoise(amount)
+}
+
+/** Pads an amount with zeros. */
+export const withPlaces = (amount: Decimal, places: number): Decimal =>
+  places <= amount.places ? amount : { unscaled: amount.unscaled * 10n ** BigInt(places - amount.places), places }

@@ -1,0 +1,111 @@
+import { describe, expect, it } from 'vitest'
+import { billingRun } from './series/billing-run.js'
+import { HOUR_MS, Meter, ocmf, ocmfTime, START_MS } from './series/meter.js'
+
+/** @param charges each has its first and last hour since 1 March, its Wh, and optionally a card and a state */
+function station(...charges) {
+  const meter = new Meter()
+  let total = 100_000
+  for (const [from, to, wh, ID = 'A', ST = 'G'] of charges) {
+    const RD = [from, to].map((hour, i) => ({
+      TM: ocmfTime(START_MS + hour * HOUR_MS),
+      TX: 'BE'[i],
+      RV: (total + i * wh) / 1_000,
+      RI: '1-0:1.8.0',
+      RU: 'kWh',
+      ST,
+    }))
+    meter.records.push(
+      ocmf(JSON.stringify({ PG: `T${meter.pages.T++}`, MS: 'METER-1', ID, RD }), START_MS + to * HOUR_MS),
+    )
+    total += wh
+  }
+  return meter
+}
+
+const timed = (from, to, kWh, card = 'A') => `${card},2026-03-01 ${from},2026-03-01 ${to},${kWh}`
+const dated = (day, kWh, last = day) => `A,2026-03-0${day},2026-03-0${last},${kWh}`
+const results = async (meter, rows) => (await billingRun(meter, rows)).map(({ result }) => result).join(' ')
+
+describe('a list with only dates', () => {
+  const NIGHTS = [
+    [18, 31, 11_200],
+    [42, 55, 23_500],
+    [66, 79, 8_400],
+  ]
+
+  it.each([
+    ['the first days', [dated(1, 11.2), dated(2, 23.5), dated(3, 8.4)], 'matches matches matches'],
+    ['the last days', [dated(2, 11.2), dated(3, 23.5), dated(4, 8.4)], 'matches matches matches'],
+    ['both days', [dated(2, 23.5, 3)], 'matches'],
+    ['a wrong amount', [dated(1, 11.2), dated(2, 29.5), dated(3, 8.4)], 'matches differs matches'],
+    ['nothing that shows its dating', [dated(2, 23.5), dated(3, 8.4)], 'undecided undecided'],
+    ['a row twice', [dated(1, 11.2), dated(1, 11.2), dated(2, 23.5)], 'undecided undecided matches'],
+    [
+      'an invented row that suggests the other dating',
+      [dated(2, 23.5), dated(3, 8.4), dated(4, 5.1)],
+      'undecided undecided undecided',
+    ],
+  ])('has %s', async (_, rows, expected) => {
+    expect(await results(station(...NIGHTS), rows)).toBe(expected)
+  })
+
+  it('does not blame a row whose own charge is lost', async () => {
+    const meter = station(...NIGHTS)
+    meter.records.splice(1, 1)
+    expect(await results(meter, [dated(2, 23.5)])).toBe('undecided')
+  })
+})
+
+it.each([
+  ['18.436', '7', 'matches differs'],
+  ['18', '7', 'matches matches'],
+  ['18.440001', '6.51', 'matches matches'],
+  ['18.439999999999998', '6.51', 'matches matches'],
+])('judges %s and %s at the finest precision of the two', async (first, second, expected) => {
+  const rows = [timed('01:00', '02:00', first), timed('03:00', '04:00', second)]
+  const checked = await billingRun(station([1, 2, 18_436], [3, 4, 6_512]), rows)
+  expect(checked.map(({ result }) => result).join(' ')).toBe(expected)
+  expect(checked[1].sentence).toContain(` ${second} kWh`)
+  expect(checked[1].sentence).toContain('6.512 kWh')
+})
+
+it.each([
+  [timed('01:07', '02:07', 5), /^The times are 7 minutes off/, false],
+  [timed('01:00', '02:00', 5, 'B'), /with another card/, false],
+  [timed('03:00', '04:30', 6), /reported an error/, false],
+  [timed('06:00', '06:20', 9), /NO SIGNED CHARGE.*no gap\.$/, true],
+  [timed('20:00', '20:20', 9), /NO SIGNED CHARGE.*not closed yet/, true],
+  [timed('05:00', '06:00', 5), /same length began at .* --zone/, true],
+  [dated(3, 5), /NO SIGNED CHARGE/, true],
+  [dated(1, 5), /fit 3 signed sessions/, false],
+])('names the cause of the undecided row %s', async (row, cause, isFlagged) => {
+  const meter = station([1, 2, 5_000], [3, 4.5, 6_000, 'A', 'M'], [10, 13, 7_000])
+  const [{ result, sentence, findings }] = await billingRun(meter, [row])
+  expect([result, sentence, findings.includes('no-signed-charge')]).toEqual([
+    'undecided',
+    expect.stringMatching(cause),
+    isFlagged,
+  ])
+})
+
+it('goes by the times if the meter signs no card, and still finds a charge that two cards pay for', async () => {
+  const meter = station([1, 2, 5_000, ''], [3, 4, 6_000, ''])
+  const checked = await billingRun(meter, [
+    timed('01:00', '02:00', 5),
+    timed('03:00', '04:00', 6),
+    timed('03:00', '04:00', 6, 'B'),
+  ])
+  expect(checked.map(({ result }) => result)).toEqual(['matches', 'undecided', 'undecided'])
+  expect(checked[0].sentence).toContain('signs no card')
+})
+
+it("does not drop the card if that would show another driver's records", async () => {
+  const [{ sentence, series }] = await billingRun(station([1, 2, 5_000, ''], [3, 4, 6_000, 'SECRET']), [
+    timed('01:00', '02:00', 5),
+  ])
+  expect([sentence, [...series.values()].join()]).toEqual([
+    expect.stringContaining('with no card'),
+    expect.not.stringContaining('SECRET'),
+  ])
+})
