@@ -112,6 +112,17 @@ describe('a charge detail record', () => {
     )
   })
 
+  it.each([
+    [START_MS, 'matches'],
+    [Date.UTC(2019, 5), 'undecided'],
+    [Date.UTC(2000, 0), 'matches'],
+  ])('with an unknown clock that shows %i is %s', async (dayMs, verdict) => {
+    const values = ['B', 'E'].map((TX, i) =>
+      record(1 + i, TX, 10, 100_000 + i * 11_750, { TM: ocmfTime(dayMs + i * HOUR_MS, 'U') }),
+    )
+    expect((await verdictOf(cdr('11.75', values))).chargeDetails[0].verdict).toBe(verdict)
+  })
+
   it('has the precision of its own operator in a list', async () => {
     const other = [record(7, 'B', 10.01, 200_000), record(8, 'E', 11, 206_512)]
     const second = async (party_id) =>

@@ -2,6 +2,7 @@ import { parseTime, timeText } from '../../../base/time-text.js'
 import { HOUR_MS } from '../../../base/units.js'
 import type { BillVerdict } from '../../../client/series/bill.js'
 import type { SeriesCharge } from '../../../client/series/energy.js'
+import { isPlausible } from '../../../client/series/uncertain-time.js'
 import type { ChargeDetail } from '../../../metrology/formats/containers/charge-detail.js'
 import { parseDecimal } from '../../../metrology/formats/frozen/decimal.js'
 import { ZONES } from '../../../metrology/rules/pki/findings/times.js'
@@ -41,7 +42,7 @@ type Times = Readonly<Record<Name, number>>
 const DOUBTS = {
   relative:
     'Its times are not the signed ones. The meter vouches only for durations, so its clock may be off, or this is another charge.',
-  local: 'Its times are further from the signed ones than any time zone explains.',
+  otherDay: 'Its times are further from the signed ones than any time zone explains.',
   idle: 'It lasts longer than the signed session and its stated idle time together.',
   shorter: 'It states less time than the meter signed, and no session times that explain this.',
   unreadable: 'One of its times cannot be read.',
@@ -68,10 +69,10 @@ export function compareTimes(
     signed: null,
     verdict: 'undecided',
   })
-  if (readings.some(({ clock }) => clock === 'unknown')) return { times: names.map(uncompared) }
-  if (readings.some(({ localMs }) => localMs !== undefined)) {
-    const isFar = Math.min(longer.start, longer.end) < ZONES.west - ZONES.east
-    return { times: names.map(uncompared), doubt: isFar ? DOUBTS.local : undefined }
+  if (readings.some(({ clock, localMs }) => clock === 'unknown' || localMs !== undefined)) {
+    // Many meters call their clock unsynchronized although it shows the right day.
+    const isFar = isPlausible(start, end) && Math.min(longer.start, longer.end) < ZONES.west - ZONES.east
+    return { times: names.map(uncompared), doubt: isFar ? DOUBTS.otherDay : undefined }
   }
   const comparison = { detail, signed, longer, isRelative: readings.some(({ clock }) => clock === 'relative') }
   const times: StatedTime[] = []
