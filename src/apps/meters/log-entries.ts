@@ -38,7 +38,8 @@ function stationIn(plain: string): string | undefined {
   return NAMED_STATION.exec(plain)?.[1] ?? (isName ? name : undefined)
 }
 
-export function* entriesOf(log: string): Generator<LogEntry> {
+export function* entriesOf(file: string): Generator<LogEntry> {
+  const log = file.replaceAll(/\r+\n?/g, '\n')
   // Only the first message of a transaction names its connector. In OCPP 1.6, the answer to it has the transaction's id.
   const [byMessage, byTransaction] = [new Map<string, string>(), new Map<string, string>()]
   let line = 1

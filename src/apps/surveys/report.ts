@@ -18,7 +18,7 @@ import { unreadable } from '../../node/files/bounded-file.js'
 import type { Say } from '../progress.js'
 import { logNameOf } from '../readers/fuel/logs/level-log.js'
 import type { Place } from '../readers/fuel/places.js'
-import { READING } from '../readers/fuel/refuel.js'
+import { READING } from '../readers/fuel/reading.js'
 import {
   allPaths,
   type RepeatOptions,

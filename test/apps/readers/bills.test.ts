@@ -63,6 +63,7 @@ it.each([
 
 it.each([
   ['CP1,2', 'CP2,2', { instrument: 'm3', outlet: '2' }],
+  ['CP1,2', 'CP1,1.0', { instrument: 'm1' }],
   ['CP1,2', 'CP1,3', { problem: expect.stringContaining('no meter has "CP1:3"') }],
   ['CP1,2', 'CP3,1', { problem: expect.stringContaining('may be the meter m4 or m5') }],
   ['118436', '9', { problem: 'the stop value is below the start value' }],

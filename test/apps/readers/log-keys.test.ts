@@ -74,6 +74,7 @@ it.each([
     ]),
   ]
   expect(rowsOf(...log)).toEqual([`M1,${key.key},p256,M1,CP1:2`, `M2,${other.key},p256,M2,CP2:3`])
+  expect(rowsOf(log.join('\r'))).toEqual(rowsOf(...log))
 })
 
 it('takes neither a time nor a log level for a station', () => {

@@ -1,7 +1,7 @@
 import { usage } from '../../../base/errors.js'
 import type { FuelProduct } from '../../../contracts/fuel/v1-1/records.js'
 import { plainText } from './columns.js'
-import type { Reading } from './refuel.js'
+import type { Reading } from './reading.js'
 
 /** `gas` moves a vehicle too, but is not sold by the litre. `other` is no fuel. */
 export type Product = FuelProduct | 'gas' | 'other'

@@ -5,13 +5,6 @@ import type { Product } from './products.js'
 
 /** The rows of a statement, once they are read. */
 
-/**
- * Version of the rules for reading and joining files, which a report names: 1 in release 0.4.0, and 2 in 0.5.0. A change
- * to any refuel that is read, also from a log of levels, needs a new version, so that old reports can be repeated.
- */
-export const READING = 3
-export type Reading = 1 | 2 | 3
-
 export interface StatementFile {
   readonly path: string
   readonly part: string | undefined

@@ -2,7 +2,7 @@ import type { Row } from '../table/records.js'
 import { plainTitle } from '../table/table.js'
 import { Columns, type Forms } from './columns.js'
 import { PLACE_FORMS, PLACE_TITLES } from './places.js'
-import type { Reading } from './refuel.js'
+import type { Reading } from './reading.js'
 
 /** The columns of a statement. */
 

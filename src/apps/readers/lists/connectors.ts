@@ -17,7 +17,7 @@ const NEEDED = ['instrument', 'connectors'] as const
 
 /** Splits `CP1:2`. A name without a number is a whole station, or the name that a backend displays. */
 function partsOf(name: string): { readonly station: string; readonly number: string | undefined } {
-  const [, station = name, number] = /^(.*):(\d+)$/.exec(name) ?? []
+  const [, station = name, number] = /^(.*):(\d+)(?:\.0)?$/.exec(name) ?? []
   return { station, number }
 }
 

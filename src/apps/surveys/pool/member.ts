@@ -15,7 +15,8 @@ import {
 import { joinFiles } from '../../readers/fuel/join/join.js'
 import { isLevelLog, type LevelLog, logNameOf, readLevelLog } from '../../readers/fuel/logs/level-log.js'
 import { refuelsOfLogs } from '../../readers/fuel/logs/refuels.js'
-import { inOrder, READING, type StatementFile } from '../../readers/fuel/refuel.js'
+import { READING } from '../../readers/fuel/reading.js'
+import { inOrder, type StatementFile } from '../../readers/fuel/refuel.js'
 import { badTable, inFile, quoted, readTableText } from '../../readers/table/records.js'
 import { TableFile } from '../../readers/table/table-file.js'
 

@@ -1,7 +1,8 @@
 import { groupBy } from '../../../../base/group-by.js'
 import { DAY_MS } from '../../../../base/units.js'
 import type { Place } from '../places.js'
-import { type FileRefuels, hasClock, inOrder, orZero, type Reading, type Refuel } from '../refuel.js'
+import type { Reading } from '../reading.js'
+import { type FileRefuels, hasClock, inOrder, orZero, type Refuel } from '../refuel.js'
 import { refuseDailyTotals, refuseFewPartners, refuseOtherVolumes } from './agreement.js'
 import { Gaps } from './gaps.js'
 import {
