@@ -253,6 +253,12 @@ describe('periodic samples', () => {
     expect(new Set(await rises([file(rows, CARD), log]))).toEqual(new Set(['NaN']))
   })
 
+  it('may be named as telematics, although their column "Units" is no volume', async () => {
+    expect(await rises([file(rows, CARD)], { telematics: [file(diagnostics(metres), GEOTAB)] })).toEqual(
+      trueRises(rows),
+    )
+  })
+
   it('show a refuel at the depot', async () => {
     const all = trips({ days: 20, depotShare: 0.5 })
     expect(await gaps([file(billed(all), CARD), file(samplesOf(all), WIDE)])).toEqual(trueGaps(all))

@@ -1,6 +1,6 @@
 import { resolve } from 'node:path'
 import { usage } from '../../../base/errors.js'
-import { badTable, inFile, type Row } from '../table/records.js'
+import { badTable, inFile } from '../table/records.js'
 import { TableFile } from '../table/table-file.js'
 import { isWrapperFile } from '../unwrap/file.js'
 import type { Columns } from './columns.js'
@@ -73,6 +73,12 @@ export async function readStatement(
 
 const isMeasured = (columns: Columns<Role>): boolean => MEASURE_ROLES.some((role) => columns.has(role))
 
+/** Returns the column options for a telematics export, in which a volume is what the vehicle measured. */
+function asTelematics(columns: Columns<Role>): string[] {
+  const isOnlyRise = columns.has('volume') && !columns.has('level-before') && !columns.has('measured')
+  return isOnlyRise ? ['volume=', `measured=${columns.indexOf('volume') + 1}`] : ['volume=']
+}
+
 class StatementReader {
   readonly #read: (FileRefuels & { readonly columns: Columns<Role> })[] = []
   readonly #logs: LevelLog[] = []
@@ -99,12 +105,10 @@ class StatementReader {
     const named = column.filter((option) => !this.#isJoined || appliesTo(head, option))
     for (const option of named) this.#unusedColumns.delete(option)
     const isTelematics = telematics.some((it) => it === part || resolve(it) === resolve(path))
-    const columns = this.#columnsOf(
-      head,
-      named.filter((it) => !it.startsWith('level=')),
-      isTelematics,
-    )
-    const hasEvents = isBill(columns) || columns.has('level-after') || columns.has('measured')
+    const ofEvents = named.filter((it) => !it.startsWith('level='))
+    const titled = columnsOf(head, ofEvents, this.#reading)
+    const columns = isTelematics ? columnsOf(head, [...ofEvents, ...asTelematics(titled)], this.#reading) : titled
+    const hasEvents = isBill(columns) || titled.has('level-after') || titled.has('measured')
     if (this.#reading >= 3 && this.#isJoined && !hasEvents && isLevelLog(head, named)) {
       const log = await readLevelLog(table, { part, name, named, order, earlier: this.#logs })
       // Refuelling events with a counter or an odometer may have a level too.
@@ -138,15 +142,6 @@ class StatementReader {
     const sampled = refuelsOfLogs(logs, (log, cell) => vehicleOf(vehicleInLog(log, cell, known)))
     const options = { reading: this.#reading, isForced: this.#options.forceJoin === true, spellings }
     return { files, refuels: joinFiles([...read, ...sampled], options) }
-  }
-
-  /** In a telematics export, a volume is what the vehicle measured. */
-  #columnsOf(head: readonly Row[], named: readonly string[], isTelematics: boolean): Columns<Role> {
-    const columns = columnsOf(head, named, this.#reading)
-    if (!isTelematics || !columns.has('volume')) return columns
-    const hasRise = columns.has('level-before') || columns.has('measured')
-    const measured = hasRise ? [] : [`measured=${columns.indexOf('volume') + 1}`]
-    return columnsOf(head, [...named, 'volume=', ...measured], this.#reading)
   }
 
   #check(columns: Columns<Role>): void {

@@ -16,6 +16,11 @@ import type { Kind, LevelLog, LogChannel } from './level-log.js'
  * @limit ms: A warning says that refuels will be missed.
  */
 const LOG_STEP_MS_MAX = 120_000
+/**
+ * Readings in the logs of one vehicle, which are merged in memory.
+ * @limit readings: `cli/bad-table`
+ */
+const VEHICLE_READINGS_MAX = 4_000_000
 const KMH_PER_KNOT = 1.852
 /** Without a unit, this quantile of the levels counts as a full tank, so that a sensor's error code does not. */
 const FULL_QUANTILE = 0.98
@@ -87,6 +92,11 @@ function refuseMixedUnits([first, ...others]: readonly Track[]): void {
 
 function refuelsOf(tracks: readonly Track[]): Refuel[] {
   const first = tracks[0] as Track
+  const readings = tracks.flatMap(({ channels }) => channels).reduce((sum, it) => sum + it.lines.length, 0)
+  if (readings > VEHICLE_READINGS_MAX) {
+    const why = `${fileName(first.log.file)}: the logs of its vehicle have more than ${VEHICLE_READINGS_MAX} readings`
+    throw badTable(why, 'Use fewer months, or log less often.')
+  }
   const isPercent = unitOf(first) === '%'
   const level = merged(tracks, 'level').filter(({ file, line, value }) => {
     const isPossible = value > 0 && (!isPercent || value <= 100)
