@@ -6,6 +6,7 @@ import { pathToFileURL } from 'node:url'
 interface Modules {
   'apps/benchmark/ordering-contract': typeof import('../../src/apps/benchmark/ordering-contract.js')
   'base/crypto/native': typeof import('../../src/base/crypto/native.js')
+  'cli/v8-flags': Partial<typeof import('../../src/cli/v8-flags.js')>
   'consensus/index': typeof import('../../src/consensus/index.js')
   'contracts/index': typeof import('../../src/contracts/index.js')
   'ledger/index': typeof import('../../src/ledger/index.js')
@@ -22,6 +23,7 @@ interface Modules {
 const EARLIER_PATHS: Partial<Record<keyof Modules, string>> = {
   'apps/benchmark/ordering-contract': 'benchmark/ordering-contract',
   'base/crypto/native': 'crypto/native',
+  'cli/v8-flags': 'cli/commands/start',
   'node/keys/signer': 'node/signer',
   'node/monitoring/counters': 'node/counters',
   'node/storage/configured-ledger': 'node/configured-ledger',

@@ -1,6 +1,7 @@
 // The process of one build. It records or replays a stream, and loads only what that needs.
 import '../../src/base/polyfill.js'
 import { once } from 'node:events'
+import { setFlagsFromString } from 'node:v8'
 import type { StreamOrder } from './record.js'
 import type { ReplayOrder } from './replay.js'
 
@@ -15,6 +16,8 @@ async function meet(): Promise<void> {
 }
 
 const job = JSON.parse(process.argv[2] ?? '') as Job
+// Set at run time, as `etalon start` does.
+for (const flag of process.argv.slice(3)) setFlagsFromString(flag)
 if ('record' in job) {
   const { record } = await import('./record.js')
   await record(job.root, job.stream, job.record)

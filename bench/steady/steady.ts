@@ -6,7 +6,6 @@ import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { fileURLToPath } from 'node:url'
 import { VerifyProbe } from '../../src/apps/benchmark/verify-probe.js'
-import { V8_FLAGS } from '../../src/cli/commands/start.js'
 import { lastCore } from '../process-family.js'
 import { BenchError } from '../report/bench-error.js'
 import { type Checkout, otherCheckout, ownCheckout } from '../report/checkout.js'
@@ -48,12 +47,13 @@ type Say = (text: string) => void
 const PROCESS = fileURLToPath(new URL('../../../dist/bench/steady/process.js', import.meta.url))
 const CALLED_CONTRACTS = ['fuel', 'logbook', 'pki']
 
-/** Runs processes at once on one core, with the settings of a replica. Each continues when all are ready. Returns their output. */
+/** Runs processes at once on one core, each with its own build's settings. Each continues when all are ready. Returns their output. */
 async function runTogether(jobs: readonly Job[]): Promise<readonly string[]> {
-  const command = ['--cpu-list', lastCore(), process.execPath, ...V8_FLAGS, PROCESS]
+  const command = ['--cpu-list', lastCore(), process.execPath, PROCESS]
   const env = { MALLOC_ARENA_MAX: '1', ...process.env }
-  const children = jobs.map((job) =>
-    spawn('taskset', [...command, JSON.stringify(job)], { env, stdio: ['ignore', 'pipe', 'pipe', 'ipc'] }),
+  const flags = await Promise.all(jobs.map(async ({ root }) => (await moduleOf(root, 'cli/v8-flags')).V8_FLAGS ?? []))
+  const children = jobs.map((job, index) =>
+    spawn('taskset', [...command, JSON.stringify(job), ...(flags[index] ?? [])], { env, stdio: ['ignore', 'pipe', 'pipe', 'ipc'] }),
   )
   let arrivals = 0
   const onReady = (): void => {

@@ -9,16 +9,10 @@ import { RestartingNode } from '../../node/restarting-node.js'
 import { command } from '../command.js'
 import { EXIT, exitOf, printJson, say, sayError, usage } from '../output.js'
 import { handleSignals } from '../signals.js'
+import { V8_FLAGS } from '../v8-flags.js'
 
 /** Removes all rights of others from new files. */
 const OWNER_ONLY = 0o077
-/** Only the program sets these, because an embedded replica does not own its process. See docs/performance.md. */
-export const V8_FLAGS = [
-  // By default, the heap grows to four times its live objects, and dead objects keep their buffers until then.
-  '--heap-growing-percent=100',
-  // Under load, V8 mistakes waiting transactions for long-lived objects, and allocates them in the old generation.
-  '--no-allocation-site-pretenuring',
-]
 const DIGEST = /^[0-9a-f]{64}$/
 
 /** Runs one replica until it is stopped. Reports to the parent process, if there is one, and to the terminal. */
