@@ -101,6 +101,12 @@ function buildEngine() {
   run('the build of the sandbox', process.execPath, [join(root, 'scripts/build-engine.mjs')])
 }
 
+function buildKernel() {
+  const inputs = ['node_modules/.etalon-lock', 'scripts/build-kernel.mjs', 'src/base/crypto/sha256-kernel.wat']
+  if (changedMs('dist/kernel/sha256.wasm') > Math.max(...inputs.map(changedMs))) return
+  run('the build of the SHA-256 kernel', process.execPath, [join(root, 'scripts/build-kernel.mjs')])
+}
+
 /** Bundles the program unless the bundle is newer than everything that it is made from. */
 function bundle() {
   // The compiler writes its build info only if something changed. The bundler writes the licenses last.
@@ -136,6 +142,7 @@ export function setup({ build = true, checkTypes = true } = {}) {
   if (!build) return
   compile(checkTypes)
   buildEngine()
+  buildKernel()
   bundle()
   buildDashboard()
 }

@@ -4,9 +4,14 @@ const HEX = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(
 
 /** Encodes as lower-case hexadecimal. */
 export function toHex(bytes: Uint8Array): string {
-  if (NodeBuffer !== undefined) return NodeBuffer.prototype.hexSlice.call(bytes, 0, bytes.length)
+  return hexOfRange(bytes, 0, bytes.length)
+}
+
+/** Like `toHex` of a subarray, without creating the view. */
+export function hexOfRange(bytes: Uint8Array, start: number, end: number): string {
+  if (NodeBuffer !== undefined) return NodeBuffer.prototype.hexSlice.call(bytes, start, end)
   let text = ''
-  for (const byte of bytes) text += HEX[byte]
+  for (let at = start; at < end; at++) text += HEX[bytes[at] as number]
   return text
 }
 
@@ -91,11 +96,13 @@ export function copyFew(source: Uint8Array, from: number, length: number, target
   for (let i = 0; i < length; i++) target[at + i] = source[from + i] as number
 }
 
-export const dataViewOf = (bytes: Uint8Array): DataView => new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
+/** Views bytes as 32-bit words. Their offset and length must be multiples of four, as those of a new `Buffer` are. */
+export const wordsOf = (bytes: Uint8Array): Int32Array =>
+  new Int32Array(bytes.buffer, bytes.byteOffset, bytes.length / 4)
 
-/** Like `copyFew`, and three times as fast. The length must be a multiple of four. */
-export function copyWords(source: DataView, from: number, length: number, target: DataView, at: number): void {
-  for (let i = 0; i < length; i += 4) target.setInt32(at + i, source.getInt32(from + i, true), true)
+/** Like `copyFew`, and several times as fast. Positions and length are in bytes, and must be multiples of four. */
+export function copyWords(source: Int32Array, from: number, length: number, target: Int32Array, at: number): void {
+  for (let i = 0; i < length >> 2; i++) target[(at >> 2) + i] = source[(from >> 2) + i] as number
 }
 
 export function equalBytes(a: Uint8Array, b: Uint8Array): boolean {

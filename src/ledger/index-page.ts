@@ -1,4 +1,4 @@
-import { copyWords, dataViewOf } from '../base/bytes.js'
+import { copyWords, wordsOf } from '../base/bytes.js'
 import { joinedDigests } from '../protocol/codec/statements.js'
 import type { TransactionLocation } from '../protocol/ports.js'
 import type { Digest, Height } from '../protocol/types/index.js'
@@ -36,7 +36,7 @@ export class GrowingPage {
     const end = start + ids.length * ENTRY_LENGTH
     if (end > this.#buffer.length) this.#buffer = Buffer.concat([this.#buffer], 2 * end)
     const source = joinedDigests(ids.map((id) => id || NO_ID))
-    const target = dataViewOf(this.#buffer)
+    const target = wordsOf(this.#buffer)
     for (let i = 0; i < ids.length; i++) {
       const at = start + i * ENTRY_LENGTH
       copyWords(source, i * HEIGHT_AT, HEIGHT_AT, target, at)
@@ -78,18 +78,19 @@ export function countEntries(page: Buffer, from: Height): number {
  * @param skipped leading bits of the ids that do not count, because they are equal in all entries
  */
 export function splitEntries(sources: readonly Buffer[], skipped: number, bits: number): readonly Buffer[] {
-  const entries = dataViewOf(Buffer.concat(sources))
+  const entries = Buffer.concat(sources)
+  const words = wordsOf(entries)
   const { byteLength } = entries
-  const pageAt = (at: number): number => (entries.getUint32(at) << skipped) >>> (32 - bits)
+  const pageAt = (at: number): number => (entries.readInt32BE(at) << skipped) >>> (32 - bits)
   const lengths = new Uint32Array(2 ** bits)
   for (let at = 0; at < byteLength; at += ENTRY_LENGTH) (lengths[pageAt(at)] as number) += ENTRY_LENGTH
   const pages = Array.from(lengths, (length) => Buffer.allocUnsafe(length))
-  const targets = pages.map(dataViewOf)
+  const targets = pages.map(wordsOf)
   // Each page is filled from its end, so the entries keep their order.
   for (let at = byteLength - ENTRY_LENGTH; at >= 0; at -= ENTRY_LENGTH) {
     const page = pageAt(at)
     const start = (lengths[page] as number) - ENTRY_LENGTH
-    copyWords(entries, at, ENTRY_LENGTH, targets[page] as DataView, start)
+    copyWords(words, at, ENTRY_LENGTH, targets[page] as Int32Array, start)
     lengths[page] = start
   }
   return pages

@@ -1,6 +1,8 @@
+import { assert } from '../base/assert.js'
 import { copyFew } from '../base/bytes.js'
-import { HASH_LENGTH, hashInto, type Sha256 } from '../base/crypto/hash-parts.js'
+import { HASH_LENGTH, type Sha256 } from '../base/crypto/hash-parts.js'
 import { EMPTY_HASH, LEAF_TAG, NODE_TAG } from '../base/crypto/sparse-merkle.js'
+import { NodeBatch } from './node-batch.js'
 
 /**
  * Content of a slot: nothing; a leaf, as key hash and value hash (64 bytes); or the hash of the page below (32 bytes).
@@ -15,9 +17,11 @@ const BITMAPS_LENGTH = 4
 const MEMO_SLOTS_MIN = 4
 const MEMO_LENGTH = PAGE_SLOTS * HASH_LENGTH
 
-/** The input of the hash of a leaf, and that of an inner node by its width. Hashing a page thus allocates only its result. */
-const leafInput = new Uint8Array(1 + LEAF_LENGTH).fill(LEAF_TAG)
-const nodeInputs = Array.from({ length: PAGE_SLOTS + 1 }, () => new Uint8Array(1 + 2 * HASH_LENGTH).fill(NODE_TAG))
+/** Pages that are hashed together. */
+const BATCH_PAGES = 32
+/** The nodes that wait to be hashed, in the order in which they depend on each other: leaves, then inner nodes by level. */
+const leafBatch = new NodeBatch(LEAF_TAG, BATCH_PAGES * PAGE_SLOTS)
+const batches = [leafBatch, ...[8, 4, 2, 1].map((nodes) => new NodeBatch(NODE_TAG, BATCH_PAGES * nodes))]
 
 export const isLeaf = (slot: Uint8Array): boolean => slot.length === LEAF_LENGTH
 
@@ -50,8 +54,15 @@ function nodesAbove(slots: number): number {
 const encodedLength = (leaves: number, branches: number): number =>
   BITMAPS_LENGTH + LEAF_LENGTH * bitCount(leaves) + HASH_LENGTH * bitCount(branches)
 
+/** A page, and the slot of its parent that holds its hash. */
+export interface PageLink {
+  readonly page: StatePage
+  readonly parent: StatePage
+  readonly slot: number
+}
+
 /**
- * Four binary levels of the state tree, immutable. A leaf is stored in the highest page where it is alone in its slot,
+ * Four binary levels of the state tree, immutable once linked. A leaf is stored in the highest page where it is alone in its slot,
  * so each state has exactly one set of pages. Encoding: u16 bitmap of the leaves, u16 bitmap of the branches
  * (big-endian, bit i is slot i), then the occupied slots in order.
  *
@@ -230,31 +241,56 @@ export class StatePage {
   /** Hash of the subtree over an aligned range of slots, by default the whole page; `EMPTY_HASH` if it is empty. */
   hash(sha256: Sha256, from = 0, width = PAGE_SLOTS): Uint8Array {
     const hash = new Uint8Array(HASH_LENGTH)
-    this.#writeHash(sha256, from, width, hash, 0)
+    for (const batch of batches) batch.clear()
+    const cached = this.#planHash(from, width, hash, 0)
+    for (const batch of batches) batch.hash(sha256)
+    this.#known |= cached
     return hash
   }
 
-  #writeHash(sha256: Sha256, from: number, width: number, target: Uint8Array, at: number): void {
+  /**
+   * Hashes pages of one depth together, and writes each hash into the page's slot in its parent. The parents must come
+   * straight from `with`, with a placeholder in that slot, and must not be shared yet.
+   */
+  static link(sha256: Sha256, links: readonly PageLink[]): void {
+    for (let from = 0; from < links.length; from += BATCH_PAGES) {
+      const part = links.slice(from, from + BATCH_PAGES)
+      for (const batch of batches) batch.clear()
+      const cached = part.map(({ page, parent, slot }) => {
+        assert(parent.#slotLength(slot) === HASH_LENGTH, 'a page must be a branch of its parent')
+        assert((parent.#known & nodesAbove(1 << slot)) === 0, 'a parent must be hashed after its branches')
+        return page.#planHash(0, PAGE_SLOTS, parent.#data, parent.#offset(slot))
+      })
+      for (const batch of batches) batch.hash(sha256)
+      for (const [i, { page }] of part.entries()) page.#known |= cached[i] as number
+    }
+  }
+
+  /**
+   * Writes the hash of a range of slots if it is known, and otherwise adds its nodes to the batches.
+   * @returns the bitmap of the inner nodes that will be cached once the batches are hashed
+   */
+  #planHash(from: number, width: number, target: Uint8Array, at: number): number {
     const data = this.#data
     const occupied = this.#occupied & (((1 << width) - 1) << from)
     const node = (PAGE_SLOTS + from) / width
     const memoAt = data.length - MEMO_LENGTH + node * HASH_LENGTH
     if (occupied === 0) target.set(EMPTY_HASH, at)
-    else if (this.#isOneLeaf(occupied)) {
-      copyFew(data, this.#offset(31 - Math.clz32(occupied)), LEAF_LENGTH, leafInput, 1)
-      hashInto(sha256, leafInput, target, at)
-    } else if (width === 1) copyFew(data, this.#offset(from), HASH_LENGTH, target, at)
+    else if (this.#isOneLeaf(occupied))
+      copyFew(data, this.#offset(31 - Math.clz32(occupied)), LEAF_LENGTH, leafBatch.pairs, leafBatch.add(target, at))
+    else if (width === 1) copyFew(data, this.#offset(from), HASH_LENGTH, target, at)
     else if ((this.#known & (1 << node)) !== 0) copyFew(data, memoAt, HASH_LENGTH, target, at)
     else {
-      const input = nodeInputs[width] as Uint8Array
+      const batch = batches[31 - Math.clz32(width)] as NodeBatch
+      const inputAt = batch.add(target, at)
       const half = width / 2
-      this.#writeHash(sha256, from, half, input, 1)
-      this.#writeHash(sha256, from + half, half, input, 1 + HASH_LENGTH)
-      hashInto(sha256, input, target, at)
-      if (!this.#hasMemo()) return
-      copyFew(target, at, HASH_LENGTH, data, memoAt)
-      this.#known |= 1 << node
+      const left = this.#planHash(from, half, batch.pairs, inputAt)
+      const right = this.#planHash(from + half, half, batch.pairs, inputAt + HASH_LENGTH)
+      if (!this.#hasMemo()) return 0
+      batch.copyLastTo(data, memoAt)
+      return left | right | (1 << node)
     }
+    return 0
   }
 
   /** Approximate memory in bytes, for the bound of the cache. */

@@ -1,5 +1,5 @@
 import { assert } from '../base/assert.js'
-import { equalBytes, toHex } from '../base/bytes.js'
+import { equalBytes, hexDigitAt, toHex } from '../base/bytes.js'
 import { bitAt, EMPTY_HASH, stateKeyHash, stateValueHash } from '../base/crypto/sparse-merkle.js'
 import type { CryptoSuite } from '../base/crypto/suite.js'
 import type { StateChange } from '../protocol/ports.js'
@@ -7,7 +7,7 @@ import type { Digest } from '../protocol/types/index.js'
 import { Cache } from './cache.js'
 import { corrupt } from './corrupt.js'
 import { StagedTree } from './staged-tree.js'
-import { isLeaf, isUpperPage, PAGE_SLOTS, type Slot, StatePage, slotOf } from './state-page.js'
+import { isLeaf, isUpperPage, PAGE_SLOTS, type PageLink, type Slot, StatePage, slotOf } from './state-page.js'
 
 type Sha256 = CryptoSuite['sha256']
 
@@ -51,6 +51,9 @@ interface Span {
   readonly from: number
   readonly to: number
 }
+
+/** Stands for the hash of a changed page until all pages of its depth can be hashed together. */
+const PENDING_HASH = new Uint8Array(32)
 
 /** The state of one `stage` call. */
 interface Work {
@@ -108,6 +111,7 @@ export class StateTree {
     const page = this.#updatePage('', base, { from: 0, to: updates.length }, { updates, layers, pages })
     if (page === base) return new StagedTree(baseHash, baseHash, { changes, pages, moved: [] }, below)
     pages.set('', page.isEmpty() ? undefined : page)
+    this.#linkPages(pages)
     const moved = updates
       .filter((update) => update.moved)
       .map(({ key, keyHash, leaf }) => ({ key, keyHash, present: leaf !== undefined }))
@@ -233,10 +237,23 @@ export class StateTree {
     const leaf = page.soleLeaf()
     if (leaf === undefined && !page.isEmpty()) {
       work.pages.set(path, page)
-      return page.hash(this.#sha256)
+      return PENDING_HASH
     }
     if (stored) work.pages.set(path, undefined)
     return leaf
+  }
+
+  /** Replaces every `PENDING_HASH`, from the deepest pages up. */
+  #linkPages(pages: Work['pages']): void {
+    const byDepth: PageLink[][] = []
+    for (const [path, page] of pages) {
+      if (page === undefined || path === '') continue
+      const parent = pages.get(path.slice(0, -1))
+      assert(parent !== undefined, 'the parent of a changed page must have changed too')
+      byDepth[path.length] ??= []
+      byDepth[path.length]?.push({ page, parent, slot: hexDigitAt(path, path.length - 1) })
+    }
+    for (let depth = byDepth.length - 1; depth > 0; depth--) StatePage.link(this.#sha256, byDepth[depth] ?? [])
   }
 
   #rootPage(root: Uint8Array, layers: readonly StagedTree[] = []): StatePage {

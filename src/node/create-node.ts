@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { assert } from '../base/assert.js'
 import { toHex } from '../base/bytes.js'
 import { nativeSuite } from '../base/crypto/native.js'
+import { loadKernel } from '../base/crypto/native-sha256.js'
 import { type CoreTimings, DEFAULT_TIMINGS } from '../consensus/index.js'
 import { createRuntime, type Runtime } from '../contracts/index.js'
 import { type LogFile, type LogFileSystem, nodeLogFileSystem, openWriteAheadLog } from '../ledger/index.js'
@@ -100,6 +101,9 @@ export async function startNode(given: NodeConfig, tuned: TunedOptions): Promise
   refuseFormat2(given.genesisDocument)
   const slowCurves = selfTest()
   if (slowCurves.length > 0) options.logger.warn({}, slowCurvesText(slowCurves))
+  const { problem: noKernel } = loadKernel()
+  if (noKernel !== undefined)
+    options.logger.info({ problem: noKernel }, 'the SHA-256 kernel is unavailable, so hashing takes more CPU time')
   const noSandbox = sandboxProblem()
   if (noSandbox !== undefined) options.logger.warn({}, sandboxProblemText(noSandbox))
   checkFoundingKeys(given, options.logger)

@@ -1,12 +1,21 @@
-import { toHex, utf8, writeUtf8 } from '../bytes.js'
+import { copyFew, toHex, utf8, writeUtf8 } from '../bytes.js'
 import type { CryptoSuite } from './suite.js'
 
-/** A hash function may also offer its result as text, which is cheaper than a new array. */
+/** A faster implementation of `hashEach` and `hashPairs`. */
+export interface BatchHasher {
+  hashEach(prefix: Uint8Array, items: readonly Uint8Array[], target: Uint8Array): void
+  hashPairs(tag: number, pairs: Uint8Array, target: Uint8Array, at: number): void
+}
+
+/** A hash function, with optional faster ways to the same results. */
 export type Sha256 = CryptoSuite['sha256'] & {
+  /** A string is cheaper than a new array. */
   readonly asText?: (data: Uint8Array, encoding: 'hex' | 'binary') => string
+  readonly batchHasher?: () => BatchHasher | undefined
 }
 
 export const HASH_LENGTH = 32
+export const PAIR_LENGTH = 2 * HASH_LENGTH
 
 /** Enough for a transaction or a receipt. Longer input gets memory of its own. */
 const SHARED_LENGTH = 68 * 1024
@@ -55,4 +64,26 @@ export function hashInto(sha256: Sha256, data: Uint8Array, target: Uint8Array, a
   const text = sha256.asText?.(data, 'binary')
   if (text === undefined) target.set(sha256(data), at)
   else for (let i = 0; i < HASH_LENGTH; i++) target[at + i] = text.charCodeAt(i)
+}
+
+/** Writes SHA-256(prefix || item) for each item, one after the other. */
+export function hashEach(sha256: Sha256, prefix: Uint8Array, items: readonly Uint8Array[], target: Uint8Array): void {
+  const hasher = items.length > 1 ? sha256.batchHasher?.() : undefined
+  if (hasher !== undefined) hasher.hashEach(prefix, items, target)
+  else for (const [i, item] of items.entries()) hashInto(sha256, joined(prefix, item), target, i * HASH_LENGTH)
+}
+
+/** Writes SHA-256(tag || pair) for each 64 bytes of `pairs`, one after the other. */
+export function hashPairs(sha256: Sha256, tag: number, pairs: Uint8Array, target: Uint8Array, at: number): void {
+  const hasher = pairs.length > PAIR_LENGTH ? sha256.batchHasher?.() : undefined
+  if (hasher !== undefined) {
+    hasher.hashPairs(tag, pairs, target, at)
+    return
+  }
+  const input = inputOf(1 + PAIR_LENGTH)
+  for (let from = 0; from < pairs.length; from += PAIR_LENGTH) {
+    input[0] = tag
+    copyFew(pairs, from, PAIR_LENGTH, input, 1)
+    hashInto(sha256, input, target, at + from / 2)
+  }
 }

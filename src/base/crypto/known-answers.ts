@@ -2,6 +2,7 @@ import { concatBytes, fromBase64, fromHex, toHex, utf8 } from '../bytes.js'
 import { ECDSA_CURVES, type EcdsaCurve } from './curve-names.js'
 import { CURVES } from './curves.js'
 import type { EcdsaScheme } from './ecdsa.js'
+import { MerkleTree } from './merkle.js'
 import type { CryptoSuite } from './suite.js'
 
 /** Inputs whose results are known, with which a replica tests the cryptography of its machine. */
@@ -94,6 +95,11 @@ function withHighS({ scheme, signature }: GoodSignature): Uint8Array {
   return concatBytes(signature.subarray(0, length), fromHex(s.toString(16).padStart(2 * length, '0')) as Uint8Array)
 }
 
+/** One leaf of each length from 0 to 130 bytes, with neighbours that need different numbers of blocks. */
+const mixedLeaves = (): Uint8Array[] =>
+  Array.from({ length: 131 }, (_, leaf) => Uint8Array.from({ length: (leaf * 47) % 131 }, (_, i) => leaf + i))
+const MIXED_ROOT = '185e0fac04fd044858492710b44526e3d869a180f61dcddc2a289ba7848b227c'
+
 /** What is tested, and a function that returns whether the result is right. */
 export type KnownAnswer = readonly [what: string, isRight: () => boolean]
 
@@ -113,6 +119,7 @@ export function cryptoAnswers(suite: CryptoSuite): readonly KnownAnswer[] {
         toHex(suite.sha256(new Uint8Array(2_000))) ===
         '2da42fb1d7bd8524e83d5a1e332bad697c8769ba430770a19bec630eb8ffcaa8',
     ],
+    ['SHA-256 of many inputs at once', () => toHex(MerkleTree.ofData(suite.sha256, mixedLeaves()).root) === MIXED_ROOT],
     ['a good Ed25519 signature', () => ed25519(MESSAGE, ED25519_SIGNATURE)],
     ['a bad Ed25519 signature', () => !ed25519(OTHER_MESSAGE, ED25519_SIGNATURE)],
     ['an Ed25519 signature with unreduced S', () => !ed25519(MESSAGE, ED25519_UNREDUCED)],

@@ -1,5 +1,4 @@
-import { copyWords, dataViewOf } from '../bytes.js'
-import { HASH_LENGTH, hashInto, hashParts, joined, type Sha256 } from './hash-parts.js'
+import { HASH_LENGTH, hashEach, hashPairs, hashParts, PAIR_LENGTH, type Sha256 } from './hash-parts.js'
 
 const EMPTY = new Uint8Array(0)
 const LEAF = Uint8Array.of(0)
@@ -20,10 +19,6 @@ function nodeHash(sha256: Sha256, scratch: Uint8Array, left: Uint8Array, right: 
   return sha256(scratch)
 }
 
-/** The input of the hash of an inner node. */
-const pair = new Uint8Array(1 + 2 * HASH_LENGTH).fill(NODE_TAG)
-const pairWords = dataViewOf(pair)
-
 const widthAbove = (width: number): number => (width + 1) >> 1
 const nodeCount = (width: number): number => (width <= 1 ? width : width + nodeCount(widthAbove(width)))
 
@@ -42,28 +37,27 @@ export class MerkleTree {
   /** 32 bytes. The root of an empty tree is SHA-256 of the empty string. */
   readonly root: Uint8Array
 
-  /** @param putLeaf writes the hash of an item. By default, the items are the hashes, with 32 bytes each. */
+  /**
+   * @param putLeaf writes the hash of an item. By default, the items are the hashes, with 32 bytes each.
+   * @param putLeaves writes the hashes of all items at once, instead of `putLeaf`
+   */
   constructor(
     sha256: Sha256,
     leafHashes: readonly Uint8Array[],
     putLeaf = (item: Uint8Array, nodes: Uint8Array, at: number): void => nodes.set(item, at),
+    putLeaves = (nodes: Uint8Array): void => {
+      for (const [i, item] of leafHashes.entries()) putLeaf(item, nodes, i * HASH_LENGTH)
+    },
   ) {
     const { length } = leafHashes
     const nodes = new Uint8Array(nodeCount(length) * HASH_LENGTH)
-    for (let i = 0; i < length; i++) putLeaf(leafHashes[i] as Uint8Array, nodes, i * HASH_LENGTH)
-    const words = dataViewOf(nodes)
-    let read = 0
-    let write = length * HASH_LENGTH
-    for (let width = length; width > 1; width = widthAbove(width)) {
-      for (let left = width; left > 0; left -= 2) {
-        if (left === 1) copyWords(words, read, HASH_LENGTH, words, write)
-        else {
-          copyWords(words, read, 2 * HASH_LENGTH, pairWords, 1)
-          hashInto(sha256, pair, nodes, write)
-        }
-        read += Math.min(left, 2) * HASH_LENGTH
-        write += HASH_LENGTH
-      }
+    putLeaves(nodes)
+    for (let start = 0, width = length; width > 1; width = widthAbove(width)) {
+      const end = start + width * HASH_LENGTH
+      const pairs = nodes.subarray(start, start + (width >> 1) * PAIR_LENGTH)
+      hashPairs(sha256, NODE_TAG, pairs, nodes, end)
+      if (width % 2 === 1) nodes.copyWithin(end + pairs.length / 2, end - HASH_LENGTH, end)
+      start = end
     }
     this.#leafCount = length
     this.#nodes = nodes
@@ -71,7 +65,7 @@ export class MerkleTree {
   }
 
   static ofData(sha256: Sha256, data: readonly Uint8Array[]): MerkleTree {
-    return new MerkleTree(sha256, data, (item, nodes, at) => hashInto(sha256, joined(LEAF, item), nodes, at))
+    return new MerkleTree(sha256, data, undefined, (nodes) => hashEach(sha256, LEAF, data, nodes))
   }
 
   /** Returns the audit path of a leaf, starting with its sibling. Its hashes are views of the whole tree. */

@@ -1,13 +1,13 @@
-import { createPublicKey, hash, type KeyObject, verify } from 'node:crypto'
+import { createPublicKey, type KeyObject, verify } from 'node:crypto'
 import { createRequire } from 'node:module'
 import type sodiumNative from 'sodium-native'
 import type { EcdsaCurve } from './curve-names.js'
 import { CURVES } from './curves.js'
 import { compactSignature, type EcdsaScheme, isPointForm } from './ecdsa.js'
 import { passesGate } from './ed25519-gate.js'
-import { HASH_LENGTH, hashInto } from './hash-parts.js'
 import { KeyCache } from './key-cache.js'
 import { type GoodSignature, goodSignature } from './known-answers.js'
+import { sha256 } from './native-sha256.js'
 import { nobleSuite } from './noble.js'
 import { isLowSignature } from './p256.js'
 import type { CryptoSuite } from './suite.js'
@@ -94,14 +94,6 @@ export function verifyEd25519OpenSsl(publicKey: Uint8Array, message: Uint8Array,
   const key = keyOf('ed25519', publicKey, ED25519_SPKI_PREFIX)
   return key !== undefined && verify(null, message, key, signature)
 }
-
-/** For small data, a string is the cheapest result of OpenSSL's hash: it needs no memory outside the heap. */
-function sha256(data: Uint8Array): Uint8Array {
-  const out = new Uint8Array(HASH_LENGTH)
-  hashInto(sha256, data, out, 0)
-  return out
-}
-sha256.asText = (data: Uint8Array, encoding: 'hex' | 'binary'): string => hash('sha256', data, encoding)
 
 function loadSodium(): SodiumNative | undefined {
   try {

@@ -1,4 +1,4 @@
-import { copyWords, dataViewOf, equalBytes, utf8 } from '../../base/bytes.js'
+import { copyWords, equalBytes, utf8, wordsOf } from '../../base/bytes.js'
 import type {
   BlockHeader,
   BlockRecord,
@@ -135,7 +135,7 @@ export const encodeReceipt = (receipt: Receipt): Uint8Array => encodeReceipts([r
 
 /** Holds the id of the receipt that is being encoded. */
 const idBytes = new Uint8Array(32)
-const idWords = dataViewOf(idBytes)
+const idWords = wordsOf(idBytes)
 
 /** The results share one buffer. */
 export function encodeReceipts(receipts: readonly Receipt[]): Uint8Array[] {

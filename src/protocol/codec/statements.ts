@@ -1,5 +1,5 @@
-import { concatBytes, dataViewOf, fromHex, toHex, utf8 } from '../../base/bytes.js'
-import { hashHex, hashParts, joined } from '../../base/crypto/hash-parts.js'
+import { concatBytes, fromHex, hexOfRange, toHex, utf8, wordsOf } from '../../base/bytes.js'
+import { HASH_LENGTH, hashEach, hashHex, hashParts, joined } from '../../base/crypto/hash-parts.js'
 import type { CryptoSuite } from '../../base/crypto/suite.js'
 import { memoize } from '../../base/memoize.js'
 import { NodeBuffer } from '../../base/node-buffer.js'
@@ -108,6 +108,13 @@ export function transactionDigest(sha256: Sha256, networkId: Uint8Array, body: U
   return hashHex(sha256, joined(TRANSACTION_TAG, networkId, body))
 }
 
+/** The ids of many transactions, hashed together. */
+export function transactionDigests(sha256: Sha256, networkId: Uint8Array, bodies: readonly Uint8Array[]): Digest[] {
+  const ids = slabBytes(bodies.length * HASH_LENGTH)
+  hashEach(sha256, concatBytes(TRANSACTION_TAG, networkId), bodies, ids)
+  return bodies.map((_, i) => hexOfRange(ids, i * HASH_LENGTH, (i + 1) * HASH_LENGTH))
+}
+
 /** The bytes that a client signs: tag || transaction id. */
 export function transactionStatement(id: Uint8Array): Uint8Array {
   return concatBytes(SIGNATURE_TAG, id)
@@ -122,11 +129,11 @@ export function digestBytes(digest: Digest): Uint8Array {
 }
 
 /** The bytes of many digests, one after the other. One conversion takes a third of the time of many. */
-export function joinedDigests(digests: readonly Digest[]): DataView {
+export function joinedDigests(digests: readonly Digest[]): Int32Array {
   const text = digests.join('')
   const bytes = NodeBuffer === undefined ? fromHex(text) : NodeBuffer.from(text, 'hex')
   if (bytes?.length !== 32 * digests.length) throw new RangeError('expected digests of 64 hexadecimal characters')
-  return dataViewOf(bytes)
+  return wordsOf(bytes)
 }
 
 /** Parses a digest field. Returns `undefined` unless it has 32 bytes. */

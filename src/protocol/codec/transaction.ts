@@ -2,13 +2,14 @@ import { fromHex, toHex } from '../../base/bytes.js'
 import {
   type Authentication,
   type Batch,
+  type Digest,
   type KeyType,
   type LanePlace,
   LIMITS,
   type Transaction,
 } from '../types/index.js'
 import { ExactReader, type Layout } from './exact.js'
-import { batchDigest, isCount, type Sha256, transactionDigest } from './statements.js'
+import { batchDigest, isCount, type Sha256, transactionDigest, transactionDigests } from './statements.js'
 import { decodeWire, encodeWire, unpinned, wire } from './wire.js'
 
 /** The properties of the network that decoding needs. */
@@ -108,12 +109,34 @@ export function oversized({ length }: Uint8Array): Refused<'transaction/too-larg
   return refuse('transaction/too-large', detail)
 }
 
+export type Decoded = Transaction | Refused<TransactionCode>
+
 /** Decodes a transaction and checks its bounds. Does not verify its signature. */
-export function decodeTransaction(context: CodecContext, bytes: Uint8Array): Transaction | Refused<TransactionCode> {
+export function decodeTransaction(context: CodecContext, bytes: Uint8Array): Decoded {
+  const body = bodyOf(bytes)
+  return readTransaction(context, bytes, body, transactionDigest(context.sha256, context.networkId, body))
+}
+
+/** Like `decodeTransaction` for each, but faster, because the ids are hashed together. */
+export function decodeTransactions(context: CodecContext, encoded: readonly Uint8Array[]): Decoded[] {
+  if (encoded.length === 1) return [decodeTransaction(context, encoded[0] as Uint8Array)]
+  const bodies = encoded.map(bodyOf)
+  const ids = transactionDigests(context.sha256, context.networkId, bodies)
+  return encoded.map((bytes, i) => readTransaction(context, bytes, bodies[i] as Uint8Array, ids[i] as Digest))
+}
+
+const NO_BODY = new Uint8Array(0)
+
+/** Returns the part that the id covers. It is empty if `readTransaction` will refuse the envelope. */
+function bodyOf(bytes: Uint8Array): Uint8Array {
+  const isReadable = bytes.length <= LIMITS.transactionBytesMax && transactionReader.read(bytes)
+  return isReadable ? transactionReader.bytes(TRANSACTION.body) : NO_BODY
+}
+
+function readTransaction(context: CodecContext, bytes: Uint8Array, body: Uint8Array, id: Digest): Decoded {
   const oversize = oversized(bytes)
   if (oversize !== undefined) return oversize
   if (!transactionReader.read(bytes)) return inexact()
-  const body = transactionReader.bytes(TRANSACTION.body)
   if (!bodyReader.read(body)) return inexact()
   const organization = bodyReader.text(BODY.organization)
   const client = bodyReader.text(BODY.client)
@@ -135,7 +158,6 @@ export function decodeTransaction(context: CodecContext, bytes: Uint8Array): Tra
   const args = bodyReader.bytes(BODY.args)
   const validUntilMs = bodyReader.number(BODY.validUntilMs)
   const nonceLength = bodyReader.length(BODY.nonce)
-  const id = transactionDigest(context.sha256, context.networkId, body)
   const transaction = { id, organization, authentication, contract, method, args, validUntilMs, bytes, signature }
   const problem = fieldProblem(transaction, nonceLength)
   return problem === undefined ? transaction : refuse('transaction/malformed', problem)
@@ -225,8 +247,7 @@ export function decodeBatch(context: CodecContext, encoded: Uint8Array): Carried
     return refuse('batch/malformed', `${length} transactions; 1 to ${LIMITS.batchTransactionsMax}`)
   }
   const transactions: Transaction[] = []
-  for (const carried of body.transactions) {
-    const transaction = decodeTransaction(context, carried)
+  for (const transaction of decodeTransactions(context, body.transactions)) {
     if ('refused' in transaction) return transaction
     transactions.push(transaction)
   }

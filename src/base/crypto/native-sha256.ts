@@ -1,0 +1,66 @@
+import { hash } from 'node:crypto'
+import { existsSync, readFileSync } from 'node:fs'
+import { createRequire } from 'node:module'
+import { endianness } from 'node:os'
+import { type BatchHasher, HASH_LENGTH, hashInto } from './hash-parts.js'
+import { type KernelExports, Sha256Kernel } from './sha256-kernel.js'
+
+declare const WebAssembly: {
+  readonly Module: new (bytes: Uint8Array) => object
+  readonly Instance: new (module: object) => { readonly exports: KernelExports }
+}
+
+/** Message lengths up to which the kernel beats OpenSSL, bytes. */
+const BREAK_EVEN = { withShaInstructions: 503, without: 4_096 } as const
+
+/**
+ * Returns whether OpenSSL uses SHA instructions, which Node does not reveal. SHA-256 is faster than SHA-512 only with them.
+ * A wrong guess only costs time.
+ */
+export function usesShaInstructions(): boolean {
+  const data = new Uint8Array(32 * 1024)
+  const timeOf = (algorithm: string): number => {
+    const startMs = performance.now()
+    hash(algorithm, data)
+    return performance.now() - startMs
+  }
+  const fastest = (algorithm: string): number => Math.min(...Array.from({ length: 5 }, () => timeOf(algorithm)))
+  return fastest('sha256') < fastest('sha512')
+}
+
+/** A WebAssembly memory reserves up to 10 GiB. Under `ulimit -v`, that must be left to the sandbox, which has no fallback. */
+function isAddressSpaceLimited(): boolean {
+  const limits = '/proc/self/limits'
+  return existsSync(limits) && /^Max address space\s+\d/m.test(readFileSync(limits, 'utf8'))
+}
+
+/** @throws Error without WebAssembly, SIMD, address space for its memory, or the file, as in another program's bundle */
+export function instantiateKernel(): KernelExports {
+  if (endianness() !== 'LE') throw new Error('the processor is big-endian')
+  if (isAddressSpaceLimited()) throw new Error('the address space is limited')
+  const bytes = readFileSync(createRequire(import.meta.url).resolve('#sha256-kernel'))
+  return new WebAssembly.Instance(new WebAssembly.Module(bytes)).exports
+}
+
+let loaded: { readonly kernel?: BatchHasher; readonly problem?: string } | undefined
+
+/** Returns this thread's kernel, or why it has none. OpenSSL then computes the same hashes one by one. */
+export function loadKernel(): NonNullable<typeof loaded> {
+  if (loaded !== undefined) return loaded
+  try {
+    const lengthMax = usesShaInstructions() ? BREAK_EVEN.withShaInstructions : BREAK_EVEN.without
+    loaded = { kernel: new Sha256Kernel(instantiateKernel(), sha256, lengthMax) }
+  } catch (error) {
+    loaded = { problem: error instanceof Error ? error.message : String(error) }
+  }
+  return loaded
+}
+
+/** For small data, a string is the cheapest result of OpenSSL's hash: it needs no memory outside the heap. */
+export function sha256(data: Uint8Array): Uint8Array {
+  const out = new Uint8Array(HASH_LENGTH)
+  hashInto(sha256, data, out, 0)
+  return out
+}
+sha256.asText = (data: Uint8Array, encoding: 'hex' | 'binary'): string => hash('sha256', data, encoding)
+sha256.batchHasher = (): BatchHasher | undefined => loadKernel().kernel

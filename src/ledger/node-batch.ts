@@ -1,0 +1,52 @@
+import { assert } from '../base/assert.js'
+import { copyFew } from '../base/bytes.js'
+import { HASH_LENGTH, hashPairs, PAIR_LENGTH, type Sha256 } from '../base/crypto/hash-parts.js'
+
+interface Destination {
+  readonly node: number
+  readonly target: Uint8Array
+  readonly at: number
+}
+
+/** Collects tree nodes that do not depend on each other, so that they can be hashed in one call. */
+export class NodeBatch {
+  /** The input of each node, 64 bytes. */
+  readonly pairs: Uint8Array
+  readonly #tag: number
+  readonly #hashes: Uint8Array
+  #destinations: Destination[] = []
+  #count = 0
+
+  constructor(tag: number, capacity: number) {
+    this.#tag = tag
+    this.pairs = new Uint8Array(capacity * PAIR_LENGTH)
+    this.#hashes = new Uint8Array(capacity * HASH_LENGTH)
+  }
+
+  /** Adds a node whose hash belongs at a position of the target. Returns where its input belongs in `pairs`. */
+  add(target: Uint8Array, at: number): number {
+    const inputAt = this.#count * PAIR_LENGTH
+    assert(inputAt < this.pairs.length, 'a batch must have room for its nodes')
+    this.#count += 1
+    this.copyLastTo(target, at)
+    return inputAt
+  }
+
+  /** Gives the hash of the last node a further destination. */
+  copyLastTo(target: Uint8Array, at: number): void {
+    this.#destinations.push({ node: this.#count - 1, target, at })
+  }
+
+  /** Writes all hashes to their destinations. The inputs must be complete. */
+  hash(sha256: Sha256): void {
+    if (this.#count === 0) return
+    hashPairs(sha256, this.#tag, this.pairs.subarray(0, this.#count * PAIR_LENGTH), this.#hashes, 0)
+    for (const { node, target, at } of this.#destinations)
+      copyFew(this.#hashes, node * HASH_LENGTH, HASH_LENGTH, target, at)
+  }
+
+  clear(): void {
+    if (this.#count > 0) this.#destinations = []
+    this.#count = 0
+  }
+}
