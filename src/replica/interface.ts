@@ -53,6 +53,13 @@ export interface Submitter {
   readonly settles?: boolean
   /** The submitter is an observer. Its transactions are not forwarded again, so they cannot loop. */
   readonly forwarded?: boolean
+  /**
+   * The client's network address. If it is given, an overloaded replica queues the transaction instead of refusing it at
+   * once. Clients take turns by name, or else by address.
+   */
+  readonly address?: string
+  /** Identifies one of the client's connections, which share its turns. */
+  readonly connection?: number
 }
 
 /** Receives the outcome of a transaction, exactly once. */
@@ -89,6 +96,8 @@ export interface ReplicaStatus extends CoreStatus {
   readonly twins: readonly ReplicaId[]
   /** Number of transactions whose outcome clients await here. */
   readonly waiting: number
+  /** Further transactions that wait for their turn. Absent unless the replica is overloaded. */
+  readonly queued?: number
   /**
    * How long clients waited here for their latest receipts, at most one minute ago, ms: median and 99th percentile.
    * Absent without such receipts.

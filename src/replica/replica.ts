@@ -18,7 +18,7 @@ import type { FinalBlock } from './execution/final-block.js'
 import type { StagedBlock } from './execution/staged-block.js'
 import type { BudgetStatus } from './intake/daily-budget.js'
 import { publishBatch } from './intake/publish-batch.js'
-import { diskFull, halted } from './intake/submissions.js'
+import { diskFull, halted } from './intake/refusals.js'
 import type { OnEachOutcome, OnOutcome, ReplicaInterface, ReplicaStatus, Submitter } from './interface.js'
 import { Housekeeping } from './maintenance/housekeeping.js'
 import type { ReplicaOptions } from './options.js'
@@ -102,10 +102,7 @@ export class Replica implements ReplicaInterface {
 
   /** Like `submit`, with one callback for many transactions. */
   submitAll(transactions: readonly Uint8Array[], submitter: Submitter, onOutcome: OnEachOutcome): void {
-    const { submissions } = this.#parts
-    const answer = this.#shield('submit', onOutcome)
-    for (let i = 0; i < transactions.length; i++)
-      submissions.submit(transactions[i] as Uint8Array, submitter, answer, i)
+    this.#parts.submissions.submitAll(transactions, submitter, this.#shield('submit', onOutcome))
   }
 
   /**

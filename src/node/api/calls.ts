@@ -109,7 +109,7 @@ export function callRoutes(app: FastifyInstance, modules: RouteModules): void {
       // Receipts are text already.
       serializerCompiler: () => (data) => (typeof data === 'string' ? data : JSON.stringify(data)),
     },
-    async ({ params, query, body, headers }, reply) => {
+    async ({ params, query, body, headers, ip }, reply) => {
       const { client } = clientOf(modules, headers.authorization)
       if (client === undefined) {
         throw new ProblemError('api/unauthorized', 'a call needs the bearer token of a client of this organization')
@@ -129,12 +129,12 @@ export function callRoutes(app: FastifyInstance, modules: RouteModules): void {
       )
       let outcome: Outcome | undefined
       const settled = new Promise<Outcome>((resolve) => {
-        replica.submitAll([bytes], { client }, (of) => {
+        replica.submitAll([bytes], wait === 'accepted' ? { client } : { client, address: ip }, (of) => {
           outcome = of
           resolve(of)
         })
       })
-      // The replica accepts or refuses a call of its own client at once.
+      // A call without an address is not queued, so the replica has accepted or refused it by now.
       if (wait === 'accepted' && outcome === undefined) {
         return reply.code(202).send({ transaction: id, validUntil: validUntilMs })
       }

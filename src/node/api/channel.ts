@@ -11,7 +11,7 @@ import {
   encodeChannelAnswer,
 } from '../../protocol/codec/channel.js'
 import type { ViewId, ViewLink } from '../../protocol/types/index.js'
-import { type FinalBlock, type Outcome, viewLinks } from '../../replica/index.js'
+import { type FinalBlock, type Outcome, type Submitter, viewLinks } from '../../replica/index.js'
 import { AddressQuota } from './address-quota.js'
 import { type ApiModules, clientNamed, submitterOf } from './modules.js'
 import { ProblemError } from './problems.js'
@@ -49,6 +49,7 @@ export function channelServer(server: Server, modules: ApiModules, proxies: Trus
     maxPayload: CHANNEL_MESSAGE_BYTES_MAX,
     perMessageDeflate: false,
   })
+  let connections = 0
   const upgrade = (request: IncomingMessage, socket: Socket, head: Buffer): void => {
     const refuse = (status: string): void => {
       // After the upgrade nothing else listens for errors, and a lost client must not cause an uncaught one.
@@ -68,7 +69,8 @@ export function channelServer(server: Server, modules: ApiModules, proxies: Trus
     socket.once('close', () => quota.release(address, 1))
     try {
       const { authorization } = request.headers
-      const submitter = submitterOf(modules, request.headers)
+      connections += 1
+      const submitter = { ...submitterOf(modules, request.headers, address), connection: connections }
       sockets.handleUpgrade(request, socket, head, (webSocket) => {
         dropWhenSilent(webSocket, socket)
         new ServerChannel(webSocket, modules, submitter, authorization)
@@ -107,7 +109,7 @@ function dropWhenSilent(webSocket: WebSocket, socket: Socket): void {
 class ServerChannel {
   readonly #socket: WebSocket
   readonly #modules: ApiModules
-  readonly #submitter: { readonly client?: string }
+  readonly #submitter: Submitter
   readonly #authorization: string | undefined
   #receipts = new Map<FinalBlock, ChannelReceipt[]>()
   #refusals: ChannelRefusal[] = []
@@ -115,7 +117,7 @@ class ServerChannel {
   #viewSent: ViewId = 0
   #flushing = false
 
-  constructor(socket: WebSocket, modules: ApiModules, submitter: { readonly client?: string }, authorization?: string) {
+  constructor(socket: WebSocket, modules: ApiModules, submitter: Submitter, authorization?: string) {
     this.#socket = socket
     this.#modules = modules
     this.#submitter = submitter

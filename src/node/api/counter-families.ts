@@ -45,6 +45,7 @@ export const COUNTER_FAMILIES: Readonly<Record<string, string>> = {
   'signatures-made': 'Signatures made with the consensus key',
   snapshot: 'Snapshot parts fetched, and transfer outcomes',
   submissions: 'Transactions submitted to this replica by clients',
+  'submissions-queued': 'Transactions that had to wait for their turn because the replica was overloaded',
   'tasks-ahead': 'Contract tasks that a worker thread ran ahead of execution',
   'tasks-late': 'Contract tasks that execution stopped waiting for',
   transactions: 'Transactions in final blocks',

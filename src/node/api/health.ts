@@ -43,7 +43,7 @@ export function healthRoutes(app: FastifyInstance, modules: ApiModules): void {
 }
 
 function healthOf({ replica, context }: ApiModules) {
-  const { health, problem, sandboxProblem, connected, observer } = replica.status()
+  const { health, problem, sandboxProblem, connected, observer, queued } = replica.status()
   const { voting, needed, silent, ...more } = replica.network()
   const behind = blocksBehind(replica)
   // Within the window, a replica still votes on the open heights. An observer is judged by its lag instead.
@@ -61,6 +61,7 @@ function healthOf({ replica, context }: ApiModules) {
     votesNeeded: needed,
     silent,
     behind,
+    queued,
     observer,
     ...more,
     advice,

@@ -142,7 +142,8 @@ export const observerMark = ({ replica }: ApiModules): { readonly observer?: tru
 /** Marks the requests of an observer that forwards transactions. */
 export const FORWARDED_HEADER = 'etalon-forwarded'
 
-export const submitterOf = (modules: ApiModules, headers: IncomingHttpHeaders): Submitter => ({
+export const submitterOf = (modules: ApiModules, headers: IncomingHttpHeaders, address: string): Submitter => ({
+  address,
   ...clientOf(modules, headers.authorization),
   ...(FORWARDED_HEADER in headers ? { forwarded: true } : {}),
 })

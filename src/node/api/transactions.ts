@@ -85,7 +85,7 @@ export function transactionRoutes(app: FastifyInstance, modules: RouteModules): 
         throw new ProblemError('api/invalid-request', 'the body must be application/octet-stream')
       }
       const settles = request.query.settle === 'true'
-      const outcome = await submit(request.body, { ...submitterOf(modules, request.headers), settles })
+      const outcome = await submit(request.body, { ...submitterOf(modules, request.headers, request.ip), settles })
       if (outcome.kind === 'refused') throw ProblemError.reported(isOldPython(request) ? uncounted(outcome) : outcome)
       return reply.type('application/json').send(fileOf(outcome))
     },
@@ -102,7 +102,7 @@ export function transactionRoutes(app: FastifyInstance, modules: RouteModules): 
       },
     },
     async (request) => {
-      const submitter = submitterOf(modules, request.headers)
+      const submitter = submitterOf(modules, request.headers, request.ip)
       const results = request.body.transactions.map(async (text) => {
         const bytes = fromBase64(text)
         if (bytes === undefined) return { problem: problem('transaction/malformed', 'not base64') }

@@ -9,8 +9,8 @@ export const WAITING_MAX = 32_768
 /** Number of waiting transactions that is accepted at any speed, so that a burst after a quiet time is accepted. */
 const WAITING_MIN = 1_024
 /**
- * Time a new transaction would have to queue.
- * @limit ms: `replica/busy`
+ * Time a replica would need to order the transactions that it has accepted.
+ * @limit ms: Further ones are queued. Embedded calls and `wait=accepted` get `replica/busy`.
  */
 const QUEUE_MS_MAX = 500
 /** Minimum period of a measurement of the speed, ms. */
@@ -26,10 +26,11 @@ const NEW_SHARE = 0.5
 const REFUSED_MAX = 16_384
 
 /**
- * Limits the queue of a replica by time. By Little's law, a new transaction waits for as long as the replica needs to
- * finish the ones before it, at its present speed. Refusing early keeps the latency of accepted transactions low under
- * any load. Refused clients retry less often the more of them there are, so that refusals cost little. They have a part of
- * the queue for themselves, because the others would always be faster.
+ * Limits the accepted transactions by time. By Little's law, a new transaction waits for as long as the replica needs to
+ * finish the ones before it, at its current speed.
+ *
+ * Callers that cannot wait in the `Backlog` are refused. They retry less often the more of them there are, so that refusals
+ * cost little. Part of the capacity is reserved for them, because new callers would always get there first.
  */
 export class Admission {
   readonly #clock: Pick<Clock, 'monotonicMs'>
@@ -62,21 +63,30 @@ export class Admission {
     this.#refused = 0
   }
 
+  /** Number of transactions that the replica can finish in time. */
+  get capacity(): number {
+    return Math.min(WAITING_MAX, Math.max(WAITING_MIN, Math.ceil(this.#speed * QUEUE_MS_MAX)))
+  }
+
+  /** Counts a refusal. Returns the time after which the client may retry, ms. */
+  refuse(): number {
+    this.#refused += 1
+    return this.#retryMs
+  }
+
   /**
    * @param waiting number of transactions that clients await here
    * @returns the time after which the client may retry, ms, or nothing if the transaction is accepted
    */
   refusal(id: Digest, waiting: number): number | undefined {
-    const lengthMax = Math.min(WAITING_MAX, Math.max(WAITING_MIN, this.#speed * QUEUE_MS_MAX))
     const isReturning = this.#returning.delete(id)
     const hasPriority = isReturning || this.#returning.size === 0
-    if (waiting < (hasPriority ? 1 : NEW_SHARE) * lengthMax) return undefined
-    this.#refused += 1
+    if (waiting < (hasPriority ? 1 : NEW_SHARE) * this.capacity) return undefined
     this.#returning.add(id)
     if (this.#returning.size > REFUSED_MAX) {
       const [oldest] = this.#returning
       if (oldest !== undefined) this.#returning.delete(oldest)
     }
-    return this.#retryMs
+    return this.refuse()
   }
 }

@@ -3,31 +3,27 @@ import { equalBytes } from '../../base/bytes.js'
 import type { ErrorCode } from '../../base/error-catalogue.js'
 import { timeText } from '../../base/time-text.js'
 import type { Skipped } from '../../protocol/chain/index.js'
-import { decodeTransaction, isRefused } from '../../protocol/codec/transaction.js'
+import { type Decoded, decodeTransactions, isRefused } from '../../protocol/codec/transaction.js'
 import { type Digest, REPLICA_CLIENT, type TimeMs, type Transaction } from '../../protocol/types/index.js'
 import type { ReplicaContext, ReplicaModules } from '../context.js'
 import type { Report } from '../events.js'
 import type { FinalBlock } from '../execution/final-block.js'
 import type { Chain } from '../execution/staged-chain.js'
-import type { Forwarder, OnEachOutcome, Outcome, Refusal, Submitter } from '../interface.js'
+import type { Forwarder, OnEachOutcome, Outcome, Submitter } from '../interface.js'
 import type { ClockWatch } from '../maintenance/clock-watch.js'
-import type { DiskWatch } from '../maintenance/disk-watch.js'
-import type { CurrentCore } from '../ordering/current-core.js'
 import { renewed } from '../renewed.js'
 import { Latencies, type Latency } from '../status/latencies.js'
-import { OBSERVER_LAG_MS_MAX, type Observing } from '../status/observing.js'
+import { OBSERVER_LAG_MS_MAX } from '../status/observing.js'
 import { problemText } from '../status/problem-text.js'
-import { Admission } from './admission.js'
+import { Admission, WAITING_MAX } from './admission.js'
+import { Backlog, type Submission, type Turn } from './backlog.js'
 import { CodeQuota } from './code-quota.js'
 import type { DailyBudget } from './daily-budget.js'
 import type { Ingress } from './ingress.js'
 import type { Lane } from './lane.js'
+import { type PrecheckModules, precheck } from './precheck.js'
+import { busy, type OwnRefusal, RETRY_AFTER_MS, stopping } from './refusals.js'
 
-const RETRY_AFTER_MS = 250
-/**
- * Time after which clients may retry while the disk is full, ms. An operator must free space first, so it is longer.
- */
-const DISK_RETRY_AFTER_MS = 5_000
 /**
  * Forwarded transactions whose outcome an observer awaits.
  * @limit bytes: `replica/busy`
@@ -35,28 +31,27 @@ const DISK_RETRY_AFTER_MS = 5_000
 export const FORWARDED_BYTES_MAX = 32 * 1024 * 1024
 
 export interface SubmissionModules
-  extends Pick<ReplicaModules, 'clock' | 'counters' | 'forwarder' | 'ledger' | 'logger' | 'runtime'> {
+  extends PrecheckModules,
+    Pick<ReplicaModules, 'clock' | 'counters' | 'logger' | 'runtime'> {
   readonly clocks: ClockWatch
   readonly chain: Chain
-  readonly cores: Pick<CurrentCore, 'signer'>
   readonly dailyBudget: DailyBudget
-  readonly disk: DiskWatch
   readonly ingress: Ingress
   readonly lane: Lane
-  readonly observing: Pick<Observing, 'isObserver'>
   readonly report: Report
 }
 
-/** Where the outcome of one submission goes. The transactions of a message share their callback. */
-interface Listener {
-  readonly onOutcome: OnEachOutcome
-  readonly position: number
+/** Where the outcome of one submission goes. */
+interface Listener extends Pick<Submission, 'onOutcome' | 'position' | 'sinceMs'> {
+  /** The backlog in which it holds a place until it is answered. */
+  readonly backlog: Backlog | undefined
   isAnswered: boolean
 }
 
 function answer(listener: Listener, outcome: Outcome): void {
   if (listener.isAnswered) return
   listener.isAnswered = true
+  listener.backlog?.release()
   listener.onOutcome(outcome, listener.position)
 }
 
@@ -83,6 +78,7 @@ export class Submissions {
   readonly #modules: SubmissionModules
   #waiting = new Map<Digest, Waiting>()
   readonly #admission: Admission
+  readonly #backlog: Backlog
   readonly #quota = new CodeQuota()
   readonly #latencies: Latencies
   #incoming: Incoming[] = []
@@ -97,6 +93,7 @@ export class Submissions {
     this.#context = context
     this.#modules = modules
     this.#admission = new Admission(modules.clock)
+    this.#backlog = new Backlog(modules, this.#admission, (submissions, turn) => this.#takeAll(submissions, turn))
     this.#latencies = new Latencies(modules.clock)
   }
 
@@ -104,25 +101,40 @@ export class Submissions {
    * Submits an encoded transaction. Reports the outcome exactly once: the final receipt, or a refusal. Bytes that were
    * submitted before, here or elsewhere, get the first receipt.
    */
-  submit(bytes: Uint8Array, submitter: Submitter, onOutcome: OnEachOutcome, position = 0): void {
-    const listener: Listener = { onOutcome, position, isAnswered: false }
-    this.#modules.counters.add('submissions')
-    try {
-      this.#take(bytes, submitter, listener)
-    } catch (error) {
-      const problem = problemText(error)
-      this.#modules.logger.error({ problem }, 'a submission failed')
-      this.#refuse(listener, 'api/internal', 'the transaction could not be checked; the log of the replica says why')
-    }
+  submit(bytes: Uint8Array, submitter: Submitter, onOutcome: OnEachOutcome): void {
+    this.submitAll([bytes], submitter, onOutcome)
   }
 
-  #take(bytes: Uint8Array, submitter: Submitter, listener: Listener): void {
-    const transaction = decodeTransaction(this.#context, bytes)
+  submitAll(transactions: readonly Uint8Array[], submitter: Submitter, onOutcome: OnEachOutcome): void {
+    this.#modules.counters.add('submissions', transactions.length)
+    const sinceMs = this.#modules.clock.monotonicMs()
+    const submissions = transactions.map((bytes, position) => ({ bytes, submitter, onOutcome, position, sinceMs }))
+    if (submitter.address === undefined || this.#stopped !== undefined) this.#takeAll(submissions)
+    else this.#backlog.add(submissions)
+  }
+
+  #takeAll(submissions: readonly Submission[], turn?: Turn): void {
+    const backlog = turn === 'granted' ? this.#backlog : undefined
+    const encoded = submissions.map(({ bytes }) => bytes)
+    let decoded: readonly Decoded[] | undefined
+    submissions.forEach(({ submitter, onOutcome, position, sinceMs }, i) => {
+      const listener: Listener = { onOutcome, position, sinceMs, backlog, isAnswered: false }
+      try {
+        decoded ??= decodeTransactions(this.#context, encoded)
+        this.#take(decoded[i] as Decoded, submitter, listener, turn)
+      } catch (error) {
+        this.#modules.logger.error({ problem: problemText(error) }, 'a submission failed')
+        this.#refuse(listener, 'api/internal', 'the transaction could not be checked; the log of the replica says why')
+      }
+    })
+  }
+
+  #take(transaction: Decoded, submitter: Submitter, listener: Listener, turn: Turn | undefined): void {
     if (isRefused(transaction)) {
       this.#refuse(listener, transaction.refused, transaction.detail)
       return
     }
-    const refusal = this.#precheck(transaction, submitter)
+    const refusal = this.#stopped ?? precheck(this.#context, this.#modules, transaction, submitter, this.timeMs)
     if (refusal !== undefined) {
       // A client that is told that its transaction has expired signs a new one.
       if (refusal.code === 'transaction/expired' && this.#answerFinal(transaction, listener)) return
@@ -131,7 +143,7 @@ export class Submissions {
     }
     if (this.#answerKnown(transaction, listener)) return
     // A repeated submission is answered even by a busy replica, because its first one may have been accepted.
-    const retryAfterMs = this.#retryAfterMs(transaction.id, submitter)
+    const retryAfterMs = this.#retryAfterMs(transaction.id, submitter, turn)
     if (retryAfterMs !== undefined) {
       const { code, detail } = busy()
       this.#refuse(listener, code, detail, retryAfterMs)
@@ -156,71 +168,23 @@ export class Submissions {
     return this.#waiting.size
   }
 
+  /** Number of further transactions that wait for their turn. */
+  get queued(): number {
+    return this.#backlog.size
+  }
+
   /** How long clients waited for their latest receipts. Absent without receipts in the last minute. */
   get latency(): Latency | undefined {
     return this.#latencies.latest
   }
 
-  #precheck(transaction: Transaction, submitter: Submitter): OwnRefusal | undefined {
-    const { authentication, organization, validUntilMs } = transaction
-    const nowMs = this.timeMs
-    const { dedupWindowMs, clockDriftMsMax } = this.#context.genesis.parameters
-    if (this.#stopped !== undefined) return this.#stopped
-    if (this.#modules.disk.isShort) return diskFull()
-    if (validUntilMs < (submitter.settles === true ? this.#modules.ledger.tip().header.timeMs : nowMs))
-      return {
-        code: 'transaction/expired',
-        detail: `it was valid until ${timeText(validUntilMs)}, and now it is ${timeText(nowMs)}`,
-      }
-    if (validUntilMs > nowMs + dedupWindowMs + clockDriftMsMax) {
-      return {
-        code: 'transaction/valid-too-long',
-        detail: `it is valid until ${timeText(validUntilMs)}, more than ${dedupWindowMs} ms after the time of the network, ${timeText(nowMs)}`,
-      }
-    }
-    if (this.#modules.observing.isObserver) return this.#unforwardable(transaction, submitter)
-    if (authentication.mode === 'vouched') {
-      if (organization !== this.#context.organization) {
-        return {
-          code: 'transaction/foreign-vouching',
-          detail: `only the replica of ${organization} vouches for its clients`,
-        }
-      }
-      if (submitter.client !== authentication.client) {
-        return { code: 'api/unauthorized', detail: `not authenticated as client ${authentication.client}` }
-      }
-    }
-    if (this.#modules.cores.signer === undefined) {
-      return {
-        code: 'replica/following',
-        detail: `this replica follows and does not vote; members of the view: ${this.#members().join(', ')}`,
-        retryAfterMs: RETRY_AFTER_MS,
-      }
-    }
-    return undefined
-  }
-
-  #unforwardable({ authentication }: Transaction, { forwarded }: Submitter): OwnRefusal | undefined {
-    const refusal = (why: string): OwnRefusal => ({
-      code: 'replica/following',
-      detail: `this replica is an observer, and ${why}; voters: ${this.#members().join(', ')}`,
-      retryAfterMs: RETRY_AFTER_MS,
-    })
-    if (authentication.mode === 'vouched') return refusal('forwards only transactions signed with a member key')
-    if (this.#modules.forwarder === undefined) return refusal('only serves reads, because observer.forwardTo is empty')
-    return forwarded === true
-      ? refusal('does not forward for observers: observer.forwardTo must name voters')
-      : undefined
-  }
-
   /** Returns when a client must retry because this replica is busy. Its own calls keep the network working. */
-  #retryAfterMs(id: Digest, { client }: Submitter): number | undefined {
+  #retryAfterMs(id: Digest, { client }: Submitter, turn: Turn | undefined): number | undefined {
     if (client === REPLICA_CLIENT) return undefined
-    return this.#admission.refusal(id, this.#waiting.size + this.#incoming.length + this.#verifying)
-  }
-
-  #members(): readonly string[] {
-    return this.#context.views.current.view.replicas.map(({ id, organization }) => `${organization} (replica ${id})`)
+    const accepted = this.#waiting.size + this.#incoming.length + this.#verifying
+    if (turn === 'denied' || accepted >= WAITING_MAX) return this.#admission.refuse()
+    // Callers that do not queue have a capacity of their own, so neither kind can starve the other.
+    return turn === 'granted' ? undefined : this.#admission.refusal(id, accepted - this.#backlog.granted)
   }
 
   /** Answers a repeated submission: with the first receipt, or together with the pending one. */
@@ -338,8 +302,7 @@ export class Submissions {
   #wait(transaction: Transaction, listener: Listener, codeCost = 0, budgetBytes = 0): Waiting {
     let waiting = this.#waiting.get(transaction.id)
     if (waiting === undefined) {
-      const sinceMs = this.#modules.clock.monotonicMs()
-      waiting = { transaction, sinceMs, codeCost, budgetBytes, listeners: [listener] }
+      waiting = { transaction, sinceMs: listener.sinceMs, codeCost, budgetBytes, listeners: [listener] }
       this.#waiting.set(transaction.id, waiting)
       this.#quota.add(transaction.organization, codeCost)
       this.#modules.dailyBudget.addWaiting(transaction.organization, budgetBytes)
@@ -403,6 +366,7 @@ export class Submissions {
    * still contain it.
    */
   sweep(): void {
+    this.#backlog.sweep()
     const { clockDriftMsMax } = this.#context.genesis.parameters
     const finalMs = this.#modules.ledger.tip().header.timeMs
     const latest: TimeMs = this.timeMs - 2 * clockDriftMsMax
@@ -428,6 +392,7 @@ export class Submissions {
    */
   stop(pending: OwnRefusal = stopping(), future = pending): void {
     this.#stopped = future
+    this.#backlog.denyAll()
     const { code, detail, retryAfterMs } = pending
     for (const id of [...this.#waiting.keys()]) this.#abandon(id, code, detail, retryAfterMs)
     const unverified = [...this.#groups, this.#incoming].flat()
@@ -442,26 +407,4 @@ export class Submissions {
     this.#remove(id)
     for (const listener of waiting.listeners) this.#refuse(listener, code, detail, retryAfterMs)
   }
-}
-
-/** A refusal that the replica gives itself. The catalogue of errors has its code. */
-type OwnRefusal = Omit<Refusal, 'kind'> & { readonly code: ErrorCode }
-
-function stopping(): OwnRefusal {
-  const detail = 'this replica is shutting down; use another one'
-  return { code: 'replica/stopping', detail, retryAfterMs: RETRY_AFTER_MS }
-}
-
-export function diskFull(): OwnRefusal {
-  const detail = 'the disk of this replica is full; use another one'
-  return { code: 'replica/disk-full', detail, retryAfterMs: DISK_RETRY_AFTER_MS }
-}
-
-function busy(): OwnRefusal {
-  return { code: 'replica/busy', detail: 'too many transactions are waiting here', retryAfterMs: RETRY_AFTER_MS }
-}
-
-/** The answer to clients after the replica halted. It does not resume without an operator. */
-export function halted(problem: string): OwnRefusal {
-  return { code: 'replica/halted', detail: problem, retryAfterMs: DISK_RETRY_AFTER_MS }
 }

@@ -41,6 +41,7 @@ export function statusOf(parts: ReplicaParts): ReplicaStatus {
     observers: parts.observing.others(),
     twins: parts.twins.replicas(measures.nowMs()),
     waiting: submissions.size,
+    ...(submissions.queued === 0 ? {} : { queued: submissions.queued }),
     leaderChanges: parts.leaderChanges.all,
     heldBatches: store.size,
     heldBytes: store.bytes,

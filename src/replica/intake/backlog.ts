@@ -1,0 +1,126 @@
+import { assert } from '../../base/assert.js'
+import type { ReplicaModules } from '../context.js'
+import type { OnEachOutcome, Submitter } from '../interface.js'
+import type { Admission } from './admission.js'
+import { FairQueue } from './fair-queue.js'
+
+/**
+ * Transactions queued at an overloaded replica, counting 1 KiB extra for each. One client may use half, and one channel a third.
+ * @limit bytes: `replica/busy`
+ */
+export const BACKLOG_BYTES_MAX = 64 * 1024 * 1024
+/**
+ * Time a transaction stays in that queue, checked once a second.
+ * @limit ms: `replica/busy`
+ */
+export const BACKLOG_MS_MAX = 4_000
+/** Memory of a queued transaction besides its bytes. */
+const ENTRY_BYTES = 1_024
+const WARNING_INTERVAL_MS = 60_000
+
+/** A transaction as a client sent it. Those of one message share their callback. */
+export interface Submission {
+  readonly bytes: Uint8Array
+  readonly submitter: Submitter
+  readonly onOutcome: OnEachOutcome
+  readonly position: number
+  readonly sinceMs: number
+}
+
+/** A submission whose turn is denied is still answered if the replica knows its transaction. */
+export type Turn = 'granted' | 'denied'
+
+type BacklogModules = Pick<ReplicaModules, 'clock' | 'counters' | 'logger'>
+
+/**
+ * Makes clients wait for their turn under overload. If they were refused instead, their retries would compete with new
+ * transactions, and some would starve.
+ */
+export class Backlog {
+  readonly #modules: BacklogModules
+  readonly #admission: Pick<Admission, 'capacity'>
+  readonly #pass: (submissions: readonly Submission[], turn: Turn) => void
+  readonly #queue = new FairQueue<Submission>(BACKLOG_BYTES_MAX)
+  #granted = 0
+  #isDrainScheduled = false
+  #warnedMs = Number.NEGATIVE_INFINITY
+
+  /** @param pass receives each submission once. For each granted one, it must call `release` once. */
+  constructor(
+    modules: BacklogModules,
+    admission: Pick<Admission, 'capacity'>,
+    pass: (submissions: readonly Submission[], turn: Turn) => void,
+  ) {
+    this.#modules = modules
+    this.#admission = admission
+    this.#pass = pass
+  }
+
+  /** Number of submissions that wait for their turn. */
+  get size(): number {
+    return this.#queue.size
+  }
+
+  /** Number of submissions that have had their turn, and have no outcome yet. */
+  get granted(): number {
+    return this.#granted
+  }
+
+  add(submissions: readonly Submission[]): void {
+    const room = this.#queue.size === 0 ? this.#room() : 0
+    const denied = submissions.slice(room).filter((submission) => !this.#enqueue(submission))
+    this.#grant(submissions.slice(0, room))
+    this.#deny(denied)
+  }
+
+  #enqueue(submission: Submission): boolean {
+    const { client, address, connection = 0 } = submission.submitter
+    const name = client === undefined ? `address ${address}` : `client ${client}`
+    // A view would keep its whole message in memory.
+    const bytes = new Uint8Array(submission.bytes)
+    const isQueued = this.#queue.push(name, connection, { ...submission, bytes }, bytes.length + ENTRY_BYTES)
+    if (isQueued) this.#modules.counters.add('submissions-queued')
+    return isQueued
+  }
+
+  /** Frees the place of a granted submission. */
+  release(): void {
+    assert(this.#granted > 0, 'only a granted submission may be released')
+    this.#granted -= 1
+    if (this.#queue.size === 0 || this.#isDrainScheduled) return
+    this.#isDrainScheduled = true
+    this.#modules.clock.soon(() => {
+      this.#isDrainScheduled = false
+      this.#grant(this.#queue.take(this.#room()))
+    })
+  }
+
+  /** Denies submissions that have waited too long, so that their clients can try another replica. Called periodically. */
+  sweep(): void {
+    if (this.size === 0) return
+    const { clock, logger } = this.#modules
+    const nowMs = clock.monotonicMs()
+    if (nowMs - this.#warnedMs >= WARNING_INTERVAL_MS) {
+      this.#warnedMs = nowMs
+      logger.warn({ queued: this.size }, 'transactions arrive faster than they are ordered, so clients are queued')
+    }
+    this.#deny(this.#queue.takeWhile(({ sinceMs }) => nowMs - sinceMs >= BACKLOG_MS_MAX))
+  }
+
+  denyAll(): void {
+    this.#deny(this.#queue.takeWhile(() => true))
+  }
+
+  #room(): number {
+    return Math.max(0, this.#admission.capacity - this.#granted)
+  }
+
+  #grant(submissions: readonly Submission[]): void {
+    this.#granted += submissions.length
+    if (submissions.length > 0) this.#pass(submissions, 'granted')
+  }
+
+  #deny(submissions: readonly Submission[]): void {
+    if (submissions.length > 0) this.#pass(submissions, 'denied')
+  }
+}

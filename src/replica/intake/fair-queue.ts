@@ -1,0 +1,113 @@
+import { assert } from '../../base/assert.js'
+
+interface Entry<T> {
+  readonly item: T
+  readonly bytes: number
+  next: Entry<T> | undefined
+}
+
+/** The entries of one connection, oldest first. */
+interface Connection<T> {
+  first: Entry<T>
+  last: Entry<T>
+  bytes: number
+}
+
+interface Client<T> {
+  readonly connections: Map<number, Connection<T>>
+  bytes: number
+}
+
+/**
+ * A bounded queue in which clients take turns, as do the connections of each client. A connection is served in order.
+ * Opening more connections therefore gains a client nothing over other clients.
+ */
+export class FairQueue<T> {
+  readonly #bytesMax: number
+  /** Both levels of maps are in the order of their turns, and have no empty members. */
+  readonly #clients = new Map<string, Client<T>>()
+  #bytes = 0
+  #size = 0
+
+  constructor(bytesMax: number) {
+    this.#bytesMax = bytesMax
+  }
+
+  get size(): number {
+    return this.#size
+  }
+
+  /**
+   * Adds an item, unless that would leave less free than its client and its connection hold. One connection thus gets a
+   * third of the queue at most, one client half, and there is room left for a newcomer.
+   */
+  push(name: string, number: number, item: T, bytes: number): boolean {
+    const client: Client<T> = this.#clients.get(name) ?? { connections: new Map(), bytes: 0 }
+    const connection = client.connections.get(number)
+    const held = client.bytes + (connection?.bytes ?? 0) + 2 * bytes
+    if (this.#bytesMax - this.#bytes - bytes < held) return false
+    const entry = { item, bytes, next: undefined }
+    if (connection === undefined) client.connections.set(number, { first: entry, last: entry, bytes })
+    else {
+      connection.last.next = entry
+      connection.last = entry
+      connection.bytes += bytes
+    }
+    this.#clients.set(name, client)
+    client.bytes += bytes
+    this.#bytes += bytes
+    this.#size += 1
+    return true
+  }
+
+  /** Removes and returns up to `count` items, one per turn. */
+  take(count: number): T[] {
+    const items: T[] = []
+    while (items.length < count && this.#size > 0) {
+      const [name, client] = rotate(this.#clients)
+      const [number] = rotate(client.connections)
+      items.push(this.#shift(name, number))
+    }
+    return items
+  }
+
+  /** Removes and returns the items at the front of every connection for which a condition holds. */
+  takeWhile(isDue: (item: T) => boolean): T[] {
+    const items: T[] = []
+    for (const [name, { connections }] of this.#clients) {
+      for (const [number, connection] of connections) {
+        while (connections.has(number) && isDue(connection.first.item)) items.push(this.#shift(name, number))
+      }
+    }
+    return items
+  }
+
+  #shift(name: string, number: number): T {
+    const client = this.#clients.get(name)
+    const connection = client?.connections.get(number)
+    assert(client !== undefined && connection !== undefined, 'only a connection with entries may have a turn')
+    const { first } = connection
+    if (first.next === undefined) client.connections.delete(number)
+    else connection.first = first.next
+    // A dead entry in the old generation would keep all later ones alive until a full collection.
+    first.next = undefined
+    if (client.connections.size === 0) this.#clients.delete(name)
+    connection.bytes -= first.bytes
+    client.bytes -= first.bytes
+    this.#bytes -= first.bytes
+    this.#size -= 1
+    assert(this.#size > 0 || this.#bytes === 0, 'an empty queue must count no bytes')
+    return first.item
+  }
+}
+
+/** Moves the first entry of a map to its end, and returns it. */
+function rotate<K, V>(map: Map<K, V>): readonly [K, V] {
+  const [first] = map
+  assert(first !== undefined, 'a queue with items must have a next turn')
+  if (map.size > 1) {
+    map.delete(first[0])
+    map.set(...first)
+  }
+  return first
+}

@@ -1,0 +1,77 @@
+import { timeText } from '../../base/time-text.js'
+import type { TimeMs, Transaction } from '../../protocol/types/index.js'
+import type { ReplicaContext, ReplicaModules } from '../context.js'
+import type { Submitter } from '../interface.js'
+import type { DiskWatch } from '../maintenance/disk-watch.js'
+import type { CurrentCore } from '../ordering/current-core.js'
+import type { Observing } from '../status/observing.js'
+import { diskFull, type OwnRefusal, RETRY_AFTER_MS } from './refusals.js'
+
+export interface PrecheckModules extends Pick<ReplicaModules, 'forwarder' | 'ledger'> {
+  readonly cores: Pick<CurrentCore, 'signer'>
+  readonly disk: DiskWatch
+  readonly observing: Pick<Observing, 'isObserver'>
+}
+
+/** Runs the cheap checks of a submission, which need neither its signature nor the state. */
+export function precheck(
+  context: ReplicaContext,
+  modules: PrecheckModules,
+  transaction: Transaction,
+  submitter: Submitter,
+  nowMs: TimeMs,
+): OwnRefusal | undefined {
+  const { authentication, organization, validUntilMs } = transaction
+  const { dedupWindowMs, clockDriftMsMax } = context.genesis.parameters
+  if (modules.disk.isShort) return diskFull()
+  if (validUntilMs < (submitter.settles === true ? modules.ledger.tip().header.timeMs : nowMs))
+    return {
+      code: 'transaction/expired',
+      detail: `it was valid until ${timeText(validUntilMs)}, and now it is ${timeText(nowMs)}`,
+    }
+  if (validUntilMs > nowMs + dedupWindowMs + clockDriftMsMax) {
+    return {
+      code: 'transaction/valid-too-long',
+      detail: `it is valid until ${timeText(validUntilMs)}, more than ${dedupWindowMs} ms after the time of the network, ${timeText(nowMs)}`,
+    }
+  }
+  if (modules.observing.isObserver) return unforwardable(context, modules, transaction, submitter)
+  if (authentication.mode === 'vouched') {
+    if (organization !== context.organization) {
+      return {
+        code: 'transaction/foreign-vouching',
+        detail: `only the replica of ${organization} vouches for its clients`,
+      }
+    }
+    if (submitter.client !== authentication.client) {
+      return { code: 'api/unauthorized', detail: `not authenticated as client ${authentication.client}` }
+    }
+  }
+  if (modules.cores.signer === undefined) {
+    return {
+      code: 'replica/following',
+      detail: `this replica follows and does not vote; members of the view: ${votersOf(context)}`,
+      retryAfterMs: RETRY_AFTER_MS,
+    }
+  }
+  return undefined
+}
+
+function unforwardable(
+  context: ReplicaContext,
+  modules: PrecheckModules,
+  { authentication }: Transaction,
+  { forwarded }: Submitter,
+): OwnRefusal | undefined {
+  const refusal = (why: string): OwnRefusal => ({
+    code: 'replica/following',
+    detail: `this replica is an observer, and ${why}; voters: ${votersOf(context)}`,
+    retryAfterMs: RETRY_AFTER_MS,
+  })
+  if (authentication.mode === 'vouched') return refusal('forwards only transactions signed with a member key')
+  if (modules.forwarder === undefined) return refusal('only serves reads, because observer.forwardTo is empty')
+  return forwarded === true ? refusal('does not forward for observers: observer.forwardTo must name voters') : undefined
+}
+
+const votersOf = ({ views }: ReplicaContext): string =>
+  views.current.view.replicas.map(({ id, organization }) => `${organization} (replica ${id})`).join(', ')

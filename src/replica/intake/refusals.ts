@@ -1,0 +1,30 @@
+import type { ErrorCode } from '../../base/error-catalogue.js'
+import type { Refusal } from '../interface.js'
+
+export const RETRY_AFTER_MS = 250
+/**
+ * Time after which clients may retry while the disk is full, ms. An operator must free space first, so it is longer.
+ */
+const DISK_RETRY_AFTER_MS = 5_000
+
+/** A refusal that the replica gives itself. The catalogue of errors has its code. */
+export type OwnRefusal = Omit<Refusal, 'kind'> & { readonly code: ErrorCode }
+
+export function stopping(): OwnRefusal {
+  const detail = 'this replica is shutting down; use another one'
+  return { code: 'replica/stopping', detail, retryAfterMs: RETRY_AFTER_MS }
+}
+
+export function diskFull(): OwnRefusal {
+  const detail = 'the disk of this replica is full; use another one'
+  return { code: 'replica/disk-full', detail, retryAfterMs: DISK_RETRY_AFTER_MS }
+}
+
+export function busy(): OwnRefusal {
+  return { code: 'replica/busy', detail: 'too many transactions are waiting here', retryAfterMs: RETRY_AFTER_MS }
+}
+
+/** The answer to clients after the replica halted. It does not resume without an operator. */
+export function halted(problem: string): OwnRefusal {
+  return { code: 'replica/halted', detail: problem, retryAfterMs: DISK_RETRY_AFTER_MS }
+}
