@@ -6,6 +6,7 @@ import { LocalAuthority } from '../../../../bench/timestamp/authority.js'
 import { decodeRecord, encodeRecord } from '../../../../src/apps/verify/age/record.js'
 import { RecordVerifier } from '../../../../src/apps/verify/age/record-age.js'
 import { readToken } from '../../../../src/apps/verify/age/token.js'
+import { membersOf, parse } from '../../../../src/apps/verify/x509/der.js'
 import { type TrustStore, trustStoreOf } from '../../../../src/apps/verify/x509/trust.js'
 import { temporaryFolder } from '../../../cli/support.js'
 import { isLong, shortOrLong } from '../../../support/search.js'
@@ -46,6 +47,14 @@ function changesOf({ name, file, record }: Pair): readonly Pair[] {
     { name, file: flipped(file, 99), record },
     ...records.map((it, i) => ({ name: `${name}, change ${i}`, file, record: it })),
   ]
+}
+
+/** Returns the pair with each of these bits flipped in each ASN.1 tag. */
+function tagChangesOf({ name, file, record }: Pair, bits: readonly number[]): readonly Pair[] {
+  const offsets = (value): number[] => [value.valueBeforeDecodeView.byteOffset, ...membersOf(value).flatMap(offsets)]
+  return offsets(parse(new Uint8Array(record))).flatMap((i) =>
+    bits.map((bit) => ({ name: `${name}, tag ${i}, bit ${bit}`, file, record: flipped(record, i, bit) })),
+  )
 }
 
 describe.skipIf(spawnSync('openssl', ['version']).status !== 0)('evidence records', () => {
@@ -131,7 +140,8 @@ describe.skipIf(spawnSync('openssl', ['version']).status !== 0)('evidence record
               : Buffer.concat([record.subarray(0, i + kind - 8), record.subarray(i + 9 - kind)])
           return { name: `${name}, byte ${i}, kind ${kind}`, file, record: bytes }
         })
-      const valid = [...pairs, ...mutations.filter((it) => verdictOn(it) === 'valid')]
+      const tags = tagChangesOf(named('tree 1 plain'), shortOrLong([7], [0, 1, 2, 3, 4, 5, 6, 7]))
+      const valid = [...pairs, ...[...mutations, ...tags].filter((it) => verdictOn(it) === 'valid')]
       const all = [...valid, ...changed()]
       const input = all.map(({ file, record }) => `${file.toString('base64')} ${record.toString('base64')}\n`).join('')
       const args = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-cp', `${JARS}/*`, 'test/apps/timestamp/Judge.java']
