@@ -7,6 +7,7 @@ interface Modules {
   'apps/benchmark/ordering-contract': typeof import('../../src/apps/benchmark/ordering-contract.js')
   'base/crypto/native': typeof import('../../src/base/crypto/native.js')
   'cli/v8-flags': Partial<typeof import('../../src/cli/v8-flags.js')>
+  'cli/young-generation': typeof import('../../src/cli/young-generation.js')
   'consensus/index': typeof import('../../src/consensus/index.js')
   'contracts/index': typeof import('../../src/contracts/index.js')
   'ledger/index': typeof import('../../src/ledger/index.js')
@@ -32,9 +33,12 @@ const EARLIER_PATHS: Partial<Record<keyof Modules, string>> = {
   'protocol/codec/frame': 'codec/frame',
 }
 
+const fileOf = (root: string, path: string): string => join(root, 'dist/src', `${path}.js`)
+
+export const hasModule = (root: string, path: keyof Modules): boolean => existsSync(fileOf(root, path))
+
 /** Loads a module of a built checkout. */
 export function moduleOf<Path extends keyof Modules>(root: string, path: Path): Promise<Modules[Path]> {
-  const fileOf = (name: string): string => join(root, 'dist/src', `${name}.js`)
-  const name = existsSync(fileOf(path)) ? path : (EARLIER_PATHS[path] ?? path)
-  return import(pathToFileURL(fileOf(name)).href)
+  const name = hasModule(root, path) ? path : (EARLIER_PATHS[path] ?? path)
+  return import(pathToFileURL(fileOf(root, name)).href)
 }

@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { fileURLToPath } from 'node:url'
 import { VerifyProbe } from '../../src/apps/benchmark/verify-probe.js'
+import { usesShaInstructions } from '../../src/base/crypto/native-sha256.js'
 import { lastCore } from '../process-family.js'
 import { BenchError } from '../report/bench-error.js'
 import { type Checkout, otherCheckout, ownCheckout } from '../report/checkout.js'
@@ -40,6 +41,8 @@ export interface SteadyResult {
   readonly ratio: Spread
   readonly builds: readonly BuildCost[]
   readonly verifyMicros: number
+  readonly node: string
+  readonly shaInstructions: boolean
 }
 
 type Say = (text: string) => void
@@ -53,7 +56,10 @@ async function runTogether(jobs: readonly Job[]): Promise<readonly string[]> {
   const env = { MALLOC_ARENA_MAX: '1', ...process.env }
   const flags = await Promise.all(jobs.map(async ({ root }) => (await moduleOf(root, 'cli/v8-flags')).V8_FLAGS ?? []))
   const children = jobs.map((job, index) =>
-    spawn('taskset', [...command, JSON.stringify(job), ...(flags[index] ?? [])], { env, stdio: ['ignore', 'pipe', 'pipe', 'ipc'] }),
+    spawn('taskset', [...command, JSON.stringify(job), ...(flags[index] ?? [])], {
+      env,
+      stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
+    }),
   )
   let arrivals = 0
   const onReady = (): void => {
@@ -142,7 +148,8 @@ export async function measureSteady(
     }
     const ratio = spreadOf(runs.map((run) => run.ratio))
     const verifyMicros = median(runs.map((run) => run.verifyMicros))
-    return { load: load.name, ratio, builds: builds.map(costOf), verifyMicros }
+    const machine = { verifyMicros, node: process.versions.node, shaInstructions: usesShaInstructions() }
+    return { load: load.name, ratio, builds: builds.map(costOf), ...machine }
   } finally {
     rmSync(folder, { recursive: true, force: true })
   }

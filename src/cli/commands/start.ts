@@ -10,6 +10,7 @@ import { command } from '../command.js'
 import { EXIT, exitOf, printJson, say, sayError, usage } from '../output.js'
 import { handleSignals } from '../signals.js'
 import { V8_FLAGS } from '../v8-flags.js'
+import { limitYoungGeneration } from '../young-generation.js'
 
 /** Removes all rights of others from new files. */
 const OWNER_ONLY = 0o077
@@ -42,6 +43,7 @@ export const start = command('start')
       process.exit(exitOf(error) === EXIT.diskFailed ? EXIT.diskFailed : EXIT.failed)
     })
     for (const flag of V8_FLAGS) setFlagsFromString(flag)
+    limitYoungGeneration()
     // LevelDB has no option for the mode of its files.
     process.umask(OWNER_ONLY)
     const node = await RestartingNode.start(config, {
