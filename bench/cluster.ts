@@ -50,6 +50,7 @@ export interface ClusterBenchResult {
   /** Time from the submission to the verified receipt. */
   readonly p50Ms: number
   readonly p99Ms: number
+  readonly meanMs: number
   /** User and system time of all threads, and then that of the main thread. */
   readonly cpuMicrosPerTxReplica: number
   readonly mainMicrosPerTxReplica: number
@@ -143,6 +144,7 @@ function resultOf(options: ClusterBenchOptions, observed: Observed, watched: Wat
     tps: figures.tps,
     p50Ms: figures.p50Ms ?? 0,
     p99Ms: figures.p99Ms ?? 0,
+    meanMs: round(Latencies.of([result.latencies]).mean),
     cpuMicrosPerTxReplica: round((after.cpu - before.cpu) / finalized / correct),
     mainMicrosPerTxReplica: round((after.main - before.main) / finalized / correct),
     cpuMicrosPerTxClient: round(result.cpuMicros / finalized),

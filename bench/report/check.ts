@@ -5,6 +5,7 @@ import { LOADS, PAIRS, ROUNDS } from '../steady/loads.js'
 import { measureSteady, steadyText } from '../steady/steady.js'
 import { BenchError } from './bench-error.js'
 import { lastRelease, otherCheckout, ownCheckout, reportedCommit } from './checkout.js'
+import { spreadOf } from './figures.js'
 import { runScenario } from './run.js'
 import { scenario } from './scenarios.js'
 
@@ -12,8 +13,8 @@ import { scenario } from './scenarios.js'
 const REPLICA_RATIO_MAX = 1.015
 /** The steady measure has no clients, so their cost is measured with real processes, which is less exact. */
 const CLIENT_RATIO_MAX = 1.1
-/** Noise can exceed that ratio in one pair of runs, but hardly in so many in a row. */
-const CLIENT_PAIRS_MAX = 6
+/** Noise can exceed that ratio in one pair of runs, so the median of several counts. */
+const CLIENT_PAIRS = 5
 const CLIENTS = scenario('200 clients, signed', { auth: 'signed' })
 const SHORT_RUN = { seconds: 8, warmUpSeconds: 3, withItsClients: true }
 
@@ -74,11 +75,12 @@ async function check(
   }
 }
 
-/** Returns whether the ratio is too high in every pair of runs. Stops as soon as it was within the limit once. */
+/** Returns whether the median ratio is too high. A pair that measured nothing counts as too slow. */
 export async function isClientSlower(ratioOfPair: () => Promise<number>): Promise<boolean> {
-  for (let pair = 0; pair < CLIENT_PAIRS_MAX; pair++) {
+  const ratios: number[] = []
+  while (ratios.length < CLIENT_PAIRS) {
     const ratio = await ratioOfPair()
-    if (ratio > 0 && ratio <= CLIENT_RATIO_MAX) return false
+    ratios.push(ratio > 0 ? ratio : Number.MAX_VALUE)
   }
-  return true
+  return spreadOf(ratios).median > CLIENT_RATIO_MAX
 }

@@ -2,6 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { cpus, tmpdir, totalmem } from 'node:os'
 import { join } from 'node:path'
 import { drawPlot, type Plot } from '../../src/apps/benchmark/plot.js'
+import { usesShaInstructions } from '../../src/base/crypto/native-sha256.js'
 import { measurePeers, type PeerFigures } from '../peers/measure.js'
 import { type Checkout, otherCheckout, ownCheckout } from './checkout.js'
 import { demandPrograms, type JobResult, runJobs } from './jobs.js'
@@ -65,7 +66,8 @@ function page(
   { rounds, seconds, warmUpSeconds }: SeriesOptions,
 ): string {
   const [cpu] = cpus()
-  const machine = `${cpus().length} × ${cpu?.model ?? 'unknown processor'}, ${Math.round(totalmem() / 2 ** 30)} GiB`
+  const processor = `${cpu?.model ?? 'unknown processor'} ${usesShaInstructions() ? 'with' : 'without'} SHA instructions`
+  const machine = `${cpus().length} × ${processor}, ${Math.round(totalmem() / 2 ** 30)} GiB`
   const names = [...new Set(series.map(({ checkout }) => checkout))]
   return [
     `# Benchmark ${name}`,
@@ -83,12 +85,12 @@ function page(
 
 function peersTable(peers: readonly PeerFigures[]): string {
   const rows = peers.map(
-    ({ name, version, does, clients, figures: { cpu, tps, p50Ms, rssMiB } }) =>
-      `| ${name} (${version}) | ${does} | ${clients} | ${[cpu, tps, p50Ms, rssMiB].map(numberText).join(' | ')} |`,
+    ({ name, version, does, clients, figures: { cpu, tps, p50Ms, p99Ms, rssMiB } }) =>
+      `| ${name} (${version}) | ${does} | ${clients} | ${[cpu, tps, p50Ms, p99Ms, rssMiB].map(numberText).join(' | ')} |`,
   )
   return [
-    '| system | per transaction | clients | CPU per transaction, all nodes, v | transactions per second | median latency, ms | peak memory, MiB |',
-    '| --- | --- | --- | --- | --- | --- | --- |',
+    '| system | per transaction | clients | CPU per transaction, all nodes, v | transactions per second | median latency, ms | 99th percentile, ms | peak memory, MiB |',
+    '| --- | --- | --- | --- | --- | --- | --- | --- |',
     ...rows,
   ].join('\n')
 }

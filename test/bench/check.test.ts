@@ -2,10 +2,10 @@ import { expect, it } from 'vitest'
 import { isAnnounced, isClientSlower } from '../../bench/report/check.js'
 
 it.each([
-  ['accepts 10 % more after one pair', [110], false],
-  ['repeats a pair that noise may have spoiled', [150, 120, 101], false],
-  ['reports a cost that is too high in six pairs', [111, 150, 120, 130, 700, 112], true],
-  ['does not accept a cost that was not measured', [0, 0, 0, Number.NaN, 0, 0], true],
+  ['accepts 10 % more', [110, 110, 110, 110, 110], false],
+  ['ignores two pairs that noise may have spoiled', [150, 700, 101, 99, 105], false],
+  ['reports a high median although some pairs are good', [90, 100, 111, 130, 112], true],
+  ['does not accept a cost that was not measured', [100, 100, 0, Number.NaN, 0], true],
 ])('%s', async (_, client, expected) => {
   let pairs = 0
   expect(await isClientSlower(async () => (client[pairs++] ?? 100) / 100)).toBe(expected)

@@ -27,6 +27,10 @@ export class Latencies {
     return hdr.encodeIntoCompressedBase64(this.#micros)
   }
 
+  get mean(): number {
+    return this.#micros.mean / 1_000
+  }
+
   get percentiles(): Percentiles {
     const at = (percent: number): number => this.#micros.getValueAtPercentile(percent) / 1_000
     return { p50: at(50), p90: at(90), p99: at(99), max: at(100) }
