@@ -2,9 +2,14 @@ import { NodeBuffer } from './node-buffer.js'
 
 const HEX = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, '0'))
 
+/** V8 keeps arrays of up to 64 bytes on its heap. Passing one to native code moves it out, which costs more than a copy. */
+const smallCopy = new Uint8Array(64)
+
 /** Encodes as lower-case hexadecimal. */
 export function toHex(bytes: Uint8Array): string {
-  return hexOfRange(bytes, 0, bytes.length)
+  if (bytes.length > smallCopy.length) return hexOfRange(bytes, 0, bytes.length)
+  smallCopy.set(bytes)
+  return hexOfRange(smallCopy, 0, bytes.length)
 }
 
 /** Like `toHex` of a subarray, without creating the view. */
@@ -75,7 +80,9 @@ export function writeUtf8(text: string, target: Uint8Array, at: number): number 
 /** Decodes UTF-8 strictly. Returns `undefined` when the bytes are not well-formed. */
 export function fromUtf8(bytes: Uint8Array): string | undefined {
   try {
-    return decoder.decode(bytes)
+    // This is faster, but replaces malformed bytes with U+FFFD. Only a text with that character needs the strict decoder.
+    const text = NodeBuffer?.prototype.utf8Slice?.call(bytes, 0, bytes.length)
+    return text?.includes('\ufffd') === false ? text : decoder.decode(bytes)
   } catch {
     return undefined
   }

@@ -1,3 +1,5 @@
+import { utf8Length, writeUtf8 } from './bytes.js'
+
 const SLAB_BYTES = 16 * 1024
 
 let slab = new ArrayBuffer(SLAB_BYTES)
@@ -15,4 +17,11 @@ export function slabBytes(length: number): Uint8Array {
   }
   used += length
   return new Uint8Array(slab, used - length, length)
+}
+
+/** Like `utf8`, for short-lived data. */
+export function slabUtf8(text: string): Uint8Array {
+  const bytes = slabBytes(utf8Length(text))
+  if (bytes.length > 0) writeUtf8(text, bytes, 0)
+  return bytes
 }

@@ -1,6 +1,7 @@
-import { inclusionVerifier } from '../base/crypto/inclusion-verifier.js'
+import { verifyInclusions } from '../base/crypto/inclusion-verifier.js'
 import type { CryptoSuite } from '../base/crypto/index.js'
 import { EtalonError } from '../base/errors.js'
+import { renewed } from '../base/renewed.js'
 import {
   CHANNEL_SUBMISSIONS_MAX,
   type ChannelAnswer,
@@ -89,7 +90,7 @@ export class Channel {
   readonly #socket: WebSocketLike
   readonly #light: LightClient
   readonly #sha256: CryptoSuite['sha256']
-  readonly #pending = new Map<number, Pending>()
+  #pending = new Map<number, Pending>()
   #queue: Queued[] = []
   #flushing = false
   #refs = 0
@@ -264,22 +265,22 @@ export class Channel {
 
   /** Verifies the header once for all receipts of a block. */
   #takeBlock(block: ChannelBlock): boolean {
-    const { sealed, finality, receipts } = block
-    if (!receipts.some(({ ref }) => this.#pending.has(ref))) return true
+    const { sealed, finality } = block
+    const receipts = block.receipts.filter(({ ref }) => this.#pending.has(ref))
+    if (receipts.length === 0) return true
     if (this.#light.headerProblem(sealed, finality) !== undefined) return false
-    const isIncluded = inclusionVerifier(
-      this.#sha256,
-      sealed.header.transactions,
-      digestBytes(sealed.header.receiptRoot),
-    )
+    const claims = receipts.map(({ receipt, index, path }) => ({ data: receipt, index, path }))
+    const { transactions, receiptRoot } = sealed.header
+    if (!verifyInclusions(this.#sha256, claims, transactions, digestBytes(receiptRoot))) return false
     for (const carried of receipts) {
       const pending = this.#pending.get(carried.ref)
       if (pending === undefined) continue
       const proven = provenFromChannel(block, carried)
-      if (proven?.receipt.transaction !== pending.id || !isIncluded(carried.receipt, carried.index, carried.path))
-        return false
+      if (proven?.receipt.transaction !== pending.id) return false
       this.#settle(carried.ref, { kind: 'final', proven: withCertificate(proven) })
     }
+    // The copy must stay cheap in relation to these receipts.
+    if (this.#pending.size <= 16 * receipts.length) this.#pending = renewed(this.#pending)
     return true
   }
 

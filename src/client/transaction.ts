@@ -1,9 +1,9 @@
-import { toHex, utf8 } from '../base/bytes.js'
+import { utf8 } from '../base/bytes.js'
 import type { CryptoSuite } from '../base/crypto/index.js'
 import { EtalonError } from '../base/errors.js'
 import { NodeBuffer } from '../base/node-buffer.js'
 import { argumentsText } from '../protocol/codec/nesting.js'
-import { transactionId, transactionStatement } from '../protocol/codec/statements.js'
+import { digestBytes, transactionDigest, transactionStatement } from '../protocol/codec/statements.js'
 import { encodeTransaction, encodeTransactionBody } from '../protocol/codec/transaction.js'
 import type { Authentication, Digest, TimeMs } from '../protocol/types/index.js'
 import type { ClientSigner } from './keys.js'
@@ -92,13 +92,13 @@ export function encodeCall(
     validUntilMs: call.validUntilMs,
     nonce: nextNonce(),
   })
-  const id = transactionId(network.sha256, network.networkId, body)
+  const id = transactionDigest(network.sha256, network.networkId, body)
   const sealed = (signature: Uint8Array): EncodedTransaction => ({
-    id: toHex(id),
+    id,
     bytes: encodeTransaction(body, signature),
     validUntilMs: call.validUntilMs,
   })
   if (!('signer' in identity)) return sealed(NO_SIGNATURE)
-  const signature = signWith(identity.signer, transactionStatement(id))
+  const signature = signWith(identity.signer, transactionStatement(digestBytes(id)))
   return signature instanceof Promise ? signature.then(sealed) : sealed(signature)
 }

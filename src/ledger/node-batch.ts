@@ -1,9 +1,8 @@
 import { assert } from '../base/assert.js'
-import { copyFew } from '../base/bytes.js'
 import { HASH_LENGTH, hashPairs, PAIR_LENGTH, type Sha256 } from '../base/crypto/hash-parts.js'
 
 interface Destination {
-  readonly node: number
+  readonly hash: Uint8Array
   readonly target: Uint8Array
   readonly at: number
 }
@@ -14,6 +13,8 @@ export class NodeBatch {
   readonly pairs: Uint8Array
   readonly #tag: number
   readonly #hashes: Uint8Array
+  /** A view of each hash, created on first use. */
+  readonly #views: Uint8Array[] = []
   #destinations: Destination[] = []
   #count = 0
 
@@ -34,15 +35,16 @@ export class NodeBatch {
 
   /** Gives the hash of the last node a further destination. */
   copyLastTo(target: Uint8Array, at: number): void {
-    this.#destinations.push({ node: this.#count - 1, target, at })
+    const node = this.#count - 1
+    this.#views[node] ??= this.#hashes.subarray(node * HASH_LENGTH, (node + 1) * HASH_LENGTH)
+    this.#destinations.push({ hash: this.#views[node], target, at })
   }
 
   /** Writes all hashes to their destinations. The inputs must be complete. */
   hash(sha256: Sha256): void {
     if (this.#count === 0) return
     hashPairs(sha256, this.#tag, this.pairs.subarray(0, this.#count * PAIR_LENGTH), this.#hashes, 0)
-    for (const { node, target, at } of this.#destinations)
-      copyFew(this.#hashes, node * HASH_LENGTH, HASH_LENGTH, target, at)
+    for (const { hash, target, at } of this.#destinations) target.set(hash, at)
   }
 
   clear(): void {

@@ -1,7 +1,9 @@
 import { assert } from '../base/assert.js'
-import { equalBytes, hexDigitAt, toHex } from '../base/bytes.js'
-import { bitAt, EMPTY_HASH, stateKeyHash, stateValueHash } from '../base/crypto/sparse-merkle.js'
+import { copyFew, equalBytes, hexDigitAt, toHex } from '../base/bytes.js'
+import { HASH_LENGTH, hashEach } from '../base/crypto/hash-parts.js'
+import { bitAt, EMPTY_HASH, KEY_TAG, VALUE_TAG } from '../base/crypto/sparse-merkle.js'
 import type { CryptoSuite } from '../base/crypto/suite.js'
+import { slabBytes, slabUtf8 } from '../base/slab.js'
 import type { StateChange } from '../protocol/ports.js'
 import type { Digest } from '../protocol/types/index.js'
 import { Cache } from './cache.js'
@@ -53,7 +55,8 @@ interface Span {
 }
 
 /** Stands for the hash of a changed page until all pages of its depth can be hashed together. */
-const PENDING_HASH = new Uint8Array(32)
+const PENDING_HASH = new Uint8Array(HASH_LENGTH)
+const NO_VALUE = new Uint8Array(0)
 
 /** The state of one `stage` call. */
 interface Work {
@@ -182,13 +185,19 @@ export class StateTree {
   }
 
   #sortedUpdates(changes: readonly StateChange[]): readonly Update[] {
-    const updates = changes.map(({ key, value }): Update => {
-      const keyHash = stateKeyHash(this.#sha256, checkedKey(key))
+    const keys = changes.map(({ key }) => slabUtf8(checkedKey(key)))
+    const values = changes.map(({ value }) => value ?? NO_VALUE)
+    const keyHashes = slabBytes(changes.length * HASH_LENGTH)
+    const valueHashes = slabBytes(keyHashes.length)
+    hashEach(this.#sha256, KEY_TAG, keys, keyHashes)
+    hashEach(this.#sha256, VALUE_TAG, values, valueHashes)
+    const updates = changes.map(({ key, value }, i): Update => {
+      const keyHash = keyHashes.subarray(i * HASH_LENGTH, (i + 1) * HASH_LENGTH)
       const order = ((keyHash[0] as number) * 0x100 + (keyHash[1] as number)) * 0x1_0000_0000 + uint32At(keyHash, 2)
       if (value === undefined) return { key, keyHash, order, leaf: undefined, moved: false }
       const leaf = new Uint8Array(64)
       leaf.set(keyHash)
-      leaf.set(stateValueHash(this.#sha256, value), 32)
+      copyFew(valueHashes, i * HASH_LENGTH, HASH_LENGTH, leaf, HASH_LENGTH)
       return { key, keyHash, order, leaf, moved: false }
     })
     updates.sort((a, b) => a.order - b.order || Buffer.compare(a.keyHash, b.keyHash))

@@ -8,7 +8,7 @@ import { openRow, readRow } from './rows.js'
 import type { StateRows } from './staged-tree.js'
 
 /** Memory for state values. Half of it holds what the readings of about 20,000 meters need. */
-const CACHE_BYTES_MAX = 48 * 1024 * 1024
+const CACHE_BYTES_MAX = 60 * 1024 * 1024
 /** Memory of a cached value besides its bytes and its key. */
 const ENTRY_BYTES = 120
 

@@ -315,7 +315,8 @@ describe('the check of the interface', () => {
     cpSync('clients/python/src', join(build, 'clients/python/src'), { recursive: true })
     cpSync('package.json', join(build, 'package.json'))
     // The agents of `bench run` start from the bundle, and deployed code needs the engine.
-    for (const path of ['node_modules', 'dist/bundle', 'dist/sandbox']) symlinkSync(resolve(path), join(build, path))
+    for (const path of ['node_modules', 'dist/bundle', 'dist/kernel', 'dist/sandbox'])
+      symlinkSync(resolve(path), join(build, path))
     const changes = [CHANGES, LATER_CHANGES, CHANGES_OF_0_4, CHANGES_OF_0_5, PYTHON_CHANGES].flatMap((it) =>
       Object.values(it),
     )

@@ -1,34 +1,87 @@
-import { equalBytes } from '../bytes.js'
-import { leafHash, verifyInclusion } from './merkle.js'
-import type { CryptoSuite } from './suite.js'
+import { copyFew, equalBytes } from '../bytes.js'
+import { HASH_LENGTH, hashEach, hashPairs, PAIR_LENGTH, type Sha256 } from './hash-parts.js'
+import { isPosition, LEAF, NODE_TAG, widthAbove } from './merkle.js'
+
+/** The claim that a leaf has this data and position. */
+export interface Inclusion {
+  readonly data: Uint8Array
+  readonly index: number
+  readonly path: readonly Uint8Array[]
+}
+
+/** A claim on its way up the tree. */
+interface Climber {
+  readonly path: readonly Uint8Array[]
+  /** Position in the current level. */
+  index: number
+  /** Number of hashes of the path that are used up. */
+  step: number
+  /** Offset of the current node's hash. */
+  at: number
+}
 
 /**
- * Returns a function that verifies audit paths of one tree, as `verifyInclusion` does. Neighbouring leaves share most of
- * their paths, so it reuses the last hash of each step if the input is the same. It still checks every byte of a path.
+ * Returns whether `verifyInclusion` accepts every claim, but is several times as fast. It hashes a whole level at once.
+ * Where the paths of neighbouring claims meet, it compares the rest of them and continues with only one.
  * @param size number of leaves of the tree
- * @example
- * const isIncluded = inclusionVerifier(sha256, receipts.length, tree.root)
- * receipts.every((receipt, index) => isIncluded(receipt, index, tree.path(index)))
  */
-export function inclusionVerifier(
-  sha256: CryptoSuite['sha256'],
+export function verifyInclusions(
+  sha256: Sha256,
+  claims: readonly Inclusion[],
   size: number,
   root: Uint8Array,
-): (data: Uint8Array, index: number, path: readonly Uint8Array[]) => boolean {
-  const steps: { readonly input: Uint8Array; hash: Uint8Array }[] = []
-  let step = 0
-  /** All inputs have the length of an inner node. */
-  function nodeHash(input: Uint8Array): Uint8Array {
-    const last = steps[step] ?? { input: input.slice(), hash: sha256(input) }
-    steps[step++] = last
-    if (!equalBytes(last.input, input)) {
-      last.input.set(input)
-      last.hash = sha256(input)
+): boolean {
+  if (root.length !== HASH_LENGTH || !claims.every(({ index }) => isPosition(index, size))) return false
+  const hashes = new Uint8Array(claims.length * HASH_LENGTH)
+  const pairs = new Uint8Array(claims.length * PAIR_LENGTH)
+  const parents = new Uint8Array(hashes.length)
+  hashEach(
+    sha256,
+    LEAF,
+    claims.map(({ data }) => data),
+    hashes,
+  )
+  let climbers = claims.map(({ index, path }, i): Climber => ({ path, index, step: 0, at: i * HASH_LENGTH }))
+  for (let width = size; width > 1; width = widthAbove(width)) {
+    const hashed: Climber[] = []
+    /** The last node of an odd level moves up unchanged. */
+    const lifted: Climber[] = []
+    for (const climber of climbers) {
+      const { index } = climber
+      climber.index >>= 1
+      if ((index ^ 1) >= width) {
+        lifted.push(climber)
+        continue
+      }
+      const sibling = climber.path[climber.step++]
+      if (sibling?.length !== HASH_LENGTH) return false
+      const at = hashed.length * PAIR_LENGTH
+      const side = (index & 1) * HASH_LENGTH
+      copyFew(hashes, climber.at, HASH_LENGTH, pairs, at + side)
+      pairs.set(sibling, at + HASH_LENGTH - side)
+      const previous = hashed.at(-1)
+      if (previous?.index !== climber.index) hashed.push(climber)
+      else if (!repeatsPair(pairs, at) || !haveSameRest(previous, climber)) return false
     }
-    return last.hash
+    hashPairs(sha256, NODE_TAG, pairs.subarray(0, hashed.length * PAIR_LENGTH), parents, 0)
+    for (const [i, { at }] of hashed.entries()) copyFew(parents, i * HASH_LENGTH, HASH_LENGTH, hashes, at)
+    climbers = hashed.concat(lifted)
   }
-  return (data, index, path) => {
-    step = 0
-    return verifyInclusion(nodeHash, leafHash(sha256, data), index, size, path, root)
+  return climbers.every(
+    ({ path, step, at }) => step === path.length && equalBytes(hashes.subarray(at, at + HASH_LENGTH), root),
+  )
+}
+
+function repeatsPair(pairs: Uint8Array, at: number): boolean {
+  for (let i = at; i < at + PAIR_LENGTH; i++) if (pairs[i] !== pairs[i - PAIR_LENGTH]) return false
+  return true
+}
+
+function haveSameRest(a: Climber, b: Climber): boolean {
+  const rest = a.path.length - a.step
+  if (rest !== b.path.length - b.step) return false
+  for (let i = 0; i < rest; i++) {
+    if (!equalBytes(a.path[a.step + i] as Uint8Array, b.path[b.step + i] as Uint8Array)) return false
   }
+  return true
 }

@@ -1,8 +1,8 @@
 import { HASH_LENGTH, hashEach, hashPairs, hashParts, PAIR_LENGTH, type Sha256 } from './hash-parts.js'
 
 const EMPTY = new Uint8Array(0)
-const LEAF = Uint8Array.of(0)
-const NODE_TAG = 1
+export const LEAF: Uint8Array = Uint8Array.of(0)
+export const NODE_TAG = 1
 /** Positions are shifted as 32-bit integers, which bounds the size. */
 const LEAVES_MAX = 0x7fff_ffff
 
@@ -19,7 +19,7 @@ function nodeHash(sha256: Sha256, scratch: Uint8Array, left: Uint8Array, right: 
   return sha256(scratch)
 }
 
-const widthAbove = (width: number): number => (width + 1) >> 1
+export const widthAbove = (width: number): number => (width + 1) >> 1
 const nodeCount = (width: number): number => (width <= 1 ? width : width + nodeCount(widthAbove(width)))
 
 /**
@@ -89,6 +89,9 @@ export class MerkleTree {
   }
 }
 
+export const isPosition = (index: number, size: number): boolean =>
+  Number.isSafeInteger(index) && Number.isSafeInteger(size) && index >= 0 && index < size && size <= LEAVES_MAX
+
 /**
  * Verifies an audit path (RFC 9162 section 2.1.3.2).
  * @param index position of the leaf, from 0
@@ -102,8 +105,7 @@ export function verifyInclusion(
   path: readonly Uint8Array[],
   root: Uint8Array,
 ): boolean {
-  if (!Number.isSafeInteger(index) || !Number.isSafeInteger(size)) return false
-  if (index < 0 || index >= size || size > LEAVES_MAX) return false
+  if (!isPosition(index, size)) return false
   const scratch = new Uint8Array(65)
   let node = index
   let last = size - 1

@@ -14,7 +14,7 @@ export const EMPTY_HASH: Uint8Array = new Uint8Array(32)
 
 export const LEAF_TAG = 2
 export const NODE_TAG = 3
-const KEY_TAG = Uint8Array.of(4)
+export const KEY_TAG: Uint8Array = Uint8Array.of(4)
 export const VALUE_TAG: Uint8Array = Uint8Array.of(5)
 
 /** SHA-256(0x04 || key). */

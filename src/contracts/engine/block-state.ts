@@ -1,4 +1,5 @@
-import { compareUtf8, fromUtf8, utf8, utf8Length } from '../../base/bytes.js'
+import { compareUtf8, fromUtf8, utf8Length } from '../../base/bytes.js'
+import { slabUtf8 } from '../../base/slab.js'
 import type { StateChange, StateReader } from '../../protocol/ports.js'
 import { encodeCanonical } from './canonical.js'
 import type { Json, StateView } from './contract.js'
@@ -84,7 +85,7 @@ export class BlockState {
   changes(): StateChange[] {
     const changes: StateChange[] = []
     for (const [key, text] of this.#changed) {
-      if (text !== undefined) changes.push({ key, value: utf8(text) })
+      if (text !== undefined) changes.push({ key, value: slabUtf8(text) })
       else if (this.#fromLedger(key) !== undefined) changes.push({ key, value: undefined })
     }
     return changes.sort((a, b) => compareUtf8(a.key, b.key))
@@ -172,7 +173,7 @@ export class TransactionState {
 function assertKey(key: string): void {
   if (!key.isWellFormed()) throw new ContractMistake('a key contains a lone surrogate')
   // UTF-8 needs at most three bytes per code unit.
-  if (key.length * 3 > STATE_KEY_BYTES_MAX && utf8(key).length > STATE_KEY_BYTES_MAX) {
+  if (key.length * 3 > STATE_KEY_BYTES_MAX && utf8Length(key) > STATE_KEY_BYTES_MAX) {
     throw new ContractMistake(`a key is longer than ${STATE_KEY_BYTES_MAX} bytes`)
   }
 }

@@ -4,6 +4,8 @@ import type { CryptoSuite } from '../../base/crypto/suite.js'
 import type { Digest } from '../../protocol/types/index.js'
 
 const CHUNK_BYTES = 65_536
+/** The most common result. */
+const NULL = utf8('null')
 
 /**
  * Encodes texts into shared chunks of memory, because `TextEncoder.encode` takes ten times as long for a short text. A chunk
@@ -15,6 +17,7 @@ export class TextSink {
 
   /** Returns the UTF-8 bytes of a text. */
   bytes(text: string): Uint8Array {
+    if (text === 'null') return NULL
     const most = text.length * 3
     if (most > CHUNK_BYTES / 4) return utf8(text)
     if (this.#at + most > this.#chunk.length) {

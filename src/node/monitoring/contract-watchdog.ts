@@ -41,7 +41,8 @@ setInterval(() => {
 export class ContractWatchdog {
   readonly #replica: number | undefined
   readonly #running = new Int32Array(new SharedArrayBuffer(8))
-  readonly #places = new Map<string, number>()
+  readonly #places = new Map<string, Map<string, number>>()
+  #placeCount = 0
   #thread: Worker | undefined
   #calls = 0
   #isClosed = false
@@ -62,11 +63,11 @@ export class ContractWatchdog {
   }
 
   #numberOf(contract: string, method: string): number {
-    const name = `${contract}/${method}`
-    const known = this.#places.get(name)
+    const methods = this.#places.get(contract) ?? new Map<string, number>()
+    const known = methods.get(method)
     if (known !== undefined) return known
-    const number = this.#places.size
-    this.#places.set(name, number)
+    const number = this.#placeCount++
+    this.#places.set(contract, methods.set(method, number))
     if (!this.#isClosed) this.#thread ??= this.#start()
     this.#thread?.postMessage({ contract, method })
     return number

@@ -70,7 +70,8 @@ export class RecentIds {
       this.#current = new PrefixSet()
       this.#sinceMs = timeMs
     }
-    for (const id of ids) this.#current.add(PrefixSet.of(id))
+    // With the parsing out of this loop, the processor can wait for several cache misses at once.
+    for (const prefix of ids.map(PrefixSet.of)) this.#current.add(prefix)
   }
 
   perhaps(id: Digest): boolean {

@@ -1,7 +1,7 @@
 import { assert } from '../../base/assert.js'
+import { renewed } from '../../base/renewed.js'
 import { type CodecContext, decodeBatch } from '../../protocol/codec/transaction.js'
 import type { Batch, Digest, ReplicaId, Transaction } from '../../protocol/types/index.js'
-import { renewed } from '../renewed.js'
 
 /**
  * Transactions of one lane that wait in decoded form, which takes more memory than their bytes. Further batches are

@@ -1,4 +1,5 @@
 import { assert } from '../../base/assert.js'
+import { renewed } from '../../base/renewed.js'
 import { batchStatement } from '../../protocol/chain/index.js'
 import { batchDigest } from '../../protocol/codec/statements.js'
 import { encodeBatch, encodeBatchBody } from '../../protocol/codec/transaction.js'
@@ -9,7 +10,6 @@ import { readHead } from '../execution/lane-heads.js'
 import type { Chain } from '../execution/staged-chain.js'
 import type { LaneOptions } from '../options.js'
 import type { CurrentCore } from '../ordering/current-core.js'
-import { renewed } from '../renewed.js'
 
 /** Incarnations per start of a replica: one for the start, and one for each view that begins before the next start. */
 const INCARNATIONS_PER_START = 2 ** 20

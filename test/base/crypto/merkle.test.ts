@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { equalBytes, fromHex, toHex, utf8 } from '../../../src/base/bytes.js'
-import { inclusionVerifier } from '../../../src/base/crypto/inclusion-verifier.js'
+import { verifyInclusions } from '../../../src/base/crypto/inclusion-verifier.js'
 import { leafHash, MerkleTree, verifyInclusion } from '../../../src/base/crypto/merkle.js'
 import { nativeSuite } from '../../../src/base/crypto/native.js'
 
@@ -158,21 +158,40 @@ describe('verifyInclusion', () => {
   })
 })
 
-it('rejects every changed path, whichever paths of the tree were verified before', () => {
-  const proof = fc.record({ leaf: fc.nat(), flip: fc.option(fc.nat(), { freq: 2 }) })
+it('judges many paths together as it judges each of them', () => {
+  const flipped = (bytes, at) => bytes.with(at % bytes.length, bytes[at % bytes.length] ^ 1)
+  const changes = [
+    (claim) => claim,
+    ({ data }, n) => ({ data: flipped(data, n) }),
+    (_, n) => ({ index: (n % 44) - 1 }),
+    ({ index }) => ({ index: index + 2 ** 32 }),
+    ({ path }, n) => ({ path: path.map((hash, at) => (at === n % path.length ? flipped(hash, n >> 3) : hash)) }),
+    ({ path }, n) => ({ path: path.map((hash, at) => (at === n % path.length ? Uint8Array.of(...hash, 0) : hash)) }),
+    ({ path }) => ({ path: path.slice(0, -1) }),
+    ({ path }) => ({ path: [...path, new Uint8Array(32)] }),
+  ]
+  const scenario = fc.record({
+    size: fc.integer({ min: 1, max: 40 }),
+    leaves: fc.array(fc.nat(), { minLength: 1, maxLength: 30, size: 'max' }),
+    isSorted: fc.boolean(),
+    change: fc.constantFrom(...changes),
+    victim: fc.nat(),
+    n: fc.nat(),
+  })
   fc.assert(
-    fc.property(fc.integer({ min: 2, max: 40 }), fc.array(proof), (size, proofs) => {
+    fc.property(scenario, ({ size, leaves, isSorted, change, victim, n }) => {
       const data = Array.from({ length: size }, (_, i) => utf8(`${i}`))
       const tree = MerkleTree.ofData(sha256, data)
-      const isIncluded = inclusionVerifier(sha256, size, tree.root)
-      for (const { leaf, flip } of proofs) {
-        const index = leaf % size
-        const changed = (hash: Uint8Array) => hash.map((byte, at) => (at === leaf % 32 ? byte ^ 1 : byte))
-        const path = tree
-          .path(index)
-          .map((hash, at, { length }) => (flip !== null && at === flip % length ? changed(hash) : hash))
-        expect(isIncluded(utf8(`${index}`), index, path)).toBe(flip === null)
-      }
+      const indices = leaves.map((leaf) => leaf % size).sort((a, b) => (isSorted ? a - b : 0))
+      const honest = indices.map((index) => ({ data: data[index], index, path: tree.path(index) }))
+      expect(verifyInclusions(sha256, honest, size, tree.root)).toBe(true)
+      expect(verifyInclusions(sha256, honest, size, flipped(tree.root, n))).toBe(false)
+      const claims = honest.map((it, i) => (i === victim % honest.length ? { ...it, ...change(it, n) } : it))
+      const each = claims.map((it) =>
+        verifyInclusion(sha256, leafHash(sha256, it.data), it.index, size, it.path, tree.root),
+      )
+      expect(verifyInclusions(sha256, claims, size, tree.root)).toBe(!each.includes(false))
     }),
+    { numRuns: 1_000 },
   )
 })
