@@ -13,7 +13,7 @@ it('queues channels and requests under overload, says so, and answers 202 only f
   const client = new EtalonClient({ genesis: network.genesis, urls: [url], token: TEST_TOKEN, suite: nativeSuite })
   const entry = { category: 'test', subject: 'overload', payload: '' }
   const call = (query) =>
-    fetch(`${url}/v1/contracts/logbook/append${query}`, {
+    fetch(`${url}/v1/calls/logbook/append${query}`, {
       method: 'POST',
       headers: { authorization: `Bearer ${TEST_TOKEN}`, 'content-type': 'application/json' },
       body: JSON.stringify(entry),
