@@ -338,20 +338,28 @@ program
   .addOption(rounds.default(3))
   .addOption(measured.default(10))
   .addOption(warmUp)
+  .option('--own-clients', "run each version's own clients, to compare them too; only for log entries and refuels")
   .option('--json', 'the result as one line of JSON')
   .action(
     async (
       version: string,
-      flags: SeriesFlags & WorkloadFlags & Pick<ClusterFlags, 'auth' | 'clients' | 'replicas' | 'delay'>,
+      flags: { readonly ownClients?: boolean } & SeriesFlags &
+        WorkloadFlags &
+        Pick<ClusterFlags, 'auth' | 'clients' | 'replicas' | 'delay'>,
     ) => {
       const { compareWith } = await import('./report/compare.js')
       const { comparedFigures, comparison } = await import('./report/table.js')
       const { auth, clients, replicas, delay, seconds } = flags
       const scenario = { name: `${clients} clients`, auth, clients, replicas, delayMs: delay, ...workloadOf(flags) }
-      const options = { rounds: flags.rounds, seconds, warmUpSeconds: flags.warmUp }
+      const options = {
+        rounds: flags.rounds,
+        seconds,
+        warmUpSeconds: flags.warmUp,
+        withItsClients: flags.ownClients === true,
+      }
       const [before, after] = await compareWith(version, scenario, options, say)
       if (flags.json === true)
-        printJson({ versions: [before.checkout, after.checkout], ...comparedFigures(before, after) })
+        printJson({ versions: [before.checkout, after.checkout], scenario, options, ...comparedFigures(before, after) })
       else process.stdout.write(`${comparison(before, after)}\n`)
     },
   )

@@ -20,7 +20,9 @@ it('queues channels and requests under overload, says so, and answers 202 only f
     })
   const channel = await client.channel()
   onTestFinished(() => channel.close())
-  const many = await Promise.all(Array.from({ length: 1_030 }, () => network.encode(identity, 'logbook', 'append', entry)))
+  const many = await Promise.all(
+    Array.from({ length: 1_030 }, () => network.encode(identity, 'logbook', 'append', entry)),
+  )
   const outcomes = many.map((it) => channel.submit(it))
   const { replica } = network.get(0)
   await until(() => replica.status().queued === 6, 'queued transactions')
