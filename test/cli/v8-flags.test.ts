@@ -4,7 +4,7 @@ import { V8_FLAGS } from '../../src/cli/v8-flags.js'
 
 const node = (...args) => execFileSync(process.execPath, args, { encoding: 'utf8' })
 
-it('sets only flags that this V8 knows', () => {
+it('sets only flags that this version of Node knows', () => {
   const known = node('--v8-options')
   for (const flag of V8_FLAGS) expect(known).toContain(`  ${flag.replace(/^--no-/, '--').replace(/=.*/, '')} (`)
 })

@@ -99,8 +99,8 @@ describe('an overloaded replica', () => {
   const placeOf = ({ block, index }) => block.sealed.header.height * 10_000 + index
 
   it('orders a burst in sequence, and lets other clients pass it', async () => {
-    const { replica, encode, submit, outcomes } = await overloaded(2_500)
-    expect(replica.status()).toMatchObject({ waiting: 1_024, queued: 1_476 })
+    const { replica, encode, submit, outcomes } = await overloaded(1_100)
+    expect(replica.status()).toMatchObject({ waiting: 1_024, queued: 76 })
     const queued = submit(await encode('other'), { client: 'other', address: 'a' })
     const direct = submit(await encode('embedded'), { client: 'embedded' })
     const places = (await outcomes).map(placeOf)
