@@ -45,6 +45,9 @@ export function toDer(value: AsnType): Buffer {
 /** The universal types that occur in X.509 and CMS. */
 const TYPES = [1, 2, 3, 4, 5, 6, 10, 12, 18, 19, 20, 22, 23, 24, 26, 28, 30, TAG.sequence, TAG.set]
 
+/** The types whose content has a fixed length: BOOLEAN and NULL. */
+const FIXED_LENGTHS: Readonly<Record<number, number>> = { 1: 1, 5: 0 }
+
 /** X.509 and CMS use none above [15]. The schema parser would mistake [16] and [17] for SEQUENCE and SET. */
 const isContextTag = (tag: number): boolean => (tag & 0xc0) === 0x80 && (tag & 0x1f) < 16
 
@@ -52,6 +55,7 @@ const isContextTag = (tag: number): boolean => (tag & 0xc0) === 0x80 && (tag & 0
 export function isWellFormed(value: AsnType): boolean {
   if (value instanceof Utf8String && !isUtf8(value.valueBlock.valueHexView)) return false
   const [tag, members] = [tagOf(value), membersOf(value)]
+  if (tag in FIXED_LENGTHS && value.lenBlock.length !== FIXED_LENGTHS[tag]) return false
   const length = members.reduce((sum, it) => sum + it.valueBeforeDecodeView.length, 0)
   const isKnown = TYPES.includes(tag) || isContextTag(tag)
   return isKnown && (!(value instanceof Constructed) || length === value.lenBlock.length) && members.every(isWellFormed)
