@@ -51,6 +51,7 @@ it.each(['hashEach', 'hashPairs'])('the self-test finds a kernel whose %s is wro
   expect(wrongAnswers()).toEqual([])
 })
 
+// Only Linux reports the limit of `ulimit -v` in /proc.
 it.runIf(process.platform === 'linux').each([
   ['WebAssembly', 'true', 'delete globalThis.WebAssembly'],
   ['address space', `ulimit -v ${28 << 20}`, ''],
