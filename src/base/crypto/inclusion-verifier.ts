@@ -1,4 +1,4 @@
-import { copyFew, equalBytes } from '../bytes.js'
+import { copyWords, equalBytes, wordsOf } from '../bytes.js'
 import { HASH_LENGTH, hashEach, hashPairs, PAIR_LENGTH, type Sha256 } from './hash-parts.js'
 import { isPosition, LEAF, NODE_TAG, widthAbove } from './merkle.js'
 
@@ -35,6 +35,7 @@ export function verifyInclusions(
   const hashes = new Uint8Array(claims.length * HASH_LENGTH)
   const pairs = new Uint8Array(claims.length * PAIR_LENGTH)
   const parents = new Uint8Array(hashes.length)
+  const [hashWords, pairWords, parentWords] = [wordsOf(hashes), wordsOf(pairs), wordsOf(parents)]
   hashEach(
     sha256,
     LEAF,
@@ -57,14 +58,14 @@ export function verifyInclusions(
       if (sibling?.length !== HASH_LENGTH) return false
       const at = hashed.length * PAIR_LENGTH
       const side = (index & 1) * HASH_LENGTH
-      copyFew(hashes, climber.at, HASH_LENGTH, pairs, at + side)
+      copyWords(hashWords, climber.at, HASH_LENGTH, pairWords, at + side)
       pairs.set(sibling, at + HASH_LENGTH - side)
       const previous = hashed.at(-1)
       if (previous?.index !== climber.index) hashed.push(climber)
-      else if (!repeatsPair(pairs, at) || !haveSameRest(previous, climber)) return false
+      else if (!repeatsPair(pairWords, at) || !haveSameRest(previous, climber)) return false
     }
     hashPairs(sha256, NODE_TAG, pairs.subarray(0, hashed.length * PAIR_LENGTH), parents, 0)
-    for (const [i, { at }] of hashed.entries()) copyFew(parents, i * HASH_LENGTH, HASH_LENGTH, hashes, at)
+    for (const [i, { at }] of hashed.entries()) copyWords(parentWords, i * HASH_LENGTH, HASH_LENGTH, hashWords, at)
     climbers = hashed.concat(lifted)
   }
   return climbers.every(
@@ -72,8 +73,9 @@ export function verifyInclusions(
   )
 }
 
-function repeatsPair(pairs: Uint8Array, at: number): boolean {
-  for (let i = at; i < at + PAIR_LENGTH; i++) if (pairs[i] !== pairs[i - PAIR_LENGTH]) return false
+function repeatsPair(pairs: Int32Array, at: number): boolean {
+  const words = PAIR_LENGTH >> 2
+  for (let i = at >> 2; i < (at >> 2) + words; i++) if (pairs[i] !== pairs[i - words]) return false
   return true
 }
 

@@ -114,7 +114,6 @@
           (v128.load (i32.add (i32x4.extract_lane 3 (local.get $cursors)) (local.get $at))))
         (local.set $at (i32.add (local.get $at) (i32.const 16)))
         (br_if $quarters (i32.lt_u (local.get $at) (i32.const 64))))
-      (call $expandSchedule)
       (call $compress (local.get $active))
       (local.set $cursors (i32x4.add (local.get $cursors) (v128.and (local.get $active) (v128.const i32x4 64 64 64 64))))
       ;; An active lane holds -1.
@@ -151,32 +150,12 @@
     (v128.store (i32.add (local.get $to) (i32.mul (local.get $stride) (i32.const 3)))
       (i8x16.shuffle 8 9 10 11  12 13 14 15  24 25 26 27  28 29 30 31 (local.get $abHigh) (local.get $cdHigh))))
 
-  ;; Section 6.2.2, step 1: W[t] = σ1(W[t-2]) + W[t-7] + σ0(W[t-15]) + W[t-16]. $at points to W[t-16].
+  ;; Section 6.2.2: runs the 64 rounds, and adds the result to the state of the active lanes.
   ;; Vectors have no rotation, so each one is written as two shifts.
-  (func $expandSchedule
-    (local $at i32) (local $w v128) (local $sigma0 v128) (local $sigma1 v128)
-    (local.set $at (global.get $SCHEDULE))
-    (loop $words
-      (local.set $w (v128.load offset=16 (local.get $at)))
-      (local.set $sigma0 (v128.xor (v128.xor
-        (v128.or (i32x4.shr_u (local.get $w) (i32.const 7)) (i32x4.shl (local.get $w) (i32.const 25)))
-        (v128.or (i32x4.shr_u (local.get $w) (i32.const 18)) (i32x4.shl (local.get $w) (i32.const 14))))
-        (i32x4.shr_u (local.get $w) (i32.const 3))))
-      (local.set $w (v128.load offset=224 (local.get $at)))
-      (local.set $sigma1 (v128.xor (v128.xor
-        (v128.or (i32x4.shr_u (local.get $w) (i32.const 17)) (i32x4.shl (local.get $w) (i32.const 15)))
-        (v128.or (i32x4.shr_u (local.get $w) (i32.const 19)) (i32x4.shl (local.get $w) (i32.const 13))))
-        (i32x4.shr_u (local.get $w) (i32.const 10))))
-      (v128.store offset=256 (local.get $at) (i32x4.add (local.get $sigma1) (i32x4.add (local.get $sigma0)
-        (i32x4.add (v128.load offset=144 (local.get $at)) (v128.load (local.get $at))))))
-      (local.set $at (i32.add (local.get $at) (i32.const 16)))
-      (br_if $words (i32.lt_u (local.get $at) (i32.add (global.get $SCHEDULE) (i32.const 768))))))
-
-  ;; Section 6.2.2, steps 2 to 4: runs the 64 rounds, and adds the result to the state of the active lanes.
   (func $compress (param $active v128)
     (local $a v128) (local $b v128) (local $c v128) (local $d v128)
     (local $e v128) (local $f v128) (local $g v128) (local $h v128)
-    (local $sigma v128) (local $t1 v128) (local $t2 v128) (local $round i32)
+    (local $sigma v128) (local $t1 v128) (local $t2 v128) (local $w v128) (local $round i32) (local $at i32)
     (local.set $a (v128.load offset=0 (global.get $STATE)))
     (local.set $b (v128.load offset=16 (global.get $STATE)))
     (local.set $c (v128.load offset=32 (global.get $STATE)))
@@ -186,10 +165,25 @@
     (local.set $g (v128.load offset=96 (global.get $STATE)))
     (local.set $h (v128.load offset=112 (global.get $STATE)))
     (loop $rounds
+      ;; W[t+16] = σ1(W[t+14]) + W[t+9] + σ0(W[t+1]) + W[t]. Each round waits for the one before, and this fills the gaps.
+      (local.set $at (i32.add (global.get $SCHEDULE) (i32.mul (local.get $round) (i32.const 16))))
+      (if (i32.lt_u (local.get $round) (i32.const 48)) (then
+        (local.set $w (v128.load offset=16 (local.get $at)))
+        (local.set $sigma (v128.xor (v128.xor
+          (v128.or (i32x4.shr_u (local.get $w) (i32.const 7)) (i32x4.shl (local.get $w) (i32.const 25)))
+          (v128.or (i32x4.shr_u (local.get $w) (i32.const 18)) (i32x4.shl (local.get $w) (i32.const 14))))
+          (i32x4.shr_u (local.get $w) (i32.const 3))))
+        (local.set $w (v128.load offset=224 (local.get $at)))
+        (local.set $sigma (i32x4.add (local.get $sigma) (v128.xor (v128.xor
+          (v128.or (i32x4.shr_u (local.get $w) (i32.const 17)) (i32x4.shl (local.get $w) (i32.const 15)))
+          (v128.or (i32x4.shr_u (local.get $w) (i32.const 19)) (i32x4.shl (local.get $w) (i32.const 13))))
+          (i32x4.shr_u (local.get $w) (i32.const 10)))))
+        (v128.store offset=256 (local.get $at) (i32x4.add (local.get $sigma)
+          (i32x4.add (v128.load offset=144 (local.get $at)) (v128.load (local.get $at)))))))
       ;; T1 = h + K[t] + W[t] + Ch(e, f, g) + Σ1(e)
       (local.set $t1 (i32x4.add (local.get $h) (i32x4.add
         (v128.load32_splat (i32.add (global.get $CONSTANTS) (i32.mul (local.get $round) (i32.const 4))))
-        (v128.load (i32.add (global.get $SCHEDULE) (i32.mul (local.get $round) (i32.const 16)))))))
+        (v128.load (local.get $at)))))
       (local.set $sigma (v128.xor (v128.xor
         (v128.or (i32x4.shr_u (local.get $e) (i32.const 6)) (i32x4.shl (local.get $e) (i32.const 26)))
         (v128.or (i32x4.shr_u (local.get $e) (i32.const 11)) (i32x4.shl (local.get $e) (i32.const 21))))

@@ -1,5 +1,5 @@
-import { toHex, utf8, writeUtf8 } from '../../base/bytes.js'
-import { joinedText } from '../../base/crypto/hash-parts.js'
+import { utf8, writeUtf8 } from '../../base/bytes.js'
+import { hashHex, joinedText } from '../../base/crypto/hash-parts.js'
 import type { CryptoSuite } from '../../base/crypto/suite.js'
 import type { Digest } from '../../protocol/types/index.js'
 
@@ -35,5 +35,5 @@ const NO_PREFIX = new Uint8Array(0)
 
 /** Returns the SHA-256 of the UTF-8 bytes of a text, in hexadecimal. */
 export function hashText(crypto: CryptoSuite, text: string): Digest {
-  return toHex(crypto.sha256(joinedText(NO_PREFIX, text)))
+  return hashHex(crypto.sha256, joinedText(NO_PREFIX, text))
 }
