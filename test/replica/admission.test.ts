@@ -32,6 +32,28 @@ describe('the queue of a replica', () => {
     expect(lengthMax()).toBeCloseTo(5_000, -2)
   })
 
+  it('regains an equal share of an overloaded network', () => {
+    const replicas = [3_000, 3_000, 4_000, 10_000].map((perSecond) => ({
+      perSecond,
+      queue: new Admission({ monotonicMs: () => nowMs }),
+    }))
+    for (let period = 0; period < 40; period++) {
+      nowMs += 500
+      for (const { queue, perSecond } of replicas) queue.finished(perSecond / 2, 2_500)
+      const accepted = replicas.reduce((sum, { queue }) => sum + queue.capacity, 0)
+      for (const replica of replicas) replica.perSecond = (20_000 * replica.queue.capacity) / accepted
+    }
+    for (const { queue } of replicas) expect(queue.capacity).toBeCloseTo(2_500, -2)
+  })
+
+  it('keeps more than an equal share while the other replicas have no clients', () => {
+    for (let period = 0; period < 20; period++) {
+      nowMs += 500
+      admission.finished(8_000, 2_000)
+    }
+    expect(admission.capacity).toBeCloseTo(8_000, -2)
+  })
+
   it('takes a burst after a quiet time, and on a slow machine', () => {
     expect(lengthMax()).toBe(1_024)
     work(10)

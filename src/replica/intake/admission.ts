@@ -40,6 +40,7 @@ export class Admission {
   #sinceMs: number
   /** Numbers in this period. */
   #finished = 0
+  #equalShare = 0
   #refused = 0
   readonly #returning = new Set<Digest>()
 
@@ -48,18 +49,25 @@ export class Admission {
     this.#sinceMs = clock.monotonicMs()
   }
 
-  /** Notes transactions whose clients got their receipts. */
-  finished(count: number): void {
+  /**
+   * Notes a final block.
+   * @param count transactions whose clients got their receipts here
+   * @param equalShare transactions of the block per voter. Under overload, a replica's speed follows from its capacity,
+   *   so without this floor, one that fell behind the others would never recover.
+   */
+  finished(count: number, equalShare = 0): void {
     this.#finished += count
+    this.#equalShare += equalShare
     const nowMs = this.#clock.monotonicMs()
     const passedMs = nowMs - this.#sinceMs
     if (passedMs < PERIOD_MS_MIN) return
-    this.#speed = (this.#speed + this.#finished / passedMs) / 2
+    this.#speed = (this.#speed + Math.max(this.#finished, this.#equalShare) / passedMs) / 2
     if (this.#refused > this.#finished / 2) this.#retryMs = Math.min(this.#retryMs * 2, RETRY_MS_MAX)
     else if (this.#refused < this.#finished / 8) this.#retryMs = Math.max(this.#retryMs / 2, RETRY_MS_MIN)
     if (this.#refused === 0) this.#returning.clear()
     this.#sinceMs = nowMs
     this.#finished = 0
+    this.#equalShare = 0
     this.#refused = 0
   }
 

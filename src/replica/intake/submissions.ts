@@ -346,7 +346,8 @@ export class Submissions {
       for (const listener of waiting.listeners) answer(listener, { kind: 'final', block, index })
     })
     this.#waiting = renewed(this.#waiting)
-    this.#admission.finished(size - this.#waiting.size)
+    const voters = this.#context.views.current.view.replicas.length
+    this.#admission.finished(size - this.#waiting.size, block.transactions.length / voters)
   }
 
   /** Refuses transactions that execution skipped. For a duplicate, the receipt of its first execution is the answer. */
