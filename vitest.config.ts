@@ -2,6 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { defineConfig, type Plugin, type TestProjectInlineConfiguration } from 'vitest/config'
 import { BaseSequencer, type TestSpecification } from 'vitest/node'
+import { WORKER_FLAGS } from './test/support/worker-flags.js'
 
 const at = (path: string): string => fileURLToPath(new URL(path, import.meta.url))
 const SOURCE = new RegExp(`^${at('.')}((?:src|bench)/.*)\\.[jt]s$`)
@@ -78,12 +79,13 @@ export default defineConfig({
   },
   test: {
     globalSetup: 'scripts/unpack-fixtures.mjs',
-    setupFiles: ['src/base/polyfill.ts', 'test/support/loopback-only.ts'],
+    setupFiles: ['src/base/polyfill.ts', 'test/support/loopback-only.ts', 'test/support/worker-flags.ts'],
     reporters: ['default', './test/support/count-reporter.ts'],
     // A hung test must end at some time. No test may fail because the machine is slow.
     testTimeout: 600_000,
     hookTimeout: 600_000,
     pool: 'forks',
+    execArgv: WORKER_FLAGS,
     // Tests of networks wait for half of their time.
     maxWorkers: Number(process.env.ETALON_TEST_WORKERS ?? 4),
     sequence: { sequencer: LongestFirst },

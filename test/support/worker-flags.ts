@@ -1,0 +1,11 @@
+import { V8_FLAGS } from '../../src/cli/v8-flags.js'
+
+/** Trades memory for fewer garbage collections. On Node 24, they would take half the CPU time of some test files. */
+export const WORKER_FLAGS = [
+  '--initial-old-space-size=512',
+  '--max-semi-space-size=64',
+  ...V8_FLAGS.filter((flag) => flag.includes('external-memory')),
+]
+
+// `fork` passes these on, and replicas must run as they do in production.
+process.execArgv = process.execArgv.filter((flag) => !WORKER_FLAGS.includes(flag))
