@@ -1,6 +1,17 @@
 #!/usr/bin/env bash
 # `npm run test:campaigns`: the searches and campaigns that take too long for every commit.
+# `npm run test:campaigns -- PART...` runs only some parts.
 set -euo pipefail
+
+PARTS=(searches releases chaos storage postgres cpu simulations)
+[ $# -gt 0 ] || set -- "${PARTS[@]}"
+for part in "$@"; do
+  if ! printf '%s\n' "${PARTS[@]}" | grep -Fx -- "$part" >/dev/null; then
+    echo "unknown part '$part'; the parts are: ${PARTS[*]}" >&2
+    exit 2
+  fi
+done
+
 cd "$(dirname "$0")/.."
 node scripts/setup.mjs
 
@@ -18,7 +29,7 @@ expect() {
   node scripts/check-json.mjs "$result" "$1"
 }
 
-simulations() {
+simulate() {
   renice -n 19 -p "$BASHPID" >/dev/null
   expect 'violations === 0 && stuck === 0 && simulatedHours >= 40' dist/src/sim/main.js --seeds 40 --hours 1 --json
   expect 'violations === 0 && stuck === 0 && counts["views-begun"] > 0 && counts["regency-changes"] > 0' \
@@ -30,54 +41,74 @@ simulations() {
   expect 'Object.keys(micros).length > 0' dist/bench/main.js micro --quick --json
 }
 
-# They need no real time, so they run whenever the rest leaves a core idle. The trap ends their process group.
-set -m
-simulations </dev/null >"$work/simulations.out" 2>&1 &
-background=$!
-set +m
+searches() {
+  export ETALON_MUTATIONS="$work/mutations.json"
+  step 'searches at their full size'
+  node scripts/run.mjs searches
+  step 'the Python verifier on the same mutations'
+  clients/python/check.sh
+}
 
-export ETALON_MUTATIONS="$work/mutations.json"
-step 'searches at their full size'
-node scripts/run.mjs searches
-step 'the Python verifier on the same mutations'
-clients/python/check.sh
+releases() {
+  step 'older releases, and the other ways to install'
+  node scripts/run.mjs more-releases
+}
 
-step 'older releases, and the other ways to install'
-node scripts/run.mjs more-releases
+chaos() {
+  step 'chaos'
+  expect 'ackedLost === 0 && divergent === 0 && stuck === 0 && executedTwice === 0 && falseNotExecuted === 0 && transactions > 0' \
+    dist/bench/chaos/main.js --minutes 0.5 --json
 
-step 'chaos'
-expect 'ackedLost === 0 && divergent === 0 && stuck === 0 && executedTwice === 0 && falseNotExecuted === 0 && transactions > 0' \
-  dist/bench/chaos/main.js --minutes 0.5 --json
+  step 'chaos with observers'
+  expect 'ackedLost === 0 && divergent === 0 && stuck === 0 && executedTwice === 0 && falseNotExecuted === 0 && transactions > 0' \
+    dist/bench/chaos/main.js --observers 2 --seed 2 --minutes 1 --json
 
-step 'chaos with observers'
-expect 'ackedLost === 0 && divergent === 0 && stuck === 0 && executedTwice === 0 && falseNotExecuted === 0 && transactions > 0' \
-  dist/bench/chaos/main.js --observers 2 --seed 2 --minutes 1 --json
+  step 'chaos with dead names'
+  expect 'ackedLost === 0 && stuck === 0 && longestGap.ms <= 10000 && Object.keys(faults).length === 3' \
+    dist/bench/chaos/main.js --names --minutes 0.5 --json
+}
 
-step 'chaos with dead names'
-expect 'ackedLost === 0 && stuck === 0 && longestGap.ms <= 10000 && Object.keys(faults).length === 3' \
-  dist/bench/chaos/main.js --names --minutes 0.5 --json
+storage() {
+  step 'faults of storage at every point'
+  expect 'violations.length === 0 && shadowed === 0 && ran >= 0.9 * points' dist/bench/chaos/main.js storage --json
+}
 
-step 'faults of storage at every point'
-expect 'violations.length === 0 && shadowed === 0 && ran >= 0.9 * points' dist/bench/chaos/main.js storage --json
+postgres() {
+  step 'all tests that use PostgreSQL, on its newest version'
+  # Tests run the server as the user `nobody`.
+  chmod go+x "$work"
+  micromamba create --yes --quiet --prefix "$work/postgres18" --channel conda-forge postgresql=18 >&2
+  mapfile -t with_postgres < <(grep -rl --include='*.test.ts' hasPostgres test)
+  POSTGRES_BIN="$work/postgres18/bin" npm test -- "${with_postgres[@]}"
 
-step 'all tests that use PostgreSQL, on its newest version'
-# Tests run the server as the user `nobody`.
-chmod go+x "$work"
-micromamba create --yes --quiet --prefix "$work/postgres18" --channel conda-forge postgresql=18 >&2
-mapfile -t with_postgres < <(grep -rl --include='*.test.ts' hasPostgres test)
-POSTGRES_BIN="$work/postgres18/bin" npm test -- "${with_postgres[@]}"
+  step 'gateways that share PostgreSQL'
+  node dist/bench/main.js gateway --failover --minutes 2 --meters 100 --json
+  node dist/bench/main.js gateway --inbox --postgres --gateways 2 --json
+}
 
-step 'gateways that share PostgreSQL'
-node dist/bench/main.js gateway --failover --minutes 2 --meters 100 --json
-node dist/bench/main.js gateway --inbox --postgres --gateways 2 --json
+cpu() {
+  step 'CPU time against the last report'
+  node dist/bench/main.js check
+}
 
-step 'CPU time against the last report'
-node dist/bench/main.js check
+simulations() {
+  step 'simulator, model and worlds'
+  local status=0
+  wait "$background" || status=$?
+  background=
+  cat "$work/simulations.out"
+  [ "$status" = 0 ]
+}
 
-step 'simulator, model and worlds'
-status=0
-wait "$background" || status=$?
-background=
-cat "$work/simulations.out"
-[ "$status" = 0 ]
-step 'all campaigns passed'
+# Simulations need no real time, so they run whenever the rest leaves a core idle. The trap ends their process group.
+if [[ " $* " == *' simulations '* ]]; then
+  set -m
+  simulate </dev/null >"$work/simulations.out" 2>&1 &
+  background=$!
+  set +m
+fi
+
+for part in "${PARTS[@]}"; do
+  if [[ " $* " == *" $part "* ]]; then "$part"; fi
+done
+step "passed: $*"

@@ -54,8 +54,9 @@ async function check(
     const [other, own] = [otherCheckout(version, folder, say), ownCheckout()]
     const rise = (name: string, cost: string): BenchError =>
       new BenchError(`${name}: the CPU time of ${cost} since ${other.name}. If this is intended, ${remedy}.`)
+    const isEnough = (ratios: readonly number[]): boolean => isMedianWithin(ratios, PAIRS, REPLICA_RATIO_MAX)
     for (const load of Object.values(LOADS).filter(({ name }) => isChecked(name))) {
-      const result = await measureSteady([other, own], load, { rounds: ROUNDS, pairs: PAIRS }, say)
+      const result = await measureSteady([other, own], load, { rounds: ROUNDS, pairs: PAIRS, isEnough }, say)
       for (const line of steadyText(result).split('\n')) say(line)
       if (result.ratio.median > REPLICA_RATIO_MAX) throw rise(load.name, 'a replica rose by more than 1.5 %')
     }
@@ -74,6 +75,10 @@ async function check(
     rmSync(folder, { recursive: true, force: true })
   }
 }
+
+/** Returns whether the median of all pairs is within a limit, whatever the remaining pairs would measure. */
+export const isMedianWithin = (ratios: readonly number[], pairs: number, limit: number): boolean =>
+  ratios.filter((ratio) => ratio <= limit).length > pairs / 2
 
 /** Returns whether the median ratio is too high. A pair that measured nothing counts as too slow. */
 export async function isClientSlower(ratioOfPair: () => Promise<number>): Promise<boolean> {

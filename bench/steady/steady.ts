@@ -21,6 +21,8 @@ export interface SteadyOptions {
   readonly rounds: number
   /** Pairs of processes, one after the other. */
   readonly pairs: number
+  /** Returns whether the ratios so far make further pairs unnecessary. */
+  readonly isEnough?: (ratios: readonly number[]) => boolean
   /** Folder that keeps recorded streams for later runs. */
   readonly keep?: string
   /** Folder for the CPU profiles of the last pair. */
@@ -127,7 +129,7 @@ const median = (values: readonly number[]): number => spreadOf(values).median
 export async function measureSteady(
   builds: readonly [before: Checkout, after: Checkout],
   load: Load,
-  { rounds, pairs, keep, profile }: SteadyOptions,
+  { rounds, pairs, isEnough, keep, profile }: SteadyOptions,
   say: Say,
 ): Promise<SteadyResult> {
   const folder = mkdtempSync(join(tmpdir(), 'etalon-steady-'))
@@ -135,7 +137,7 @@ export async function measureSteady(
     const stream = await streamOf(builds[0], load, warmUpOf(rounds) + rounds, keep ?? folder, say)
     if (profile !== undefined) mkdirSync(profile, { recursive: true })
     const runs: Awaited<ReturnType<typeof runPair>>[] = []
-    while (runs.length < pairs) {
+    while (runs.length < pairs && !isEnough?.(runs.map(({ ratio }) => ratio))) {
       const run = await runPair(builds, stream, join(folder, 'pair'), rounds, profile)
       runs.push(run)
       say(`${load.name}: pair ${runs.length} of ${pairs}: ${run.ratio.toFixed(3)}`)

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { isAnnounced, isClientSlower } from '../../bench/report/check.js'
+import { isAnnounced, isClientSlower, isMedianWithin } from '../../bench/report/check.js'
 
 it.each([
   ['accepts 10 % more', [110, 110, 110, 110, 110], false],
@@ -19,4 +19,14 @@ it('accepts a rise against a release only if the newest section of the changelog
     isAnnounced(it, changelog),
   )
   expect(announced).toEqual(['200 clients, signed'])
+})
+
+it.each([
+  [[1], false],
+  [[1, 1.015], true],
+  [[1, 1.02], false],
+  [[1.02, 1, 1], true],
+  [[1, Number.NaN], false],
+])('knows from the ratios %j that the median of three pairs passes: %s', (ratios, expected) => {
+  expect(isMedianWithin(ratios, 3, 1.015)).toBe(expected)
 })
