@@ -13,6 +13,7 @@ export interface Acknowledged {
 }
 
 const PAUSE_MS = 100
+const SLOW_PAUSE_MS = 4_000
 const WEIGHT = { nominalGram: 1_000, accuracyClass: 'F1' }
 /** What a call may end with while replicas stop. The first may have been executed, but nobody holds its receipt. */
 const INTERRUPTED = ['transaction/outcome-unknown', 'transaction/expired', 'client/unreachable']
@@ -30,6 +31,7 @@ export class AllContractsLoad {
   readonly #hasSurveys: boolean
   readonly #done: Promise<void>
   #running = true
+  #command: Promise<unknown> | undefined
   /** Rounds in which every call was executed. */
   rounds = 0
   /** Calls of `logbook.stamp` that a replica refused, because the version in force lacked it. */
@@ -53,6 +55,12 @@ export class AllContractsLoad {
   async finish(): Promise<void> {
     this.#running = false
     await this.#done
+  }
+
+  /** Leaves more time between rounds until a command ends. At full speed, the replicas would starve it of CPU time. */
+  slowedUntil<T>(command: Promise<T>): Promise<T> {
+    this.#command = command.catch(() => undefined)
+    return command
   }
 
   /** Submits a call, and notes its receipt. */
@@ -86,6 +94,7 @@ export class AllContractsLoad {
       if (unexpected !== undefined) throw unexpected
       if (errors.length === 0) this.rounds += 1
       await setTimeout(PAUSE_MS)
+      await Promise.race([this.#command, setTimeout(SLOW_PAUSE_MS)])
     }
   }
 

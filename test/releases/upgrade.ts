@@ -41,6 +41,7 @@ let attacker: number | undefined
 let processes: Processes
 let load: AllContractsLoad
 
+const etalon = (args: readonly string[]) => load.slowedUntil(spawned(args))
 const status = (id: number) => processes.status(id) as Promise<Status>
 const organization = (id: number): string => processes.cluster.genesis.organizations[id]?.id ?? ''
 const configOf = (id: number): string => join(folder, organization(id), 'config.json')
@@ -178,7 +179,7 @@ async function isInForce(id: number, name: string, version: string): Promise<boo
 /** Builds a source of the example, and returns the path of the file. */
 async function built(source: string): Promise<string> {
   const out = join(folder, `${source}.js`)
-  expect((await spawned(['code', 'build', `examples/own-contract/${source}.ts`, '--out', out])).exit).toBe(0)
+  expect((await etalon(['code', 'build', `examples/own-contract/${source}.ts`, '--out', out])).exit).toBe(0)
   return out
 }
 
@@ -220,7 +221,7 @@ async function measure(id: number, ...args: string[]): Promise<string> {
 /** Approves and runs an algorithm as code, while the client of the release goes on with a built-in one. */
 async function measureWithCode(): Promise<void> {
   const code = join(folder, 'taximeter.js')
-  expect((await spawned(['code', 'build', 'examples/taximeter/algorithm.ts', '--out', code])).exit).toBe(0)
+  expect((await etalon(['code', 'build', 'examples/taximeter/algorithm.ts', '--out', code])).exit).toBe(0)
   const tariff = '@examples/taximeter/tariff.json'
   await measure(2, 'propose', 'city-fare', '1.0.0', tariff, '--code', code, '--certificate', 'DE-26-M-0107')
   await measure(1, 'approve', 'city-fare', '1.0.0', '--code', code)
@@ -276,7 +277,7 @@ async function joinWithCode(): Promise<void> {
   await processes.reaches(LATE_JOINER, height)
   expect(await processes.client(LATE_JOINER).query('weights', 'ownedBy', { owner: 'maker' })).toEqual(['kg-1', 'kg-2'])
   const network = ['--url', processes.url(LATE_JOINER), '--genesis', join(folder, 'genesis.json')]
-  await spawned(['code', 'show', 'weights', '--out', join(folder, 'shown.js'), ...network])
+  await etalon(['code', 'show', 'weights', '--out', join(folder, 'shown.js'), ...network])
   expect(readFileSync(join(folder, 'shown.js'), 'utf8')).toBe(readFileSync(join(folder, 'upgrade.js'), 'utf8'))
   await cluster.stopReplica(LATE_JOINER)
   await load.submit('notified', 'governance', 'withdraw', {
@@ -284,7 +285,7 @@ async function joinWithCode(): Promise<void> {
   })
 
   configure(ARCHIVE, { contracts: undefined })
-  const replay = lastJson(await spawned(['ledger', 'verify', '--replay', '--config', configOf(ARCHIVE), '--json']))
+  const replay = lastJson(await etalon(['ledger', 'verify', '--replay', '--config', configOf(ARCHIVE), '--json']))
   expect(replay).toMatchObject({ holds: true, replayed: true, oldest: 1, problems: [] })
   expect(replay.blocks).toBeGreaterThan(deployed)
   await startOn(ARCHIVE, RELEASE)
@@ -294,7 +295,7 @@ async function joinWithCode(): Promise<void> {
 /** Runs a command of this build as the admin of an organization. */
 function asAdmin(id: number, ...args: string[]) {
   const network = ['--url', processes.url(1), '--genesis', join(folder, 'genesis.json')]
-  return spawned([...args, ...network, '--key', processes.cluster.adminKeyFile(organization(id))])
+  return etalon([...args, ...network, '--key', processes.cluster.adminKeyFile(organization(id))])
 }
 
 const org = (id: number, ...args: string[]) => asAdmin(id, 'org', ...args)
@@ -305,10 +306,10 @@ async function proposeVersion(): Promise<string> {
   const [, proposal = ''] = /^proposal (\d+):/.exec(proposed.stdout) ?? []
   const warning = `logbook 99.0.0, which proposal ${proposal} would run as soon as possible, is missing at utility (${old})`
   await until(async () => (await status(1)).missingVersions?.length === 1, 'the warning')
-  const shown = await spawned(['status', '--url', processes.url(1), '--url', processes.url(3)])
+  const shown = await etalon(['status', '--url', processes.url(1), '--url', processes.url(3)])
   expect(shown.stdout).toContain(warning)
   expect(shown.stdout).toMatch(new RegExp(`notified .* ${RELEASE}\\n.*utility .* ${old}\\n`))
-  expect((await spawned(['doctor', configOf(1)])).stdout).toMatch(/WARNING +contracts +logbook 99\.0\.0/)
+  expect((await etalon(['doctor', configOf(1)])).stdout).toMatch(/WARNING +contracts +logbook 99\.0\.0/)
   const early = await org(1, 'vote', proposal, '--approve')
   expect(early.stderr).toContain(warning)
   expect(early.stderr).toContain('org/version-unseen')
@@ -330,7 +331,7 @@ async function switchVersion(proposal: string): Promise<number> {
 async function switchPki(): Promise<void> {
   const network = ['--url', processes.url(1), '--genesis', join(folder, 'genesis.json')]
   const verify = async () =>
-    (await spawned(['meter', 'verify', 'absent', pcdfRecord(testKey('p256', 1)), ...network])).stderr
+    (await etalon(['meter', 'verify', 'absent', pcdfRecord(testKey('p256', 1)), ...network])).stderr
   const inForce = async () => (await status(1)).contractVersions?.find((it) => it.name === 'pki' && it.inForce)?.version
   const first = old === '0.1.0' ? '2.0.0' : processes.cluster.genesis.contracts?.pki
   expect(await inForce()).toBe(first)
@@ -434,7 +435,7 @@ export async function upgradeFrom(release: string): Promise<void> {
   await expectNothingLost()
 
   await processes.cluster.stop()
-  const replay = lastJson(await spawned(['ledger', 'verify', '--replay', '--config', configOf(ARCHIVE), '--json']))
+  const replay = lastJson(await etalon(['ledger', 'verify', '--replay', '--config', configOf(ARCHIVE), '--json']))
   expect(replay).toMatchObject({ holds: true, replayed: true, oldest: 1, attestedResults: 1, problems: [] })
   expect(replay.transactions).toBeGreaterThanOrEqual(load.acknowledged.length)
   process.stderr.write(`replayed ${replay.blocks} blocks with ${replay.transactions} transactions; switch at ${from}\n`)

@@ -5,6 +5,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { RELEASES } from '../../scripts/releases.mjs'
 import { buildCode } from '../../src/apps/code/build.js'
 import { SHORT, statement } from '../support/statements.js'
+import { isCampaign } from './builds.js'
 import { fourPorts, run } from './installs.js'
 import { hasWine, Wine } from './wine.js'
 
@@ -65,6 +66,16 @@ describe.skipIf(!hasWine)('the package under Wine', { timeout: TIMEOUT_MS }, () 
     expect([exit, printed]).toEqual([1, expect.stringMatching(/keys\/too-open.*icacls "C:\\open\.key\.json"/s)])
   })
 
+  it('runs the demo, whose gateway gives a driver a file that verifies', async () => {
+    const up = await startUp('--replicas 1 --data demo')
+    await up.until(() => existsSync(at('demo/session.json')))
+    const verdict = await etalon('verify demo\\session.json --genesis demo\\genesis.json --session --billed 18.432kWh')
+    expect(verdict).toContain('the bill matches')
+  })
+
+  // Under Wine, the remaining tests take too long for CI.
+  if (!isCampaign) return
+
   it('stops a replica in order, and starts it again', async () => {
     const line = `up --replicas 1 --no-demo --for 1s --data again --port ${await fourPorts()}`
     await etalon(line)
@@ -92,12 +103,5 @@ describe.skipIf(!hasWine)('the package under Wine', { timeout: TIMEOUT_MS }, () 
     const page = await (await fetch(`${url}`)).text()
     expect((await fetch(`${url}${/src="\.(\/assets\/[^"]+)"/.exec(page)?.[1]}`)).status).toBe(200)
     expect(await etalon('doctor .etalon\\up\\nmi\\config.json')).toMatch(/^WARNING +system +on Windows/m)
-  })
-
-  it('runs the demo, whose gateway gives a driver a file that verifies', async () => {
-    const up = await startUp('--replicas 1 --data demo')
-    await up.until(() => existsSync(at('demo/session.json')))
-    const verdict = await etalon('verify demo\\session.json --genesis demo\\genesis.json --session --billed 18.432kWh')
-    expect(verdict).toContain('the bill matches')
   })
 })

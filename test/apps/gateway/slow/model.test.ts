@@ -6,6 +6,7 @@ import { hasPostgres, Postgres } from '../../../../bench/feed/postgres.js'
 import { openStore } from '../../../../src/apps/gateway/store/open-store.js'
 import { PostgresEngine } from '../../../../src/apps/gateway/store/postgres/engine.js'
 import { Store } from '../../../../src/apps/gateway/store/store.js'
+import { shortOrLong } from '../../../support/search.js'
 import { History } from '../model/history.js'
 import { memoryEngine } from '../model/memory-engine.js'
 
@@ -24,7 +25,7 @@ const STORES = [
   {
     name: 'memory',
     isThere: true,
-    seeds: 60,
+    seeds: shortOrLong(20, 60),
     open: async () => new Store(memory),
     remove() {
       memory = memoryEngine()
@@ -33,7 +34,7 @@ const STORES = [
   {
     name: 'LevelDB',
     isThere: true,
-    seeds: 10,
+    seeds: shortOrLong(4, 10),
     open: async (folder: string) => (await openStore(folder, 'network')).store,
     remove() {},
   },
