@@ -70,7 +70,15 @@ chaos() {
 
 storage() {
   step 'faults of storage at every point'
-  expect 'violations.length === 0 && shadowed === 0 && ran >= 0.9 * points' dist/bench/chaos/main.js storage --json
+  # A trial waits for part of its time, so each injection gets a process. Each must hit 90 % of its third of the points.
+  local injection pid pids=() status=0
+  for injection in kill EIO ENOSPC; do
+    expect 'violations.length === 0 && shadowed === 0 && ran >= 0.9 * points / 3' \
+      dist/bench/chaos/main.js storage --match " $injection\$" --json &
+    pids+=($!)
+  done
+  for pid in "${pids[@]}"; do wait "$pid" || status=$?; done
+  [ "$status" = 0 ]
 }
 
 postgres() {

@@ -58,31 +58,26 @@ export async function runStorage(options: StorageOptions, say: (text: string) =>
   }
   result.points = points.length
   const selected = kindsFirst(points.filter((point) => match?.test(nameOf(point)) ?? true))
-  // The workers share this iterator.
-  const queue = selected.slice(from - 1, to).entries()
-  const work = async (ports: readonly number[]): Promise<void> => {
-    for (const [i, point] of queue) {
+  // Trials cannot overlap in one process, because some episodes set its clock back.
+  for (const [i, point] of selected.slice(from - 1, to).entries()) {
+    if (options.signal?.aborted) break
+    const name = nameOf(point)
+    let reaction: string | undefined
+    try {
+      for (let attempt = 0; reaction === undefined && attempt < ATTEMPTS_MAX; attempt++)
+        reaction = await trial({ episode: point.episode, ports, planted }, point)
+      if (reaction === undefined) result.missed.push(name)
+      else result.reactions[reaction] = (result.reactions[reaction] ?? 0) + 1
+    } catch (error) {
+      // An interrupt also reaches the replicas, so this trial proves nothing.
       if (options.signal?.aborted) break
-      const name = nameOf(point)
-      let reaction: string | undefined
-      try {
-        for (let attempt = 0; reaction === undefined && attempt < ATTEMPTS_MAX; attempt++)
-          reaction = await trial({ episode: point.episode, ports, planted }, point)
-        if (reaction === undefined) result.missed.push(name)
-        else result.reactions[reaction] = (result.reactions[reaction] ?? 0) + 1
-      } catch (error) {
-        // An interrupt also reaches the replicas, so this trial proves nothing.
-        if (options.signal?.aborted) break
-        const { message } = error as Error
-        result.violations.push(`${name}: ${message.split('\n')[0]}`)
-        reaction = `VIOLATION: ${message}`
-      }
-      if (reaction !== undefined) result.ran += 1
-      for (const line of `${from + i}/${selected.length} ${name}: ${reaction ?? 'missed'}`.split('\n')) say(line)
+      const { message } = error as Error
+      result.violations.push(`${name}: ${message.split('\n')[0]}`)
+      reaction = `VIOLATION: ${message}`
     }
+    if (reaction !== undefined) result.ran += 1
+    for (const line of `${from + i}/${selected.length} ${name}: ${reaction ?? 'missed'}`.split('\n')) say(line)
   }
-  // A trial waits for a third of its time, so two run at once.
-  await Promise.all([ports, await freePorts(2 * REPLICAS)].map(work))
   return result
 }
 

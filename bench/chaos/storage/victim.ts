@@ -17,7 +17,7 @@ export class Victim {
     this.process = fork(new URL('replica.js', import.meta.url), ['start', config], {
       stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
       // The process ends before optimized code pays off.
-      execArgv: ['--no-opt'],
+      execArgv: ['--no-opt', '--no-maglev'],
       // strace counts the calls of each thread, and cannot see those of io_uring.
       env: { ...process.env, UV_THREADPOOL_SIZE: '1', UV_USE_IO_URING: '0' },
     })
