@@ -1,23 +1,25 @@
 import { utf8Length, writeUtf8 } from './bytes.js'
 
-const SLAB_BYTES = 16 * 1024
-
-let slab = new ArrayBuffer(SLAB_BYTES)
-let used = 0
-
 /**
- * Returns zeroed bytes for short-lived data. Small arrays share a buffer, because an array of more than 64 bytes
- * otherwise costs an allocation outside the heap. One array that is kept keeps the whole buffer alive.
+ * Returns an allocator of zeroed bytes. Small arrays share a buffer, because an array of more than 64 bytes otherwise
+ * costs an allocation outside the heap. One array that is kept keeps its whole buffer alive.
  */
-export function slabBytes(length: number): Uint8Array {
-  if (length > SLAB_BYTES / 8) return new Uint8Array(length)
-  if (used + length > SLAB_BYTES) {
-    slab = new ArrayBuffer(SLAB_BYTES)
-    used = 0
+export function slabAllocator(slabLength: number): (length: number) => Uint8Array {
+  let slab = new ArrayBuffer(slabLength)
+  let used = 0
+  return (length) => {
+    if (length > slabLength / 8) return new Uint8Array(length)
+    if (used + length > slabLength) {
+      slab = new ArrayBuffer(slabLength)
+      used = 0
+    }
+    used += length
+    return new Uint8Array(slab, used - length, length)
   }
-  used += length
-  return new Uint8Array(slab, used - length, length)
 }
+
+/** Allocates bytes for short-lived data. */
+export const slabBytes: (length: number) => Uint8Array = slabAllocator(16 * 1024)
 
 /** Like `utf8`, for short-lived data. */
 export function slabUtf8(text: string): Uint8Array {

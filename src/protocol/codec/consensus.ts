@@ -1,6 +1,5 @@
 import { equalBytes } from '../../base/bytes.js'
 import {
-  type Accept,
   type Base,
   type Certificate,
   LIMITS,
@@ -14,7 +13,6 @@ import {
   type StopReason,
   type Sync,
   type ViewId,
-  type Write,
 } from '../types/index.js'
 import { certificateFromWire, certificateToWire, decodeValue } from './block.js'
 import {
@@ -29,6 +27,7 @@ import {
   toDigest,
 } from './statements.js'
 import type { CodecContext } from './transaction.js'
+import { decodeVote } from './vote.js'
 import { decodeWire, encodeWire, FIELDS_MAX, wire } from './wire.js'
 
 /** A decoded message with the bytes that its signature must cover. */
@@ -36,6 +35,9 @@ export interface CarriedMessage {
   readonly signed: Signed
   readonly statement: Uint8Array
 }
+
+/** A vote's statement covers its fields, not its encoding. */
+const NO_BODY = new Uint8Array(0)
 
 const REASONS: readonly StopReason[] = ['unserved', 'barred', 'resign']
 
@@ -131,10 +133,13 @@ export function encodeEnvelope(
  */
 export function decodeEnvelope(context: CodecContext, bytes: Uint8Array): CarriedMessage | undefined {
   if (bytes.length > LIMITS.envelopeBytesMax) return undefined
+  const vote = decodeVote(bytes)
+  if (vote !== undefined)
+    return { signed: vote, statement: messageStatement(context, vote.view, vote.message, NO_BODY) }
   const envelope = decodeWire(wire.Envelope, bytes, FIELDS_MAX.lists)
   if (envelope === undefined || envelope.signature.length !== 64) return undefined
   const kind = kindOfNumber(envelope.kind)
-  if (kind === undefined || kind === 'batch') return undefined
+  if (kind === undefined || kind === 'batch' || kind === 'write' || kind === 'accept') return undefined
   const message = decodeBody(context, kind, envelope.body)
   const proofs = certificatesFromWire(envelope.proofs)
   if (message === undefined || proofs === undefined || (kind !== 'stop-data' && proofs.length > 0)) return undefined
@@ -160,11 +165,12 @@ function certificatesFromWire(carried: readonly wire.Certificate.$Properties[]):
   return certificates
 }
 
-function decodeBody(context: CodecContext, kind: MessageKind, body: Uint8Array): Message | undefined {
+function decodeBody(
+  context: CodecContext,
+  kind: Exclude<MessageKind, 'write' | 'accept'>,
+  body: Uint8Array,
+): Message | undefined {
   switch (kind) {
-    case 'write':
-    case 'accept':
-      return decodeVote(kind, body)
     case 'propose':
       return decodePropose(context, body)
     case 'stop':
@@ -174,18 +180,6 @@ function decodeBody(context: CodecContext, kind: MessageKind, body: Uint8Array):
     case 'sync':
       return decodeSync(context, body)
   }
-}
-
-function decodeVote(kind: 'write' | 'accept', body: Uint8Array): Write | Accept | undefined {
-  const carried = decodeWire(wire.Vote, body)
-  const digest = carried === undefined ? undefined : toDigest(carried.digest)
-  if (carried === undefined || digest === undefined || !isCount(carried.height) || !isCount(carried.regency))
-    return undefined
-  const { height, regency } = carried
-  if (regency === 0) return undefined
-  if (kind === 'write') return carried.header.length === 0 ? { kind, height, regency, digest } : undefined
-  const header = toDigest(carried.header)
-  return header && { kind, height, regency, digest, header }
 }
 
 function decodePropose(context: CodecContext, body: Uint8Array): Propose | undefined {

@@ -60,8 +60,8 @@ export function statementBytes(networkId: Uint8Array, statement: Statement | Cer
   at += 5
   writeInteger(out, at, 8, statement.regency)
   writeInteger(out, at + 8, 8, 'cid' in statement ? statement.cid : statement.height)
-  out.set(digestBytes(statement.digest), at + 16)
-  if (statement.header !== undefined) out.set(digestBytes(statement.header), at + 48)
+  out.set(votedDigestBytes(statement.digest), at + 16)
+  if (statement.header !== undefined) out.set(votedDigestBytes(statement.header), at + 48)
   return out
 }
 
@@ -125,6 +125,19 @@ export function digestBytes(digest: Digest): Uint8Array {
   const bytes = NodeBuffer === undefined ? fromHex(digest, 32) : NodeBuffer.from(digest, 'hex')
   if (bytes === undefined || bytes.length !== 32)
     throw new RangeError(`expected a digest of 64 hexadecimal characters, got ${digest}`)
+  return bytes
+}
+
+let lastVoted: readonly { readonly digest: Digest; readonly bytes: Uint8Array }[] = []
+
+/**
+ * Like `digestBytes`, but remembers the last two results, because all votes on a block name the same two digests.
+ * The result is shared, so the caller may only copy it.
+ */
+function votedDigestBytes(digest: Digest): Uint8Array {
+  for (const voted of lastVoted) if (voted.digest === digest) return voted.bytes
+  const bytes = digestBytes(digest)
+  lastVoted = [{ digest, bytes }, ...lastVoted.slice(0, 1)]
   return bytes
 }
 

@@ -1,4 +1,5 @@
 import { memoize } from '../../base/memoize.js'
+import { slabAllocator } from '../../base/slab.js'
 import { type Input, quorumOf } from '../../consensus/index.js'
 import { decodeValue } from '../../protocol/codec/block.js'
 import type { CarriedMessage } from '../../protocol/codec/consensus.js'
@@ -455,4 +456,11 @@ function classOf(frame: Frame | undefined, carried: CarriedMessage | undefined, 
   return kind === 'stop-data' || kind === 'sync' ? 'proofs' : 'votes'
 }
 
-const copy = (bytes: Uint8Array): Uint8Array => new Uint8Array(bytes)
+/** Votes have small slabs of their own, because a certificate keeps them alive. */
+const envelopeBytes = slabAllocator(4 * 1024)
+
+function copy(bytes: Uint8Array): Uint8Array {
+  const copied = envelopeBytes(bytes.length)
+  copied.set(bytes)
+  return copied
+}

@@ -1,0 +1,13 @@
+import { expect, it } from 'vitest'
+import { slabAllocator } from '../../src/base/slab.js'
+
+it('hands out zeroed arrays that never overlap, and that keep at most one slab alive', () => {
+  const allocate = slabAllocator(256)
+  const arrays = Array.from({ length: 300 }, (_, length) => {
+    const bytes = allocate(length)
+    expect(bytes).toEqual(new Uint8Array(length))
+    expect(bytes.buffer.byteLength).toBe(length <= 32 ? 256 : length)
+    return bytes.fill(length)
+  })
+  for (const bytes of arrays) expect(bytes).toEqual(new Uint8Array(bytes.length).fill(bytes.length))
+})
