@@ -1,6 +1,6 @@
 import { copyWords, equalBytes, wordsOf } from '../bytes.js'
 import { HASH_LENGTH, hashEach, hashPairs, PAIR_LENGTH, type Sha256 } from './hash-parts.js'
-import { isPosition, LEAF, NODE_TAG, widthAbove } from './merkle.js'
+import { isPosition, LEAF, leafHash, NODE_TAG, verifyInclusion, widthAbove } from './merkle.js'
 
 /** The claim that a leaf has this data and position. */
 export interface Inclusion {
@@ -32,6 +32,9 @@ export function verifyInclusions(
   root: Uint8Array,
 ): boolean {
   if (root.length !== HASH_LENGTH || !claims.every(({ index }) => isPosition(index, size))) return false
+  const [only] = claims
+  if (only !== undefined && claims.length === 1)
+    return verifyInclusion(sha256, leafHash(sha256, only.data), only.index, size, only.path, root)
   const hashes = new Uint8Array(claims.length * HASH_LENGTH)
   const pairs = new Uint8Array(claims.length * PAIR_LENGTH)
   const parents = new Uint8Array(hashes.length)
