@@ -1,4 +1,3 @@
-import type { Sha256 } from '../../base/crypto/hash-parts.js'
 import type { CryptoSuite } from '../../base/crypto/suite.js'
 import type { Digest, Height, NetworkParameters, TimeMs } from '../../protocol/types/index.js'
 import { type BlockState, parseValue, TransactionState } from './block-state.js'
@@ -235,20 +234,11 @@ export function encodeOutput(value: Json): string {
 
 /** Returns a suite with the same functions. That of a program may be an instance of a class. */
 export const copyOfSuite = (suite: CryptoSuite): CryptoSuite => ({
-  sha256: copyOfSha256(suite),
+  sha256: (data) => suite.sha256(data),
   verifyEd25519: (...args) => suite.verifyEd25519(...args),
   verifyP256: (...args) => suite.verifyP256(...args),
   verifyEcdsa: (...args) => suite.verifyEcdsa(...args),
 })
-
-/** Keeps the shortcut that `hashText` uses. It is wrapped too, so that calls share no object. */
-function copyOfSha256(suite: { readonly sha256: Sha256 }): Sha256 {
-  const { asText } = suite.sha256
-  if (asText === undefined) return (data) => suite.sha256(data)
-  const sha256 = (data: Uint8Array): Uint8Array => suite.sha256(data)
-  sha256.asText = (...args: Parameters<typeof asText>): string => asText(...args)
-  return sha256
-}
 
 /** @throws RangeError unless a method or query may use this refusal or event although it does not list it */
 export function assertUnlisted(
