@@ -52,6 +52,7 @@ export interface Status {
   readonly clockAheadMs: number
   /** Transactions whose outcome clients await. */
   readonly waiting: number
+  readonly queued?: number
   /** How long clients of this replica waited for their latest receipts. */
   readonly latencyMs?: { readonly p50: number; readonly p99: number }
   readonly view: number

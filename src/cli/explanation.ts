@@ -111,12 +111,14 @@ const explainsItself = ({ replica, why }: SilentMember, states: readonly Replica
   why === 'following' && states.some((state) => state.replica === replica && state.advice !== undefined)
 
 function verdict(
-  { finalized, noQuorumSinceMs, observer, peers, quorum, voting, votesNeeded, waiting }: ReplicaState,
+  { finalized, noQuorumSinceMs, observer, peers, queued = 0, quorum, voting, votesNeeded, waiting }: ReplicaState,
   isHealthy: boolean,
 ): string {
   const votes = `${voting} of ${peers.length + (observer === undefined ? 1 : 0)} replicas are voting (${votesNeeded} needed).`
   if (quorum === 'present') {
-    const queue = waiting === 0 ? 'No transactions are pending.' : `Pending transactions: ${waiting}.`
+    const pending = waiting + queued
+    const overload = queued === 0 ? '' : `, including ${queued} queued because of overload`
+    const queue = pending === 0 ? 'No transactions are pending.' : `Pending transactions: ${pending}${overload}.`
     return `${isHealthy ? 'Healthy' : 'Blocks are being finalized'}: ${votes} The final height is ${finalized}. ${queue}`
   }
   const since = noQuorumSinceMs === undefined ? '' : ` since ${timeText(noQuorumSinceMs)}`

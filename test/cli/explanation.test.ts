@@ -18,6 +18,11 @@ it('explains a network that works', () => {
   })
 })
 
+it('counts queued transactions as pending', () => {
+  const { sentences } = explain([stateOf(0, { waiting: 1_024, queued: 6 })])
+  expect(sentences[0]).toContain('Pending transactions: 1030, including 6 queued because of overload.')
+})
+
 it('explains who does not vote, and what ends this', () => {
   const { isWell, sentences } = explain([stateOf(0, { voting: 3, silentMembers: [lost], waiting: 2 })])
   expect(isWell).toBe(true)

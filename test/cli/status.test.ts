@@ -28,6 +28,11 @@ it('reports two processes with one key if any replica has noticed', async () => 
   expect(stdout).toContain('two processes are using the key of replica 2 of maker: stop both')
 })
 
+it('counts queued transactions as waiting', async () => {
+  const url = await serve(0, { waiting: 1_024, queued: 6 })
+  expect((await status([url])).stdout).toMatch(new RegExp(` 1030 +${url}`))
+})
+
 it('names the replicas that do not answer', async () => {
   const urls = await Promise.all([serve(0), serve(1), serve(3)])
   const { stdout } = await status([...urls, 'http://127.0.0.1:1'])

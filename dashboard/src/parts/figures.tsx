@@ -30,7 +30,7 @@ export function Figures(properties: {
         value={`${formatNumber(status.roundTripMs)} ms`}
         note={t(aheadMs < 0 ? 'clockBehind' : 'clockAhead', { ms: formatNumber(Math.abs(aheadMs)) })}
       />
-      <Figure term={t('waiting')} value={formatNumber(status.waiting)} />
+      <Figure term={t('waiting')} value={formatNumber(status.waiting + (status.queued ?? 0))} />
       <Figure
         term={t('latency')}
         value={latencyMs === undefined ? '–' : `${formatNumber(latencyMs.p50)} ms`}

@@ -212,7 +212,7 @@ function cells(row: Row, unanswered: readonly Member[]): readonly string[] {
     ...[finalized, executed, oldest, view, regency, leader].map(String),
     peers,
     votesText(row.status),
-    String(waiting),
+    String(waiting + (row.status.queued ?? 0)),
     row.url,
     row.status.release ?? FIRST_RELEASE,
   ]
