@@ -9,7 +9,7 @@ export const WAITING_MAX = 32_768
 /** Number of waiting transactions that is accepted at any speed, so that a burst after a quiet time is accepted. */
 const WAITING_MIN = 1_024
 /**
- * Time a replica would need to order the transactions that it has accepted.
+ * Time a replica would need to order its accepted transactions, at its own rate or the voters' average, whichever is higher.
  * @limit ms: Further ones are queued. Embedded calls and `wait=accepted` get `replica/busy`.
  */
 const QUEUE_MS_MAX = 500
