@@ -13,7 +13,7 @@ import { testKey } from '../contracts/pki-support.js'
 import { pcdfRecord } from '../support/meter-records.js'
 import { eventually, Processes, type StatusDocument } from '../support/processes.js'
 import { wasiProgram } from '../support/wasi-program.js'
-import { importReleased, releaseFolder } from './builds.js'
+import { importReleased, isCampaign, releaseFolder } from './builds.js'
 import { AllContractsLoad } from './upgrade-load.js'
 
 /** Upgrades a running network of a release one replica at a time, and then switches contracts by votes. */
@@ -41,7 +41,7 @@ let attacker: number | undefined
 let processes: Processes
 let load: AllContractsLoad
 
-const etalon = (args: readonly string[]) => load.slowedUntil(spawned(args))
+const etalon = (args: readonly string[]) => (isCampaign ? spawned(args) : load.slowedUntil(spawned(args)))
 const status = (id: number) => processes.status(id) as Promise<Status>
 const organization = (id: number): string => processes.cluster.genesis.organizations[id]?.id ?? ''
 const configOf = (id: number): string => join(folder, organization(id), 'config.json')
