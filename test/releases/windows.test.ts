@@ -66,15 +66,15 @@ describe.skipIf(!hasWine)('the package under Wine', { timeout: TIMEOUT_MS }, () 
     expect([exit, printed]).toEqual([1, expect.stringMatching(/keys\/too-open.*icacls "C:\\open\.key\.json"/s)])
   })
 
+  // Under Wine, the remaining tests take too long for CI.
+  if (!isCampaign) return
+
   it('runs the demo, whose gateway gives a driver a file that verifies', async () => {
     const up = await startUp('--replicas 1 --data demo')
     await up.until(() => existsSync(at('demo/session.json')))
     const verdict = await etalon('verify demo\\session.json --genesis demo\\genesis.json --session --billed 18.432kWh')
     expect(verdict).toContain('the bill matches')
   })
-
-  // Under Wine, the remaining tests take too long for CI.
-  if (!isCampaign) return
 
   it('stops a replica in order, and starts it again', async () => {
     const line = `up --replicas 1 --no-demo --for 1s --data again --port ${await fourPorts()}`
