@@ -1,6 +1,7 @@
-import { expect, it, onTestFinished } from 'vitest'
+import { expect, it, onTestFinished, vi } from 'vitest'
 import { nativeSuite } from '../../../src/base/crypto/native.js'
 import { EtalonClient } from '../../../src/client/index.js'
+import { Admission } from '../../../src/replica/intake/admission.js'
 import { InProcessNetwork, TEST_CLIENT, TEST_TOKEN, until } from '../../support/in-process.js'
 
 it('queues channels and requests under overload, says so, and answers 202 only for an accepted call', async () => {
@@ -33,4 +34,15 @@ it('queues channels and requests under overload, says so, and answers 202 only f
   expect(await outcomes.at(-1)).toMatchObject({ code: 'replica/busy' })
   expect((await waiting).status).toBe(429)
   expect(await (await fetch(`${url}/metrics`)).text()).toContain('\netalon_submissions_queued_total 7\n')
+})
+
+it("bases a replica's capacity on an equal share of each block", async () => {
+  const network = await InProcessNetwork.start(2)
+  onTestFinished(() => network.close())
+  const finished = vi.spyOn(Admission.prototype, 'finished')
+  onTestFinished(() => finished.mockRestore())
+  const entry = { category: 'test', subject: 'share', payload: '' }
+  const call = await network.encode({ organization: 'org0', client: TEST_CLIENT }, 'logbook', 'append', entry)
+  const { block } = await network.submit(0, call, TEST_CLIENT)
+  expect(finished).toHaveBeenLastCalledWith(1, block.transactions.length / 2)
 })
