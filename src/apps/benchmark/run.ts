@@ -31,6 +31,8 @@ export interface Variation extends Founding {
 
 /** The last part of a warm-up already has the measured load, ms. */
 const SETTLE_MS = 2_000
+/** The same for a warm-up that has time left, ms. A change of load makes V8 recompile, which builds up a backlog. */
+const LONG_SETTLE_MS = 10_000
 /** Interval at which the cost of a transaction is sampled, ms. */
 const SAMPLE_MS = 500
 /** Interval at which each observer is asked for its lag, ms. */
@@ -157,6 +159,11 @@ async function sampleCost(
   }
 }
 
+/** Returns how long the target load runs before it is measured, given how much of the warm-up has passed. */
+export function settleMs(warmUpMs: number, passedMs: number): number {
+  return Math.min(warmUpMs, LONG_SETTLE_MS, Math.max(SETTLE_MS, warmUpMs - passedMs))
+}
+
 /**
  * Saturates the replicas first, so that V8 compiles as much at a low rate as at a high one. Every transaction of that load
  * is answered before the measured load begins, so that none of them counts in it, or delays it.
@@ -184,7 +191,7 @@ async function warmUp(running: Running): Promise<Observed['warmUp']> {
       ? { clients: partOf(running, clients, index).count }
       : { rate: rate / generators.length, turn: index, turns: generators.length }
   await Promise.all(generators.map((host, i) => host.call('demand', demandOf(i))))
-  await wait(Math.min(warmUpMs, SETTLE_MS))
+  await wait(settleMs(warmUpMs, performance.now() - beganMs))
   return { ms: performance.now() - beganMs, costs, isSteady }
 }
 

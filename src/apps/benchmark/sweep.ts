@@ -14,8 +14,8 @@ export interface Progress {
 
 /** Estimated time of a run besides warm-up and measurement, until one has shown it, ms. */
 const OVERHEAD_MS = 5_000
-/** Estimated time until the cost is steady, ms. */
-const STEADY_GUESS_MS = 60_000
+/** Estimated length of a steady warm-up, ms. */
+const STEADY_GUESS_MS = 70_000
 
 /** Returns every combination. Repetitions come last, so that a slow minute of the machine does not hit all of one. */
 export function combinationsOf(sweep: Sweep): readonly Settings[] {

@@ -1,0 +1,12 @@
+import { expect, it } from 'vitest'
+import { settleMs } from '../../../src/apps/benchmark/run.js'
+
+it.each([
+  ['no warm-up', 0, 1, 0],
+  ['a very short warm-up', 500, 1, 500],
+  ['a fixed warm-up', 60_000, 58_300, 2_000],
+  ['a warm-up that was steady just in time', 45_000, 40_000, 5_000],
+  ['a warm-up that was steady early', 900_000, 40_000, 10_000],
+])('lets the target load settle after %s', (_, warmUpMs, passedMs, expected) => {
+  expect(settleMs(warmUpMs, passedMs)).toBe(expected)
+})
