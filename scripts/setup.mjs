@@ -14,6 +14,7 @@ import {
 } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { buildIfChanged } from './build-stamp.mjs'
 import unpackFixtures from './unpack-fixtures.mjs'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
@@ -63,9 +64,22 @@ function install() {
   writeFileSync(stamp, lock)
 }
 
+/**
+ * The compiler needs several seconds just to find that nothing changed.
+ * @param {boolean} checkTypes
+ */
+function compileIfChanged(checkTypes) {
+  const inputs = ['src', 'bench', 'tsconfig.json', 'package.json', 'node_modules/.etalon-lock', 'scripts/setup.mjs']
+  const paths = {
+    stamp: join(root, checkTypes ? 'dist/.checked' : 'dist/.compiled'),
+    inputs: inputs.map((path) => join(root, path)),
+    outputs: [join(root, 'dist/.tsbuildinfo')],
+  }
+  buildIfChanged(paths, () => compile(checkTypes))
+}
+
 /** @param {boolean} checkTypes */
 function compile(checkTypes) {
-  // Without changes the compiler takes a second, and nobody needs to know.
   if (!existsSync(join(root, 'dist/.tsbuildinfo'))) say('compiling, which takes half a minute the first time')
   run('the compiler', process.execPath, [
     join(root, 'node_modules/typescript/bin/tsc'),
@@ -140,7 +154,7 @@ export function setup({ build = true, checkTypes = true } = {}) {
   checkNode()
   install()
   if (!build) return
-  compile(checkTypes)
+  compileIfChanged(checkTypes)
   buildEngine()
   buildKernel()
   bundle()
