@@ -113,30 +113,39 @@ export type Decoded = Transaction | Refused<TransactionCode>
 
 /** Decodes a transaction and checks its bounds. Does not verify its signature. */
 export function decodeTransaction(context: CodecContext, bytes: Uint8Array): Decoded {
-  const body = bodyOf(bytes)
-  return readTransaction(context, bytes, body, transactionDigest(context.sha256, context.networkId, body))
+  const envelope = readEnvelope(bytes)
+  return readTransaction(context, envelope, transactionDigest(context.sha256, context.networkId, envelope.body))
 }
 
 /** Like `decodeTransaction` for each, but faster, because the ids are hashed together. */
 export function decodeTransactions(context: CodecContext, encoded: readonly Uint8Array[]): Decoded[] {
   if (encoded.length === 1) return [decodeTransaction(context, encoded[0] as Uint8Array)]
-  const bodies = encoded.map(bodyOf)
+  const envelopes = encoded.map(readEnvelope)
+  const bodies = envelopes.map(({ body }) => body)
   const ids = transactionDigests(context.sha256, context.networkId, bodies)
-  return encoded.map((bytes, i) => readTransaction(context, bytes, bodies[i] as Uint8Array, ids[i] as Digest))
+  return envelopes.map((envelope, i) => readTransaction(context, envelope, ids[i] as Digest))
 }
 
-const NO_BODY = new Uint8Array(0)
-
-/** Returns the part that the id covers. It is empty if `readTransaction` will refuse the envelope. */
-function bodyOf(bytes: Uint8Array): Uint8Array {
-  const isReadable = bytes.length <= LIMITS.transactionBytesMax && transactionReader.read(bytes)
-  return isReadable ? transactionReader.bytes(TRANSACTION.body) : NO_BODY
+/** The outer message of a transaction. Its body and signature are empty if it is refused. */
+interface Envelope {
+  readonly bytes: Uint8Array
+  /** The part that the id covers. */
+  readonly body: Uint8Array
+  readonly signature: Uint8Array
+  readonly refusal?: Refused<TransactionCode>
 }
 
-function readTransaction(context: CodecContext, bytes: Uint8Array, body: Uint8Array, id: Digest): Decoded {
-  const oversize = oversized(bytes)
-  if (oversize !== undefined) return oversize
-  if (!transactionReader.read(bytes)) return inexact()
+const EMPTY = new Uint8Array(0)
+
+function readEnvelope(bytes: Uint8Array): Envelope {
+  const refusal = oversized(bytes) ?? (transactionReader.read(bytes) ? undefined : inexact())
+  if (refusal !== undefined) return { bytes, body: EMPTY, signature: EMPTY, refusal }
+  const body = transactionReader.bytes(TRANSACTION.body)
+  return { bytes, body, signature: transactionReader.bytes(TRANSACTION.signature) }
+}
+
+function readTransaction(context: CodecContext, { bytes, body, signature, refusal }: Envelope, id: Digest): Decoded {
+  if (refusal !== undefined) return refusal
   if (!bodyReader.read(body)) return inexact()
   const organization = bodyReader.text(BODY.organization)
   const client = bodyReader.text(BODY.client)
@@ -147,7 +156,6 @@ function readTransaction(context: CodecContext, bytes: Uint8Array, body: Uint8Ar
   if (bodyReader.fixed32(BODY.network) !== networkPrefix(context.networkId)) {
     return refuse('transaction/wrong-network', 'made for another network: check the genesis file of the client')
   }
-  const signature = transactionReader.bytes(TRANSACTION.signature)
   const authentication = authenticationOf(
     bodyReader.number(BODY.keyType),
     bodyReader.bytes(BODY.publicKey),
