@@ -1,5 +1,6 @@
 import type { Finality, SealedHeader, ViewLink } from '../types/index.js'
 import { certificateToWire, decodeHeader, decodeReceipt, finalityFromWire } from './block.js'
+import { HashSharingReader } from './hash-sharing-reader.js'
 import type { ProvenReceipt } from './proven-receipt.js'
 import type { Sha256 } from './statements.js'
 import { decodeViewLinks, encodeViewLinks } from './view-links.js'
@@ -82,7 +83,7 @@ export function encodeChannelAnswer(answer: ChannelAnswer): Uint8Array {
 
 /** Decodes a replica's message. Returns `undefined` if it is malformed. Its content is not verified yet. */
 export function decodeChannelAnswer(sha256: Sha256, bytes: Uint8Array): ChannelAnswer | undefined {
-  const carried = decodeWire(wire.ChannelReply, bytes, FIELDS_MAX.bulk)
+  const carried = decodeWire(wire.ChannelReply, new HashSharingReader(bytes), FIELDS_MAX.bulk)
   if (carried === undefined) return undefined
   const blocks: ChannelBlock[] = []
   for (const block of carried.blocks) {

@@ -39,11 +39,11 @@ function countedTag(this: CountingReader): number {
  */
 export function decodeWire<T>(
   type: Decoder<T>,
-  bytes: Uint8Array,
+  input: Uint8Array | protobuf.Reader,
   fieldsMax: number = FIELDS_MAX.plain,
 ): T | undefined {
   try {
-    const reader = protobuf.Reader.create(bytes) as CountingReader
+    const reader = (input instanceof protobuf.Reader ? input : protobuf.Reader.create(input)) as CountingReader
     reader.fieldsLeft = fieldsMax
     reader.tag = countedTag
     return type.decode(reader)
