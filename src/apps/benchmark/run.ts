@@ -31,7 +31,7 @@ export interface Variation extends Founding {
 
 /** The last part of a warm-up already has the measured load, ms. */
 const SETTLE_MS = 2_000
-/** The same for a warm-up that has time left, ms. A change of load makes V8 recompile, which builds up a backlog. */
+/** The same for a warm-up that has time left, ms. The backlog from the change of load can then drain. */
 const LONG_SETTLE_MS = 10_000
 /** Interval at which the cost of a transaction is sampled, ms. */
 const SAMPLE_MS = 500
