@@ -2,17 +2,19 @@ import { compareUtf8, toHex } from '../../base/bytes.js'
 import { networkIdOf } from '../../protocol/codec/genesis.js'
 import type { StateChange, StateReader } from '../../protocol/ports.js'
 import type { ContractVersion, Digest, Genesis, Height, Receipt, Transaction } from '../../protocol/types/index.js'
-import { checkArguments, parseArguments } from './arguments.js'
+import { checkArguments } from './arguments.js'
 import { BlockState, readText } from './block-state.js'
-import { type BlockContext, type Call, Refusal } from './call.js'
+import { type BlockContext, Refusal } from './call.js'
+import { authorized, examine, invalidArguments, type Prepared, unfit, unknown } from './call-checks.js'
 import { Callers, type RuntimeRefusal } from './callers.js'
 import { canonicalBytes, NotCanonical } from './canonical.js'
-import type { Caller, Contract, Json, Method, Query, RefusalEntry } from './contract.js'
+import type { Caller, Contract, Json, Method, RefusalEntry } from './contract.js'
 import { describeContracts, RUNTIME_REFUSALS, refusalMeanings } from './describe.js'
 import { addedState, genesisEntries } from './initial-state.js'
 import type { Answer, Block, ContractsInForce, Description, Execution, Runtime, RuntimeOptions } from './interface.js'
 import { AgreedFault, ContractMistake } from './mistakes.js'
 import type { QueryReader } from './query-context.js'
+import { doneReceipt, refusedReceipt } from './receipts.js'
 import { type CodeHashes, type Entry, type Registered, Registry, versionOf } from './registry.js'
 import { runCall } from './run-call.js'
 import { runQuery } from './run-query.js'
@@ -21,7 +23,7 @@ import { Settings } from './settings.js'
 import { StateGrowth } from './state-growth.js'
 import { Supervisor } from './supervisor.js'
 import type { ReadText, SystemContracts } from './system-contracts.js'
-import { aheadOf, type PreparedCall, type TransactionAhead } from './task.js'
+import { aheadOf, type TransactionAhead } from './task.js'
 import { TextSink } from './text.js'
 import { Versions } from './versions.js'
 
@@ -71,8 +73,6 @@ interface Judged {
   readonly prepared: Prepared
 }
 
-type Prepared = RuntimeRefusal | PreparedCall
-
 /** What the transactions of one block share. */
 interface Running {
   readonly block: BlockContext
@@ -80,9 +80,6 @@ interface Running {
   readonly callers: Callers
   readonly growth: StateGrowth
 }
-
-const EMPTY = new Uint8Array(0)
-const NO_EVENTS: readonly never[] = []
 
 /** Message and type of any other error are left out, because they differ between versions of V8. */
 const faultOf = (error: unknown): Refusal =>
@@ -403,67 +400,4 @@ class ContractRuntime implements Runtime {
     )
     return this.#registry.explain(code) ?? deployed?.contract.refusals[code]
   }
-}
-
-/** Returns the caller if the method accepts it, else the refusal. */
-function authorized({ roles, kinds }: Method, caller: Caller | RuntimeRefusal): Caller | RuntimeRefusal {
-  if ('code' in caller) return caller
-  if (roles !== 'any' && !roles.some((role) => caller.roles.includes(role))) {
-    return {
-      code: 'identity/not-authorized',
-      detail: `${caller.organization} has none of the roles ${roles.join(', ')}`,
-    }
-  }
-  if (kinds !== undefined && !kinds.includes(caller.kind)) {
-    return {
-      code: 'identity/not-authorized',
-      detail: `expected a member of the kind ${kinds.join(' or ')}, got ${caller.kind}`,
-    }
-  }
-  return caller
-}
-
-function unknown(what: 'contract' | 'method' | 'query', name: string): RuntimeRefusal {
-  return { code: `runtime/unknown-${what}`, detail: `unknown ${what} ${shown(name)}` }
-}
-
-function unfit({ definition }: Entry<Method | Query>, value: unknown): RuntimeRefusal {
-  return invalidArguments(explain(definition.args, value) ?? 'the arguments do not match the schema')
-}
-
-const invalidArguments = (detail: string): RuntimeRefusal => ({ code: 'runtime/invalid-arguments', detail })
-
-function refusedReceipt({ id }: Transaction, { code, detail }: RuntimeRefusal | Refusal): Receipt {
-  return { transaction: id, status: 'refused', code, detail, result: EMPTY, events: NO_EVENTS }
-}
-
-function doneReceipt({ id }: Transaction, result: string, { events }: Call, sink: TextSink): Receipt {
-  return {
-    transaction: id,
-    status: 'done',
-    code: '',
-    detail: '',
-    result: sink.bytes(result),
-    events: events.length === 0 ? NO_EVENTS : events.map(({ name, data }) => ({ name, data: sink.bytes(data) })),
-  }
-}
-
-/** Performs all checks that do not need the state. */
-function examine(
-  { contract, method, args, authentication }: Transaction,
-  registered: Registered | undefined,
-): Prepared {
-  if (registered === undefined) return unknown('contract', contract)
-  const entry = registered.methods.get(method)
-  if (entry === undefined) return unknown('method', `${contract}/${method}`)
-  if (entry.definition.signed === true && authentication.mode !== 'signed') {
-    return {
-      code: 'runtime/signature-required',
-      detail: `${contract}/${method} requires a signature by a member's own key`,
-    }
-  }
-  const parsed = parseArguments(args)
-  if ('problem' in parsed) return invalidArguments(parsed.problem)
-  if (!entry.fits(parsed.value)) return unfit(entry, parsed.value)
-  return { entry, args: parsed.value, ranAhead: undefined }
 }

@@ -1,0 +1,59 @@
+import type { Transaction } from '../../protocol/types/index.js'
+import { parseArguments } from './arguments.js'
+import type { RuntimeRefusal } from './callers.js'
+import type { Caller, Method, Query } from './contract.js'
+import type { Entry, Registered } from './registry.js'
+import { explain, shown } from './schema.js'
+import type { PreparedCall } from './task.js'
+
+/** The checks that a call must pass before its handler runs. Their messages end up in receipts, so they must not change. */
+
+export type Prepared = RuntimeRefusal | PreparedCall
+
+/** Performs all checks that do not need the state. */
+export function examine(
+  { contract, method, args, authentication }: Transaction,
+  registered: Registered | undefined,
+): Prepared {
+  if (registered === undefined) return unknown('contract', contract)
+  const entry = registered.methods.get(method)
+  if (entry === undefined) return unknown('method', `${contract}/${method}`)
+  if (entry.definition.signed === true && authentication.mode !== 'signed') {
+    return {
+      code: 'runtime/signature-required',
+      detail: `${contract}/${method} requires a signature by a member's own key`,
+    }
+  }
+  const parsed = parseArguments(args)
+  if ('problem' in parsed) return invalidArguments(parsed.problem)
+  if (!entry.fits(parsed.value)) return unfit(entry, parsed.value)
+  return { entry, args: parsed.value, ranAhead: undefined }
+}
+
+/** Returns the caller if the method accepts it, else the refusal. */
+export function authorized({ roles, kinds }: Method, caller: Caller | RuntimeRefusal): Caller | RuntimeRefusal {
+  if ('code' in caller) return caller
+  if (roles !== 'any' && !roles.some((role) => caller.roles.includes(role))) {
+    return {
+      code: 'identity/not-authorized',
+      detail: `${caller.organization} has none of the roles ${roles.join(', ')}`,
+    }
+  }
+  if (kinds !== undefined && !kinds.includes(caller.kind)) {
+    return {
+      code: 'identity/not-authorized',
+      detail: `expected a member of the kind ${kinds.join(' or ')}, got ${caller.kind}`,
+    }
+  }
+  return caller
+}
+
+export function unknown(what: 'contract' | 'method' | 'query', name: string): RuntimeRefusal {
+  return { code: `runtime/unknown-${what}`, detail: `unknown ${what} ${shown(name)}` }
+}
+
+export function unfit({ definition }: Entry<Method | Query>, value: unknown): RuntimeRefusal {
+  return invalidArguments(explain(definition.args, value) ?? 'the arguments do not match the schema')
+}
+
+export const invalidArguments = (detail: string): RuntimeRefusal => ({ code: 'runtime/invalid-arguments', detail })
