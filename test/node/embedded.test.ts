@@ -1,7 +1,7 @@
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterAll, beforeAll, describe, expect, expectTypeOf, it, onTestFinished } from 'vitest'
+import { afterAll, beforeAll, describe, expect, expectTypeOf, it, onTestFinished, vi } from 'vitest'
 import { Random } from '../../src/base/random.js'
 import { EtalonClient, LightClient, OutcomeUnknownError } from '../../src/client/index.js'
 import { Count, cell, defineContract, defineQuery, Name, object, table } from '../../src/contracts/index.js'
@@ -266,6 +266,9 @@ describe('a network of one', () => {
   })
 
   it('answers more calls at once than the replica admits', async () => {
+    // A call retries only until it expires after 45 s, so a running clock would make this a test of speed.
+    vi.useFakeTimers({ toFake: ['Date'] })
+    onTestFinished(() => void vi.useRealTimers())
     const config = { checkContracts: false }
     const { nodes, stop } = await startNetwork({
       replicas: 1,
