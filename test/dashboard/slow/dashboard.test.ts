@@ -692,12 +692,13 @@ test.skipIf(!isInstalled)('the overview shows the figures of its replica, and wh
   await page.route('**/v1/status', async (route) => {
     const response = await route.fetch()
     const json = { ...(await response.json()), clockAheadMs: -3, latencyMs: { p50: 120, p99: 400 }, leaderChanges }
-    await route.fulfill({ response, json })
+    await route.fulfill({ response, json: { ...json, waiting: 700, queued: 1_500 } })
   })
   await page.goto(`${processes.url(0)}/#/overview`)
   const figure = (term: string) => page.locator('.figures > div').filter({ has: page.getByText(term, { exact: true }) })
   await figure('Time to receipt').getByText('99 % within 400 ms').waitFor()
   await figure('Round trip').getByText('clock 3 ms behind').waitFor()
+  expect(await figure('Pending transactions').textContent()).toBe('Pending transactions2,200')
   expect(await figure('Free disk space').textContent()).toMatch(/[0-9] ?GB$/)
   expect(await figure('View').textContent()).toMatch(/^View0started .* ago$/)
   expect(await figure('Voting key age').textContent()).toMatch(/^Voting key age\d+ (s|min)$/)
