@@ -1,8 +1,5 @@
 import type { ChildProcess } from 'node:child_process'
-import { randomInt } from 'node:crypto'
-import { createSocket, type Socket } from 'node:dgram'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
-import { createServer, type Server } from 'node:net'
 import { resolve as absolute, dirname, join } from 'node:path'
 import { toHex } from '../base/bytes.js'
 import { ed25519PublicKey } from '../base/crypto/native-keys.js'
@@ -26,6 +23,7 @@ import {
   earlierObservers,
   prepareObservers,
 } from './local-observers.js'
+import { freePorts, releasePorts } from './local-ports.js'
 
 /** A running replica process. */
 export interface ClusterReplica {
@@ -384,81 +382,4 @@ async function choosePorts({ apiPort }: ClusterOptions, count: number, observers
   const api =
     apiPort === undefined ? ports.slice(count) : Array.from({ length: count + observers }, (_, i) => apiPort + i)
   return { p2p: ports.slice(0, count), api, claimed: ports }
-}
-
-/** Returns whether these consecutive loopback ports are free. */
-export async function arePortsFree(first: number, count: number): Promise<boolean> {
-  const servers = await Promise.all(Array.from({ length: count }, (_, i) => listenAt(first + i)))
-  await Promise.all(servers.map((server) => server && new Promise((resolve) => server.close(resolve))))
-  return servers.every((server) => server !== undefined)
-}
-
-/**
- * Claims consecutive loopback ports if they are free. Networks that start at the same time do not get the same ones.
- * This process keeps the claim until it ends.
- */
-export async function claimPorts(first: number, count: number): Promise<boolean> {
-  const claims = await Promise.all(Array.from({ length: count }, (_, i) => claim(first + i)))
-  return claims.every((isOurs) => isOurs) && arePortsFree(first, count)
-}
-
-/** Below the ephemeral port range, so that no outgoing connection takes the port of a stopped replica. */
-const PORTS_FROM = 12_000
-const PORTS_TO = 32_000
-/** Failed attempts after which the search for free ports ends. */
-const PORT_TRIES_MAX = 1_000
-
-/**
- * Finds different loopback ports that are free, and that no other process finds until this one ends or releases them.
- * @throws EtalonError `cluster/no-port`
- */
-export async function freePorts(count: number): Promise<readonly number[]> {
-  const servers = new Map<number, Server>()
-  try {
-    for (let tries = 0; servers.size < count; tries++) {
-      if (tries >= PORT_TRIES_MAX + count) {
-        const range = `${PORTS_FROM} to ${PORTS_TO}`
-        throw new EtalonError('cluster/no-port', `no ${count} free ports in ${range}`)
-      }
-      const port = randomInt(PORTS_FROM, PORTS_TO)
-      const server = (await claim(port)) ? await listenAt(port) : undefined
-      if (server !== undefined) servers.set(port, server)
-    }
-    return [...servers.keys()]
-  } finally {
-    await Promise.all([...servers.values()].map((server) => new Promise((resolve) => server.close(resolve))))
-  }
-}
-
-const claims = new Map<number, Socket>()
-
-/** Gives up the claims on ports that `freePorts` has found. */
-function releasePorts(ports: readonly number[]): void {
-  for (const port of ports) {
-    claims.get(port)?.close()
-    claims.delete(port)
-  }
-}
-
-/** Holds the UDP port of the same number. Replicas use TCP, so it tells other processes that the port is taken. */
-function claim(port: number): Promise<boolean> {
-  const socket = createSocket('udp4').unref()
-  return new Promise((resolve) => {
-    socket.once('error', () => {
-      socket.close()
-      resolve(false)
-    })
-    socket.bind(port, '127.0.0.1', () => {
-      claims.set(port, socket)
-      resolve(true)
-    })
-  })
-}
-
-function listenAt(port: number): Promise<Server | undefined> {
-  const server = createServer()
-  return new Promise((resolve) => {
-    server.once('error', () => resolve(undefined))
-    server.listen(port, '127.0.0.1', () => resolve(server))
-  })
 }

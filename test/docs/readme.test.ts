@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { createInterface } from 'node:readline'
 import { expect, it, onTestFinished } from 'vitest'
-import { freePorts } from '../../src/node/local-cluster.js'
+import { freePorts } from '../../src/node/local-ports.js'
 import { temporaryFolder } from '../cli/support.js'
 import { Terminal } from '../support/terminal.js'
 

@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { cpSync, existsSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { claimPorts, freePorts } from '../../src/node/local-cluster.js'
+import { claimPorts, freePorts } from '../../src/node/local-ports.js'
 
 /** The ways of docs/how-to/install.md, with the npm that is first in PATH. Each builds the package once. */
 
@@ -37,6 +37,12 @@ export async function repositoryAt(folder: string): Promise<void> {
   await run(folder, 'git', 'init', '--quiet')
   await run(folder, 'git', 'add', '--all')
   await run(folder, 'git', ...author, 'commit', '--quiet', '--message', 'test')
+}
+
+/** Packs this checkout without rebuilding it, and returns the path of the tarball. */
+export async function packBuilt(folder: string): Promise<string> {
+  const name = await run('.', 'npm', 'pack', '--silent', '--ignore-scripts', '--pack-destination', folder)
+  return join(folder, name.trim())
 }
 
 /** @param source a git URL, or the path of a packed file */

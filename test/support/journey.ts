@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { afterAll, afterEach, expect } from 'vitest'
-import { freePorts } from '../../src/node/local-cluster.js'
+import { freePorts } from '../../src/node/local-ports.js'
 import { matches, stepsOf } from './console.js'
 import { Terminal } from './terminal.js'
 

@@ -8,7 +8,7 @@ import { type NodeConfigFile, readConfig } from '../../src/node/config/config.js
 import { createDevelopmentNetwork, type MemberKeyFile } from '../../src/node/config/network-files.js'
 import { type NodeParts, startNode, type TunedOptions } from '../../src/node/create-node.js'
 import { createSigner } from '../../src/node/keys/signer.js'
-import { freePorts } from '../../src/node/local-cluster.js'
+import { freePorts } from '../../src/node/local-ports.js'
 import { markerOf } from '../../src/node/startup/starts.js'
 import { validityMs } from '../../src/protocol/codec/genesis.js'
 import type { Logger } from '../../src/protocol/ports.js'

@@ -7,7 +7,7 @@ import { type NodeConfigFile, readConfig } from '../../src/node/config/config.js
 import { createDevelopmentNetwork } from '../../src/node/config/network-files.js'
 import { type NodeParts, startNode, type TunedOptions } from '../../src/node/create-node.js'
 import { createSigner } from '../../src/node/keys/signer.js'
-import { freePorts } from '../../src/node/local-cluster.js'
+import { freePorts } from '../../src/node/local-ports.js'
 import { silent } from './in-process.js'
 
 /** The files of a network with one replica, and its node in this process, with a real disk and real sockets. */

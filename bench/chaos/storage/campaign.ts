@@ -1,4 +1,4 @@
-import { freePorts } from '../../../src/node/local-cluster.js'
+import { freePorts } from '../../../src/node/local-ports.js'
 import { EPISODES, type Episode } from './history.js'
 import { REPLICAS } from './network.js'
 import { type Call, type Fault, INJECTIONS, type Injection } from './strace.js'
