@@ -13,6 +13,7 @@ import {
   type Installation,
   installAsDependency,
   installGlobally,
+  packBuilt,
   type Running,
   repositoryAt,
   run,
@@ -26,11 +27,12 @@ const { version } = JSON.parse(readFileSync('package.json', 'utf8')) as { readon
 
 const source = `git+file://${at('repository')}`
 const INSTALLERS = {
+  'from `npm pack` in this checkout': async () => installAsDependency(at('built'), await packBuilt(folder)),
   'from git as a dependency': () => installAsDependency(at('dependency'), source),
   'from git with -g': () => installGlobally(at('global'), source),
   'from `npm pack` in a fresh clone': packAndInstall,
 }
-// Each way builds the package, which takes minutes.
+// All but the first way rebuild the package, which takes minutes.
 const WAYS = isCampaign ? Object.keys(INSTALLERS).slice(1) : Object.keys(INSTALLERS).slice(0, 1)
 const installed = new Map<string, Installation>()
 /** What `npm pack` printed, and then the set-up of `npm start` in the same clone. */
@@ -45,7 +47,7 @@ async function packAndInstall(): Promise<Installation> {
 
 beforeAll(async () => {
   for (const release of RELEASES) unpackRelease(release, at(release))
-  await repositoryAt(at('repository'))
+  if (isCampaign) await repositoryAt(at('repository'))
   const results = await Promise.allSettled(WAYS.map((way) => INSTALLERS[way as keyof typeof INSTALLERS]()))
   for (const [i, way] of WAYS.entries()) {
     const result = results[i]

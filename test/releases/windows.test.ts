@@ -6,7 +6,7 @@ import { RELEASES } from '../../scripts/releases.mjs'
 import { buildCode } from '../../src/apps/code/build.js'
 import { SHORT, statement } from '../support/statements.js'
 import { isCampaign } from './builds.js'
-import { fourPorts, run } from './installs.js'
+import { fourPorts, packBuilt, run } from './installs.js'
 import { hasWine, Wine } from './wine.js'
 
 const PACKAGE = 'node_modules/etalon'
@@ -35,10 +35,9 @@ describe.skipIf(!hasWine)('the package under Wine', { timeout: TIMEOUT_MS }, () 
   beforeAll(async () => {
     folder = mkdtempSync(join(tmpdir(), 'etalon-windows-'))
     wine = new Wine(join(folder, 'wine'))
-    const packed = await run('.', 'npm', 'pack', '--silent', '--ignore-scripts', '--pack-destination', folder)
     writeFileSync(at('package.json'), '{ "type": "module" }')
     const options = ['--os=win32', '--cpu=x64', '--ignore-scripts', '--no-audit', '--no-fund', '--prefer-offline']
-    await run(wine.work, 'npm', 'install', ...options, join(folder, packed.trim()))
+    await run(wine.work, 'npm', 'install', ...options, await packBuilt(folder))
     cpSync(`test/fixtures/${RELEASES.at(-1)}`, at('stored'), { recursive: true })
   }, TIMEOUT_MS)
 

@@ -6,6 +6,8 @@ import { type Browser, chromium, type Page } from 'playwright-core'
 
 /** Chromium as Debian installs it, or any other that the variable names. */
 const CHROMIUM = process.env.CHROMIUM ?? '/usr/bin/chromium'
+/** Needs far less CPU time than the full browser, which renders its toolbar even in headless mode. */
+const HEADLESS_SHELL = `${CHROMIUM}-headless-shell`
 
 export const isInstalled = existsSync(CHROMIUM)
 if (!isInstalled) process.stderr.write(`no ${CHROMIUM}: tests in a browser are skipped\n`)
@@ -13,9 +15,13 @@ if (!isInstalled) process.stderr.write(`no ${CHROMIUM}: tests in a browser are s
 /** Chromium writes to the folder of settings, which for tests lies in the checkout. */
 const env = { ...process.env, XDG_CONFIG_HOME: join(tmpdir(), 'etalon-chromium') }
 
-/** @param args further arguments of Chromium */
-export const launchBrowser = (...args: readonly string[]): Promise<Browser> =>
-  chromium.launch({ executablePath: CHROMIUM, args: ['--no-sandbox', ...args], timeout: 200_000, env })
+const launch = (executablePath: string, args: readonly string[] = []): Promise<Browser> =>
+  chromium.launch({ executablePath, args: ['--no-sandbox', ...args], timeout: 200_000, env })
+
+export const launchBrowser = (): Promise<Browser> => launch(existsSync(HEADLESS_SHELL) ? HEADLESS_SHELL : CHROMIUM)
+
+/** The camera tests do not work in the headless shell. */
+export const launchFullBrowser = (...args: readonly string[]): Promise<Browser> => launch(CHROMIUM, args)
 
 const AXE = readFileSync(createRequire(import.meta.url).resolve('axe-core'), 'utf8')
 

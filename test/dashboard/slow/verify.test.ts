@@ -24,7 +24,7 @@ import type { BareRecord } from '../../../dist/src/metrology/rules/pki/signed-re
 import { batchStatement } from '../../../dist/src/metrology/rules/pki/statements.js'
 import { recoveryFiles } from '../../apps/verify/proofs/make-recovery.js'
 import { inProcess } from '../../cli/support.js'
-import { isInstalled, launchBrowser, violations } from '../../support/browser.js'
+import { isInstalled, launchBrowser, launchFullBrowser, violations } from '../../support/browser.js'
 import { Processes } from '../../support/processes.js'
 
 /** What readers of a receipt see in the browser, with a server and without one. */
@@ -337,7 +337,7 @@ async function withCamera(code: RegExp, run: (browser: Browser) => Promise<void>
   writeFileSync(video, await paper.screenshot({ type: 'jpeg' }))
   await paper.close()
   const camera = ['--use-fake-device-for-media-stream', `--use-file-for-fake-video-capture=${video}`]
-  const seeing = await launchBrowser(...camera)
+  const seeing = await launchFullBrowser(...camera)
   try {
     await run(seeing)
   } finally {
