@@ -7,34 +7,25 @@ import { decodeFrame, encodeFrame, FETCH_HELD_MAX, type Frame, type Status } fro
 import type { TrafficClass } from '../../protocol/ports.js'
 import { type BlockRecord, type Digest, LIMITS, type ReplicaId, type Signed } from '../../protocol/types/index.js'
 import type { ReplicaContext, ReplicaModules } from '../context.js'
-import type { Report } from '../events.js'
 import type { HeaderComparison } from '../execution/header-comparison.js'
-import type { Chain } from '../execution/staged-chain.js'
 import type { ClockWatch } from '../maintenance/clock-watch.js'
 import type { LedgerMaintenance } from '../maintenance/ledger-maintenance.js'
 import type { Readiness } from '../maintenance/readiness.js'
 import type { FrameClass } from '../options.js'
-import type { CurrentCore } from '../ordering/current-core.js'
 import type { Measures } from '../ordering/measures.js'
 import type { OwnVotes } from '../ordering/own-votes.js'
-import type { PeerRoles } from '../ordering/peer-roles.js'
 import type { TwinWatch } from '../ordering/twin-watch.js'
 import type { Recoveries } from '../recovery/recoveries.js'
 import { sendFrame } from '../send-frame.js'
-import type { Health } from '../status/health.js'
 import type { PeerStatuses } from '../status/peer-statuses.js'
-import type { StatusSender } from '../status/status-sender.js'
-import { answerFetch } from '../transfer/answer-fetch.js'
 import { cutAtCertificates, openChain } from '../transfer/block-transfer.js'
 import { LongRun } from '../transfer/long-run.js'
-import type { SnapshotServer } from '../transfer/snapshot-server.js'
 import type { SnapshotTransfer } from '../transfer/snapshot-transfer.js'
 import type { BatchIntake } from './batch-intake.js'
-import type { BatchStore } from './batch-store.js'
 import { FirstTimes } from './first-times.js'
 import type { Ingress } from './ingress.js'
-import type { PeerBudgets } from './peer-budgets.js'
-import { type PeerTime, transportMs } from './peer-time.js'
+import { PeerRequests, type PeerRequestsModules } from './peer-requests.js'
+import { transportMs } from './peer-time.js'
 
 /**
  * Envelopes that are kept per peer for the next view (rule V3). Further ones are dropped, and the peer resends them.
@@ -42,21 +33,15 @@ import { type PeerTime, transportMs } from './peer-time.js'
 const NEXT_VIEW_ENVELOPES_MAX = 64
 /** The same limit in bytes. */
 const NEXT_VIEW_BYTES_MAX = 256 * 1024
-/** Size of the blocks in an answer to a non-voter, bytes. Smaller answers keep the voter's pauses short (rule O3). */
-const NON_VOTER_ANSWER_BYTES_MAX = 1024 * 1024
 /** Price of waking up for a non-voter's frame, which measurements miss, ms. */
 const NON_VOTER_FRAME_MS = 0.1
 /** All that an observer has to send. */
 const READING_FRAMES: ReadonlySet<Frame['kind']> = new Set(['status', 'pong', 'fetch', 'snapshot-request', 'compare'])
 
-export interface PeerFramesModules extends Pick<ReplicaModules, 'clock' | 'counters' | 'transport'> {
+export interface PeerFramesModules extends PeerRequestsModules, Pick<ReplicaModules, 'clock' | 'counters'> {
   readonly clocks: ClockWatch
   readonly ingress: Ingress
   readonly intake: BatchIntake
-  readonly store: BatchStore
-  readonly cores: CurrentCore
-  readonly chain: Chain
-  readonly snapshots: SnapshotServer
   readonly transfer: SnapshotTransfer
   readonly maintenance: LedgerMaintenance
   readonly recoveries: Recoveries
@@ -65,13 +50,7 @@ export interface PeerFramesModules extends Pick<ReplicaModules, 'clock' | 'count
   readonly twins: TwinWatch
   readonly readiness: Readiness
   readonly comparison: HeaderComparison
-  readonly budgets: PeerBudgets
-  readonly time: PeerTime
-  readonly health: Health
   readonly peers: PeerStatuses
-  readonly roles: PeerRoles
-  readonly statuses: StatusSender
-  readonly report: Report
 }
 
 /** Budget class of each kind of frame. Envelopes are charged by their message, malformed frames by their stream. */
@@ -117,7 +96,7 @@ interface Arrival {
 export class PeerFrames {
   readonly #context: ReplicaContext
   readonly #modules: PeerFramesModules
-  readonly #answerBytesMax: number
+  readonly #requests: PeerRequests
   readonly #longRun: LongRun
   readonly #firstTimes = memoize((_: ReplicaId) => new FirstTimes())
   readonly #early = new Map<ReplicaId, { readonly envelopes: Uint8Array[]; bytes: number }>()
@@ -126,7 +105,7 @@ export class PeerFrames {
   constructor(context: ReplicaContext, modules: PeerFramesModules, answerBytesMax: number = LIMITS.fetchReplyBytesMax) {
     this.#context = context
     this.#modules = modules
-    this.#answerBytesMax = answerBytesMax
+    this.#requests = new PeerRequests(context, modules, answerBytesMax)
     this.#longRun = new LongRun(context, modules.ingress)
   }
 
@@ -207,7 +186,8 @@ export class PeerFrames {
       case 'status':
         return this.#onStatus(from, frame.status)
       case 'fetch':
-        return this.#onFetch(arrival, frame)
+        arrival.isFirst = this.#requests.fetch(from, arrival.traffic, frame)
+        return
       case 'reply':
         return this.#onReply(arrival, frame)
       case 'certificate': {
@@ -240,7 +220,10 @@ export class PeerFrames {
         return told && this.#feed(told)
       }
       case 'snapshot-request':
-        return this.#onSnapshotRequest(arrival, frame)
+        if (this.#modules.roles.lastHeightFor(from) !== undefined) return
+        // It is charged later, when the answer is known.
+        arrival.isFirst = true
+        return this.#requests.snapshot(from, frame)
       case 'snapshot-reply':
         if (!health.isRunning) return
         // Blocks that are fetched for a repair belong to no snapshot.
@@ -355,31 +338,6 @@ export class PeerFrames {
     this.#feed({ kind: 'status', from, status, ...(finality === undefined ? {} : { finality }) })
   }
 
-  #onFetch(arrival: Arrival, { request }: Extract<Frame, { kind: 'fetch' }>): void {
-    const { from, traffic } = arrival
-    const { budgets, cores, chain, roles, statuses, store, time, transport } = this.#modules
-    const lastHeight = roles.lastHeightFor(from)
-    const allowed =
-      lastHeight === undefined
-        ? request
-        : { ...request, batches: [], values: [], toHeight: Math.min(request.toHeight, lastHeight) }
-    const bytesMax = Math.min(this.#answerBytesMax, time.sharesBudget(from) ? NON_VOTER_ANSWER_BYTES_MAX : Infinity)
-    const answered = answerFetch(allowed, { store, core: cores.core, chain }, this.#context.sha256, bytesMax)
-    if (request.batches.length > 0) this.#feed({ kind: 'fetched', from, batches: request.batches })
-    if (answered === undefined) return
-    const bytes = encodeFrame({ kind: 'reply', reply: answered.reply })
-    const handled = Math.max(bytes.length, answered.readBytes)
-    budgets.charge(from, 'pulls', { bytes: handled })
-    const { batches, blocks } = answered.reply
-    const last = blocks.findLast(({ body }) => body.length > 0)?.sealed.header.height
-    if (last !== undefined && batches.length === 0)
-      arrival.isFirst = this.#firstTimes(from).heights('blocks', request.fromHeight, last)
-    if (arrival.isFirst) time.chargeUseful(from, transportMs(handled))
-    else time.charge(from, 'pulls', transportMs(handled))
-    transport.send(from, traffic, bytes)
-    if (last !== undefined) statuses.served(from, last)
-  }
-
   #onReply(arrival: Arrival, { reply }: Extract<Frame, { kind: 'reply' }>): void {
     const { cores, ingress, chain } = this.#modules
     for (const bytes of reply.values) {
@@ -413,39 +371,6 @@ export class PeerFrames {
     arrival.brought = segments.at(-1)?.certificate.header
     chain.adopt({ segments })
     this.#feed({ kind: 'sent-blocks', from, to })
-  }
-
-  /**
-   * Reading continues during the answer, because the number of pending answers is limited. A non-voter waits for each
-   * answer, so that it cannot take all of these places before it has paid. Only a manifest may take too long for that.
-   */
-  #onSnapshotRequest(
-    arrival: Arrival,
-    { request }: Extract<Frame, { kind: 'snapshot-request' }>,
-  ): void | Promise<void> {
-    const { from } = arrival
-    const { budgets, chain, health, report, roles, snapshots, time, transport } = this.#modules
-    if (roles.lastHeightFor(from) !== undefined) return
-    // It is charged below, when the answer is known.
-    arrival.isFirst = true
-    const elapsedMs = time.stopwatch()
-    const answering = snapshots
-      .answer(request)
-      .then((reply) => {
-        if (reply === undefined || !health.isRunning) return
-        const bytes = encodeFrame({ kind: 'snapshot-reply', reply })
-        budgets.charge(from, 'pulls', { bytes: bytes.length })
-        const heights = reply.blocks.map((_, i) => Math.min(request.toHeight, chain.final) - i)
-        const parts = [...heights, ...request.chunks.slice(0, reply.chunks.length)]
-        const isFirst = this.#firstTimes(from).parts(snapshots.newest(), parts)
-        const ms = elapsedMs(bytes.length) + transportMs(bytes.length)
-        if (isFirst) time.chargeUseful(from, ms)
-        else time.charge(from, 'pulls', ms)
-        transport.send(from, 'transfer', bytes)
-      })
-      .catch((error: unknown) => report({ kind: 'failed', error }))
-    const isManifest = request.manifest && request.fromHeight === 0 && request.fromReceipt === undefined
-    return time.sharesBudget(from) && !isManifest ? answering : undefined
   }
 }
 

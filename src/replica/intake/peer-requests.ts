@@ -1,0 +1,100 @@
+import { memoize } from '../../base/memoize.js'
+import { encodeFrame, type Frame } from '../../protocol/codec/frame.js'
+import type { TrafficClass } from '../../protocol/ports.js'
+import type { ReplicaId } from '../../protocol/types/index.js'
+import type { ReplicaContext, ReplicaModules } from '../context.js'
+import type { Report } from '../events.js'
+import type { Chain } from '../execution/staged-chain.js'
+import type { CurrentCore } from '../ordering/current-core.js'
+import type { PeerRoles } from '../ordering/peer-roles.js'
+import type { Health } from '../status/health.js'
+import type { StatusSender } from '../status/status-sender.js'
+import { answerFetch } from '../transfer/answer-fetch.js'
+import type { SnapshotServer } from '../transfer/snapshot-server.js'
+import type { BatchStore } from './batch-store.js'
+import { FirstTimes } from './first-times.js'
+import type { PeerBudgets } from './peer-budgets.js'
+import { type PeerTime, transportMs } from './peer-time.js'
+
+/** Size of the blocks in an answer to a non-voter, bytes. Smaller answers keep the voter's pauses short (rule O3). */
+const NON_VOTER_ANSWER_BYTES_MAX = 1024 * 1024
+
+export interface PeerRequestsModules extends Pick<ReplicaModules, 'transport'> {
+  readonly budgets: PeerBudgets
+  readonly cores: CurrentCore
+  readonly chain: Chain
+  readonly report: Report
+  readonly roles: PeerRoles
+  readonly statuses: StatusSender
+  readonly store: BatchStore
+  readonly time: PeerTime
+  readonly health: Health
+  readonly snapshots: SnapshotServer
+}
+
+/** Serves peers' requests for batches, blocks and snapshots, and charges each peer for its replies. */
+export class PeerRequests {
+  readonly #context: ReplicaContext
+  readonly #modules: PeerRequestsModules
+  readonly #answerBytesMax: number
+  readonly #firstTimes = memoize((_: ReplicaId) => new FirstTimes())
+
+  constructor(context: ReplicaContext, modules: PeerRequestsModules, answerBytesMax: number) {
+    this.#context = context
+    this.#modules = modules
+    this.#answerBytesMax = answerBytesMax
+  }
+
+  /** @returns whether the peer got these blocks for the first time, which costs it nothing (rule P3) */
+  fetch(from: ReplicaId, traffic: TrafficClass, { request }: Extract<Frame, { kind: 'fetch' }>): boolean {
+    const { budgets, cores, chain, report, roles, statuses, store, time, transport } = this.#modules
+    const lastHeight = roles.lastHeightFor(from)
+    const allowed =
+      lastHeight === undefined
+        ? request
+        : { ...request, batches: [], values: [], toHeight: Math.min(request.toHeight, lastHeight) }
+    const bytesMax = Math.min(this.#answerBytesMax, time.sharesBudget(from) ? NON_VOTER_ANSWER_BYTES_MAX : Infinity)
+    const answered = answerFetch(allowed, { store, core: cores.core, chain }, this.#context.sha256, bytesMax)
+    if (request.batches.length > 0)
+      report({ kind: 'input', input: { kind: 'fetched', from, batches: request.batches } })
+    if (answered === undefined) return false
+    const bytes = encodeFrame({ kind: 'reply', reply: answered.reply })
+    const handled = Math.max(bytes.length, answered.readBytes)
+    budgets.charge(from, 'pulls', { bytes: handled })
+    const { batches, blocks } = answered.reply
+    const last = blocks.findLast(({ body }) => body.length > 0)?.sealed.header.height
+    const isFirst =
+      last !== undefined && batches.length === 0 && this.#firstTimes(from).heights('blocks', request.fromHeight, last)
+    if (isFirst) time.chargeUseful(from, transportMs(handled))
+    else time.charge(from, 'pulls', transportMs(handled))
+    transport.send(from, traffic, bytes)
+    if (last !== undefined) statuses.served(from, last)
+    return isFirst
+  }
+
+  /**
+   * Reading continues during the answer, because the number of pending answers is limited. A non-voter waits for each
+   * answer, so that it cannot take all of these places before it has paid. Only a manifest may take too long for that.
+   */
+  snapshot(from: ReplicaId, { request }: Extract<Frame, { kind: 'snapshot-request' }>): void | Promise<void> {
+    const { budgets, chain, health, report, snapshots, time, transport } = this.#modules
+    const elapsedMs = time.stopwatch()
+    const answering = snapshots
+      .answer(request)
+      .then((reply) => {
+        if (reply === undefined || !health.isRunning) return
+        const bytes = encodeFrame({ kind: 'snapshot-reply', reply })
+        budgets.charge(from, 'pulls', { bytes: bytes.length })
+        const heights = reply.blocks.map((_, i) => Math.min(request.toHeight, chain.final) - i)
+        const parts = [...heights, ...request.chunks.slice(0, reply.chunks.length)]
+        const isFirst = this.#firstTimes(from).parts(snapshots.newest(), parts)
+        const ms = elapsedMs(bytes.length) + transportMs(bytes.length)
+        if (isFirst) time.chargeUseful(from, ms)
+        else time.charge(from, 'pulls', ms)
+        transport.send(from, 'transfer', bytes)
+      })
+      .catch((error: unknown) => report({ kind: 'failed', error }))
+    const isManifest = request.manifest && request.fromHeight === 0 && request.fromReceipt === undefined
+    return time.sharesBudget(from) && !isManifest ? answering : undefined
+  }
+}
