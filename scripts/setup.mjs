@@ -2,16 +2,7 @@
 // Uses nothing but Node, since nothing else may be there yet.
 import { spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
-import {
-  copyFileSync,
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs'
+import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { buildIfChanged } from './build-stamp.mjs'
@@ -65,17 +56,28 @@ function install() {
 }
 
 /**
+ * Runs a build step unless its inputs, its outputs and the dependencies are unchanged.
+ * @param {string} name
+ * @param {{ inputs: readonly string[], outputs: readonly string[] }} paths relative to the checkout
+ * @param {() => void} build
+ */
+function step(name, { inputs, outputs }, build) {
+  const shared = ['package.json', 'node_modules/.etalon-lock', 'scripts/setup.mjs']
+  const paths = {
+    stamp: join(root, `dist/.${name}`),
+    inputs: [...inputs, ...shared].map((path) => join(root, path)),
+    outputs: outputs.map((path) => join(root, path)),
+  }
+  buildIfChanged(paths, build)
+}
+
+/**
  * The compiler needs several seconds just to find that nothing changed.
  * @param {boolean} checkTypes
  */
 function compileIfChanged(checkTypes) {
-  const inputs = ['src', 'bench', 'tsconfig.json', 'package.json', 'node_modules/.etalon-lock', 'scripts/setup.mjs']
-  const paths = {
-    stamp: join(root, checkTypes ? 'dist/.checked' : 'dist/.compiled'),
-    inputs: inputs.map((path) => join(root, path)),
-    outputs: [join(root, 'dist/.tsbuildinfo')],
-  }
-  buildIfChanged(paths, () => compile(checkTypes))
+  const paths = { inputs: ['src', 'bench', 'tsconfig.json'], outputs: ['dist/.tsbuildinfo'] }
+  step(checkTypes ? 'checked' : 'compiled', paths, () => compile(checkTypes))
 }
 
 /** @param {boolean} checkTypes */
@@ -105,49 +107,38 @@ function removeOrphans() {
   }
 }
 
-/** @param {string} path */
-const changedMs = (path) => statSync(join(root, path), { throwIfNoEntry: false })?.mtimeMs ?? 0
-
-/** Meters the engine of the sandbox unless it is newer than everything that it is made from. */
 function buildEngine() {
-  const inputs = ['node_modules/.etalon-lock', 'scripts/meter-wasm.mjs', 'src/contracts/sandbox/engine.ts']
-  if (changedMs('dist/sandbox/engine-1.wasm') > Math.max(...inputs.map(changedMs))) return
-  run('the build of the sandbox', process.execPath, [join(root, 'scripts/build-engine.mjs')])
+  const inputs = ['scripts/build-engine.mjs', 'scripts/meter-wasm.mjs', 'src/contracts/sandbox/engine.ts']
+  step('sandbox', { inputs, outputs: ['dist/sandbox'] }, () =>
+    run('the build of the sandbox', process.execPath, [join(root, 'scripts/build-engine.mjs')]),
+  )
 }
 
 function buildKernel() {
-  const inputs = ['node_modules/.etalon-lock', 'scripts/build-kernel.mjs', 'src/base/crypto/sha256-kernel.wat']
-  if (changedMs('dist/kernel/sha256.wasm') > Math.max(...inputs.map(changedMs))) return
-  run('the build of the SHA-256 kernel', process.execPath, [join(root, 'scripts/build-kernel.mjs')])
+  const inputs = ['scripts/build-kernel.mjs', 'src/base/crypto/sha256-kernel.wat']
+  step('kernel', { inputs, outputs: ['dist/kernel'] }, () =>
+    run('the build of the SHA-256 kernel', process.execPath, [join(root, 'scripts/build-kernel.mjs')]),
+  )
 }
 
-/** Bundles the program unless the bundle is newer than everything that it is made from. */
+/** Stands in for the compiled program. The compiler rewrites its build info only if something changed. */
+const COMPILED = ['dist/.tsbuildinfo', 'src/protocol/codec/generated/wire.js']
+
 function bundle() {
-  // The compiler writes its build info only if something changed. The bundler writes the licenses last.
-  const inputs = [
-    'dist/.tsbuildinfo',
-    'src/protocol/codec/generated/wire.js',
-    'node_modules/.etalon-lock',
-    'package.json',
-    'scripts/bundle.mjs',
-    'scripts/licenses.mjs',
-    'scripts/unreached.mjs',
-  ]
-  if (changedMs('dist/bundle/cli/licenses.txt') > Math.max(...inputs.map(changedMs))) return
-  say('bundling the program')
-  run('the bundler', process.execPath, [join(root, 'scripts/bundle.mjs')])
+  const inputs = [...COMPILED, 'scripts/bundle.mjs', 'scripts/licenses.mjs', 'scripts/unreached.mjs']
+  // Not the whole folder, because npm changes the mode of the executable whenever it links it.
+  step('bundle', { inputs, outputs: ['dist/bundle/cli/licenses.txt'] }, () => {
+    say('bundling the program')
+    run('the bundler', process.execPath, [join(root, 'scripts/bundle.mjs')])
+  })
 }
 
-/** Builds the pages of the dashboard if one of their sources changed. */
 function buildDashboard() {
-  const built = join(root, 'dist/dashboard/index.html')
-  const builtMs = statSync(built, { throwIfNoEntry: false })?.mtimeMs ?? 0
-  const sources = readdirSync(join(root, 'dashboard'), { recursive: true, withFileTypes: true })
-  const sourcesMs = sources.map((entry) => statSync(join(entry.parentPath, entry.name)).mtimeMs)
-  const client = statSync(join(root, 'dist/.tsbuildinfo')).mtimeMs
-  if (builtMs > Math.max(client, ...sourcesMs)) return
-  say('building the dashboard')
-  run('the build of the dashboard', process.execPath, [join(root, 'scripts/build-dashboard.mjs')])
+  const scripts = ['scripts/build-dashboard.mjs', 'scripts/licenses.mjs', 'scripts/without-lookups.mjs']
+  step('dashboard', { inputs: [...COMPILED, ...scripts, 'dashboard'], outputs: ['dist/dashboard'] }, () => {
+    say('building the dashboard')
+    run('the build of the dashboard', process.execPath, [join(root, 'scripts/build-dashboard.mjs')])
+  })
 }
 
 export function setup({ build = true, checkTypes = true } = {}) {
