@@ -74,7 +74,7 @@ const bank = defineContract({
 const flood = defineQuery({ summary: '', args: object({}), refusals: [], handler: () => 'x'.repeat(70_000) })
 const old = { ...defineContract({ name: 'old' }), methods: {}, queries: { flood } }
 
-/** Long, so that no call expires because the machine is slow. */
+/** Gives calls the client's full validity period, which a slow machine needs. */
 const parameters = { dedupWindowMs: 600_000 }
 
 describe('a network in this process', () => {

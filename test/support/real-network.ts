@@ -37,7 +37,7 @@ export class RealNetwork {
       replicas,
       ports,
       createdMs: Date.now(),
-      // Long, so that no transaction expires because the machine is slow.
+      // Gives transactions the client's full validity period, which a slow machine needs.
       parameters: { dedupWindowMs: 600_000 },
     })
     network.#configs = made.replicas.map(({ config }) => config)
