@@ -1,6 +1,6 @@
 // Keeps compiled modules out of the package if no program can load them. The command line has its own bundle.
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
-import { dirname, join, resolve } from 'node:path'
+import { basename, dirname, join, resolve } from 'node:path'
 import { portablePath } from '../dist/src/platform/files.js'
 
 /** What the bundle of the command line loads by its path. */
@@ -27,7 +27,8 @@ function reachedFrom(entries) {
 }
 
 /**
- * Lists the other files of dist/src in its .npmignore.
+ * Lists the other files of dist/src in one .npmignore per folder. npm matches each file against every rule above it, so
+ * a single list would make packing three times slower.
  * @param {string} root of the package
  * @returns {void}
  */
@@ -44,6 +45,7 @@ export function leaveOutUnreached(root) {
     (file) => file.endsWith('.js') && LOADED_BY_THE_COMMAND.some((it) => nameOf(file).startsWith(it)),
   )
   const reached = reachedFrom([...named, ...loaded])
-  const lines = files.filter((file) => !reached.has(file)).map((file) => `/${nameOf(file)}\n`)
-  writeFileSync(join(compiled, '.npmignore'), lines.join(''))
+  const ignored = new Map(files.map((file) => [dirname(file), []]))
+  for (const file of files) if (!reached.has(file)) ignored.get(dirname(file)).push(`/${basename(file)}\n`)
+  for (const [folder, lines] of ignored) writeFileSync(join(folder, '.npmignore'), lines.join(''))
 }
