@@ -1,9 +1,9 @@
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
-import { setTimeout } from 'node:timers/promises'
 import { afterAll, afterEach, expect } from 'vitest'
 import { freePorts } from '../../src/node/local-ports.js'
+import { backoff } from './backoff.js'
 import { matches, stepsOf } from './console.js'
 import { Terminal } from './terminal.js'
 
@@ -54,10 +54,11 @@ export async function journey() {
   /** Runs a command until its output is the expected one, because the state of replicas may need a moment. */
   async function outputOf(command: string, isExpected: (output: string) => boolean): Promise<string> {
     const endMs = Date.now() + (/^etalon (status|why)/.test(command) ? WAIT_MS_MAX : 0)
+    const pause = backoff(POLL_MS)
     for (;;) {
       const output = await terminal.run(command)
       if (isExpected(output) || Date.now() >= endMs) return output
-      await setTimeout(POLL_MS)
+      await pause()
     }
   }
 

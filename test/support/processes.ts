@@ -6,6 +6,7 @@ import { type ClusterOptions, LocalCluster } from '../../dist/src/node/local-clu
 import { nativeSuite } from '../../src/base/crypto/native.js'
 import { EtalonClient, type Identity } from '../../src/client/index.js'
 import { createSigner } from '../../src/node/keys/signer.js'
+import { backoff } from './backoff.js'
 import { NodeCluster } from './node-cluster.js'
 
 const LOG_TAIL_LENGTH = 4_000
@@ -165,6 +166,7 @@ function adminIdentity(cluster: LocalCluster | NodeCluster, id: number): Identit
 /** Polls until a condition holds. A rejected promise counts as false. */
 export async function eventually(condition: () => boolean | Promise<boolean>, what: string): Promise<void> {
   const end = Date.now() + WAIT_MS_MAX
+  const pause = backoff(20)
   let last: unknown
   for (;;) {
     try {
@@ -174,6 +176,6 @@ export async function eventually(condition: () => boolean | Promise<boolean>, wh
       last = error
     }
     if (Date.now() > end) throw new Error(`waited ${WAIT_MS_MAX} ms in vain: ${what}`, { cause: last })
-    await new Promise((resolve) => setTimeout(resolve, 20))
+    await pause()
   }
 }
