@@ -286,6 +286,8 @@ describe.each(WAYS)('the package %s', (way) => {
     })
   })
 
+  if (!isCampaign) return
+
   // The releases from 1e5742b to 26fc2e1 have the same code for these.
   describe('with the other examples of the releases', () => {
     const example = (name: string, ...args: readonly string[]) => run(here.app, node, `examples/${name}`, ...args)

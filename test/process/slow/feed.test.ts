@@ -16,6 +16,7 @@ import type { ProvenBlockDocument } from '../../../src/protocol/codec/proven-blo
 import { ODD_TEXT, openExport, populate, questions } from '../../apps/export/support.js'
 import { temporaryFolder } from '../../cli/support.js'
 import { eventually, Processes } from '../../support/processes.js'
+import { isLong } from '../../support/search.js'
 
 if (!hasPostgres) console.warn('PostgreSQL is not installed, so the tests of the feed are skipped')
 
@@ -42,7 +43,11 @@ describe.skipIf(!hasPostgres)('a feed into PostgreSQL', () => {
     const client = network.client(0)
     const load = Array.from({ length: 8 }, async () => {
       const entry = { category: 'load', subject: ODD_TEXT, payload: 'x' }
-      while (isLoaded) await client.submit('logbook', 'append', entry).catch(() => sleep(100))
+      while (isLoaded) {
+        await client.submit('logbook', 'append', entry).catch(() => sleep(100))
+        // Only the campaigns let the load take all the CPU time.
+        if (!isLong) await sleep(400)
+      }
     })
     const fed = async (what: string) => {
       const height = (await network.height()) + 2

@@ -52,11 +52,9 @@ describe.each(RELEASES)('the gateways of %s', (release) => {
     expect(await verifyEvidence(changed, { genesis }).catch(() => ({ valid: false }))).toMatchObject({ valid: false })
   })
 
-  const cases = [
-    ['batch', 'a folder'],
-    ['single', 'a folder'],
-  ]
-  // Only the campaigns move the folders of older releases to PostgreSQL.
+  const cases = [['batch', 'a folder']]
+  // CI runs the mode `single` once for each gateway format, and moves only the newest folders to PostgreSQL.
+  if (isLong || release !== 'f2da1a4') cases.push(['single', 'a folder'])
   if (isLong || release === RELEASES.at(-1)) cases.push(['batch', 'PostgreSQL'])
 
   it.for(cases)(

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { eventually } from '../../../support/processes.js'
+import { isLong } from '../../../support/search.js'
 import { ETALON, filesIn, launch, processesIn, replicasIn, rowsOf, SHORT } from '../support.js'
 
 let folder: string
@@ -96,15 +97,16 @@ it('draws a timeline across a killed leader', async () => {
   expect(readFileSync(join(out, 'timeline.svg'), 'utf8')).toContain('<polyline')
 })
 
-it('replaces a leader that is slow', async () => {
-  const slow = ['--slow-leader-at', '0s', '--pause', '5000', '--for', '12s', '--warm-up', '0s']
-  const { exit, stdout, stderr } = await bench('--rate', '20', ...slow).ended
-  expect(exit, stderr).toBe(0)
-  expect(stdout).toMatch(/\d leader changes?/)
-  expect(rowsOf(out)).toMatchObject([{ slowLeaderAtMs: '0', pauseMs: '5000', divergent: '0' }])
-  expect(readFileSync(join(out, 'timeline.svg'), 'utf8')).toContain('the leader is slow')
-  expect(processesIn(folder)).toEqual([])
-})
+if (isLong)
+  it('replaces a leader that is slow', async () => {
+    const slow = ['--slow-leader-at', '0s', '--pause', '5000', '--for', '12s', '--warm-up', '0s']
+    const { exit, stdout, stderr } = await bench('--rate', '20', ...slow).ended
+    expect(exit, stderr).toBe(0)
+    expect(stdout).toMatch(/\d leader changes?/)
+    expect(rowsOf(out)).toMatchObject([{ slowLeaderAtMs: '0', pauseMs: '5000', divergent: '0' }])
+    expect(readFileSync(join(out, 'timeline.svg'), 'utf8')).toContain('the leader is slow')
+    expect(processesIn(folder)).toEqual([])
+  })
 
 it("runs the manual's own workload, with a matrix of delays, over a shell that greets without a line break", async () => {
   const [module, ssh] = [join(folder, '=my, bench.mjs'), join(folder, 'ssh')]

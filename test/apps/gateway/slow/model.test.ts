@@ -41,7 +41,7 @@ const STORES = [
   {
     name: 'PostgreSQL',
     isThere: hasPostgres,
-    seeds: 4,
+    seeds: shortOrLong(2, 4),
     open: async () =>
       new Store(await PostgresEngine.open({ url: postgres.url(), schema: 'model' }, { network: 'network' })),
     remove: () => postgres.query('DROP SCHEMA model CASCADE'),
