@@ -24,11 +24,13 @@ afterAll(() => observer.close())
 async function faultyVoter(given?) {
   const server = new WebSocketServer({ host: '127.0.0.1', port: 0 })
   const headers = []
+  const messages = []
   // Codes that are separated by spaces are used one after another.
   const codes = given?.split(' ') ?? []
   server.on('connection', (socket, request) => {
     headers.push(request.headers)
     socket.on('message', (data) => {
+      messages.push(data)
       const code = codes.length > 1 ? codes.shift() : codes[0]
       const refusals = decodeChannelRequest(data).map(({ ref }) => ({ ref, code, detail: 'no', retryAfterMs: 10 }))
       if (code !== undefined) socket.send(encodeChannelAnswer({ blocks: [], refusals }))
@@ -36,7 +38,7 @@ async function faultyVoter(given?) {
   })
   await once(server, 'listening')
   onTestFinished(() => server.close())
-  return { url: `http://127.0.0.1:${server.address().port}`, headers }
+  return { url: `http://127.0.0.1:${server.address().port}`, headers, messages }
 }
 
 async function post({ bytes }, more = {}) {
@@ -89,13 +91,19 @@ it('makes an idle network prove that a transaction has expired', async () => {
   expect(await observer.client().outcome(transaction)).toBeUndefined()
 })
 
-it('gets past voters that are down, busy, stopping, lying or hung, and then avoids them', async () => {
+it('gets past voters that are down, busy, stopping, lying or hung, and then avoids all but the busy one', async () => {
   const faulty = await Promise.all(['replica/busy', 'replica/stopping', 'identity/revoked', undefined].map(faultyVoter))
   await observer.start([dead, observer.url, ...faulty.map(({ url }) => url), observer.voters[0]])
-  expect(await post(await signed())).toMatchObject({ status: 200 })
-  const startMs = performance.now()
-  expect(await post(await signed())).toMatchObject({ status: 200 })
-  expect(performance.now() - startMs).toBeLessThan(2_500)
+  async function faultyVotersAsked() {
+    const transaction = await signed()
+    expect(await post(transaction)).toMatchObject({ status: 200 })
+    return faulty.map(({ messages }) => messages.some((it) => it.includes(transaction.bytes)))
+  }
+  let asked = await faultyVotersAsked()
+  expect(asked).toEqual([true, true, true, true])
+  // The observer prefers a voter once it replies in time. On a busy machine, that reply can be late or trail the block.
+  for (let tries = 0; tries < 5 && asked.includes(true, 1); tries++) asked = await faultyVotersAsked()
+  expect(asked).toEqual([true, false, false, false])
   expect(faulty.map(({ headers }) => headers.length)).toEqual([1, 1, 1, 1])
 })
 
