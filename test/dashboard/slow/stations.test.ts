@@ -84,7 +84,7 @@ describe.skipIf(!isInstalled)('the dashboard of a network with listed stations',
     const page = await open('#/blocks')
     const value = { register: { region: 'sp', stations: 9, surveyed: 9 }, stations: [], complete: false }
     await page.route('**/v1/query/fuel/stationRanking', (route) => route.fulfill({ json: { height: 1, value } }))
-    await page.getByRole('link', { name: 'Fuel' }).click()
+    await page.getByRole('link', { name: 'Fuel', exact: true }).click()
     await expect
       .poll(() => page.locator('.problem').allTextContents(), POLL)
       .toEqual([expect.stringMatching(/not complete/)])
