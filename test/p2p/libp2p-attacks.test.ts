@@ -128,7 +128,8 @@ describe('sockets without a handshake', () => {
   })
 
   it('do not lock out an honest replica: more than there are slots, from the host of a peer', async () => {
-    const fabric = createFabric()
+    // Only eviction may free a slot, however long it takes to open the sockets.
+    const fabric = createFabric({ handshakeMsMax: 3_600_000 })
     const [a, b] = await honestPair(fabric)
     for (let i = 0; i < DEFAULT_LIMITS.pendingPerPeerHostMax + 50; i++) await openSocket(a)
     await until('the oldest are cut', () => a.count('refused.pendingSocket') >= 50)
