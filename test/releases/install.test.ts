@@ -286,6 +286,7 @@ describe.each(WAYS)('the package %s', (way) => {
     })
   })
 
+  // The remaining tests are slow and cover older releases, so only the campaigns run them.
   if (!isCampaign) return
 
   // The releases from 1e5742b to 26fc2e1 have the same code for these.

@@ -97,6 +97,7 @@ it('draws a timeline across a killed leader', async () => {
   expect(readFileSync(join(out, 'timeline.svg'), 'utf8')).toContain('<polyline')
 })
 
+// Too slow for CI, where the previous test covers a leader change.
 if (isLong)
   it('replaces a leader that is slow', async () => {
     const slow = ['--slow-leader-at', '0s', '--pause', '5000', '--for', '12s', '--warm-up', '0s']
