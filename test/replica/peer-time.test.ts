@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { FirstTimes } from '../../src/replica/intake/first-times.js'
+import { HighWaterMark, ServedParts } from '../../src/replica/intake/first-times.js'
 import { PeerTime } from '../../src/replica/intake/peer-time.js'
 import { testBatch } from '../consensus/cluster.js'
 import { silent } from '../support/in-process.js'
@@ -13,11 +13,22 @@ it('P3: tasks run early only while their author can pay, and a deposit returns o
   expect([pay(2), pay(3)]).toEqual([true, false])
 })
 
+it('P3: each height is free once, and only in ascending order', () => {
+  const mark = new HighWaterMark()
+  expect([1, 1, 5, 2, 3].map((height) => mark.advance(height))).toEqual([true, false, true, false, false])
+  expect([mark.advance(6, 9), mark.advance(9, 12), mark.advance(12), mark.advance(13)]).toEqual([
+    true,
+    false,
+    false,
+    true,
+  ])
+})
+
 it('P3: each part of a snapshot is free once', () => {
-  const first = new FirstTimes()
+  const served = new ServedParts()
   const requests = [['a', 7], ['b'], ['c', 'a'], ['d', 'd'], []]
-  expect(requests.map((parts) => first.parts(10, parts))).toEqual([true, true, false, false, false])
-  expect(first.parts(20, ['a'])).toBe(true)
+  expect(requests.map((parts) => served.add(10, parts))).toEqual([true, true, false, false, false])
+  expect(served.add(20, ['a'])).toBe(true)
 })
 
 it('O3: greedy non-voters share one budget, and neither a modest one nor a voter waits for them', () => {

@@ -1,25 +1,31 @@
 import { type Height, LIMITS } from '../../protocol/types/index.js'
 
-/** Remembered parts of snapshots: all chunks of one, and as many blocks. */
+/** Tracks the work that a correct peer needs only once. A peer is charged CPU time only for repeats (rule P3). */
+
+/** Snapshot parts remembered per peer: every chunk of one snapshot, and as many blocks. */
 const PARTS_MAX = 2 * LIMITS.snapshotChunksMax
 
-/** Recognises the work that a correct peer needs once. Only repetitions cost it processor time (rule P3). */
-export class FirstTimes {
-  readonly #highest = { propose: 0, write: 0, accept: 0, blocks: 0 }
+/** The highest height that a peer has voted at, or has been served. */
+export class HighWaterMark {
+  #highest: Height = 0
+
+  /** Records a range of heights, and returns whether it lies above all earlier ones. */
+  advance(from: Height, to: Height = from): boolean {
+    const isNew = from > this.#highest
+    this.#highest = Math.max(this.#highest, to)
+    return isNew
+  }
+}
+
+/** The snapshot chunks and blocks that a peer has been served since the newest snapshot was taken. */
+export class ServedParts {
   readonly #parts = new Set<string | Height>()
   #snapshot: Height = 0
 
-  /** Notes the height of a vote, or the heights of served blocks. Returns whether they lie above all earlier ones. */
-  heights(of: 'propose' | 'write' | 'accept' | 'blocks', from: Height, to: Height = from): boolean {
-    const highest = this.#highest[of]
-    this.#highest[of] = Math.max(highest, to)
-    return from > highest
-  }
-
-  /** Notes served chunks or blocks of a snapshot. Returns whether all are new since the newest snapshot was taken. */
-  parts(newest: Height, parts: readonly (string | Height)[]): boolean {
-    if (newest !== this.#snapshot) this.#parts.clear()
-    this.#snapshot = newest
+  /** Records the parts of a reply, and returns whether all of them are new. */
+  add(newestSnapshot: Height, parts: readonly (string | Height)[]): boolean {
+    if (newestSnapshot !== this.#snapshot) this.#parts.clear()
+    this.#snapshot = newestSnapshot
     const size = this.#parts.size + parts.length
     if (parts.length === 0 || size > PARTS_MAX) return false
     for (const part of parts) this.#parts.add(part)

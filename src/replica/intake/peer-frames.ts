@@ -22,7 +22,7 @@ import { cutAtCertificates, openChain } from '../transfer/block-transfer.js'
 import { LongRun } from '../transfer/long-run.js'
 import type { SnapshotTransfer } from '../transfer/snapshot-transfer.js'
 import type { BatchIntake } from './batch-intake.js'
-import { FirstTimes } from './first-times.js'
+import { HighWaterMark } from './first-times.js'
 import type { Ingress } from './ingress.js'
 import { PeerRequests, type PeerRequestsModules } from './peer-requests.js'
 import { transportMs } from './peer-time.js'
@@ -98,7 +98,11 @@ export class PeerFrames {
   readonly #modules: PeerFramesModules
   readonly #requests: PeerRequests
   readonly #longRun: LongRun
-  readonly #firstTimes = memoize((_: ReplicaId) => new FirstTimes())
+  readonly #votedHeights = memoize((_: ReplicaId) => ({
+    propose: new HighWaterMark(),
+    write: new HighWaterMark(),
+    accept: new HighWaterMark(),
+  }))
   readonly #early = new Map<ReplicaId, { readonly envelopes: Uint8Array[]; bytes: number }>()
 
   /** @param answerBytesMax maximum size of the blocks in an answer to a peer, bytes */
@@ -235,7 +239,7 @@ export class PeerFrames {
     const { message, sender } = carried?.signed ?? {}
     if (message === undefined || sender !== from || !('height' in message)) return false
     const isNear = Math.abs(message.height - this.#modules.chain.final) <= 2 * this.#context.genesis.parameters.window
-    return isNear && this.#firstTimes(from).heights(message.kind, message.height)
+    return isNear && this.#votedHeights(from)[message.kind].advance(message.height)
   }
 
   #feed(input: Input): void {

@@ -12,7 +12,7 @@ import type { StatusSender } from '../status/status-sender.js'
 import { answerFetch } from '../transfer/answer-fetch.js'
 import type { SnapshotServer } from '../transfer/snapshot-server.js'
 import type { BatchStore } from './batch-store.js'
-import { FirstTimes } from './first-times.js'
+import { HighWaterMark, ServedParts } from './first-times.js'
 import type { PeerBudgets } from './peer-budgets.js'
 import { type PeerTime, transportMs } from './peer-time.js'
 
@@ -37,7 +37,8 @@ export class PeerRequests {
   readonly #context: ReplicaContext
   readonly #modules: PeerRequestsModules
   readonly #answerBytesMax: number
-  readonly #firstTimes = memoize((_: ReplicaId) => new FirstTimes())
+  readonly #servedBlocks = memoize((_: ReplicaId) => new HighWaterMark())
+  readonly #servedParts = memoize((_: ReplicaId) => new ServedParts())
 
   constructor(context: ReplicaContext, modules: PeerRequestsModules, answerBytesMax: number) {
     this.#context = context
@@ -64,7 +65,7 @@ export class PeerRequests {
     const { batches, blocks } = answered.reply
     const last = blocks.findLast(({ body }) => body.length > 0)?.sealed.header.height
     const isFirst =
-      last !== undefined && batches.length === 0 && this.#firstTimes(from).heights('blocks', request.fromHeight, last)
+      last !== undefined && batches.length === 0 && this.#servedBlocks(from).advance(request.fromHeight, last)
     if (isFirst) time.chargeUseful(from, transportMs(handled))
     else time.charge(from, 'pulls', transportMs(handled))
     transport.send(from, traffic, bytes)
@@ -87,7 +88,7 @@ export class PeerRequests {
         budgets.charge(from, 'pulls', { bytes: bytes.length })
         const heights = reply.blocks.map((_, i) => Math.min(request.toHeight, chain.final) - i)
         const parts = [...heights, ...request.chunks.slice(0, reply.chunks.length)]
-        const isFirst = this.#firstTimes(from).parts(snapshots.newest(), parts)
+        const isFirst = this.#servedParts(from).add(snapshots.newest(), parts)
         const ms = elapsedMs(bytes.length) + transportMs(bytes.length)
         if (isFirst) time.chargeUseful(from, ms)
         else time.charge(from, 'pulls', ms)
