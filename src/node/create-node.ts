@@ -182,7 +182,9 @@ export async function startNode(given: NodeConfig, tuned: TunedOptions): Promise
     const addressed = withAddresses(transport, config.peers)
     const { forwardTo = [] } = config.observer ?? {}
     const forwarder =
-      forwardTo.length === 0 ? undefined : new VoterForwarder(forwardTo, context, { ...options, counters })
+      forwardTo.length === 0
+        ? undefined
+        : new VoterForwarder(forwardTo, context, { ...options, clock: systemClock, counters })
     const replica: Replica = new Replica(
       context,
       {

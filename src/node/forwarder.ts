@@ -30,21 +30,27 @@ export const FORWARD_WAIT_MS_MAX = 2_500
 const REDIAL_MS = 500
 const HEADERS = { [FORWARDED_HEADER]: 'true' }
 
+type ForwarderModules = Pick<ReplicaModules, 'clock' | 'counters' | 'logger'>
+
 /** Forwards an observer's transactions over one channel per voter. Like a client, it believes no single refusal. */
 export class VoterForwarder implements Forwarder {
   readonly #context: ReplicaContext
-  readonly #modules: Pick<ReplicaModules, 'counters' | 'logger'>
+  readonly #modules: ForwarderModules
   readonly #light: LightClient
   readonly #requests: Requests
   readonly #channels = new Map<string, Promise<Channel>>()
   readonly #sockets = new Set<WebSocket>()
   problem: string | undefined
 
-  constructor(urls: readonly string[], context: ReplicaContext, modules: Pick<ReplicaModules, 'counters' | 'logger'>) {
+  constructor(urls: readonly string[], context: ReplicaContext, modules: ForwarderModules) {
     this.#context = context
     this.#modules = modules
     this.#light = new LightClient(context.genesis, context.suite)
-    this.#requests = new Requests({ urls, timeoutMs: FORWARD_WAIT_MS_MAX }, this.#light, context.sha256)
+    this.#requests = new Requests(
+      { urls, clock: modules.clock, timeoutMs: FORWARD_WAIT_MS_MAX },
+      this.#light,
+      context.sha256,
+    )
   }
 
   async forward(transaction: Transaction, settles: boolean, isAwaited: () => boolean): Promise<Refusal | undefined> {

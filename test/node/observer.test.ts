@@ -5,9 +5,11 @@ import { WebSocketServer } from 'ws'
 import { EtalonClient, encodeCall } from '../../src/client/index.js'
 import { NetworkClock } from '../../src/client/network-clock.js'
 import { logbook } from '../../src/contracts/index.js'
+import { FORWARD_WAIT_MS_MAX, VoterForwarder } from '../../src/node/forwarder.js'
 import { freePorts } from '../../src/node/local-ports.js'
 import { decodeChannelRequest, encodeChannelAnswer } from '../../src/protocol/codec/channel.js'
 import { inProcess, lastJson } from '../cli/support.js'
+import { silent } from '../support/in-process.js'
 import { RealObserver } from '../support/real-observer.js'
 
 const entry = { category: 'c', subject: 's', payload: 'p' }
@@ -21,7 +23,7 @@ beforeAll(async () => {
 afterAll(() => observer.close())
 
 /** Starts a stand-in for a voter that refuses everything with a code, or never answers. */
-async function faultyVoter(given?) {
+async function faultyVoter(given?, onTransaction?) {
   const server = new WebSocketServer({ host: '127.0.0.1', port: 0 })
   const headers = []
   const messages = []
@@ -31,6 +33,7 @@ async function faultyVoter(given?) {
     headers.push(request.headers)
     socket.on('message', (data) => {
       messages.push(data)
+      if (decodeChannelRequest(data).length > 0) onTransaction?.()
       const code = codes.length > 1 ? codes.shift() : codes[0]
       const refusals = decodeChannelRequest(data).map(({ ref }) => ({ ref, code, detail: 'no', retryAfterMs: 10 }))
       if (code !== undefined) socket.send(encodeChannelAnswer({ blocks: [], refusals }))
@@ -38,7 +41,27 @@ async function faultyVoter(given?) {
   })
   await once(server, 'listening')
   onTestFinished(() => server.close())
-  return { url: `http://127.0.0.1:${server.address().port}`, headers, messages }
+  const received = ({ bytes }) => messages.some((it) => it.includes(bytes))
+  return { url: `http://127.0.0.1:${server.address().port}`, headers, received }
+}
+
+/** Returns a clock that stands still until the test advances it. */
+function manualClock() {
+  let nowMs = 0
+  const timers = new Set()
+  return {
+    nowMs: Date.now,
+    monotonicMs: () => nowMs,
+    after(afterMs, callback) {
+      const timer = { dueMs: nowMs + afterMs, callback }
+      timers.add(timer)
+      return () => timers.delete(timer)
+    },
+    advance(ms) {
+      nowMs += ms
+      for (const timer of timers) if (timer.dueMs <= nowMs && timers.delete(timer)) timer.callback()
+    },
+  }
 }
 
 async function post({ bytes }, more = {}) {
@@ -91,20 +114,37 @@ it('makes an idle network prove that a transaction has expired', async () => {
   expect(await observer.client().outcome(transaction)).toBeUndefined()
 })
 
-it('gets past voters that are down, busy, stopping, lying or hung, and then avoids all but the busy one', async () => {
-  const faulty = await Promise.all(['replica/busy', 'replica/stopping', 'identity/revoked', undefined].map(faultyVoter))
+it('gets past voters that are down, busy, stopping, lying or hung', async () => {
+  const codes = ['replica/busy', 'replica/stopping', 'identity/revoked', undefined]
+  const faulty = await Promise.all(codes.map((code) => faultyVoter(code)))
   await observer.start([dead, observer.url, ...faulty.map(({ url }) => url), observer.voters[0]])
+  const transaction = await signed()
+  expect(await post(transaction)).toMatchObject({ status: 200 })
+  expect(faulty.map((it) => it.received(transaction))).toEqual([true, true, true, true])
+})
+
+it('avoids a faulty voter for a minute, unless it was only busy', async () => {
+  const clock = manualClock()
+  const faulty = await Promise.all([
+    ...['replica/busy', 'replica/stopping', 'identity/revoked'].map((code) => faultyVoter(code)),
+    faultyVoter(undefined, () => clock.advance(FORWARD_WAIT_MS_MAX)),
+  ])
+  const urls = [...faulty.map(({ url }) => url), observer.voters[0]]
+  const modules = { clock, logger: silent, counters: { add: () => undefined } }
+  const forwarder = new VoterForwarder(urls, observer.network.get(0).context, modules)
+  onTestFinished(() => forwarder.close())
   async function faultyVotersAsked() {
-    const transaction = await signed()
-    expect(await post(transaction)).toMatchObject({ status: 200 })
-    return faulty.map(({ messages }) => messages.some((it) => it.includes(transaction.bytes)))
+    const transaction = await observer.client(observer.voters).encode('logbook', 'append', entry)
+    expect(await forwarder.forward(transaction, false, () => true)).toBeUndefined()
+    return faulty.map((it) => it.received(transaction))
   }
-  let asked = await faultyVotersAsked()
-  expect(asked).toEqual([true, true, true, true])
-  // The observer prefers a voter once it replies in time. On a busy machine, that reply can be late or trail the block.
-  for (let tries = 0; tries < 5 && asked.includes(true, 1); tries++) asked = await faultyVotersAsked()
-  expect(asked).toEqual([true, false, false, false])
+  expect(await faultyVotersAsked()).toEqual([true, true, true, true])
+  expect(await faultyVotersAsked()).toEqual([true, false, false, false])
   expect(faulty.map(({ headers }) => headers.length)).toEqual([1, 1, 1, 1])
+  clock.advance(59_999)
+  expect(await faultyVotersAsked()).toEqual([true, false, false, false])
+  clock.advance(1)
+  expect(await faultyVotersAsked()).toEqual([true, true, true, true])
 })
 
 it.each([
