@@ -1,3 +1,4 @@
+import { median } from '../../base/median.js'
 import { marksOf } from './marks.js'
 import { INTERVAL_MS } from './measurement.js'
 import type { Line, Plot } from './plot.js'
@@ -63,12 +64,6 @@ function linesOf(runs: readonly Run[], onAxes: readonly Name[]): readonly (reado
   })
 }
 
-function medianOf(values: readonly number[]): number {
-  const sorted = values.toSorted((a, b) => a - b)
-  const middle = (sorted.length - 1) / 2
-  return ((sorted[Math.floor(middle)] ?? 0) + (sorted[Math.ceil(middle)] ?? 0)) / 2
-}
-
 const loadOf = ({ rate, clients }: Settings): number => rate ?? clients ?? 0
 
 /** Returns the repetitions at each load, in ascending order of the load. */
@@ -81,7 +76,7 @@ function byLoad(runs: readonly Run[]): readonly (readonly Figures[])[] {
 type Plotted = 'tps' | 'p50Ms' | 'p99Ms'
 
 const valuesOf = (repeated: readonly Figures[], name: Plotted): readonly number[] => repeated.map((it) => it[name] ?? 0)
-const median = (repeated: readonly Figures[], name: Plotted): number => medianOf(valuesOf(repeated, name))
+const medianFigure = (repeated: readonly Figures[], name: Plotted): number => median(valuesOf(repeated, name))
 
 function rangeOf(repeated: readonly Figures[], name: Plotted): readonly [number, number] {
   const values = valuesOf(repeated, name)
@@ -98,8 +93,8 @@ function latencyLines(runs: readonly Run[]): readonly Line[] {
     const loads = byLoad(own)
     return {
       name,
-      points: loads.map((it) => [median(it, 'tps'), median(it, 'p50Ms')]),
-      dashed: loads.map((it) => [median(it, 'tps'), median(it, 'p99Ms')]),
+      points: loads.map((it) => [medianFigure(it, 'tps'), medianFigure(it, 'p50Ms')]),
+      dashed: loads.map((it) => [medianFigure(it, 'tps'), medianFigure(it, 'p99Ms')]),
       ranges: loads.map((it) => ({ x: rangeOf(it, 'tps'), y: rangeOf(it, 'p50Ms') })),
       letters: loads.map(lettersOf),
     }
@@ -110,12 +105,12 @@ function replicaLines(runs: readonly Run[]): readonly Line[] {
   return linesOf(runs, ['replicas', 'rate', 'clients', 'repetition']).map(([name, own]) => {
     const ascending = own.toSorted((a, b) => a.settings.replicas - b.settings.replicas)
     const sizes = groupsOf(ascending, ({ replicas }) => `${replicas}`).map(([replicas, it]) => {
-      const [best = []] = byLoad(it).toSorted((a, b) => median(b, 'tps') - median(a, 'tps'))
+      const [best = []] = byLoad(it).toSorted((a, b) => medianFigure(b, 'tps') - medianFigure(a, 'tps'))
       return { replicas: Number(replicas), best }
     })
     return {
       name,
-      points: sizes.map(({ replicas, best }) => [replicas, median(best, 'tps')]),
+      points: sizes.map(({ replicas, best }) => [replicas, medianFigure(best, 'tps')]),
       ranges: sizes.map(({ replicas, best }) => ({ x: [replicas, replicas], y: rangeOf(best, 'tps') })),
       letters: sizes.map(({ best }) => lettersOf(best)),
     }

@@ -1,4 +1,5 @@
 import { groupBy } from '../../base/group-by.js'
+import { median } from '../../base/median.js'
 import type { Place } from '../readers/fuel/places.js'
 import {
   type Difference,
@@ -8,7 +9,7 @@ import {
   trimmedByMember,
 } from './members.js'
 import type { Observation } from './observations.js'
-import { huberWeight, MAD_SCALE, median, sumOf } from './statistics.js'
+import { huberWeight, MAD_SCALE, sumOf } from './statistics.js'
 
 /**
  * Compares the refuels at each station with the same vehicles' refuels elsewhere, for one product and method. The model is

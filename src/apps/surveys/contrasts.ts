@@ -1,4 +1,5 @@
 import { groupBy } from '../../base/group-by.js'
+import { median } from '../../base/median.js'
 import { DAY_MS } from '../../base/units.js'
 import { evidenceOf, lnMilli } from '../../contracts/fuel/v1-1/judge.js'
 import { monthStartMs } from '../../contracts/fuel/v1-1/months.js'
@@ -8,7 +9,7 @@ import type { Place } from '../readers/fuel/places.js'
 import type { Series } from './comparison.js'
 import { monthOf } from './period.js'
 import { monthNumberOf } from './seasons.js'
-import { type Estimate, huberWeight, MAD_SCALE, median, sumOf, toPpm } from './statistics.js'
+import { type Estimate, huberWeight, MAD_SCALE, sumOf, toPpm } from './statistics.js'
 
 /** Compares a station with itself at other times. That finds fraud which comes and goes, and routes mostly cancel out. */
 

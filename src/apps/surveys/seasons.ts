@@ -1,7 +1,7 @@
 import { groupBy } from '../../base/group-by.js'
+import { median } from '../../base/median.js'
 import { MEMBER_REFUELS_MAX } from './members.js'
 import type { Observation } from './observations.js'
-import { median } from './statistics.js'
 
 /** Fewest refuels of a vehicle at one station that show how its consumption changes over the months. */
 const VISITS_MIN = 4

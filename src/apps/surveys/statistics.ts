@@ -17,12 +17,6 @@ export function sumOf<T>(items: readonly T[], term: (item: T) => number): number
   return sum
 }
 
-export function median(values: readonly number[]): number {
-  const sorted = Float64Array.from(values).sort()
-  const middle = (sorted.length - 1) / 2
-  return ((sorted[Math.floor(middle)] ?? 0) + (sorted[Math.ceil(middle)] ?? 0)) / 2
-}
-
 /** Standard deviation of a normal distribution whose median absolute value is 1. */
 export const MAD_SCALE = 1.4826
 

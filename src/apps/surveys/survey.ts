@@ -1,4 +1,5 @@
 import { groupBy } from '../../base/group-by.js'
+import { median } from '../../base/median.js'
 import { evidenceOf, lnMilli } from '../../contracts/fuel/v1-1/judge.js'
 import { monthNumber, monthStartMs } from '../../contracts/fuel/v1-1/months.js'
 import type { FuelProduct, SurveyMethod } from '../../contracts/fuel/v1-1/records.js'
@@ -12,7 +13,7 @@ import { type Contrast, contrastsOf } from './contrasts.js'
 import { distinct, type LeaveOut, type Observation, observe } from './observations.js'
 import type { Period } from './period.js'
 import { seasonOf } from './seasons.js'
-import { centreOf, MAD_SCALE, median, scatterOf, sumOf, toPpm } from './statistics.js'
+import { centreOf, MAD_SCALE, scatterOf, sumOf, toPpm } from './statistics.js'
 
 /** A fleet's survey of the stations in its own statement. */
 

@@ -1,5 +1,6 @@
 import { resolve } from 'node:path'
 import { usage } from '../../../base/errors.js'
+import { dateOrderOption } from '../table/dates.js'
 import { badTable, inFile } from '../table/records.js'
 import { TableFile } from '../table/table-file.js'
 import { isWrapperFile } from '../unwrap/file.js'
@@ -12,7 +13,6 @@ import { READING, type Reading } from './reading.js'
 import { type FileRefuels, fileName, type Refuel, type StatementFile } from './refuel.js'
 import { appliesTo, columnsOf, isBill, MEASURE_ROLES, needBill, type Role } from './statement-columns.js'
 import { RowReader } from './statement-rows.js'
-import { dateOrderOption } from './values.js'
 
 /** The files of one survey. This tells statements, refuelling events and logs of levels apart, and joins them. */
 

@@ -1,4 +1,3 @@
-import { usage } from '../../../base/errors.js'
 import { type DateOrder, readClock, readDate } from '../table/dates.js'
 import { decimalMarkOf, possibleNumbersWith } from '../table/numbers.js'
 import { badTable, quoted } from '../table/records.js'
@@ -44,12 +43,6 @@ export function flagOf(cell: string, line: number): boolean {
   if (/^(?:1(?:[.,]0+)?|y|yes|true|wahr|ja|sim|s[iíì]|oui|tak)$/i.test(cell)) return true
   if (/^(?:|0(?:[.,]0+)?|n|no|false|falsch|nein|nee|n[aã]o|non|nie)$/i.test(cell)) return false
   throw badTable(`${quoted(cell)} is neither yes nor no`, 'Correct the cell, or export the file in English.', line)
-}
-
-/** @throws EtalonError `cli/usage` */
-export function dateOrderOption(text: string | undefined): DateOrder | undefined {
-  if (text === undefined || text === 'dmy' || text === 'mdy') return text
-  throw usage(`--dates cannot be ${text}`, 'Use dmy or mdy.')
 }
 
 const DAY_AND_CLOCK = /^(.*?\d)(?:T|,? +)(\d\d?:\d\d.*)$/

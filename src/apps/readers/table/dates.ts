@@ -1,9 +1,16 @@
+import { usage } from '../../../base/errors.js'
 import { VALUE_LENGTH_MAX } from './numbers.js'
 
 /** Dates in cells, as ISO 8601, Germany, Brazil and the US write them. */
 
 /** Order of day and month in a date such as 03/04/2026. */
 export type DateOrder = 'dmy' | 'mdy'
+
+/** Reads the `--dates` flag. @throws EtalonError `cli/usage` */
+export function dateOrderOption(text: string | undefined): DateOrder | undefined {
+  if (text === undefined || text === 'dmy' || text === 'mdy') return text
+  throw usage(`--dates cannot be ${text}`, 'Use dmy or mdy.')
+}
 
 export interface Moment {
   /** ISO 8601, with a time and an offset only if the cell has them. */

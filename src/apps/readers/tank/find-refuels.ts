@@ -1,6 +1,6 @@
+import { median } from '../../../base/median.js'
 import type { Sample } from './log.js'
 import { type LogContext, type Refuel, RISE_SHARE_MIN, SIDE_SAMPLES_MAX, SIDE_SAMPLES_MIN } from './refuel.js'
-import { median } from './side-level.js'
 import {
   beginsWithWave,
   crossingOf,

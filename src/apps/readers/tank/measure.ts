@@ -1,7 +1,8 @@
+import { median } from '../../../base/median.js'
 import type { TankLevels } from '../../../client/index.js'
 import type { Sample } from './log.js'
 import { type LogContext, type Refuel, SIDE_SAMPLES_MIN } from './refuel.js'
-import { median, type SideMotion, sideLevel } from './side-level.js'
+import { type SideMotion, sideLevel } from './side-level.js'
 
 /** Measures a refuel. Fuel that was burnt around it lowers the rise, and would count against the dispenser. */
 

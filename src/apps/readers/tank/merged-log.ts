@@ -1,4 +1,5 @@
 import { assert } from '../../../base/assert.js'
+import { median } from '../../../base/median.js'
 import type { Distances } from './distance.js'
 import { withoutFalseLevels } from './false-levels.js'
 import { findRefuels } from './find-refuels.js'
@@ -6,7 +7,6 @@ import { FULL_PPM, type Sample } from './log.js'
 import { measureRefuel } from './measure.js'
 import { type Motion, STATIONARY_KMH } from './motion.js'
 import { type LogContext, type Refuel, RISE_SHARE_MIN, SIDE_SAMPLES_MAX, SIDE_SAMPLES_MIN } from './refuel.js'
-import { median } from './side-level.js'
 import { stuckCheck } from './stuck-sensor.js'
 
 /**

@@ -1,3 +1,5 @@
+import { median } from '../../../base/median.js'
+
 /**
  * Estimates the level at the pump from the samples on one side of a refuel. Their median serves only while no fuel is
  * burnt. Otherwise a line is fitted through them.
@@ -28,11 +30,6 @@ export interface SideMotion {
   readonly kilometres?: readonly number[] | undefined
   /** Whether the speed shows that it was stationary all the time. */
   readonly isStationary?: boolean | undefined
-}
-
-export function median(values: readonly number[]): number {
-  const sorted = values.toSorted((a, b) => a - b)
-  return ((sorted[(sorted.length - 1) >> 1] ?? 0) + (sorted[sorted.length >> 1] ?? 0)) / 2
 }
 
 const mean = (values: readonly number[]): number => values.reduce((sum, it) => sum + it, 0) / values.length

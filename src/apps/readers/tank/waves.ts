@@ -1,5 +1,5 @@
+import { median } from '../../../base/median.js'
 import { SIDE_SAMPLES_MAX, SIDE_SAMPLES_MIN } from './refuel.js'
-import { median } from './side-level.js'
 
 /**
  * The level next to a refuel while the fuel sloshes. Braking at the station makes the highest waves. A side has

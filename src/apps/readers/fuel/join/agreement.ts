@@ -1,6 +1,6 @@
+import { median } from '../../../../base/median.js'
 import { DAY_MS } from '../../../../base/units.js'
 import { badTable, quoted } from '../../table/records.js'
-import { median } from '../../tank/side-level.js'
 import { type FileRefuels, fileName, hasClock, hasFixedTime, type Refuel } from '../refuel.js'
 import { align, type Entry, isSameSale, isTimed, type Pair, uniquePairs } from './pairs.js'
 
