@@ -6,7 +6,7 @@ interface V8Flag {
 
 const FLAGS: readonly V8Flag[] = [
   // By default, the heap grows to four times its live objects, and dead objects keep their buffers until then.
-  // A lower value saves memory with large fleets, but makes ordering slower.
+  // A lower value can save memory, but costs CPU time.
   { flag: '--heap-growing-percent=100' },
   // Under load, V8 mistakes waiting transactions for long-lived objects, and allocates them in the old generation.
   { flag: '--no-allocation-site-pretenuring' },
