@@ -8,18 +8,20 @@ import { withDefaults } from './config-defaults.js'
 import { tokenHash } from './network-files.js'
 
 /** Options that change without a restart. */
-const LIVE = ['clients', 'logLevel', 'api.requestsPerSecond', 'api.tls.certificate', 'api.tls.key']
+const LIVE = ['clients', 'logLevel', 'peers', 'api.requestsPerSecond', 'api.tls.certificate', 'api.tls.key']
 
 /** The options that a running replica looks up whenever it needs them, so that a reload can replace them. */
 export class LiveOptions {
   readonly #started: NodeConfig
   readonly #tls: TlsFiles | undefined
+  #latest: NodeConfig
   #names = new Map<string, string>()
   #quotas = new Map<string, number | undefined>()
   #requestsPerSecond = 0
 
   constructor(config: NodeConfig) {
     this.#started = config
+    this.#latest = config
     this.#tls = config.api.tls && { ...config.api.tls }
     this.#useClients(config)
   }
@@ -27,6 +29,14 @@ export class LiveOptions {
   /** Files of the certificate. The object remains the same, and a reload changes its paths. */
   get tls(): TlsFiles | undefined {
     return this.#tls
+  }
+
+  get peers(): NodeConfig['peers'] {
+    return this.#latest.peers
+  }
+
+  get forwardTo(): readonly string[] {
+    return this.#latest.observer?.forwardTo ?? []
   }
 
   /** Returns the name of the client that a bearer token belongs to. */
@@ -48,6 +58,7 @@ export class LiveOptions {
       logger.error(problemFields(error), 'cannot reload the config; the old options stay in force')
       return
     }
+    this.#latest = config
     logger.level = withDefaults(config).logLevel
     this.#useClients(config)
     this.#useCertificate(config.api.tls, logger)
