@@ -12,7 +12,7 @@ import { replay } from '../replay.js'
 import { measuringProgramsScenario } from '../scenarios/measuring-programs.js'
 import type { Entry } from '../steps.js'
 
-/** Measuring 1.2.0 gets its history once it is released. Until then, these tests run the inputs for it. */
+/** The generated calls for programs must reach their rules, or the comparison with a release proves little. */
 
 const METHODS = Object.keys(PROGRAMS).map((name) => `method measuring.${name}`)
 
