@@ -169,6 +169,30 @@ describe('`etalon fuel pool`', () => {
     expect((await pool(files, '--product', 'a=diesel')).rows[0].product).toBe('diesel')
   })
 
+  it('numbers the members by their first refuel, because the order of the folders gives away their names', async () => {
+    const from = (day) => fuelio([`2026-01-${day} 08:00,1500,40,1,,,,,0,110`])
+    const { rows, stdout } = await pool({ 'adams/a.csv': from(20), 'baker/a.csv': from(30), 'clark/a.csv': from(10) })
+    expect(rows.map(({ member, date }) => `${member} ${date.slice(8, 10)}`)).toEqual(['m1 10', 'm2 20', 'm3 30'])
+    expect(stdout).toMatch(/^adams +m2 .*\nbaker +m3 .*\nclark +m1 /m)
+  })
+
+  it.each([
+    ['stops if half of a log', 8, 2],
+    ['accepts it if less than half of a log', 9, 0],
+  ])("%s repeats another member's days and volumes", async (_, length, exit) => {
+    const shared = 4
+    const log = (count, startKm, ownLitres) => {
+      const litresOf = (i) => (i < shared ? 40.37 : ownLitres) + i
+      const row = (_, i) => `2026-01-${10 + i} 08:00,${startKm + 500 * i},${litresOf(i).toFixed(2)},1,,,,,0,110`
+      return fuelio(Array.from({ length: count }, row))
+    }
+    const outcome = await pool({ 'a/a.csv': log(12, 1_000, 30.11), 'b/b.csv': log(length, 70_000, 31.52) })
+    expect([outcome.exit ?? 0, outcome.stderr.includes('have the same refuels (4 of them)')]).toEqual([
+      exit,
+      exit !== 0,
+    ])
+  })
+
   const fullTanks = ROWS.map((it) => it.replace('17.31,0', '17.31,1').replace('40.00', '40.01'))
   it.each([
     [{ 'a/1.csv': fuelio(ROWS), 'a/2.csv': fuelio(ROWS, 'Van') }, /\/a seems to have two cars: "Runabout" and "Van"/],

@@ -244,6 +244,17 @@ describe('the service', () => {
     await expect(clientOf('maker').measure()).rejects.toMatchObject({ code: 'measuring/not-operator' })
   })
 
+  it('signs nothing for a retired system', async () => {
+    await done('utility', 'measure', 'register', 'scrapped', 'heat')
+    const { client, measure } = clientOf()
+    const { height } = await client.submit('measuring', 'retire', { system: 'scrapped', reason: 'replaced' })
+    // The contract would refuse the result with the same code, but the signatures would exist by then.
+    const submit = () => expect.fail('the voters attested a result')
+    await expect(measure({ ...FLAT, system: 'scrapped' }, { minHeight: height, submit })).rejects.toMatchObject({
+      code: 'measuring/retired',
+    })
+  })
+
   it('rejects a request that is unsigned, for another replica, or for other raw data', async () => {
     const [first, second] = cluster.running().map(({ url }) => url)
     const codes: string[] = []

@@ -1,0 +1,44 @@
+import { once } from 'node:events'
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
+import { WebSocketServer } from 'ws'
+import { decodeChannelRequest, encodeChannelAnswer } from '../../src/protocol/codec/channel.js'
+import { RealObserver } from '../support/real-observer.js'
+
+/** An observer asks its voters again while one is busy. Its answer must account for every round. */
+
+let observer: RealObserver
+
+beforeAll(async () => {
+  observer = await RealObserver.create()
+})
+afterAll(() => observer.close())
+
+/** Starts a stand-in for a voter that answers its first transaction with `firstCode`, and refuses all later ones. */
+async function refusingVoter(firstCode: string): Promise<string> {
+  const server = new WebSocketServer({ host: '127.0.0.1', port: 0 })
+  const codes = [firstCode]
+  server.on('connection', (socket) => {
+    socket.on('message', (data) => {
+      const refusals = decodeChannelRequest(data).map(({ ref }) => {
+        const code = codes.shift() ?? 'identity/revoked'
+        return { ref, code, detail: 'no', retryAfterMs: 10 }
+      })
+      socket.send(encodeChannelAnswer({ blocks: [], refusals }))
+    })
+  })
+  await once(server, 'listening')
+  onTestFinished(() => server.close())
+  return `http://127.0.0.1:${server.address().port}`
+}
+
+it.each([
+  ['reports the refusal if both voters were only busy before', 'replica/busy', 'identity/revoked'],
+  ['reports an unknown outcome if a voter may have taken it before', 'replica/stopping', 'transaction/outcome-unknown'],
+])('after f + 1 voters refuse a retry, it %s', async (_, firstCode, code) => {
+  await observer.launch([await refusingVoter(firstCode), await refusingVoter('replica/busy')])
+  const entry = { category: 'c', subject: 's', payload: 'p' }
+  const { bytes } = await observer.client(observer.voters).encode('logbook', 'append', entry)
+  const request = { method: 'POST', headers: { 'content-type': 'application/octet-stream' }, body: bytes }
+  const answer = await fetch(`${observer.url}/v1/transactions`, request)
+  expect(await answer.json()).toMatchObject({ code })
+})
