@@ -339,7 +339,7 @@ export const ERROR_GROUPS = {
         title:
           "The data folder is missing this key's latest votes, and no other replica could prove when they stop mattering. `<keys>.used` shows that the key has voted before",
         remedy:
-          'Restore the data folder as it was when the replica last ran. Without it this key must not vote again, because it could contradict itself.',
+          'Restore the data folder as it was when the replica last ran. Without it this key must not vote again, because it could contradict itself. If other replicas have joined since the genesis, add the address of one to `peers` instead.',
       },
       'wal/corrupt': {
         title: 'The write-ahead log is damaged before its end, so votes that were sent may be missing',

@@ -25,6 +25,8 @@ import {
   type SnapshotOptions,
 } from '../replica/index.js'
 import { createApi } from './api/index.js'
+import type { Whereabouts } from './api/modules.js'
+import { viewsAnswer } from './api/views.js'
 import { AttestationService } from './attestation/service.js'
 import { warnOfDeployment } from './checkup/deployment-checkup.js'
 import { sandboxProblem, sandboxProblemText } from './checkup/sandbox-test.js'
@@ -38,6 +40,8 @@ import { LedgerTip } from './embedded/ledger-tip.js'
 import { programServices } from './embedded/services.js'
 import { VoterForwarder } from './forwarder.js'
 import type { Node, NodeOptions } from './interface.js'
+import { AddressBook } from './joining/address-book.js'
+import { VoterSearch } from './joining/voter-search.js'
 import { checkFoundingKeys } from './keys/founding-keys.js'
 import { FileKeyRing } from './keys/key-ring.js'
 import { readReplicaKeys } from './keys/keystore.js'
@@ -162,15 +166,14 @@ export async function startNode(given: NodeConfig, tuned: TunedOptions): Promise
     checkIdentity(config, context.views, peerIdOf(privateKey))
     await refuseSecondProcess(config, context, { logger: options.logger, privateKey })
     const start = countStart(config, keyFile)
-    const transport = createLibp2pTransport({
-      privateKey,
-      self: info.id,
-      networkId: toHex(context.networkId),
-      listen: config.listen,
-      peers: [],
-      security: config.security ?? DEFAULTS.security,
-      logger: options.logger,
-    })
+    const { logger, live = new LiveOptions(config) } = options
+    const { security = DEFAULTS.security } = config
+    const prober = { privateKey, networkId: toHex(context.networkId), security, logger }
+    const whereabouts = (): Whereabouts => search.whereabouts()
+    const views = (after: number): string => JSON.stringify(viewsAnswer({ context, ledger, whereabouts }, after))
+    const transport = createLibp2pTransport({ ...prober, self: info.id, listen: config.listen, peers: [], views })
+    const book = new AddressBook(transport, config)
+    const search = new VoterSearch(context, { book, clock: systemClock, ledger, live, logger, prober, transport })
     const { verifyWorkers = verifyWorkersDefault(), contracts: modules = [] } = config
     // Contracts that a program passes exist only in this thread.
     const loaded = options.contracts === undefined ? { modules, contracts } : undefined
@@ -179,7 +182,6 @@ export async function startNode(given: NodeConfig, tuned: TunedOptions): Promise
     opened.push(verifier)
     const growth = new LedgerGrowth(config.data, options.logger)
     const keyRing = new FileKeyRing(config.keys, keys)
-    const addressed = withAddresses(transport, config.peers)
     const { forwardTo = [] } = config.observer ?? {}
     const forwarder =
       forwardTo.length === 0
@@ -194,7 +196,8 @@ export async function startNode(given: NodeConfig, tuned: TunedOptions): Promise
         workers,
         forwarder,
         disk: diskOf(config.data),
-        transport: options.wrapTransport?.(addressed, context, keyRing) ?? addressed,
+        transport: options.wrapTransport?.(book.transport, context, keyRing) ?? book.transport,
+        search,
         wal,
         ledger,
         runtime,
@@ -236,8 +239,9 @@ export async function startNode(given: NodeConfig, tuned: TunedOptions): Promise
     // From here on the replica closes its modules.
     opened.splice(0, opened.length, { close: () => replica.stop().finally(() => growth.saved()) })
     await replica.start()
+    search.start(replica)
+    opened.push({ close: () => search.stop() })
     warnOfUnknownPeers(config, context.views.peers(), options.logger)
-    const { live = new LiveOptions(config) } = options
     const attester = new AttestationService(attestationOptions(config.attestation), context, {
       counters,
       keys: keyRing,
@@ -256,6 +260,7 @@ export async function startNode(given: NodeConfig, tuned: TunedOptions): Promise
         counters: () => allCounters(counters, transport),
         authenticate: (token) => live.authenticate(token),
         quotaOf: (client) => live.quotaOf(client),
+        whereabouts,
         added: () => growth.sums(),
         onWritten: (listener) => blocks.onWritten(listener),
       },
@@ -264,7 +269,7 @@ export async function startNode(given: NodeConfig, tuned: TunedOptions): Promise
     const close = async (): Promise<void> => {
       queryTurns.close()
       attester.close()
-      await api.close().finally(() => replica.stop().finally(() => watchdog.close()))
+      await Promise.all([search.stop(), api.close()]).finally(() => replica.stop().finally(() => watchdog.close()))
       forwarder?.close()
       await growth.saved()
       countStop(config)
@@ -317,23 +322,6 @@ function snapshotOptions({ retainBlocks, snapshotEveryBlocks }: NodeConfig): Sna
 function warnOfUnknownPeers(config: NodeConfig, known: readonly ReplicaInfo[], logger: Logger): void {
   const text = unknownPeersText(config, known)
   if (text !== undefined) logger.warn({}, text)
-}
-
-/** Uses the peer addresses of the config, if it has any. */
-function withAddresses(transport: Transport, addresses: NodeConfig['peers']): Transport {
-  const peers = (infos: readonly ReplicaInfo[]): readonly ReplicaInfo[] =>
-    infos.map((info) => ({ ...info, addresses: addresses?.[info.id] ?? info.addresses }))
-  return {
-    start: (handler) => transport.start(handler),
-    setPeers: (infos) => transport.setPeers(peers(infos)),
-    send: (to, traffic, frame) => transport.send(to, traffic, frame),
-    bar: (peer, forMs) => transport.bar(peer, forMs),
-    connected: () => transport.connected(),
-    strangers: () => transport.strangers(),
-    addresses: () => transport.addresses(),
-    counters: () => transport.counters(),
-    stop: () => transport.stop(),
-  }
 }
 
 function* allCounters(counters: CounterMap, transport: Transport): Iterable<readonly [string, number]> {

@@ -42,7 +42,7 @@ export interface HostOptions {
 
 /**
  * Creates a libp2p node, not yet started, with TCP, TLS, Noise and only the multiplexer of etalon (ADR 16). The node
- * has no discovery, routing, relay, identify or gossip. It dials peers only at the addresses in the view.
+ * has no discovery, routing, relay, identify or gossip. It dials only the addresses that it is given.
  */
 export function createHost(options: HostOptions): Promise<Libp2p> {
   const { limits, security } = options

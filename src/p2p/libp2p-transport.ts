@@ -5,7 +5,7 @@ import { memoize } from '../base/memoize.js'
 import { TokenBucket } from '../base/token-bucket.js'
 import { type Names, names } from '../net/names.js'
 import type { Clock, FrameHandler, Logger, TrafficClass, Transport } from '../protocol/ports.js'
-import type { ReplicaId, ReplicaInfo } from '../protocol/types/index.js'
+import type { ReplicaId, ReplicaInfo, ViewId } from '../protocol/types/index.js'
 import { TransportCounters } from './counters.js'
 import { FrameReader } from './frame-reader.js'
 import { peerIdOf, type TransportKey } from './keys.js'
@@ -26,6 +26,7 @@ import { PeerHosts } from './peer-hosts.js'
 import { PeerSet } from './peer-set.js'
 import { PendingGate } from './pending-gate.js'
 import { type ProtocolIds, protocolIds } from './protocol-ids.js'
+import { serveViews, sourceOn, type ViewSource } from './view-stream.js'
 
 export interface Libp2pTransportOptions {
   /** The transport key of this replica. */
@@ -46,6 +47,16 @@ export interface Libp2pTransportOptions {
   readonly names?: Names
   /** Overrides of DEFAULT_LIMITS. */
   readonly limits?: Partial<TransportLimits>
+  /** Answers a peer's request for the view links after a view, with one line of text (rule V5). */
+  readonly views?: (after: ViewId) => string
+}
+
+/** The transport, and what a search for the current voters needs from it. */
+export interface Libp2pTransport extends Transport {
+  /** The open connections. `dialled` is the address of one that this replica opened. */
+  connections(): readonly { readonly source: ViewSource; readonly dialled: string | undefined }[]
+  /** Peers at whose address something else answers. */
+  mistaken(): readonly ReplicaId[]
 }
 
 /**
@@ -55,8 +66,8 @@ export interface Libp2pTransportOptions {
  * `start` throws EtalonError `p2p/port-in-use` or `p2p/cannot-listen`. A transport cannot be restarted after `stop`.
  * `counters()` returns the names in TRANSPORT_COUNTERS.
  */
-export function createLibp2pTransport(options: Libp2pTransportOptions): Transport {
-  return new Libp2pTransport(options)
+export function createLibp2pTransport(options: Libp2pTransportOptions): Libp2pTransport {
+  return new HostTransport(options)
 }
 
 const realClock: Pick<Clock, 'after' | 'soon'> = {
@@ -67,7 +78,7 @@ const realClock: Pick<Clock, 'after' | 'soon'> = {
   soon: (callback) => void setImmediate(callback),
 }
 
-class Libp2pTransport implements Transport {
+class HostTransport implements Libp2pTransport {
   readonly #options: Libp2pTransportOptions
   readonly #limits: TransportLimits
   readonly #clock: Pick<Clock, 'after' | 'soon'>
@@ -159,6 +170,19 @@ class Libp2pTransport implements Transport {
     return [...this.#connectors.values()].filter(({ isStranger }) => isStranger).map(({ peer }) => peer.id)
   }
 
+  mistaken(): readonly ReplicaId[] {
+    return [...this.#connectors.values()].filter(({ isMistaken }) => isMistaken).map(({ peer }) => peer.id)
+  }
+
+  connections(): ReturnType<Libp2pTransport['connections']> {
+    const used = [...this.#connections.keys()].filter((it) => it.direction === 'outbound' || this.#used.has(it))
+    return used.map((connection) => ({
+      source: sourceOn(connection, this.#protocols.views),
+      dialled:
+        connection.direction === 'outbound' ? String(connection.remoteAddr.decapsulateCode(CODE_P2P)) : undefined,
+    }))
+  }
+
   addresses(): readonly string[] {
     return this.#host?.getMultiaddrs().map(String) ?? []
   }
@@ -196,6 +220,8 @@ class Libp2pTransport implements Transport {
     }
     const onPing = (stream: Stream) => void stream.close().catch(() => {})
     await host.handle(this.#protocols.ping, onPing, { maxInboundStreams: 2, maxOutboundStreams: 2 })
+    const onViews = (stream: Stream, connection: Connection) => this.#onViews(stream, connection)
+    await host.handle(this.#protocols.views, onViews, { maxInboundStreams: 2, maxOutboundStreams: 2 })
     try {
       await host.start()
     } catch (cause) {
@@ -231,7 +257,6 @@ class Libp2pTransport implements Transport {
     if (connection.direction !== 'inbound') return
     // At most one connection in use and one other: a peer cannot open more.
     for (const other of this.#inboundBefore(connection, peer.id)) if (!this.#used.has(other)) this.#supersede(other)
-    this.#connectors.get(peer.id)?.reached()
     this.#chargeChurn(peer.id, PRICES_MS.connection)
   }
 
@@ -271,6 +296,21 @@ class Libp2pTransport implements Transport {
     if (connection.direction !== 'inbound' || this.#used.has(connection)) return
     this.#used.add(connection)
     for (const other of this.#inboundBefore(connection, peer)) this.#supersede(other)
+    this.#connectors.get(peer)?.reached()
+  }
+
+  async #onViews(stream: Stream, connection: Connection): Promise<void> {
+    const { views } = this.#options
+    const from = this.#connections.get(connection)
+    if (views === undefined || from === undefined) return stream.abort(new Error('not a peer'))
+    await serveViews(stream, (after) => {
+      const startedMs = performance.now()
+      const answer = views(after)
+      // Capped, so that a pause of this process cannot get a peer banned.
+      const ms = Math.min(performance.now() - startedMs, CHURN_MS_MAX / 10)
+      this.#chargeChurn(from, PRICES_MS.viewsRequest + ms)
+      return answer
+    })
   }
 
   #onStream(stream: Stream, connection: Connection, traffic: TrafficClass, handler: FrameHandler): void {
@@ -345,9 +385,10 @@ class Libp2pTransport implements Transport {
     )
   }
 
+  /** A connection on which the peer does not write may belong to a search, and end at any moment. */
   #inbound(peer: ReplicaInfo): Connection | undefined {
     for (const [connection, id] of this.#connections) {
-      if (id === peer.id && connection.direction === 'inbound' && connection.status === 'open') return connection
+      if (id === peer.id && this.#used.has(connection) && connection.status === 'open') return connection
     }
     return undefined
   }

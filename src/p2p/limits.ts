@@ -93,7 +93,13 @@ export const TURN_FRAMES_MAX = 1024
 export const INBOUND_STREAMS_MAX = 16
 
 /** Prices of the work below the frames, in ms of processor time (rule P4). */
-export const PRICES_MS = { connection: 10, smallChunk: 0.009, message: 0.001, lostByte: 4 / MIB } as const
+export const PRICES_MS = {
+  connection: 10,
+  viewsRequest: 2,
+  smallChunk: 0.009,
+  message: 0.001,
+  lostByte: 4 / MIB,
+} as const
 
 /** Size from which the price of its bytes covers a chunk, bytes. */
 export const SMALL_CHUNK_BYTES = 4 * KIB

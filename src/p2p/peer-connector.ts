@@ -32,6 +32,11 @@ const PROBLEMS: Readonly<Record<Exclude<Outcome, 'lost'>, string>> = {
   refused: 'the peer closed the connection at once; it may not have this replica in its view yet',
 }
 
+const isFailedHandshake = (error: unknown): boolean =>
+  error instanceof AggregateError
+    ? error.errors.some(isFailedHandshake)
+    : error instanceof Error && error.name === 'EncryptionFailedError'
+
 /**
  * Keeps a connection to one peer open. Each replica writes on a connection that it dialled itself, so the two never
  * have to agree on one. Only when the peer cannot be dialled does this replica use the connection that the peer
@@ -49,6 +54,7 @@ export class PeerConnector {
   #reported: Outcome | undefined
   /** Why the last dial failed. */
   #dialError: string | undefined
+  #isMistaken = false
   /** When this replica began to look for the peer. */
   #soughtMs = performance.now()
 
@@ -72,13 +78,20 @@ export class PeerConnector {
     return this.#reported === 'other-network'
   }
 
+  /** Whether something answered the last dial, but did not prove the peer's key. */
+  get isMistaken(): boolean {
+    return this.#isMistaken
+  }
+
   start(): void {
     void this.#run()
   }
 
-  /** Sets new addresses, used from the next attempt on. */
+  /** Sets the addresses for the next attempt. New ones end the wait for it. */
   update(peer: ReplicaInfo): void {
+    const isNew = peer.addresses.some((address) => !this.#peer.addresses.includes(address))
     this.#peer = peer
+    if (isNew) this.#wait.end()
   }
 
   /** The peer has just connected, so it is up and has this replica in its view. Ends the wait for the next attempt. */
@@ -122,8 +135,10 @@ export class PeerConnector {
     this.#dialError = undefined
     try {
       dialled = await dial(this.#peer, cut.signal)
+      this.#isMistaken = false
     } catch (error) {
       if (cut.signal.aborted) return 'lost'
+      this.#isMistaken = isFailedHandshake(error)
       counters.add('dialFailures')
       this.#dialError = String(error)
       this.#modules.logger.debug({ peer: this.#peer.id, error: this.#dialError }, 'dial failed')

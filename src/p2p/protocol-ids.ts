@@ -9,8 +9,8 @@ const PROTOCOL_VERSION = 1
 /** Characters of the network's hash in a protocol id: enough to keep networks apart by accident. */
 const NETWORK_PREFIX_LENGTH = 16
 
-/** The libp2p protocol of each traffic class, and of pings. */
-export type ProtocolIds = Readonly<Record<TrafficClass | 'ping', string>>
+/** The libp2p protocol of each traffic class, of pings, and of requests for view links. */
+export type ProtocolIds = Readonly<Record<TrafficClass | 'ping' | 'views', string>>
 
 /**
  * Protocol ids have the form `/etalon/<version>/<network>/<purpose>`. The network is a prefix of the hash of its id, so
@@ -19,5 +19,5 @@ export type ProtocolIds = Readonly<Record<TrafficClass | 'ping', string>>
 export function protocolIds(networkId: string): ProtocolIds {
   const network = toHex(nativeSuite.sha256(utf8(networkId))).slice(0, NETWORK_PREFIX_LENGTH)
   const prefix = `/etalon/${PROTOCOL_VERSION}/${network}`
-  return { ...perClass((traffic) => `${prefix}/${traffic}`), ping: `${prefix}/ping` }
+  return { ...perClass((traffic) => `${prefix}/${traffic}`), ping: `${prefix}/ping`, views: `${prefix}/views` }
 }

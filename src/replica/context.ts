@@ -28,6 +28,8 @@ export interface ReplicaModules {
   readonly workers?: TaskWorkers | undefined
   /** Without it, an observer only serves reads. */
   readonly forwarder?: Forwarder | undefined
+  /** Looks for the current voters, and says why it reaches none. */
+  readonly search?: { readonly problem: string | undefined }
   readonly disk: Disk
   readonly wal: WriteAheadLog
   readonly ledger: Ledger

@@ -9,6 +9,8 @@ import type {
   ReplicaId,
   TimeMs,
   Verified,
+  View,
+  ViewId,
 } from '../protocol/types/index.js'
 import { EVIDENCE_SAVED } from './audit/auditor.js'
 import type { ReplicaContext, ReplicaModules } from './context.js'
@@ -118,6 +120,18 @@ export class Replica implements ReplicaInterface {
   /** Starts to write the final blocks to the ledger, for a reader. Otherwise they gather for a moment (rule N7). */
   flush(): void {
     this.#parts.chain.flush()
+  }
+
+  /** Returns the highest view that a peer's last status claims. */
+  claimedView(): ViewId {
+    const { peers, roles } = this.#parts
+    return Math.max(0, ...[...peers.all].map(([id, { status }]) => (roles.onlyReads(id) ? 0 : status.view)))
+  }
+
+  /** Connects with the members of a view that the ledger has not reached. The caller has verified its links (rule V5). */
+  learnView(view: View): void {
+    this.context.views.learn(view)
+    if (this.#parts.health.isRunning) this.#parts.roles.update()
   }
 
   /** Time of the network, by which transactions expire. */

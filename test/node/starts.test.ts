@@ -43,6 +43,17 @@ describe('the last votes of a key', () => {
     expect(countStart(readConfig(node.path('config.json')), keys)).toBeGreaterThan(1_000_000)
   })
 
+  it('V5: can be outlived in a network that has grown from one replica', async () => {
+    await node.stop()
+    rmSync(node.path('data'), { recursive: true })
+    node.configure({ peers: { 0: node.config().listen } })
+    expect(check).toThrow('does not hold its last votes')
+    node.configure({ peers: { 1: node.config().listen } })
+    expect(check()).toBe(true)
+    node.configure({ peers: {}, replica: 1, organization: 'nmi' })
+    expect(check()).toBe(true)
+  })
+
   it('do not exist before the first start', async () => {
     await node.stop()
     const { started: _, ...keys } = readReplicaKeys(node.path('keys.json'))

@@ -39,7 +39,7 @@ describe('transport keys', () => {
 describe('protocol ids', () => {
   it('differ between networks and classes, and are short plain text', () => {
     const [a, b] = [protocolIds('network-1'), protocolIds('network-2')]
-    expect(new Set([...Object.values(a), ...Object.values(b)]).size).toBe(8)
+    expect(new Set([...Object.values(a), ...Object.values(b)]).size).toBe(10)
     expect(a.consensus).toMatch(/^\/etalon\/1\/[0-9a-f]{16}\/consensus$/)
   })
 })

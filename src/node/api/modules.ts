@@ -42,6 +42,15 @@ export interface ApiModules {
   readonly added?: () => AddedBytes
   /** Calls back for every block that this replica has written, with the times of its phases. */
   readonly onWritten?: (listener: (times: BlockTimes) => void) => void
+  readonly whereabouts?: () => Whereabouts
+}
+
+/** Unproven hints for a replica that looks for the voters. */
+export interface Whereabouts {
+  /** Multiaddrs at which this replica expects the voters. */
+  readonly addresses: readonly string[]
+  /** TCP ports on which this replica listens for peers. */
+  readonly peerPorts: readonly number[]
 }
 
 /** What each organization has added to the ledger: transactions, receipts and growth of the state. */

@@ -171,7 +171,10 @@ const ANSWERS: Readonly<Record<string, Answer<keyof typeof TAGS>>> = {
   'get /v1/views': {
     id: 'getViews',
     tag: 'Network',
-    schema: object({ view: count, links: listOf(open) }, { observer: mark }),
+    schema: object(
+      { view: count, links: listOf(open) },
+      { addresses: listOf(text), peerPorts: listOf(count), observer: mark },
+    ),
   },
   'get /v1/evidence': {
     id: 'getEvidence',

@@ -3,17 +3,13 @@ import Type from 'typebox'
 import { fromUtf8, toBase64, toHex } from '../../base/bytes.js'
 import { decodeReceipt } from '../../protocol/codec/block.js'
 import { provenBlockDocument } from '../../protocol/codec/proven-block.js'
-import { finalityDocument, viewLinkDocument } from '../../protocol/codec/view-links.js'
-import { loadFinalBlock, viewLinks } from '../../replica/index.js'
+import { finalityDocument } from '../../protocol/codec/view-links.js'
+import { loadFinalBlock } from '../../replica/index.js'
 import { atLeast, MinHeight, type MinHeightQuery, observerMark, type RouteModules } from './modules.js'
 import { ProblemError } from './problems.js'
 import { clientHas, markUnchanging } from './unchanged.js'
+import { viewsAnswer } from './views.js'
 
-/**
- * View links per response.
- * @limit links: Request the rest with `after`.
- */
-const LINKS_MAX = 100
 /**
  * State entries per response.
  * @limit entries: Request the rest with `after`.
@@ -95,11 +91,7 @@ export function readRoutes(app: FastifyInstance, modules: RouteModules): void {
         }),
       },
     },
-    async ({ query }) => {
-      const { view } = context.views.current
-      const links = viewLinks(context, ledger, view.id, Number(query.after ?? 0))
-      return { view: view.id, links: links.slice(0, LINKS_MAX).map(viewLinkDocument), ...observerMark(modules) }
-    },
+    async ({ query }) => ({ ...viewsAnswer(modules, Number(query.after ?? 0)), ...observerMark(modules) }),
   )
   app.get('/v1/evidence', { schema: { summary: 'Returns conflicting messages signed by replicas' } }, async () => ({
     evidence: modules.replica.evidence().map(({ replica, reason, messages }) => ({

@@ -20,6 +20,9 @@ const RequestsPerSecond = Type.Integer({ minimum: 1, maximum: 1_000_000 })
 
 /** A multiaddr with a port, as in genesis files. */
 const PEER_ADDRESS = '^/(ip4|ip6|dns|dns4|dns6)/[^/\\s]+/tcp/[0-9]{1,5}$'
+
+export const isPeerAddress = (value: unknown): value is string =>
+  typeof value === 'string' && value.length <= 300 && new RegExp(PEER_ADDRESS).test(value)
 /**
  * Addresses to which an observer forwards transactions.
  * @limit addresses: `config/invalid`

@@ -20,6 +20,11 @@ const counterOf = (config: NodeConfig): string => join(config.data, 'starts')
 const isPastFirstStart = ({ firstStartBefore }: NodeConfig): boolean =>
   firstStartBefore !== undefined && Date.now() >= (parseTime(firstStartBefore) ?? 0)
 
+/** A network that one replica founded may have grown since, which only the config can tell. */
+const knowsOfOthers = ({ genesisDocument, observer, peers = {}, replica }: NodeConfig): boolean =>
+  [...genesisDocument.replicas.map(({ id }) => id), ...Object.keys(peers).map(Number)].some((id) => id !== replica) ||
+  (observer?.forwardTo ?? []).length > 0
+
 /**
  * Returns true if votes of the key may be missing here. The replica then abstains until none of them can matter any
  * more.
@@ -28,11 +33,8 @@ const isPastFirstStart = ({ firstStartBefore }: NodeConfig): boolean =>
 export function areVotesLost(config: NodeConfig, { started = false, unused = [] }: ReplicaKeys): boolean {
   const known = existsSync(join(config.data, 'wal')) ? countIn(counterOf(config)) : 0
   if (known >= Math.max(countIn(markerOf(config)), Number(started || isPastFirstStart(config)))) return false
-  // A replica that is not a founder always has a peer to catch up from.
-  if (config.observer !== undefined && !config.genesisDocument.replicas.some(({ id }) => id === config.replica))
-    return true
   // A recovery may give this replica a key that has never voted (rule T3).
-  if (config.genesisDocument.replicas.length > 1 || unused.length > 0) return true
+  if (knowsOfOthers(config) || unused.length > 0) return true
   const isPresumed = !started && !existsSync(markerOf(config))
   const voted = isPresumed ? 'counts as used because `firstStartBefore` has passed' : 'has voted before'
   throw new EtalonError(

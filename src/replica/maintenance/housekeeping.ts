@@ -43,7 +43,7 @@ export class Housekeeping {
     clocks.check()
     // A replica that only follows may know an old view, whose members tell nothing about the network.
     const seesNetwork = cores.signer !== undefined || this.#parts.observing.status()?.lagMs === 0
-    if (health.isRunning && seesNetwork) quorums.check(networkOf(this.#parts))
+    if (health.isRunning && seesNetwork && !this.#parts.context.views.isOutdated) quorums.check(networkOf(this.#parts))
     submissions.sweep()
     announcer.check()
     readiness.check()

@@ -50,6 +50,9 @@ export const concernsPeers = (changes: readonly StateChange[]): boolean =>
  * Returns the replicas to connect with: members, candidates, former members (rule V3) and observers (rule O1). Earlier
  * former members and observers have no addresses: they connect, and nobody looks for them.
  *
+ * The members of a newer view that links have proven come first, and replace what the ledger says about their numbers and
+ * keys (rule V5).
+ *
  * Each transport key occurs once. Any organization can propose a candidate with the key of another replica, and the
  * transport would then take that replica for the candidate.
  */
@@ -62,7 +65,13 @@ export function admittedPeers({ views }: ReplicaContext, state: StateReader): re
   const former = views.former().filter(isServed).slice(-FORMER_PEERS_MAX)
   // Members come first, then future members in the order of their proposals, then those that left.
   const rank = (info: ReplicaInfo): number => (views.current.members.has(info.id) ? 0 : hasLeft(info) ? 2 : 1)
-  const replicas = [...views.peers().filter(isServed), ...former.map((info) => ({ ...info, addresses: [] }))]
+  const known = [...views.peers().filter(isServed), ...former.map((info) => ({ ...info, addresses: [] }))]
+  // A link has no addresses.
+  const newest = (views.isOutdated ? views.newest.replicas : []).map((info) => ({
+    ...info,
+    addresses: known.find(({ id }) => id === info.id)?.addresses ?? [],
+  }))
+  const replicas = known.filter(({ id }) => !newest.some((voter) => voter.id === id))
   const observers = observersIn(state)
     .map(({ organization, peerId }) => ({
       id: observerId(peerId),
@@ -72,7 +81,7 @@ export function admittedPeers({ views }: ReplicaContext, state: StateReader): re
       addresses: [],
     }))
     .filter(({ id }) => !replicas.some((replica) => replica.id === id))
-  return [...replicas.sort((a, b) => rank(a) - rank(b) || a.id - b.id), ...observers].filter(
+  return [...newest, ...replicas.sort((a, b) => rank(a) - rank(b) || a.id - b.id), ...observers].filter(
     ({ peerId }, i, all) => all.findIndex((other) => other.peerId === peerId) === i,
   )
 }

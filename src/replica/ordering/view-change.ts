@@ -27,6 +27,16 @@ async function resume(parts: ReplicaParts): Promise<void> {
   runner.run(cores.start())
   for (const batch of store.all()) report({ kind: 'batch-verified', batch: ingress.ownBatch(batch) })
   frames.replayEarly()
+  if (views.isOutdated) recallStatuses(parts)
+}
+
+/** Tells the new core which peers are in later views. Otherwise each view would cost a wait for their next status. */
+function recallStatuses({ context, measures, peers, report, roles }: ReplicaParts): void {
+  for (const [from, { status }] of peers.all) {
+    const isAhead = status.view > context.views.current.view.id && peers.isHeard(from, measures.nowMs())
+    const { finality: _, ...claims } = status
+    if (isAhead && !roles.onlyReads(from)) report({ kind: 'input', input: { kind: 'status', from, status: claims } })
+  }
 }
 
 /**

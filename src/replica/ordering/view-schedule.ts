@@ -25,6 +25,7 @@ import type {
   ReplicaId,
   ReplicaInfo,
   ScheduledView,
+  View,
   ViewId,
   ViewLink,
 } from '../../protocol/types/index.js'
@@ -49,6 +50,7 @@ export class ViewSchedule {
   #views: ViewInForce[]
   #candidates: readonly ReplicaInfo[] = []
   #current: ViewInForce
+  #learned: View | undefined
 
   constructor(sha256: Sha256, genesis: Genesis) {
     this.#sha256 = sha256
@@ -59,6 +61,22 @@ export class ViewSchedule {
   /** The view in which this replica operates. */
   get current(): ViewInForce {
     return this.#current
+  }
+
+  /** The newest view that is known to have begun. It lies beyond the current one while this replica catches up (rule V5). */
+  get newest(): View {
+    const { view } = this.#current
+    return this.#learned !== undefined && this.#learned.id > view.id ? this.#learned : view
+  }
+
+  /** Whether links have proven a view that the ledger has not reached. */
+  get isOutdated(): boolean {
+    return this.newest !== this.#current.view
+  }
+
+  /** Notes a view that links have proven. It decides whom to connect with, and never which blocks are valid. */
+  learn(view: View): void {
+    if (view.id > this.newest.id) this.#learned = view
   }
 
   /**
@@ -266,9 +284,10 @@ export class ViewSchedule {
     return this.#views.findLast(({ view, members }) => view.id <= current && members.has(replica))?.view.id
   }
 
-  /** Returns whether a replica is a member of the current view or of a scheduled one. */
+  /** Returns whether a replica is a member of the current view or of a later one. */
   isVoter(replica: ReplicaId): boolean {
     if (this.#current.members.has(replica)) return true
+    if (this.isOutdated && this.newest.replicas.some(({ id }) => id === replica)) return true
     return this.#views.some(({ view, members }) => view.id > this.#current.view.id && members.has(replica))
   }
 

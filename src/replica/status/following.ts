@@ -23,13 +23,15 @@ const ADMISSION =
 export function followingText(parts: Omit<FollowingParts, 'logger'>): string | undefined {
   const { chain, context, cores, ledger, observing, peers } = parts
   const { genesis, organization, self, views } = context
-  if (cores.signer !== undefined || views.isLeftBehind) return undefined
+  if (!views.isOutdated && (cores.signer !== undefined || views.isLeftBehind)) return undefined
   const expelled = expulsionOf(ledger, organization)
   if (expelled !== undefined) {
     return `This replica does not vote: ${organization} was expelled at height ${expelled.height}. Stop it.`
   }
   if (observing.isRemoved)
     return 'This replica was removed as an observer. It gets no more blocks unless a vote admits it again.'
+  if (views.isOutdated)
+    return observing.prunedText() ?? `This replica must catch up: the network has reached view ${views.newest.id}.`
   if (observing.isObserver) return observing.advice()
   // The ledger may be behind, and only the others can tell.
   if (peers.all.size === 0) {

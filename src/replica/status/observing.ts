@@ -65,7 +65,7 @@ export class Observing {
     const { chain, clock, clocks, ledger } = this.#modules
     // One of f + 1 voters is correct.
     const heights = this.#heardVoters().map(({ final }) => final)
-    const confirmed = heights.sort((a, b) => b - a)[quorumOf(this.#context.views.current.members.size).f]
+    const confirmed = heights.sort((a, b) => b - a)[quorumOf(this.#context.views.newest.replicas.length).f]
     const executed = defined({ executedFrom: ledger.executedFrom() })
     if (confirmed === undefined) return executed
     const nowMs = clock.monotonicMs()
@@ -114,7 +114,9 @@ export class Observing {
 
   #heardVoters(): readonly Status[] {
     const { clock, peers } = this.#modules
-    const heard = [...this.#context.views.current.members.keys()].filter((id) => peers.isHeard(id, clock.monotonicMs()))
+    const heard = this.#context.views.newest.replicas
+      .map(({ id }) => id)
+      .filter((id) => peers.isHeard(id, clock.monotonicMs()))
     return heard.flatMap((id) => peers.all.get(id)?.status ?? [])
   }
 }

@@ -94,7 +94,10 @@ export function networkOf(parts: ReplicaParts): NetworkView {
   }
   const nowMs = measures.nowMs()
   const heard = { statuses: peers.all, strangers: transport.strangers(), twins: twins.replicas(nowMs) }
-  const view = networkView(views.current.view, own, heard, nowMs)
+  const seen = networkView(views.current.view, own, heard, nowMs)
+  const cutOff = parts.search?.problem
+  const view =
+    cutOff === undefined || seen.advice === undefined ? seen : { ...seen, advice: `${seen.advice} ${cutOff}` }
   const { sinceMs } = quorums
   return view.quorum === 'present' || sinceMs === undefined ? view : { ...view, noQuorumSinceMs: sinceMs }
 }

@@ -94,7 +94,8 @@ export class SnapshotPeers {
 
   /** Returns whether more than f members are among the peers. Candidates do not count: any member can propose them. */
   #includesCorrect(peers: readonly (readonly [ReplicaId, Status])[]): boolean {
-    const { members } = this.#context.views.current
-    return peers.filter(([id]) => members.has(id)).length > quorumOf(members.size).f
+    // The members of the ledger's view may all be gone (rule V5).
+    const { replicas } = this.#context.views.newest
+    return replicas.filter(({ id }) => peers.some(([peer]) => peer === id)).length > quorumOf(replicas.length).f
   }
 }

@@ -268,7 +268,7 @@ REMEDIES: dict[str, str] = {
     "measuring/version-exists": "Choose a new version number.",
     "measuring/withdrawn": "Use another version, or have a new one approved.",
     "node/key-in-use": "Keep only one of them. To move the replica, stop the other process first, and take its newest key file and data folder with you.",
-    "node/votes-lost": "Restore the data folder as it was when the replica last ran. Without it this key must not vote again, because it could contradict itself.",
+    "node/votes-lost": "Restore the data folder as it was when the replica last ran. Without it this key must not vote again, because it could contradict itself. If other replicas have joined since the genesis, add the address of one to `peers` instead.",
     "org/bad-public": "Use the file that `etalon keys` wrote with `--public`. To admit an organization, use `public.json` of `etalon init organization`.",
     "org/change-unseen": "Upgrade etalon on this machine, and read the proposal again. To approve it anyway, pass `--unseen`.",
     "org/needs-governance": "Switch governance first: `etalon org propose contract governance 2.4.0`.",

@@ -1,0 +1,28 @@
+import { MIB } from '../../base/units.js'
+import { type ViewLinkDocument, viewLinkDocument } from '../../protocol/codec/view-links.js'
+import type { ViewId } from '../../protocol/types/index.js'
+import { viewLinks } from '../../replica/index.js'
+import type { ApiModules } from './modules.js'
+
+/**
+ * View links per response.
+ * @limit links: Request the rest with `after`.
+ */
+const LINKS_MAX = 100
+/** Size of the links after which a response ends early, bytes. Only the links of a large network reach it. */
+const LINKS_BYTES_MAX = MIB
+
+/** Returns a page of view links, for clients and for replicas that look for the voters (rule V5). */
+export function viewsAnswer(modules: Pick<ApiModules, 'context' | 'ledger' | 'whereabouts'>, after: ViewId) {
+  const { context, ledger } = modules
+  const { id } = context.views.current.view
+  const links: ViewLinkDocument[] = []
+  let bytes = 0
+  for (const link of viewLinks(context, ledger, Math.min(id, after + LINKS_MAX), after)) {
+    if (bytes >= LINKS_BYTES_MAX) break
+    const document = viewLinkDocument(link)
+    links.push(document)
+    bytes += JSON.stringify(document).length
+  }
+  return { view: id, links, ...modules.whereabouts?.() }
+}

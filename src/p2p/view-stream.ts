@@ -1,0 +1,121 @@
+import type { Connection, Libp2p, Stream } from '@libp2p/interface'
+import { multiaddr } from '@multiformats/multiaddr'
+import { MIB } from '../base/units.js'
+import type { Logger } from '../protocol/ports.js'
+import type { ViewId } from '../protocol/types/index.js'
+import { TransportCounters } from './counters.js'
+import type { TransportKey } from './keys.js'
+import { createHost, cutConnection, hostOf, resolvable, type Security } from './libp2p-host.js'
+import { DEFAULT_LIMITS, TRAFFIC_CLASSES } from './limits.js'
+import { PendingGate } from './pending-gate.js'
+import { protocolIds } from './protocol-ids.js'
+
+/** The stream on which a replica asks for view links (rule V5): one line with a view's id, answered by one line of JSON. */
+
+/**
+ * One page of view links that a replica reads while it looks for the current voters.
+ * @limit bytes: The answer is discarded.
+ */
+export const VIEWS_ANSWER_BYTES_MAX = 4 * MIB
+/** A view's id has at most nine digits. */
+const REQUEST_BYTES_MAX = 10
+const NEWLINE = 10
+
+/** A source has answered, but with something useless. The message says what. */
+export class BadAnswer extends Error {}
+
+/** The other end of a connection. It has proven its transport key, and nothing else. */
+export interface ViewSource {
+  readonly peerId: string
+  /** Its IP address or DNS name. */
+  readonly host: string
+  ask(after: ViewId, signal: AbortSignal): Promise<string>
+}
+
+export function sourceOn(connection: Connection, protocol: string): ViewSource {
+  return {
+    peerId: connection.remotePeer.toString(),
+    host: hostOf(connection.remoteAddr),
+    async ask(after, signal) {
+      const stream = await connection.newStream(protocol, { signal })
+      try {
+        stream.send(Buffer.from(`${after}\n`))
+        return await readLine(stream, VIEWS_ANSWER_BYTES_MAX, signal)
+      } finally {
+        stream.abort(new Error('done'))
+      }
+    },
+  }
+}
+
+/** Answers one request. A peer that is slow or sends anything else loses the stream. */
+export async function serveViews(stream: Stream, answer: (after: ViewId) => string): Promise<void> {
+  try {
+    const line = await readLine(stream, REQUEST_BYTES_MAX, AbortSignal.timeout(DEFAULT_LIMITS.handshakeMsMax))
+    if (!/^[0-9]+$/.test(line)) throw new Error('expected the id of a view')
+    stream.send(Buffer.from(`${answer(Number(line))}\n`))
+  } catch (error) {
+    stream.abort(error as Error)
+  }
+}
+
+function readLine(stream: Stream, bytesMax: number, signal: AbortSignal): Promise<string> {
+  return new Promise((resolve, reject) => {
+    const chunks: Uint8Array[] = []
+    let bytes = 0
+    signal.throwIfAborted()
+    signal.addEventListener('abort', () => reject(signal.reason))
+    stream.addEventListener('close', () => reject(new Error('the stream was closed')))
+    stream.addEventListener('message', ({ data }) => {
+      bytes += data.byteLength
+      if (bytes > bytesMax) return reject(new BadAnswer('its answer is too long'))
+      const chunk = Buffer.from(data.subarray())
+      chunks.push(chunk)
+      if (chunk.at(-1) === NEWLINE) resolve(Buffer.concat(chunks).toString().trimEnd())
+    })
+  })
+}
+
+export interface ProberOptions {
+  /** The key of this replica, because peers refuse any other. */
+  readonly privateKey: TransportKey
+  readonly networkId: string
+  readonly security: Security
+  readonly logger: Logger
+}
+
+/** Dials addresses whose owners are unknown. It has its own libp2p host, so a stranger can neither send nor fetch frames. */
+export class Prober {
+  readonly #options: ProberOptions
+  #host: Promise<Libp2p> | undefined
+
+  constructor(options: ProberOptions) {
+    this.#options = options
+  }
+
+  /** Rejects if nothing at the address proves a transport key. */
+  async dial(address: string, signal: AbortSignal): Promise<ViewSource> {
+    this.#host ??= this.#open()
+    const host = await this.#host
+    const connection = await host.dial([...(await resolvable([multiaddr(address)]))], { signal, force: true })
+    return sourceOn(connection, protocolIds(this.#options.networkId).views)
+  }
+
+  async close(): Promise<void> {
+    const host = await this.#host
+    for (const connection of host?.getConnections() ?? []) cutConnection(connection, 'search ended')
+    await host?.stop()
+  }
+
+  async #open(): Promise<Libp2p> {
+    const counters = new TransportCounters()
+    const gate = new PendingGate(DEFAULT_LIMITS, counters, () => performance.now())
+    const refusal = () => undefined
+    const host = await createHost({ ...this.#options, listen: [], limits: DEFAULT_LIMITS, refusal, gate, counters })
+    // A 0.6.0 replica opens its streams on any connection, and would otherwise report another network.
+    const protocols = protocolIds(this.#options.networkId)
+    for (const traffic of TRAFFIC_CLASSES) await host.handle(protocols[traffic], () => {})
+    await host.start()
+    return host
+  }
+}

@@ -1,0 +1,125 @@
+import { once } from 'node:events'
+import { createServer, type Server } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
+import { VIEWS_ANSWER_BYTES_MAX } from '../../../src/p2p/view-stream.js'
+import type { ViewLinkDocument } from '../../../src/protocol/codec/view-links.js'
+import { ChangingNetwork, type Site } from '../../support/changing-network.js'
+import { eventually } from '../../support/processes.js'
+
+const via = ({ id, address }: Site) => ({ peers: { [id]: [address] } })
+
+const says = (site: Site, text: string) =>
+  site.until(async () => (await site.health()).advice?.includes(text) === true, `says "${text}"`)
+
+/** An API that gives the same answer to every request. */
+async function serve(answer: string): Promise<string> {
+  const server: Server = createServer((_request, response) => response.end(answer)).listen(0, '127.0.0.1')
+  await once(server, 'listening')
+  onTestFinished(() => void server.close().closeAllConnections())
+  return `http://127.0.0.1:${(server.address() as AddressInfo).port}`
+}
+
+describe('V5: after the founders have left, and a recovery has changed a transport key', () => {
+  let network: ChangingNetwork
+  let first: Site
+  let moved: Site
+  let observer: Site
+  let hasFailed = false
+
+  beforeAll(async () => {
+    hasFailed = true
+    network = await ChangingNetwork.found({ voters: 2 })
+    const [one, other] = network.voters as [Site, Site]
+    await Promise.all([one.start(), other.start()])
+    observer = await network.newObserver()
+    await network.admit(observer)
+    first = await network.replace(one, {})
+    // It knows only the founders, and the one that still runs tells it the rest.
+    moved = await network.replace(other, {})
+    await network.recover([moved])
+    await moved.move()
+    await Promise.all([first.start(), moved.configure(via(first)).start()])
+    await network.settle()
+    hasFailed = false
+  })
+  afterEach(async ({ task }) => {
+    hasFailed ||= task.result?.state === 'fail'
+    await observer.loseDisk()
+    observer.configure({ peers: undefined, observer: {} })
+  })
+  afterAll(() => network.close(hasFailed))
+
+  it('an observer reaches all voters from one URL, even one that has moved without telling anyone', async () => {
+    await observer.configure({ observer: { forwardTo: [first.url] } }).start()
+    await network.settle([observer])
+
+    // Its ledger is lost too, so it starts halfway, and only its own notes say where the voters are.
+    await observer.stop()
+    observer.remove('data/ledger', 'data/wal')
+    await observer.configure({ observer: {} }).start()
+    await network.settle([observer])
+  })
+
+  it('replicas say why they cannot join, and a reload of `peers` lets one in', async () => {
+    const stranger = await network.newObserver()
+    await Promise.all([observer.start(), stranger.configure(via(first)).start()])
+    await says(observer, 'It reaches no voter of view 0: nmi (replica 0), notified (replica 1).')
+    expect(observer.log.filter((line) => line.startsWith('cannot join the network'))).toHaveLength(1)
+    await says(stranger, `${first.address}: it closed the connection, probably because no vote has admitted`)
+    await stranger.stop()
+
+    observer.configure(via(moved))
+    await network.settle([observer])
+    expect(observer.log.join()).not.toContain('need a restart')
+  })
+
+  it('lying and stale sources gain nothing', async () => {
+    const { links } = await first.get<{ links: ViewLinkDocument[] }>('/v1/views')
+    const { peerId } = await (await network.newObserver()).publicPart()
+    const forged = links.map((link) => ({ ...link, replicas: link.replicas.map((it) => ({ ...it, peerId })) }))
+    const liar = await serve(JSON.stringify({ links: [links[0], ...forged.slice(1)] }))
+    const stale = await serve(JSON.stringify({ links: links.slice(0, 1), addresses: ['/unix/x', 7] }))
+    const broken = await serve('{"links":[null]}')
+    const endless = await serve(' '.repeat(VIEWS_ANSWER_BYTES_MAX + 1))
+    const forwardTo = [liar, stale, broken, endless]
+    await observer.configure({ observer: { forwardTo } }).start()
+    await says(observer, `${liar}: its view links are invalid (the header names another view than 2)`)
+    await says(observer, `${broken}: its answer is malformed`)
+    await says(observer, `${endless}: its answer is too long`)
+    await says(observer, 'the network has reached view 1.')
+
+    observer.configure({ observer: { forwardTo: [...forwardTo, moved.url] } })
+    await network.settle([observer])
+  })
+
+  it('an entry in `peers` overrides an address that was found', async () => {
+    const unused = network.sites[0]?.address ?? ''
+    await observer.configure({ peers: { ...via(first).peers, [moved.id]: [unused] } }).start()
+    const isFound = (line: string) => line.startsWith('found a peer') && line.includes(moved.address)
+    await eventually(() => observer.log.some(isFound), 'the address is found')
+    const { height } = await network.append()
+    await observer.until(({ finalized }) => finalized >= height, 'catches up')
+    expect((await observer.status()).connected).toEqual([first.id])
+  })
+})
+
+it('V5: a replica that was off for years takes a snapshot from voters that it has never known', async () => {
+  const config = { retainBlocks: 1, snapshotEveryBlocks: 2 }
+  const network = await ChangingNetwork.found({ voters: 1, config, parameters: { dedupWindowMs: 3_000 } })
+  onTestFinished(({ task }) => network.close(task.result?.state === 'fail'))
+  const [founder] = network.voters as [Site]
+  await founder.start()
+  const sleeper = (await network.newObserver()).configure({ observer: { allowSnapshots: true } })
+  await network.admit(sleeper)
+  await sleeper.start()
+  await network.settle([sleeper])
+  await sleeper.stop()
+  const { finalized } = await founder.status()
+  const successor = await network.replace(founder, {})
+  await successor.until(async ({ oldest }) => (await network.append()) && oldest > finalized + 1, 'prunes')
+
+  await sleeper.configure(via(successor)).start()
+  await network.settle([sleeper])
+  expect(sleeper.log.join()).toContain('snapshot installed')
+})
