@@ -13,6 +13,7 @@ import type { Height } from '../protocol/types/index.js'
 import { BlockStore, putRow, transactionsOf } from './block-store.js'
 import { corrupt } from './corrupt.js'
 import type { Database } from './database.js'
+import { Extent } from './extent.js'
 import { chunkName, clearFetched } from './fetched-snapshot.js'
 import {
   chunkKey,
@@ -42,9 +43,9 @@ export interface Adoption {
 }
 
 /**
- * Replaces the state and the chain with those of a fetched snapshot. A marker exists while this runs. After a crash the
- * marker and all fetched data are still there, and the next opening repeats the adoption from the start. The
- * contents of the old chain remain, because it may still be read. The caller removes those below the first block.
+ * Replaces the state with that of a fetched snapshot, and adds its blocks above those that the ledger holds (rule H1). A
+ * marker exists while this runs. After a crash the marker and all fetched data are still there, and the next opening
+ * finishes the adoption.
  */
 export async function adoptSnapshot(
   databases: Databases,
@@ -55,10 +56,33 @@ export async function adoptSnapshot(
   const database = databases.main
   const batch = database.batch()
   putRow(batch, metaKey('install'), encodePlan(plan))
+  Extent.read(database).put(batch, database, true)
   await batch.write(SYNCED)
-  await replaceState(database, sha256, plan)
-  await replaceBlocks(databases, sha256, plan, sizes)
-  await switchTo(databases, sha256, plan)
+  await finishAdoption(databases, sha256, plan, sizes)
+}
+
+/** Carries out an adoption whose marker is written. Every step can be repeated. */
+export async function finishAdoption(
+  databases: Databases,
+  sha256: Sha256,
+  { manifest, first: fetchedFrom }: Adoption,
+  sizes?: IndexSizes,
+): Promise<void> {
+  const database = databases.main
+  const blocks = new BlockStore(databases, sha256)
+  const { height: last } = manifest.sealed.header
+  // Releases up to 0.6.0 write no row `history`. They delete the old chain, and may have begun to.
+  const keepsChain = readRow(database, metaKey('history')) !== undefined
+  if (!keepsChain) await clearChain(database, last)
+  const tip = keepsChain ? (blocks.tip()?.height ?? 0) : 0
+  const first = Math.max(fetchedFrom, tip + 1)
+  const extent = (keepsChain ? Extent.read(database) : Extent.WHOLE).withSnapshot(tip, first, last)
+  await replaceState(database, sha256, manifest)
+  const index = new TransactionIndex(tip, { reader: () => database, blocks, paged: () => extent.paged }, sizes)
+  for (let height = first; height <= last; height++) {
+    await addBlock(database, blocks, index, readFetched(database, sha256, height))
+  }
+  await switchTo(database, blocks, manifest, extent)
   await clearFetched(database)
 }
 
@@ -77,7 +101,7 @@ function encodePlan({ manifest, first }: Adoption): Buffer {
   return Buffer.concat([height, encodeManifest(manifest)])
 }
 
-async function replaceState(database: Database, sha256: Sha256, { manifest }: Adoption): Promise<void> {
+async function replaceState(database: Database, sha256: Sha256, manifest: SnapshotManifest): Promise<void> {
   for (const space of ['state', 'stateHash', 'tree', 'journal'] as const) await clearSynced(database, spaceRange(space))
   const folded = foldChunks(sha256, manifest.chunks)
   if (folded === undefined || toHex(folded.root) !== manifest.sealed.header.stateRoot) {
@@ -98,30 +122,33 @@ async function replaceState(database: Database, sha256: Sha256, { manifest }: Ad
   }
   const batch = database.batch()
   putPages(batch, folded.pages)
-  putFormat(batch, database, false)
+  putFormat(batch, database, { hasJournal: false })
   await batch.write(SYNCED)
 }
 
-async function replaceBlocks(databases: Databases, sha256: Sha256, plan: Adoption, sizes?: IndexSizes): Promise<void> {
-  const database = databases.main
-  const { first, manifest } = plan
-  const { height: last } = manifest.sealed.header
+async function clearChain(database: Database, last: Height): Promise<void> {
   for (const space of ['header', 'certificate'] as const) await clearSynced(database, heightRange(space, 1, last + 1))
   await clearSynced(database, spaceRange('index'))
-  const cleared = database.batch()
-  cleared.del(metaKey('index'))
-  await cleared.write(SYNCED)
-  const blocks = new BlockStore(databases, sha256)
-  const index = new TransactionIndex(first - 1, { reader: () => database, blocks, oldest: () => first }, sizes)
-  for (let height = first; height <= last; height++) {
-    const { record, receipts } = readFetched(database, sha256, height)
-    await blocks.contents.write([{ ...record, receipts }])
-    const batch = database.batch()
-    blocks.putBlockRows(batch, record)
-    const written = index.stage(batch, [{ sealed: record.sealed, transactions: transactionsOf(receipts) }])
-    await batch.write(SYNCED)
-    written()
-  }
+  const batch = database.batch()
+  batch.del(metaKey('index'))
+  await batch.write(SYNCED)
+}
+
+async function addBlock(
+  database: Database,
+  blocks: BlockStore,
+  index: TransactionIndex,
+  { record, receipts }: WholeBlock,
+): Promise<void> {
+  const { sealed } = record
+  // An interrupted attempt wrote and indexed it.
+  if (sealed.header.height <= index.end) return
+  await blocks.contents.write([{ ...record, receipts }])
+  const batch = database.batch()
+  blocks.putBlockRows(batch, record)
+  const written = index.stage(batch, [{ sealed, transactions: transactionsOf(receipts) }])
+  await batch.write(SYNCED)
+  written()
 }
 
 function readFetched(database: Database, sha256: Sha256, height: Height): WholeBlock {
@@ -132,13 +159,16 @@ function readFetched(database: Database, sha256: Sha256, height: Height): WholeB
 }
 
 /** This write makes the snapshot the content of the ledger. */
-async function switchTo(databases: Databases, sha256: Sha256, { manifest, first }: Adoption): Promise<void> {
-  const blocks = new BlockStore(databases, sha256)
-  const batch = databases.main.batch()
+async function switchTo(
+  database: Database,
+  blocks: BlockStore,
+  manifest: SnapshotManifest,
+  extent: Extent,
+): Promise<void> {
+  const batch = database.batch()
   blocks.putTip(batch, manifest.sealed)
   blocks.putCertificate(batch, manifest.finality)
-  blocks.putOldest(batch, { block: first, header: first })
-  blocks.putExecutedFrom(batch, manifest.sealed.header.height + 1, first)
+  extent.put(batch, database)
   putRow(batch, metaKey('views'), manifest.views)
   batch.del(metaKey('install'))
   await batch.write(SYNCED)

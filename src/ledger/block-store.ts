@@ -24,14 +24,6 @@ export interface Tip {
   readonly hash: Digest
 }
 
-/** First heights of the retained chain. */
-export interface Oldest {
-  /** First height whose whole block is held. */
-  readonly block: Height
-  /** First height, apart from the genesis, whose header is held. */
-  readonly header: Height
-}
-
 /** Adds a payload with its checksum to a batch. */
 export function putRow(batch: WriteBatch, key: Buffer, payload: Uint8Array): void {
   batch.put(key, sealRow(key, payload))
@@ -79,39 +71,6 @@ export class BlockStore {
   async lastHeight(space: HeightSpace): Promise<Height | undefined> {
     const [key] = await this.#database.keys({ ...spaceRange(space), reverse: true, limit: 1 }).all()
     return key === undefined ? undefined : describeKey(key).height
-  }
-
-  oldest(): Oldest {
-    const key = metaKey('oldest')
-    const row = readRow(this.#reader(), key)
-    if (row === undefined) return { block: 1, header: 1 }
-    if (row.length !== 16) throw malformed(key)
-    return { block: readHeight(row, 0), header: readHeight(row, 8) }
-  }
-
-  /** Returns the first height above the last adopted snapshot, unless an older release adopted it. */
-  executedFrom(): Height | undefined {
-    const { header } = this.oldest()
-    const row = readRow(this.#reader(), metaKey('executed'))
-    // After a downgrade, the row may be that of an earlier snapshot.
-    if (row?.length === 16) return readHeight(row, 8) === header ? readHeight(row, 0) : undefined
-    // Every release writes the row `views` when it adopts a snapshot.
-    return header === 1 && readRow(this.#reader(), metaKey('views')) === undefined ? 1 : undefined
-  }
-
-  /** @param first first height of the snapshot's blocks */
-  putExecutedFrom(batch: WriteBatch, height: Height, first: Height): void {
-    const row = Buffer.allocUnsafe(16)
-    writeHeight(row, height, 0)
-    writeHeight(row, first, 8)
-    putRow(batch, metaKey('executed'), row)
-  }
-
-  putOldest(batch: WriteBatch, { block, header }: Oldest): void {
-    const row = Buffer.allocUnsafe(16)
-    writeHeight(row, block, 0)
-    writeHeight(row, header, 8)
-    putRow(batch, metaKey('oldest'), row)
   }
 
   putTip(batch: WriteBatch, sealed: SealedHeader): void {

@@ -1,7 +1,7 @@
 import { copyWords, wordsOf } from '../base/bytes.js'
 import { joinedDigests } from '../protocol/codec/statements.js'
 import type { TransactionLocation } from '../protocol/ports.js'
-import type { Digest, Height } from '../protocol/types/index.js'
+import { type Digest, type Height, type HeightRanges, hasHeight } from '../protocol/types/index.js'
 
 /**
  * A page of the transaction index is a sequence of entries in any order. An entry has the transaction id (32 bytes), the
@@ -66,10 +66,12 @@ function startsWith(page: Buffer, at: number, id: Buffer): boolean {
   return true
 }
 
-/** Returns the number of entries from a height on. */
-export function countEntries(page: Buffer, from: Height): number {
+/** Returns the number of entries at some heights. */
+export function countEntries(page: Buffer, heights: HeightRanges): number {
   let count = 0
-  for (let at = 0; at < page.length; at += ENTRY_LENGTH) if (page.readUIntBE(at + HEIGHT_AT, 5) >= from) count += 1
+  for (let at = 0; at < page.length; at += ENTRY_LENGTH) {
+    if (hasHeight(heights, page.readUIntBE(at + HEIGHT_AT, 5))) count += 1
+  }
   return count
 }
 

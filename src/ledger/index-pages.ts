@@ -1,5 +1,5 @@
 import { EtalonError } from '../base/errors.js'
-import type { Digest, Height } from '../protocol/types/index.js'
+import { type Digest, type Height, type HeightRanges, nextHeight } from '../protocol/types/index.js'
 import { type BlockStore, transactionsOf } from './block-store.js'
 import { corrupt } from './corrupt.js'
 import type { RowReader } from './database.js'
@@ -12,8 +12,8 @@ export interface IndexModules {
   /** Returns where to read the rows of the index. */
   readonly reader: () => RowReader
   readonly blocks: BlockStore
-  /** Returns the first height whose whole block is held. */
-  readonly oldest: () => Height
+  /** Returns the heights whose transactions belong in the pages. A run may also span others. */
+  readonly paged: () => HeightRanges
 }
 
 interface Repair {
@@ -94,8 +94,9 @@ export class IndexPages {
     const { page, entries } = repair
     const name = nameOf(indexKey(page))
     this.#repairs.delete(name)
-    repair.next = Math.max(repair.next, this.#modules.oldest())
-    for (let read = 0; repair.next <= page.last; repair.next++) {
+    const paged = this.#modules.paged()
+    repair.next = nextHeight(paged, repair.next)
+    for (let read = 0; repair.next <= page.last; repair.next = nextHeight(paged, repair.next + 1)) {
       const transactions = read < readMax ? this.#transactionsAt(repair.next) : undefined
       if (transactions === undefined) {
         // The other repairs come first, because this one may have to wait for a block from a peer.

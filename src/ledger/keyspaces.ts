@@ -1,5 +1,5 @@
 import { toHex } from '../base/bytes.js'
-import type { Height } from '../protocol/types/index.js'
+import type { Digest, Height } from '../protocol/types/index.js'
 
 /**
  * All key spaces of the ledger: one prefix byte, followed by the key named here. Heights are u64 big-endian, so that
@@ -13,7 +13,9 @@ const PREFIXES = {
    * height of the blocks and the encoded manifest of a snapshot that is being adopted, otherwise absent; `views`:
    * encoded view links that came with a snapshot; `recoveries`: encoded links to views that began by a recovery; `index`:
    * list of the runs of the transaction index (index-runs.ts), absent before the first one; `executed`: u64 height above
-   * the last adopted snapshot, u64 first height of its blocks.
+   * the last adopted snapshot, u64 the second height in `oldest` when it was written; `history`: JSON with the ranges held
+   * below those in `oldest`, and the filled ones (extent.ts), only in format 7; `floor`: u64 height below which nothing
+   * is filled, u64 the first height in `oldest` when it was written; `peers`: what pruning remembers about other replicas.
    */
   meta: 'm',
   /** height -> encoded BlockHeader, as hashed. */
@@ -47,6 +49,11 @@ const PREFIXES = {
   chunk: 'c',
   /** height -> encoded WholeBlock of a snapshot that is being fetched. */
   fetched: 'p',
+  /**
+   * transaction id (32) -> its location in a block that was added below the tip (fill-index.ts). These keys sort last,
+   * so the compactions that new blocks cause never rewrite them.
+   */
+  fillIndex: 'z',
 } as const
 
 export type KeySpace = keyof typeof PREFIXES
@@ -73,9 +80,21 @@ export function readHeight(source: Buffer, at: number): Height {
   return source.readUInt32BE(at) * 0x1_0000_0000 + source.readUInt32BE(at + 4)
 }
 
-export const metaKey = (
-  name: 'format' | 'tip' | 'oldest' | 'install' | 'views' | 'recoveries' | 'index' | 'executed',
-): Buffer => Buffer.from(PREFIXES.meta + name)
+type MetaName =
+  | 'format'
+  | 'tip'
+  | 'oldest'
+  | 'install'
+  | 'views'
+  | 'recoveries'
+  | 'index'
+  | 'executed'
+  | 'history'
+  | 'floor'
+  | 'peers'
+
+export const metaKey = (name: MetaName): Buffer => Buffer.from(PREFIXES.meta + name)
+export const fillIndexKey = (id: Digest): Buffer => Buffer.concat([Buffer.of(CODES.fillIndex), Buffer.from(id, 'hex')])
 export const stateKey = (key: string): Buffer => Buffer.from(PREFIXES.state + key)
 export const treeKey = (path: string): Buffer => Buffer.from(PREFIXES.tree + path)
 export const chunkKey = (name: string): Buffer => Buffer.from(PREFIXES.chunk + name)
@@ -179,6 +198,8 @@ export function describeKey(key: Buffer): KeyDescription {
       return { space, text: `journal row ${toHex(key.subarray(1))} of the state tree` }
     case 'stateHash':
       return { space, text: `state hash row ${toHex(key.subarray(1))}` }
+    case 'fillIndex':
+      return { space, text: `index row of transaction ${toHex(key.subarray(1))}` }
     case 'index': {
       const place = readIndexKey(key)
       const text =

@@ -7,7 +7,7 @@ import type { Digest } from '../protocol/types/index.js'
 import { putRow } from './block-store.js'
 import { corrupt } from './corrupt.js'
 import type { Database, WriteBatch } from './database.js'
-import { metaKey } from './keyspaces.js'
+import { heightKey, metaKey } from './keyspaces.js'
 import { openCopy } from './linked-copy.js'
 import { readRow } from './rows.js'
 import { CONTENTS_FOLDER, reading } from './storage.js'
@@ -16,6 +16,11 @@ import { CONTENTS_FOLDER, reading } from './storage.js'
 export const LEDGER_FORMAT = 5
 /** Format 5 with a journal of pages. A ledger has it only while the journal has rows, so never after an orderly stop. */
 const JOURNAL_FORMAT = 6
+/**
+ * Either of them with blocks below a gap, or with filled ones. Older releases must refuse such a ledger: they would delete
+ * the first kind, and could not find the transactions of the second.
+ */
+const HISTORY_FORMAT = 7
 
 /**
  * Reads the `format` row.
@@ -26,13 +31,17 @@ export function readFormat(database: Database, expected = LEDGER_FORMAT): { read
   const row = readRow(database, metaKey('format'))
   if (row === undefined) return undefined
   const version = row.length < 4 ? expected : row.readUInt32BE(0)
-  if ((version === JOURNAL_FORMAT ? LEDGER_FORMAT : version) !== expected) throw otherFormat(version)
+  const isVariant = version === JOURNAL_FORMAT || version === HISTORY_FORMAT
+  if ((isVariant ? LEDGER_FORMAT : version) !== expected) throw otherFormat(version)
   if (row.length !== 36) throw corrupt('the meta row "format" is malformed.')
+  // Opening the ledger without this row would remove the blocks that it lists.
+  if (version === HISTORY_FORMAT && database.getSync(metaKey('history')) === undefined)
+    throw corrupt('the meta row "history" is missing.')
   return { networkId: row.toString('hex', 4) }
 }
 
 function otherFormat(version: number): EtalonError {
-  if (version > JOURNAL_FORMAT) return newerRelease('the ledger', version, JOURNAL_FORMAT, 'ledger/format')
+  if (version > HISTORY_FORMAT) return newerRelease('the ledger', version, HISTORY_FORMAT, 'ledger/format')
   if (version === 2) return oldProtocol('the ledger has format 2 and')
   if (version >= LEDGER_FORMAT) {
     const message = `the ledger has format ${version}, but the genesis is of release 138621a`
@@ -53,16 +62,23 @@ export async function refuseOlderFolder(path: string): Promise<void> {
   await reading(async () => readFormat(copy.main)).finally(copy.close)
 }
 
-export function formatRow(networkId: Digest, hasJournal = false): Buffer {
+export function formatRow(networkId: Digest, version = LEDGER_FORMAT): Buffer {
   const row = Buffer.alloc(36)
-  row.writeUInt32BE(hasJournal ? JOURNAL_FORMAT : LEDGER_FORMAT, 0)
+  row.writeUInt32BE(version, 0)
   row.write(networkId, 4, 'hex')
   return row
 }
 
-/** Changes the format of a ledger with the write that begins or ends its journal. */
-export function putFormat(batch: WriteBatch, database: Database, hasJournal: boolean): void {
+/** Changes the format of a ledger with the write that adds or removes its journal, or its row `history`. */
+export function putFormat(
+  batch: WriteBatch,
+  database: Database,
+  change: { readonly hasJournal?: boolean; readonly hasHistory?: boolean },
+): void {
   const format = readFormat(database)
   if (format === undefined) throw corrupt('the meta row "format" is missing.')
-  putRow(batch, metaKey('format'), formatRow(format.networkId, hasJournal))
+  const exists = (key: Buffer): boolean => database.getSync(key) !== undefined
+  const { hasJournal = exists(heightKey('journal', 0)), hasHistory = exists(metaKey('history')) } = change
+  const version = hasHistory ? HISTORY_FORMAT : hasJournal ? JOURNAL_FORMAT : LEDGER_FORMAT
+  putRow(batch, metaKey('format'), formatRow(format.networkId, version))
 }

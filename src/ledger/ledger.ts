@@ -13,22 +13,27 @@ import type {
   StateProof,
   TransactionLocation,
 } from '../protocol/ports.js'
-import type {
-  BlockRecord,
-  Digest,
-  Finality,
-  FinalityCertificate,
-  Height,
-  SealedHeader,
-  ViewLink,
+import {
+  type BlockRecord,
+  type Digest,
+  type Finality,
+  type FinalityCertificate,
+  type Height,
+  type HeightRanges,
+  hasHeight,
+  type SealedHeader,
+  type ViewLink,
 } from '../protocol/types/index.js'
 import { AccessQueue } from './access-queue.js'
 import { adoptSnapshot } from './adopt-snapshot.js'
-import { BlockStore, missing, type Oldest, transactionsOf } from './block-store.js'
+import { BlockStore, missing, putRow, transactionsOf } from './block-store.js'
 import { checkRun } from './check-run.js'
 import type { BlockContent } from './content-store.js'
 import { type Database, freeze, type RowReader, type WriteBatch } from './database.js'
+import { Extent } from './extent.js'
 import { FetchedSnapshot } from './fetched-snapshot.js'
+import { stageFill } from './fill.js'
+import { locateFilled, putFilled } from './fill-index.js'
 import { keyText, metaKey, stateKey, statePrefixRange } from './keyspaces.js'
 import { LiveJournal } from './live-journal.js'
 import type { JournalSizes, PageJournal } from './page-journal.js'
@@ -57,7 +62,7 @@ export interface LedgerModules {
 
 export interface LedgerStart {
   readonly tip: SealedHeader
-  readonly oldest: Oldest
+  readonly extent: Extent
   readonly journal: PageJournal
   readonly journalSizes?: JournalSizes | undefined
   /** Memory for pages of the state tree, bytes. */
@@ -86,7 +91,6 @@ export class LevelLedger implements Ledger {
   readonly #journal: LiveJournal
   #values = new StateValues(() => this.#reader)
   #chain: WrittenChain
-  #executedFrom: Height | undefined
   #recoveries: readonly ViewLink[]
   #recovered: RecoveredHeights
   readonly #access = new AccessQueue()
@@ -98,7 +102,7 @@ export class LevelLedger implements Ledger {
   #broken: EtalonError | undefined
 
   constructor(start: LedgerStart, { databases, sha256 }: LedgerModules) {
-    const { tip, oldest, treeCacheBytesMax, indexSizes, sync = true } = start
+    const { tip, extent, treeCacheBytesMax, indexSizes, sync = true } = start
     const database = databases.main
     this.#databases = databases
     this.#database = database
@@ -108,24 +112,23 @@ export class LevelLedger implements Ledger {
     this.#journal = new LiveJournal(database, start.journal, start.journalSizes)
     this.#blocks = new BlockStore(databases, sha256, () => this.#reader)
     this.staging = new FetchedSnapshot(database, sha256, (task) => this.#inTurn(() => this.#written(task())))
-    this.#executedFrom = this.#blocks.executedFrom()
     this.#recoveries = readRecoveries(database, sha256)
     this.#recovered = recoveredHeights(sha256, this.#recoveries)
     this.#scrubber = new Scrubber(databases, sha256, {
       recovered: () => this.#recovered,
       index: () => this.#index,
-      oldest: () => this.#chain.oldest.block,
+      extent: () => this.#chain.extent,
       journal: (height) => (height === this.#chain.tip.header.height ? this.#journal.ofTip : this.#journal.ofRun),
     })
     this.#treeCache = treeCacheBytesMax === undefined ? {} : { cacheBytesMax: treeCacheBytesMax }
     this.#tree = this.#treeOf(tip)
-    this.#chain = new WrittenChain(this.#blocks, tip, oldest)
+    this.#chain = new WrittenChain(this.#blocks, tip, extent)
     this.#indexSizes = indexSizes
     this.#index = this.#indexUpTo(tip)
   }
 
   #indexUpTo({ header }: SealedHeader): TransactionIndex {
-    const modules = { reader: () => this.#reader, blocks: this.#blocks, oldest: () => this.#chain.oldest.block }
+    const modules = { reader: () => this.#reader, blocks: this.#blocks, paged: () => this.#chain.extent.paged }
     return new TransactionIndex(header.height, modules, this.#indexSizes)
   }
 
@@ -139,7 +142,15 @@ export class LevelLedger implements Ledger {
   }
 
   oldest(): Height {
-    return this.#chain.oldest.block
+    return this.#chain.extent.oldest
+  }
+
+  held(): HeightRanges {
+    return this.#chain.extent.blocks
+  }
+
+  floor(): Height {
+    return this.#chain.extent.floor
   }
 
   tip(): SealedHeader {
@@ -250,9 +261,10 @@ export class LevelLedger implements Ledger {
   }
 
   locate(transaction: Digest): TransactionLocation | undefined {
-    const location = this.#index.locate(transaction)
-    if (location === undefined || !this.#chain.has(location.height)) return undefined
-    return location.height < this.#chain.oldest.block ? undefined : location
+    const { blocks, filled } = this.#chain.extent
+    let location = this.#index.locate(transaction)
+    if (filled.length > 0) location ??= locateFilled(this.#reader, transaction)
+    return location && this.#chain.has(location.height) && hasHeight(blocks, location.height) ? location : undefined
   }
 
   whole(height: Height): WholeBlock | undefined {
@@ -285,7 +297,7 @@ export class LevelLedger implements Ledger {
   }
 
   executedFrom(): Height | undefined {
-    return this.#executedFrom
+    return this.#chain.extent.executedFrom
   }
 
   viewLinks(): Uint8Array {
@@ -333,15 +345,13 @@ export class LevelLedger implements Ledger {
     this.#isAdopting = true
     await this.#access.readsEnded()
     await adoptSnapshot(this.#databases, this.#sha256, { manifest, first }, this.#indexSizes)
-    this.#startFrom(manifest.sealed, first)
+    this.#startFrom(manifest.sealed)
     await this.#access.readsEnded()
     await before.close()
-    await this.#blocks.contents.clearBelow(first)
-    await this.#databases.reclaim(first)
   }
 
-  #startFrom(sealed: SealedHeader, first: Height): void {
-    this.#chain = new WrittenChain(this.#blocks, sealed, { block: first, header: first })
+  #startFrom(sealed: SealedHeader): void {
+    this.#chain = new WrittenChain(this.#blocks, sealed, Extent.read(this.#database))
     this.#reader = this.#database
     this.#isAdopting = false
     this.#pinned.dropAll()
@@ -349,22 +359,51 @@ export class LevelLedger implements Ledger {
     this.#tree = this.#treeOf(sealed)
     this.#values = new StateValues(() => this.#reader)
     this.#index = this.#indexUpTo(sealed)
-    this.#executedFrom = this.#blocks.executedFrom()
     this.#readRecoveries()
   }
 
   async prune(below: Height): Promise<void> {
     await this.#inTurn(async () => {
-      const oldest = this.#chain.oldest
-      if (below <= oldest.block) return
+      const before = this.#chain.extent
+      if (below <= before.lowest) return
       assert(below <= this.#chain.tip.header.height, `pruning below ${below} would take the tip`)
-      // Hides the rows before they are removed.
-      this.#chain.hideBelow(below)
+      const after = before.pruned(below)
+      this.#chain.extent = after
       await this.#written(
-        pruneBlocks(this.#database, this.#blocks, { oldest, below, pages: this.#index.prunedRange() }),
+        pruneBlocks(this.#database, this.#blocks, { before, after, pages: this.#index.prunedRange() }),
       )
     })
-    await this.#databases.reclaim(this.#chain.oldest.block)
+    await this.#databases.reclaim(this.#chain.extent.lowest)
+  }
+
+  setFloor(floor: Height): Promise<void> {
+    return this.#inTurn(() => this.#writeExtent(this.#chain.extent.withFloor(floor), this.#database.batch()))
+  }
+
+  fill(descending: readonly WholeBlock[]): Promise<void> {
+    return this.#inTurn(async () => {
+      const batch = this.#database.batch()
+      const { contents, extent } = stageFill(batch, this.#blocks, this.#chain, descending)
+      await this.#writeExtent(extent, batch, contents)
+    })
+  }
+
+  async #writeExtent(extent: Extent, batch: WriteBatch, contents: readonly BlockContent[] = []): Promise<void> {
+    extent.put(batch, this.#database)
+    await this.#writeBlocks(contents, batch)
+    this.#chain.extent = extent
+  }
+
+  peerNotes(): Uint8Array | undefined {
+    return readRow(this.#database, metaKey('peers'))
+  }
+
+  savePeerNotes(notes: Uint8Array): Promise<void> {
+    return this.#inTurn(() => {
+      const batch = this.#database.batch()
+      putRow(batch, metaKey('peers'), notes)
+      return this.#writeBlocks([], batch)
+    })
   }
 
   async scrub(rows: number): Promise<ScrubStep> {
@@ -372,7 +411,9 @@ export class LevelLedger implements Ledger {
     const step = await this.#access.read(this.#scrubber.step(rows))
     const { unread } = this.#index
     if (unread !== undefined) step.damage.push({ height: unread, detail: missing('content', unread).message })
-    return { ...step, repaired: this.#index.repair(REPAIR_READS_MAX) ? 1 : 0 }
+    const { unindexed, ...found } = step
+    for (const [height, block] of unindexed) await this.repair(height, block)
+    return { ...found, repaired: unindexed.size + (this.#index.repair(REPAIR_READS_MAX) ? 1 : 0) }
   }
 
   expectedHash(height: Height): Digest | undefined {
@@ -382,12 +423,13 @@ export class LevelLedger implements Ledger {
   async repair(height: Height, { record, receipts }: WholeBlock): Promise<void> {
     assert(record.sealed.header.height === height, `another block is to repair height ${height}`)
     await this.#inTurn(async () => {
-      // A snapshot may have replaced this part of the chain meanwhile.
-      if (height < this.#chain.oldest.header) return
+      const { headers, filled } = this.#chain.extent
+      if (!hasHeight(headers, height)) return
+      const transactions = transactionsOf(receipts)
       const batch = this.#database.batch()
       this.#blocks.putBlockRows(batch, record)
+      if (hasHeight(filled, height)) putFilled(batch, height, transactions)
       await this.#writeBlocks([{ ...record, receipts }], batch)
-      const transactions = transactionsOf(receipts)
       this.#index.repaired(height, transactions)
       this.#index.blockProblem(height, transactions)
     })

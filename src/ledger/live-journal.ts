@@ -34,7 +34,7 @@ export class LiveJournal {
   stage(batch: WriteBatch, changed: Pages, before: (path: string) => StatePage | undefined): void {
     this.#ofRun = this.#ofTip.next(batch, changed, before, this.#sizes)
     const { isEmpty } = this.#ofRun
-    if (isEmpty !== this.#ofTip.isEmpty) putFormat(batch, this.#database, !isEmpty)
+    if (isEmpty !== this.#ofTip.isEmpty) putFormat(batch, this.#database, { hasJournal: !isEmpty })
   }
 
   /** Notes that the batch of the run is written. */
@@ -53,7 +53,7 @@ export class LiveJournal {
     if (this.#ofTip.isEmpty) return
     const batch = this.#database.batch()
     const folded = this.#ofTip.fold(batch)
-    putFormat(batch, this.#database, false)
+    putFormat(batch, this.#database, { hasJournal: false })
     await batch.write({ sync })
     this.#ofTip = folded
   }

@@ -5,11 +5,12 @@ import { EtalonError } from '../base/errors.js'
 import { isCertificateOf } from '../protocol/chain/index.js'
 import type { Logger, StateChange } from '../protocol/ports.js'
 import type { Digest, Height, SealedHeader } from '../protocol/types/index.js'
-import { adoptSnapshot, interruptedAdoption } from './adopt-snapshot.js'
+import { finishAdoption, interruptedAdoption } from './adopt-snapshot.js'
 import { BlockStore, missing, putRow, type Tip } from './block-store.js'
 import { checkBlock } from './check-block.js'
 import { corrupt } from './corrupt.js'
 import type { Database } from './database.js'
+import { Extent } from './extent.js'
 import { metaKey } from './keyspaces.js'
 import { LevelLedger } from './ledger.js'
 import { formatRow, readFormat, refuseOlderFolder } from './ledger-format.js'
@@ -104,7 +105,7 @@ async function openIn(databases: Databases, storage: Storage, options: LedgerOpt
   const interrupted = interruptedAdoption(database, sha256)
   if (interrupted !== undefined) {
     logger?.warn({ height: interrupted.manifest.sealed.header.height }, 'finishing the adoption of a snapshot')
-    await writing(adoptSnapshot(databases, sha256, interrupted, indexSizes))
+    await writing(finishAdoption(databases, sha256, interrupted, indexSizes))
   }
   const blocks = new BlockStore(databases, sha256)
   const first = blocks.header(0)
@@ -116,18 +117,18 @@ async function openIn(databases: Databases, storage: Storage, options: LedgerOpt
       `Block 0 of the ledger has hash ${first.hash}, this node makes ${genesis.sealed.hash} of the genesis.`,
     )
   }
-  const oldest = blocks.oldest()
-  const tip = checkTail(blocks, sha256, await storedTip(blocks), oldest.block)
+  const extent = Extent.read(database)
+  const tip = checkTail(blocks, sha256, await storedTip(blocks), extent.oldest)
   await checkCertified(blocks, tip)
   const journal = PageJournal.read(database)
   checkStateRoot(database, journal, sha256, tip)
   // A crash may have interrupted their removal.
-  await writing(blocks.contents.clearBelow(oldest.block))
+  await writing(blocks.contents.clearBelow(extent.lowest))
   const { height } = tip.header
   logger?.info({ height, hash: tip.hash }, format ? 'ledger opened' : 'ledger created')
   const cache = treeCacheBytesMax === undefined ? {} : { treeCacheBytesMax }
   const sync = options.sync ?? true
-  return new LevelLedger({ tip, oldest, sync, indexSizes, journal, journalSizes, ...cache }, { databases, sha256 })
+  return new LevelLedger({ tip, extent, sync, indexSizes, journal, journalSizes, ...cache }, { databases, sha256 })
 }
 
 /** A write that the disk refuses is no damage, and the operator must not be told to replace the ledger. */

@@ -2,12 +2,15 @@ import { equalBytes } from '../base/bytes.js'
 import { stateKeyHash, stateValueHash } from '../base/crypto/sparse-merkle.js'
 import type { CryptoSuite } from '../base/crypto/suite.js'
 import { EtalonError } from '../base/errors.js'
+import type { WholeBlock } from '../protocol/codec/snapshot.js'
 import type { Damage } from '../protocol/ports.js'
-import type { Height } from '../protocol/types/index.js'
+import { type Height, hasHeight } from '../protocol/types/index.js'
 import { BlockStore, missing } from './block-store.js'
 import { checkBlock, isCovered } from './check-block.js'
 import { corrupt } from './corrupt.js'
 import { freeze, type RowReader } from './database.js'
+import { Extent } from './extent.js'
+import { filledProblem } from './fill-index.js'
 import { describeKey, keyText, stateHashKey, stateKey } from './keyspaces.js'
 import { PageJournal } from './page-journal.js'
 import type { RecoveredHeights } from './recoveries.js'
@@ -23,8 +26,8 @@ const STEP_BYTES_MAX = 2 * 1024 * 1024
 interface LiveParts {
   readonly recovered: () => RecoveredHeights
   readonly index: () => TransactionIndex
-  /** First height with a content. Contents are read without a snapshot, and may be pruned during a step. */
-  readonly oldest: () => Height
+  /** Contents are read without a snapshot, and may be pruned during a step. */
+  readonly extent: () => Extent
   /** Returns the journal of pages as of a tip: the acknowledged one, or the one that is being written. */
   readonly journal: (tip: Height | undefined) => PageJournal
 }
@@ -62,7 +65,7 @@ export class Scrubber {
         if (bytes + check.bodyBytes > STEP_BYTES_MAX) break
       }
       this.#last = last
-      return { rows, wrapped: last === undefined, damage: check.damage }
+      return { rows, wrapped: last === undefined, damage: check.damage, unindexed: check.unindexed }
     } finally {
       await snapshot.close()
     }
@@ -74,7 +77,11 @@ class ScrubCheck {
   readonly damage: Damage[] = []
   /** Size of the bodies that were checked with their headers. */
   bodyBytes = 0
-  readonly #oldest: () => Height
+  /** Intact filled blocks whose index rows must be written again. */
+  readonly unindexed = new Map<Height, WholeBlock>()
+  readonly #liveExtent: () => Extent
+  /** The extent as of this step. */
+  #extent: Extent
   readonly #sha256: CryptoSuite['sha256']
   readonly #snapshot: RowReader
   readonly #blocks: BlockStore
@@ -87,16 +94,18 @@ class ScrubCheck {
     databases: Databases,
     sha256: CryptoSuite['sha256'],
     snapshot: RowReader,
-    { recovered, index, oldest, journal }: LiveParts,
+    { recovered, index, extent, journal }: LiveParts,
   ) {
     this.#recovered = recovered()
     this.#index = index
-    this.#oldest = oldest
+    this.#liveExtent = extent
+    this.#extent = extent()
     this.#sha256 = sha256
     this.#snapshot = snapshot
     this.#blocks = new BlockStore(databases, sha256, () => snapshot)
     this.#attempt(undefined, () => {
       this.#journal = journal(this.#blocks.tip()?.height)
+      this.#extent = Extent.read(snapshot)
     })
   }
 
@@ -104,8 +113,9 @@ class ScrubCheck {
     const { space, height } = describeKey(key)
     switch (space) {
       case undefined:
-      // A content is checked with its header.
+      // These rows are checked with the header of their block.
       case 'content':
+      case 'fillIndex':
       // These rows are verified again when they are used.
       case 'chunk':
       case 'fetched':
@@ -141,16 +151,15 @@ class ScrubCheck {
 
   /** A header must match the hash in the header above, and the other rows of its block must match the header. */
   #block(height: Height): void {
-    const pruned = height > 0 && height < this.#oldest()
+    const pruned = height > 0 && ![this.#extent, this.#liveExtent()].every(({ blocks }) => hasHeight(blocks, height))
     const { problems, record, sealed, transactions } = checkBlock(this.#blocks, this.#sha256, height, undefined, pruned)
     this.bodyBytes += record?.body.length ?? 0
     const tip = this.#blocks.tip()
     if (sealed !== undefined && tip !== undefined) {
       const above = height === tip.height ? undefined : this.#blocks.header(height + 1)
       const expected = height === tip.height ? tip.hash : above?.header.previous
-      // If the retained chain begins higher, no block builds on the genesis.
-      if (expected === undefined && (height > 0 || this.#blocks.oldest().header === 1))
-        throw missing('header', height + 1)
+      // Below a gap, no header follows.
+      if (expected === undefined && hasHeight(this.#extent.headers, height + 1)) throw missing('header', height + 1)
       if (expected !== undefined && sealed.hash !== expected)
         throw corrupt(`the header at height ${height} is not the one that the next names.`)
     }
@@ -160,6 +169,10 @@ class ScrubCheck {
     const [problem] = problems
     if (problem !== undefined) throw corrupt(`${problem.code}, ${problem.detail}.`)
     this.#indexed(this.#index().blockProblem(height, transactions))
+    if (record === undefined || !hasHeight(this.#extent.filled, height)) return
+    const unindexed = filledProblem(this.#snapshot, height, transactions)
+    this.#indexed(unindexed)
+    if (unindexed !== undefined) this.unindexed.set(height, { record, receipts: this.#blocks.receipts(height) ?? [] })
   }
 
   #indexed(detail: string | undefined): void {

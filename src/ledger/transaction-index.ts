@@ -1,6 +1,6 @@
 import { EtalonError } from '../base/errors.js'
 import type { NewBlock, TransactionLocation } from '../protocol/ports.js'
-import type { Digest, Height } from '../protocol/types/index.js'
+import { type Digest, type Height, type HeightRanges, hasHeight, nextHeight } from '../protocol/types/index.js'
 import { missing, putRow, transactionsOf } from './block-store.js'
 import { corrupt } from './corrupt.js'
 import type { WriteBatch } from './database.js'
@@ -48,7 +48,7 @@ type IndexedBlock = Pick<NewBlock, 'sealed' | 'transactions'>
  * that append blocks change the index, and each one merges only a few pages. So a crash never leaves half a change.
  */
 export class TransactionIndex {
-  readonly #oldest: () => Height
+  readonly #paged: () => HeightRanges
   readonly #sizes: IndexSizes
   readonly #pages: IndexPages
   /** Ascending by height, without gaps. */
@@ -64,15 +64,15 @@ export class TransactionIndex {
    * @throws EtalonError `ledger/corrupt`
    */
   constructor(tip: Height, modules: IndexModules, sizes: IndexSizes = DEFAULT_SIZES) {
-    const { blocks, reader, oldest } = modules
-    this.#oldest = oldest
+    const { blocks, reader, paged } = modules
+    this.#paged = paged
     this.#sizes = sizes
     this.#pages = new IndexPages(modules)
     const key = metaKey('index')
     const runs = decodeRuns(readRow(reader(), key) ?? Buffer.alloc(0))
     if (runs === undefined) throw malformed(key)
     this.#runs = runs
-    for (let height = Math.max(this.end + 1, oldest()); height <= tip; height++) {
+    for (let height = nextHeight(paged(), this.end + 1); height <= tip; height = nextHeight(paged(), height + 1)) {
       try {
         const receipts = blocks.receipts(height)
         if (receipts === undefined) throw missing('content', height)
@@ -96,10 +96,14 @@ export class TransactionIndex {
 
   /** The first held block whose transactions are unknown, because its receipts are damaged. */
   get unread(): Height | undefined {
-    return [...this.#unread].find((height) => height >= this.#oldest())
+    return [...this.#unread].find((height) => hasHeight(this.#paged(), height))
   }
 
-  /** Runs with a block that is held. */
+  #oldest(): Height {
+    return nextHeight(this.#paged(), 1)
+  }
+
+  /** Runs that do not lie below all held blocks. */
   #held(): readonly IndexRun[] {
     return this.#runs.filter(({ last }) => last >= this.#oldest())
   }
@@ -140,7 +144,7 @@ export class TransactionIndex {
   /** Indexes a block that was repaired, unless a run contains it. */
   repaired(height: Height, transactions: readonly Digest[]): void {
     this.#unread.delete(height)
-    if (height <= this.end) return
+    if (height <= this.end || !hasHeight(this.#paged(), height)) return
     for (const [index, id] of transactions.entries()) {
       if (findEntry(this.#newest.bytes, id) === undefined) this.#newest.add(id, height, index)
     }
@@ -218,7 +222,7 @@ export class TransactionIndex {
    */
   blockProblem(height: Height, transactions: readonly Digest[]): string | undefined {
     // Above the runs, the index was made from these blocks.
-    if (height > this.end || height < this.#oldest()) return undefined
+    if (height > this.end || !hasHeight(this.#paged(), height)) return undefined
     const covers = ({ first, last }: IndexRun | IndexPage) => first <= height && height <= last
     const run = this.#held().find(covers)
     const checked = new Map<string, Buffer>()

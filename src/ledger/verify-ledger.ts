@@ -4,13 +4,24 @@ import { EMPTY_HASH, stateKeyHash } from '../base/crypto/sparse-merkle.js'
 import type { CryptoSuite } from '../base/crypto/suite.js'
 import { EtalonError } from '../base/errors.js'
 import type { StateChange, StateReader } from '../protocol/ports.js'
-import type { BlockRecord, FinalityCertificate, Height, SealedHeader, ViewLink } from '../protocol/types/index.js'
+import {
+  type BlockRecord,
+  type FinalityCertificate,
+  type Height,
+  type HeightRanges,
+  hasHeight,
+  nextHeight,
+  type SealedHeader,
+  type ViewLink,
+} from '../protocol/types/index.js'
 import { interruptedAdoption } from './adopt-snapshot.js'
-import { BlockStore, type Oldest } from './block-store.js'
+import { BlockStore } from './block-store.js'
 import { type BlockCheck, checkBlock, endsView, type Problem } from './check-block.js'
 import { corrupt } from './corrupt.js'
 import { Coverage } from './coverage.js'
 import type { Database } from './database.js'
+import { Extent } from './extent.js'
+import { filledLocation, filledProblem } from './fill-index.js'
 import { countEntries } from './index-page.js'
 import { describeKey, KEY_SPACES, keyText, spaceRange, stateHashKey, stateKey, treeKey } from './keyspaces.js'
 import { readFormat } from './ledger-format.js'
@@ -65,8 +76,10 @@ export interface VerifyOptions {
 export interface LedgerReport {
   /** Height of the newest block. */
   readonly blocks: number
-  /** First height whose whole block is held. Lower ones were pruned or never received. */
+  /** First height from which every block is held. The one below was pruned or never received. */
   readonly oldest: number
+  /** Older blocks that are held below a gap. Absent if there are none. */
+  readonly older?: HeightRanges
   readonly transactions: number
   readonly stateKeys: number
   /** The first `PROBLEMS_MAX` problems; empty if the ledger is intact. */
@@ -105,6 +118,8 @@ interface ChainReport {
   readonly transactions: number
   /** Number of transactions in the runs of the index. */
   readonly indexed: number
+  /** Number of transactions in filled blocks. */
+  readonly filled: number
   readonly tip: SealedHeader | undefined
 }
 
@@ -117,6 +132,7 @@ class Verification {
   readonly #problems: Problem[] = []
   #recovered: RecoveredHeights = new Map()
   #index: TransactionIndex | undefined
+  #extent = Extent.WHOLE
 
   constructor(databases: Databases, options: VerifyOptions) {
     this.#database = databases.main
@@ -130,7 +146,7 @@ class Verification {
       if (readFormat(this.#database) === undefined) throw corrupt('there is no ledger.')
     })
     const rows = await this.#checksums()
-    const oldest = this.#attempt(() => this.#blocks.oldest()) ?? { block: 1, header: 1 }
+    this.#extent = this.#attempt(() => Extent.read(this.#database)) ?? Extent.WHOLE
     this.#attempt(() => {
       const interrupted = interruptedAdoption(this.#database, this.#options.suite.sha256)
       if (interrupted !== undefined) throw corrupt('a snapshot is half adopted; the next start finishes that.')
@@ -138,17 +154,20 @@ class Verification {
     this.#attempt(() => this.#options.onState?.({ get: (key) => readRow(this.#database, stateKey(key)) }))
     this.#recoveries()
     const last = (await this.#blocks.lastHeight('header')) ?? 0
-    const modules = { reader: () => this.#database, blocks: this.#blocks, oldest: () => oldest.block }
+    const modules = { reader: () => this.#database, blocks: this.#blocks, paged: () => this.#extent.paged }
     this.#index = this.#attempt(() => new TransactionIndex(last, modules))
-    const { blocks, transactions, indexed, tip } = await this.#chain(oldest, last)
-    if (this.#index !== undefined) await this.#indexPages(this.#index, oldest.block, indexed)
+    const { blocks, transactions, indexed, filled, tip } = await this.#chain(last)
+    if (this.#index !== undefined) await this.#indexPages(this.#index, indexed)
+    await this.#fillIndex(filled)
     const stateKeys = await this.#state(tip)
     const hashes = rows.get('stateHash') ?? 0
     if (hashes !== stateKeys) {
       const detail = `${hashes} state keys are listed by their hash, there are ${stateKeys}`
       this.#report({ code: 'ledger/wrong-state', detail })
     }
-    return { blocks, oldest: oldest.block, transactions, stateKeys, problems: this.#problems }
+    const { oldest } = this.#extent
+    const older = this.#extent.blocks.slice(0, -1)
+    return { blocks, oldest, ...(older.length > 0 && { older }), transactions, stateKeys, problems: this.#problems }
   }
 
   /** Heights at which a recovery replaced a view. Above its base, other replicas order blocks than the headers name. */
@@ -195,7 +214,7 @@ class Verification {
     return new Map(KEY_SPACES.map((space) => [space, counts.get(space) ?? 0]))
   }
 
-  async #chain(oldest: Oldest, last: Height): Promise<ChainReport> {
+  async #chain(last: Height): Promise<ChainReport> {
     const named = this.#attempt(() => {
       const tip = this.#blocks.tip()
       if (tip === undefined) throw corrupt('the meta row "tip" is missing.')
@@ -205,21 +224,24 @@ class Verification {
       const detail = `the newest header is at height ${last}, the tip at ${named.height}`
       this.#report({ code: 'ledger/corrupt', detail })
     }
-    let transactions = 0
-    let indexed = 0
+    const { blocks, headers, paged } = this.#extent
+    let [transactions, indexed, filled] = [0, 0, 0]
     let sealed: SealedHeader | undefined
     for (let height = 0; height <= last; height++) {
-      if (height === 1 && oldest.header > 1) {
-        // The headers in between were never received, so only its certificate links the first one to the genesis.
-        height = oldest.header
+      if (height > 0 && !hasHeight(headers, height)) {
+        // The headers in between were never received, so only certificates link the next one to the genesis.
+        this.#uncovered(this.#coverage.end())
+        height = nextHeight(headers, height)
         sealed = undefined
       }
-      const pruned = height > 0 && height < oldest.block
+      const pruned = height > 0 && !hasHeight(blocks, height)
       const check = this.#block(height, sealed, pruned)
       if (check.record !== undefined) await this.#judge(check.record)
       sealed = check.sealed
-      if (!pruned) transactions += sealed?.header.transactions ?? 0
-      if (height === this.#index?.end) indexed = transactions
+      const count = pruned ? 0 : (sealed?.header.transactions ?? 0)
+      transactions += count
+      if (!hasHeight(paged, height)) filled += count
+      else if (height <= (this.#index?.end ?? 0)) indexed += count
       if (height % BLOCKS_PER_STEP === 0) {
         this.#options.onProgress?.({ phase: 'blocks', done: height, total: last })
         await setImmediate()
@@ -229,14 +251,16 @@ class Verification {
     if (sealed === undefined || (named !== undefined && named.hash !== sealed.hash)) {
       this.#report({ code: 'ledger/corrupt', height: last, detail: 'the newest header is not the tip' })
     }
-    return { blocks: last, transactions, indexed, tip: sealed }
+    return { blocks: last, transactions, indexed, filled, tip: sealed }
   }
 
   #block(height: Height, below: SealedHeader | undefined, pruned: boolean): BlockCheck {
     const check = checkBlock(this.#blocks, this.#options.suite.sha256, height, below?.hash, pruned)
     const { sealed, certificate, transactions, problems } = check
     for (const problem of problems) this.#report(problem)
-    const unindexed = this.#index?.blockProblem(height, transactions)
+    const unindexed = hasHeight(this.#extent.filled, height)
+      ? filledProblem(this.#database, height, transactions)
+      : this.#index?.blockProblem(height, transactions)
     if (unindexed !== undefined) this.#report({ code: 'ledger/wrong-index', height, detail: unindexed })
     const certified = certificate !== undefined && sealed !== undefined && this.#holds(certificate, sealed)
     if (height > 0)
@@ -248,17 +272,29 @@ class Verification {
    * Counts pages and entries. The checks of the blocks find the entries that are missing, but not the superfluous ones.
    * @param transactions number of transactions in the runs of the index
    */
-  async #indexPages(index: TransactionIndex, oldest: Height, transactions: number): Promise<void> {
+  async #indexPages(index: TransactionIndex, transactions: number): Promise<void> {
     const { lt: end } = index.prunedRange()
     let pages = 0
     let entries = 0
     for await (const [key, value] of this.#database.iterator({ ...spaceRange('index'), gte: end })) {
       const page = index.pageOf(key) && this.#attempt(() => openRow(key, value))
       pages += 1
-      entries += page === undefined ? 0 : countEntries(page, oldest)
+      entries += page === undefined ? 0 : countEntries(page, this.#extent.paged)
     }
     if (pages === index.size && entries === transactions) return
     const detail = `the index has ${pages} pages of ${index.size}, with ${entries} entries for ${transactions} transactions`
+    this.#report({ code: 'ledger/wrong-index', detail })
+  }
+
+  /** Counts the index rows of filled blocks, for the same reason. */
+  async #fillIndex(transactions: number): Promise<void> {
+    let rows = 0
+    for await (const [key, value] of this.#database.iterator(spaceRange('fillIndex'))) {
+      const location = this.#attempt(() => filledLocation(key, openRow(key, value)))
+      if (location !== undefined && hasHeight(this.#extent.blocks, location.height)) rows += 1
+    }
+    if (rows === transactions) return
+    const detail = `the index has ${rows} rows for ${transactions} transactions in filled blocks`
     this.#report({ code: 'ledger/wrong-index', detail })
   }
 

@@ -5,36 +5,35 @@ import {
   type Finality,
   type FinalityCertificate,
   type Height,
+  hasHeight,
   LIMITS,
   type SealedHeader,
 } from '../protocol/types/index.js'
-import { type BlockStore, missing, type Oldest } from './block-store.js'
+import { type BlockStore, missing } from './block-store.js'
+import type { Extent } from './extent.js'
 import { Recent } from './recent.js'
 
 /** Maximum number of headers, and of certificates, kept in memory. */
 const RECENT_BLOCKS_MAX = 512
 
-/** Reads the blocks that a ledger shows: from the oldest one that it keeps to the newest acknowledged one. */
+/** Reads the blocks that a ledger shows: those in its extent, up to the newest acknowledged one. */
 export class WrittenChain {
   readonly #blocks: BlockStore
   readonly #headers = new Recent<SealedHeader>(RECENT_BLOCKS_MAX)
   readonly #certificates = new Recent<FinalityCertificate>(RECENT_BLOCKS_MAX)
   #tip: SealedHeader
-  #oldest: Oldest
+  /** Pruning changes it before its write, and filling afterwards, so readers never look for a missing row. */
+  extent: Extent
 
-  constructor(blocks: BlockStore, tip: SealedHeader, oldest: Oldest) {
+  constructor(blocks: BlockStore, tip: SealedHeader, extent: Extent) {
     this.#blocks = blocks
     this.#tip = tip
-    this.#oldest = oldest
+    this.extent = extent
     this.#headers.set(tip.header.height, tip)
   }
 
   get tip(): SealedHeader {
     return this.#tip
-  }
-
-  get oldest(): Oldest {
-    return this.#oldest
   }
 
   /** Shows a run whose write has been acknowledged. */
@@ -46,13 +45,8 @@ export class WrittenChain {
     }
   }
 
-  /** Hides the contents of the blocks below a height. Their headers stay. */
-  hideBelow(block: Height): void {
-    this.#oldest = { ...this.#oldest, block }
-  }
-
   header(height: Height): SealedHeader | undefined {
-    if (!this.has(height) || (height > 0 && height < this.#oldest.header)) return undefined
+    if (!this.has(height) || (height > 0 && !hasHeight(this.extent.headers, height))) return undefined
     const recent = this.#headers.get(height)
     if (recent !== undefined) return recent
     const sealed = this.#blocks.header(height)
@@ -63,7 +57,7 @@ export class WrittenChain {
   receipts(height: Height): readonly Uint8Array[] | undefined {
     if (!this.has(height)) return undefined
     if (height === 0) return []
-    if (height < this.#oldest.block) return undefined
+    if (!hasHeight(this.extent.blocks, height)) return undefined
     const receipts = this.#blocks.receipts(height)
     if (receipts === undefined) throw missing('content', height)
     return receipts
@@ -88,7 +82,7 @@ export class WrittenChain {
 
   whole(height: Height): WholeBlock | undefined {
     const sealed = this.header(height)
-    if (sealed === undefined || height < this.#oldest.block) return undefined
+    if (sealed === undefined || !hasHeight(this.extent.blocks, height)) return undefined
     const content = this.#blocks.contents.get(height)
     if (content === undefined) throw missing('content', height)
     const { body, receipts } = content
@@ -103,6 +97,9 @@ export class WrittenChain {
 
   expectedHash(height: Height): Digest | undefined {
     if (!this.has(height)) return undefined
-    return height === this.#tip.header.height ? this.#tip.hash : this.#blocks.header(height + 1)?.header.previous
+    if (height === this.#tip.header.height) return this.#tip.hash
+    if (hasHeight(this.extent.headers, height + 1)) return this.#blocks.header(height + 1)?.header.previous
+    // No header follows the last one below a gap, but it has its own certificate.
+    return this.#blocks.certificate(height)?.header
   }
 }

@@ -9,6 +9,7 @@ import type {
   Finality,
   FinalityCertificate,
   Height,
+  HeightRanges,
   ReplicaId,
   ReplicaInfo,
   SealedHeader,
@@ -258,17 +259,22 @@ export interface Damage {
 
 /**
  * The hash-linked chain of final blocks, the state with its tree, and the indexes. A pruned height is treated like an
- * unknown one. At any moment the disk holds a gapless prefix of the chain, and the tip has its own certificate (rules
- * N7 and D1).
+ * unknown one. At any moment the disk holds every block from `oldest` to the tip, and the tip has its own certificate
+ * (rules N7 and D1).
  */
 export interface Ledger extends StateReader {
   /** The newest written block; initially the genesis. */
   tip(): SealedHeader
   /**
-   * First height whose whole block is held: 1 unless older blocks were pruned or never received. The genesis has no
-   * block.
+   * First height from which every block up to the tip is held: 1 unless older blocks were pruned or never received. The
+   * genesis has no block.
    */
   oldest(): Height
+  /** Heights whose whole block is held. The last range begins at `oldest` and is open-ended. */
+  held(): HeightRanges
+  /** Height below which the operator does not want missing blocks back; 1 unless they have pruned the ledger. */
+  floor(): Height
+  setFloor(floor: Height): Promise<void>
   /** First height since which every block was executed into this ledger. Unknown if an older release adopted a snapshot. */
   executedFrom(): Height | undefined
   /** Reads keys of the state together and off the main thread, so that `get` finds them in memory. Never rejects. */
@@ -320,13 +326,21 @@ export interface Ledger extends StateReader {
   snapshot(): LedgerSnapshot
   readonly staging: SnapshotStaging
   /**
-   * Replaces state and chain with the complete staged snapshot. A crash never leaves a part of it. Readers see the old
-   * ledger until it is done. No block may be appended in the meantime.
+   * Replaces the state with the complete staged snapshot, and adds its blocks. Older blocks stay. A crash never leaves a
+   * part of it. Readers see the old ledger until it is done. No block may be appended in the meantime.
    * @param first first height of the blocks in the snapshot
    */
   adopt(manifest: SnapshotManifest, first: Height): Promise<void>
   /** Removes bodies, receipts and index pages below a height. Headers and certificates remain. */
   prune(below: Height): Promise<void>
+  /**
+   * Adds blocks below the tip in one atomic, synced write. The caller has verified them.
+   * @param descending consecutive blocks, the highest first. It needs its own certificate, unless a header here names it
+   */
+  fill(descending: readonly WholeBlock[]): Promise<void>
+  /** Returns what the replica last saved about its peers. */
+  peerNotes(): Uint8Array | undefined
+  savePeerNotes(notes: Uint8Array): Promise<void>
   /** Checks the next rows in key order, and starts over at the end. */
   scrub(rows: number): Promise<ScrubStep>
   /** Replaces a damaged block. The caller has verified it; it must have this height. */

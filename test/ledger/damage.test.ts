@@ -56,7 +56,7 @@ async function crashed(): Promise<Database> {
 }
 
 /** Fetched parts of a snapshot are verified when the snapshot is adopted (snapshot.test.ts). */
-const LEDGER_SPACES = KEY_SPACES.filter((space) => space !== 'chunk' && space !== 'fetched')
+const LEDGER_SPACES = KEY_SPACES.filter((space) => !['chunk', 'fetched', 'fillIndex'].includes(space))
 
 for (const space of LEDGER_SPACES) {
   test(`detects any flipped bit of a ${space} row`, async () => {

@@ -161,7 +161,7 @@ describe('a checkpoint', () => {
       expect(`${ledger.get('k')}`).toBe('new')
       await ledger.close()
       const contents = rawDatabase(`${path}/contents`)
-      expect(await contentHeights(contents)).toEqual([4, 5, 6])
+      expect(await contentHeights(contents)).toEqual([1, 2, 4, 5, 6])
       await contents.close()
     }))
 })

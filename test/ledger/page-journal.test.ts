@@ -116,7 +116,7 @@ describe('the journal of pages', () => {
   it('is part of a snapshot, and ends with the adoption of one', async () => {
     const database = memoryDatabase()
     const [from, to] = [await openWith({ database: memoryDatabase() }, ALWAYS), await openWith({ database }, ALWAYS)]
-    await append(to, many(40, 'own'))
+    await append(to, many(60, 'first'))
     await append(from, many(60, 'first'), many(20, 'second'))
     expect(formatOf(database)).toBe(6)
     await to.adopt(await fetch(from, to, 1), 1)

@@ -149,7 +149,7 @@ describe('a data folder of a newer release', () => {
 
   it('says so of its ledger', async () => {
     const changed = copy('1e5742b')
-    await forgeRow(changed('network/nmi/data/ledger'), Buffer.from('mformat'), (row) => row.with(3, 7))
+    await forgeRow(changed('network/nmi/data/ledger'), Buffer.from('mformat'), (row) => row.with(3, 8))
     for (const line of ['ledger verify', 'export --out /out', 'backup --out /out', 'snapshot export /out']) {
       expect((await etalon(changed, `${line} ${CONFIG}`)).json, line).toEqual(errorOf('ledger/format'))
     }

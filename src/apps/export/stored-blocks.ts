@@ -51,7 +51,7 @@ function sourceOf(ledger: Ledger, light: LightClient): BlockSource {
   const unlinked = light.follow(links)
   if (unlinked !== undefined) throw corrupt(`${unlinked}.`)
   return {
-    range: async () => ({ oldest: ledger.oldest(), finalized }),
+    range: async () => ({ oldest: ledger.oldest(), older: ledger.held().slice(0, -1), finalized }),
     links: (after, to) => links.slice(after, to).map(viewLinkDocument),
     async *blocks(from, to) {
       for (let height = from; height <= to; height++) {

@@ -18,7 +18,7 @@ interface TablesRequest extends BlockRange {
 /** Adds the blocks that the folder lacks. After an error, it holds all blocks that were verified until then. */
 export async function addToTables(
   source: BlockSource,
-  { out, format, network, from, to, oldest, finalized, doubt }: TablesRequest,
+  { out, format, network, from, to, oldest, older = [], finalized, doubt }: TablesRequest,
   say: Say,
   onProgress: Say,
 ): Promise<{ readonly manifest: Manifest; readonly added: number }> {
@@ -33,7 +33,8 @@ export async function addToTables(
       say(`filling the new tables for the blocks ${before.fillingFrom} to ${before.to}`)
     await folder.fill((height) => onProgress(`  filling block ${height} of ${before.to}`))
     if (doubt !== undefined && from === undefined && next === before.from) throw doubt
-    if (next < oldest && next <= to) {
+    const isBelowGap = older.some((range) => range.from <= next && to <= range.to)
+    if (next < oldest && next <= to && !isBelowGap) {
       const message = `the export needs block ${next}, but the blocks below ${oldest} are pruned`
       const remedy = 'Read a replica or a data folder that keeps all blocks, or export the rest to a new folder.'
       throw doubt ?? new EtalonError('block/pruned', message, { remedy })

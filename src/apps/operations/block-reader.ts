@@ -8,7 +8,7 @@ import { LightClient, type ViewLinkDocument } from '../../client/index.js'
 import { type RequestOptions, Requests, readJson } from '../../client/requests.js'
 import { unproven } from '../../client/state-answer.js'
 import type { ProvenBlockDocument } from '../../protocol/codec/proven-block.js'
-import type { Genesis, Height, ViewId } from '../../protocol/types/index.js'
+import type { Genesis, Height, HeightRanges, ViewId } from '../../protocol/types/index.js'
 import { linksProblem } from '../verify/block-export.js'
 
 /** Reads final blocks from replicas, and verifies each block and all its receipts against the genesis. */
@@ -104,6 +104,8 @@ export class BlockReader {
 
 export interface BlockRange {
   readonly oldest: Height
+  /** Older blocks that a data folder holds below a gap. */
+  readonly older?: HeightRanges
   readonly finalized: Height
   /** Set if a replica that did not answer may have older blocks. */
   readonly doubt?: EtalonError

@@ -71,7 +71,8 @@ export class LedgerAudit {
   #timeMs: TimeMs
   /** For a pruned chain: the end of the time in which transactions of missing blocks may still be valid. */
   #blindUntilMs: TimeMs | undefined
-  #first = true
+  /** Height of the last block that was checked. */
+  #height: Height = 0
 
   /**
    * @param genesisHash hash of the header at height 0 that follows from the genesis document
@@ -163,8 +164,8 @@ export class LedgerAudit {
     if (inUse !== undefined && header.height === 1 && header.previous !== this.#genesisHash) {
       return `the chain begins with block ${header.previous}, the genesis yields ${this.#genesisHash}`
     }
-    if (header.view !== this.#views.namedBy(header.height)) return 'the header names another view'
     this.#begin(record)
+    if (header.view !== this.#views.namedBy(header.height)) return 'the header names another view'
     const opened = this.#open(record)
     if ('problem' in opened) return opened.problem
     const timeMs = Math.max(this.#timeMs, opened.timestampMs)
@@ -197,16 +198,17 @@ export class LedgerAudit {
   }
 
   /**
-   * Accepts the time of the first block of a pruned chain. For one dedup window, it also accepts the block's record of
-   * earlier transactions.
+   * Accepts the time of the first block above a gap. For one dedup window, it also accepts the block's record of earlier
+   * transactions.
    */
   #begin({ sealed }: BlockRecord): void {
     const { height, timeMs } = sealed.header
-    if (this.#first && height > 1) {
+    if (height > this.#height + 1) {
+      this.#heads.clear()
       this.#timeMs = timeMs
       this.#blindUntilMs = timeMs + this.#genesis.parameters.dedupWindowMs
     }
-    this.#first = false
+    this.#height = height
   }
 
   #open(record: BlockRecord) {

@@ -85,13 +85,14 @@ async function writeRange(source: BlockSource, options: Options & { readonly out
   if (options.unproven !== undefined && source.unproven === undefined) {
     throw usage('--unproven needs the data folder of release 138621a', 'Omit it. Later ledgers hold only final blocks.')
   }
-  const { oldest, finalized, doubt } = await source.range()
+  const { oldest, older = [], finalized, doubt } = await source.range()
   if (doubt !== undefined && options.from === undefined) throw doubt
   const from = wholeNumber('--from', options.from, 1, Math.max(1, finalized)) ?? oldest
   const to = wholeNumber('--to', options.to, 1, Math.max(1, finalized)) ?? finalized
   if (from > to) throw usage(`there are no blocks from ${from} to ${to}`, 'Pass a lower --from or a higher --to.')
   // Another replica of a network may still have older blocks.
-  if (from < oldest && !(source instanceof BlockReader)) {
+  const isBelowGap = older.some((range) => range.from <= from && to <= range.to)
+  if (from < oldest && !isBelowGap && !(source instanceof BlockReader)) {
     throw new EtalonError('block/pruned', `blocks below height ${oldest} were pruned`)
   }
   const written = await writeExport(source, { from, to }, out, say)

@@ -3,7 +3,7 @@ import type { FastifyInstance } from 'fastify'
 import Type from 'typebox'
 import { fromUtf8, toHex } from '../../base/bytes.js'
 import { decodeReceipt } from '../../protocol/codec/block.js'
-import type { Height } from '../../protocol/types/index.js'
+import { type Height, nextHeight } from '../../protocol/types/index.js'
 import { type FinalBlock, loadFinalBlock } from '../../replica/index.js'
 import type { ApiModules, RouteModules } from './modules.js'
 import { ProblemError } from './problems.js'
@@ -211,18 +211,20 @@ function follow(
     })
     return true
   }
+  const skipGap = (): void => {
+    const held = nextHeight(ledger.held(), next)
+    if (held > next) raw.write(eventOf('pruned', { from: next, to: held - 1 }))
+    next = held
+  }
   const catchUp = (): void => {
     clearTimeout(recheck)
-    const oldest = ledger.oldest()
-    if (next < oldest) {
-      raw.write(eventOf('pruned', { from: next, to: oldest - 1 }))
-      next = oldest
-    }
+    skipGap()
     const endMs = performance.now() + REPLAY_TURN_MS
     while (next <= newest && !paused && !raw.destroyed && !isFull()) {
       const isWritten = write(next)
       if (isWritten) next += 1
       else replica.flush()
+      skipGap()
       if (!isWritten || performance.now() > endMs) {
         recheck = setTimeout(catchUp, isWritten ? 0 : RECHECK_MS)
         return

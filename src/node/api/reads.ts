@@ -5,6 +5,9 @@ import { decodeReceipt } from '../../protocol/codec/block.js'
 import { provenBlockDocument } from '../../protocol/codec/proven-block.js'
 import { finalityDocument } from '../../protocol/codec/view-links.js'
 import { loadFinalBlock } from '../../replica/index.js'
+import { finalityDocument, viewLinkDocument } from '../../protocol/codec/view-links.js'
+import { hasHeight, nextHeight } from '../../protocol/types/index.js'
+import { loadFinalBlock, viewLinks } from '../../replica/index.js'
 import { atLeast, MinHeight, type MinHeightQuery, observerMark, type RouteModules } from './modules.js'
 import { ProblemError } from './problems.js'
 import { clientHas, markUnchanging } from './unchanged.js'
@@ -212,9 +215,10 @@ function entriesRoute(app: FastifyInstance, modules: RouteModules): void {
 
 /** @throws ProblemError `block/pruned` */
 export function refusePruned({ ledger }: RouteModules, height: number): void {
-  const oldest = ledger.oldest()
-  if (height === 0 || height >= oldest) return
-  throw new ProblemError('block/pruned', `block ${height} was pruned here; the oldest one kept is ${oldest}`)
+  if (height === 0 || hasHeight(ledger.held(), height)) return
+  const next = nextHeight(ledger.held(), height)
+  const kept = next === nextHeight(ledger.held(), 1) ? 'oldest' : 'next'
+  throw new ProblemError('block/pruned', `block ${height} was pruned here; the ${kept} one kept is ${next}`)
 }
 
 function stateDocument(modules: RouteModules, key: string) {

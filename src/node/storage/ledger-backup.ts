@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { EtalonError } from '../../base/errors.js'
 import { copyLiveLedger, linkedCopy } from '../../ledger/index.js'
-import type { SealedHeader } from '../../protocol/types/index.js'
+import { nextHeight, type SealedHeader } from '../../protocol/types/index.js'
 import { type LedgerConfig, openConfiguredLedger } from './configured-ledger.js'
 
 /** Copies to make before a missing block counts as damage of the ledger, and not as a block that was just pruned. */
@@ -41,7 +41,7 @@ async function checkedTip(config: LedgerConfig, path: string): Promise<SealedHea
     const ledger = await openConfiguredLedger(config, { path: copy.path })
     try {
       // Pruning removes contents from the oldest upwards. This read throws if it came between the two databases.
-      ledger.record(ledger.oldest())
+      ledger.record(nextHeight(ledger.held(), 1))
       return ledger.tip()
     } finally {
       await ledger.close()

@@ -1,6 +1,7 @@
 export * from './block.js'
 export * from './consensus.js'
 export * from './genesis.js'
+export * from './height-ranges.js'
 export * from './limits.js'
 export * from './status.js'
 export * from './transaction.js'

@@ -172,7 +172,8 @@ describe('an adopted snapshot', () => {
     expect(target.get('other')).toBeUndefined()
     expect([target.header(3), target.receipts(3), target.record(3)]).toEqual([undefined, undefined, undefined])
     expect(target.locate(digestOf('transaction 5 1'))).toEqual({ height: 5, index: 1 })
-    expect(target.locate(digestOf('transaction 1 1'))).toBeUndefined()
+    expect(target.locate(digestOf('transaction 1 1'))).toEqual({ height: 1, index: 1 })
+    expect(target.locate(digestOf('transaction 2 1'))).toBeUndefined()
     const change = { changes: [{ key: 'key/11', value: utf8('after') }] }
     expect(nextBlock(target, change).sealed.hash).toBe(nextBlock(ledger, change).sealed.hash)
     await appendBlocks(target, 2, change)
