@@ -20,7 +20,7 @@ interface ErrorGroup {
 }
 
 const REINSTALL_LEDGER =
-  'Stop the replica, remove the folders `ledger` and `wal` from its data folder, keep the keys, and start it. It fetches blocks or a snapshot from its peers. Check the disk.'
+  'Stop the replica, move the folders `ledger` and `wal` out of its data folder, keep the keys, and start it. It fetches blocks or a snapshot from its peers. Keep the old ledger until `etalon status` shows no gaps. Check the disk.'
 const ASK_LABORATORY = 'Use the file exactly as the laboratory issued it.'
 const ASK_ARCHIVE = 'Use a replica that keeps all blocks. Its status shows `oldest` 1.'
 

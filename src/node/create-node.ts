@@ -311,9 +311,10 @@ const RESERVE_REST_BYTES = 1024 * 1024
 const reserveBytesOf = ({ parameters: { window, proposalBytesMax } }: Genesis): number =>
   window * proposalBytesMax + RESERVE_REST_BYTES
 
-function snapshotOptions({ retainBlocks, snapshotEveryBlocks }: NodeConfig): SnapshotOptions {
+function snapshotOptions({ retainBlocks, pruneWaitMs, snapshotEveryBlocks }: NodeConfig): SnapshotOptions {
   return {
     ...(retainBlocks === undefined ? {} : { retainBlocks }),
+    ...(pruneWaitMs === undefined ? {} : { pruneWaitMs }),
     ...(snapshotEveryBlocks === undefined ? {} : { everyBlocks: snapshotEveryBlocks }),
   }
 }

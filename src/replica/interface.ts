@@ -9,6 +9,7 @@ import type {
   ViewId,
 } from '../protocol/types/index.js'
 import type { FinalBlock } from './execution/final-block.js'
+import type { HistoryStatus } from './history/history-status.js'
 import type { ScrubStatus } from './options.js'
 import type { HealthState } from './status/health.js'
 import type { Latency } from './status/latencies.js'
@@ -108,8 +109,10 @@ export interface ReplicaStatus extends CoreStatus {
   /** Batches in memory, ordered but not final ones included, and their encoded size in bytes. */
   readonly heldBatches: number
   readonly heldBytes: number
-  /** First height whose whole block is held. */
+  /** First height from which every block is held. Older ones may be held below a gap. */
   readonly oldest: Height
+  /** This replica's gaps, and the replicas that claim to hold every block. Absent up to release 0.6.0. */
+  readonly history?: HistoryStatus
   /** Height of the newest snapshot served here; 0 if there is none. */
   readonly snapshot: Height
   /** Height of the snapshot that is being fetched. */

@@ -90,6 +90,8 @@ export interface PeerBudgetOptions {
 export interface LedgerMaintenanceOptions {
   /** Number of newest blocks to keep. Default: all. */
   readonly retainBlocks?: number
+  /** How long pruning waits for a full replica, ms. Default: 30 days. */
+  readonly pruneWaitMs?: number
   /** Minimum interval between two maintenance steps, ms. Default: every tick. */
   readonly careMs?: number
 }

@@ -4,6 +4,9 @@ import type { Rebase, Report } from './events.js'
 import { Executor } from './execution/executor.js'
 import { HeaderComparison } from './execution/header-comparison.js'
 import { Chain } from './execution/staged-chain.js'
+import { Backfill } from './history/backfill.js'
+import { HistoryWatch } from './history/history-watch.js'
+import { PruneWait } from './history/prune-wait.js'
 import { BatchIntake } from './intake/batch-intake.js'
 import { BatchStore } from './intake/batch-store.js'
 import { DailyBudget } from './intake/daily-budget.js'
@@ -83,6 +86,9 @@ export function wire(
   const executing = { ...base, auditor, executor: new Executor(context, base) }
   const chain = new Chain(context, executing)
   const roles = new PeerRoles(context, { ...modules, chain }, options.peerId)
+  const isFull = maintenanceOptions.retainBlocks === undefined
+  const pruneWait = new PruneWait(context, { ...base, roles }, maintenanceOptions.pruneWaitMs)
+  const backfill = new Backfill(context, { ...base, roles }, isFull)
   const ordering = {
     ...executing,
     chain,
@@ -93,8 +99,10 @@ export function wire(
     intake: new BatchIntake(context, base),
     ownVotes: new OwnVotes(context, base),
     recoveries: new Recoveries(context, base),
-    transfer: new SnapshotTransfer(context, base, maintenanceOptions.retainBlocks !== undefined),
-    maintenance: new LedgerMaintenance(context, { ...base, roles }, maintenanceOptions),
+    transfer: new SnapshotTransfer(context, base, !isFull),
+    maintenance: new LedgerMaintenance(context, { ...base, pruneWait, roles }, maintenanceOptions),
+    backfill,
+    history: new HistoryWatch(context, { ...base, backfill, isFull, pruneWait, roles }),
   }
   const serving = {
     ...ordering,

@@ -32,9 +32,16 @@ async function maintenanceOf(
   }
   const transport = { connected: () => [] } as unknown as Transport
   const modules = { clock: systemClock, counters: new CounterMap(), logger: silent, ledger, transport, report }
+  const pruneWait = { limit: (_: Height, step: Height) => step, save: async () => undefined }
   return new LedgerMaintenance(
     context,
-    { ...modules, ingress: {} as Ingress, roles: { onlyReads: () => false }, snapshots: { firstHeight: servedFrom } },
+    {
+      ...modules,
+      pruneWait,
+      ingress: {} as Ingress,
+      roles: { onlyReads: () => false },
+      snapshots: { firstHeight: servedFrom },
+    },
     retainBlocks === undefined ? {} : { retainBlocks },
   )
 }

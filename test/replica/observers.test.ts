@@ -135,7 +135,7 @@ describe('an observer', () => {
   it('skips pruned blocks only if its operator allows that', async () => {
     network = observableNetwork()
     Object.assign(network.genesis.parameters, { dedupWindowMs: 10_000 })
-    network.snapshots = { everyBlocks: 4, retainBlocks: 1 }
+    network.snapshots = { everyBlocks: 4, retainBlocks: 1, pruneWaitMs: 0 }
     await Promise.all(VOTERS.map((id) => network.start(id)))
     await network.changeView([addObserver(4)], VOTERS)
     while (VOTERS.some((id) => status(id).oldest === 1)) {

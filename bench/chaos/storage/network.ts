@@ -23,7 +23,7 @@ export const VICTIM = 2
 export const WITNESS = 3
 export const PARAMETERS = { window: 2, dedupWindowMs: 60_000, proposalBytesMax: 512 * 1024 }
 
-const CONFIG = { retainBlocks: 1, snapshotEveryBlocks: 1, verifyWorkers: 0, security: 'noise' }
+const CONFIG = { retainBlocks: 1, pruneWaitMs: 0, snapshotEveryBlocks: 1, verifyWorkers: 0, security: 'noise' }
 
 /** A new network. Its replicas run in this process, which is cheaper, except the victim while it is traced. */
 export class Network {

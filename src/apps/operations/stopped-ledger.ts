@@ -7,7 +7,7 @@ import type { NodeConfig } from '../../node/config/config.js'
 import { networkOf } from '../../node/config/network-id.js'
 import { openConfiguredLedger } from '../../node/storage/configured-ledger.js'
 import type { Ledger } from '../../protocol/ports.js'
-import type { Genesis, Height } from '../../protocol/types/index.js'
+import { type Genesis, type Height, nextHeight } from '../../protocol/types/index.js'
 import { contextOf, type ReplicaContext, snapshotFirstHeight } from '../../replica/index.js'
 
 /** Tasks on the ledger of a replica that does not run. */
@@ -71,15 +71,20 @@ export async function refuseData(config: NodeConfig): Promise<void> {
 /** Maximum number of blocks that are removed in one write. */
 const STEP_BLOCKS_MAX = 1_000
 
-/** Removes blocks in steps, so that each write stays small. @returns height of the oldest block that is left */
+/**
+ * Removes blocks in steps, so that each write stays small. Backfill does not fetch them again.
+ * @returns height of the oldest block that is left
+ */
 export async function prune(
-  ledger: Pick<Ledger, 'header' | 'oldest' | 'prune' | 'tip'>,
+  ledger: Pick<Ledger, 'header' | 'held' | 'oldest' | 'prune' | 'setFloor' | 'tip'>,
   genesis: Genesis,
   keep: number,
 ): Promise<Height> {
   const tip = ledger.tip()
-  const below = Math.min(tip.header.height - keep + 1, snapshotFirstHeight({ genesis }, ledger, tip))
-  while (ledger.oldest() < below) await ledger.prune(Math.min(below, ledger.oldest() + STEP_BLOCKS_MAX))
+  const below = Math.max(1, Math.min(tip.header.height - keep + 1, snapshotFirstHeight({ genesis }, ledger, tip)))
+  await ledger.setFloor(below)
+  const lowest = (): Height => nextHeight(ledger.held(), 1)
+  while (lowest() < below) await ledger.prune(Math.min(below, lowest() + STEP_BLOCKS_MAX))
   return ledger.oldest()
 }
 

@@ -1,5 +1,6 @@
 import { prune, requireLedger, withLedger } from '../../apps/operations/stopped-ledger.js'
 import { readConfig } from '../../node/config/config.js'
+import { countHeights, difference, rangesText } from '../../protocol/types/index.js'
 import { command } from '../command.js'
 import { printResult, readInteger, say } from '../output.js'
 
@@ -11,17 +12,20 @@ export const ledgerPrune = command('prune')
     'after',
     `
 The headers stay, so the chain can still be verified. Blocks that replicas may still need are kept. The receipts of
-removed blocks are gone: export them first with \`etalon export\`, or ask a replica that still has them.`,
+removed blocks are gone: export them first with \`etalon export\`, or ask a replica that still has them.
+This command does not wait for other replicas. The replica fetches the removed blocks again only if you rerun it with a
+larger --keep.`,
   )
   .action(async (options) => {
     const keep = readInteger('--keep', options.keep, 1, Number.MAX_SAFE_INTEGER)
     const config = readConfig(options.config)
     requireLedger(config)
     await withLedger(config, async (ledger) => {
-      const from = ledger.oldest()
+      const before = ledger.held()
       const oldest = await prune(ledger, config.genesisDocument, keep)
-      const removed = oldest - from
-      const text = removed === 0 ? 'no blocks can be removed' : `blocks ${from} to ${oldest - 1} removed`
+      const gone = difference(before, ledger.held())
+      const removed = countHeights(gone)
+      const text = removed === 0 ? 'no blocks can be removed' : `blocks ${rangesText(gone)} removed`
       printResult(options.json, { removed, oldest, newest: ledger.tip().header.height }, text)
       say(`the oldest block is now ${oldest}`)
     })

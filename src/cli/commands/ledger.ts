@@ -3,10 +3,12 @@ import type { LogWitness } from '../../apps/operations/ledger-log.js'
 import type { DataFolder } from '../../apps/operations/stopped-ledger.js'
 import { refuseUnreadable } from '../../node/startup/run-note.js'
 import { isFormat2 } from '../../protocol/codec/format-2.js'
+import { type HeightRanges, rangesText } from '../../protocol/types/index.js'
 import { checking, collect, group, MODULE } from '../command.js'
 import { type DataOptions, dataFolderOf } from '../data-folder.js'
 import { failUnless, printResult, say } from '../output.js'
 import { card, escaped, indent } from '../table.js'
+import { ledgerImport } from './ledger-import.js'
 import { ledgerPrune } from './ledger-prune.js'
 
 const PROBLEMS_SHOWN = 20
@@ -82,11 +84,21 @@ interface VerifyFlags {
 }
 
 function reportText(report: Report, rows: readonly (readonly [string, string])[]): string {
-  const { blocks, certified, oldest, replayed, attestedResults = 0, transactions, stateKeys, problems } = report
+  const {
+    blocks,
+    certified,
+    oldest,
+    older = [],
+    replayed,
+    attestedResults = 0,
+    transactions,
+    stateKeys,
+    problems,
+  } = report
   const attested = `${attestedResults}; their signatures were checked, but the programs were not run`
   const text = card(problems.length === 0 ? 'the ledger is valid' : 'the ledger is invalid', [
     ['blocks', `${blocks}, ${certified} with their own certificate`],
-    ...(oldest === 1 ? [] : [['kept', `from block ${oldest} on; older blocks were pruned`] as const]),
+    ...(oldest === 1 ? [] : [['kept', keptText(oldest, older)] as const]),
     ...rows,
     ['transactions', `${transactions}${replayed ? ', replayed' : ''}`],
     ...(attestedResults === 0 ? [] : [['attested results', attested] as const]),
@@ -102,7 +114,12 @@ function reportText(report: Report, rows: readonly (readonly [string, string])[]
   return `${text}\n${indent([...lines, ...more].join('\n'), '    ')}`
 }
 
-export const ledger = group('ledger').addCommand(ledgerVerify).addCommand(ledgerPrune)
+const keptText = (oldest: number, older: HeightRanges): string =>
+  older.length === 0
+    ? `from block ${oldest} on; older blocks were pruned`
+    : `blocks ${rangesText(older)}, and from block ${oldest} on; the others are missing`
+
+export const ledger = group('ledger').addCommand(ledgerVerify).addCommand(ledgerPrune).addCommand(ledgerImport)
 
 function witnessText({ accepted = 0, problem, reached }: LogWitness): string {
   if (problem !== undefined) return 'damaged'

@@ -25,6 +25,7 @@ export const COUNTER_FAMILIES: Readonly<Record<string, string>> = {
   'forwarding-failed': 'Forwarded transactions that voters refused, or that ended with another error',
   frames: 'Messages to and from peers, by kind',
   framesDiscarded: 'Messages discarded because a newer one replaced them',
+  history: 'Backfill progress and failures, and pruning steps that removed blocks which a full replica lacks',
   'ledger-rolled-back': 'Blocks found missing from a damaged ledger at startup',
   'ledger-sync-seconds': 'Time spent writing and syncing blocks to the ledger',
   'ledger-syncs': 'Synced writes to the ledger',

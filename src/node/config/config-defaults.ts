@@ -1,5 +1,5 @@
 import { dirname } from 'node:path'
-import { FREE_BYTES_MIN, SNAPSHOT_EVERY_BLOCKS } from '../../replica/index.js'
+import { FREE_BYTES_MIN, PRUNE_WAIT_MS, SNAPSHOT_EVERY_BLOCKS } from '../../replica/index.js'
 import { REQUESTS_PER_SECOND_MAX } from '../api/index.js'
 import { ATTESTATION_DEFAULTS, type AttestationOptions } from '../attestation/service.js'
 import { usableCores } from '../machine/cgroup.js'
@@ -14,6 +14,7 @@ export const DEFAULTS = {
   security: 'both',
   clients: [],
   sync: true,
+  pruneWaitMs: PRUNE_WAIT_MS,
   snapshotEveryBlocks: SNAPSHOT_EVERY_BLOCKS,
   diskFreeBytesMin: FREE_BYTES_MIN,
   logLevel: 'info',

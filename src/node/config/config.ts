@@ -117,6 +117,8 @@ export interface NodeConfigFile {
    * always kept.
    */
   readonly retainBlocks?: number
+  /** How long pruning keeps blocks that a replica without `retainBlocks` lacks, ms. 0 does not wait. */
+  readonly pruneWaitMs?: number
   /** A snapshot is kept at every multiple of this height. */
   readonly snapshotEveryBlocks?: number
   /** Clients are refused while the disk of the data folder has less free space than this, bytes. */
@@ -200,6 +202,7 @@ const ConfigSchema = Type.Object(
     ),
     sync: Type.Optional(Type.Boolean()),
     retainBlocks: Type.Optional(Type.Integer({ minimum: 1, maximum: Number.MAX_SAFE_INTEGER })),
+    pruneWaitMs: Type.Optional(Type.Integer({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER })),
     snapshotEveryBlocks: Type.Optional(Type.Integer({ minimum: 1, maximum: 1_000_000 })),
     diskFreeBytesMin: Type.Optional(Type.Integer({ minimum: 1024 * 1024, maximum: 1024 ** 5 })),
     logLevel: Type.Optional(

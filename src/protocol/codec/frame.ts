@@ -1,11 +1,14 @@
 import type { Writable } from '../../base/writable.js'
 import {
   type Abstention,
+  areHeightRanges,
   type BlockRecord,
   type Certificate,
   type Digest,
   type FinalityCertificate,
   type Height,
+  type HeightRange,
+  type HeightRanges,
   type HeldLane,
   LIMITS,
   type PeerStatus,
@@ -23,7 +26,7 @@ import { decodeWire, encodeWire, FIELDS_MAX, wire } from './wire.js'
 
 /** State of a replica: the core's status and the additions of its runtime. */
 export interface Status extends PeerStatus {
-  /** First height whose whole block it holds. */
+  /** First height from which it holds every block. */
   readonly oldest: Height
   /** Height of the newest snapshot that it serves; 0 if there is none. */
   readonly snapshot: Height
@@ -41,6 +44,23 @@ export interface Status extends PeerStatus {
   readonly ready?: SignedReady
   /** Absent if the sender runs release 0.1.0. */
   readonly release?: Release
+  /** Absent if the sender runs a release up to 0.6.0. */
+  readonly history?: HistoryClaim
+}
+
+/** Maximum number of gaps in a status. */
+export const GAPS_CLAIMED_MAX = 16
+
+/** Which blocks a replica says that it holds and wants (rules H2 and H3). */
+export interface HistoryClaim {
+  /** It never prunes by itself. */
+  readonly isFull: boolean
+  /** It wants no block below this height. */
+  readonly floor: Height
+  /** The tip of its ledger. */
+  readonly written: Height
+  /** The blocks below the tip that it lacks. */
+  readonly gaps: HeightRanges
 }
 
 /** One of several processes that claim to be this replica (rule T5). */
@@ -191,7 +211,7 @@ const ABSTENTIONS: readonly (Abstention | undefined)[] = [undefined, 'barred', '
 
 /** A replica that names no oldest block holds all blocks; one that names no snapshot serves none. */
 function statusToWire(status: Status): wire.Status.$Properties {
-  const { finality, ready, release } = status
+  const { finality, history, ready, release } = status
   return {
     view: status.view,
     regency: status.regency,
@@ -206,6 +226,7 @@ function statusToWire(status: Status): wire.Status.$Properties {
     roundTripMs: status.roundTripMs,
     ping: status.ping ?? null,
     release: release === undefined ? null : releaseToWire(release),
+    history: history === undefined ? null : { ...history, gaps: history.gaps as HeightRange[] },
     instance: status.instance,
     lanes: status.lanes as HeldLane[],
     twins: status.twins as Twin[],
@@ -297,6 +318,8 @@ function decodeStatus(carried: wire.Status): Frame | undefined {
   if (carried.ready && ready === undefined) return undefined
   const release = carried.release ? releaseFromWire(carried.release) : undefined
   if (carried.release && release === undefined) return undefined
+  const history = carried.history ? decodeHistory(carried.history as wire.History) : undefined
+  if (carried.history && history === undefined) return undefined
   const status: Writable<Status> = {
     view,
     regency,
@@ -319,7 +342,14 @@ function decodeStatus(carried: wire.Status): Frame | undefined {
   if (finality !== undefined) status.finality = finality
   if (ready !== undefined) status.ready = ready
   if (release !== undefined) status.release = release
+  if (history !== undefined) status.history = history
   return { kind: 'status', status }
+}
+
+function decodeHistory({ isFull, floor, written, gaps: carried }: wire.History): HistoryClaim | undefined {
+  if (carried.length > GAPS_CLAIMED_MAX || !isCount(floor) || !isCount(written)) return undefined
+  const gaps = (carried as readonly HeightRange[]).map(({ from, to }) => ({ from, to }))
+  return areHeightRanges(gaps) ? { isFull, floor, written, gaps } : undefined
 }
 
 function decodeReady(carried: wire.Status.$Properties['ready']): SignedReady | undefined {

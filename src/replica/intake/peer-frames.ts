@@ -8,6 +8,7 @@ import type { TrafficClass } from '../../protocol/ports.js'
 import { type BlockRecord, type Digest, LIMITS, type ReplicaId, type Signed } from '../../protocol/types/index.js'
 import type { ReplicaContext, ReplicaModules } from '../context.js'
 import type { HeaderComparison } from '../execution/header-comparison.js'
+import { type Backfill, isBackfillReply } from '../history/backfill.js'
 import type { ClockWatch } from '../maintenance/clock-watch.js'
 import type { LedgerMaintenance } from '../maintenance/ledger-maintenance.js'
 import type { Readiness } from '../maintenance/readiness.js'
@@ -39,6 +40,7 @@ const NON_VOTER_FRAME_MS = 0.1
 const READING_FRAMES: ReadonlySet<Frame['kind']> = new Set(['status', 'pong', 'fetch', 'snapshot-request', 'compare'])
 
 export interface PeerFramesModules extends PeerRequestsModules, Pick<ReplicaModules, 'clock' | 'counters'> {
+  readonly backfill: Backfill
   readonly clocks: ClockWatch
   readonly ingress: Ingress
   readonly intake: BatchIntake
@@ -152,7 +154,7 @@ export class PeerFrames {
     const batches = frame?.kind === 'batch' ? [frame.bytes] : frame?.kind === 'reply' ? frame.reply.batches : []
     const otherBytes = batches.reduce((rest, { length }) => rest - length, bytes)
     const ms = arrival.decodedMs + transportMs(otherBytes) + (arrival.isFirst ? 0 : elapsedMs(bytes))
-    // The transfer of a snapshot works only on answers that it has requested.
+    // Snapshot transfers and backfill work only on answers that they have requested.
     if (frame?.kind !== 'snapshot-reply' || pending === undefined) time.charge(from, of, ms)
     if (time.sharesBudget(from)) time.chargeUseful(from, NON_VOTER_FRAME_MS + (arrival.isFirst ? elapsedMs(bytes) : 0))
     if (arrival.brought !== undefined) time.deposit(from, of, arrival.brought, ms)
@@ -230,6 +232,8 @@ export class PeerFrames {
         return this.#requests.snapshot(from, frame)
       case 'snapshot-reply':
         if (!health.isRunning) return
+        if (isBackfillReply(frame.reply))
+          return this.#modules.backfill.onReply(from, frame.reply) ? Promise.resolve() : undefined
         // Blocks that are fetched for a repair belong to no snapshot.
         return frame.reply.height === 0 ? maintenance.onReply(frame.reply) : transfer.onReply(from, frame.reply)
     }

@@ -10,6 +10,14 @@ export const FREE_BYTES_MIN = 256 * 1024 * 1024
 /** Interval at which a replica that halted on a full disk checks for free space, ms. */
 export const ROOM_CHECK_MS = 1_000
 
+/**
+ * Most free space beyond the minimum that backfill and the wait for full replicas leave untouched. They leave three times
+ * the minimum if that is less, but no less than 64 MiB.
+ * @limit bytes: Backfill pauses, and pruning stops waiting for full replicas.
+ */
+const HISTORY_MARGIN_BYTES_MAX = 4 * 1024 ** 3
+const HISTORY_MARGIN_BYTES_MIN = 64 * 1024 ** 2
+
 interface DiskWatchModules {
   readonly disk: Disk
   readonly counters: Counters
@@ -31,6 +39,12 @@ export class DiskWatch {
   /** Whether there is too little space to accept transactions. */
   get isShort(): boolean {
     return this.#isShort
+  }
+
+  /** Whether old blocks may take more space. They must never be the reason why clients are refused (rules H2 and H3). */
+  get hasRoomForHistory(): boolean {
+    const margin = Math.min(Math.max(3 * this.#freeBytesMin, HISTORY_MARGIN_BYTES_MIN), HISTORY_MARGIN_BYTES_MAX)
+    return (this.#freeBytes ?? Infinity) >= this.#freeBytesMin + margin
   }
 
   /** Free space at the last check. */

@@ -52,6 +52,7 @@ export class Housekeeping {
     this.#checkShadow()
     this.#parts.roles.check()
     this.#following.check(this.#parts)
+    if (health.isRunning) this.#parts.history.check()
     this.#measure()
     disk.check().catch((error: unknown) => report({ kind: 'failed', error }))
     this.#compareHeaders()
@@ -93,9 +94,10 @@ export class Housekeeping {
   }
 
   #careForLedger(): void {
-    const { maintenance, chain, health, observing, transfer } = this.#parts
+    const { backfill, maintenance, chain, health, observing, transfer } = this.#parts
     if (!health.isRunning) return
     if (observing.maySkipBlocks) transfer.tick()
     maintenance.tick(chain.length > 0)
+    backfill.tick()
   }
 }

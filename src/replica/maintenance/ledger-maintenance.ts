@@ -1,9 +1,19 @@
 import { EtalonError } from '../../base/errors.js'
 import { encodeFrame, type SnapshotReply } from '../../protocol/codec/frame.js'
 import type { Damage } from '../../protocol/ports.js'
-import type { Digest, Height, ReplicaId, TimeMs } from '../../protocol/types/index.js'
+import {
+  countHeights,
+  type Digest,
+  type Height,
+  heightsFrom,
+  intersection,
+  nextHeight,
+  type ReplicaId,
+  type TimeMs,
+} from '../../protocol/types/index.js'
 import type { ReplicaContext, ReplicaModules } from '../context.js'
 import type { Report } from '../events.js'
+import type { PruneWait } from '../history/prune-wait.js'
 import type { Ingress } from '../intake/ingress.js'
 import type { LedgerMaintenanceOptions, ScrubStatus } from '../options.js'
 import type { PeerRoles } from '../ordering/peer-roles.js'
@@ -29,6 +39,7 @@ const REPAIR_MS_MAX = 2_000
 export interface LedgerMaintenanceModules
   extends Pick<ReplicaModules, 'clock' | 'counters' | 'ledger' | 'logger' | 'transport'> {
   readonly ingress: Ingress
+  readonly pruneWait: Pick<PruneWait, 'limit' | 'save'>
   readonly report: Report
   readonly roles: Pick<PeerRoles, 'onlyReads'>
   readonly snapshots: Pick<SnapshotServer, 'firstHeight'>
@@ -85,6 +96,8 @@ export class LedgerMaintenance {
   /** Waits for the current step. */
   async stop(): Promise<void> {
     await this.#running
+    // Outdated notes only make the next run keep more blocks.
+    await this.#modules.pruneWait.save(true).catch(() => undefined)
   }
 
   async #step(): Promise<void> {
@@ -94,21 +107,24 @@ export class LedgerMaintenance {
   }
 
   /**
-   * Prunes old blocks. Keeps those that the configuration, the dedup window or a snapshot served here requires. Without
-   * a snapshot nothing is pruned, because a new replica could not start.
+   * Prunes old blocks. Keeps those that the configuration, the dedup window, a snapshot served here or a full replica
+   * requires. Without a snapshot nothing is pruned, because a new replica could not start.
    */
   async #prune(): Promise<void> {
-    const { counters, ledger, snapshots } = this.#modules
+    const { counters, ledger, pruneWait, snapshots } = this.#modules
     const sealed = ledger.tip()
     const { height } = sealed.header
     const served = snapshots.firstHeight()
     if (this.#retainBlocks === undefined || served === undefined) return
     const wanted = Math.min(height - this.#retainBlocks + 1, snapshotFirstHeight(this.#context, ledger, sealed), served)
-    const from = ledger.oldest()
-    const below = Math.min(wanted, from + PRUNE_STEP_BLOCKS_MAX)
-    if (below <= from) return
+    const below = pruneWait.limit(wanted, Math.min(wanted, nextHeight(ledger.held(), 1) + PRUNE_STEP_BLOCKS_MAX))
+    await pruneWait.save()
+    const count = countHeights(intersection(ledger.held(), heightsFrom(1, below - 1)))
+    if (count === 0) return
+    // The setting now decides what is kept, so removing it brings all blocks back.
+    if (ledger.floor() > 1) await ledger.setFloor(1)
     await ledger.prune(below)
-    counters.add('blocks-pruned', below - from)
+    counters.add('blocks-pruned', count)
   }
 
   async #scrubStep(): Promise<void> {

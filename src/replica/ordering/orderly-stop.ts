@@ -45,6 +45,7 @@ export async function stopParts(parts: ReplicaParts): Promise<void> {
   await attempt(() => runner.stop())
   await attempt(() => parts.transport.stop())
   await attempt(() => transfer.idle())
+  await attempt(() => parts.backfill.stop())
   await attempt(() => maintenance.stop())
   await attempt(() => chain.stop())
   snapshots.stop()

@@ -46,6 +46,7 @@ export function statusOf(parts: ReplicaParts): ReplicaStatus {
     heldBatches: store.size,
     heldBytes: store.bytes,
     oldest: ledger.oldest(),
+    history: parts.history.status(),
     snapshot: snapshots.newest(),
     scrub: maintenance.scrubbed(),
     ...core,

@@ -4,6 +4,7 @@ import type { Release } from '../../protocol/codec/release.js'
 import type { Clock, Counters, Ledger, Transport } from '../../protocol/ports.js'
 import type { Height, PeerStatus, ReplicaId } from '../../protocol/types/index.js'
 import type { Chain } from '../execution/staged-chain.js'
+import type { HistoryWatch } from '../history/history-watch.js'
 import type { Readiness } from '../maintenance/readiness.js'
 import type { Measures } from '../ordering/measures.js'
 import type { PeerRoles } from '../ordering/peer-roles.js'
@@ -21,6 +22,7 @@ export interface StatusSenderModules {
   readonly clock: Clock
   readonly roles: PeerRoles
   readonly counters: Counters
+  readonly history: Pick<HistoryWatch, 'claim'>
   readonly ledger: Ledger
   readonly measures: Measures
   readonly peers: PeerStatuses
@@ -93,11 +95,12 @@ export class StatusSender {
   }
 
   #complete(core: PeerStatus): Status {
-    const { ledger, measures, readiness, snapshots, twins } = this.#modules
+    const { history, ledger, measures, readiness, snapshots, twins } = this.#modules
     const ready = readiness.statement()
     const ping = measures.ping()
     return {
       oldest: ledger.oldest(),
+      history: history.claim(),
       snapshot: snapshots.newest(),
       instance: this.#instance,
       release: this.#release,

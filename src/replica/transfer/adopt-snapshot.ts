@@ -1,12 +1,15 @@
 import { assert } from '../../base/assert.js'
-import type { SnapshotManifest } from '../../protocol/codec/snapshot.js'
+import { EtalonError } from '../../base/errors.js'
+import { decodeWholeBlock, type SnapshotManifest } from '../../protocol/codec/snapshot.js'
 import type { Height } from '../../protocol/types/index.js'
+import { Diverged } from '../execution/executor.js'
 import type { FinalBlock } from '../execution/final-block.js'
 import { startOver } from '../ordering/view-change.js'
+import { leftBehindError } from '../ordering/view-schedule.js'
 import type { ReplicaParts } from '../wiring.js'
 
 /**
- * Replaces the ledger by a fetched snapshot and continues from it.
+ * Continues from a fetched snapshot. The ledger keeps its older blocks (rule H1).
  * @param first height of the lowest block that came with the snapshot
  * @returns the block of the snapshot; nothing if the ledger reached its height by executing blocks in the meantime
  */
@@ -22,6 +25,7 @@ export async function adoptSnapshot(
   await chain.stop()
   const isBehind = ledger.tip().header.height < height
   if (isBehind) {
+    refuseOtherChain(parts, first)
     await ledger.adopt(manifest, first)
     assert(ledger.tip().hash === manifest.sealed.hash, 'the ledger must end with the block of the snapshot')
     snapshots.start()
@@ -30,4 +34,22 @@ export async function adoptSnapshot(
   if (!isBehind) return undefined
   submissions.adopted()
   return chain.finalBlock(height)
+}
+
+/**
+ * The old blocks stay in the ledger, so they must belong to the snapshot's chain.
+ * @throws EtalonError `replica/left-behind`, `replica/diverged`
+ */
+function refuseOtherChain({ context, ledger }: ReplicaParts, first: Height): void {
+  const tip = ledger.tip()
+  const { height } = tip.header
+  const certificate = ledger.certificate(height)
+  if (certificate === undefined) return
+  const next = context.views.byId(certificate.view + 1)
+  if (next?.recovery !== undefined && next.from <= height) throw leftBehindError(height, next.recovery)
+  const bytes = first <= height + 1 ? ledger.staging.block(height + 1) : undefined
+  const above = bytes && decodeWholeBlock(context.sha256, bytes)?.record.sealed.header
+  if (above === undefined || above.previous === tip.hash) return
+  const claim = `A quorum certified a fork: its block ${height + 1} does not follow the final block ${height}.`
+  throw new EtalonError(Diverged.code, claim)
 }

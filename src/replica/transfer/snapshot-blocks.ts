@@ -1,25 +1,17 @@
 import { decodeWholeBlock, encodeWholeBlock } from '../../protocol/codec/snapshot.js'
 import type { Ledger } from '../../protocol/ports.js'
-import { type BlockRecord, type Digest, type Height, LIMITS, type SealedHeader } from '../../protocol/types/index.js'
+import type { BlockRecord, Height, SealedHeader } from '../../protocol/types/index.js'
 import type { ReplicaContext } from '../context.js'
 import type { Ingress } from '../intake/ingress.js'
-import { BlockAssembler } from './block-parts.js'
+import { BlockDescent, type BlockRequest } from './block-descent.js'
 import { inSnapshotWindow } from './snapshot-window.js'
 
-/**
- * The blocks that come with a snapshot. They hold the receipts of recently executed transactions. They are fetched from
- * the snapshot's height down, because each header names the hash of the one below.
- */
+/** The blocks that come with a snapshot. They hold the receipts of recently executed transactions. */
 export class SnapshotBlocks {
   readonly #context: ReplicaContext
   readonly #ledger: Ledger
-  readonly #ingress: Ingress
   readonly #snapshot: SealedHeader
-  readonly #assembler: BlockAssembler
-  #next: Height
-  #expected: Digest
-  /** Lowest height so far with its own certificate. That of the snapshot comes with its manifest. */
-  #certified: Height
+  readonly #descent: BlockDescent
   /** Number of blocks below the dedup window. */
   #below = 0
   #done = false
@@ -29,40 +21,32 @@ export class SnapshotBlocks {
     { ledger, ingress }: { readonly ledger: Ledger; readonly ingress: Ingress },
     snapshot: SealedHeader,
   ) {
+    const { height } = snapshot.header
     this.#context = context
     this.#ledger = ledger
-    this.#ingress = ingress
-    this.#assembler = new BlockAssembler(context, ingress)
     this.#snapshot = snapshot
-    this.#next = snapshot.header.height
-    this.#expected = snapshot.hash
-    this.#certified = snapshot.header.height
+    // The certificate of the snapshot's own block comes with the manifest.
+    this.#descent = new BlockDescent(context, ingress, height, { hash: snapshot.hash, certified: height })
     this.#resume()
   }
 
   /** First height, once all blocks are here. */
   get first(): Height | undefined {
-    return this.#done ? this.#next + 1 : undefined
+    return this.#done ? this.#descent.next + 1 : undefined
   }
 
   /** Returns the next heights to fetch, or nothing if the blocks are complete. */
-  next(): { readonly fromHeight: Height; readonly toHeight: Height } | undefined {
-    if (this.#done) return undefined
-    return (
-      this.#assembler.wanted ?? {
-        fromHeight: Math.max(1, this.#next - LIMITS.fetchBlocksMax + 1),
-        toHeight: this.#next,
-      }
-    )
+  next(): BlockRequest | undefined {
+    return this.#done ? undefined : this.#descent.request(1)
   }
 
   /** Skips blocks that an earlier transfer stored after checking them. */
   #resume(): void {
     while (!this.#done) {
-      const bytes = this.#ledger.staging.block(this.#next)
+      const bytes = this.#ledger.staging.block(this.#descent.next)
       const block = bytes && decodeWholeBlock(this.#context.sha256, bytes)
-      if (block === undefined || block.record.sealed.hash !== this.#expected || !this.#isCovered(block.record)) return
-      this.#pass(block.record)
+      if (block === undefined || !this.#descent.resume(block.record)) return
+      this.#count(block.record)
     }
   }
 
@@ -71,32 +55,18 @@ export class SnapshotBlocks {
     if (blocks.length === 0) return 'none'
     for (const bytes of blocks) {
       if (this.#done) return 'taken'
-      const block = this.#assembler.take(bytes, (it) =>
-        this.#isCovered(it) ? this.#expected : this.#ingress.reject('bad-snapshot'),
-      )
+      const block = this.#descent.take(bytes)
       if (block === undefined) return 'bad'
       if (block === 'part') continue
-      await this.#ledger.staging.putBlock(this.#next, encodeWholeBlock(block))
-      this.#pass(block.record)
+      await this.#ledger.staging.putBlock(block.record.sealed.header.height, encodeWholeBlock(block))
+      this.#count(block.record)
     }
     return 'taken'
   }
 
-  /** Returns whether the block can be proven final later. Without certificates, nobody could verify the ledger. */
-  #isCovered({ certificate }: BlockRecord): boolean {
-    if (certificate !== undefined || this.#next === this.#snapshot.header.height) return true
-    const { views } = this.#context
-    const endsView = views.at(this.#next) !== views.at(this.#next + 1)
-    return !endsView && this.#certified - this.#next <= LIMITS.windowMax
-  }
-
-  #pass({ sealed, certificate }: BlockRecord): void {
-    const { timeMs, previous } = sealed.header
-    if (certificate !== undefined) this.#certified = this.#next
+  #count({ sealed: { header } }: BlockRecord): void {
     const { dedupWindowMs } = this.#context.genesis.parameters
-    if (timeMs < this.#snapshot.header.timeMs - dedupWindowMs) this.#below += 1
-    this.#next -= 1
-    this.#expected = previous
-    this.#done = this.#next === 0 || !inSnapshotWindow(this.#context, this.#below)
+    if (header.timeMs < this.#snapshot.header.timeMs - dedupWindowMs) this.#below += 1
+    this.#done = header.height === 1 || !inSnapshotWindow(this.#context, this.#below)
   }
 }

@@ -83,7 +83,7 @@ export class SnapshotPeers {
     const behind = isRecovering ? this.#recent(nowMs).filter(([, { final: finalized }]) => finalized <= height) : []
     const isPruned = this.#includesCorrect(without)
     const isMissing = without.length > 0 && this.#includesCorrect([...without, ...behind])
-    // An adoption removes all older blocks. So a single claim is enough only if there are none.
+    // An adoption skips the execution of blocks, and may leave a gap. So a single claim is enough only for a new ledger.
     const isEmpty = height === 0
     if (without.length === ahead.length && (isPruned || isEmpty)) return 'no-blocks'
     if (isMissing && nowMs - this.#advanced.atMs >= STALL_MS) return 'stalled'

@@ -6,6 +6,38 @@ import type { Mutant } from './mutant.js'
  */
 export const TESTED: readonly Mutant[] = [
   {
+    name: 'snapshot-drops-history',
+    rule: 'H1',
+    about: 'Adopting a snapshot drops the older blocks.',
+    in: 'Extent.withSnapshot',
+    replace: 'return Extent.WHOLE.pruned(first)',
+    test: 'ledger/gaps.test.ts',
+  },
+  {
+    name: 'backfill-joins-a-fork',
+    rule: 'H2',
+    about: 'A gap is filled with blocks that contradict the ledger.',
+    in: 'GapFill.#contradicts',
+    replace: 'return false',
+    test: 'replica/history/import.test.ts',
+  },
+  {
+    name: 'pruning-never-waits',
+    rule: 'H3',
+    about: 'A replica prunes blocks that a full replica lacks.',
+    in: 'PruneWait.limit',
+    replace: 'return step',
+    test: 'replica/history/prune-wait.test.ts',
+  },
+  {
+    name: 'import-ignores-recoveries',
+    rule: 'H4',
+    about: 'An import does not notice that a recovery abandoned the blocks of its source.',
+    in: 'missedRecovery',
+    replace: 'return undefined',
+    test: 'replica/history/import.test.ts',
+  },
+  {
     name: 'observer-is-believed',
     rule: 'O1',
     about: 'A voter fetches from an observer that claims to be ahead.',

@@ -98,7 +98,7 @@ it.each(shortOrLong([1, 2], [1, 2, 3, 4, 5, 6, 7, 8]))(
 )
 
 it('lets the replica go on while a reader waits, and throws when its next block is pruned', async () => {
-  await begin({ everyBlocks: 10, retainBlocks: 1 })
+  await begin({ everyBlocks: 10, retainBlocks: 1, pruneWaitMs: 0 })
   const blocks = await embed()
   const slow = blocks(1)
   const fast: NodeBlock[] = []
@@ -119,7 +119,7 @@ it('lets the replica go on while a reader waits, and throws when its next block 
 })
 
 it('throws instead of jumping across a snapshot, and continues from the oldest block behind it', async () => {
-  await begin({ everyBlocks: 10, retainBlocks: 1 })
+  await begin({ everyBlocks: 10, retainBlocks: 1, pruneWaitMs: 0 })
   const blocks = await embed()
   const reader = blocks(1)
   await append()

@@ -36,6 +36,11 @@ it('back up, lose a disk, restore, and move to another machine', async () => {
   await follow('back-up-and-recover.md')
 })
 
+it('give blocks back', async () => {
+  await terminal.run('rm -r backup')
+  await follow('keep-the-history.md')
+})
+
 // The page on backups makes no proposal and keeps the view, so its network is as good as a new one.
 it('upgrade', () => follow('upgrade.md'))
 

@@ -31,7 +31,7 @@ async function expectLevel(ids: readonly number[]): Promise<void> {
 }
 
 test('lets a new replica and one with a lost ledger join by snapshots from peers that have pruned their blocks', async () => {
-  const config = { retainBlocks: 1, snapshotEveryBlocks: SNAPSHOT_EVERY_BLOCKS }
+  const config = { retainBlocks: 1, pruneWaitMs: 0, snapshotEveryBlocks: SNAPSHOT_EVERY_BLOCKS }
   processes = await Processes.start(4, { organizations: 5, parameters: { dedupWindowMs: DEDUP_WINDOW_MS }, config })
   const { cluster } = processes
   const founders = [0, 1, 2, 3]

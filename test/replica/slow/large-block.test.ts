@@ -51,7 +51,7 @@ describe('T6: a block that exceeds a frame', () => {
 
   beforeAll(async () => {
     network.contracts = [...BUILT_IN_CONTRACTS, loud]
-    network.snapshots = { everyBlocks: 2, retainBlocks: 1 }
+    network.snapshots = { everyBlocks: 2, retainBlocks: 1, pruneWaitMs: 0 }
     await Promise.all([0, 1].map((id) => network.start(id)))
     // After it has read a large block, the scrub rests for a minute.
     vi.spyOn(network.get(1).ledger, 'scrub').mockResolvedValue({ rows: 0, wrapped: false, damage: [], repaired: 0 })

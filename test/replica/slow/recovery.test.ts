@@ -314,7 +314,7 @@ describe('T3: a recovery by statement', () => {
   it('comes with a snapshot to a replica without blocks', async () => {
     await network.close()
     network = new InProcessNetwork(4, {}, { window: 2 })
-    network.snapshots = { everyBlocks: 10, retainBlocks: 1 }
+    network.snapshots = { everyBlocks: 10, retainBlocks: 1, pruneWaitMs: 0 }
     await Promise.all([0, 1, 2].map((id) => network.start(id)))
     await append(0, 4)
     await network.written([0, 1, 2])

@@ -27,7 +27,7 @@ afterEach(async () => {
   vi.restoreAllMocks()
 })
 
-const PRUNING = { everyBlocks: 10, retainBlocks: 1 }
+const PRUNING = { everyBlocks: 10, retainBlocks: 1, pruneWaitMs: 0 }
 
 async function start(ids: readonly number[]): Promise<void> {
   network = new InProcessNetwork(4, {}, { window: 2 })

@@ -32,6 +32,7 @@ export const key = command('key')
       options.out === undefined ? candidate : summary(candidate, options.out),
       card('recovery candidate', rows),
     )
+    say('if an observer or a backup has newer blocks, add them with `etalon ledger import`, and repeat this step')
     if (options.out === undefined) say('use --out FILE to write the file for `etalon recovery draft`')
   })
 

@@ -1217,6 +1217,9 @@ export namespace etalon {
         /** Status release. */
         release?: (etalon.Release.$Properties|null);
 
+        /** Status history. */
+        history?: (etalon.History.$Properties|null);
+
         /**
          * Encodes the specified Status message. Does not implicitly {@link etalon.Status.verify|verify} messages.
          * @param message Status message or plain object to encode
@@ -1298,12 +1301,153 @@ export namespace etalon {
             /** Status release */
             release?: (etalon.Release.$Properties|null);
 
+            /** Status history */
+            history?: (etalon.History.$Properties|null);
+
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];
         }
 
         /** Shape of a Status. */
         type $Shape = etalon.Status.$Properties;
+    }
+
+    /**
+     * Properties of a History.
+     * @deprecated Use etalon.History.$Properties instead.
+     */
+    interface IHistory extends etalon.History.$Properties {
+    }
+
+    /** Represents a History. */
+    class History {
+
+        /**
+         * Constructs a new History.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etalon.History.$Properties);
+
+        /** Unknown fields preserved while decoding when enabled */
+        $unknowns?: Uint8Array[];
+
+        /** History isFull. */
+        isFull: boolean;
+
+        /** History floor. */
+        floor: number;
+
+        /** History written. */
+        written: number;
+
+        /** History gaps. */
+        gaps: etalon.Gap.$Properties[];
+
+        /**
+         * Encodes the specified History message. Does not implicitly {@link etalon.History.verify|verify} messages.
+         * @param message History message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        static encode(message: etalon.History.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a History message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns {etalon.History & etalon.History.$Shape} History
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etalon.History & etalon.History.$Shape;
+    }
+
+    namespace History {
+
+        /** Properties of a History. */
+        interface $Properties {
+
+            /** History isFull */
+            isFull?: (boolean|null);
+
+            /** History floor */
+            floor?: (number|null);
+
+            /** History written */
+            written?: (number|null);
+
+            /** History gaps */
+            gaps?: (etalon.Gap.$Properties[]|null);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+        }
+
+        /** Shape of a History. */
+        type $Shape = etalon.History.$Properties;
+    }
+
+    /**
+     * Properties of a Gap.
+     * @deprecated Use etalon.Gap.$Properties instead.
+     */
+    interface IGap extends etalon.Gap.$Properties {
+    }
+
+    /** Represents a Gap. */
+    class Gap {
+
+        /**
+         * Constructs a new Gap.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etalon.Gap.$Properties);
+
+        /** Unknown fields preserved while decoding when enabled */
+        $unknowns?: Uint8Array[];
+
+        /** Gap from. */
+        from: number;
+
+        /** Gap to. */
+        to: number;
+
+        /**
+         * Encodes the specified Gap message. Does not implicitly {@link etalon.Gap.verify|verify} messages.
+         * @param message Gap message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        static encode(message: etalon.Gap.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a Gap message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns {etalon.Gap & etalon.Gap.$Shape} Gap
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etalon.Gap & etalon.Gap.$Shape;
+    }
+
+    namespace Gap {
+
+        /** Properties of a Gap. */
+        interface $Properties {
+
+            /** Gap from */
+            from?: (number|null);
+
+            /** Gap to */
+            to?: (number|null);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+        }
+
+        /** Shape of a Gap. */
+        type $Shape = etalon.Gap.$Properties;
     }
 
     /**

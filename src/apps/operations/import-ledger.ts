@@ -1,0 +1,92 @@
+import { existsSync, realpathSync } from 'node:fs'
+import { join } from 'node:path'
+import { nativeSuite } from '../../base/crypto/native.js'
+import { EtalonError } from '../../base/errors.js'
+import { openLedgerCopy } from '../../ledger/index.js'
+import type { NodeConfig } from '../../node/config/config.js'
+import { networkOf } from '../../node/config/network-id.js'
+import { CounterMap } from '../../node/monitoring/counters.js'
+import { configuredRuntime, openConfiguredLedger } from '../../node/storage/configured-ledger.js'
+import { addedVersions, noteContracts } from '../../node/storage/missing-contracts.js'
+import { inlineVerifier } from '../../node/workers/inline-verifier.js'
+import { createPrivateFolder } from '../../platform/private-files.js'
+import type { Ledger } from '../../protocol/ports.js'
+import {
+  complement,
+  difference,
+  type Height,
+  type HeightRanges,
+  heightsFrom,
+  intersection,
+  rangesText,
+} from '../../protocol/types/index.js'
+import { importBlocks } from '../../replica/index.js'
+import { atMostEvery, type Say } from '../progress.js'
+import { contextIn, hasLedger, requireLedger } from './stopped-ledger.js'
+
+const PROGRESS_MS = 1_000
+
+export interface ImportResult {
+  /** The blocks that the ledger gained. */
+  readonly added: HeightRanges
+  readonly oldest: Height
+  readonly newest: Height
+  /** The blocks below the newest one that it still lacks. */
+  readonly gaps: HeightRanges
+}
+
+/**
+ * Imports blocks from another replica's data folder or backup. Only the source's ledger is read, and it does not change.
+ * @throws EtalonError `cli/no-ledger`, `cli/usage`, `ledger/locked`, `ledger/other-network`, and as `importBlocks`
+ */
+export async function importLedger(config: NodeConfig, folder: string, say: Say): Promise<ImportResult> {
+  const runtime = await configuredRuntime(config)
+  const source = await openSource(config, folder)
+  try {
+    createPrivateFolder(config.data)
+    const ledger = await openConfiguredLedger(config, { runtime })
+    const before = blocksOf(ledger)
+    try {
+      noteContracts(config.data, addedVersions(runtime))
+      const report = atMostEvery(PROGRESS_MS, say)
+      const onProgress = (height: Height): void => report(`  imported block ${height}`)
+      const modules = { ledger, source, runtime, counters: new CounterMap(), verifier: inlineVerifier(nativeSuite) }
+      await importBlocks(contextIn(config, ledger), { ...modules, onProgress })
+      const added = difference(blocksOf(ledger), before)
+      return { added, oldest: ledger.oldest(), newest: ledger.tip().header.height, gaps: complement(ledger.held()) }
+    } catch (error) {
+      const added = difference(blocksOf(ledger), before)
+      say(added.length === 0 ? 'no blocks were imported' : `imported only blocks ${rangesText(added)}`)
+      throw error
+    } finally {
+      await ledger.close()
+    }
+  } finally {
+    await source.close()
+  }
+}
+
+const blocksOf = (ledger: Ledger): HeightRanges =>
+  intersection(ledger.held(), heightsFrom(1, ledger.tip().header.height))
+
+/** @param folder contains the folder `ledger`, or is that folder itself */
+async function openSource(config: NodeConfig, folder: string): Promise<Ledger> {
+  const isLedger = existsSync(join(folder, 'CURRENT'))
+  if (!isLedger) requireLedger({ data: folder })
+  const path = isLedger ? folder : join(folder, 'ledger')
+  if (hasLedger(config.data) && realpathSync(path) === realpathSync(join(config.data, 'ledger'))) {
+    const remedy = "Pass another replica's data folder, or a backup."
+    throw new EtalonError('cli/usage', `${folder} is this replica's own ledger`, { remedy })
+  }
+  try {
+    return await openLedgerCopy({ path, networkId: networkOf(config.genesisDocument), suite: nativeSuite })
+  } catch (cause) {
+    if (!(cause instanceof EtalonError)) throw cause
+    // The usual remedies of these errors would have the operator replace the wrong ledger.
+    const remedy =
+      cause.code === 'ledger/locked'
+        ? 'Stop the replica that uses it, or import a backup: `etalon backup` works while a replica runs.'
+        : 'Use another copy from this network. Your own ledger was not changed.'
+    throw new EtalonError(cause.code, `the source ${folder} cannot be read: ${cause.message}`, remedy, { cause })
+  }
+}

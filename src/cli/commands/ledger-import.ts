@@ -1,0 +1,33 @@
+import { importLedger } from '../../apps/operations/import-ledger.js'
+import { readConfig } from '../../node/config/config.js'
+import { countHeights, rangesText } from '../../protocol/types/index.js'
+import { command } from '../command.js'
+import { printResult, say } from '../output.js'
+import { card } from '../table.js'
+
+export const ledgerImport = command('import')
+  .description("fill a stopped replica's ledger from another replica's data folder or backup")
+  .argument('<source>', "another replica's data folder, or a folder that `etalon backup` created")
+  .requiredOption('--config <file>', "the stopped replica's config file")
+  .addHelpText(
+    'after',
+    `
+Every block is verified, and those above the ledger's newest block are also executed. Blocks that a known recovery
+abandoned are refused. The source does not change, and its keys and write-ahead log are not read. It is safe to
+interrupt the command and run it again.`,
+  )
+  .action(async (source, options) => {
+    const config = readConfig(options.config)
+    const result = await importLedger(config, source, say)
+    const { added, newest, gaps } = result
+    const imported = countHeights(added)
+    const title = imported === 0 ? 'the source has no blocks that this ledger lacks' : `imported into ${config.data}`
+    const rows = [
+      ...(imported === 0 ? [] : [['blocks', rangesText(added)] as const]),
+      ['newest block', String(newest)],
+      ['missing', gaps.length === 0 ? 'none' : rangesText(gaps)],
+    ] as const
+    printResult(options.json, { imported, ...result }, card(title, rows))
+    if (imported > 0 && config.retainBlocks !== undefined)
+      say('this replica will prune old blocks again; remove retainBlocks from its config to keep them')
+  })

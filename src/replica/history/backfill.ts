@@ -1,0 +1,253 @@
+import { EtalonError } from '../../base/errors.js'
+import type { SnapshotReply } from '../../protocol/codec/frame.js'
+import {
+  difference,
+  type HeightRange,
+  type HeightRanges,
+  hasHeight,
+  heightsFrom,
+  intersection,
+  LIMITS,
+  type ReplicaId,
+  rangesText,
+  type TimeMs,
+} from '../../protocol/types/index.js'
+import type { ReplicaContext, ReplicaModules } from '../context.js'
+import type { Report } from '../events.js'
+import type { Ingress } from '../intake/ingress.js'
+import type { DiskWatch } from '../maintenance/disk-watch.js'
+import type { PeerRoles } from '../ordering/peer-roles.js'
+import { sendFrame } from '../send-frame.js'
+import type { Health } from '../status/health.js'
+import type { PeerStatuses } from '../status/peer-statuses.js'
+import { claimOf, heldBy } from './claims.js'
+import { GapFill } from './gap-fill.js'
+import type { BackfillState } from './history-status.js'
+
+/**
+ * Peers echo the snapshot height of a request for blocks without reading it. Backfill numbers its requests from here on,
+ * where no snapshot can be, so that it recognizes their replies.
+ */
+const REQUEST_ID_MIN = 2 ** 52
+/** Size of the replies that backfill aims at. Small ones keep the serving voter's pauses short, bytes. */
+const REPLY_BYTES = 256 * 1024
+/** Blocks of the first request to a peer, whose size is not known yet. */
+const FIRST_BLOCKS = 4
+/** After each reply, backfill rests this many times as long as it worked, so it uses at most a fifth of the main thread. */
+const REST_FACTOR = 4
+/** Time after which verification yields to the event loop, ms. */
+const SLICE_MS = 2
+/** Time that a peer has for a reply, and for which it is skipped after a failure, ms. */
+const REPLY_MS_MAX = 10_000
+/** Time after which the next peer gets its turn, because this one may be slow on purpose, ms. */
+const TURN_MS = 20_000
+/** The same for a turn that has not completed a new block yet. One block may have many parts, ms. */
+const TURN_MS_MAX = 120_000
+/**
+ * Separate ranges of blocks that a ledger holds.
+ * @limit ranges: Backfill only extends them downwards.
+ */
+const HELD_RANGES_MAX = 64
+
+const STATE_TEXTS: Readonly<Record<BackfillState, string>> = {
+  running: 'backfill started',
+  'no-source': 'backfill paused: no connected voter supplies the missing blocks',
+  'disk-low': 'backfill paused: disk space is low',
+  fork: 'backfill paused: a certified block contradicts the ledger',
+}
+
+export interface BackfillModules
+  extends Pick<ReplicaModules, 'clock' | 'counters' | 'ledger' | 'logger' | 'transport'> {
+  readonly disk: Pick<DiskWatch, 'hasRoomForHistory'>
+  readonly health: Pick<Health, 'isRunning'>
+  readonly ingress: Ingress
+  readonly peers: PeerStatuses
+  readonly report: Report
+  readonly roles: Pick<PeerRoles, 'onlyReads'>
+}
+
+/** A period in which one peer supplies the blocks. */
+interface Turn {
+  readonly peer: ReplicaId
+  readonly fill: GapFill
+  endsMs: TimeMs
+  readonly startedMs: TimeMs
+  blocksPerRequest: number
+}
+
+export const isBackfillReply = ({ height }: SnapshotReply): boolean => height >= REQUEST_ID_MIN
+
+/** Fetches the blocks that a full replica lacks below its tip, one small request at a time (rule H2). */
+export class Backfill {
+  readonly #context: ReplicaContext
+  readonly #modules: BackfillModules
+  readonly #isFull: boolean
+  /** When each peer's last turn ended, and whether it failed. */
+  readonly #turns = new Map<ReplicaId, { readonly endedMs: TimeMs; readonly failure?: 'no-source' | 'fork' }>()
+  #turn: Turn | undefined
+  #request: { readonly id: number; readonly sentMs: TimeMs } | undefined
+  #requests = 0
+  #taking: Promise<void> | undefined
+  #cancelRest: (() => void) | undefined
+  #state: BackfillState | undefined
+  #isStopped = false
+
+  constructor(context: ReplicaContext, modules: BackfillModules, isFull: boolean) {
+    this.#context = context
+    this.#modules = modules
+    this.#isFull = isFull
+  }
+
+  /** Absent if no block is wanted. */
+  get state(): BackfillState | undefined {
+    return this.#state
+  }
+
+  /** Sends the next request, if one is due. Called periodically, and after each rest. */
+  tick(): void {
+    const { clock, disk, health } = this.#modules
+    if (this.#isStopped || !health.isRunning || this.#taking !== undefined || this.#cancelRest !== undefined) return
+    const nowMs = clock.monotonicMs()
+    if (this.#request !== undefined) {
+      if (nowMs - this.#request.sentMs < REPLY_MS_MAX) return
+      this.#endTurn('no-source')
+    }
+    if (this.#turn !== undefined && (this.#turn.fill.isDone || nowMs >= this.#turn.endsMs)) this.#endTurn()
+    const wanted = this.#wanted()
+    if (wanted.length === 0) this.#enter(undefined, wanted)
+    else if (disk.hasRoomForHistory) this.#ask(wanted, nowMs)
+    else this.#enter('disk-low', wanted)
+  }
+
+  /** Waits for the current write. */
+  async stop(): Promise<void> {
+    this.#isStopped = true
+    this.#cancelRest?.()
+    await this.#taking
+  }
+
+  #wanted(): HeightRanges {
+    const { ledger } = this.#modules
+    return this.#isFull ? difference(heightsFrom(ledger.floor()), ledger.held()) : []
+  }
+
+  #enter(state: BackfillState | undefined, wanted: HeightRanges): void {
+    if (state === this.#state) return
+    this.#state = state
+    const { logger } = this.#modules
+    if (state === undefined) logger.info({}, 'backfill finished')
+    else logger[state === 'running' ? 'info' : 'warn']({ missing: rangesText(wanted) }, STATE_TEXTS[state])
+  }
+
+  #ask(wanted: HeightRanges, nowMs: TimeMs): void {
+    this.#turn ??= this.#nextTurn(wanted, nowMs)
+    if (this.#turn === undefined) {
+      const isFork = [...this.#turns.values()].some(({ failure }) => failure === 'fork')
+      this.#enter(isFork ? 'fork' : 'no-source', wanted)
+      return
+    }
+    const { peer, fill, blocksPerRequest } = this.#turn
+    // A peer that failed before must deliver first, or the state would change with every retry.
+    if (this.#state === undefined || this.#turns.get(peer)?.failure === undefined) this.#enter('running', wanted)
+    this.#requests += 1
+    this.#request = { id: REQUEST_ID_MIN + this.#requests, sentMs: nowMs }
+    const request = { height: this.#request.id, manifest: false, chunks: [], ...fill.request(blocksPerRequest) }
+    sendFrame(this.#modules, [peer], 'transfer', { kind: 'snapshot-request', request })
+  }
+
+  /** Chooses the peer that has waited longest among those that claim a wanted block. */
+  #nextTurn(wanted: HeightRanges, nowMs: TimeMs): Turn | undefined {
+    const { peers, roles, transport } = this.#modules
+    const endedMs = (peer: ReplicaId): TimeMs => this.#turns.get(peer)?.endedMs ?? -1
+    const isSkipped = (peer: ReplicaId): boolean =>
+      this.#turns.get(peer)?.failure !== undefined && nowMs - endedMs(peer) < REPLY_MS_MAX
+    const sources = transport.connected().filter((peer) => !roles.onlyReads(peer) && !isSkipped(peer))
+    for (const peer of sources.sort((a, b) => endedMs(a) - endedMs(b))) {
+      const status = peers.isHeard(peer, nowMs) ? peers.all.get(peer)?.status : undefined
+      const fill = status && this.#fillFrom(heldBy(claimOf(status)), wanted)
+      if (fill !== undefined)
+        return { peer, fill, startedMs: nowMs, endsMs: nowMs + TURN_MS_MAX, blocksPerRequest: FIRST_BLOCKS }
+    }
+    return undefined
+  }
+
+  #fillFrom(offered: HeightRanges, wanted: HeightRanges): GapFill | undefined {
+    const held = this.#modules.ledger.held()
+    const isAllowed = ({ to }: HeightRange): boolean => held.length < HELD_RANGES_MAX || hasHeight(held, to + 1)
+    const gap = intersection(wanted, offered).findLast(isAllowed)
+    try {
+      return gap && new GapFill(this.#context, this.#modules, gap, offered)
+    } catch (error) {
+      if (isDamage(error)) return undefined
+      throw error
+    }
+  }
+
+  #endTurn(failure?: 'no-source' | 'fork'): void {
+    const { clock, counters } = this.#modules
+    if (this.#turn !== undefined)
+      this.#turns.set(this.#turn.peer, { endedMs: clock.monotonicMs(), ...(failure && { failure }) })
+    if (failure !== undefined) counters.add(failure === 'fork' ? 'history.forks' : 'history.peers-skipped')
+    this.#turn = undefined
+    this.#request = undefined
+  }
+
+  /** Verifies a reply in the background, so that the peer's other frames do not wait. @returns whether it was requested */
+  onReply(from: ReplicaId, { height, blocks }: SnapshotReply): boolean {
+    const { clock, ingress, report } = this.#modules
+    const turn = this.#turn
+    if (this.#isStopped || turn?.peer !== from || height !== this.#request?.id) {
+      ingress.reject('unwanted-reply')
+      return false
+    }
+    this.#request = undefined
+    const startedMs = clock.monotonicMs()
+    this.#taking = this.#take(turn, blocks)
+      .catch((error: unknown) => (isDamage(error) ? this.#endTurn('no-source') : report({ kind: 'failed', error })))
+      .finally(() => {
+        this.#taking = undefined
+        if (this.#isStopped) return
+        this.#cancelRest = clock.after((clock.monotonicMs() - startedMs) * REST_FACTOR, () => {
+          this.#cancelRest = undefined
+          this.tick()
+        })
+      })
+    return true
+  }
+
+  async #take(turn: Turn, blocks: readonly Uint8Array[]): Promise<void> {
+    const { counters, logger } = this.#modules
+    const outcome = await this.#verify(turn.fill, blocks)
+    const added = await turn.fill.write()
+    const bytes = blocks.reduce((sum, { length }) => sum + length, 0)
+    counters.add('history.blocks-filled', added)
+    counters.add('history.bytes-fetched', bytes)
+    if (outcome === 'fork')
+      logger.error({ peer: turn.peer, height: turn.fill.next + 1 }, 'a certified block contradicts the ledger')
+    if (outcome !== 'taken') return this.#endTurn(outcome === 'fork' ? 'fork' : 'no-source')
+    if (added > 0) {
+      turn.endsMs = turn.startedMs + TURN_MS
+      this.#turns.delete(turn.peer)
+    }
+    const fitting = Math.floor((REPLY_BYTES * blocks.length) / bytes)
+    // Growing slowly limits the size of a reply when the blocks become larger.
+    turn.blocksPerRequest = Math.max(1, Math.min(fitting, 2 * turn.blocksPerRequest, LIMITS.fetchBlocksMax))
+  }
+
+  async #verify(fill: GapFill, blocks: readonly Uint8Array[]): Promise<ReturnType<GapFill['take']>> {
+    const { clock } = this.#modules
+    let sliceMs = clock.monotonicMs()
+    for (const bytes of blocks) {
+      if (fill.isDone) break
+      const outcome = fill.take(bytes)
+      if (outcome !== 'taken') return outcome
+      if (clock.monotonicMs() - sliceMs < SLICE_MS) continue
+      await new Promise<void>((resolve) => clock.soon(resolve))
+      sliceMs = clock.monotonicMs()
+    }
+    return blocks.length === 0 ? 'invalid' : 'taken'
+  }
+}
+
+/** A damaged header beside a gap delays backfill until the scrub has repaired it. */
+const isDamage = (error: unknown): boolean => error instanceof EtalonError && error.code === 'ledger/corrupt'

@@ -1,0 +1,37 @@
+import { GAPS_CLAIMED_MAX, type HistoryClaim, type Status } from '../../protocol/codec/frame.js'
+import type { Ledger } from '../../protocol/ports.js'
+import {
+  complement,
+  difference,
+  type HeightRanges,
+  heightsFrom,
+  type ReplicaInfo,
+  union,
+} from '../../protocol/types/index.js'
+import type { ReplicaContext } from '../context.js'
+import type { PeerRoles } from '../ordering/peer-roles.js'
+
+/** Describes this replica's history for its status. Beyond the limit, the newest gaps are reported as one. */
+export function ownClaim(ledger: Pick<Ledger, 'floor' | 'held' | 'oldest' | 'tip'>, isFull: boolean): HistoryClaim {
+  const gaps = complement(ledger.held())
+  const merged = heightsFrom(gaps[GAPS_CLAIMED_MAX - 1]?.from ?? Infinity, ledger.oldest() - 1)
+  return { isFull, floor: ledger.floor(), written: ledger.tip().header.height, gaps: union(gaps, merged) }
+}
+
+/** Releases up to 0.6.0 do not say whether they prune. Such a peer counts as full while it has block 1. */
+export const claimOf = ({ history, oldest, final }: Status): HistoryClaim =>
+  history ?? { isFull: oldest <= 1, floor: 1, written: final, gaps: heightsFrom(1, oldest - 1) }
+
+export const heldBy = ({ written, gaps }: HistoryClaim): HeightRanges => difference(heightsFrom(1, written), gaps)
+
+/** Returns the blocks that a replica lacks and wants to keep, including all above its tip. */
+export const wantedBy = (claim: HistoryClaim): HeightRanges =>
+  claim.isFull ? difference(heightsFrom(claim.floor), heldBy(claim)) : []
+
+/** Returns the other replicas whose claims count: the current voters, and the observers that this replica serves. */
+export function claimants(
+  { self, views }: ReplicaContext,
+  roles: Pick<PeerRoles, 'observers'>,
+): readonly ReplicaInfo[] {
+  return [...views.current.view.replicas, ...roles.observers.values()].filter(({ id }) => id !== self)
+}

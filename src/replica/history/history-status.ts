@@ -1,0 +1,46 @@
+import type { Height, HeightRanges, ReplicaId, TimeMs } from '../../protocol/types/index.js'
+
+/**
+ * What a full replica is doing about its gaps. `no-source`: no connected voter supplies the blocks. `disk-low`: it
+ * leaves the remaining space to new blocks. `fork`: a peer sent a certified block that contradicts the ledger.
+ */
+export type BackfillState = 'running' | 'no-source' | 'disk-low' | 'fork'
+
+/** A replica and its operator. */
+export interface HistoryHolder {
+  readonly replica: ReplicaId
+  readonly organization: string
+}
+
+/** A full replica that lacks blocks which are due for pruning here. */
+export interface AwaitedReplica extends HistoryHolder {
+  /** The first such block. */
+  readonly needs: Height
+}
+
+/** Why a replica keeps more blocks than `retainBlocks` asks for. */
+export interface PruneWaitStatus {
+  readonly sinceMs: TimeMs
+  /** From then on, blocks older than `pruneWaitMs` are pruned anyway. Low disk space ends the wait earlier. */
+  readonly untilMs: TimeMs
+  readonly replicas: readonly AwaitedReplica[]
+}
+
+/** Where the network's history is, as one replica sees it. */
+export interface HistoryStatus {
+  /** Whether this replica keeps all blocks, because it has no `retainBlocks`. */
+  readonly full: boolean
+  /** The blocks below its tip that it lacks. */
+  readonly gaps: HeightRanges
+  /** `etalon ledger prune` removed the blocks below this height, so backfill leaves them out. */
+  readonly floor?: Height
+  /** Absent if no block is wanted. */
+  readonly backfill?: BackfillState
+  readonly pruneWait?: PruneWaitStatus
+  /** The replicas that claim to hold every block, including this one. Claims are not proven. */
+  readonly holders: readonly HistoryHolder[]
+  /** f + 1: with so many organizations, at least one claim is true. */
+  readonly needed: number
+  /** Present if too few copies of the whole history are known. */
+  readonly warning?: string
+}

@@ -1,0 +1,67 @@
+import { EtalonError } from '../../base/errors.js'
+import { chainProblem } from '../../protocol/chain/index.js'
+import { difference, type Height, nextHeight } from '../../protocol/types/index.js'
+import type { ReplicaContext, ReplicaModules } from '../context.js'
+import { Ingress } from '../intake/ingress.js'
+import { ImportAbove } from './import-above.js'
+import { importBelow } from './import-below.js'
+import {
+  forkError,
+  fromSource,
+  type ImportModules,
+  invalidSource,
+  lastUsable,
+  missedRecovery,
+  sourceBlock,
+} from './import-source.js'
+
+/**
+ * Adds every block of another copy that the ledger of a stopped replica lacks, below and above its tip (rule H4). If it
+ * fails, the blocks imported so far stay.
+ * @throws EtalonError `backup/damaged`, `block/pruned`, `replica/diverged`, `replica/left-behind`, `runtime/contract-missing`
+ */
+export async function importBlocks(
+  context: ReplicaContext,
+  given: Pick<ImportModules, 'source' | 'onProgress'> &
+    Pick<ReplicaModules, 'counters' | 'ledger' | 'runtime' | 'verifier'>,
+): Promise<void> {
+  const modules = { ...given, ingress: new Ingress(context, given) }
+  const { ledger, source } = modules
+  refuseFork(modules)
+  const before = ledger.held()
+  const invalid = await importBelow(context, modules)
+  // The operator has asked for these blocks, so backfill may close the gaps above them.
+  const lowest: Height = nextHeight(difference(ledger.held(), before), 1)
+  if (lowest < ledger.floor()) await ledger.setFloor(lowest)
+  await new ImportAbove(context, modules).run()
+  if (invalid !== undefined) throw invalidSource(`block ${invalid}`)
+  const base = missedRecovery(modules)?.sealed.header.height ?? Infinity
+  const { height } = source.tip().header
+  if (height <= base) return
+  throw new EtalonError(
+    'replica/left-behind',
+    `the source reaches height ${height}, but the recovery at height ${base} abandoned its later blocks`,
+    { remedy: `The blocks up to ${base} were imported. Keep the source as evidence of the others.` },
+  )
+}
+
+/** Compares the newest height that both sides have, so that no part of another branch ends up in a gap. */
+function refuseFork(modules: ImportModules): void {
+  const { ingress, ledger, source } = modules
+  // Above the base of a recovery, this ledger may be the one that was left behind. `ImportAbove` finds that out.
+  const bases = source
+    .recoveries()
+    .filter(({ view }) => view.id > (ledger.certificate(ledger.tip().header.height)?.view ?? 0))
+  const height = Math.min(
+    ledger.tip().header.height,
+    lastUsable(modules),
+    ...bases.map(({ sealed }) => sealed.header.height),
+  )
+  const own = ledger.header(height)?.hash ?? ledger.header(height + 1)?.header.previous
+  const theirs = sourceBlock(source, height)?.record.sealed
+  if (own === undefined || theirs === undefined || own === theirs.hash) return
+  const proof = fromSource(() => source.finality(height))
+  const isProven =
+    proof !== undefined && chainProblem(theirs, proof) === undefined && ingress.finality(proof.certificate)
+  throw isProven ? forkError(height) : invalidSource(`block ${height}`)
+}

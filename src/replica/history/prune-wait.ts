@@ -1,0 +1,138 @@
+import { fromUtf8, utf8 } from '../../base/bytes.js'
+import { EtalonError } from '../../base/errors.js'
+import type { HistoryClaim } from '../../protocol/codec/frame.js'
+import type { Ledger } from '../../protocol/ports.js'
+import { type Height, intersection, type ReplicaId, type TimeMs } from '../../protocol/types/index.js'
+import type { ReplicaContext, ReplicaModules } from '../context.js'
+import type { ClockWatch } from '../maintenance/clock-watch.js'
+import type { DiskWatch } from '../maintenance/disk-watch.js'
+import type { PeerRoles } from '../ordering/peer-roles.js'
+import type { PeerStatuses } from '../status/peer-statuses.js'
+import { claimants, claimOf, wantedBy } from './claims.js'
+import type { AwaitedReplica, PruneWaitStatus } from './history-status.js'
+
+/** Default of `pruneWaitMs`: 30 days. */
+export const PRUNE_WAIT_MS = 30 * 86_400_000
+/** Minimum interval between two saves that only update the peers' claims, ms. */
+const SAVE_MS = 10_000
+
+/** A replica that was never heard may be full, and may need every block. */
+const UNKNOWN: HistoryClaim = { isFull: true, floor: 1, written: 0, gaps: [] }
+
+export interface PruneWaitModules extends Pick<ReplicaModules, 'clock' | 'counters' | 'ledger' | 'logger'> {
+  readonly clocks: Pick<ClockWatch, 'networkMs'>
+  readonly disk: Pick<DiskWatch, 'hasRoomForHistory' | 'isShort'>
+  readonly peers: PeerStatuses
+  readonly roles: Pick<PeerRoles, 'observers'>
+}
+
+/** What survives a restart. */
+interface Notes {
+  readonly claims: Readonly<Record<ReplicaId, HistoryClaim>>
+  /** When pruning was first held back. It is cleared only once pruning has caught up, so no peer can restart the wait. */
+  readonly sinceMs?: TimeMs | undefined
+}
+
+/** Holds pruning back while a full replica lacks the blocks (rule H3). */
+export class PruneWait {
+  readonly #context: ReplicaContext
+  readonly #modules: PruneWaitModules
+  readonly #waitMs: number
+  #notes: Notes
+  #saved: Notes
+  #savedMs = Number.NEGATIVE_INFINITY
+  #awaited: readonly AwaitedReplica[] = []
+  /** Replicas that have already lost a block, so that the log names each only once while it lags. */
+  readonly #overruled = new Set<ReplicaId>()
+
+  constructor(context: ReplicaContext, modules: PruneWaitModules, waitMs = PRUNE_WAIT_MS) {
+    this.#context = context
+    this.#modules = modules
+    this.#waitMs = waitMs
+    this.#notes = readNotes(modules.ledger)
+    this.#saved = this.#notes
+  }
+
+  /** Absent unless a full replica lacks blocks that are due for pruning. */
+  status(): PruneWaitStatus | undefined {
+    const { sinceMs } = this.#notes
+    if (sinceMs === undefined || this.#awaited.length === 0) return undefined
+    return { sinceMs, untilMs: sinceMs + this.#waitMs, replicas: this.#awaited }
+  }
+
+  /**
+   * Returns the height below which the next step may prune.
+   * @param due height below which the configuration wants no blocks
+   * @param step the lower height that this step would reach
+   */
+  limit(due: Height, step: Height): Height {
+    const { clocks, disk, ledger } = this.#modules
+    const nowMs = clocks.networkMs()
+    this.#review(due, nowMs, step >= due)
+    let below = Math.min(step, ...this.#awaited.map(({ needs }) => needs))
+    const expiredMs = nowMs - this.#waitMs
+    if (!disk.hasRoomForHistory || this.#waitMs === 0) below = step
+    // Younger blocks stay, because their replica may have left long after the wait began.
+    else if ((this.#notes.sinceMs ?? nowMs) <= expiredMs)
+      while (below < step && (ledger.header(below)?.header.timeMs ?? 0) <= expiredMs) below += 1
+    this.#reportOverruled(below)
+    return below
+  }
+
+  /** @param isLastStep whether pruning is about to catch up */
+  #review(due: Height, nowMs: TimeMs, isLastStep: boolean): void {
+    const { ledger, logger, peers, roles } = this.#modules
+    const claims: Record<ReplicaId, HistoryClaim> = {}
+    const awaited: AwaitedReplica[] = []
+    for (const { id, organization } of claimants(this.#context, roles)) {
+      const status = peers.all.get(id)?.status
+      const claim = status === undefined ? (this.#notes.claims[id] ?? UNKNOWN) : claimOf(status)
+      claims[id] = claim
+      const needs = intersection(wantedBy(claim), ledger.held())[0]?.from ?? due
+      if (needs < due) awaited.push({ replica: id, organization, needs })
+      else this.#overruled.delete(id)
+    }
+    const known = new Set(this.#awaited.map(({ replica }) => replica))
+    for (const one of awaited)
+      if (!known.has(one.replica) && this.#waitMs > 0) logger.warn({ ...one }, 'pruning paused for a full replica')
+    this.#awaited = awaited
+    let { sinceMs } = this.#notes
+    if (awaited.length > 0) sinceMs = Math.min(sinceMs ?? nowMs, nowMs)
+    else if (isLastStep) sinceMs = undefined
+    this.#notes = { claims, sinceMs }
+  }
+
+  #reportOverruled(below: Height): void {
+    const { counters, disk, logger } = this.#modules
+    const overruled = this.#awaited.filter(({ needs }) => needs < below)
+    if (overruled.length > 0) counters.add('history.pruned-in-spite')
+    for (const one of overruled.filter(({ replica }) => !this.#overruled.has(replica))) {
+      this.#overruled.add(one.replica)
+      const reason = disk.hasRoomForHistory ? 'pruneWaitMs has passed' : 'disk space is low'
+      logger.error({ ...one, reason }, 'pruned blocks that a full replica lacks')
+    }
+  }
+
+  /** Saves the notes if they have changed. @param isLast whether the replica is stopping */
+  async save(isLast = false): Promise<void> {
+    const { clock, disk, ledger } = this.#modules
+    const notes = this.#notes
+    const isDue = isLast || notes.sinceMs !== this.#saved.sinceMs || clock.monotonicMs() - this.#savedMs >= SAVE_MS
+    if (!isDue || disk.isShort || JSON.stringify(notes) === JSON.stringify(this.#saved)) return
+    this.#saved = notes
+    this.#savedMs = clock.monotonicMs()
+    await ledger.savePeerNotes(utf8(JSON.stringify(notes)))
+  }
+}
+
+/** Without its notes, the replica waits for every peer that it has not heard yet. */
+function readNotes(ledger: Ledger): Notes {
+  try {
+    const bytes = ledger.peerNotes()
+    const text = bytes && fromUtf8(bytes)
+    return text === undefined ? { claims: {} } : (JSON.parse(text) as Notes)
+  } catch (error) {
+    if (error instanceof EtalonError) return { claims: {} }
+    throw error
+  }
+}

@@ -1,0 +1,90 @@
+import type { WholeBlock } from '../../protocol/codec/snapshot.js'
+import { type BlockRecord, type Digest, type Height, LIMITS } from '../../protocol/types/index.js'
+import type { ReplicaContext } from '../context.js'
+import type { Ingress } from '../intake/ingress.js'
+import { BlockAssembler } from './block-parts.js'
+
+/** What is already proven about the first block of a descent. */
+export interface Anchor {
+  readonly hash: Digest
+  /** Lowest height with a known certificate, at or above that block. */
+  readonly certified: Height
+}
+
+export interface BlockRequest {
+  readonly fromHeight: Height
+  readonly toHeight: Height
+  readonly fromReceipt?: number
+}
+
+/**
+ * Verifies blocks that this replica does not execute, from the highest down, because each header names the hash of the
+ * one below. That chain covers neither certificates nor authors' signatures, so they are verified separately.
+ */
+export class BlockDescent {
+  readonly #context: ReplicaContext
+  readonly #ingress: Ingress
+  readonly #assembler: BlockAssembler
+  #next: Height
+  #anchor: Anchor | undefined
+
+  /** @param anchor without one, blocks are skipped until one has its own valid certificate */
+  constructor(context: ReplicaContext, ingress: Ingress, first: Height, anchor: Anchor | undefined) {
+    this.#context = context
+    this.#ingress = ingress
+    this.#assembler = new BlockAssembler(context, ingress)
+    this.#next = first
+    this.#anchor = anchor
+  }
+
+  /** Height of the block that must come next. */
+  get next(): Height {
+    return this.#next
+  }
+
+  /** Returns what to ask a peer for. */
+  request(lowest: Height, blocksMax: number = LIMITS.fetchBlocksMax): BlockRequest {
+    return this.#assembler.wanted ?? { fromHeight: Math.max(lowest, this.#next - blocksMax + 1), toHeight: this.#next }
+  }
+
+  /**
+   * Takes an encoded block, or a part of one.
+   * @returns the block once it is complete; `part` if more must follow; nothing if the bytes are invalid
+   */
+  take(bytes: Uint8Array): WholeBlock | 'part' | undefined {
+    let isSkipped = false
+    const block = this.#assembler.take(bytes, (record) => {
+      isSkipped = this.#anchor === undefined && record.certificate === undefined
+      if (isSkipped) return undefined
+      return this.#fits(record) ? record.sealed.hash : this.#ingress.reject('bad-snapshot')
+    })
+    if (isSkipped) this.#next -= 1
+    else if (typeof block === 'object') this.#pass(block.record)
+    return isSkipped ? 'part' : block
+  }
+
+  /** Passes a block that was verified earlier. @returns whether it is the next one */
+  resume(record: BlockRecord): boolean {
+    const isNext = this.#fits(record)
+    if (isNext) this.#pass(record)
+    return isNext
+  }
+
+  /** Returns whether a block is the next one, and can be proven final. Without certificates, nobody could verify the ledger. */
+  #fits({ sealed, certificate }: BlockRecord): boolean {
+    const height = this.#next
+    if (this.#anchor === undefined) return sealed.header.height === height && certificate !== undefined
+    const { hash, certified } = this.#anchor
+    if (sealed.hash !== hash) return false
+    if (certificate !== undefined || certified === height) return true
+    const { views } = this.#context
+    const endsView = views.at(height) !== views.at(height + 1)
+    return !endsView && certified - height <= LIMITS.windowMax
+  }
+
+  #pass({ sealed, certificate }: BlockRecord): void {
+    const certified = certificate === undefined && this.#anchor !== undefined ? this.#anchor.certified : this.#next
+    this.#anchor = { hash: sealed.header.previous, certified }
+    this.#next -= 1
+  }
+}

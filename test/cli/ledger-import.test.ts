@@ -1,0 +1,63 @@
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
+import { join } from 'node:path'
+import { afterAll, beforeAll, expect, it } from 'vitest'
+import { RealNode } from '../support/real-node.js'
+import { inProcess, lastJson } from './support.js'
+
+let files: RealNode
+let other: RealNode
+let newest: number
+
+const config = () => ['--config', files.path('config.json')]
+const importFrom = (source: string, ...more: readonly string[]) =>
+  inProcess('ledger', 'import', source, ...config(), ...more)
+
+const contentsOf = (folder: string) =>
+  readdirSync(folder, { recursive: true, encoding: 'utf8' })
+    .filter((name) => statSync(join(folder, name)).isFile())
+    .map((name) => [name, readFileSync(join(folder, name), 'latin1')])
+
+beforeAll(async () => {
+  files = await RealNode.create()
+  other = await RealNode.create()
+  const node = await files.start()
+  await files.append(node, 'the first entry')
+  await inProcess('backup', ...config(), '--out', files.path('older'))
+  for (let i = 0; i < 3; i++) await files.append(node, `entry ${i}`)
+  newest = node.replica.status().finalized
+  await files.stop()
+  cpSync(files.path('data'), files.path('copy'), { recursive: true })
+})
+afterAll(() => Promise.all([files?.close(), other?.close()]))
+
+it('fills a new ledger from a backup and a data folder, and takes nothing else from them', async () => {
+  rmSync(files.path('data'), { recursive: true })
+  const before = contentsOf(files.path('copy'))
+  const first = lastJson(await importFrom(files.path('older'), '--json')) as { newest: number }
+  const second = await importFrom(files.path('copy'), '--json')
+  const added = [{ from: first.newest + 1, to: newest }]
+  expect([second.exit, lastJson(second)]).toEqual([
+    0,
+    { imported: newest - first.newest, added, oldest: 1, newest, gaps: [] },
+  ])
+  expect((await importFrom(files.path('copy/ledger'))).stdout).toContain(
+    'the source has no blocks that this ledger lacks',
+  )
+  expect(contentsOf(files.path('copy'))).toEqual(before)
+  expect(['wal', 'starts', 'keys.json'].filter((name) => existsSync(files.path(`data/${name}`)))).toEqual([])
+  const verified = await inProcess('ledger', 'verify', ...config(), '--replay', '--json')
+  expect(lastJson(verified)).toMatchObject({ holds: true, replayed: true, blocks: newest })
+})
+
+it('names the cause if the source is no usable copy', async () => {
+  const errorOf = async (source: string) => lastJson(await importFrom(source, '--json'))
+  mkdirSync(files.path('empty'))
+  expect(await errorOf(files.path('empty'))).toMatchObject({ error: { code: 'cli/no-ledger' } })
+  expect(await errorOf(files.path('data'))).toMatchObject({ error: { code: 'cli/usage' } })
+  await other.start()
+  await other.stop()
+  expect(await errorOf(other.path('data'))).toMatchObject({ error: { code: 'ledger/other-network' } })
+  rmSync(files.path('copy/ledger/contents'), { recursive: true })
+  const damaged = await importFrom(files.path('copy'))
+  expect([damaged.exit, damaged.stderr]).toEqual([1, expect.stringContaining('Your own ledger was not changed')])
+})

@@ -1,0 +1,166 @@
+import { beforeEach, describe, expect, it } from 'vitest'
+import { nativeSuite } from '../../../src/base/crypto/native.js'
+import { systemClock } from '../../../src/node/machine/system-clock.js'
+import { CounterMap } from '../../../src/node/monitoring/counters.js'
+import type { HistoryClaim } from '../../../src/protocol/codec/frame.js'
+import type { Ledger } from '../../../src/protocol/ports.js'
+import { PruneWait } from '../../../src/replica/history/prune-wait.js'
+import { contextOf } from '../../../src/replica/index.js'
+import { DiskWatch } from '../../../src/replica/maintenance/disk-watch.js'
+import { PeerStatuses } from '../../../src/replica/status/peer-statuses.js'
+import { appendBlocks, memoryDatabase, openWith } from '../../ledger/support.js'
+import { silent, statusOf, testGenesis, testReplica } from '../../support/in-process.js'
+
+const genesis = testGenesis(4)
+const context = contextOf(genesis, genesis.replicas[0] ?? expect.fail(), nativeSuite)
+const WAIT_MS = 1_000
+const DUE = 50
+const MIB = 1024 ** 2
+const OBSERVER = 77
+
+let ledger: Ledger
+let peers: PeerStatuses
+let counters: CounterMap
+let errors: object[]
+let nowMs: number
+let freeBytes: number
+let disk: DiskWatch
+const observers = new Map()
+
+beforeEach(async () => {
+  ledger = await openWith({ database: memoryDatabase() })
+  // Their times are 1 ms apart.
+  await appendBlocks(ledger, 60, { transactions: 0 })
+  nowMs = ledger.tip().header.timeMs
+  freeBytes = 2 ** 40
+  observers.clear()
+})
+
+/** Starts a replica that has heard nobody yet. */
+function start(waitMs = WAIT_MS): PruneWait {
+  peers = new PeerStatuses()
+  counters = new CounterMap()
+  errors = []
+  const logger = { ...silent, error: (fields: object) => errors.push(fields) }
+  disk = new DiskWatch({ disk: { freeBytes: async () => freeBytes }, counters, logger: silent })
+  const modules = { clock: systemClock, clocks: { networkMs: () => nowMs }, counters, disk, ledger, logger, peers }
+  return new PruneWait(context, { ...modules, roles: { observers } }, waitMs)
+}
+
+const claim = (peer: number, history: Partial<HistoryClaim>) =>
+  peers.note(peer, statusOf({ final: 60, history: { isFull: true, floor: 1, written: 60, gaps: [], ...history } }), 0)
+
+/** Replicas 1 and 2 prune, and replica 3 is full. */
+function started(third: Partial<HistoryClaim>, waitMs = WAIT_MS): PruneWait {
+  const wait = start(waitMs)
+  for (const peer of [1, 2]) claim(peer, { isFull: false, written: 3 })
+  claim(3, third)
+  return wait
+}
+
+const limit = (wait: PruneWait) => wait.limit(DUE, DUE)
+
+describe('rule H3: pruning waits for a full replica', () => {
+  it.each<[string, Partial<HistoryClaim>, number]>([
+    ['that has everything', {}, DUE],
+    ['above its tip', { written: 20 }, 21],
+    ['in its gap', { gaps: [{ from: 7, to: 30 }] }, 7],
+    ['whose operator pruned it', { floor: 31, gaps: [{ from: 1, to: 30 }], written: 40 }, 41],
+  ])('%s', (_, history, below) => {
+    const wait = started(history)
+    expect(limit(wait)).toBe(below)
+    expect(wait.status()?.replicas).toEqual(
+      below === DUE ? undefined : [{ replica: 3, organization: 'org3', needs: below }],
+    )
+    expect([errors, counters.get('history.pruned-in-spite')]).toEqual([[], 0])
+  })
+
+  it('only with blocks that it still has', async () => {
+    await ledger.prune(31)
+    expect(limit(started({ gaps: [{ from: 7, to: 30 }] }))).toBe(DUE)
+  })
+
+  it('that it has never heard, or that is an observer', () => {
+    expect(limit(start())).toBe(1)
+    const wait = started({})
+    observers.set(OBSERVER, { id: OBSERVER, ...testReplica(4) })
+    claim(OBSERVER, { written: 9 })
+    expect(limit(wait)).toBe(10)
+    observers.clear()
+    expect(limit(wait)).toBe(DUE)
+  })
+
+  it('of release 0.6.0, which counts as full while it has block 1', () => {
+    const wait = started({})
+    peers.note(3, statusOf({ final: 20 }), 0)
+    expect(limit(wait)).toBe(21)
+    peers.note(3, statusOf({ final: 20, oldest: 2 }), 0)
+    expect(limit(wait)).toBe(DUE)
+  })
+
+  it('across a restart, which does not prolong the wait', async () => {
+    const before = started({ written: 20 })
+    limit(before)
+    await before.save(true)
+    const sinceMs = nowMs
+    nowMs += WAIT_MS - 1
+    const wait = start()
+    expect(limit(wait)).toBe(21)
+    expect(wait.status()).toMatchObject({ sinceMs, untilMs: sinceMs + WAIT_MS, replicas: [{ replica: 3 }] })
+    nowMs += 1
+    expect(limit(wait)).toBe(DUE)
+  })
+})
+
+describe('rule H3: the wait ends with an alert', () => {
+  it('after pruneWaitMs, but each block is kept for at least that long', () => {
+    nowMs = ledger.header(30)?.header.timeMs ?? 0
+    const wait = started({ written: 20 })
+    limit(wait)
+    nowMs += WAIT_MS
+    expect([limit(wait), limit(wait)]).toEqual([31, 31])
+    expect(counters.get('history.pruned-in-spite')).toBeGreaterThan(0)
+    expect(errors).toEqual([{ replica: 3, organization: 'org3', needs: 21, reason: 'pruneWaitMs has passed' }])
+  })
+
+  it('although the peer claims from time to time that it has caught up', () => {
+    const wait = started({ written: 0 })
+    for (let passedMs = 0; passedMs < WAIT_MS; passedMs += 100) {
+      claim(3, { written: 0 })
+      expect(wait.limit(DUE, 2)).toBe(1)
+      claim(3, {})
+      wait.limit(DUE, 2)
+      nowMs += 100
+    }
+    claim(3, { written: 0 })
+    expect(limit(wait)).toBe(DUE)
+  })
+
+  it('at once if pruneWaitMs is 0', () => {
+    nowMs = 0
+    expect(limit(started({ written: 20 }, 0))).toBe(DUE)
+    expect(errors).toHaveLength(1)
+  })
+
+  it('well before the disk is short', async () => {
+    const wait = started({ written: 20 })
+    freeBytes = 1_024 * MIB
+    await disk.check()
+    expect(limit(wait)).toBe(21)
+    freeBytes -= 1
+    await disk.check()
+    expect([limit(wait), disk.isShort]).toEqual([DUE, false])
+    expect(errors).toMatchObject([{ reason: 'disk space is low' }])
+  })
+})
+
+it('begins a new wait once pruning has caught up', () => {
+  const wait = started({ written: 20 })
+  limit(wait)
+  nowMs += WAIT_MS - 1
+  claim(3, {})
+  limit(wait)
+  claim(3, { written: 20 })
+  nowMs += 1
+  expect(limit(wait)).toBe(21)
+})
