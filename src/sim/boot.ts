@@ -12,7 +12,7 @@ import type {
   Transport,
   WriteAheadLog,
 } from '../protocol/ports.js'
-import type { Genesis } from '../protocol/types/index.js'
+import type { Genesis, HeightRanges, ReplicaId } from '../protocol/types/index.js'
 import { contextOf, DEFAULT_LANE, DEFAULT_PROPOSALS, Replica, type SnapshotOptions } from '../replica/index.js'
 import { WAL_BYTES_MAX } from '../replica/ordering/effect-runner.js'
 import { busyRuntime } from './busy-runtime.js'
@@ -51,13 +51,24 @@ const silent: Logger = {
 const RESERVE_BYTES = 64 * 1024
 export const SIM_FREE_BYTES_MIN = 32 * 1024
 
+export interface SimSnapshots extends SnapshotOptions {
+  /** Replicas that keep every block while the others prune. */
+  readonly full?: readonly ReplicaId[]
+}
+
+/** Returns the options of one replica. */
+export function snapshotsOf(id: ReplicaId, { full = [], ...options }: SimSnapshots = {}): SnapshotOptions {
+  const { retainBlocks: _, ...keepingAll } = options
+  return full.includes(id) ? keepingAll : options
+}
+
 /** Shared by all replicas of a world. */
 export interface BootOptions {
   readonly genesis: Genesis
   readonly crypto: SimCrypto
   readonly random: Random
   readonly timings?: Partial<CoreTimings>
-  readonly snapshots?: SnapshotOptions
+  readonly snapshots?: SimSnapshots
   /** Log growth that triggers a compaction, bytes. */
   readonly logBytesMax?: number
   readonly answerBytesMax?: number
@@ -78,6 +89,7 @@ export interface Life {
   readonly start: number
   readonly votesLost: boolean
   readonly onWritten: (block: NewBlock) => void
+  readonly onHeld: (held: HeightRanges) => void
   readonly onHalt: (error: unknown) => void
   readonly onCount: (name: string, amount: number) => void
   readonly onContractFault: (text: string) => void
@@ -110,7 +122,7 @@ export async function boot(options: BootOptions, life: Life): Promise<Running | 
   const reserveBytes = options.disksFill === true ? RESERVE_BYTES : 0
   const log = await openWriteAheadLog({ path: LOG_PATH, fileSystem, salt: () => random.uint32(), reserveBytes })
   if (process.dead) return undefined
-  const ledger: Ledger = new ObservedLedger(opened, life.onWritten)
+  const ledger: Ledger = new ObservedLedger(opened, life.onWritten, life.onHeld)
   const replica = new Replica(
     context,
     {
@@ -131,7 +143,7 @@ export async function boot(options: BootOptions, life: Life): Promise<Running | 
       timings: { ...DEFAULT_TIMINGS, ...CALM_TIMINGS, ...timings },
       lane: DEFAULT_LANE,
       ...DEFAULT_PROPOSALS,
-      snapshots: { careMs: CARE_MS, ...snapshots },
+      snapshots: { careMs: CARE_MS, ...snapshotsOf(machine.id, snapshots) },
       start,
       instance: machine.address * INSTANCES_OF_MACHINE + start,
       // A Byzantine replica must continue to lie even when peers prove its earlier votes to it.

@@ -1,7 +1,7 @@
 import { DeploymentHistory } from '../contracts/governance/deployment-history.js'
 import type { Runtime } from '../contracts/index.js'
 import type { Ledger } from '../protocol/ports.js'
-import type { BlockHeader, BlockRecord, Height } from '../protocol/types/index.js'
+import { type BlockHeader, type BlockRecord, type Height, hasHeight, nextHeight } from '../protocol/types/index.js'
 import type { Acknowledged } from './acknowledged.js'
 import { type Agreement, acknowledgedProblem, type ChainCheck, type Problem } from './checkers.js'
 import type { Running } from './machine.js'
@@ -27,14 +27,18 @@ export class LedgerCheck {
     report: Report,
   ): void {
     const tip = ledger.tip().header.height
-    const oldest = ledger.oldest()
+    const held = ledger.held()
     const genesis = ledger.header(0)
-    let parent = oldest === 1 ? { hash: genesis?.hash ?? '', timeMs: genesis?.header.timeMs ?? 0 } : undefined
+    let parent = hasHeight(held, 1) ? { hash: genesis?.hash ?? '', timeMs: genesis?.header.timeMs ?? 0 } : undefined
     /** Blocks since the last certificate. */
     let uncovered = 0
     const deployments = new DeploymentHistory(ledger)
     this.#chain.learn(ledger)
-    for (let height = oldest; height <= tip; height++) {
+    for (let height = nextHeight(held, 1); height <= tip; height = nextHeight(held, height + 1)) {
+      if (height > 1 && !hasHeight(held, height - 1)) {
+        parent = undefined
+        uncovered = 0
+      }
       const record = ledger.record(height)
       const kept = ledger.receipts(height)
       if (record === undefined || kept === undefined) {
@@ -48,7 +52,7 @@ export class LedgerCheck {
       report('chain', this.#coverProblem(ledger, record, uncovered, height === tip))
       parent = { hash: record.sealed.hash, timeMs: record.sealed.header.timeMs }
     }
-    for (const receipt of receipts) this.#checkReceipt(ledger, receipt, oldest, tip, report)
+    for (const receipt of receipts) this.#checkReceipt(ledger, receipt, tip, report)
   }
 
   /** Every block has a certificate, or a nearby one above it. The tip has its own. */
@@ -62,8 +66,8 @@ export class LedgerCheck {
     return certificate === undefined ? this.#chain.finalityProblem(sealed, finality) : undefined
   }
 
-  #checkReceipt(ledger: Ledger, receipt: Acknowledged, oldest: Height, tip: Height, report: Report): void {
-    if (receipt.height < oldest) return
+  #checkReceipt(ledger: Ledger, receipt: Acknowledged, tip: Height, report: Report): void {
+    if (!hasHeight(ledger.held(), receipt.height)) return
     if (receipt.height <= tip) report('acknowledged-lost', acknowledgedProblem(receipt, ledger))
     else report('acknowledged-lost', `block ${receipt.height} of ${receipt.id} is missing`)
   }

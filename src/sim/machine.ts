@@ -1,7 +1,7 @@
 import type { Random } from '../base/random.js'
 import type { Runtime } from '../contracts/index.js'
 import type { Ledger } from '../protocol/ports.js'
-import type { Height, ReplicaId } from '../protocol/types/index.js'
+import type { Height, HeightRanges, ReplicaId } from '../protocol/types/index.js'
 import type { Replica, ReplicaContext } from '../replica/index.js'
 import type { Adversary } from './adversary/adversary.js'
 import { type DatabaseCopy, SimDatabase } from './database.js'
@@ -34,6 +34,8 @@ export interface Machine {
   starts: number
   /** The start counter on the disk. If it is behind, the disk is lost or old, and the votes with it. */
   startsOnDisk: number
+  /** The blocks in its ledger after the last acknowledged write. */
+  held: HeightRanges
   /** Error of its wall clock, ms. */
   clockErrorMs: number
   process: SimProcess | undefined
@@ -84,6 +86,7 @@ export function newMachine(
     keys,
     starts: 0,
     startsOnDisk: 0,
+    held: [],
     clockErrorMs: 0,
     process: undefined,
     running: undefined,

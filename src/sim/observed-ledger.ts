@@ -1,20 +1,26 @@
 import type { SnapshotManifest, WholeBlock } from '../protocol/codec/snapshot.js'
 import type { Ledger, NewBlock, StagedState, StateChange } from '../protocol/ports.js'
-import type { Digest, Height, ViewLink } from '../protocol/types/index.js'
+import { type Digest, type Height, type HeightRanges, heightsFrom, intersection, type ViewLink } from '../protocol/types/index.js'
 
-/** A ledger that reports every block that became durable. */
+/** A ledger that reports every block that became durable, and which blocks it holds after opening and after each change. */
 export class ObservedLedger implements Ledger {
   readonly #ledger: Ledger
   readonly #onBlock: (block: NewBlock) => void
+  readonly #onHeld: (held: HeightRanges) => void
 
-  constructor(ledger: Ledger, onBlock: (block: NewBlock) => void) {
+  constructor(ledger: Ledger, onBlock: (block: NewBlock) => void, onHeld: (held: HeightRanges) => void) {
     this.#ledger = ledger
     this.#onBlock = onBlock
+    this.#onHeld = onHeld
+    this.#reportHeld()
   }
+
+  #reportHeld = (): void => this.#onHeld(intersection(this.held(), heightsFrom(1, this.tip().header.height)))
 
   async append(run: readonly NewBlock[]): Promise<void> {
     await this.#ledger.append(run)
     for (const block of run) this.#onBlock(block)
+    this.#reportHeld()
   }
 
   tip = () => this.#ledger.tip()
@@ -36,7 +42,7 @@ export class ObservedLedger implements Ledger {
   held = () => this.#ledger.held()
   floor = () => this.#ledger.floor()
   setFloor = (floor: Height) => this.#ledger.setFloor(floor)
-  fill = (descending: readonly WholeBlock[]) => this.#ledger.fill(descending)
+  fill = (descending: readonly WholeBlock[]) => this.#ledger.fill(descending).then(this.#reportHeld)
   peerNotes = () => this.#ledger.peerNotes()
   savePeerNotes = (notes: Uint8Array) => this.#ledger.savePeerNotes(notes)
   viewLinks = () => this.#ledger.viewLinks()
@@ -44,8 +50,8 @@ export class ObservedLedger implements Ledger {
   recover = (link: ViewLink) => this.#ledger.recover(link)
   whole = (height: Height) => this.#ledger.whole(height)
   snapshot = () => this.#ledger.snapshot()
-  adopt = (manifest: SnapshotManifest, first: Height) => this.#ledger.adopt(manifest, first)
-  prune = (below: Height) => this.#ledger.prune(below)
+  adopt = (manifest: SnapshotManifest, first: Height) => this.#ledger.adopt(manifest, first).then(this.#reportHeld)
+  prune = (below: Height) => this.#ledger.prune(below).then(this.#reportHeld)
   scrub = (rows: number) => this.#ledger.scrub(rows)
   repair = (height: Height, block: WholeBlock) => this.#ledger.repair(height, block)
   expectedHash = (height: Height) => this.#ledger.expectedHash(height)

@@ -1,3 +1,4 @@
+import type { SimSnapshots } from './boot.js'
 import { Random } from '../base/random.js'
 import { quorumOf } from '../consensus/index.js'
 import type { NetworkParameters, ReplicaId } from '../protocol/types/index.js'
@@ -16,7 +17,7 @@ export interface Plan {
   /** Time between two changes of such a network, ms; some minutes by default. */
   readonly changePauseMs?: number
   /** Snapshots and pruning, if replicas do not keep everything. */
-  readonly snapshots?: { readonly everyBlocks: number; readonly retainBlocks: number }
+  readonly snapshots?: SimSnapshots
   /** Network parameters that differ from the defaults. */
   readonly parameters?: Partial<NetworkParameters>
   /** Log growth that triggers a compaction, bytes. */
@@ -101,6 +102,15 @@ export interface PlanOptions {
   readonly strategy?: Strategy
 }
 
+const FULL_REPLICAS_SALT = 0xf011
+
+/** In most networks that prune, up to two replicas keep every block. The others wait for them for long, briefly, or not at all. */
+function withFullReplicas(plan: Plan, random: Random): Plan {
+  if (plan.snapshots === undefined || random.chance(0.25)) return plan
+  const full = [random.below(plan.n), random.below(plan.n)]
+  return { ...plan, snapshots: { ...plan.snapshots, full, pruneWaitMs: random.pick([0, 0, 60_000, 86_400_000]) } }
+}
+
 /** Creates the plan of a seed. */
 export function makePlan(seed: number, hours: number, options: PlanOptions = {}): Plan {
   const { dense = false, grows = false, strategy, voters, observers } = options
@@ -132,7 +142,7 @@ export function makePlan(seed: number, hours: number, options: PlanOptions = {})
     scenario === undefined
       ? withAdversary(plan, new Random(seed ^ 0xb12a), strategy)
       : withScenario(plan, new Random(seed ^ SCENARIO_SALT), scenario, endMs)
-  const full = withFullDisks(attacked, new Random(seed ^ FULL_DISKS_SALT))
+  const full = withFullDisks(withFullReplicas(attacked, new Random(seed ^ FULL_REPLICAS_SALT)), new Random(seed ^ FULL_DISKS_SALT))
   const recovered = withRecovery(withBusyReplicas(full, new Random(seed ^ BUSY_SALT)), new Random(seed ^ RECOVERY_SALT))
   const short = withShortAnswers(recovered, new Random(seed ^ SHORT_ANSWERS_SALT))
   const unwritten = withUnwrittenBlocks(short, new Random(seed ^ UNWRITTEN_SALT))

@@ -14,6 +14,8 @@ export type ViolationKind =
   | 'executed-twice'
   /** A client has a final receipt that a correct replica lacks. */
   | 'acknowledged-lost'
+  /** A replica that does not prune no longer has a block that it had written. */
+  | 'history-lost'
   /** The SDK told its program something wrong, or failed without a reason. */
   | 'client'
   /** A query of deployed code has a wrong answer. */

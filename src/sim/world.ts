@@ -4,15 +4,14 @@ import type { Random } from '../base/random.js'
 import type { CoreTimings } from '../consensus/index.js'
 import { networkIdOf } from '../protocol/codec/genesis.js'
 import type { NewBlock } from '../protocol/ports.js'
-import type { Digest, Genesis, Height, NetworkParameters, ReplicaId, Signed } from '../protocol/types/index.js'
+import { type Digest, difference, type Genesis, type Height, type HeightRanges, type NetworkParameters, type ReplicaId, rangesText, type Signed } from '../protocol/types/index.js'
 import {
   type FinalBlock,
   type OnOutcome,
   ROOM_CHECK_MS,
-  type SnapshotOptions,
   type Submitter,
 } from '../replica/index.js'
-import { type BootOptions, boot, SIM_FREE_BYTES_MIN } from './boot.js'
+import { type BootOptions, boot, SIM_FREE_BYTES_MIN, type SimSnapshots, snapshotsOf } from './boot.js'
 import { SimCrypto } from './crypto.js'
 import { replicaKeyName, simGenesis } from './genesis.js'
 import { SimKeyRing } from './key-ring.js'
@@ -53,7 +52,7 @@ export interface WorldOptions {
   readonly n: number
   /** Number of organizations, of which the first n run a replica; n by default. */
   readonly organizations?: number
-  readonly snapshots?: SnapshotOptions
+  readonly snapshots?: SimSnapshots
   readonly parameters?: Partial<NetworkParameters>
   readonly random: Random
   readonly link: LinkQuality
@@ -194,6 +193,7 @@ export class World {
       start,
       votesLost,
       onWritten: (block) => this.#onWritten(machine, block),
+      onHeld: (held) => this.#onHeld(machine, process, held),
       onHalt: (error) => this.#onHalt(machine, process, error),
       onCount: (name, amount) => this.#onCount(machine, name, amount),
       onContractFault: (text) => this.violate('crash', machine.address, text),
@@ -211,6 +211,16 @@ export class World {
   #onWritten(machine: Machine, { sealed, transactions }: NewBlock): void {
     const { header, hash } = sealed
     this.events.written(machine, { height: header.height, hash, transactions })
+  }
+
+  /** Only a faulty disk may cost a full replica a block (rule H1). */
+  #onHeld(machine: Machine, process: SimProcess, held: HeightRanges): void {
+    if (process.dead) return
+    const lost = difference(machine.held, held)
+    machine.held = held
+    const isFull = snapshotsOf(machine.id, this.#boot.snapshots).retainBlocks === undefined
+    if (isFull && lost.length > 0 && !machine.faulty)
+      this.violate('history-lost', machine.address, `it no longer has blocks ${rangesText(lost)}`)
   }
 
   /** Counters of a replica. An accused replica has contradicted itself, which correct ones never do. */

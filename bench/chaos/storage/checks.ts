@@ -9,7 +9,7 @@ import { openLedgerCopy, readLogRecords, verifyLedger } from '../../../src/ledge
 import { MARKER_FILE } from '../../../src/ledger/storage.js'
 import { readReplicaKeys } from '../../../src/node/keys/keystore.js'
 import { decodeLogRecord } from '../../../src/protocol/codec/wal.js'
-import type { Height } from '../../../src/protocol/types/index.js'
+import { difference, type Height, hasHeight } from '../../../src/protocol/types/index.js'
 import { Promises } from '../../../src/sim/promises.js'
 import { type Network, PARAMETERS, VICTIM } from './network.js'
 
@@ -51,9 +51,10 @@ async function storedTip(network: Network): Promise<Height> {
 /** Checks the victim that has come back, and stops it. */
 export async function checkRecovered(network: Network): Promise<void> {
   const { ledger } = network.node(VICTIM)
+  deepEqual(difference(network.kept, ledger.held()), [], 'lost history')
   // The hash of a later header covers the blocks that are pruned.
   for (const [id, height] of network.acknowledged)
-    ok(height < ledger.oldest() || ledger.locate(id)?.height === height, `lost transaction of height ${height}`)
+    ok(!hasHeight(ledger.held(), height) || ledger.locate(id)?.height === height, `lost transaction of height ${height}`)
   await network.stop(VICTIM)
   const promises = new Map<number, Promises>()
   for (const signed of network.heard) {

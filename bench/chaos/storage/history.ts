@@ -85,6 +85,7 @@ export const EPISODES = {
       await network.start(SPARE)
       await oldBlocks(scene)
     })
+    await network.keepAll()
     for (let blocks = 0; blocks < 2; blocks++) await scene.append()
     await scene.until('pruned peers', () => [...network.nodes.values()].every(({ ledger }) => ledger.oldest() > 2))
     network.isMuted = true
@@ -92,6 +93,20 @@ export const EPISODES = {
     await scene.attach()
     network.isMuted = false
     await scene.until('the adoption', () => scene.victim.log.includes('snapshot installed'))
+  },
+
+  async backfill(scene) {
+    const { network } = scene
+    await network.start(VICTIM)
+    await oldBlocks(scene)
+    await scene.written()
+    await network.stop(VICTIM)
+    await network.keepAll(2 * PARAMETERS.window + 2)
+    network.isMuted = true
+    await scene.start()
+    await scene.attach()
+    network.isMuted = false
+    await scene.until('the backfill', () => scene.victim.log.includes('backfill finished'))
   },
 } satisfies Record<string, (scene: Scene) => Promise<void>>
 

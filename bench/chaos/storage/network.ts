@@ -1,3 +1,4 @@
+import { withLedger } from '../../../src/apps/operations/stopped-ledger.js'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { encodeCall } from '../../../src/client/transaction.js'
 import { type NodeConfig, readConfig } from '../../../src/node/config/config.js'
@@ -9,7 +10,7 @@ import {
 import { type NodeParts, startNode } from '../../../src/node/create-node.js'
 import { createSigner } from '../../../src/node/keys/signer.js'
 import type { Transport } from '../../../src/protocol/ports.js'
-import type { Digest, Height, Signed } from '../../../src/protocol/types/index.js'
+import { type Digest, type Height, type HeightRanges, heightsFrom, type Signed } from '../../../src/protocol/types/index.js'
 import type { ReplicaContext } from '../../../src/replica/index.js'
 import { MessageTap } from '../../../src/sim/message-tap.js'
 
@@ -32,6 +33,8 @@ export class Network {
   readonly heard: Signed[] = []
   /** The height in the receipt of each transaction. */
   readonly acknowledged = new Map<Digest, Height>()
+  /** The victim is a full replica, and must never lose these blocks. */
+  kept: HeightRanges = []
   /** What the victim logged while it ran in this process. */
   log = ''
   /** The peers send nothing to the victim. */
@@ -64,6 +67,16 @@ export class Network {
 
   config(id = VICTIM): NodeConfig {
     return readConfig(this.files(id).config)
+  }
+
+  /** Makes the stopped victim a full replica, and notes the blocks that it has. @param below it loses the blocks below this height first */
+  async keepAll(below: Height = 1): Promise<void> {
+    const { config } = this.files()
+    writeFileSync(config, JSON.stringify({ ...JSON.parse(readFileSync(config, 'utf8')), retainBlocks: undefined }))
+    await withLedger(this.config(), async (ledger) => {
+      await ledger.prune(below)
+      this.kept = heightsFrom(ledger.oldest(), ledger.tip().header.height)
+    })
   }
 
   node(id = WITNESS): NodeParts {

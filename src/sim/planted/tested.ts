@@ -11,7 +11,7 @@ export const TESTED: readonly Mutant[] = [
     about: 'Adopting a snapshot drops the older blocks.',
     in: 'Extent.withSnapshot',
     replace: 'return Extent.WHOLE.pruned(first)',
-    test: 'ledger/gaps.test.ts',
+    test: 'sim/full-replicas.test.ts',
   },
   {
     name: 'backfill-joins-a-fork',
