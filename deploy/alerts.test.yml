@@ -39,6 +39,31 @@ tests:
       - { eval_time: 5m, alertname: EtalonClientsAreNotServed, exp_alerts: [] }
       - { eval_time: 5m, alertname: EtalonReplicaBehind, exp_alerts: [] }
       - { eval_time: 5m, alertname: EtalonDiskSlow, exp_alerts: [] }
+  - name: history is pruned while the only full replica is away
+    interval: 1m
+    input_series:
+      - { series: 'etalon_history_total{instance="nmi",kind="pruned-in-spite"}', values: "_ _ 1x40" }
+      - { series: 'etalon_history_at_risk{instance="nmi"}', values: "0 1x41" }
+      - { series: 'etalon_history_backfill{instance="nmi",state="running"}', values: "1x42" }
+      - { series: 'etalon_history_backfill{instance="lab",state="no-source"}', values: "1x42" }
+    alert_rule_test:
+      - { eval_time: 1m, alertname: EtalonPrunedInSpiteOfFullReplica, exp_alerts: [] }
+      - eval_time: 3m
+        alertname: EtalonPrunedInSpiteOfFullReplica
+        exp_alerts:
+          - exp_labels: { severity: critical, instance: nmi, kind: pruned-in-spite }
+            exp_annotations: { summary: "nmi has pruned blocks that a full replica lacks. The log identifies that replica." }
+      - { eval_time: 20m, alertname: EtalonHistoryAtRisk, exp_alerts: [] }
+      - eval_time: 40m
+        alertname: EtalonHistoryAtRisk
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: nmi }
+            exp_annotations: { summary: "nmi can reach too few copies of the whole history. `etalon status` lists who holds it." }
+      - eval_time: 40m
+        alertname: EtalonBackfillStuck
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: lab, state: no-source }
+            exp_annotations: { summary: "lab cannot fetch the blocks that it lacks: no-source." }
   - name: a clock that is behind
     interval: 30s
     input_series:

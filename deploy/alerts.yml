@@ -99,6 +99,25 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The disk of {{ $labels.instance }} returned corrupt data. Blocks are repaired from peers; replace the disk."
+      - alert: EtalonPrunedInSpiteOfFullReplica
+        expr: >
+          increase(etalon_history_total{kind="pruned-in-spite"}[1h]) > 0
+          or (etalon_history_total{kind="pruned-in-spite"} unless etalon_history_total{kind="pruned-in-spite"} offset 1h) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} has pruned blocks that a full replica lacks. The log identifies that replica."
+      - alert: EtalonHistoryAtRisk
+        expr: etalon_history_at_risk > 0
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} can reach too few copies of the whole history. `etalon status` lists who holds it."
+      - alert: EtalonBackfillStuck
+        expr: etalon_history_backfill{state!="running"} > 0
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} cannot fetch the blocks that it lacks: {{ $labels.state }}."
       - alert: EtalonPeerMisbehaves
         expr: >
           increase(etalon_misbehaviour_total[1h]) > 0

@@ -21,7 +21,7 @@ export interface SilentMember extends Member {
 export interface ReplicaState
   extends Partial<Releases>,
     Pick<ReplicaStatus, 'replica' | 'organization' | 'health' | 'problem' | 'waiting' | 'connected' | 'twins'>,
-    Pick<ReplicaStatus, 'sandboxProblem' | 'observer' | 'observers' | 'queued'>,
+    Pick<ReplicaStatus, 'sandboxProblem' | 'history' | 'observer' | 'observers' | 'queued'>,
     Pick<ReplicaStatus, 'executed' | 'finalized' | 'oldest' | 'view' | 'regency' | 'leader' | 'bounds'> {
   readonly network: string
   readonly peers: readonly Member[]

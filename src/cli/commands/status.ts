@@ -18,6 +18,7 @@ import { shownAddress } from '../../client/connections.js'
 import { archiveLines, archivesOf } from '../archive-status.js'
 import { boundsText } from '../bounds-text.js'
 import { reading } from '../command.js'
+import { historyLines } from '../history-text.js'
 import { urlsOf } from '../network.js'
 import { takeoverText } from '../org-change.js'
 import { failUnless, printResult, readDuration, say, WaitText } from '../output.js'
@@ -52,6 +53,7 @@ export const status = reading('status')
     const lines = [
       table,
       ...observerLines(rows),
+      ...historyLines(statesIn(rows)),
       ...limits,
       ...addedLines(rows),
       ...budgetLines(rows),

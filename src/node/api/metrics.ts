@@ -1,5 +1,6 @@
 import { Counter, collectDefaultMetrics, Gauge, Histogram, type Metric, Registry } from 'prom-client'
 import { COUNTER_FAMILIES, familyOf, metricOf } from './counter-families.js'
+import { historyGauges } from './history-metrics.js'
 import type { ApiModules, Metrics } from './modules.js'
 import type { TlsCertificate } from './tls-certificate.js'
 
@@ -22,6 +23,7 @@ export function metricsOf(modules: ApiModules, tls?: TlsCertificate): Metrics {
   replicaGauges(registry, modules)
   peerGauges(registry, modules)
   organizationGauges(registry, modules)
+  historyGauges(registry, modules)
   certificateGauge(registry, tls)
   for (const [family, help] of Object.entries(COUNTER_FAMILIES)) counter(registry, modules, family, help)
   allCounters(registry, modules)

@@ -23,6 +23,8 @@ export interface PruneWaitStatus {
   readonly sinceMs: TimeMs
   /** From then on, blocks older than `pruneWaitMs` are pruned anyway. Low disk space ends the wait earlier. */
   readonly untilMs: TimeMs
+  /** Whether blocks that these replicas lack are being pruned anyway. */
+  readonly isOver: boolean
   readonly replicas: readonly AwaitedReplica[]
 }
 

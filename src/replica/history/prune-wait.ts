@@ -57,7 +57,8 @@ export class PruneWait {
   status(): PruneWaitStatus | undefined {
     const { sinceMs } = this.#notes
     if (sinceMs === undefined || this.#awaited.length === 0) return undefined
-    return { sinceMs, untilMs: sinceMs + this.#waitMs, replicas: this.#awaited }
+    const isOver = this.#awaited.some(({ replica }) => this.#overruled.has(replica))
+    return { sinceMs, untilMs: sinceMs + this.#waitMs, isOver, replicas: this.#awaited }
   }
 
   /**

@@ -1,0 +1,67 @@
+import { Registry } from 'prom-client'
+import { expect, it } from 'vitest'
+import { historyLines } from '../../src/cli/history-text.js'
+import { historyGauges } from '../../src/node/api/history-metrics.js'
+import type { ApiModules } from '../../src/node/api/modules.js'
+import { historyWarning } from '../../src/replica/history/history-watch.js'
+import type { HistoryStatus } from '../../src/replica/index.js'
+
+const [nmi, lab] = [
+  { replica: 0, organization: 'nmi' },
+  { replica: 1, organization: 'lab' },
+] as const
+
+const pruning: HistoryStatus = {
+  full: false,
+  gaps: [{ from: 1, to: 40 }],
+  holders: [],
+  needed: 2,
+  warning: 'None.',
+  pruneWait: { sinceMs: 0, untilMs: 86_400_000, isOver: false, replicas: [{ ...lab, needs: 41 }] },
+}
+const filling: HistoryStatus = {
+  full: true,
+  gaps: [
+    { from: 4, to: 4 },
+    { from: 9, to: 20 },
+  ],
+  backfill: 'no-source',
+  holders: [{ replica: 2, organization: 'maker' }],
+  needed: 2,
+  warning: 'Only one.',
+}
+
+it('shows the holders according to the replica that sees the most, and the gaps of each', () => {
+  expect(historyLines([{ ...nmi, history: pruning }, { ...lab, history: filling }, nmi])).toEqual([
+    'whole history claimed by: maker',
+    'replica 0 of nmi lacks blocks 1 to 40; it prunes old blocks',
+    expect.stringMatching(/^replica 0 of nmi delays pruning for replica 1 of lab \(from block 41\), until 1970-01-02/),
+    'replica 1 of lab lacks blocks 4, 9 to 20; no connected voter supplies them',
+    'warning: Only one.',
+  ])
+  expect(historyLines([nmi])).toEqual([])
+})
+
+it('exports the same as metrics', async () => {
+  const registry = new Registry()
+  const history = { ...filling, pruneWait: pruning.pruneWait }
+  historyGauges(registry, { replica: { status: () => ({ history }) } } as unknown as ApiModules)
+  expect((await registry.metrics()).split('\n').filter((line) => line.startsWith('etalon'))).toEqual([
+    'etalon_history_holder{replica="2",organization="maker"} 1',
+    'etalon_history_at_risk 1',
+    'etalon_history_missing_blocks 13',
+    'etalon_history_backfill{state="no-source"} 1',
+    'etalon_history_awaited_height{replica="1",organization="lab"} 41',
+  ])
+})
+
+it.each([
+  ['a sole replica', [nmi], 1, 1, undefined],
+  ['a sole replica that has pruned', [], 1, 1, /^No reachable replica/],
+  ['one copy among two replicas', [nmi], 1, 2, /^Only one reachable replica \(nmi\)/],
+  ['a voter and its observer', [nmi, { ...nmi, replica: 9 }], 1, 2, undefined],
+  ['two copies in one of four organizations', [nmi, { ...nmi, replica: 9 }], 2, 5, /only by nmi, but at least 2/],
+  ['f + 1 organizations', [nmi, lab], 2, 4, undefined],
+])('judges the copies of %s', (_, holders, needed, replicas, warning) => {
+  expect(historyWarning(holders, needed, replicas)).toEqual(warning && expect.stringMatching(warning))
+})
