@@ -38,7 +38,9 @@ function replicaLines({ history, organization, replica }: State): readonly strin
   const lines = gaps.length === 0 ? [] : [facts.join('; ')]
   if (pruneWait === undefined) return lines
   const { isOver, replicas, untilMs } = pruneWait
-  const awaited = replicas.map((one) => `replica ${one.replica} of ${one.organization} (from block ${one.needs})`).join(', ')
+  const awaited = replicas
+    .map((one) => `replica ${one.replica} of ${one.organization} (from block ${one.needs})`)
+    .join(', ')
   const waiting = isOver
     ? `warning: ${name} is pruning blocks that are still needed by ${awaited}`
     : `${name} delays pruning for ${awaited}, until ${timeText(untilMs)}`

@@ -1,6 +1,13 @@
 import type { SnapshotManifest, WholeBlock } from '../protocol/codec/snapshot.js'
 import type { Ledger, NewBlock, StagedState, StateChange } from '../protocol/ports.js'
-import { type Digest, type Height, type HeightRanges, heightsFrom, intersection, type ViewLink } from '../protocol/types/index.js'
+import {
+  type Digest,
+  type Height,
+  type HeightRanges,
+  heightsFrom,
+  intersection,
+  type ViewLink,
+} from '../protocol/types/index.js'
 
 /** A ledger that reports every block that became durable, and which blocks it holds after opening and after each change. */
 export class ObservedLedger implements Ledger {

@@ -1,8 +1,8 @@
-import type { SimSnapshots } from './boot.js'
 import { Random } from '../base/random.js'
 import { quorumOf } from '../consensus/index.js'
 import type { NetworkParameters, ReplicaId } from '../protocol/types/index.js'
 import { DRAWN_STRATEGIES, type Strategy } from './adversary/strategies.js'
+import type { SimSnapshots } from './boot.js'
 import { type Fault, LASTING, type Round } from './fault.js'
 import { type Address, GOOD_LINK, type LinkQuality } from './network.js'
 import { Planner } from './planner.js'
@@ -142,7 +142,10 @@ export function makePlan(seed: number, hours: number, options: PlanOptions = {})
     scenario === undefined
       ? withAdversary(plan, new Random(seed ^ 0xb12a), strategy)
       : withScenario(plan, new Random(seed ^ SCENARIO_SALT), scenario, endMs)
-  const full = withFullDisks(withFullReplicas(attacked, new Random(seed ^ FULL_REPLICAS_SALT)), new Random(seed ^ FULL_DISKS_SALT))
+  const full = withFullDisks(
+    withFullReplicas(attacked, new Random(seed ^ FULL_REPLICAS_SALT)),
+    new Random(seed ^ FULL_DISKS_SALT),
+  )
   const recovered = withRecovery(withBusyReplicas(full, new Random(seed ^ BUSY_SALT)), new Random(seed ^ RECOVERY_SALT))
   const short = withShortAnswers(recovered, new Random(seed ^ SHORT_ANSWERS_SALT))
   const unwritten = withUnwrittenBlocks(short, new Random(seed ^ UNWRITTEN_SALT))

@@ -4,13 +4,18 @@ import type { Random } from '../base/random.js'
 import type { CoreTimings } from '../consensus/index.js'
 import { networkIdOf } from '../protocol/codec/genesis.js'
 import type { NewBlock } from '../protocol/ports.js'
-import { type Digest, difference, type Genesis, type Height, type HeightRanges, type NetworkParameters, type ReplicaId, rangesText, type Signed } from '../protocol/types/index.js'
 import {
-  type FinalBlock,
-  type OnOutcome,
-  ROOM_CHECK_MS,
-  type Submitter,
-} from '../replica/index.js'
+  type Digest,
+  difference,
+  type Genesis,
+  type Height,
+  type HeightRanges,
+  type NetworkParameters,
+  type ReplicaId,
+  rangesText,
+  type Signed,
+} from '../protocol/types/index.js'
+import { type FinalBlock, type OnOutcome, ROOM_CHECK_MS, type Submitter } from '../replica/index.js'
 import { type BootOptions, boot, SIM_FREE_BYTES_MIN, type SimSnapshots, snapshotsOf } from './boot.js'
 import { SimCrypto } from './crypto.js'
 import { replicaKeyName, simGenesis } from './genesis.js'

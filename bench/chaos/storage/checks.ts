@@ -54,7 +54,10 @@ export async function checkRecovered(network: Network): Promise<void> {
   deepEqual(difference(network.kept, ledger.held()), [], 'lost history')
   // The hash of a later header covers the blocks that are pruned.
   for (const [id, height] of network.acknowledged)
-    ok(!hasHeight(ledger.held(), height) || ledger.locate(id)?.height === height, `lost transaction of height ${height}`)
+    ok(
+      !hasHeight(ledger.held(), height) || ledger.locate(id)?.height === height,
+      `lost transaction of height ${height}`,
+    )
   await network.stop(VICTIM)
   const promises = new Map<number, Promises>()
   for (const signed of network.heard) {

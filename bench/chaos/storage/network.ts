@@ -1,5 +1,5 @@
-import { withLedger } from '../../../src/apps/operations/stopped-ledger.js'
 import { readFileSync, writeFileSync } from 'node:fs'
+import { withLedger } from '../../../src/apps/operations/stopped-ledger.js'
 import { encodeCall } from '../../../src/client/transaction.js'
 import { type NodeConfig, readConfig } from '../../../src/node/config/config.js'
 import {
@@ -10,7 +10,13 @@ import {
 import { type NodeParts, startNode } from '../../../src/node/create-node.js'
 import { createSigner } from '../../../src/node/keys/signer.js'
 import type { Transport } from '../../../src/protocol/ports.js'
-import { type Digest, type Height, type HeightRanges, heightsFrom, type Signed } from '../../../src/protocol/types/index.js'
+import {
+  type Digest,
+  type Height,
+  type HeightRanges,
+  heightsFrom,
+  type Signed,
+} from '../../../src/protocol/types/index.js'
 import type { ReplicaContext } from '../../../src/replica/index.js'
 import { MessageTap } from '../../../src/sim/message-tap.js'
 

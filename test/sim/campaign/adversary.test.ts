@@ -31,7 +31,13 @@ const withAdversary = (strategy: (typeof STRATEGIES)[number], target: number): P
   const { link } = makePlan(1, HOURS)
   const adversaries = [{ target, strategy }]
   if (strategy !== 'drip-snapshot') return { n: 4, link, rounds: [round, round], adversaries }
-  return { n: 4, link, rounds: [away, away], adversaries, snapshots: { everyBlocks: 2, retainBlocks: 1, pruneWaitMs: 0 } }
+  return {
+    n: 4,
+    link,
+    rounds: [away, away],
+    adversaries,
+    snapshots: { everyBlocks: 2, retainBlocks: 1, pruneWaitMs: 0 },
+  }
 }
 
 describe('a Byzantine replica', () => {
