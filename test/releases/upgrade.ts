@@ -52,6 +52,9 @@ const hasSurveys = (): boolean => (processes.cluster.genesis.contracts?.fuel ?? 
 /** Whether the release founds a network that can run code from the ledger. */
 const hasCode = (): boolean => (processes.cluster.genesis.contracts?.measuring ?? '1.0.0') !== '1.0.0'
 
+/** Whether the release founds a network that can run measuring programs. */
+const hasPrograms = (): boolean => hasCode() && processes.cluster.genesis.contracts?.measuring !== '1.1.0'
+
 function configure(id: number, changes: object): void {
   writeFileSync(configOf(id), JSON.stringify({ ...JSON.parse(readFileSync(configOf(id), 'utf8')), ...changes }))
 }
@@ -229,33 +232,27 @@ async function measureWithCode(): Promise<void> {
   expect(await measure(3, 'run', 'taxi-7', '1.0.0', '@examples/taximeter/trip.json')).toContain('24.17 EUR')
 }
 
-/** Switches to the version with programs, and runs one. The algorithms that were approved before go on working. */
-async function measureWithProgram(): Promise<void> {
+/**
+ * Runs a program, after a switch to the version with programs if the network lacks it. The algorithms that were approved
+ * before go on working.
+ * @param attester signs the result together with replica 1
+ */
+async function measureWithProgram(attester: number): Promise<void> {
   const [code, raw] = [join(folder, 'heat.wasm'), join(folder, 'raw-data')]
   writeFileSync(code, wasiProgram())
   writeFileSync(raw, '1 2 3')
-  const proposal = [
-    'propose',
-    'heat',
-    '1.0.0',
-    '{}',
-    '--code',
-    code,
-    '--vector',
-    raw,
-    '--source',
-    raw,
-    '--certificate',
-    'X',
-  ]
-  expect((await asAdmin(2, 'measure', ...proposal)).stderr).toContain('programs need measuring 1.2.0')
-  await decide('contract', 'measuring', '1.2.0', '--from', '0')
-  for (const id of FOUNDERS) await until(() => isInForce(id, 'measuring', '1.2.0'), 'measuring 1.2.0')
+  const files = ['--code', code, '--vector', raw, '--source', raw]
+  const proposal = ['propose', 'heat', '1.0.0', '{}', ...files, '--certificate', 'X']
+  if (!hasPrograms()) {
+    expect((await asAdmin(2, 'measure', ...proposal)).stderr).toContain('programs need measuring 1.2.0')
+    await decide('contract', 'measuring', '1.2.0', '--from', '0')
+    for (const id of FOUNDERS) await until(() => isInForce(id, 'measuring', '1.2.0'), 'measuring 1.2.0')
+  }
   await measure(2, ...proposal)
   await measure(1, 'approve', 'heat', '1.0.0', '--code', code)
   await measure(3, 'register', 'flat-7', 'heat')
-  const attested = 'replica 1 of notified, replica 2 of maker;'
-  expect(await measure(3, 'run', 'flat-7', '1.0.0', `@${raw}`, '--url', processes.url(2))).toContain(attested)
+  const attested = `replica 1 of notified, replica ${attester} of ${organization(attester)};`
+  expect(await measure(3, 'run', 'flat-7', '1.0.0', `@${raw}`, '--url', processes.url(attester))).toContain(attested)
   expect(await measure(3, 'log', 'flat-7')).toContain(`attested by ${attested}`)
   expect(await measure(3, 'run', 'taxi-7', '1.0.0', '@examples/taximeter/trip.json')).toContain('24.17 EUR')
   await settle()
@@ -411,6 +408,8 @@ export async function upgradeFrom(release: string): Promise<void> {
     await measureWithCode()
     await settle()
   }
+  // One voter of each release attests the result.
+  if (hasPrograms()) await measureWithProgram(3)
   const proposal = await proposeVersion()
   await replace(3, RELEASE)
   if (!hasCode()) {
@@ -422,7 +421,7 @@ export async function upgradeFrom(release: string): Promise<void> {
   const from = await switchVersion(proposal)
   await switchPki()
   if (!hasSurveys()) await switchFuel()
-  await measureWithProgram()
+  if (!hasPrograms()) await measureWithProgram(2)
   await load.finish()
   expect(load.failure).toBeUndefined()
 
