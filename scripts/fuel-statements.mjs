@@ -1,10 +1,20 @@
 // Invents the input of surveys with the demo of a build, for the snapshots of the interface and for the stored files.
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 
 /** The station that delivers a tenth too little. */
 export const SHORT = '1004'
 
 /** The register has another address for this station, so no command matches it by itself. */
 export const MOVED = '1006'
+
+const shortage = ({ id }) => (id === SHORT ? 0.1 : 0)
+
+function lastSixMonths() {
+  const now = new Date(Date.now())
+  const [fromMs, untilMs] = [6, 0].map((ago) => Date.UTC(now.getUTCFullYear(), now.getUTCMonth() - ago))
+  return { fromMs, untilMs }
+}
 
 /**
  * Returns a register of eight stations, and the statements of two fleets for the last six months.
@@ -16,11 +26,27 @@ export async function inventSurveys(load) {
   const { Random } = await load('base/random.js')
   const random = new Random(1)
   const stations = inventStations(random, 8, 0.003)
-  const now = new Date(Date.now())
-  const [fromMs, untilMs] = [6, 0].map((ago) => Date.UTC(now.getUTCFullYear(), now.getUTCMonth() - ago))
-  const shortage = ({ id }) => (id === SHORT ? 0.1 : 0)
-  const fleet = { vehicles: 12, refuels: 20, fromMs, untilMs, noise: 0.01, habit: 0.002, shortage }
+  const fleet = { vehicles: 12, refuels: 20, ...lastSixMonths(), noise: 0.01, habit: 0.002, shortage }
   const statement = (name, method) => [...statementLines(random, stations, { ...fleet, name, method })].join('')
   const listed = stations.map((it) => (it.id === MOVED ? { ...it, address: '90 Ring Way' } : it))
   return { register: registerText(listed), level: statement('A', 'level'), counter: statement('B', 'counter') }
+}
+
+/**
+ * Writes `register.csv` with eight stations, and the logs of a club's drivers into `members/`.
+ * @param {(path: string) => Promise<any>} load imports a module in dist/src of the build
+ * @param {string} folder
+ */
+export async function inventClub(load, folder) {
+  const { inventStations, registerText } = await load('apps/demo/statements.js')
+  const { writeDriver } = await load('apps/demo/club.js')
+  const { Random } = await load('base/random.js')
+  const random = new Random(2)
+  const stations = inventStations(random, 8, 0.003)
+  const driver = { ...lastSixMonths(), product: 'gasoline', refuels: 24, route: () => 0, shortage }
+  for (let i = 10; i < 60; i++) {
+    const loggedShare = i % 5 === 0 ? 0 : 0.8
+    writeDriver(join(folder, `members/driver-${i}`), random, stations, { ...driver, loggedShare })
+  }
+  writeFileSync(join(folder, 'register.csv'), registerText(stations, true))
 }

@@ -9,10 +9,12 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { archives, bills, timestamps } from './fixtures/archives.mjs'
 import { codeFiles, deployExamples, lifeOfCode } from './fixtures/code.mjs'
+import { observers } from './fixtures/observers.mjs'
+import { programs } from './fixtures/programs.mjs'
 import { benchmark, gateways, tables } from './fixtures/services.mjs'
 import { firstView, legalLife, secondView } from './fixtures/story.mjs'
 import { Studio } from './fixtures/studio.mjs'
-import { surveys } from './fixtures/surveys.mjs'
+import { club, surveys } from './fixtures/surveys.mjs'
 import { RELEASES, releasedBuild } from './releases.mjs'
 
 /** @typedef {(studio: Studio) => Promise<void>} Step */
@@ -168,9 +170,9 @@ async function record26fc2e1(studio, added = []) {
 /**
  * Adds code files and deployed code. The longer history of deployments has a network of its own, because the release's
  * `ledger verify` wrongly rejects it, and the main network keeps what that command printed.
- * @param {Studio} studio
+ * @param {Studio} studio @param {Step[]} added what a later release records besides
  */
-async function record7129efe(studio) {
+async function record7129efe(studio, added = []) {
   const { copy, level, remove, start, stopAll } = studio
   await codeFiles(studio)
   await found(studio, 4)
@@ -181,7 +183,21 @@ async function record7129efe(studio) {
   await stopAll()
   copy('network', 'deployed/network')
   remove('network')
-  await record26fc2e1(studio, [() => deployExamples(studio, QUORUM, 'code')])
+  await record26fc2e1(studio, [() => deployExamples(studio, QUORUM, 'code'), ...added])
+}
+
+/**
+ * Adds attested results, a club's survey, and observers. The observers have a network of their own, whose voters end up
+ * certifying a wrong result.
+ * @param {Studio} studio
+ */
+async function record5a07349(studio) {
+  await found(studio, 4)
+  studio.env.ETALON_URL = studio.url('nmi')
+  await Promise.all(FOUR.map((name) => studio.start(name)))
+  await observers(studio, FOUR)
+  studio.remove('network')
+  await record7129efe(studio, [() => programs(studio, FOUR), club])
 }
 
 /** Changes so many keys at once that each ledger begins a journal of pages. @param {Studio} studio */
@@ -240,6 +256,7 @@ const record = {
   f2da1a4: recordF2da1a4,
   '26fc2e1': record26fc2e1,
   '7129efe': record7129efe,
+  '5a07349': record5a07349,
 }[release]
 if (record === undefined) throw new Error(`name one of the releases ${RELEASES.join(', ')}`)
 const target = fileURLToPath(new URL(`../test/fixtures/${release}`, import.meta.url))

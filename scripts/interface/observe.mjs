@@ -1,10 +1,12 @@
 // Runs a network of one replica with a build, and notes the members of its JSON answers. OpenAPI describes only some of
 // them, and nothing describes the output of `--json`.
 import { generateKeyPairSync } from 'node:crypto'
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { inventSurveys, SHORT } from '../fuel-statements.mjs'
+import { setTimeout as pause } from 'node:timers/promises'
+import { fileURLToPath } from 'node:url'
+import { inventClub, inventSurveys, SHORT } from '../fuel-statements.mjs'
 import { tallySource } from '../tally-source.mjs'
 import { observeBenchmark } from './benchmark.mjs'
 import { shapeFacts } from './facts.mjs'
@@ -178,6 +180,30 @@ measure reevaluate weighed.json: {"gram":700}
 meter import --prepare: prepared.csv ocpp.log
 `
 
+/** Command lines that 0.6.0 added: offline runs, programs, clubs and observers. */
+const PROGRAM_COMMANDS = `
+code run net-mass.js: gross.json --parameters tare.json
+measure propose --vector: gross.json --source algorithm.js --code net-mass.js balance 1.0.0 @tare.json --certificate DE-3 as:maker
+measure show balance: 1.0.0
+measure approve --source: algorithm.js --code net-mass.js balance 1.0.0 as:notified
+measure register shop: balance as:utility
+measure run shop: 1.0.0 @gross.json --out attested.json as:utility
+verify attested.json:
+measure reevaluate attested.json:
+measure log shop:
+fuel pool: club/members --register club/register.csv --out pool.csv
+fuel survey pool.csv:
+verify divergence.json: --genesis observed.json exit:1
+init observer: --organization utility --out observer
+org propose add-observer: observer/public.json as:maker
+org vote 7: --approve as:nmi
+org list --json:
+`
+
+/** Has an observer's evidence, which takes a faulty quorum to produce. */
+const OBSERVED = fileURLToPath(new URL('../../test/fixtures/5a07349/observed', import.meta.url))
+const CATCH_UP_MS_MAX = 300_000
+
 /** Commands whose answer is the file that their last argument names. */
 const WITHOUT_JSON = ['meter proof', 'log export', 'privacy disclose']
 
@@ -281,6 +307,48 @@ async function codeAnswers(run) {
   return [...answers, ...shapeFacts('admin file', parse(readFileSync('new-admin.json', 'utf8')))]
 }
 
+/** @param {(args: string[]) => Promise<number | undefined>} run @param {(path: string) => Promise<any>} load */
+async function programAnswers(run, load) {
+  writeFileSync('gross.json', '{"gram":700}')
+  writeFileSync('tare.json', '{"tareGram":200}')
+  copyFileSync(join(OBSERVED, 'halted/data/divergence.json'), 'divergence.json')
+  copyFileSync(join(OBSERVED, 'network/genesis.json'), 'observed.json')
+  await inventClub(load, 'club')
+  return commandAnswers(run, PROGRAM_COMMANDS)
+}
+
+/**
+ * Starts the admitted observer, and notes what it and its voter say about it.
+ * @param {string} voterUrl @param {(path: string) => Promise<any>} load
+ */
+async function observerAnswers(voterUrl, load) {
+  const { createLogger, createNode, readConfig } = await load('index.js')
+  const get = async (url, route) => parse(await (await fetch(`${url}/v1/${route}`)).text())
+  copyFileSync('genesis.json', 'observer/genesis.json')
+  const config = readConfig('observer/config.json')
+  const own = { api: { ...config.api, port: 0 }, observer: { forwardTo: [voterUrl] }, verifyWorkers: 0 }
+  const observer = await createNode({ ...config, ...own }, { logger: createLogger('error') })
+  try {
+    const deadlineMs = Date.now() + CATCH_UP_MS_MAX
+    while (Date.now() < deadlineMs) {
+      const [health, status] = [await get(observer.url, 'health'), await get(observer.url, 'status')]
+      const { finalized, observers } = await get(voterUrl, 'status')
+      const isLevel = [health, status].every((it) => it.observer.lagMs === 0) && observers?.[0].finalized === finalized
+      if (isLevel) {
+        return [
+          ...shapeFacts('observer GET /v1/health', { observer: health.observer }),
+          ...shapeFacts('observer GET /v1/status', { observer: status.observer }),
+          ...shapeFacts('voter GET /v1/status', { observers }),
+        ]
+      }
+      await pause(100)
+    }
+    throw new Error('the observer did not catch up')
+  } finally {
+    await observer.stop()
+  }
+}
+
 /**
  * @param {(path: string) => Promise<any>} load imports a module of the build
  * @param {string | undefined} main the compiled command line, if the build has a gateway
@@ -310,6 +378,8 @@ export async function observe(load, main) {
     const gateway = main && (await observeGateway(main, [await signed(7), await signed(9)], withArchive))
     if (await load('apps/surveys/report.js')) answers.push(...(await surveyAnswers(run, load)))
     if (await load('contracts/code/store.js')) answers.push(...(await codeAnswers(run)))
+    if (await load('node/attestation/service.js'))
+      answers.push(...(await programAnswers(run, load)), ...(await observerAnswers(node.url, load)))
     if (await load('apps/benchmark/sweep.js')) answers.push(...(await observeBenchmark(main)))
     return { answers, metrics, gateway, openApi: await (await fetch(`${node.url}/openapi.json`)).json() }
   } finally {

@@ -77,6 +77,20 @@ const KINDS = [
       'tables/parquet/measuring_signatures',
     ],
   },
+  {
+    since: '5a07349',
+    snapshots: [],
+    stored: [
+      'programs/heat.json.data/program.wasm',
+      'programs/fare.json',
+      'club/pool.csv',
+      'club/report.json',
+      'observed/network/observer/data/ledger',
+      'observed/network/late/data/ledger',
+      'observed/halted/data/divergence.json',
+      'tables/parquet/measuring_attestations',
+    ],
+  },
 ]
 
 describe('every release', () => {

@@ -2,6 +2,7 @@ import { writeFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { releasesSince } from '../../scripts/releases.mjs'
 import { keepReport, readReportFile } from '../../src/apps/surveys/report-file.js'
+import { isLong } from '../support/search.js'
 import { resume } from './resume.js'
 import { etalon, fixtureCopies, jsonOf, textOf } from './support.js'
 
@@ -12,7 +13,10 @@ const FLEETS = ['nmi', 'utility'] as const
 /** The day after the reports, when their results had not expired. */
 const THEN_MS = Date.UTC(2025, 0, 7)
 
-describe.each(releasesSince('26fc2e1'))('the surveys of %s', (release) => {
+/** The files of 7129efe have the same format as those of 5a07349, so only the campaigns open them. */
+const RELEASES = releasesSince('26fc2e1').filter((release) => isLong || release !== '7129efe')
+
+describe.each(RELEASES)('the surveys of %s', (release) => {
   it.each(FLEETS)('give the same results for the statement of %s', async (fleet) => {
     const at = copy(release)
     const { files: _files, ...printed } = jsonOf(at(`printed/survey-${fleet}.json`))
@@ -50,6 +54,10 @@ describe.each(releasesSince('26fc2e1'))('the surveys of %s', (release) => {
       for (const fleet of FLEETS) {
         const { exit, json } = await run(`fuel repeat /surveys/${fleet}/report.json /surveys/${fleet}/statement.csv`)
         expect([exit, json]).toMatchObject([0, { ...jsonOf(at(`printed/repeat-${fleet}.json`)), confirmed: true }])
+      }
+      if (releasesSince('5a07349').includes(release)) {
+        const { exit, json } = await run('fuel repeat /club/report.json /club/pool.csv')
+        expect([exit, json]).toMatchObject([0, { ...jsonOf(at('printed/repeat-club.json')), confirmed: true }])
       }
       const other = await run('fuel repeat /surveys/nmi/report.json /surveys/utility/statement.csv')
       expect(other).toMatchObject({ exit: 1, json: { confirmed: false } })

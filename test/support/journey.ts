@@ -39,9 +39,9 @@ export async function journey() {
     rmSync(folder, { recursive: true, force: true })
   })
 
-  /** Runs the commands of a page, one after another. */
-  async function follow(page: string): Promise<void> {
-    const steps = stepsIn(page)
+  /** Runs the commands of a page, one after another, except those that match `skipped`. */
+  async function follow(page: string, skipped?: RegExp): Promise<void> {
+    const steps = stepsIn(page).filter(({ command }) => !skipped?.test(command))
     expect(steps.length).toBeGreaterThan(2)
     for (const { line, command, expected } of steps) {
       const isExpected = (output: string): boolean => matches(expected.map(withPorts), output)

@@ -5,6 +5,7 @@ import { hasPostgres, Postgres } from '../../../bench/feed/postgres.js'
 import { GatewayProcess } from '../../../bench/gateway/processes.js'
 import { releasesSince } from '../../../scripts/releases.mjs'
 import { eventually } from '../../support/processes.js'
+import { isLong } from '../../support/search.js'
 import { resume } from '../resume.js'
 import { etalon, fixtureCopies, jsonOf, textOf } from '../support.js'
 
@@ -29,7 +30,10 @@ async function exportedRows(folder: string): Promise<readonly object[]> {
   }
 }
 
-describe.each(releasesSince('f2da1a4'))('the archives of %s', (release) => {
+/** The archives of 7129efe have the same format as those of 5a07349, so only the campaigns open them. */
+const RELEASES = releasesSince('f2da1a4').filter((release) => isLong || release !== '7129efe')
+
+describe.each(RELEASES)('the archives of %s', (release) => {
   it.each(NAMES)('wrote series, which verify as they did and not with another value: %s', async (name) => {
     const at = copy(release)
     for (const [file, complete] of Object.entries({ series: true, 'series-hidden': false })) {

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { releasesSince } from '../../../scripts/releases.mjs'
 import { eventually } from '../../support/processes.js'
+import { isLong } from '../../support/search.js'
 import { resume } from '../resume.js'
 import { etalon, fixtureCopies, jsonOf, ORGANIZATIONS, textOf } from '../support.js'
 
@@ -10,7 +11,10 @@ const copy = fixtureCopies()
 const GENESIS = '--genesis /deployed/network/genesis.json'
 const configOf = (name: string): string => `--config /deployed/network/${name}/config.json`
 
-describe.each(releasesSince('7129efe'))('the ledger with deployed code of %s', (release) => {
+/** Later releases deployed the same code, so only the campaigns resume the ledger of 7129efe. */
+const RELEASES = releasesSince('7129efe').filter((release) => isLong || release !== '7129efe')
+
+describe.each(RELEASES)('the ledger with deployed code of %s', (release) => {
   it('verifies, replays, and exports as the release exported it', async () => {
     const at = copy(release)
     for (const name of ORGANIZATIONS) {

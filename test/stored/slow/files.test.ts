@@ -106,8 +106,9 @@ describe.each(RELEASES)('the files of %s', (release) => {
     const config = readStoredConfig(at('network/nmi/config.json'))
     expect(config).toMatchObject({ replica: 0, data: at('network/nmi/data'), genesisDocument: genesis })
     expect((await etalon(at, 'config show --config /network/nmi/config.json')).exit).toBe(0)
-    // This replica of 7129efe had already prepared its next voting key.
-    expect(readReplicaKeys(config.keys).consensusSeeds).toHaveLength(release === '7129efe' ? 2 : 1)
+    // In these releases, the replica had already prepared its next voting key.
+    const hasNextKey = ['7129efe', '5a07349'].includes(release)
+    expect(readReplicaKeys(config.keys).consensusSeeds).toHaveLength(hasNextKey ? 2 : 1)
     expect((await etalon(at, 'keys show /network/nmi/keys.json')).json.peerId).toBe(genesis.replicas[0]?.peerId)
     const { consensusKey, peerId } = jsonOf(at('files/replica.json'))
     expect((await etalon(at, 'keys show /files/replica.keys.json')).json).toMatchObject({ consensusKey, peerId })

@@ -30,10 +30,11 @@ const LEDGERS: Readonly<Record<string, { tip: number; transactions: number; stat
   f2da1a4: { tip: 170, transactions: 531, stateKeys: 513, crashed: 6 },
   '26fc2e1': { tip: 188, transactions: 536, stateKeys: 542, crashed: 6 },
   '7129efe': { tip: 251, transactions: 546, stateKeys: 593, crashed: 6 },
+  '5a07349': { tip: 231, transactions: 559, stateKeys: 643, crashed: 6 },
 }
 const FIXTURES = releasesSince('1e5742b').map((release) => ({ release, tip: 0, crashed: 0, ...LEDGERS[release] }))
-/** These ledgers have the same formats as those of 33160e8 and 7129efe, so only the campaigns resume them. */
-const RESUMED = FIXTURES.filter(({ release }) => isLong || !['f2da1a4', '26fc2e1'].includes(release))
+/** These ledgers have the same formats as those of 33160e8 and 5a07349, so only the campaigns resume them. */
+const RESUMED = FIXTURES.filter(({ release }) => isLong || !['f2da1a4', '26fc2e1', '7129efe'].includes(release))
 
 afterEach(() => {
   vi.unstubAllEnvs()
@@ -156,8 +157,8 @@ describe.each(RESUMED)('the network of $release', ({ release, tip, stateKeys, cr
     for (const name of ORGANIZATIONS) {
       const { json } = await etalon(at, `ledger verify --config /crashed/${name}/config.json`)
       expect(json.holds).toBe(true)
-      // The replicas of 7129efe had already written that block to their ledgers when they were killed.
-      if (release === '7129efe') expect(json.blocks, name).toBe(last.height)
+      // The replicas of these releases had already written that block to their ledgers when they were killed.
+      if (['7129efe', '5a07349'].includes(release)) expect(json.blocks, name).toBe(last.height)
       else expect(json.blocks, name).toBeLessThan(Number(last.height))
       expect(await formatOf(spare(`crashed/${name}/data/ledger`)), name).toBe(crashed)
     }

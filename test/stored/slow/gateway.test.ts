@@ -39,8 +39,8 @@ async function anchoredAbove(tip: number, client: EtalonClient): Promise<number>
   return records
 }
 
-/** The folders of 26fc2e1 have the same format as those of 7129efe, so only the campaigns open them. */
-const RELEASES = releasesSince('33160e8').filter((release) => isLong || release !== '26fc2e1')
+/** These folders have the same format as those of 5a07349, so only the campaigns open them. */
+const RELEASES = releasesSince('33160e8').filter((release) => isLong || !['26fc2e1', '7129efe'].includes(release))
 
 describe.each(RELEASES)('the gateways of %s', (release) => {
   it('wrote a proof of a fleet batch, which verifies as it did and not with another value', async () => {

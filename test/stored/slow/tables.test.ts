@@ -24,8 +24,8 @@ async function freshTables(at: Place, options = '') {
   return tablesIn(at('fresh'))
 }
 
-/** The exports of 33160e8 lack every table that those of f2da1a4 lack, so only the campaigns continue the latter. */
-const RELEASES = releasesSince('33160e8').filter((release) => isLong || release !== 'f2da1a4')
+/** The exports of 33160e8 lack every table that these lack, so only the campaigns continue them. */
+const RELEASES = releasesSince('33160e8').filter((release) => isLong || !['f2da1a4', '7129efe'].includes(release))
 
 describe.each(RELEASES)('the tables of %s', (release) => {
   it.each(['parquet', 'csv'])('continue as %s files, and then equal a new export', async (format) => {

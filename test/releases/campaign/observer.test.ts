@@ -1,0 +1,31 @@
+import { expect, it, onTestFinished } from 'vitest'
+import { RealObserver } from '../../support/real-observer.js'
+import { importReleased } from '../builds.js'
+
+it('the client of 0.5.0 sees a forwarded refusal, and does not count it as a second voter', async () => {
+  const { EtalonClient } = await importReleased<typeof import('../../../src/client/index.js')>(
+    '7129efe',
+    'src/client/index.js',
+  )
+  const observer = await RealObserver.create()
+  onTestFinished(() => observer.close())
+  const [first, second] = observer.voters
+  const { genesis } = (await observer.start([first])).context
+  const member = observer.network.identity(0)
+  const stranger = { ...observer.network.identity(1), organization: 'nmi' }
+  const append = (identity, ...urls) =>
+    new EtalonClient({ genesis, urls, identity }).submit('logbook', 'append', {
+      category: 'c',
+      subject: 's',
+      payload: 'p',
+    })
+
+  expect(await append(member, observer.url)).toMatchObject({ code: '' })
+  const { code, message, unconfirmed } = await append(stranger, first, second).catch((error) => error)
+  expect([code, unconfirmed]).toEqual([expect.stringMatching(/^identity\//), undefined])
+  await expect(append(stranger, observer.url)).rejects.toMatchObject({ code, message, unconfirmed: true })
+  await expect(append(stranger, observer.url, first)).rejects.toMatchObject({
+    code: 'transaction/outcome-unknown',
+    reportedCode: code,
+  })
+})

@@ -1,0 +1,25 @@
+import { describe, expect, it } from 'vitest'
+import { releasesSince } from '../../scripts/releases.mjs'
+import { etalon, fixtureCopies, jsonOf, textOf } from './support.js'
+
+/** test/fixtures/README.md describes these files. surveys.test.ts repeats the club's report in its network. */
+
+const copy = fixtureCopies()
+
+describe.each(releasesSince('5a07349'))('the club of %s', (release) => {
+  const at = copy(release)
+
+  it("gets the same pool from its members' files", async () => {
+    const { file: _file, ...printed } = jsonOf(at('printed/pool.json'))
+    const { exit, json } = await etalon(at, 'fuel pool /club/members --register /club/register.csv --out /again.csv')
+    expect([exit, json]).toMatchObject([0, printed])
+    expect(textOf(at('again.csv'))).toBe(textOf(at('club/pool.csv')))
+  })
+
+  it('gets the same results from calculation 2', async () => {
+    const { files: _files, ...printed } = jsonOf(at('printed/survey-club.json'))
+    const { exit, json } = await etalon(at, 'fuel survey /club/pool.csv')
+    expect([exit, json]).toMatchObject([0, { ...printed, calculation: 2 }])
+    expect(json.stations).toContainEqual(expect.objectContaining({ station: '1004', verdict: 'lead' }))
+  })
+})

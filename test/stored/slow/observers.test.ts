@@ -1,0 +1,81 @@
+import { describe, expect, it, onTestFinished } from 'vitest'
+import { releasesSince } from '../../../scripts/releases.mjs'
+import { readConfig } from '../../../src/node/config/config.js'
+import { startNode } from '../../../src/node/create-node.js'
+import { freePorts } from '../../../src/node/local-ports.js'
+import { silent } from '../../support/in-process.js'
+import { eventually } from '../../support/processes.js'
+import { resume } from '../resume.js'
+import { changeJson, etalon, fixtureCopies, jsonOf, type Place, textOf } from '../support.js'
+
+/** test/fixtures/README.md describes these folders. */
+
+const copy = fixtureCopies()
+const GENESIS = '--genesis /observed/network/genesis.json'
+const EVIDENCE = 'observed/halted/data/divergence.json'
+
+/** Starts an observer on a free port. */
+function startObserver(at: Place, folder: string) {
+  const config = readConfig(at(`${folder}/config.json`))
+  return startNode({ ...config, api: { ...config.api, port: 0 } }, { logger: silent })
+}
+
+describe.each(releasesSince('5a07349'))('the observers of %s', (release) => {
+  it('left ledgers that verify as they did, and a receipt of a forwarded transaction', async () => {
+    const at = copy(release)
+    for (const name of ['observer', 'late']) {
+      const { exit, json } = await etalon(at, `ledger verify --config /observed/network/${name}/config.json`)
+      expect([exit, json], name).toMatchObject([0, { ...jsonOf(at(`printed/ledger-${name}.json`)), holds: true }])
+    }
+    expect((await etalon(at, `verify /observed/forwarded.json ${GENESIS}`)).json).toMatchObject({ valid: true })
+  })
+
+  it('follow their network again, forward, and remember which blocks they executed', async () => {
+    const at = copy(release)
+    await resume(at, 'observed/network', async (_, urls) => {
+      for (const name of ['observer', 'late']) {
+        const folder = `observed/network/${name}`
+        const { observer } = jsonOf(at(`${folder}/config.json`))
+        const { peers } = jsonOf(at('observed/network/nmi/config.json'))
+        changeJson(at(`${folder}/config.json`), { observer: { ...observer, forwardTo: urls }, peers })
+        const node = await startObserver(at, folder)
+        try {
+          await eventually(() => node.replica.status().observer?.lagMs === 0, `${name} keeps up`)
+          const access = `--url ${node.url} ${GENESIS} --key /observed/network/utility/admin.key.json`
+          expect((await etalon(at, `log append note again ${name} ${access}`)).json).toMatchObject({ status: 'done' })
+          const executedFrom = node.replica.status().observer?.executedFrom
+          if (name === 'late') expect(executedFrom).toBeGreaterThan(1)
+          else expect(executedFrom).toBe(1)
+        } finally {
+          await node.stop()
+        }
+      }
+    })
+    const { json } = await etalon(at, 'ledger verify --config /observed/network/observer/config.json --replay')
+    expect(json).toMatchObject({ holds: true, replayed: true, oldest: 1, problems: [] })
+  })
+
+  it('saved evidence, which still proves the wrong result', async () => {
+    const at = copy(release)
+    const { exit, json } = await etalon(at, `verify /${EVIDENCE} ${GENESIS}`)
+    const { reason: _reason, ...printed } = jsonOf(at('printed/divergence.json'))
+    expect([exit, json]).toMatchObject([1, printed])
+    expect(json).toMatchObject({ kind: 'divergence', finding: 'wrong-result', field: 'stateRoot' })
+  })
+
+  it('stay halted, and keep the evidence', async () => {
+    const at = copy(release)
+    const evidence = textOf(at(EVIDENCE))
+    // Another test may use the recorded ports by now.
+    const unused = [`/ip4/127.0.0.1/tcp/${(await freePorts(1))[0]}`]
+    changeJson(at('observed/halted/config.json'), {
+      peers: { 0: unused, 1: unused, 2: unused, 3: unused },
+      observer: {},
+    })
+    const node = await startObserver(at, 'observed/halted')
+    onTestFinished(() => node.stop())
+    const { height } = jsonOf(at('printed/divergence.json'))
+    expect(node.replica.status()).toMatchObject({ health: 'halted', finalized: Number(height) - 1 })
+    expect(textOf(at(EVIDENCE))).toBe(evidence)
+  })
+})
