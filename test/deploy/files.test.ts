@@ -85,3 +85,12 @@ it.skipIf(!hasSystemd).each(['etalon.service', 'etalon-gateway.service'])('syste
   // It reports an unknown setting, but still succeeds.
   expect([status, stderr.split('\n').filter((line) => line.includes(unit))]).toEqual([0, []])
 })
+
+it('the unit of a replica waits for the clock once per boot, for a limited time, and then starts anyway', () => {
+  const unit = readFileSync('deploy/etalon.service', 'utf8')
+  expect(unit).not.toMatch(/^(Wants|Requires|After)=.*time-/m)
+  const [, script = ''] = /^ExecStartPre=-\/bin\/sh -c '(.*)'$/m.exec(unit) ?? []
+  const local = script.replace('/run/etalon', at()).replace(/timeout \d+ \S+/, 'timeout 0.1 sleep 600')
+  const start = () => execFileSync('sh', ['-c', local], { encoding: 'utf8' })
+  expect([start(), start()]).toEqual(['starting without a synchronized clock\n', ''])
+})
