@@ -94,5 +94,6 @@ function unavailable(cause: Error): never {
   if (lacksMethod) {
     throw new EtalonError('gateway/not-closed', 'closings need pki 2.2.0, which the network does not run yet')
   }
-  throw new EtalonError('gateway/busy', `the ledger has not taken it yet: ${cause.message}`, { cause })
+  const reason = cause instanceof EtalonError ? `${cause.code}: ${cause.message}` : cause.message
+  throw new EtalonError('gateway/busy', `the ledger has not taken it yet: ${reason}`, { cause })
 }

@@ -125,12 +125,17 @@ export class Pipeline implements PipelineStatus {
     const unread = await this.readInbox(Number.POSITIVE_INFINITY)
     const { next } = store.counts.pages
     this.#flushBelowPage = next
-    const isAnchored = await this.#until(({ pages, paged }) => this.isReady && (pages.first >= next || paged === 0))
+    // Unlike an outage, a used-up budget lasts until midnight, so the request does not wait for it to end.
+    const isOverBudget = this.#budget.retryNow()
+    const isAnchored = await this.#until(
+      ({ pages, paged }) => isOverBudget() || (this.isReady && (pages.first >= next || paged === 0)),
+    )
     if (unread > 0 || !isAnchored) {
       throw new EtalonError('gateway/busy', this.#obstacle ?? 'the gateway is stopping')
     }
     // No position shows which single records arrived before this call, and new ones may keep coming. So this wait is limited.
-    await this.#until(({ singles }) => singles === 0, this.#options.waitMs + READ_WAIT_MS)
+    await this.#until(({ singles }) => isOverBudget() || singles === 0, this.#options.waitMs + READ_WAIT_MS)
+    if (isOverBudget()) throw new EtalonError('gateway/busy', `identity/over-budget: ${this.#budget.reason}`)
   }
 
   /** The problem that keeps the pipeline from making progress, if there is one. */

@@ -29,7 +29,13 @@ it.each(MODES)(
     expect(await gateway.warning('over-budget')).toMatch(/records are kept.*utility .* may continue at/)
     expect(outcomes(await gateway.deliver(reading(meter, 2)))).toEqual(['accepted'])
     expect(await gateway.health()).toMatchObject({ healthy: true, backlog: 2, aside: 0 })
+    expect(await gateway.json('/v1/closings', 'POST')).toMatchObject({
+      code: 'gateway/busy',
+      detail: expect.stringMatching(/^identity\/over-budget: .*may continue at/),
+    })
     await vote(0)
+    // Only one gateway of an organization can close, but each gets past its budget at once.
+    expect((await gateway.json('/v1/closings', 'POST')).code).not.toBe('gateway/busy')
     for (const counter of [1, 2])
       expect((await world.verify(await gateway.proof(at(meter.instrument, counter)))).valid).toBe(true)
     await eventually(async () => !('over-budget' in (await gateway.health()).warnings), 'the end of the warning')

@@ -18,6 +18,12 @@ export class BudgetWait {
     this.#retryMs = retryMs
   }
 
+  /** Ends the pause, because a vote may have raised the budget. The result tells whether the next try was refused. */
+  retryNow(): () => boolean {
+    this.#nextTryMs = 0
+    return () => this.reason !== undefined && this.#nextTryMs > 0
+  }
+
   /** Runs a step unless it has to wait. @param anchor returns whether it found work, as does this method */
   async attempt(anchor: () => Promise<boolean>): Promise<boolean> {
     if (performance.now() < this.#nextTryMs) return false
