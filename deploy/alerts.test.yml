@@ -15,6 +15,31 @@ tests:
           - exp_labels: { severity: critical, instance: nmi }
             exp_annotations:
               summary: "No quorum: only 2 replicas are voting. `etalon status` lists the missing organizations."
+  - name: an observer is cut off, and a feed reads from it
+    interval: 30s
+    input_series:
+      - { series: 'etalon_stale{instance="lab"}', values: "0 1x14" }
+      - { series: 'etalon_stale{instance="nmi"}', values: "1 0x14" }
+      - { series: 'etalon_observer_voter_reachable{instance="lab",url="https://a"}', values: "1 0x14" }
+      - { series: 'etalon_observer_voter_reachable{instance="lab",url="https://b"}', values: "1x15" }
+      - { series: 'etalon_feed_failing{instance="sql",side="network"}', values: "0 1x14" }
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: EtalonReplicaStale
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: lab }
+            exp_annotations: { summary: "The replica at lab is behind or cut off, so its readers may get old data." }
+      - eval_time: 3m
+        alertname: EtalonObserverCannotForward
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: lab, url: "https://a" }
+            exp_annotations: { summary: "The observer at lab cannot forward transactions to the voter at https://a." }
+      - eval_time: 6m
+        alertname: EtalonFeedFailing
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: sql, side: network }
+            exp_annotations:
+              summary: "The feed at sql has a failing network, so its tables may be out of date. Its log shows why."
   - name: transactions wait while no block becomes final
     interval: 30s
     input_series:

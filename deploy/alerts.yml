@@ -46,6 +46,18 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The replica at {{ $labels.instance }} is more than 100 blocks behind its peers."
+      - alert: EtalonReplicaStale
+        expr: etalon_stale == 1
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "The replica at {{ $labels.instance }} is behind or cut off, so its readers may get old data."
+      - alert: EtalonObserverCannotForward
+        expr: etalon_observer_voter_reachable == 0
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "The observer at {{ $labels.instance }} cannot forward transactions to the voter at {{ $labels.url }}."
       - alert: EtalonPeerSilent
         expr: etalon_peer_silent_seconds > 60
         for: 1m
@@ -184,6 +196,14 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "The gateway at {{ $labels.instance }} is not responding. Check that its process is running."
+  - name: etalon-feed
+    rules:
+      - alert: EtalonFeedFailing
+        expr: etalon_feed_failing == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The feed at {{ $labels.instance }} has a failing {{ $labels.side }}, so its tables may be out of date. Its log shows why."
   - name: etalon-timestamp
     rules:
       - alert: EtalonTimestampOverdue

@@ -25,7 +25,8 @@ export async function exportTables(source: BlockSource, genesis: Genesis, option
   refuseFormat2(genesis)
   const { out, format, json } = options
   const range = await source.range()
-  const { finalized } = range
+  const { finalized, stale } = range
+  if (stale !== undefined && (finalized === 0 || Number(options.to ?? options.from) > finalized)) throw stale
   if (finalized === 0) throw usage('the ledger has no blocks yet', 'Export it after the first transaction.')
   const from = wholeNumber('--from', options.from, 1, finalized)
   const to = options.to === undefined ? finalized : readInteger('--to', options.to, from ?? 1, finalized)
@@ -38,4 +39,5 @@ export async function exportTables(source: BlockSource, genesis: Genesis, option
   const result = { folder: out, format, schemaVersion, from: first, to: last, added, rows: Object.fromEntries(counts) }
   const lines = counts.map(([name, rows]) => [name, String(rows)] as const)
   printResult(json, result, card(`${out} contains blocks ${first} to ${last} (${added} new)`, lines))
+  if (stale !== undefined && options.to === undefined) throw stale
 }

@@ -28,6 +28,15 @@ export function say(text: string): void {
   process.stderr.write(`${escaped(text)}\n`)
 }
 
+/** Returns a listener that warns once per text, for a command whose reads came from a stale replica. */
+export function staleWarner(): (warning: Error) => void {
+  const said = new Set<string>()
+  return ({ message }) => {
+    if (!said.has(message)) say(`warning: ${message}`)
+    said.add(message)
+  }
+}
+
 /** Says on standard error what a command waits for. */
 export class WaitText {
   #shown = ''

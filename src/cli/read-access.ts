@@ -5,6 +5,7 @@ import { Requests } from '../client/requests.js'
 import { lightOf } from './check.js'
 import type { NetworkOptions } from './command.js'
 import { urlsOf } from './network.js'
+import { staleWarner } from './output.js'
 import { optionalReader } from './submitter.js'
 
 /**
@@ -14,19 +15,28 @@ import { optionalReader } from './submitter.js'
  */
 export function askingAs(options: NetworkOptions, { identity, token } = optionalReader(options)): Ask {
   const urls = urlsOf(options)
+  const onStale = staleWarner()
   let signing: Requests | undefined
   return async (url, path, init = {}) => {
     try {
-      return await askReplica(url, path, init)
+      return await askReplica(url, path, init, onStale)
     } catch (error) {
       if (!(error instanceof EtalonError && error.code === 'api/unauthorized')) throw error
       if (identity !== undefined && 'signer' in identity) {
-        signing ??= new Requests({ urls, identity }, lightOf(options), nativeSuite.sha256)
-        return await signing.valueOf(url, path, init, (text): unknown => JSON.parse(text))
+        signing ??= new Requests({ urls, identity, onStale }, lightOf(options), nativeSuite.sha256)
+        const answer = await signing.askOne(url, path, init, (text): unknown => JSON.parse(text))
+        signing.reportStale([{ ...answer, url }])
+        if ('value' in answer) return answer.value
+        throw answer.error
       }
       // Any replica can demand a token, and could then use it.
       if (token === undefined || url !== urls[0]) throw error
-      return await askReplica(url, path, { ...init, headers: { ...init.headers, authorization: `Bearer ${token}` } })
+      return await askReplica(
+        url,
+        path,
+        { ...init, headers: { ...init.headers, authorization: `Bearer ${token}` } },
+        onStale,
+      )
     }
   }
 }

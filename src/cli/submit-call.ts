@@ -11,7 +11,7 @@ import type { NetworkOptions, SubmitOptions } from './command.js'
 import { ConfirmingClient } from './confirming-client.js'
 import { causeOfFault } from './contract-faults.js'
 import { type Endpoint, endpointsOf, genesisOf, UP_FOLDER, urlsOf } from './network.js'
-import { CheckFailed, printResult, say } from './output.js'
+import { CheckFailed, printResult, say, staleWarner } from './output.js'
 import { submitOnce } from './pending-transactions.js'
 import { askingAs } from './read-access.js'
 import { anchoredRows, receiptText } from './receipt-text.js'
@@ -21,7 +21,14 @@ import { optionalReader, type Submitter, submitterOf } from './submitter.js'
 export function readerOf(options: NetworkOptions, reader: Partial<Submitter> = optionalReader(options)): EtalonClient {
   const genesis = genesisOf(options)
   const urls = urlsOf(options)
-  return new ConfirmingClient({ genesis, urls, suite: nativeSuite, ...genesisHashOption(genesis), ...reader })
+  return new ConfirmingClient({
+    genesis,
+    urls,
+    suite: nativeSuite,
+    onStale: staleWarner(),
+    ...genesisHashOption(genesis),
+    ...reader,
+  })
 }
 
 /**
@@ -33,7 +40,7 @@ export function submittingClient(options: SubmitOptions) {
   const genesis = genesisOf(options)
   const endpoints = endpointsOf(options)
   const urls = urlsFor(submitter, endpoints)
-  const client = new EtalonClient({ genesis, urls, suite: nativeSuite, ...submitter })
+  const client = new EtalonClient({ genesis, urls, suite: nativeSuite, onStale: staleWarner(), ...submitter })
   return { client, endpoints, genesis, submitter, urls }
 }
 

@@ -1,16 +1,25 @@
 import { EtalonError } from '../base/errors.js'
 import { argumentsText } from '../protocol/codec/nesting.js'
+import { STALE_HEADER } from '../protocol/codec/stale-header.js'
 import { fetchReplica, resolvedFirst, shownAddress } from './connections.js'
+import { staleError } from './stale.js'
 
 const TIMEOUT_MS = 8_000
 
 /**
  * Sends a request to one replica. The answer has no proof.
+ * @param onStale called if the replica says that it is behind or cut off
  * @returns parsed JSON
  * @throws EtalonError `client/unreachable`, `client/unexpected-answer`, or the error of the replica
  */
-export async function askReplica(url: string, path: string, init: RequestInit = {}): Promise<unknown> {
-  const { ok, status, text } = await answerOf(url, path, init)
+export async function askReplica(
+  url: string,
+  path: string,
+  init: RequestInit = {},
+  onStale?: (warning: EtalonError) => void,
+): Promise<unknown> {
+  const { ok, status, text, stale } = await answerOf(url, path, init)
+  if (stale !== null) onStale?.(staleError(url, stale))
   let document: unknown
   try {
     document = JSON.parse(text)
@@ -40,7 +49,8 @@ export async function askFirst<T>(urls: readonly string[], ask: (url: string) =>
 async function answerOf(url: string, path: string, init: RequestInit) {
   try {
     const response = await fetchReplica(`${url}${path}`, { signal: AbortSignal.timeout(TIMEOUT_MS), ...init })
-    return { ok: response.ok, status: response.status, text: await response.text() }
+    const { ok, status, headers } = response
+    return { ok, status, text: await response.text(), stale: headers.get(STALE_HEADER) }
   } catch (cause) {
     throw new EtalonError('client/unreachable', `${shownAddress(url)} does not answer`, { cause })
   }

@@ -9,6 +9,8 @@ export interface FailedAttempt {
   readonly elsewhere: boolean
   /** An observer's refusal is never counted. */
   readonly observer?: boolean
+  /** Why the replica may lack final blocks, if it says so. */
+  readonly stale?: string | undefined
   /** Time after which a busy replica may accept the same request, ms. */
   readonly retryAfterMs?: number
 }

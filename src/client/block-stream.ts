@@ -20,7 +20,7 @@ export interface BlocksOptions {
   readonly previousHash?: Digest | undefined
   /** Waits for ever while a replica may still deliver the next block, instead of throwing. */
   readonly wait?: boolean | undefined
-  /** With `wait`: receives the error when an outage begins, and nothing when it ends. */
+  /** With `wait`: receives the error when an outage begins, and nothing when it ends. A stale replica counts as one. */
   readonly onOutage?: ((error: EtalonError | undefined) => void) | undefined
 }
 
@@ -112,12 +112,12 @@ export class BlockStream {
 
   async #next(): Promise<BlockAnswer<Height>> {
     const answer = await this.#blocks.askNewest()
-    return 'value' in answer ? { value: (answer.value?.height ?? 0) + 1 } : answer
+    return 'value' in answer ? { value: (answer.value.block?.height ?? 0) + 1 } : answer
   }
 
   async #newest(): Promise<Height> {
     const answer = await this.#blocks.askNewest(() => true)
-    return ('value' in answer && answer.value?.height) || 0
+    return ('value' in answer && answer.value.block?.height) || 0
   }
 
   #ask(height: Height): Promise<BlockAnswer> {
@@ -146,7 +146,10 @@ export class BlockStream {
         throw this.#requests.errorOf(attempts)
       limitedMs = count('api/too-many-requests') > 0 ? limitedMs + RETRY_MS : 0
       // Of f + 1 replicas that have pruned the block, one is correct, so the block is not a future one.
-      const isQuiet = behind > 0 && pruned < Math.min(behind, witnesses) && (wait || to === undefined)
+      const isFuture = pruned < Math.min(behind, witnesses)
+      // A replica that is behind or cut off cannot tell whether the network is idle.
+      const isIdle = attempts.some(({ error, stale }) => error.code === 'read/behind' && stale === undefined)
+      const isQuiet = isIdle && isFuture && (wait || to === undefined)
       if (isQuiet) this.#report(undefined)
       else if (limitedMs === 0 || limitedMs > LIMITED_MS_MAX) this.#fail(attempts)
       // Correct replicas have waited for the next block already.

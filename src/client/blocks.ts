@@ -7,15 +7,32 @@ import type { Digest, Height } from '../protocol/types/index.js'
 import { quorumOf } from '../protocol/types/quorum.js'
 import type { FailedAttempt } from './attempts.js'
 import { readBlockAnswer } from './block-document.js'
+import { pause } from './environment.js'
 import { gather } from './gather.js'
 import type { LightClient } from './light-client.js'
 import { type Requests, readJson } from './requests.js'
+import { staleError, staleIn } from './stale.js'
 import { unproven } from './state-answer.js'
 
 /** A result, or what went wrong at each replica. */
 export type BlockAnswer<T = ProvenBlockDocument> =
   | { readonly value: T }
   | { readonly attempts: readonly FailedAttempt[] }
+
+/** The newest block that the replicas prove. */
+export interface Tip {
+  /** Absent before the first block. */
+  readonly block: ProvenBlockDocument | undefined
+  /** Set if every replica that answered is behind or cut off, so that the network may have newer blocks. */
+  readonly stale?: EtalonError | undefined
+}
+
+/**
+ * Time a client waits for a current replica when it needs the newest block. One that has just started hears no peers yet.
+ * @limit ms: `read/behind`
+ */
+export const STALE_WAIT_MS_MAX = 3_000
+const STALE_RETRY_MS = 500
 
 const pathOf = (height: Height): string => `/v1/blocks/${height}/receipts?minHeight=${height}`
 
@@ -51,16 +68,16 @@ export class Blocks {
 
   /**
    * Returns the first or the last block that one replica claims to hold, or nothing if it claims to have none.
-   * @param observers receives the address if it belongs to an observer
+   * @param onStatus receives the replica's status
    */
   async edgeOf(
     url: string,
     edge: 'oldest' | 'finalized',
     signal: AbortSignal,
-    observers?: Set<string>,
+    onStatus?: (status: Readonly<Record<string, unknown>>) => void,
   ): Promise<ProvenBlockDocument | undefined> {
     const status = await this.#requests.valueOf(url, '/v1/status', { signal }, readJson)
-    if (status.observer) observers?.add(url)
+    onStatus?.(status)
     const height = status[edge] as Height
     if (!Number.isSafeInteger(height)) throw unproven(`${url} names no height`)
     return height === 0 ? undefined : this.#requests.valueOf(url, pathOf(height), { signal }, this.#reader(height))
@@ -75,29 +92,49 @@ export class Blocks {
   async newest(suffices?: (tip: ProvenBlockDocument) => boolean): Promise<ProvenBlockDocument | undefined> {
     const answer = await this.askNewest(suffices)
     if ('attempts' in answer) throw this.#requests.errorOf(answer.attempts)
-    return answer.value
+    return answer.value.block
+  }
+
+  /** Like `newest`, for callers that take the result for the network's newest block. */
+  async tip(): Promise<Tip> {
+    const { clock } = this.#requests
+    const endMs = clock.monotonicMs() + STALE_WAIT_MS_MAX
+    for (;;) {
+      const answer = await this.askNewest()
+      if ('attempts' in answer) throw this.#requests.errorOf(answer.attempts)
+      if (answer.value.stale === undefined || clock.monotonicMs() >= endMs) return answer.value
+      await pause(clock, STALE_RETRY_MS)
+    }
   }
 
   /** The same as `newest`, but returns what went wrong. */
-  async askNewest(
-    suffices = (_: ProvenBlockDocument): boolean => false,
-  ): Promise<BlockAnswer<ProvenBlockDocument | undefined>> {
+  async askNewest(suffices = (_: ProvenBlockDocument): boolean => false): Promise<BlockAnswer<Tip>> {
     const failed: FailedAttempt[] = []
-    const observers = new Set<string>()
-    const ask = (url: string, signal: AbortSignal): Promise<ProvenBlockDocument | undefined> =>
-      this.edgeOf(url, 'finalized', signal, observers).catch((error: EtalonError) => {
+    const ask = async (url: string, signal: AbortSignal): Promise<Tip & { readonly counts: boolean }> => {
+      let status: Readonly<Record<string, unknown>> = {}
+      const block = await this.edgeOf(url, 'finalized', signal, (it) => {
+        status = it
+      }).catch((error: EtalonError) => {
         failed.push({ url, error, elsewhere: error.code === 'client/unexpected-answer' })
         throw error
       })
+      const reason = staleIn(status)
+      if (reason !== undefined) return { block, stale: staleError(url, reason), counts: false }
+      return { block, counts: !status.observer }
+    }
     const { votes } = quorumOf(this.#light.view.replicas.length)
     const tips = await gather(
       this.#requests.urls,
       ask,
-      (all) => all.length - observers.size >= votes || all.some((tip) => tip !== undefined && suffices(tip)),
+      (all) =>
+        all.filter(({ counts }) => counts).length >= votes ||
+        all.some(({ block }) => block !== undefined && suffices(block)),
     )
     const ofSigner = failed.find(({ error }) => this.#requests.readSigner.hasThrown(error))
     if (tips.length === 0 && ofSigner !== undefined) throw ofSigner.error
     if (tips.length === 0) return { attempts: failed }
-    return { value: tips.reduce((best, tip) => ((tip?.height ?? 0) > (best?.height ?? 0) ? tip : best)) }
+    const best = tips.reduce((best, tip) => ((tip.block?.height ?? 0) > (best.block?.height ?? 0) ? tip : best))
+    // One current replica is enough. Otherwise a faulty one could stop every reader by calling itself stale.
+    return { value: { block: best.block, stale: tips.every(({ stale }) => stale) ? best.stale : undefined } }
   }
 }

@@ -62,6 +62,11 @@ export interface ClientOptions extends Environment {
   readonly readYourWrites?: boolean
   /** Hash of the header of height 0. Needed to read the state of a network without any block. */
   readonly genesisHash?: Digest
+  /**
+   * Called for each read that only a replica that is behind or cut off could answer. The result is valid, but the network
+   * may have newer state.
+   */
+  readonly onStale?: ((warning: EtalonError) => void) | undefined
   /** For environments without a global WebSocket. */
   readonly webSocket?: (url: string, headers: Readonly<Record<string, string>>) => WebSocketLike
 }
@@ -271,15 +276,21 @@ export class EtalonClient {
     return this.#blocks.at(height)
   }
 
-  /** Returns the greatest height that a replica proves, among the first quorum that answers. 0 without any block. */
+  /**
+   * Returns the greatest height that a replica proves, among the first quorum that answers. 0 without any block.
+   * @throws EtalonError `read/behind` if every replica that answers says that it is behind or cut off
+   */
   async height(): Promise<Height> {
-    return (await this.#blocks.newest())?.height ?? 0
+    const { block, stale } = await this.#blocks.tip()
+    if (stale !== undefined) throw stale
+    return block?.height ?? 0
   }
 
   /**
    * Yields verified blocks in order, without a gap. Reads ahead, and waits while replicas limit the rate of requests.
    * @throws EtalonError `block/pruned` if all addresses say so, `block/left-behind` if a recovery of the network has
-   *   replaced the block before. Without `wait` also `client/unreachable`, and `read/behind` if `to` is not final.
+   *   replaced the block before. Without `wait` also `client/unreachable`, and `read/behind` if `to` is not final or
+   *   all replicas are behind or cut off.
    * @example
    * for await (const block of client.blocks({ from: 1, to: await client.height() })) console.log(block.hash)
    */
@@ -298,8 +309,13 @@ export class EtalonClient {
     { signal }: { readonly signal?: AbortSignal } = {},
   ): AsyncGenerator<ProvenBlockDocument> {
     const isPositional = typeof first !== 'object' || first === null
-    const options = isPositional ? { from: first ?? (await this.height()) + 1, ahead: 1, wait: true, signal } : first
+    const options = isPositional ? { from: first ?? (await this.#nextHeight()), ahead: 1, wait: true, signal } : first
     yield* new BlockStream(this.#blocks, this.#requests, options, isPositional).read()
+  }
+
+  /** Unlike `height`, it accepts a stale tip: a listener that starts too early misses nothing. */
+  async #nextHeight(): Promise<Height> {
+    return ((await this.#blocks.newest())?.height ?? 0) + 1
   }
 
   #minHeight({ minHeight = 0 }: ReadOptions): { readonly least: Height; readonly query: string } {

@@ -83,6 +83,7 @@ async function confirmOnce(
     const agreed = agreement([first, ...others], witnesses)
     if (agreed === undefined) continue
     requests.prefer(lead, failed)
+    requests.reportStale([first, ...others].filter(({ url }) => agreed.urls.includes(url)))
     return { value: agreed }
   }
   return { attempts: failed }

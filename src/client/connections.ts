@@ -32,6 +32,9 @@ function dispatcher(): Dispatcher | undefined {
   return replacements.get(global)
 }
 
+/** Returns whether `fetch` has a proxy or other settings of its own, which a plain socket would ignore. */
+export const hasCustomDispatcher = (): boolean => dispatcher() === undefined
+
 /** An agent keeps its settings under symbols. One that hides them counts as the program's own. */
 function isDefault(agent: Dispatcher): boolean {
   const fresh = new agent.constructor()

@@ -1,3 +1,4 @@
+import { STALE_HEADER } from '../protocol/codec/stale-header.js'
 import type { TimeMs } from '../protocol/types/index.js'
 import { fetchReplica } from './connections.js'
 
@@ -43,7 +44,7 @@ export async function fetchText(
   url: string,
   init: RequestInit,
   timeoutMs: number,
-): Promise<{ readonly status: number; readonly text: string }> {
+): Promise<{ readonly status: number; readonly text: string; readonly stale: string | undefined }> {
   const request = new AbortController()
   const abort = (): void => request.abort()
   init.signal?.throwIfAborted()
@@ -51,7 +52,9 @@ export async function fetchText(
   init.signal?.addEventListener('abort', abort)
   try {
     const response = await send(url, { ...init, signal: request.signal })
-    return { status: response.status, text: await response.text() }
+    // A replacement for `fetch` may return no headers.
+    const stale = response.headers?.get(STALE_HEADER) ?? undefined
+    return { status: response.status, text: await response.text(), stale }
   } finally {
     cancel()
     init.signal?.removeEventListener('abort', abort)

@@ -3,12 +3,13 @@ import { EtalonError } from '../base/errors.js'
 import { ALL_BLOCKS } from '../protocol/codec/signed-read.js'
 import { readViewLink, type ViewLinkDocument } from '../protocol/codec/view-links.js'
 import { quorumOf } from '../protocol/types/quorum.js'
-import { confirmedRefusal, errorOf, type FailedAttempt } from './attempts.js'
+import { confirmedRefusal, errorOf, type FailedAttempt, wasAnswered } from './attempts.js'
 import { resolvedFirst, shownAddress } from './connections.js'
 import { type ClientClock, DEFAULT_TIMEOUT_MS, type Environment, fetchText, machineClock } from './environment.js'
 import type { LightClient } from './light-client.js'
 import { NetworkClock } from './network-clock.js'
 import { ReadSigner } from './read-signer.js'
+import { staleAttempt, staleError } from './stale.js'
 import { UnknownView, unproven } from './state-answer.js'
 import type { Identity } from './transaction.js'
 
@@ -32,6 +33,7 @@ export interface RequestOptions extends Environment {
   readonly tokenUrls?: readonly string[] | undefined
   /** Timeout per replica, ms. */
   readonly timeoutMs?: number
+  readonly onStale?: ((warning: EtalonError) => void) | undefined
 }
 
 /** A request that may go to several replicas. */
@@ -45,7 +47,7 @@ export interface Question extends RequestInit {
   readonly timeoutMs?: number
 }
 
-export type Answer<T> = { readonly value: T } | FailedAttempt
+export type Answer<T> = { readonly value: T; readonly stale?: string | undefined } | FailedAttempt
 
 const distinct = (urls: readonly string[]): readonly string[] => [
   ...new Set(urls.map((url) => url.replace(/\/+$/, ''))),
@@ -129,23 +131,37 @@ export class Requests {
     return error.code.startsWith('client/') ? error : Object.assign(error, { unconfirmed: true })
   }
 
-  /** The same as `ask`, but returns what went wrong. */
+  /** The same as `ask`, but returns what went wrong. A stale replica's answer is used only if no other has one. */
   async askAll<T>(
     path: string,
     question: Question,
     read: (text: string) => T,
   ): Promise<{ readonly value: T } | { readonly attempts: readonly FailedAttempt[] }> {
     const attempts: FailedAttempt[] = []
+    let fallback: { readonly value: T; readonly attempt: FailedAttempt } | undefined
     for (const url of question.as === 'token' ? this.tokenUrls : await this.ordered()) {
       const answer = await this.askOne(url, path, question, read)
-      if ('value' in answer) {
+      if (!('value' in answer)) {
+        attempts.push(answer)
+        if (confirmedRefusal(attempts, question.as === 'token' ? 1 : this.witnesses) !== undefined) return { attempts }
+      } else if (answer.stale === undefined) {
         this.prefer(url, attempts)
         return answer
+      } else {
+        const attempt = staleAttempt(url, answer.stale)
+        attempts.push(attempt)
+        fallback ??= { value: answer.value, attempt }
       }
-      attempts.push(answer)
-      if (confirmedRefusal(attempts, question.as === 'token' ? 1 : this.witnesses) !== undefined) break
     }
-    return { attempts }
+    this.reportStale(fallback === undefined ? attempts.filter(wasAnswered) : [fallback.attempt])
+    return fallback ?? { attempts }
+  }
+
+  /** Tells the program if all the answers on which a result rests came from stale replicas. */
+  reportStale(answers: readonly Pick<FailedAttempt, 'url' | 'stale'>[]): void {
+    const [first] = answers
+    if (first?.stale !== undefined && answers.every(({ stale }) => stale !== undefined))
+      this.#options.onStale?.(staleError(first.url, first.stale))
   }
 
   /** Notes that an address has answered where others failed, so that these are tried last for a while. */
@@ -209,13 +225,13 @@ export class Requests {
       (cause: unknown) => new EtalonError('client/unreachable', `${shownAddress(url)} does not answer`, { cause }),
     )
     if (answer instanceof EtalonError) return { url, error: answer, elsewhere: true }
-    const { status, text } = answer
+    const { status, text, stale } = answer
     if (status < 200 || status > 299) {
       const problem = problemError(text, status)
-      return { url, ...problem, elsewhere: isElsewhere(status) || NOT_HERE.has(problem.error.code) }
+      return { url, ...problem, stale, elsewhere: isElsewhere(status) || NOT_HERE.has(problem.error.code) }
     }
     try {
-      return { value: await this.#readFollowing(url, text, read) }
+      return { value: await this.#readFollowing(url, text, read), stale }
     } catch (thrown) {
       const error = thrown instanceof EtalonError ? thrown : unproven(`${url} returned a malformed response`)
       return { url, error, elsewhere: true }

@@ -5,9 +5,11 @@ import { searchExpired, timeOf } from './absence.js'
 import { busyMs, confirmedRefusal, type FailedAttempt, mayHaveArrived, wasAnswered } from './attempts.js'
 import type { Blocks } from './blocks.js'
 import { pause } from './environment.js'
+import { gather } from './gather.js'
 import type { LightClient } from './light-client.js'
 import { OutcomeUnknownError } from './outcome-unknown.js'
 import { type Requests, readJson } from './requests.js'
+import { staleError, staleIn } from './stale.js'
 import { unproven } from './state-answer.js'
 import type { EncodedTransaction } from './transaction.js'
 import { type VerifiedReceipt, verifiedReceipt } from './verified-receipt.js'
@@ -139,16 +141,24 @@ export class Submissions {
 
   /** Explains why no transaction becomes final, in the words of one replica. */
   async #reason(): Promise<string> {
-    try {
-      const { voting, votesNeeded } = await this.#requests.ask('/v1/status', {}, readJson)
-      if (typeof voting !== 'number' || typeof votesNeeded !== 'number')
-        return 'no replica reported the outcome in time'
-      const votes = `${voting} replicas are voting (${votesNeeded} needed)`
-      if (voting < votesNeeded) return `the network is stalled: ${votes}`
-      return `no replica reported the outcome in time, although ${votes}`
-    } catch {
-      return 'all replicas have stopped responding'
-    }
+    const requests = this.#requests
+    const reports = await gather(
+      requests.urls,
+      async (url, signal) => {
+        const status = await requests.valueOf(url, '/v1/status', { signal }, readJson)
+        return { url, status, stale: staleIn(status) }
+      },
+      (all) => all.some(({ stale }) => stale === undefined),
+    )
+    const report = reports.find(({ stale }) => stale === undefined) ?? reports[0]
+    if (report === undefined) return 'all replicas have stopped responding'
+    // A replica that is cut off sees no votes, whether or not the network is running.
+    if (report.stale !== undefined) return staleError(report.url, report.stale).message
+    const { voting, votesNeeded, observer } = report.status
+    if (typeof voting !== 'number' || typeof votesNeeded !== 'number') return 'no replica reported the outcome in time'
+    const votes = `${voting} replicas are voting (${votesNeeded} needed)`
+    if (voting >= votesNeeded) return `no replica reported the outcome in time, although ${votes}`
+    return observer ? `as far as the observer ${report.url} can see, only ${votes}` : `the network is stalled: ${votes}`
   }
 }
 

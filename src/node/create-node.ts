@@ -183,10 +183,7 @@ export async function startNode(given: NodeConfig, tuned: TunedOptions): Promise
     const growth = new LedgerGrowth(config.data, options.logger)
     const keyRing = new FileKeyRing(config.keys, keys)
     const { forwardTo = [] } = config.observer ?? {}
-    const forwarder =
-      forwardTo.length === 0
-        ? undefined
-        : new VoterForwarder(forwardTo, context, { ...options, clock: systemClock, counters })
+    const forwarder = new VoterForwarder(forwardTo, context, { ...options, clock: systemClock, counters })
     const replica: Replica = new Replica(
       context,
       {
@@ -266,11 +263,13 @@ export async function startNode(given: NodeConfig, tuned: TunedOptions): Promise
       },
     )
     run.serves(api.url)
+    live.onReload(() => forwarder.use(live.forwardTo))
+    forwarder.watch(() => replica.isObserver())
     const close = async (): Promise<void> => {
       queryTurns.close()
       attester.close()
       await Promise.all([search.stop(), api.close()]).finally(() => replica.stop().finally(() => watchdog.close()))
-      forwarder?.close()
+      forwarder.close()
       await growth.saved()
       countStop(config)
       run.end()

@@ -1,5 +1,4 @@
-import WebSocket from 'ws'
-import { EtalonError } from '../base/errors.js'
+import { setMaxListeners } from 'node:events'
 import {
   busyMs,
   confirmedRefusal,
@@ -8,64 +7,91 @@ import {
   mayHaveArrived,
   wasAnswered,
 } from '../client/attempts.js'
-import { Channel, type WebSocketLike } from '../client/channel.js'
-import { socketOptions } from '../client/connections.js'
 import { pause } from '../client/environment.js'
 import { LightClient } from '../client/light-client.js'
-import { isElsewhere, Requests } from '../client/requests.js'
-import { unproven } from '../client/state-answer.js'
+import { Requests } from '../client/requests.js'
 import { quorumOf } from '../consensus/index.js'
-import { CHANNEL_MESSAGE_BYTES_MAX } from '../protocol/codec/channel.js'
 import type { Transaction } from '../protocol/types/index.js'
-import type { Forwarder, Refusal, ReplicaContext, ReplicaModules } from '../replica/index.js'
-import { FORWARDED_HEADER } from './api/modules.js'
-import { reportedProblem } from './api/problems.js'
+import type { Forwarder, ForwardingTarget, Refusal, ReplicaContext, ReplicaModules } from '../replica/index.js'
+import { silence, VoterLink } from './voter-link.js'
+import { forwardingProblem, VoterReach } from './voter-reach.js'
 
 /**
  * Time that an observer waits for a voter's answer to a forwarded transaction.
  * @limit ms: It also sends the transaction to the next voter.
  */
 export const FORWARD_WAIT_MS_MAX = 2_500
-/** Time for which a failed connection is not tried again, ms. */
-const REDIAL_MS = 500
-const HEADERS = { [FORWARDED_HEADER]: 'true' }
+/** Shortest pause before a transaction is tried again, ms. */
+const RETRY_MS = 500
 
 type ForwarderModules = Pick<ReplicaModules, 'clock' | 'counters' | 'logger'>
 
-/** Forwards an observer's transactions over one channel per voter. Like a client, it believes no single refusal. */
+/** Forwards an observer's transactions to one voter after another. Like a client, it believes no single refusal. */
 export class VoterForwarder implements Forwarder {
   readonly #context: ReplicaContext
   readonly #modules: ForwarderModules
   readonly #light: LightClient
-  readonly #requests: Requests
-  readonly #channels = new Map<string, Promise<Channel>>()
-  readonly #sockets = new Set<WebSocket>()
-  problem: string | undefined
+  readonly #reach: VoterReach
+  readonly #links = new Map<string, VoterLink>()
+  readonly #closing = new AbortController()
+  #requests: Requests
 
   constructor(urls: readonly string[], context: ReplicaContext, modules: ForwarderModules) {
+    // The check of each voter listens twice.
+    setMaxListeners(0, this.#closing.signal)
     this.#context = context
     this.#modules = modules
     this.#light = new LightClient(context.genesis, context.suite)
-    this.#requests = new Requests(
-      { urls, clock: modules.clock, timeoutMs: FORWARD_WAIT_MS_MAX },
-      this.#light,
-      context.sha256,
-    )
+    this.#reach = new VoterReach(modules.logger)
+    this.#requests = this.#connect(urls)
+  }
+
+  get targets(): readonly ForwardingTarget[] {
+    return this.#reach.targets
+  }
+
+  get problem(): string | undefined {
+    return forwardingProblem(this.targets)
+  }
+
+  /** Replaces the voters' addresses. Connections to those that remain stay open. */
+  use(urls: readonly string[]): void {
+    if (!this.#closing.signal.aborted) this.#requests = this.#connect(urls)
+  }
+
+  /** Checks the voters until `close`, whenever the replica is an observer. */
+  watch(isObserver: () => boolean): void {
+    this.#reach.watch(this.#context.genesis.network, this.#modules.clock, isObserver, this.#closing.signal)
+  }
+
+  #connect(urls: readonly string[]): Requests {
+    const { sha256 } = this.#context
+    const light = this.#light
+    const requests = new Requests({ urls, clock: this.#modules.clock, timeoutMs: FORWARD_WAIT_MS_MAX }, light, sha256)
+    for (const [url, link] of this.#links) {
+      if (requests.urls.includes(url)) continue
+      link.close()
+      this.#links.delete(url)
+    }
+    for (const url of requests.urls)
+      if (!this.#links.has(url)) this.#links.set(url, new VoterLink(url, { light, requests, sha256 }))
+    this.#reach.use(requests.urls)
+    return requests
   }
 
   async forward(transaction: Transaction, settles: boolean, isAwaited: () => boolean): Promise<Refusal | undefined> {
-    const { clock, urls } = this.#requests
-    const needed = Math.min(this.#witnesses, urls.length)
+    const { clock } = this.#requests
     const earlier: FailedAttempt[] = []
     this.#modules.counters.add('forwarded')
     while (isAwaited()) {
+      const needed = Math.min(this.#witnesses, this.targets.length)
       const attempts = await this.#askInTurn(transaction, settles, isAwaited, needed)
       if (attempts === undefined) return undefined
       // A faulty voter can claim to be busy and keep the transaction, so the client must not hear that it was refused.
       const retryMs = needed > 1 && confirmedRefusal(attempts, needed) === undefined ? busyMs(attempts) : undefined
       if (retryMs === undefined) return this.#refusalOf(attempts, earlier, needed)
       earlier.push(...attempts)
-      await pause(clock, Math.min(Math.max(retryMs, REDIAL_MS), FORWARD_WAIT_MS_MAX))
+      await pause(clock, Math.min(Math.max(retryMs, RETRY_MS), FORWARD_WAIT_MS_MAX))
     }
     return undefined
   }
@@ -81,16 +107,13 @@ export class VoterForwarder implements Forwarder {
     const attempts: FailedAttempt[] = []
     const answers: Promise<FailedAttempt | undefined>[] = []
     for (const url of urls) {
-      const answer = settles ? this.#settle(url, transaction) : this.#send(url, transaction)
+      const answer = this.#send(url, transaction, settles)
       answers.push(answer)
       const attempt = await new Promise<FailedAttempt | undefined>((resolve) => {
         const cancel = clock.after(FORWARD_WAIT_MS_MAX, () => resolve(silence(url)))
         void answer.then(resolve).then(cancel)
       })
-      if (attempt === undefined) {
-        this.#requests.prefer(url, attempts)
-        this.#note(undefined)
-      }
+      if (attempt === undefined) this.#requests.prefer(url, attempts)
       if (attempt === undefined || !isAwaited()) return undefined
       attempts.push(attempt)
       if (confirmedRefusal(attempts, needed) !== undefined) {
@@ -106,9 +129,10 @@ export class VoterForwarder implements Forwarder {
     return late.every((it) => it !== undefined) && isAwaited() ? late : undefined
   }
 
-  /** Closes all channels. The replica must have stopped. */
+  /** Closes all connections. The replica must have stopped. */
   close(): void {
-    for (const socket of this.#sockets) socket.terminate()
+    this.#closing.abort()
+    for (const link of this.#links.values()) link.close()
   }
 
   /** f + 1. The light client learns of a view only from a receipt, so its count may be old. */
@@ -125,7 +149,6 @@ export class VoterForwarder implements Forwarder {
       return { kind: 'refused', code, detail, ...(retryAfterMs === undefined ? {} : { retryAfterMs }) }
     }
     const answered = attempts.filter(wasAnswered)
-    this.#note(answered.some(({ error }) => error.code !== 'replica/following') ? undefined : message)
     if (![...earlier, ...attempts].some(mayHaveArrived)) {
       if (confirmed !== undefined) {
         const { retryAfterMs } = attempts.find(({ error }) => error === confirmed) ?? {}
@@ -134,68 +157,19 @@ export class VoterForwarder implements Forwarder {
       const retryMs = busyMs(attempts)
       if (retryMs !== undefined) return refusal('replica/busy', "this observer's voters are busy", retryMs)
       // A faulty voter can keep a transaction that it turns away, unless it is the only one and so must be trusted.
-      if (needed === 1 || answered.length + earlier.length === 0)
-        return refusal('replica/following', `no voter accepted it from this observer: ${message}`, REDIAL_MS)
+      if (needed === 1 || answered.length + earlier.length === 0) {
+        const why = this.problem ?? message
+        return refusal('replica/following', `no voter accepted it from this observer: ${why}`, RETRY_MS)
+      }
     }
     return refusal('transaction/outcome-unknown', `a voter may have accepted it; last result: ${code}: ${message}`)
   }
 
-  #note(problem: string | undefined): void {
-    const { logger } = this.#modules
-    if (problem !== undefined && this.problem === undefined)
-      logger.warn({ problem }, 'cannot forward transactions: no voter in observer.forwardTo can be reached')
-    if (problem === undefined && this.problem !== undefined) logger.info({}, 'forwarding transactions again')
-    this.problem = problem
+  async #send(url: string, transaction: Transaction, settles: boolean): Promise<FailedAttempt | undefined> {
+    // A reload may have removed the address during this round.
+    const link = this.#links.get(url)
+    const attempt = link === undefined ? silence(url) : await link.send(transaction, settles)
+    if (!this.#closing.signal.aborted) this.#reach.noteAttempt(url, attempt)
+    return attempt
   }
-
-  /** Resolves to nothing if the voter proves that the transaction is final. Never rejects. */
-  async #send(url: string, transaction: Transaction): Promise<FailedAttempt | undefined> {
-    const channel = await this.#channelTo(url).catch(() => undefined)
-    if (channel === undefined) return silence(url, { cause: { code: 'ECONNREFUSED' } })
-    const answer = await channel.submit(transaction)
-    if (answer.kind !== 'refused') return answer.kind === 'lost' ? silence(url) : undefined
-    const { code, detail, retryAfterMs } = answer
-    const elsewhere = isElsewhere(reportedProblem(code, detail).status)
-    return { url, error: EtalonError.reported(code, detail), elsewhere, ...(retryAfterMs > 0 ? { retryAfterMs } : {}) }
-  }
-
-  /** Like `#send`, but over HTTP, because a channel cannot ask for settlement. */
-  async #settle(url: string, { id, bytes }: Transaction): Promise<FailedAttempt | undefined> {
-    const headers = { ...HEADERS, 'content-type': 'application/octet-stream' }
-    const question = { method: 'POST', headers, body: bytes as Uint8Array<ArrayBuffer>, as: 'nobody' } as const
-    const answer = await this.#requests.askOne(url, '/v1/transactions?settle=true', question, (text) => {
-      const read = this.#light.readReceipt(text)
-      if ('problem' in read || read.proven.receipt.transaction !== id) throw unproven(`${url} sent a wrong receipt`)
-    })
-    return 'value' in answer ? undefined : answer
-  }
-
-  #channelTo(url: string): Promise<Channel> {
-    const known = this.#channels.get(url)
-    if (known !== undefined) return known
-    const channel = this.#dial(url)
-    const forget = (): boolean => this.#channels.delete(url)
-    this.#channels.set(url, channel)
-    channel.then(({ closed }) => closed).then(forget, () => setTimeout(forget, REDIAL_MS).unref())
-    return channel
-  }
-
-  async #dial(url: string): Promise<Channel> {
-    const settings = { headers: HEADERS, perMessageDeflate: false, maxPayload: 4 * CHANNEL_MESSAGE_BYTES_MAX }
-    const socket = new WebSocket(`${url.replace(/^http/, 'ws')}/v1/channel`, { ...settings, ...socketOptions() })
-    this.#sockets.add(socket)
-    socket.once('close', () => this.#sockets.delete(socket))
-    return await Channel.connect(
-      socket as unknown as WebSocketLike,
-      url,
-      this.#light,
-      this.#context.sha256,
-      this.#requests,
-    )
-  }
-}
-
-/** An attempt without an answer. Unless its cause shows that nothing was sent, the voter may have the transaction. */
-function silence(url: string, cause?: unknown): FailedAttempt {
-  return { url, error: new EtalonError('client/unreachable', `${url} does not answer`, { cause }), elsewhere: true }
 }

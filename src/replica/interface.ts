@@ -14,7 +14,7 @@ import type { ScrubStatus } from './options.js'
 import type { HealthState } from './status/health.js'
 import type { Latency } from './status/latencies.js'
 import type { LeaderChange } from './status/leader-changes.js'
-import type { ObserverStatus, ObserverSummary } from './status/observer-status.js'
+import type { ForwardingTarget, ObserverStatus, ObserverSummary } from './status/observer-status.js'
 
 /** A replica as the API and other programs use it. */
 
@@ -35,7 +35,8 @@ export interface Refusal {
 
 /** Passes an observer's transactions on to the voters. */
 export interface Forwarder {
-  /** Why the last transaction reached no voter, if it did not. */
+  readonly targets: readonly ForwardingTarget[]
+  /** Why it can reach no voter, if it cannot. */
   readonly problem: string | undefined
   /** Resolves to nothing once a voter proves that the transaction is final, or it is no longer awaited. */
   forward(transaction: Transaction, settles: boolean, isAwaited: () => boolean): Promise<Refusal | undefined>
@@ -89,6 +90,8 @@ export interface ReplicaStatus extends CoreStatus {
   readonly clockAheadMs: number
   /** Connected peers, apart from observers. */
   readonly connected: readonly ReplicaId[]
+  /** Why the network may have final blocks that this replica lacks. Absent while it keeps up. */
+  readonly stale?: string
   /** Present if this replica is an observer. */
   readonly observer?: ObserverStatus
   /** The observers that may connect to this replica. */

@@ -1,5 +1,6 @@
 import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
+import { createServer, request } from 'node:http'
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
 import { WebSocketServer } from 'ws'
 import { EtalonClient, encodeCall } from '../../src/client/index.js'
@@ -7,9 +8,11 @@ import { NetworkClock } from '../../src/client/network-clock.js'
 import { logbook } from '../../src/contracts/index.js'
 import { FORWARD_WAIT_MS_MAX, VoterForwarder } from '../../src/node/forwarder.js'
 import { freePorts } from '../../src/node/local-ports.js'
+import { FORWARDED_REQUESTS_MAX } from '../../src/node/voter-link.js'
+import { checkVoter } from '../../src/node/voter-reach.js'
 import { decodeChannelRequest, encodeChannelAnswer } from '../../src/protocol/codec/channel.js'
 import { inProcess, lastJson } from '../cli/support.js'
-import { silent } from '../support/in-process.js'
+import { silent, until } from '../support/in-process.js'
 import { RealObserver } from '../support/real-observer.js'
 
 const entry = { category: 'c', subject: 's', payload: 'p' }
@@ -43,6 +46,33 @@ async function faultyVoter(given?, onTransaction?) {
   onTestFinished(() => server.close())
   const received = ({ bytes }) => messages.some((it) => it.includes(bytes))
   return { url: `http://127.0.0.1:${server.address().port}`, headers, received }
+}
+
+/** Starts a reverse proxy for the first voter that passes no WebSocket. `intercept` returns true to take a request. */
+async function httpProxy(intercept = (_question, _answer) => false) {
+  const paths = []
+  const server = createServer((question, answer) => {
+    paths.push(question.url)
+    if (intercept(question, answer)) return
+    const { upgrade, connection, ...headers } = question.headers
+    const passed = request(observer.voters[0] + question.url, { method: question.method, headers })
+    question.pipe(passed.on('response', (it) => it.pipe(answer.writeHead(it.statusCode, it.headers))))
+  })
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  onTestFinished(() => void server.close().closeAllConnections())
+  return { url: `http://127.0.0.1:${server.address().port}`, paths }
+}
+
+const readOnly = ({ method }, answer) => method === 'POST' && Boolean(answer.writeHead(403).end())
+
+/** Returns a forwarder outside a replica, and a function that forwards a new transaction with it. */
+function forwarderTo(urls) {
+  const modules = { clock: manualClock(), logger: silent, counters: { add: () => undefined } }
+  const forwarder = new VoterForwarder(urls, observer.network.get(0).context, modules)
+  onTestFinished(() => forwarder.close())
+  const client = observer.client(observer.voters)
+  const forward = async () => forwarder.forward(await client.encode('logbook', 'append', entry), false, () => true)
+  return { forwarder, forward, clock: modules.clock }
 }
 
 /** Returns a clock that stands still until the test advances it. */
@@ -176,13 +206,88 @@ it.each([
   ['forwards to itself', () => [observer.url], 'does not forward for observers', 1],
   ['reaches no voter', () => [dead], 'does not answer', 1],
 ])('explains that it %s', async (_, forwardTo, why, warnings) => {
-  await observer.launch(forwardTo())
+  await observer.launch([])
   observer.warnings.length = 0
+  observer.reload(forwardTo())
   for (const transaction of [await signed(), await signed()])
     expect(await post(transaction)).toMatchObject({ code: 'replica/following', detail: expect.stringContaining(why) })
   expect(observer.warnings.filter((text) => text.startsWith('cannot forward'))).toHaveLength(warnings)
   const health = await (await fetch(`${observer.url}/v1/health`)).json()
   expect('forwardingProblem' in health.observer).toBe(warnings > 0)
+})
+
+it('forwards over HTTP where WebSocket fails, and tries a channel again later', async () => {
+  const { url, paths } = await httpProxy()
+  const { forward, clock } = forwarderTo([url])
+  expect([await forward(), await forward()]).toEqual([undefined, undefined])
+  expect(paths).toEqual(['/v1/channel', '/v1/transactions', '/v1/transactions'])
+  clock.advance(5_000)
+  expect(await forward()).toBeUndefined()
+  await until(() => paths.lastIndexOf('/v1/channel') > 0, 'a second dial')
+})
+
+it("forwards through the dispatcher of fetch, where Node's proxy settings take effect", async () => {
+  const { url, paths } = await httpProxy()
+  const key = Symbol.for(`undici.globalDispatcher.${Number.parseInt(process.versions.undici, 10) >= 8 ? 2 : 1}`)
+  const direct = globalThis[key]
+  const unreachable = await faultyVoter('identity/revoked')
+  globalThis[key] = {
+    dispatch: (it, handler) => direct.dispatch(it.origin === unreachable.url ? { ...it, origin: url } : it, handler),
+  }
+  onTestFinished(() => void Reflect.set(globalThis, key, direct))
+  expect(await forwarderTo([unreachable.url]).forward()).toBeUndefined()
+  expect([paths, unreachable.headers]).toEqual([['/v1/transactions'], []])
+})
+
+it("does not pass a proxy's refusal on as a voter's", async () => {
+  const { forward, forwarder } = forwarderTo([(await httpProxy(readOnly)).url])
+  expect(await forward()).toMatchObject({ code: 'replica/following', detail: expect.stringContaining('status 403') })
+  expect(forwarder.problem).toContain('status 403')
+})
+
+it('limits its requests to a voter that does not answer them', async () => {
+  const { url, paths } = await httpProxy(({ method }) => method === 'POST')
+  const { forward } = forwarderTo([url])
+  for (let i = 0; i < FORWARDED_REQUESTS_MAX; i++) void forward()
+  await until(() => paths.length === FORWARDED_REQUESTS_MAX + 1, 'the dial and the requests have arrived')
+  expect(await forward()).toMatchObject({ code: 'replica/busy' })
+})
+
+it('accepts only a voter of its network that takes submissions', async () => {
+  await observer.launch([])
+  const { network } = observer.network.get(0).context.genesis
+  const problem = async (url, name = network) => (await checkVoter(url, name)).problem
+  expect(await problem(`${observer.voters[0]}/`)).toBeUndefined()
+  expect(await problem(observer.voters[0], 'other')).toContain('another network')
+  expect(await problem(observer.url)).toContain('is an observer')
+  expect(await problem((await httpProxy(readOnly)).url)).toContain('HTTP status 403')
+})
+
+it('reports unreachable voters before any client notices, and uses new addresses after a reload', async () => {
+  const [voter] = observer.voters
+  const node = await observer.start([dead, voter])
+  await until(() => node.replica.status().observer.forwardTo[0].problem !== undefined, 'the first check')
+  const reports = async () => {
+    const status = await inProcess('status', '--url', observer.url)
+    const { findings } = lastJson(await inProcess('doctor', observer.path('config.json'), '--json'))
+    return { status, finding: findings.find(({ what }) => what === 'forwarding') }
+  }
+  expect(await reports()).toMatchObject({
+    status: { stdout: expect.stringContaining(`cannot forward to a voter: ${dead} does not answer`) },
+    finding: { isGood: true, isWarning: true, text: expect.stringMatching(`^1 of 2 .*${dead}`) },
+  })
+  expect(await (await fetch(`${observer.url}/metrics`)).text()).toContain(
+    `voter_reachable{url="${dead}"} 0\netalon_observer_voter_reachable{url="${voter}"} 1\n`,
+  )
+
+  observer.warnings.length = 0
+  observer.reload([dead])
+  expect(await reports()).toMatchObject({ status: { exit: 1 }, finding: { isGood: false } })
+  expect(await post(await signed())).toMatchObject({ code: 'replica/following' })
+  observer.reload([voter])
+  expect(await post(await signed())).toMatchObject({ status: 200 })
+  expect(node.replica.status().observer).not.toHaveProperty('forwardingProblem')
+  expect(observer.warnings).not.toContain('these changed options need a restart')
 })
 
 it('serves proofs, blocks, an export and a backup', async () => {

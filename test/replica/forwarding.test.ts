@@ -9,6 +9,7 @@ it('forwards only while it is an observer, and holds a limited number of bytes',
   const forwarded = []
   let isHung = false
   const forwarder = {
+    targets: [{ url: 'http://voter' }],
     problem: undefined,
     async forward(transaction) {
       forwarded.push(transaction.bytes.length)

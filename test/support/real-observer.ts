@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { nativeSuite } from '../../src/base/crypto/native.js'
 import { EtalonClient } from '../../src/client/index.js'
 import { readConfig } from '../../src/node/config/config.js'
+import { LiveOptions } from '../../src/node/config/live-options.js'
 import { type NodeParts, startNode } from '../../src/node/create-node.js'
 import { freePorts } from '../../src/node/local-ports.js'
 import { inProcess } from '../cli/support.js'
@@ -17,6 +18,8 @@ export class RealObserver {
   readonly warnings: string[] = []
   node: NodeParts | undefined
   #forwardTo: readonly string[] = []
+  #live: LiveOptions | undefined
+  readonly #logger = { ...silent, level: 'warn', warn: (_: object, text: string) => void this.warnings.push(text) }
 
   private constructor(network: RealNetwork, port: number) {
     this.network = network
@@ -56,14 +59,24 @@ export class RealObserver {
   /** Starts the observer, unless it already runs with these addresses. */
   async launch(forwardTo: readonly string[]) {
     if (this.node !== undefined && String(forwardTo) === String(this.#forwardTo)) return this.node
-    this.#forwardTo = forwardTo
     await this.node?.stop()
+    const config = readConfig(this.#configure(forwardTo))
+    this.#live = new LiveOptions(config)
+    this.node = await startNode(config, { logger: this.#logger, live: this.#live })
+    return this.node
+  }
+
+  /** Changes the addresses of the running observer. */
+  reload(forwardTo: readonly string[]) {
+    this.#live?.reload(this.#configure(forwardTo), this.#logger)
+  }
+
+  #configure(forwardTo: readonly string[]) {
+    this.#forwardTo = forwardTo
     const path = this.path('config.json')
     const config = JSON.parse(readFileSync(path, 'utf8'))
     writeFileSync(path, JSON.stringify({ ...config, verifyWorkers: 0, observer: { forwardTo } }))
-    const logger = { ...silent, warn: (_: object, message: string) => void this.warnings.push(message) }
-    this.node = await startNode(readConfig(path), { logger })
-    return this.node
+    return path
   }
 
   client(urls = [this.url], admin = 0) {

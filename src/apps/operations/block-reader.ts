@@ -2,7 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { nativeSuite } from '../../base/crypto/native.js'
 import { EtalonError } from '../../base/errors.js'
 import { BlockStream, type BlocksOptions, LIMITED_MS_MAX, RETRY_MS } from '../../client/block-stream.js'
-import { Blocks } from '../../client/blocks.js'
+import { Blocks, type Tip } from '../../client/blocks.js'
 import { gather } from '../../client/gather.js'
 import { LightClient, type ViewLinkDocument } from '../../client/index.js'
 import { type RequestOptions, Requests, readJson } from '../../client/requests.js'
@@ -28,15 +28,16 @@ export class BlockReader {
     this.#linked = new LightClient(genesis, nativeSuite)
   }
 
-  /** Returns the newest block, if there is one. @throws EtalonError `client/unreachable` */
-  newest(): Promise<ProvenBlockDocument | undefined> {
-    return this.#patiently(() => this.#blocks.newest())
+  /** Returns the newest block, and whether the network may have newer ones. @throws EtalonError `client/unreachable` */
+  tip(): Promise<Tip> {
+    return this.#patiently(() => this.#blocks.tip())
   }
 
   /** Returns the heights that the replicas have together. @throws EtalonError `client/unreachable` */
   async range(): Promise<BlockRange> {
-    const finalized = (await this.newest())?.height ?? 0
-    if (finalized === 0) return { oldest: 1, finalized }
+    const { block, stale } = await this.tip()
+    const finalized = block?.height ?? 0
+    if (finalized === 0) return { oldest: 1, finalized, stale }
     const { urls } = this.#requests
     const edges = await gather(
       urls,
@@ -52,10 +53,10 @@ export class BlockReader {
     )
     const oldest = edges.length === 0 ? 1 : Math.min(...edges.map(({ height }) => height))
     const silent = urls.filter((url) => !edges.some((edge) => edge.url === url))
-    if (oldest === 1 || silent.length === 0) return { oldest, finalized }
+    if (oldest === 1 || silent.length === 0) return { oldest, finalized, stale }
     const message = `the blocks below ${oldest} may still be at ${silent.join(', ')}, which gave no usable answer`
     const remedy = `Try again when all replicas are responding. To skip those blocks, use --from ${oldest}.`
-    return { oldest, finalized, doubt: new EtalonError('client/unreachable', message, { remedy }) }
+    return { oldest, finalized, stale, doubt: new EtalonError('client/unreachable', message, { remedy }) }
   }
 
   /** The same as `client.blocks`. */
@@ -109,4 +110,6 @@ export interface BlockRange {
   readonly finalized: Height
   /** Set if a replica that did not answer may have older blocks. */
   readonly doubt?: EtalonError
+  /** Set if the network may have newer blocks, because every replica that answered is behind or cut off. */
+  readonly stale?: EtalonError | undefined
 }

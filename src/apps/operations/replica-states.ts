@@ -21,7 +21,7 @@ export interface SilentMember extends Member {
 export interface ReplicaState
   extends Partial<Releases>,
     Pick<ReplicaStatus, 'replica' | 'organization' | 'health' | 'problem' | 'waiting' | 'connected' | 'twins'>,
-    Pick<ReplicaStatus, 'sandboxProblem' | 'history' | 'observer' | 'observers' | 'queued'>,
+    Pick<ReplicaStatus, 'sandboxProblem' | 'history' | 'stale' | 'observer' | 'observers' | 'queued'>,
     Pick<ReplicaStatus, 'executed' | 'finalized' | 'oldest' | 'view' | 'regency' | 'leader' | 'bounds'> {
   readonly network: string
   readonly peers: readonly Member[]
@@ -88,4 +88,5 @@ export function healthOf({ health, observer, silent }: ReplicaState): string {
   return silent === 'following' ? 'follows' : 'abstains'
 }
 
-const isServing = ({ quorum, advice }: ReplicaState): boolean => quorum === 'present' && advice === undefined
+const isServing = ({ quorum, advice, observer, stale }: ReplicaState): boolean =>
+  quorum === 'present' && (advice ?? stale ?? observer?.forwardingProblem) === undefined

@@ -1,5 +1,6 @@
 import { FIRST_RELEASE, RELEASE } from '../../base/release.js'
 import type { Finding } from '../../node/checkup/finding.js'
+import { forwardingFindings } from '../../node/checkup/forwarding-checkup.js'
 import { peerFinding } from '../../node/checkup/peer-checkup.js'
 import { sandboxFindings } from '../../node/checkup/sandbox-test.js'
 import type { Member, ReplicaState } from './replica-states.js'
@@ -25,7 +26,13 @@ const BUSY: Finding = {
 export const runningFindings = (status: Status | 'busy'): readonly Finding[] =>
   status === 'busy'
     ? [BUSY]
-    : [connections(status), ...replicaFindings(status), ...ownSandbox(status), ...releaseFindings(status)]
+    : [
+        connections(status),
+        ...forwardingFindings(status.observer?.forwardTo),
+        ...replicaFindings(status),
+        ...ownSandbox(status),
+        ...releaseFindings(status),
+      ]
 
 const ownSandbox = ({ sandboxProblem, contractVersions = [] }: Status): readonly Finding[] =>
   sandboxFindings(sandboxProblem, contractVersions.some(isDeployed))
@@ -39,9 +46,17 @@ function connections({ observer, peers, votesNeeded }: Status): Finding {
   })
 }
 
-function replicaFindings({ advice, clockAheadMs, health, organization, problem, replica }: Status): readonly Finding[] {
+function replicaFindings({
+  advice,
+  clockAheadMs,
+  health,
+  organization,
+  problem,
+  replica,
+  stale,
+}: Status): readonly Finding[] {
   const name = `replica ${replica} of ${organization}`
-  const trouble = problem ?? advice
+  const trouble = problem ?? advice ?? stale
   const isClockRight = Math.abs(clockAheadMs) <= CLOCK_AHEAD_MS_MAX
   const difference = `${(Math.abs(clockAheadMs) / 1_000).toFixed(1)} s ${clockAheadMs < 0 ? 'behind' : 'ahead of'}`
   return [

@@ -9,10 +9,18 @@ import type { StampFolder } from './folder.js'
 
 /** Keeps the header and the certificate of each final block. Replicas hold different certificates, and prune them. */
 
+interface BlockRange {
+  readonly oldest: Height
+  readonly finalized: Height
+  /** Set if a replica that did not answer may have older blocks. */
+  readonly doubt?: EtalonError
+  /** Set if the network may have newer blocks. */
+  readonly stale?: EtalonError | undefined
+}
+
 /** Verified blocks. */
 export interface Network {
-  /** `doubt` is set if a replica that did not answer may have older blocks. */
-  range(): Promise<{ readonly oldest: Height; readonly finalized: Height; readonly doubt?: EtalonError }>
+  range(): Promise<BlockRange>
   blocks(from: Height, to: Height): AsyncIterable<ProvenBlockDocument>
   /** Returns the links from one view to a later one that a returned block belongs to. */
   links(after: ViewId, to: ViewId): readonly ViewLinkDocument[]
@@ -23,14 +31,25 @@ const SEGMENT_BLOCKS = 2_048
 /**
  * Adds the blocks that are final now. What it has read before an error is kept.
  * @param stamped number of the last segment that must not change
- * @throws EtalonError those of the network, and `timestamp/forked`
+ * @throws EtalonError those of the network, `timestamp/forked`, and `read/behind` if there may be newer blocks
  */
 export async function collect(folder: StampFolder, network: Network, stamped: number, logger: Logger): Promise<void> {
+  const range = await network.range()
+  await keepHeaders(folder, network, range, stamped, logger)
+  if (range.stale !== undefined) throw range.stale
+}
+
+async function keepHeaders(
+  folder: StampFolder,
+  network: Network,
+  { oldest, finalized, doubt }: BlockRange,
+  stamped: number,
+  logger: Logger,
+): Promise<void> {
   let number = Math.max(folder.segments.last(), stamped)
   // The blocks of a damaged segment at the end are read again, into a new one.
   const [readable, open] = folder.segments.newest(number)
   const last = open?.blocks.at(-1)
-  const { oldest, finalized, doubt } = await network.range()
   if (finalized === 0) return
   const links = await linksUpTo(network, finalized)
   // The replicas that answered are behind.

@@ -22,9 +22,10 @@ all its receipts, so no replica can invent, change or omit an event.`,
   )
   .action(async (options) => {
     const reader = new BlockReader(genesisOf(options), urlsOf(options), optionalReader(options))
-    const { oldest, finalized, doubt } = await reader.range()
+    const { oldest, finalized, doubt, stale } = await reader.range()
     const follow = options.follow === true
     if (doubt !== undefined && !follow && options.from === undefined) say(doubt.message)
+    if (stale !== undefined) say(`warning: ${stale.message}`)
     const from = wholeNumber('--from', options.from, 1) ?? (follow ? finalized + 1 : oldest)
     const stop = new AbortController()
     const unlisten = onceStopped(() => stop.abort())

@@ -41,6 +41,9 @@ additional block or receipt within the range. Files of successive ranges can be 
 With --format, the blocks become tables for SQL (docs/how-to/query-with-sql.md). Run the command again to add the newer
 blocks, or to continue after an interruption.
 
+If every replica that answers is behind or cut off, the command writes the blocks that they have, and then fails with
+read/behind unless you passed --to.
+
 A data folder is only read. The export of a ledger of release 138621a also contains its transactions and its state.`,
   )
 
@@ -85,7 +88,8 @@ async function writeRange(source: BlockSource, options: Options & { readonly out
   if (options.unproven !== undefined && source.unproven === undefined) {
     throw usage('--unproven needs the data folder of release 138621a', 'Omit it. Later ledgers hold only final blocks.')
   }
-  const { oldest, older = [], finalized, doubt } = await source.range()
+  const { oldest, older = [], finalized, doubt, stale } = await source.range()
+  if (stale !== undefined && (finalized === 0 || Number(options.to ?? options.from) > finalized)) throw stale
   if (doubt !== undefined && options.from === undefined) throw doubt
   const from = wholeNumber('--from', options.from, 1, Math.max(1, finalized)) ?? oldest
   const to = wholeNumber('--to', options.to, 1, Math.max(1, finalized)) ?? finalized
@@ -105,6 +109,7 @@ async function writeRange(source: BlockSource, options: Options & { readonly out
   printResult(options.json, { file: out, from, to, ...written }, card(`exported to ${out}`, rows))
   if (stateKeys === undefined) await explainState(source, finalized, options.unproven)
   else if (options.unproven !== undefined) say(`${options.unproven} was not written, because all blocks are final`)
+  if (stale !== undefined && options.to === undefined) throw stale
 }
 
 /**

@@ -54,6 +54,7 @@ export const status = reading('status')
       table,
       ...observerLines(rows),
       ...historyLines(statesIn(rows)),
+      ...statesIn(rows).flatMap(connectionWarnings),
       ...limits,
       ...addedLines(rows),
       ...budgetLines(rows),
@@ -94,6 +95,15 @@ function observerLines(rows: readonly Row[]): readonly string[] {
   const count = (list: typeof served): number => new Set(list.map(({ replica }) => replica)).size
   const total = `observers: ${count(served.filter(({ connected }) => connected))} of ${count(served)} connected`
   return served.length === 0 ? lags : [...lags, total]
+}
+
+/** Says if a replica is behind or cut off, and which voters an observer cannot forward to. */
+function connectionWarnings({ observer, replica, stale }: ReplicaState): readonly string[] {
+  const problems = (observer?.forwardTo ?? []).flatMap(({ problem }) => problem ?? [])
+  return [
+    ...(stale === undefined ? [] : [`warning: replica ${replica} may be behind the network: ${stale}`]),
+    ...problems.map((problem) => `warning: observer ${replica} cannot forward to a voter: ${problem}`),
+  ]
 }
 
 /** Organizations that the text names with their bytes. `--json` has all. */
@@ -153,6 +163,7 @@ function reasons(rows: readonly Row[]): readonly string[] {
       const { organization, quorum, voting, votesNeeded } = row.status
       const health = healthOf(row.status)
       if (health === 'abstains') return `${organization} is not voting`
+      if (row.status.observer?.forwardingProblem !== undefined) return `the observer of ${organization} cannot forward`
       if (health === 'observes') return `the observer of ${organization} is not keeping up`
       if (health !== 'running')
         return `${organization} ${health === 'halted' || health === 'stopped' ? 'has ' : ''}${health}`

@@ -1,6 +1,7 @@
 import cors from '@fastify/cors'
 import rateLimit from '@fastify/rate-limit'
 import type { FastifyInstance } from 'fastify'
+import { STALE_HEADER } from '../../protocol/codec/stale-header.js'
 import { PROBES } from './health.js'
 import { type ApiModules, type ApiOptions, clientNamed } from './modules.js'
 import { ProblemError } from './problems.js'
@@ -16,7 +17,8 @@ export const REQUESTS_PER_SECOND_MAX = 2_000
 export async function registerAccess(app: FastifyInstance, options: ApiOptions, modules: ApiModules): Promise<void> {
   const { origins = [], requestsPerSecond = REQUESTS_PER_SECOND_MAX } = options
   // Without this, browsers let no page of another site read an answer.
-  if (origins.length > 0) await app.register(cors, { origin: [...origins], exposedHeaders: ['retry-after'] })
+  if (origins.length > 0)
+    await app.register(cors, { origin: [...origins], exposedHeaders: ['retry-after', STALE_HEADER] })
   await app.register(rateLimit, {
     timeWindow: 1_000,
     store: RequestCounts,

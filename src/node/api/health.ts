@@ -21,10 +21,11 @@ export function healthRoutes(app: FastifyInstance, modules: ApiModules): void {
     '/v1/ready',
     { schema: { summary: 'Returns 200 while the replica can serve clients, otherwise 503 with the reason' } },
     async (_request, reply) => {
-      const { healthy, health, problem, advice, voting, votesNeeded } = healthOf(modules)
+      const { healthy, health, problem, advice, stale, voting, votesNeeded } = healthOf(modules)
       if (healthy) return { ready: true }
       const fact = health === 'running' ? `${voting} of ${votesNeeded} needed replicas vote.` : `It is ${health}.`
-      return reply.code(503).send({ ready: false, reason: problem ?? advice ?? fact })
+      const behind = stale && `This replica may be behind the network: ${stale}.`
+      return reply.code(503).send({ ready: false, reason: problem ?? advice ?? behind ?? fact })
     },
   )
 
@@ -43,7 +44,7 @@ export function healthRoutes(app: FastifyInstance, modules: ApiModules): void {
 }
 
 function healthOf({ replica, context }: ApiModules) {
-  const { health, problem, sandboxProblem, connected, observer, queued } = replica.status()
+  const { health, problem, sandboxProblem, connected, observer, queued, stale } = replica.status()
   const { voting, needed, silent, ...more } = replica.network()
   const behind = blocksBehind(replica)
   // Within the window, a replica still votes on the open heights. An observer is judged by its lag instead.
@@ -51,7 +52,7 @@ function healthOf({ replica, context }: ApiModules) {
   const advice =
     more.advice ?? (isFarBehind ? `This replica catches up: it is ${behind} blocks behind the others.` : undefined)
   return {
-    healthy: health === 'running' && problem === undefined && more.quorum === 'present' && advice === undefined,
+    healthy: health === 'running' && more.quorum === 'present' && (problem ?? advice ?? stale) === undefined,
     health,
     problem,
     sandboxProblem,
@@ -61,6 +62,7 @@ function healthOf({ replica, context }: ApiModules) {
     votesNeeded: needed,
     silent,
     behind,
+    stale,
     queued,
     observer,
     ...more,

@@ -24,6 +24,7 @@ export function metricsOf(modules: ApiModules, tls?: TlsCertificate): Metrics {
   peerGauges(registry, modules)
   organizationGauges(registry, modules)
   historyGauges(registry, modules)
+  forwardingGauge(registry, modules)
   certificateGauge(registry, tls)
   for (const [family, help] of Object.entries(COUNTER_FAMILIES)) counter(registry, modules, family, help)
   allCounters(registry, modules)
@@ -73,6 +74,20 @@ function certificateGauge(registry: Registry, tls: TlsCertificate | undefined): 
     registers: [registry],
     collect() {
       if (tls !== undefined) this.set({ certificate: 'api' }, tls.expirySeconds)
+    },
+  })
+}
+
+function forwardingGauge(registry: Registry, { replica }: ApiModules): void {
+  new Gauge({
+    name: 'etalon_observer_voter_reachable',
+    help: '1 while an observer can reach the voter at an address in `observer.forwardTo`',
+    labelNames: ['url'],
+    registers: [registry],
+    collect() {
+      this.reset()
+      for (const { url, problem } of replica.status().observer?.forwardTo ?? [])
+        this.set({ url }, Number(problem === undefined))
     },
   })
 }
@@ -131,6 +146,9 @@ function replicaGauges(registry: Registry, { replica }: ApiModules): void {
       const lagMs = status().observer?.lagMs
       return lagMs === undefined ? undefined : lagMs / 1_000
     },
+  )
+  gauge('stale', '1 while the replica is behind or cut off, so that its readers may miss final blocks', () =>
+    Number(status().stale !== undefined),
   )
   gauge('voting_replicas', 'Voting replicas, as seen by this replica', () => replica.network().voting)
   gauge('votes_needed', 'Votes needed to finalize a block', () => replica.network().needed)

@@ -34,7 +34,8 @@ const TAGS = {
 
 const receipt = object({ format: { const: 'etalon-receipt-1' } })
 const proof = { header: text, certificate: { type: ['object', 'null'] } }
-const observer = object({}, { lagMs: count, executedFrom: count, forwardingProblem: text })
+const forwardTo = listOf(object({ url: text }, { problem: text }))
+const observer = object({}, { lagMs: count, executedFrom: count, forwardingProblem: text, forwardTo })
 const observers = listOf(object({ replica: count, organization: text, connected: flag }, { finalized: count }))
 const READ = ['api/unauthorized', 'read/behind', 'state/not-final', 'replica/busy']
 const SUBMIT = [
@@ -187,7 +188,7 @@ const ANSWERS: Readonly<Record<string, Answer<keyof typeof TAGS>>> = {
     tag: 'Operation',
     schema: object(
       { replica: count, organization: text, network: text, health: text, view: count, finalized: count },
-      { observer, observers },
+      { stale: text, observer, observers },
     ),
   },
   'get /v1/snapshots': {
@@ -204,7 +205,7 @@ const ANSWERS: Readonly<Record<string, Answer<keyof typeof TAGS>>> = {
     tag: 'Operation',
     schema: object(
       { healthy: flag, health: text, voting: count, votesNeeded: count, quorum: text },
-      { problem: text, observer },
+      { problem: text, stale: text, observer },
     ),
     also: { 503: 'The replica does not work, is far behind, or too few replicas vote' },
   },

@@ -13,6 +13,7 @@ import { answerUnknownRoutes } from './not-found.js'
 import { asForwarded, type Problem, ProblemError, problem, reportedProblem } from './problems.js'
 import { TrustedProxies } from './proxies.js'
 import { registerRoutes } from './routes.js'
+import { markStaleAnswers, markStaleProblem } from './stale-answers.js'
 import { TlsCertificate } from './tls-certificate.js'
 
 export interface Api {
@@ -64,8 +65,9 @@ export async function createApi(options: ApiOptions, modules: ApiModules): Promi
     }
   })
   app.setErrorHandler((error: FastifyError, request, reply) =>
-    send(reply, { ...problemOf(error, request, modules), ...observerMark(modules) }),
+    send(reply, { ...markStaleProblem(reply, problemOf(error, request, modules), modules), ...observerMark(modules) }),
   )
+  markStaleAnswers(app, modules)
   answerUnknownRoutes(app)
   const gate = new HeightGate(modules.replica, modules.ledger)
   await registerAccess(app, options, modules)

@@ -18,9 +18,11 @@ import { checkIdentity, loadViews } from '../startup/identity.js'
 import { replicaInfo } from '../startup/replica-info.js'
 import { refuseUnreadable } from '../startup/run-note.js'
 import { configuredRuntime, openConfiguredLedger } from '../storage/configured-ledger.js'
+import { checkVoter } from '../voter-reach.js'
 import { checkCertificate } from './certificate-checkup.js'
 import { deploymentFindings } from './deployment-checkup.js'
 import type { Finding } from './finding.js'
+import { forwardingFindings } from './forwarding-checkup.js'
 import { checkReads } from './open-reads.js'
 import { checkPeers } from './peer-checkup.js'
 import { platformFindings } from './platform-checkup.js'
@@ -62,8 +64,11 @@ export async function checkMachine(
 export async function checkStart(config: NodeConfig, freeBytesMin: number): Promise<readonly Finding[]> {
   const { finding, views, isLocked, hasCode } = await readLedger(config)
   const machine = await checkMachine(config, freeBytesMin, views, hasCode)
+  const { forwardTo = [] } = config.observer ?? {}
+  const voters = await Promise.all(forwardTo.map((url) => checkVoter(url, config.genesisDocument.network)))
+  const peers = [await checkPeers(config, views), ...forwardingFindings(voters)]
   // The process that holds the ledger also holds the ports.
-  return [...machine, finding, await checkPeers(config, views), ...(isLocked ? [] : [await checkPorts(config)])]
+  return [...machine, finding, ...peers, ...(isLocked ? [] : [await checkPorts(config)])]
 }
 
 interface LedgerCheck {

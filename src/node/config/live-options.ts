@@ -14,6 +14,7 @@ const LIVE = ['clients', 'logLevel', 'peers', 'api.requestsPerSecond', 'api.tls.
 export class LiveOptions {
   readonly #started: NodeConfig
   readonly #tls: TlsFiles | undefined
+  readonly #listeners: (() => void)[] = []
   #latest: NodeConfig
   #names = new Map<string, string>()
   #quotas = new Map<string, number | undefined>()
@@ -49,6 +50,11 @@ export class LiveOptions {
     return this.#quotas.get(client) ?? this.#requestsPerSecond
   }
 
+  /** Calls a listener after each successful reload. */
+  onReload(listener: () => void): void {
+    this.#listeners.push(listener)
+  }
+
   /** Reads the config file again, and logs the result. Values that cannot be used leave the old ones in force. */
   reload(path: string, logger: AdjustableLogger): void {
     let config: NodeConfig
@@ -62,6 +68,7 @@ export class LiveOptions {
     logger.level = withDefaults(config).logLevel
     this.#useClients(config)
     this.#useCertificate(config.api.tls, logger)
+    for (const listener of this.#listeners) listener()
     logger.info({ clients: this.#names.size, logLevel: logger.level }, 'reloaded the config')
     const options = needingRestart(this.#started, config).join(', ')
     if (options !== '') logger.warn({ options }, 'these changed options need a restart')
@@ -100,5 +107,7 @@ function needingRestart(started: NodeConfig, next: NodeConfig): readonly string[
 function optionsOf(config: NodeConfig): Readonly<Record<string, unknown>> {
   const { api, ...rest } = withDefaults(config)
   const ofApi = Object.entries({ ...api, tls: api.tls !== null }).map(([name, value]) => [`api.${name}`, value])
-  return { ...rest, ...Object.fromEntries(ofApi), genesis: config.genesisDocument }
+  // `observer.forwardTo` changes without a restart.
+  const observer = config.observer?.allowSnapshots === true
+  return { ...rest, ...Object.fromEntries(ofApi), observer, genesis: config.genesisDocument }
 }

@@ -69,7 +69,8 @@ function unforwardable(
     retryAfterMs: RETRY_AFTER_MS,
   })
   if (authentication.mode === 'vouched') return refusal('forwards only transactions signed with a member key')
-  if (modules.forwarder === undefined) return refusal('only serves reads, because observer.forwardTo is empty')
+  if ((modules.forwarder?.targets.length ?? 0) === 0)
+    return refusal('only serves reads, because observer.forwardTo is empty')
   return forwarded === true ? refusal('does not forward for observers: observer.forwardTo must name voters') : undefined
 }
 

@@ -5,6 +5,7 @@ import { expulsionOf } from '../expulsion.js'
 import type { CurrentCore } from '../ordering/current-core.js'
 import type { Observing } from './observing.js'
 import type { PeerStatuses } from './peer-statuses.js'
+import type { QuorumWatch } from './quorum-watch.js'
 
 interface FollowingParts {
   readonly chain: Pick<Chain, 'final'>
@@ -23,7 +24,9 @@ const ADMISSION =
 export function followingText(parts: Omit<FollowingParts, 'logger'>): string | undefined {
   const { chain, context, cores, ledger, observing, peers } = parts
   const { genesis, organization, self, views } = context
-  if (!views.isOutdated && (cores.signer !== undefined || views.isLeftBehind)) return undefined
+  if (cores.signer !== undefined && !views.isOutdated) return undefined
+  // The view and the state are those before a recovery, so they say nothing about this replica's role.
+  if (views.isLeftBehind && !views.isOutdated) return observing.isObserver ? observing.advice() : undefined
   const expelled = expulsionOf(ledger, organization)
   if (expelled !== undefined) {
     return `This replica does not vote: ${organization} was expelled at height ${expelled.height}. Stop it.`
@@ -53,14 +56,20 @@ export function followingText(parts: Omit<FollowingParts, 'logger'>): string | u
   return `This replica does not vote yet: it is not in view ${id}. It will join once the organizations have approved it: etalon org proposals --open (docs/how-to/change-replicas.md).`
 }
 
-/** Logs why this replica only follows, whenever the reason changes. */
+/** Logs why this replica only follows, whenever the reason changes, and when it falls behind. */
 export class FollowingWatch {
   #logged: string | undefined
+  #wasStale = false
 
   /** Called periodically. */
-  check(parts: FollowingParts): void {
+  check(parts: FollowingParts & { readonly quorums: Pick<QuorumWatch, 'isStarting'> }): void {
     const text = followingText(parts)
     if (text !== undefined && text !== this.#logged) parts.logger.warn({}, text)
     this.#logged = text
+    const reason = parts.observing.staleText()
+    // The text above already explains a replica that does not vote.
+    const isStale = reason !== undefined && text === undefined && !parts.quorums.isStarting
+    if (isStale && !this.#wasStale) parts.logger.warn({ reason }, 'this replica may be behind the network')
+    this.#wasStale = isStale
   }
 }

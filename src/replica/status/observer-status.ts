@@ -6,8 +6,17 @@ export interface ObserverStatus {
   readonly lagMs?: number
   /** First height since which it has executed every block itself. Absent if the ledger of an older release cannot tell. */
   readonly executedFrom?: Height
-  /** Present if the last transaction that it tried to forward reached no voter. */
+  /** Present while it can reach none of the voters to which it forwards transactions. */
   readonly forwardingProblem?: string
+  /** The addresses in `observer.forwardTo`. */
+  readonly forwardTo?: readonly ForwardingTarget[]
+}
+
+/** A voter's address to which an observer forwards transactions. */
+export interface ForwardingTarget {
+  readonly url: string
+  /** Present while the observer cannot reach a voter there. */
+  readonly problem?: string
 }
 
 /** An observer, as another replica sees it. */

@@ -1,6 +1,7 @@
 import { defined } from '../../base/defined.js'
 import { quorumOf } from '../../consensus/index.js'
 import type { Status } from '../../protocol/codec/frame.js'
+import type { Height } from '../../protocol/types/index.js'
 import { observerId } from '../../protocol/types/observer.js'
 import type { ReplicaContext, ReplicaModules } from '../context.js'
 import type { Chain } from '../execution/staged-chain.js'
@@ -8,12 +9,13 @@ import type { ClockWatch } from '../maintenance/clock-watch.js'
 import type { ReplicaOptions } from '../options.js'
 import type { CurrentCore } from '../ordering/current-core.js'
 import type { PeerRoles } from '../ordering/peer-roles.js'
+import type { Health } from './health.js'
 import type { ObserverStatus, ObserverSummary } from './observer-status.js'
 import type { PeerStatuses } from './peer-statuses.js'
 
 /**
- * Lag of an observer behind the voters.
- * @limit ms: The observer is unhealthy.
+ * Lag of a replica behind the voters.
+ * @limit ms: It is unhealthy, and marks its answers as stale.
  */
 export const OBSERVER_LAG_MS_MAX = 5_000
 
@@ -23,11 +25,12 @@ interface ObservingModules extends Pick<ReplicaModules, 'clock' | 'ledger' | 'tr
   readonly chain: Pick<Chain, 'final'>
   readonly clocks: Pick<ClockWatch, 'networkMs'>
   readonly cores: Pick<CurrentCore, 'signer'>
+  readonly health: Pick<Health, 'state'>
   readonly peers: PeerStatuses
   readonly roles: PeerRoles
 }
 
-/** Knows whether this replica is an observer, and how well it keeps up. */
+/** Knows whether this replica is an observer, and how well it keeps up with the voters. */
 export class Observing {
   readonly #context: ReplicaContext
   readonly #modules: ObservingModules
@@ -59,20 +62,49 @@ export class Observing {
     return !this.audits || this.#options?.allowSnapshots === true
   }
 
-  /** Returns nothing if this replica is not an observer. Called at least once per second. */
+  /** Returns nothing if this replica is not an observer. */
   status(): ObserverStatus | undefined {
     if (!this.isObserver) return undefined
+    return defined({ lagMs: this.#lagMs(this.#voterHeights()), executedFrom: this.#modules.ledger.executedFrom() })
+  }
+
+  /**
+   * Explains why the network may have final blocks that this replica lacks, whether it votes or not. The text is sent
+   * as an HTTP header, so it must be ASCII. Called at least once per second.
+   */
+  staleText(): string | undefined {
+    const { views } = this.#context
+    if (this.#modules.health.state === 'halted') return 'it has halted'
+    const heights = this.#voterHeights()
+    const { n, votes } = quorumOf(views.newest.replicas.length)
+    const lagMs = this.#lagMs(heights)
+    // The voters that it does not hear could finalize blocks on their own.
+    if (lagMs === undefined || n - heights.length >= votes)
+      return `it is cut off from ${n - heights.length} of ${n} voters, or they are down`
+    if (views.isLeftBehind) return 'it is still executing the blocks before a recovery'
+    return views.isOutdated || lagMs > OBSERVER_LAG_MS_MAX ? 'it is catching up' : undefined
+  }
+
+  /** The final heights of the voters that this replica hears, including itself if it is a member. */
+  #voterHeights(): Height[] {
+    const { self, views } = this.#context
+    const own = views.newest.replicas.some(({ id }) => id === self) ? [this.#modules.chain.final] : []
+    return [...own, ...this.#heardVoters().map(({ final }) => final)]
+  }
+
+  #lagMs(heights: Height[]): number | undefined {
     const { chain, clock, clocks, ledger } = this.#modules
     // One of f + 1 voters is correct.
-    const heights = this.#heardVoters().map(({ final }) => final)
     const confirmed = heights.sort((a, b) => b - a)[quorumOf(this.#context.views.newest.replicas.length).f]
-    const executed = defined({ executedFrom: ledger.executedFrom() })
-    if (confirmed === undefined) return executed
+    if (confirmed === undefined) return undefined
     const nowMs = clock.monotonicMs()
-    if (chain.final >= confirmed) this.#levelMs = nowMs
+    if (chain.final >= confirmed) {
+      this.#levelMs = nowMs
+      return 0
+    }
     // Both are upper bounds. The first is too high under constant load, and the second after a quiet period.
     const ageMs = clocks.networkMs() - ledger.tip().header.timeMs
-    return { lagMs: Math.max(0, Math.round(Math.min(nowMs - this.#levelMs, ageMs))), ...executed }
+    return Math.max(0, Math.round(Math.min(nowMs - this.#levelMs, ageMs)))
   }
 
   /** Whether a vote has disconnected this replica. */
@@ -90,7 +122,8 @@ export class Observing {
     const seat = views.current.view.replicas.find(({ id, peerId }) => peerId === this.#peerId && id !== self)
     if (seat !== undefined)
       return `This observer was promoted. Set "replica": ${seat.id} in its config, and restart it.`
-    return lagMs <= OBSERVER_LAG_MS_MAX ? undefined : (this.prunedText() ?? 'This observer is catching up.')
+    const keepsUp = lagMs <= OBSERVER_LAG_MS_MAX && !views.isLeftBehind
+    return keepsUp ? undefined : (this.prunedText() ?? 'This observer is catching up.')
   }
 
   /** Explains why this replica cannot catch up, if it may not skip blocks that the voters no longer have. */

@@ -1,3 +1,4 @@
+import { defined } from '../../base/defined.js'
 import type { Writable } from '../../base/writable.js'
 import { differenceText } from '../execution/block-difference.js'
 import type { ReplicaStatus } from '../interface.js'
@@ -55,9 +56,10 @@ export function statusOf(parts: ReplicaParts): ReplicaStatus {
   }
   status.finalized = chain.final
   const observer = parts.observing.status()
-  const forwardingProblem = parts.forwarder?.problem
-  if (observer !== undefined)
-    status.observer = forwardingProblem === undefined ? observer : { ...observer, forwardingProblem }
+  const { problem: forwardingProblem, targets: forwardTo } = parts.forwarder ?? {}
+  if (observer !== undefined) status.observer = { ...observer, ...defined({ forwardingProblem, forwardTo }) }
+  const stale = parts.observing.staleText()
+  if (stale !== undefined) status.stale = stale
   if (latencyMs !== undefined) status.latencyMs = latencyMs
   if (parts.sandboxProblem !== undefined) status.sandboxProblem = parts.sandboxProblem
   if (pulling !== undefined) status.pulling = pulling

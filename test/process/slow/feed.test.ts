@@ -111,7 +111,7 @@ describe.skipIf(!hasPostgres)('a feed into PostgreSQL', () => {
     .map((line) => JSON.parse(line))
     .filter(({ format }) => format === 'etalon-block-1')
   const chainOf = (finalized: number, oldest = 1, list = blocks): Chain => ({
-    newest: async () => blocks[finalized - 1],
+    tip: async () => ({ block: blocks[finalized - 1] }),
     range: async () => ({ oldest }),
     async *blocks(from, to) {
       if (from < oldest) throw new EtalonError('block/pruned', 'pruned')
@@ -167,15 +167,15 @@ describe.skipIf(!hasPostgres)('a feed into PostgreSQL', () => {
 
   /** Runs a feed until the test ends. Its network stays at `tip.height`. */
   async function following(schema: string, height: number) {
-    const tip = { height, isOver: false }
+    const tip = { height, isOver: false, stale: undefined as EtalonError | undefined }
     const log: string[] = []
     const newest = async () => {
       if (tip.isOver) throw new EtalonError('feed/refused', 'the test is over')
-      return blocks[tip.height - 1]
+      return { block: blocks[tip.height - 1], stale: tip.stale }
     }
     const note = (_: object, text: string) => void log.push(text)
     const target = { url: `${postgres.url()}?application_name=${schema}`, schema, network: 'aa' }
-    const feed = new Feed({ ...chainOf(0), newest }, target, { ...quiet, info: note, warn: note })
+    const feed = new Feed({ ...chainOf(0), tip: newest }, target, { ...quiet, info: note, warn: note })
     const ended = feed.run(false).catch(({ message }) => message)
     onTestFinished(async () => {
       tip.isOver = true
@@ -184,6 +184,21 @@ describe.skipIf(!hasPostgres)('a feed into PostgreSQL', () => {
     await eventually(async () => feed.progress.position.height === height, 'the first copy')
     return { tip, log, progress: feed.progress }
   }
+
+  it('copies what a stale replica has, but reports the network as failing', async () => {
+    const stale = new EtalonError('read/behind', 'it is cut off')
+    const once = run('once', { ...chainOf(0), tip: async () => ({ block: blocks[4], stale }) })
+    await expect(once).rejects.toBe(stale)
+    expect(await heights('once')).toEqual([[1, 5, 5]])
+
+    const { tip, log, progress } = await following('stale', 10)
+    Object.assign(tip, { height: 12, stale })
+    await eventually(async () => progress.position.height === 12, 'the copy')
+    expect(progress.failing).toEqual({ network: true, database: false })
+    tip.stale = undefined
+    await eventually(async () => !progress.failing.network, 'the end of the failure')
+    expect(log).toEqual([expect.stringContaining('is away'), expect.stringContaining('is back')])
+  })
 
   it('notices a restore and a dead database while the network is quiet, and still knows its lag', async () => {
     const { tip, log, progress } = await following('quiet', 10)
@@ -236,8 +251,8 @@ describe.skipIf(!hasPostgres)('a feed into PostgreSQL', () => {
   it('tells a recovery to a lower height from a replica that is behind', async () => {
     await run('recovered', chainOf(10))
     await run('recovered', chainOf(8))
-    const newest = async () => ({ height: 8, time: '2100-01-01T00:00:00Z' })
-    await expect(run('recovered', { ...chainOf(8), newest })).rejects.toMatchObject({ code: 'feed/left-behind' })
+    const tip = async () => ({ block: { height: 8, time: '2100-01-01T00:00:00.000Z' } })
+    await expect(run('recovered', { ...chainOf(8), tip })).rejects.toMatchObject({ code: 'feed/left-behind' })
   })
 
   it.skipIf(!hasPgBouncer)('works behind PgBouncer, and ends if that refuses it', async () => {

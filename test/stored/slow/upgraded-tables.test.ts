@@ -27,7 +27,7 @@ const tablesOf = (blocks: readonly ProvenBlockDocument[]): Record<string, readon
 
 /** Returns replicas that have pruned all blocks below `oldest`. */
 const chainOf = (blocks: readonly ProvenBlockDocument[], oldest: number) => ({
-  newest: async () => blocks.at(-1),
+  tip: async () => ({ block: blocks.at(-1) }),
   range: async () => ({ oldest, finalized: blocks.length }),
   links: () => [],
   async *blocks(from: number, to: number) {

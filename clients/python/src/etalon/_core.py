@@ -31,5 +31,5 @@ class Core:
         return max(min_height, self.submissions.newest_height)
 
     def height(self) -> Steps[int]:
-        block = yield from self.reads.newest_block()
+        block = yield from self.reads.newest_block(of_network=True)
         return self.floor(0 if block is None else block.height)

@@ -12,7 +12,7 @@ from typing import Any, cast
 import httpx
 
 from ._connections import Connections
-from ._steps import Answer, Ask, Request, Sleep, Steps, T
+from ._steps import Answer, Ask, Request, Sleep, Steps, T, printable
 
 ANSWER_BYTES_MAX = 256 * 2**20
 """Size of an answer. A larger one counts as none."""
@@ -50,6 +50,10 @@ def _failed(request: Request, error: httpx.HTTPError) -> Answer:
     return Answer(request.url, failure=str(error) or type(error).__name__, was_sent=was_sent)
 
 
+def _stale(response: httpx.Response) -> str:
+    return printable(response.headers.get("etalon-stale", ""))
+
+
 def _late(request: Request) -> Answer:
     return Answer(request.url, failure=f"no answer within {request.timeout:g} s")
 
@@ -63,7 +67,7 @@ def _fetch(http: httpx.Client, request: Request, deadline: float) -> Answer:
             _append(body, chunk, deadline)
     finally:
         response.close()
-    return Answer(request.url, response.status_code, bytes(body))
+    return Answer(request.url, response.status_code, bytes(body), stale=_stale(response))
 
 
 async def _fetch_async(http: httpx.AsyncClient, request: Request, deadline: float) -> Answer:
@@ -75,7 +79,7 @@ async def _fetch_async(http: httpx.AsyncClient, request: Request, deadline: floa
             _append(body, chunk, deadline)
     finally:
         await response.aclose()
-    return Answer(request.url, response.status_code, bytes(body))
+    return Answer(request.url, response.status_code, bytes(body), stale=_stale(response))
 
 
 class _Round:

@@ -3,6 +3,7 @@
 import json
 import logging
 import re
+import time
 from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any
@@ -15,6 +16,9 @@ from .values import to_json, with_decimals
 from .verify import Block, Receipt, State
 
 _log = logging.getLogger("etalon")
+
+STALE_WAIT_SECONDS = 3
+"""Wait for a replica that is not behind or cut off, when the newest block is needed."""
 
 
 def _from(height: int) -> str:
@@ -64,18 +68,29 @@ class Reads:
         path = f"/v1/blocks/{height}/receipts{_from(height if wait else 0)}"
         return self._replicas.first(path, lambda it: self._replicas.proven(it, lambda: verify(it)))
 
-    def newest_block(self) -> Steps[Block | None]:
-        """Returns the newest proven block of the first quorum that answers, or `None` before the first block."""
+    def newest_block(self, *, of_network: bool = False) -> Steps[Block | None]:
+        """Returns the newest proven block of the first quorum that answers, or `None` before the first block.
+
+        With `of_network`, it raises `read/behind` if all replicas that answer are behind or cut off.
+        """
         replicas = self._replicas
 
         def usable(answers: list[Answer]) -> list[Answer]:
             return [it for it in answers if it.code == "block/unknown" or (not it.code and it.count("height"))]
 
-        answers = yield from replicas.ask(
-            replicas.urls,
-            "/v1/blocks/latest",
-            enough=lambda it: len(_of_voters(usable(it))) >= replicas.quorum,
-        )
+        def is_quorum(answers: list[Answer]) -> bool:
+            return sum(not it.stale for it in _of_voters(usable(answers))) >= replicas.quorum
+
+        # A replica that has just started hears no peers yet.
+        end = time.monotonic() + STALE_WAIT_SECONDS
+        while True:
+            answers = yield from replicas.ask(replicas.urls, "/v1/blocks/latest", enough=is_quorum)
+            tips = usable(answers)
+            if not (of_network and tips and all(it.stale for it in tips)):
+                break
+            if time.monotonic() >= end:
+                raise EtalonError("read/behind", tips[0].stale_text)
+            yield Sleep(0.5)
         errors = []
         for height in sorted({it.count("height") or 0 for it in usable(answers)}, reverse=True):
             try:
@@ -149,6 +164,8 @@ class Reads:
             if (answer := confirmed(answers)) is not None:
                 if answer.error is not None:
                     raise answer.error
+                if all(it.stale for it in answers if not it.code):
+                    replicas.warn_stale(answer)
                 return with_decimals(answer.document["value"])
         told = ", ".join(f"{it.url}: {_summary(it)}" for it in answers)
         raise EtalonError("client/no-quorum", f"no {replicas.witnesses} replicas gave the same answer ({told})")

@@ -1,6 +1,7 @@
 """The replicas as one client sees them: their order, the credentials that each gets, their views and their time."""
 
 import contextlib
+import logging
 import time
 from collections.abc import Callable, Sequence
 from dataclasses import replace
@@ -12,6 +13,8 @@ from ._steps import Answer, Ask, Request, Sleep, Steps, T
 from .errors import EtalonError
 from .identity import MemberKey, Token, _sign_with
 from .verify import Genesis, UnknownView, Verifier
+
+_log = logging.getLogger("etalon")
 
 FAILED_SECONDS = 60
 """An address that failed is tried last for this long."""
@@ -76,6 +79,7 @@ class Replicas:
         self._signer_failure: tuple[EtalonError, float] | None = None
         self._failed_at: dict[str, float] = {}
         self._behind_at: dict[str, float] = {}
+        self._warned_at = float("-inf")
         self._ahead_ms = 0.0
         self._time_valid_until = float("-inf")
         self._clock_base = 0.0
@@ -107,6 +111,12 @@ class Replicas:
         elif code == "read/behind":
             # In an idle network, all replicas say this to a listener. They still come before one that failed.
             self._behind_at[url] = time.monotonic()
+
+    def warn_stale(self, answer: Answer) -> None:
+        """Logs that a result rests on a replica that is behind or cut off, at most once a minute."""
+        if time.monotonic() - self._warned_at >= FAILED_SECONDS:
+            self._warned_at = time.monotonic()
+            _log.warning("%s", answer.stale_text)
 
     def request(self, url: str, path: str, body: bytes | None = None, content_type: str = "") -> Request:
         """Returns a request with the token, if this address may have it."""
@@ -155,21 +165,36 @@ class Replicas:
         body: bytes | None = None,
         is_final: Callable[[str], bool] = lambda _: False,
     ) -> Steps[T]:
-        """Asks one replica after the other, until `accept` takes an answer, or the code of an error `is_final`."""
+        """Asks one replica after the other, until `accept` takes an answer, or the code of an error `is_final`.
+
+        The answer of a replica that is behind or cut off is used only if no other has one.
+        """
         errors: dict[str, EtalonError] = {}
+        stale: list[Answer] = []
         urls, pause = self.urls, 0.0
         for attempt in range(BUSY_ROUNDS_MAX):
             if attempt > 0 and urls:
                 yield Sleep(pause)
             for url in urls:
                 [answer] = yield from self.ask([url], path, body)
+                if answer.stale:
+                    self.avoid(url)
+                    stale.append(answer)
+                    continue
                 try:
                     return (yield from accept(answer))
                 except EtalonError as error:
                     if is_final(error.code):
                         raise
                     errors[url], pause = error, max(pause, answer.retry_after)
-            urls = [url for url in urls if errors[url].code in BUSY]
+            urls = [url for url in urls if url in errors and errors[url].code in BUSY]
+        for answer in stale:
+            if all(it.code in FAILING for it in errors.values()) or answer.error is None:
+                self.warn_stale(answer)
+            try:
+                return (yield from accept(answer))
+            except EtalonError as error:
+                errors[answer.url] = error
         raise most_telling(list(errors.values()))
 
     def proven(self, answer: Answer, verify: Callable[[], T]) -> Steps[T]:

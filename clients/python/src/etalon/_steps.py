@@ -26,7 +26,7 @@ class Request:
     """`None` for GET."""
 
 
-def _printable(text: str) -> str:
+def printable(text: str) -> str:
     return "".join(it if it.isprintable() else ascii(it)[1:-1] for it in text[:TEXT_LENGTH_MAX])
 
 
@@ -43,6 +43,8 @@ class Answer:
     """False only if there never was a connection."""
     proxy: str = ""
     """The variable of the environment that sets a proxy for the address."""
+    stale: str = ""
+    """Why the replica may lack final blocks, if it says so."""
 
     @cached_property
     def document(self) -> dict[str, Any]:
@@ -64,13 +66,13 @@ class Answer:
             return None
         hint = self.proxy and f" ({self.proxy} sets a proxy for this address; NO_PROXY can exempt it)"
         if self.status == 0:
-            return EtalonError("client/unreachable", f"{self.url} did not answer: {_printable(self.failure)}{hint}")
+            return EtalonError("client/unreachable", f"{self.url} did not answer: {printable(self.failure)}{hint}")
         code, detail, remedy = (self.document.get(name) for name in ("code", "detail", "remedy"))
         if not isinstance(code, str) or not isinstance(detail, str):
             return EtalonError("client/unexpected-answer", f"{self.url} answered with the status {self.status}{hint}")
-        error = EtalonError(_printable(code), _printable(detail))
+        error = EtalonError(printable(code), printable(detail))
         if not error.remedy and isinstance(remedy, str):
-            error.remedy = _printable(remedy)
+            error.remedy = printable(remedy)
         return error
 
     @property
@@ -81,6 +83,10 @@ class Answer:
     def is_observer(self) -> bool:
         """An observer marks its answers, which must not be counted."""
         return self.document.get("observer") is not None
+
+    @property
+    def stale_text(self) -> str:
+        return f"{self.url} may be behind the network: {self.stale}"
 
     @property
     def retry_after(self) -> float:

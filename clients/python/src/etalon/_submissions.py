@@ -126,6 +126,8 @@ class Submissions:
             receipt = yield from self.outcome(transaction)
         except OutcomeUnknownError as unknown:
             refusals = (it.code for it in errors.values() if it.code not in TRANSIENT or it.code in _DECLINED)
+            if isinstance(cause := unknown.__cause__, EtalonError) and cause.code == "read/behind":
+                told += f"; {cause.message}"
             raise OutcomeUnknownError(transaction, told, next(refusals, None)) from unknown
         if receipt is None:
             expired = EtalonError("transaction/expired", f"{transaction.id} was not executed before it expired: {told}")
@@ -151,6 +153,8 @@ class Submissions:
         settlers = self._targets() if has_expired else []
         while (later := (yield from self._reads.newest_block())) is None or later.time_ms <= transaction.valid_until_ms:
             if not settlers:
+                # Raises the reason if the replicas cannot know of a later block.
+                yield from self._reads.newest_block(of_network=True)
                 raise OutcomeUnknownError(transaction, "no block is later than its expiry")
             answer = yield from self._post(settlers.pop(0), transaction, "?settle=true")
             with contextlib.suppress(EtalonError):

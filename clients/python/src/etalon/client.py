@@ -115,7 +115,10 @@ class Client(BuiltInContracts[Receipt, Any]):
         return (self.confirmed_query if confirmed else self.query)(contract, query, args)
 
     def height(self) -> int:
-        """Returns the newest proven height of the first quorum that answers."""
+        """Returns the newest proven height of the first quorum that answers.
+
+        Raises `read/behind` if all replicas that answer are behind or cut off.
+        """
         return self._driver.run(self._core.height())
 
     def block(self, height: int) -> Block:

@@ -3,7 +3,8 @@
 import time
 
 import httpx
-from client_support import forward, note, raises
+import pytest
+from client_support import forward, is_submission, note, problem, raises
 
 
 def observe(replica, request):
@@ -35,3 +36,38 @@ def test_takes_no_time_from_the_observer(network):
             return httpx.Response(200, json={"timeMs": int(time.time() + 7_200) * 1_000, **mark})
 
     assert network.client(late, urls=network.urls[:2]).logbook.append(**note()).status == "done"
+
+
+def cut_off(replica, request):
+    """The first replica takes no submission, and marks its answers as stale. Its queries give a value of their own."""
+    if replica != 0:
+        return None
+    if is_submission(request):
+        return problem("replica/stopping", 503)
+    response = forward(request)
+    if request.url.path.startswith("/v1/query"):
+        response = httpx.Response(200, json={**response.json(), "value": "old"})
+    response.headers["etalon-stale"] = "it is cut off"
+    return response
+
+
+@pytest.fixture
+def hasty(monkeypatch):
+    monkeypatch.setattr("etalon._reads.STALE_WAIT_SECONDS", 0)
+
+
+def test_passes_on_that_its_replica_is_cut_off(network, hasty, caplog):
+    client = network.client(cut_off, urls=network.urls[:1], valid_for=1)
+    with raises("read/behind", "it is cut off"):
+        client.height()
+    assert [client.query("identity", "organization", {"id": "nmi"}) for _ in range(2)] == ["old", "old"]
+    assert caplog.messages == [f"{network.urls[0]} may be behind the network: it is cut off"]
+    with raises("transaction/outcome-unknown", "may be behind the network"):
+        client.logbook.append(**note())
+
+
+def test_prefers_a_current_replica(network, hasty, caplog):
+    client = network.client(cut_off, urls=network.urls[:2])
+    assert client.query("identity", "organization", {"id": "nmi"})["id"] == "nmi"
+    client.height()
+    assert caplog.messages == []

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { EtalonError } from '../../../base/errors.js'
+import type { Tip } from '../../../client/blocks.js'
 import type { ProvenBlockDocument } from '../../../protocol/codec/proven-block.js'
 import type { Logger } from '../../../protocol/ports.js'
 import type { Height } from '../../../protocol/types/index.js'
@@ -19,14 +20,14 @@ const FINAL = /^(feed\/|release\/|api\/unauthorized$|block\/pruned$)/
 
 /** Verified blocks. */
 export interface Chain {
-  newest(): Promise<Pick<ProvenBlockDocument, 'height' | 'time'> | undefined>
+  tip(): Promise<Tip>
   range(): Promise<{ readonly oldest: Height }>
   blocks(from: Height, to: Height): AsyncIterable<ProvenBlockDocument>
 }
 
 type Side = 'network' | 'database'
 /** A side can name its height and still fail to deliver or take blocks. */
-type Step = 'look' | 'copy' | 'fill'
+type Step = 'look' | 'copy' | 'fill' | 'keep-up'
 
 export interface Progress {
   /** The last block in the database. */
@@ -68,17 +69,19 @@ export class Feed {
 
   /**
    * @param once end when the database has the blocks that were final when it last looked
-   * @throws EtalonError `block/pruned`, `api/unauthorized`, and the codes of `feed/`
+   * @throws EtalonError `block/pruned`, `api/unauthorized`, the codes of `feed/`, and with `once` also `read/behind`
    */
   async run(once: boolean): Promise<void> {
     const database = new Database(this.#target)
     try {
       for (; ; await sleep(PAUSE_MS)) {
         try {
-          await this.#look(database)
+          const stale = await this.#look(database)
           await this.#catchUp(database)
           await this.#fill(database)
-          if (once && this.progress.unfilled === 0) return
+          if (!once || this.progress.unfilled > 0) continue
+          if (stale !== undefined) throw stale
+          return
         } catch (error) {
           if (!(error instanceof Away)) throw error
         }
@@ -94,16 +97,19 @@ export class Feed {
     this.#logger.error({ side: 'signer', problem }, 'the feed signs nothing until it is restarted')
   }
 
-  /** Asks both sides, even if one is away or there is nothing to copy, so that the lag is true. */
-  async #look(database: Database): Promise<void> {
+  /** Asks both sides, even if one is away or there is nothing to copy, so that the lag is true. Returns `Tip.stale`. */
+  async #look(database: Database): Promise<EtalonError | undefined> {
     const { progress } = this
-    const [newest] = await both(
-      this.#on('network', 'look', async () => {
-        const block = await this.#chain.newest()
-        if (block === undefined || Date.parse(block.time) < this.#newestMs) return undefined
+    const [{ block: newest, stale }] = await both(
+      this.#on('network', 'look', async (): Promise<Tip> => {
+        const { block, stale } = await this.#chain.tip()
+        // The feed still copies what a stale replica has.
+        if (stale === undefined) this.#succeeded('network', 'keep-up')
+        else this.#fail('network', 'keep-up', stale)
+        if (block === undefined || Date.parse(block.time) < this.#newestMs) return { block: undefined, stale }
         this.#newestMs = Date.parse(block.time)
         progress.finalized = block.height
-        return block
+        return { block, stale }
       }),
       this.#on('database', 'look', async () => {
         const before = progress.position.height
@@ -119,6 +125,7 @@ export class Feed {
     // Time never runs backwards along a chain, so this is not a replica that is behind.
     if (newest !== undefined && timeMs !== null && newest.height <= height && Date.parse(newest.time) > timeMs)
       throw new EtalonError('feed/left-behind', `block ${newest.height} is newer than block ${height} in the tables`)
+    return stale
   }
 
   /** Reads the next run while the database writes the one before. */
@@ -195,19 +202,23 @@ export class Feed {
 
   /** Logs when a side fails and when it is back, but not each attempt between. */
   async #on<T>(side: Side, step: Step, task: () => Promise<T>): Promise<T> {
-    const { failing } = this.progress
     try {
       const result = await task()
       this.#succeeded(side, step)
       return result
     } catch (error) {
       if (error instanceof EtalonError && FINAL.test(error.code)) throw error
-      const { message, code } = error as NodeJS.ErrnoException
-      if (!failing[side]) this.#logger.warn({ side, problem: message || code }, 'a side is away, and the feed waits')
-      failing[side] = true
-      this.#failed[side].add(step)
+      this.#fail(side, step, error as Error)
       throw new Away()
     }
+  }
+
+  #fail(side: Side, step: Step, { message, code }: NodeJS.ErrnoException): void {
+    const { failing } = this.progress
+    const isNew = !failing[side] || (step === 'keep-up' && !this.#failed[side].has(step))
+    if (isNew) this.#logger.warn({ side, problem: message || code }, 'a side is away, and the feed waits')
+    failing[side] = true
+    this.#failed[side].add(step)
   }
 
   #succeeded(side: Side, step: Step): void {

@@ -35,7 +35,7 @@ export const FEED_METRICS: readonly MetricFamily<Progress>[] = [
   { name: 'etalon_feed_rows_total', help: 'Rows committed.', label: 'table', read: ({ rows }) => rows },
   {
     name: 'etalon_feed_failing',
-    help: '1 while the feed is waiting for the network or database, or after its signer has failed. Without the network, the lag is unknown.',
+    help: '1 while the feed is waiting for the network or database, or after its signer has failed. The network also fails while all the replicas that answer are behind or cut off. The lag is then unknown.',
     label: 'side',
     read: (it) => Object.fromEntries(Object.entries(failingOf(it)).map(([side, fails]) => [side, Number(fails)])),
   },

@@ -1,0 +1,41 @@
+import type { FastifyInstance, FastifyReply } from 'fastify'
+import { STALE_HEADER } from '../../protocol/codec/stale-header.js'
+import type { ApiModules } from './modules.js'
+import type { Problem } from './problems.js'
+
+/** Routes that answer from the newest block. */
+const AT_TIP: ReadonlySet<string> = new Set([
+  '/v1/state/*',
+  '/v1/query/:contract/:query',
+  '/v1/entries',
+  '/v1/contracts',
+])
+
+/** Errors that a replica with newer blocks might not give. */
+const OF_MISSING_BLOCKS: ReadonlySet<string> = new Set([
+  'block/unknown',
+  'read/behind',
+  'state/not-final',
+  'transaction/expired',
+  'transaction/not-held',
+  'transaction/outcome-unknown',
+  'transaction/unknown',
+])
+
+/** While the replica is behind or cut off, marks every answer that newer blocks could change. */
+export function markStaleAnswers(app: FastifyInstance, modules: ApiModules): void {
+  app.addHook('onSend', (request, reply, payload, done) => {
+    const isLatest = (request.params as { readonly height?: string } | undefined)?.height === 'latest'
+    const stale = isLatest || AT_TIP.has(request.routeOptions.url ?? '') ? modules.replica.status().stale : undefined
+    if (stale !== undefined) reply.header(STALE_HEADER, stale)
+    done(null, payload)
+  })
+}
+
+/** Does the same for an error, and adds the reason to its detail, which every client shows. */
+export function markStaleProblem(reply: FastifyReply, problem: Problem, { replica }: ApiModules): Problem {
+  const stale = OF_MISSING_BLOCKS.has(problem.code) ? replica.status().stale : undefined
+  if (stale === undefined) return problem
+  reply.header(STALE_HEADER, stale)
+  return { ...problem, detail: `${problem.detail}; this replica may be behind the network: ${stale}` }
+}

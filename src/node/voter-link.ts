@@ -1,0 +1,141 @@
+import WebSocket from 'ws'
+import { EtalonError } from '../base/errors.js'
+import type { FailedAttempt } from '../client/attempts.js'
+import { Channel, type WebSocketLike } from '../client/channel.js'
+import { hasCustomDispatcher, socketOptions } from '../client/connections.js'
+import type { LightClient } from '../client/light-client.js'
+import { isElsewhere, type Requests } from '../client/requests.js'
+import { unproven } from '../client/state-answer.js'
+import { CHANNEL_MESSAGE_BYTES_MAX } from '../protocol/codec/channel.js'
+import type { Sha256 } from '../protocol/codec/statements.js'
+import type { Transaction } from '../protocol/types/index.js'
+import { FORWARDED_HEADER } from './api/modules.js'
+import { reportedProblem } from './api/problems.js'
+
+/**
+ * Transactions that an observer has in flight to one voter over HTTP, where each needs a connection.
+ * @limit transactions: The voter counts as busy.
+ */
+export const FORWARDED_REQUESTS_MAX = 64
+/** Longer than the 10 s after which `fetch` gives up connecting, because that failure shows that nothing was sent. */
+const REQUEST_TIMEOUT_MS = 15_000
+/** Time for which a failed channel is not dialled again, ms. */
+const REDIAL_MS = 5_000
+const BUSY_RETRY_MS = 100
+const HEADERS = { [FORWARDED_HEADER]: 'true' }
+
+export interface LinkModules {
+  readonly light: LightClient
+  readonly requests: Requests
+  readonly sha256: Sha256
+}
+
+/** An observer's connection to one voter: a channel where WebSocket works, and otherwise HTTP, like the command line. */
+export class VoterLink {
+  readonly #url: string
+  readonly #modules: LinkModules
+  readonly #posts = new Set<AbortController>()
+  #socket: WebSocket | undefined
+  #channel: Promise<Channel | undefined> | undefined
+  /** Set from a failed dial until the next successful one. Meanwhile, no transaction waits for a dial. */
+  #redialAtMs: number | undefined
+  #isClosed = false
+
+  constructor(url: string, modules: LinkModules) {
+    this.#url = url
+    this.#modules = modules
+  }
+
+  /** Resolves to nothing if the voter proves that the transaction is final. Never rejects. */
+  async send(transaction: Transaction, settles: boolean): Promise<FailedAttempt | undefined> {
+    const url = this.#url
+    // A channel cannot ask for settlement, and would bypass a proxy that `fetch` is configured to use.
+    const channel = settles || hasCustomDispatcher() ? undefined : await this.#open()
+    if (channel === undefined) return await this.#post(transaction, settles)
+    const answer = await channel.submit(transaction)
+    if (answer.kind === 'final') return undefined
+    // The voter may have the lost transaction, so no later refusal counts.
+    if (answer.kind === 'lost') return (await this.#post(transaction, false)) && silence(url)
+    const { code, detail, retryAfterMs } = answer
+    const elsewhere = isElsewhere(reportedProblem(code, detail).status)
+    return { url, error: EtalonError.reported(code, detail), elsewhere, ...(retryAfterMs > 0 ? { retryAfterMs } : {}) }
+  }
+
+  close(): void {
+    this.#isClosed = true
+    this.#socket?.terminate()
+    for (const post of this.#posts) post.abort()
+  }
+
+  async #post({ id, bytes }: Transaction, settles: boolean): Promise<FailedAttempt | undefined> {
+    const url = this.#url
+    const { light, requests } = this.#modules
+    if (this.#isClosed) return unsent(url, 'is no longer in use')
+    if (this.#posts.size >= FORWARDED_REQUESTS_MAX) return busy(url, BUSY_RETRY_MS)
+    const post = new AbortController()
+    this.#posts.add(post)
+    const question = {
+      method: 'POST',
+      headers: { ...HEADERS, 'content-type': 'application/octet-stream' },
+      body: bytes as Uint8Array<ArrayBuffer>,
+      as: 'nobody',
+      signal: post.signal,
+      timeoutMs: REQUEST_TIMEOUT_MS,
+    } as const
+    const answer = await requests.askOne(url, `/v1/transactions${settles ? '?settle=true' : ''}`, question, (text) => {
+      const read = light.readReceipt(text)
+      if ('problem' in read || read.proven.receipt.transaction !== id) throw unproven(`${url} sent a wrong receipt`)
+    })
+    this.#posts.delete(post)
+    if ('value' in answer) return undefined
+    const { code, message } = answer.error
+    if (code === 'api/too-many-requests') return busy(url, answer.retryAfterMs ?? BUSY_RETRY_MS)
+    // A proxy's refusal says nothing about the transaction.
+    return code === 'client/unexpected-answer' && !answer.elsewhere ? unsent(url, `answers with ${message}`) : answer
+  }
+
+  #open(): Promise<Channel | undefined> | undefined {
+    const isDue = this.#modules.requests.clock.monotonicMs() >= (this.#redialAtMs ?? Number.NEGATIVE_INFINITY)
+    if (isDue && !this.#isClosed) this.#channel ??= this.#dial()
+    return this.#redialAtMs === undefined ? this.#channel : undefined
+  }
+
+  #dial(): Promise<Channel | undefined> {
+    const { light, requests, sha256 } = this.#modules
+    const connect = async (): Promise<Channel> => {
+      const settings = { headers: HEADERS, perMessageDeflate: false, maxPayload: 4 * CHANNEL_MESSAGE_BYTES_MAX }
+      const address = `${this.#url.replace(/^http/, 'ws')}/v1/channel`
+      this.#socket = new WebSocket(address, { ...settings, ...socketOptions() })
+      return await Channel.connect(this.#socket as unknown as WebSocketLike, this.#url, light, sha256, requests)
+    }
+    const forget = (): undefined => {
+      this.#channel = undefined
+    }
+    return connect().then(
+      (channel) => {
+        this.#redialAtMs = undefined
+        void channel.closed.then(forget)
+        return channel
+      },
+      () => {
+        this.#redialAtMs = requests.clock.monotonicMs() + REDIAL_MS
+        return forget()
+      },
+    )
+  }
+}
+
+/** An attempt without an answer. The voter may have the transaction. */
+export function silence(url: string): FailedAttempt {
+  return { url, error: new EtalonError('client/unreachable', `${url} does not answer`), elsewhere: true }
+}
+
+/** An attempt that did not reach the voter. Its cause is that of a refused connection, which `mayHaveArrived` knows. */
+function unsent(url: string, why: string): FailedAttempt {
+  const cause = { cause: { code: 'ECONNREFUSED' } }
+  return { url, error: new EtalonError('client/unreachable', `${url} ${why}`, { cause }), elsewhere: true }
+}
+
+function busy(url: string, retryAfterMs: number): FailedAttempt {
+  return { url, error: new EtalonError('replica/busy', `${url} is busy`), elsewhere: true, retryAfterMs }
+}

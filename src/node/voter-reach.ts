@@ -1,0 +1,103 @@
+import type { FailedAttempt } from '../client/attempts.js'
+import { shownAddress } from '../client/connections.js'
+import { fetchText } from '../client/environment.js'
+import { readJson } from '../client/requests.js'
+import type { Clock, Logger } from '../protocol/ports.js'
+import type { ForwardingTarget } from '../replica/index.js'
+
+/**
+ * Interval at which an observer checks that it can reach the voters in `observer.forwardTo`.
+ * @limit ms: An idle observer reports an unreachable voter this much later.
+ */
+export const VOTER_CHECK_MS = 10_000
+/** The same while a voter is unreachable, ms. */
+const RECHECK_MS = 2_000
+const CHECK_TIMEOUT_MS = 5_000
+
+/** Checks an address the way forwarding uses it, without submitting anything. Never rejects. */
+export async function checkVoter(url: string, network: string, signal?: AbortSignal): Promise<ForwardingTarget> {
+  const ask = async (path: string, method: string): Promise<Record<string, unknown>> => {
+    const { status, text } = await fetchText(
+      {},
+      `${url.replace(/\/+$/, '')}${path}`,
+      { method, signal: signal ?? null },
+      CHECK_TIMEOUT_MS,
+    )
+    try {
+      return { ...readJson(text), status }
+    } catch {
+      return { status }
+    }
+  }
+  try {
+    // A replica rejects a submission without a body. A read-only proxy answers it differently.
+    const [own, posted] = await Promise.all([ask('/v1/status', 'GET'), ask('/v1/transactions', 'POST')])
+    if (own.observer !== undefined) return { url, problem: `${url} is an observer, not a voter` }
+    if (own.network !== undefined && own.network !== network) return { url, problem: `${url} runs another network` }
+    const isReplica = posted.code === 'api/invalid-request' || posted.code === 'api/too-many-requests'
+    return isReplica ? { url } : { url, problem: `${url} answers submissions with HTTP status ${posted.status}` }
+  } catch {
+    return { url, problem: `${shownAddress(url)} does not answer` }
+  }
+}
+
+/** Returns why no transaction can be forwarded, if every target has a problem. */
+export const forwardingProblem = (targets: readonly ForwardingTarget[]): string | undefined =>
+  targets.length > 0 && targets.every(({ problem }) => problem !== undefined)
+    ? targets.map(({ problem }) => problem).join('; ')
+    : undefined
+
+/** Knows which voters an observer can reach, from its checks and from the transactions that it forwards. */
+export class VoterReach {
+  readonly #logger: Logger
+  #targets: readonly ForwardingTarget[] = []
+
+  constructor(logger: Logger) {
+    this.#logger = logger
+  }
+
+  get targets(): readonly ForwardingTarget[] {
+    return this.#targets
+  }
+
+  /** Replaces the addresses. A new one counts as reachable until it fails. */
+  use(urls: readonly string[]): void {
+    this.#update(urls.map((url) => this.#targets.find((known) => known.url === url) ?? { url }))
+  }
+
+  /** Notes how a voter answered a transaction. Any refusal but an observer's shows that it can be reached. */
+  noteAttempt(url: string, attempt: FailedAttempt | undefined): void {
+    const hasFailed = attempt?.error.code === 'client/unreachable' || attempt?.error.code === 'replica/following'
+    this.#note(hasFailed ? { url, problem: attempt.error.message } : { url })
+  }
+
+  /** Checks all voters periodically, so that an idle observer notices an outage before its clients do. */
+  watch(network: string, clock: Clock, isNeeded: () => boolean, signal: AbortSignal): void {
+    let cancel = (): void => undefined
+    const check = async (): Promise<void> => {
+      const urls = isNeeded() ? this.#targets.map(({ url }) => url) : []
+      const checked = await Promise.all(urls.map((url) => checkVoter(url, network, signal)))
+      if (signal.aborted) return
+      for (const target of checked) this.#note(target)
+      const isFailing = checked.some(({ problem }) => problem !== undefined)
+      cancel = clock.after(isFailing ? RECHECK_MS : VOTER_CHECK_MS, () => void check())
+    }
+    signal.addEventListener('abort', () => cancel())
+    void check()
+  }
+
+  #note(target: ForwardingTarget): void {
+    const known = this.#targets.find(({ url }) => url === target.url)
+    if (known === undefined || known.problem === target.problem) return
+    if (known.problem === undefined) this.#logger.warn({ ...target }, 'cannot reach a voter in observer.forwardTo')
+    if (target.problem === undefined) this.#logger.info({ ...target }, 'reached a voter in observer.forwardTo again')
+    this.#update(this.#targets.map((other) => (other === known ? target : other)))
+  }
+
+  #update(targets: readonly ForwardingTarget[]): void {
+    const problem = forwardingProblem(targets)
+    if (problem !== undefined && forwardingProblem(this.#targets) === undefined)
+      this.#logger.warn({ problem }, 'cannot forward transactions: no voter in observer.forwardTo can be reached')
+    this.#targets = targets
+  }
+}

@@ -1,0 +1,21 @@
+import { expect, it } from 'vitest'
+import { eventually } from '../../support/processes.js'
+import { World } from './support.js'
+
+const world = new World()
+
+it('is unhealthy while its replica is cut off', async () => {
+  let stale: string | undefined
+  const fetchMarked = async (url: string, init: RequestInit) => {
+    const response = await fetch(url, init)
+    return url.endsWith('/v1/status') ? Response.json({ ...(await response.json()), stale }) : response
+  }
+  const gateway = await world.start({}, world.client(undefined, { fetch: fetchMarked }))
+  await gateway.healthy()
+  stale = 'it is cut off'
+  await eventually(async () => !(await gateway.health()).healthy, 'an unhealthy gateway')
+  expect((await gateway.health()).problems.network).toMatch(/^read\/behind: .*it is cut off/)
+  expect(await gateway.metric('failing{part="network"}')).toBe(1)
+  stale = undefined
+  await gateway.healthy()
+})
