@@ -257,6 +257,15 @@ program
   })
 
 program
+  .command('backfill')
+  .description("speed of a backfill, and the serving voter's latency during it")
+  .option('--seconds <s>', 'time for which the history is written', number(15, 3_600), 90)
+  .option('--pairs <n>', 'runs with and without a backfill', number(1, 20), 3)
+  .action(async ({ seconds, pairs }: Readonly<Record<'seconds' | 'pairs', number>>) => {
+    printJson(await (await import('./backfill.js')).benchBackfill(seconds, pairs, say))
+  })
+
+program
   .command('statement')
   .description('time and memory of etalon fuel survey, on an invented statement')
   .option('--rows <n>', 'refuels', number(1_000, 3_000_000), 1_000_000)

@@ -5,12 +5,10 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { processUsage } from '../../src/apps/benchmark/process-usage.js'
-import { nativeSuite } from '../../src/base/crypto/native.js'
-import { EtalonClient } from '../../src/client/index.js'
-import { createSigner } from '../../src/node/keys/signer.js'
 import { LocalCluster } from '../../src/node/local-cluster.js'
 import type { ClusterObserver } from '../../src/node/local-observers.js'
 import { median, rounded, verifyMicros } from '../figures.js'
+import { fastClient } from '../native-client.js'
 import { BenchError } from '../report/bench-error.js'
 
 /** How far observers lag, and what they cost the voters. bench/README.md describes the methods. */
@@ -21,19 +19,6 @@ const FURTHER = 10
 const IDLE_SHARE = 0.05
 const WITHHOLDER = 3
 const ENTRY = { category: 'bench', subject: 'observers', payload: 'x'.repeat(256) }
-
-/** Signs with native code, because the portable signer cannot keep up with the rate. */
-function fastClient(cluster: LocalCluster, organization: string, url: string): EtalonClient {
-  const file = readFileSync(cluster.adminKeyFile(organization), 'utf8')
-  const { seed, publicKey } = JSON.parse(file) as Readonly<Record<'seed' | 'publicKey', string>>
-  const signer = { keyType: 'ed25519', publicKey, sign: createSigner(Buffer.from(seed, 'hex')).sign } as const
-  return new EtalonClient({
-    genesis: cluster.genesis,
-    urls: [url],
-    identity: { organization, signer },
-    suite: nativeSuite,
-  })
-}
 
 /** Submits signed log entries at a fixed rate, to the first three voters. */
 async function startLoad(cluster: LocalCluster) {
