@@ -197,22 +197,19 @@ describe('L4: a leader is not blamed for', () => {
     }
   })
 
-  it.each([500, 1_000, 2_000])(
-    'slow ticks of %i ms, but they do not keep a leader that does nothing (H14)',
-    (everyMs) => {
-      const one = new OneReplica(2)
-      one.giveBatch(1)
-      let waitedMs = 0
-      while (sent(one.wait(everyMs, everyMs), 'stop').length === 0) {
-        waitedMs += everyMs
-        if (waitedMs > 60_000) expect.fail('never')
-      }
-      // A step counts at most half a second.
-      expect(waitedMs).toBeLessThanOrEqual((turnMs / Math.min(500, everyMs) + 1) * everyMs)
-    },
-  )
+  it.each([500, 1_000, 2_000])('slow ticks of %i ms, but they do not keep a leader that does nothing', (everyMs) => {
+    const one = new OneReplica(2)
+    one.giveBatch(1)
+    let waitedMs = 0
+    while (sent(one.wait(everyMs, everyMs), 'stop').length === 0) {
+      waitedMs += everyMs
+      if (waitedMs > 60_000) expect.fail('never')
+    }
+    // A step counts at most half a second.
+    expect(waitedMs).toBeLessThanOrEqual((turnMs / Math.min(500, everyMs) + 1) * everyMs)
+  })
 
-  it('slow ticks everywhere: the others still replace a leader that is gone (H14)', () => {
+  it('slow ticks everywhere: the others still replace a leader that is gone', () => {
     const cluster = new Cluster(4, 14)
     cluster.tickDelayMs = () => 600
     cluster.run(2_000)

@@ -223,7 +223,7 @@ describe('L7: the time of a proposal', () => {
     expect(sent(one.propose(1), 'write')).toHaveLength(1)
   })
 
-  it('costs seconds, not ten minutes, if two of four clocks are ahead by ten minutes for four seconds (H8)', () => {
+  it('costs seconds, not ten minutes, if two of four clocks are ahead by ten minutes for four seconds', () => {
     for (let seed = 1; seed <= 5; seed++) {
       const cluster = new Cluster(4, seed)
       for (const id of [1, 2]) cluster.clockErrorMs.set(id, 600_000)

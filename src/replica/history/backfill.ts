@@ -19,7 +19,7 @@ import type { DiskWatch } from '../maintenance/disk-watch.js'
 import type { PeerRoles } from '../ordering/peer-roles.js'
 import { sendFrame } from '../send-frame.js'
 import type { Health } from '../status/health.js'
-import type { PeerStatuses } from '../status/peer-statuses.js'
+import { type PeerStatuses, STATUS_MS_MAX } from '../status/peer-statuses.js'
 import { claimOf, heldBy } from './claims.js'
 import { GapFill } from './gap-fill.js'
 import type { BackfillState } from './history-status.js'
@@ -82,6 +82,7 @@ export class Backfill {
   readonly #context: ReplicaContext
   readonly #modules: BackfillModules
   readonly #isFull: boolean
+  readonly #startedMs: TimeMs
   /** When each peer's last turn ended, and whether it failed. */
   readonly #turns = new Map<ReplicaId, { readonly endedMs: TimeMs; readonly failure?: 'no-source' | 'fork' }>()
   #turn: Turn | undefined
@@ -96,6 +97,7 @@ export class Backfill {
     this.#context = context
     this.#modules = modules
     this.#isFull = isFull
+    this.#startedMs = modules.clock.monotonicMs()
   }
 
   /** Absent if no block is wanted. */
@@ -143,7 +145,8 @@ export class Backfill {
     this.#turn ??= this.#nextTurn(wanted, nowMs)
     if (this.#turn === undefined) {
       const isFork = [...this.#turns.values()].some(({ failure }) => failure === 'fork')
-      this.#enter(isFork ? 'fork' : 'no-source', wanted)
+      const isStarting = nowMs - this.#startedMs < STATUS_MS_MAX
+      this.#enter(isFork ? 'fork' : isStarting ? 'running' : 'no-source', wanted)
       return
     }
     const { peer, fill, blocksPerRequest } = this.#turn
