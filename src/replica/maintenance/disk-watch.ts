@@ -16,6 +16,7 @@ export const ROOM_CHECK_MS = 1_000
  * @limit bytes: Backfill pauses, and pruning stops waiting for full replicas.
  */
 const HISTORY_MARGIN_BYTES_MAX = 4 * 1024 ** 3
+/** The least such margin, bytes. */
 const HISTORY_MARGIN_BYTES_MIN = 64 * 1024 ** 2
 
 interface DiskWatchModules {
