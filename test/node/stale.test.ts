@@ -161,6 +161,16 @@ describe('behind an observer that is cut off', () => {
     expect(warnings).toEqual([])
   })
 
+  it('a replica with the newest block cannot stop a client by calling itself stale', async () => {
+    const swapped = async (address: string, init: RequestInit) => {
+      const response = await fetch(address, init)
+      if (!address.endsWith('/v1/status')) return response
+      const { finalized } = await response.json()
+      return Response.json({ finalized, stale: address.startsWith(voter) ? 'it lies' : undefined })
+    }
+    expect(await clientOf([url, voter], { fetch: swapped }).client.height()).toBeGreaterThanOrEqual(newTip)
+  })
+
   it('a client recognizes it from the status of release 0.6.0', async () => {
     const asOld = async (address: string, init: RequestInit) => {
       const response = await fetch(address, init)
