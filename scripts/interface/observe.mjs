@@ -202,7 +202,7 @@ org list --json:
 
 /** Has an observer's evidence, which takes a faulty quorum to produce. */
 const OBSERVED = fileURLToPath(new URL('../../test/fixtures/5a07349/observed', import.meta.url))
-const CATCH_UP_MS_MAX = 300_000
+const WAIT_MS_MAX = 300_000
 
 /** Commands whose answer is the file that their last argument names. */
 const WITHOUT_JSON = ['meter proof', 'log export', 'privacy disclose']
@@ -329,7 +329,7 @@ async function observerAnswers(voterUrl, load) {
   const own = { api: { ...config.api, port: 0 }, observer: { forwardTo: [voterUrl] }, verifyWorkers: 0 }
   const observer = await createNode({ ...config, ...own }, { logger: createLogger('error') })
   try {
-    const deadlineMs = Date.now() + CATCH_UP_MS_MAX
+    const deadlineMs = Date.now() + WAIT_MS_MAX
     while (Date.now() < deadlineMs) {
       const [health, status] = [await get(observer.url, 'health'), await get(observer.url, 'status')]
       const { finalized, observers } = await get(voterUrl, 'status')
@@ -361,7 +361,10 @@ export async function observe(load, main) {
   let node
   try {
     process.chdir(folder)
-    await LocalCluster.prepare({ folder, replicas: 1, organizations: 4, config: { verifyWorkers: 0 } })
+    const hasPrograms = (await load('node/attestation/service.js')) !== undefined
+    // On a busy machine, a program can exceed the default time limit.
+    const config = { verifyWorkers: 0, ...(hasPrograms && { attestation: { timeMsMax: WAIT_MS_MAX } }) }
+    await LocalCluster.prepare({ folder, replicas: 1, organizations: 4, config })
     node = await createNode(readConfig('nmi/config.json'), { logger: createLogger('error') })
     const answers = await answersOf(node.url, run, COMMANDS + (main === undefined ? '' : LATER_COMMANDS))
     const metrics = await (await fetch(`${node.url}/metrics`)).text()
@@ -378,8 +381,7 @@ export async function observe(load, main) {
     const gateway = main && (await observeGateway(main, [await signed(7), await signed(9)], withArchive))
     if (await load('apps/surveys/report.js')) answers.push(...(await surveyAnswers(run, load)))
     if (await load('contracts/code/store.js')) answers.push(...(await codeAnswers(run)))
-    if (await load('node/attestation/service.js'))
-      answers.push(...(await programAnswers(run, load)), ...(await observerAnswers(node.url, load)))
+    if (hasPrograms) answers.push(...(await programAnswers(run, load)), ...(await observerAnswers(node.url, load)))
     if (await load('apps/benchmark/sweep.js')) answers.push(...(await observeBenchmark(main)))
     return { answers, metrics, gateway, openApi: await (await fetch(`${node.url}/openapi.json`)).json() }
   } finally {

@@ -10,9 +10,10 @@ describe.each(releasesSince('5a07349'))('the club of %s', (release) => {
   const at = copy(release)
 
   it("gets the same pool from its members' files", async () => {
-    const { file: _file, ...printed } = jsonOf(at('printed/pool.json'))
+    // The release was given relative paths.
+    const printed = textOf(at('printed/pool.json')).replaceAll('"club/members', `"${at('club/members')}`)
     const { exit, json } = await etalon(at, 'fuel pool /club/members --register /club/register.csv --out /again.csv')
-    expect([exit, json]).toMatchObject([0, printed])
+    expect([exit, json]).toMatchObject([0, { ...JSON.parse(printed), file: at('again.csv') }])
     expect(textOf(at('again.csv'))).toBe(textOf(at('club/pool.csv')))
   })
 
