@@ -18,7 +18,7 @@ export interface HistoryWatchModules extends Pick<ReplicaModules, 'clock' | 'led
   readonly isFull: boolean
   readonly peers: PeerStatuses
   readonly pruneWait: Pick<PruneWait, 'status'>
-  readonly roles: Pick<PeerRoles, 'observers'>
+  readonly roles: Pick<PeerRoles, 'observers' | 'onlyReads'>
 }
 
 type Claimant = HistoryHolder & { readonly claim: HistoryClaim }
@@ -83,13 +83,17 @@ export class HistoryWatch {
     return [{ replica: self, organization, claim: this.claim() }, ...others].sort((a, b) => a.replica - b.replica)
   }
 
-  /** A replica without gaps still lacks history if f + 1 voters are far ahead of it, or have pruned its next block. */
+  /** A replica without gaps still lacks history if f + 1 peers are far ahead of it, or have pruned its next block. */
   #holders(heard: readonly Claimant[], needed: number): readonly HistoryHolder[] {
-    const voters = heard.filter(({ replica }) => this.#context.views.current.members.has(replica))
-    const isBehind = ({ written }: HistoryClaim): boolean =>
-      voters.filter(
-        ({ claim }) => claim.written > written + HOLDER_LAG_BLOCKS_MAX || (claim.gaps.at(-1)?.to ?? 0) > written,
-      ).length >= needed
+    const { clock, peers, roles } = this.#modules
+    // A replica that is catching up knows only an old view, so it must listen to the later voters too.
+    const ofPeers = [...peers.all].filter(([id]) => !roles.onlyReads(id) && peers.isHeard(id, clock.monotonicMs()))
+    const claims = [this.claim(), ...ofPeers.map(([, { status }]) => claimOf(status))]
+    const isAhead = (one: HistoryClaim, { written }: HistoryClaim): boolean =>
+      one.written > written + HOLDER_LAG_BLOCKS_MAX || (one.gaps.at(-1)?.to ?? 0) > written
+    const isBehind = (claim: HistoryClaim): boolean => claims.filter((one) => isAhead(one, claim)).length >= needed
+    const isUnjoined = ofPeers.length === 0 && !this.#context.views.current.members.has(this.#context.self)
+    if (isUnjoined && this.claim().written === 0) return []
     return heard
       .filter(({ claim }) => claim.gaps.length === 0 && !isBehind(claim))
       .map(({ replica, organization }) => ({ replica, organization }))

@@ -1,0 +1,60 @@
+import { expect, it } from 'vitest'
+import { nativeSuite } from '../../../src/base/crypto/native.js'
+import { systemClock } from '../../../src/node/machine/system-clock.js'
+import { decodeFrame, encodeFrame, type Status } from '../../../src/protocol/codec/frame.js'
+import type { Ledger } from '../../../src/protocol/ports.js'
+import { type HeightRanges, heightsFrom, union } from '../../../src/protocol/types/index.js'
+import { HistoryWatch } from '../../../src/replica/history/history-watch.js'
+import { contextOf } from '../../../src/replica/index.js'
+import { PeerStatuses } from '../../../src/replica/status/peer-statuses.js'
+import { silent, statusOf, testGenesis } from '../../support/in-process.js'
+
+const genesis = testGenesis(4)
+
+function watchOf(self: number, tip: number, statuses: Record<number, Status>, held: HeightRanges = heightsFrom(1)) {
+  const peers = new PeerStatuses()
+  for (const [id, status] of Object.entries(statuses)) peers.note(Number(id), status, systemClock.monotonicMs())
+  const oldest = () => held.at(-1)?.from
+  const ledger = { floor: () => 1, held: () => held, oldest, tip: () => ({ header: { height: tip } }) } as Ledger
+  return new HistoryWatch(contextOf(genesis, { id: self, organization: `org${self}` }, nativeSuite), {
+    backfill: { state: undefined },
+    clock: systemClock,
+    isFull: true,
+    ledger,
+    logger: silent,
+    peers,
+    pruneWait: { status: () => undefined },
+    roles: { observers: new Map(), onlyReads: () => false },
+  })
+}
+
+const whole = statusOf({ final: 50 })
+const pruned = statusOf({ final: 50, oldest: 30 })
+const farAhead = statusOf({ final: 5_000, oldest: 2 })
+
+it.each<[string, number, number, Record<number, Status>, number[]]>([
+  ['replicas without gaps', 0, 50, { 1: whole, 2: pruned }, [0, 1]],
+  ['no replica whose next block f + 1 have pruned', 0, 10, { 1: pruned, 2: pruned, 3: whole }, [3]],
+  ['a replica that only one peer calls outdated', 0, 50, { 1: farAhead }, [0]],
+  ['no replica that later voters are far ahead of', 9, 50, { 7: farAhead, 8: farAhead }, []],
+  ['no newcomer that has heard nobody', 9, 0, {}, []],
+])('counts as holders %s', (_, self, tip, statuses, holders) => {
+  const status = watchOf(self, tip, statuses).status()
+  expect(status.holders.map(({ replica }) => replica)).toEqual(holders)
+})
+
+it('tells its peers at most 16 gaps, and never claims a block that it lacks', () => {
+  const held = Array.from({ length: 20 }, (_, i) => heightsFrom(2 * i + 2, 2 * i + 2)).reduce(union, heightsFrom(42))
+  const history = watchOf(0, 50, {}, held).claim()
+  expect([history.gaps.length, history.gaps.at(-1)]).toEqual([16, { from: 31, to: 41 }])
+  const sent = (gaps: HeightRanges) =>
+    decodeFrame(
+      nativeSuite.sha256,
+      encodeFrame({ kind: 'status', status: { ...whole, history: { ...history, gaps } } }),
+    )
+  expect(sent(history.gaps)).toMatchObject({ status: { history } })
+  expect([sent(history.gaps.toReversed()), sent([...history.gaps, { from: 45, to: 45 }])]).toEqual([
+    undefined,
+    undefined,
+  ])
+})
