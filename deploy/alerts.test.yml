@@ -77,13 +77,15 @@ tests:
         alertname: EtalonPrunedInSpiteOfFullReplica
         exp_alerts:
           - exp_labels: { severity: critical, instance: nmi, kind: pruned-in-spite }
-            exp_annotations: { summary: "nmi has pruned blocks that a full replica lacks. The log identifies that replica." }
+            exp_annotations:
+              { summary: "nmi has pruned blocks that a full replica lacks. The log identifies that replica." }
       - { eval_time: 20m, alertname: EtalonHistoryAtRisk, exp_alerts: [] }
       - eval_time: 40m
         alertname: EtalonHistoryAtRisk
         exp_alerts:
           - exp_labels: { severity: warning, instance: nmi }
-            exp_annotations: { summary: "nmi can reach too few copies of the whole history. `etalon status` lists who holds it." }
+            exp_annotations:
+              { summary: "nmi can reach too few copies of the whole history. `etalon status` lists who holds it." }
       - eval_time: 40m
         alertname: EtalonBackfillStuck
         exp_alerts:

@@ -23,8 +23,15 @@ export { type ClusterOptions, type ClusterReplica, LocalCluster } from './node/l
 export type { ClusterObserver } from './node/local-observers.js'
 export { createLogger } from './node/monitoring/logger.js'
 export type { LogFields, Logger } from './protocol/ports.js'
-export type { Abstention, ProposalBounds } from './protocol/types/index.js'
+export type { Abstention, HeightRange, HeightRanges, ProposalBounds } from './protocol/types/index.js'
 export type { FinalBlock } from './replica/execution/final-block.js'
+export type {
+  AwaitedReplica,
+  BackfillState,
+  HistoryHolder,
+  HistoryStatus,
+  PruneWaitStatus,
+} from './replica/history/history-status.js'
 export type { OnOutcome, Outcome, Refusal, ReplicaInterface, ReplicaStatus, Submitter } from './replica/interface.js'
 export type { ScrubStatus } from './replica/options.js'
 export type { HealthState } from './replica/status/health.js'
