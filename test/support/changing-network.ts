@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect } from 'vitest'
 import { nativeSuite } from '../../src/base/crypto/native.js'
-import { EtalonClient } from '../../src/client/index.js'
+import { EtalonClient, type VerifiedReceipt } from '../../src/client/index.js'
 import { observerProposal } from '../../src/contracts/governance/v2-5/records.js'
 import { governanceKeys, type ProposalRecord } from '../../src/contracts/index.js'
 import { type NodeConfigFile, readConfig } from '../../src/node/config/config.js'
@@ -216,8 +216,15 @@ export class ChangingNetwork {
     }
   }
 
-  append() {
-    return this.submit('logbook', 'append', { category: 'calibration', subject: 'meter-1', payload: 'checked' })
+  /** Adds an entry. It tries again while the network has no quorum, because a second entry does no harm. */
+  async append(): Promise<VerifiedReceipt> {
+    const entry = { category: 'calibration', subject: 'meter-1', payload: 'checked' }
+    const receipts: VerifiedReceipt[] = []
+    await eventually(async () => {
+      receipts.push(await this.submit('logbook', 'append', entry))
+      return true
+    }, 'a new block')
+    return receipts[0] as VerifiedReceipt
   }
 
   /** Adds a block, and waits until the replicas have it, are healthy, and are connected to all running voters. */
@@ -293,7 +300,9 @@ export class ChangingNetwork {
     const site = (await this.#newSite(organization, () => this.#nextId++, true)).configure(config)
     const add = { kind: 'add', organization, ...(await site.publicPart()), addresses: [site.address] }
     const next = this.voters.map((voter) => (voter === old ? site : voter))
-    await this.changeView([{ kind: 'remove', replica: old.id }, add], next, () => site.start().then(() => isReady?.(site)))
+    await this.changeView([{ kind: 'remove', replica: old.id }, add], next, () =>
+      site.start().then(() => isReady?.(site)),
+    )
     await old.stop()
     return site
   }

@@ -5,6 +5,8 @@ import { Load } from '../../../bench/chaos/clients.js'
 import { changeView, inView } from '../../support/govern.js'
 import { eventually, Processes } from '../../support/processes.js'
 
+// In CI, the aged network covers snapshots from pruning voters, though without load.
+
 /** Short, so that blocks can be pruned early. */
 const DEDUP_WINDOW_MS = 4_000
 const SNAPSHOT_EVERY_BLOCKS = 40

@@ -1,0 +1,17 @@
+import { it } from 'vitest'
+import { releasesSince } from '../../../scripts/releases.mjs'
+import { ageAndJoin, agingSeeds, type Release } from '../../support/aging.js'
+import { importReleased, releaseFolder } from '../builds.js'
+
+// Earlier releases have no observers.
+const RUNS = releasesSince('5a07349').flatMap((release) => agingSeeds(6).map((seed) => [release, seed] as const))
+
+it.each(RUNS)(
+  'a newcomer gets the whole history of a network that was founded on %s, seed %i',
+  async (release, seed) => {
+    const path = 'src/node/config/network-files.js'
+    const files = await importReleased<{ readonly createDevelopmentNetwork: Release['found'] }>(release, path)
+    await ageAndJoin(seed, { build: releaseFolder(release), found: files.createDevelopmentNetwork })
+  },
+  1_200_000,
+)
