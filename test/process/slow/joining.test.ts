@@ -105,7 +105,7 @@ describe('V5: after the founders have left, and a recovery has changed a transpo
 })
 
 it('V5: a replica that was off for years takes a snapshot from voters that it has never known', async () => {
-  const config = { retainBlocks: 1, snapshotEveryBlocks: 2 }
+  const config = { retainBlocks: 1, snapshotEveryBlocks: 2, pruneWaitMs: 0 }
   const network = await ChangingNetwork.found({ voters: 1, config, parameters: { dedupWindowMs: 3_000 } })
   onTestFinished(({ task }) => network.close(task.result?.state === 'fail'))
   const [founder] = network.voters as [Site]
