@@ -109,7 +109,8 @@ class Years {
   }
 
   async #loseDisk(): Promise<void> {
-    const site = this.#random.pick([...this.#network.voters, this.#observer])
+    const { voters } = this.#network
+    const site = this.#random.pick(this.#waits ? voters.filter(isFull) : [...voters, this.#observer])
     const source = await this.source([site])
     await site.loseDisk()
     if (!this.#network.running.some(isFull)) {
