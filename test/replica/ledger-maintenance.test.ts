@@ -8,7 +8,7 @@ import type { ReplicaEvent } from '../../src/replica/events.js'
 import { contextOf } from '../../src/replica/index.js'
 import type { Ingress } from '../../src/replica/intake/ingress.js'
 import { LedgerMaintenance } from '../../src/replica/maintenance/ledger-maintenance.js'
-import { appendBlocks, memoryDatabase, openWith } from '../ledger/support.js'
+import { appendBlocks, memoryDatabase, nextRun, openWith } from '../ledger/support.js'
 import { silent, testGenesis } from '../support/in-process.js'
 
 /** Blocks of the ledger tests are 1 ms apart. After a second, all but the window of consensus are old. */
@@ -23,9 +23,10 @@ afterEach(() => ledger.close())
 async function maintenanceOf(
   retainBlocks: number | undefined,
   servedFrom: () => Height | undefined = () => BLOCKS,
+  blocks = BLOCKS,
 ): Promise<LedgerMaintenance> {
   const opened = await openWith({ database: memoryDatabase() })
-  await appendBlocks(opened, BLOCKS, { transactions: 1, changes: [] })
+  await appendBlocks(opened, blocks, { transactions: 1, changes: [] })
   ledger = opened
   const report = (event: ReplicaEvent) => {
     if (event.kind === 'failed') throw event.error
@@ -60,6 +61,19 @@ describe('pruning', () => {
     expect(await steps(maintenance, 1)).toBe(33)
     // Heights 300 to 1300 are within the dedup window, and 4 more are kept for peers.
     expect(await steps(maintenance, 40)).toBe(BLOCKS - 1_000 - 4)
+  })
+
+  it('takes larger steps while it has a large backlog', async () => {
+    const maintenance = await maintenanceOf(1, () => 4_001, 0)
+    await ledger.append(nextRun(ledger, Array(5_100).fill({ transactions: 0, changes: [] })))
+    expect(await steps(maintenance, 1)).toBe(41)
+  })
+
+  it('overrides an earlier `ledger prune`, so that removing the setting brings all blocks back', async () => {
+    const maintenance = await maintenanceOf(1, () => 1, 3)
+    await ledger.setFloor(2)
+    await steps(maintenance, 1)
+    expect(ledger.floor()).toBe(1)
   })
 
   it('keeps what the configuration retains and what a served snapshot needs, and by default everything', async () => {

@@ -21,8 +21,12 @@ import { BlockAssembler } from '../transfer/block-parts.js'
 import type { SnapshotServer } from '../transfer/snapshot-server.js'
 import { snapshotFirstHeight } from '../transfer/snapshot-window.js'
 
+/** Blocks per pruning step, unless there is a large backlog. */
+const PRUNE_STEP_BLOCKS_MIN = 32
 /** Maximum number of blocks per pruning step. */
-const PRUNE_STEP_BLOCKS_MAX = 32
+const PRUNE_STEP_BLOCKS_MAX = 1_000
+/** A step takes this share of the backlog, so that pruning outruns new blocks after waiting for a full replica. */
+const PRUNE_STEP_SHARE = 0.01
 /** Number of times in a row that a step may be postponed while blocks wait for execution. */
 const PUT_OFF_MAX = 20
 /** Rows that one scrub step reads. */
@@ -117,12 +121,15 @@ export class LedgerMaintenance {
     const served = snapshots.firstHeight()
     if (this.#retainBlocks === undefined || served === undefined) return
     const wanted = Math.min(height - this.#retainBlocks + 1, snapshotFirstHeight(this.#context, ledger, sealed), served)
-    const below = pruneWait.limit(wanted, Math.min(wanted, nextHeight(ledger.held(), 1) + PRUNE_STEP_BLOCKS_MAX))
+    const lowest = nextHeight(ledger.held(), 1)
+    const share = Math.floor((wanted - lowest) * PRUNE_STEP_SHARE)
+    const step = Math.min(Math.max(share, PRUNE_STEP_BLOCKS_MIN), PRUNE_STEP_BLOCKS_MAX)
+    const below = pruneWait.limit(wanted, Math.min(wanted, lowest + step))
     await pruneWait.save()
-    const count = countHeights(intersection(ledger.held(), heightsFrom(1, below - 1)))
-    if (count === 0) return
     // The setting now decides what is kept, so removing it brings all blocks back.
     if (ledger.floor() > 1) await ledger.setFloor(1)
+    const count = countHeights(intersection(ledger.held(), heightsFrom(1, below - 1)))
+    if (count === 0) return
     await ledger.prune(below)
     counters.add('blocks-pruned', count)
   }
