@@ -36,6 +36,8 @@ export type LedgerOptions = LedgerLocation & {
   readonly genesis: LedgerGenesis
   /** Also opens a ledger that began with other contracts, so that the caller can tell which. */
   readonly anyContracts?: boolean
+  /** Skips the checks of the newest blocks and of the state, for a caller that only wants the intact blocks. */
+  readonly mayBeDamaged?: boolean
   readonly suite: Pick<CryptoSuite, 'sha256'>
   readonly logger?: Logger
   /** Memory for pages of the state tree, bytes; 32 MiB by default. */
@@ -70,7 +72,7 @@ export async function openLedger(options: LedgerOptions): Promise<LevelLedger> {
  * @throws EtalonError as `openLedger`
  */
 export async function openLedgerCopy(
-  options: Pick<LedgerOptions, 'networkId' | 'suite'> & { readonly path: string },
+  options: Pick<LedgerOptions, 'mayBeDamaged' | 'networkId' | 'suite'> & { readonly path: string },
 ): Promise<LevelLedger> {
   const databases = await openCopy(options.path)
   try {
@@ -118,6 +120,12 @@ async function openIn(databases: Databases, storage: Storage, options: LedgerOpt
     )
   }
   const extent = Extent.read(database)
+  if (options.mayBeDamaged === true) {
+    const { height } = await storedTip(blocks)
+    const tip = blocks.header(height)
+    if (tip === undefined) throw missing('header', height)
+    return new LevelLedger({ tip, extent, journal: PageJournal.EMPTY }, { databases, sha256 })
+  }
   const tip = checkTail(blocks, sha256, await storedTip(blocks), extent.oldest)
   await checkCertified(blocks, tip)
   const journal = PageJournal.read(database)

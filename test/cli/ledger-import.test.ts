@@ -1,6 +1,8 @@
-import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
+import { heightKey, treeKey } from '../../src/ledger/keyspaces.js'
+import { rawDatabase } from '../ledger/support.js'
 import { RealNode } from '../support/real-node.js'
 import { inProcess, lastJson } from './support.js'
 
@@ -49,6 +51,20 @@ it('fills a new ledger from a backup and a data folder, and takes nothing else f
   expect(lastJson(verified)).toMatchObject({ holds: true, replayed: true, blocks: newest })
 })
 
+it('takes the intact blocks from a ledger that is too damaged to start', async () => {
+  cpSync(files.path('copy'), files.path('damaged'), { recursive: true })
+  const [main, contents] = [
+    rawDatabase(files.path('damaged/ledger')),
+    rawDatabase(files.path('damaged/ledger/contents')),
+  ]
+  await Promise.all([main.del(treeKey('')), contents.del(heightKey('content', newest))])
+  await Promise.all([main.close(), contents.close()])
+  rmSync(files.path('data'), { recursive: true })
+  const { exit, stderr } = await importFrom(files.path('damaged'))
+  expect([exit, stderr]).toEqual([1, expect.stringContaining(`imported only blocks 1 to ${newest - 1}`)])
+  expect(stderr).toContain(`backup/damaged: block ${newest} of the source`)
+})
+
 it('names the cause if the source is no usable copy', async () => {
   const errorOf = async (source: string) => lastJson(await importFrom(source, '--json'))
   mkdirSync(files.path('empty'))
@@ -57,7 +73,7 @@ it('names the cause if the source is no usable copy', async () => {
   await other.start()
   await other.stop()
   expect(await errorOf(other.path('data'))).toMatchObject({ error: { code: 'ledger/other-network' } })
-  rmSync(files.path('copy/ledger/contents'), { recursive: true })
+  writeFileSync(files.path('copy/ledger/CURRENT'), 'MANIFEST-999999\n')
   const damaged = await importFrom(files.path('copy'))
   expect([damaged.exit, damaged.stderr]).toEqual([1, expect.stringContaining('Your own ledger was not changed')])
 })

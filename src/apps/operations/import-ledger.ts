@@ -79,7 +79,8 @@ async function openSource(config: NodeConfig, folder: string): Promise<Ledger> {
     throw new EtalonError('cli/usage', `${folder} is this replica's own ledger`, { remedy })
   }
   try {
-    return await openLedgerCopy({ path, networkId: networkOf(config.genesisDocument), suite: nativeSuite })
+    const networkId = networkOf(config.genesisDocument)
+    return await openLedgerCopy({ path, networkId, suite: nativeSuite, mayBeDamaged: true })
   } catch (cause) {
     if (!(cause instanceof EtalonError)) throw cause
     // The usual remedies of these errors would have the operator replace the wrong ledger.

@@ -27,7 +27,7 @@ export function fromSource<T>(read: () => T | undefined): T | undefined {
     return read()
   } catch (error) {
     const isDamage =
-      error instanceof EtalonError || (error instanceof Error && error.message.startsWith('Corruption: '))
+      error instanceof EtalonError || (error instanceof Error && /^(?:IO error|Corruption): /.test(error.message))
     if (isDamage) return undefined
     throw error
   }
