@@ -24,12 +24,9 @@ export interface Peer extends Member {
 }
 
 export interface History {
-  readonly full: boolean
   readonly gaps: readonly { readonly from: number; readonly to: number }[]
-  readonly backfill?: 'running' | 'no-source' | 'disk-low' | 'fork'
-  readonly pruneWait?: { readonly isOver: boolean; readonly replicas: readonly Member[] }
+  readonly backfill?: string
   readonly holders: readonly Member[]
-  readonly needed: number
   readonly warning?: string
 }
 
@@ -57,7 +54,7 @@ export interface Status {
   /** Present if this replica is an observer. */
   readonly observer?: { readonly lagMs?: number; readonly forwardingProblem?: string }
   readonly observers?: readonly Peer[]
-  readonly history?: History
+  readonly history: History
   readonly roundTripMs: number
   /** How far the clock of the replica is ahead of those of most peers, ms. */
   readonly clockAheadMs: number

@@ -6,7 +6,7 @@ import { Card } from '../parts/card.js'
 import { Count } from '../parts/cells.js'
 import { Chart } from '../parts/chart.js'
 import { Figures } from '../parts/figures.js'
-import { History } from '../parts/history.js'
+import { WholeHistory } from '../parts/history.js'
 import { LeaderChanges } from '../parts/leader-changes.js'
 import { Mark } from '../parts/mark.js'
 import { PendingChanges } from '../parts/pending-changes.js'
@@ -38,7 +38,7 @@ export function OverviewPage({ live }: { readonly live: Live }) {
         <Replicas status={status} members={members} isKnown={isReachable} />
       </Card>
       <Observers status={status} />
-      <History of={status.history} />
+      <WholeHistory of={status.history} />
       {members.length < 2 ? null : (
         <Card
           title={t('roundTrips')}

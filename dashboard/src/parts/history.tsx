@@ -1,38 +1,21 @@
 import { formatNumber } from '../format.js'
-import type { History as Held } from '../replica.js'
+import type { History } from '../replica.js'
 import { t } from '../texts.js'
 import { Card } from './card.js'
 import { Mark } from './mark.js'
 
-const BACKFILL = {
-  running: 'backfillRunning',
-  'no-source': 'backfillNoSource',
-  'disk-low': 'backfillDiskLow',
-  fork: 'backfillFork',
-} as const
-
-const namesOf = (replicas: Held['holders']): string =>
-  [...new Set(replicas.map(({ organization }) => organization))].join(', ')
-
 /** Shows who claims to hold every block, and which blocks this replica lacks. */
-export function History({ of: history }: { readonly of: Held | undefined }) {
-  if (history === undefined) return null
-  const { backfill, full, gaps, holders, needed, pruneWait, warning } = history
-  const ranges = gaps.map(({ from, to }) => [...new Set([from, to])].map((it) => formatNumber(it)).join('–')).join('; ')
-  const cause = backfill === undefined ? (full ? undefined : 'prunesOldBlocks') : BACKFILL[backfill]
+export function WholeHistory({ of: { backfill, gaps, holders, warning } }: { readonly of: History }) {
+  const names = [...new Set(holders.map(({ organization }) => organization))].join(', ')
+  const ranges = gaps.map(({ from, to }) => `${formatNumber(from)}–${formatNumber(to)}`).join('; ')
   return (
-    <Card title={t('wholeHistory')} note={t('wholeHistoryNote')}>
-      <p>
-        <Mark isGood={warning === undefined}>
-          {holders.length === 0 ? t('heldByNobody') : t('heldBy', { organizations: namesOf(holders) })}
-        </Mark>
-      </p>
-      {warning === undefined ? null : <p>{t('tooFewCopies', { needed })}</p>}
-      <p>
-        {gaps.length === 0 ? t('hasNoGaps') : t('hasGaps', { ranges })} {cause === undefined ? null : t(cause)}
-      </p>
-      {pruneWait === undefined ? null : (
-        <p>{t(pruneWait.isOver ? 'prunesInSpite' : 'delaysPruning', { organizations: namesOf(pruneWait.replicas) })}</p>
+    <Card title={t('wholeHistory')}>
+      {names === '' ? null : <p>{t('heldBy', { names })}</p>}
+      {warning === undefined ? null : <Mark isGood={false}>{warning}</Mark>}
+      {ranges === '' ? null : (
+        <p>
+          {t('hasGaps', { ranges })} {backfill === 'running' ? t('isBackfilling') : null}
+        </p>
       )}
     </Card>
   )

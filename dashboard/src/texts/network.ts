@@ -83,55 +83,13 @@ export const NETWORK = {
     'Recebem o registro e não votam. Cada um declara a própria altura.',
   ],
   wholeHistory: ['Whole history', 'Vollständiger Verlauf', 'Histórico completo'],
-  wholeHistoryNote: [
-    'As claimed by the replicas that this one can reach.',
-    'Nach Angabe der Repliken, die diese erreicht.',
-    'Conforme declarado pelas réplicas que esta alcança.',
-  ],
-  heldBy: [
-    'Every block is held by: {organizations}',
-    'Alle Blöcke liegen bei: {organizations}',
-    'Todos os blocos estão com: {organizations}',
-  ],
-  heldByNobody: ['No replica holds every block', 'Keine Replik hat alle Blöcke', 'Nenhuma réplica tem todos os blocos'],
-  tooFewCopies: [
-    'There are too few copies. Keep at least two, in {needed} or more organizations.',
-    'Es gibt zu wenige Kopien. Nötig sind mindestens zwei, bei {needed} oder mehr Organisationen.',
-    'Há poucas cópias. Mantenha pelo menos duas, em {needed} ou mais organizações.',
-  ],
-  hasNoGaps: ['This replica has no gaps.', 'Diese Replik hat keine Lücken.', 'Esta réplica não tem lacunas.'],
+  heldBy: ['Claimed by: {names}', 'Nach eigener Angabe bei: {names}', 'Declarado por: {names}'],
   hasGaps: [
     'This replica lacks blocks {ranges}.',
     'Dieser Replik fehlen die Blöcke {ranges}.',
     'Faltam a esta réplica os blocos {ranges}.',
   ],
-  prunesOldBlocks: ['It prunes old blocks.', 'Sie löscht alte Blöcke.', 'Ela apaga blocos antigos.'],
-  backfillRunning: ['It is fetching them.', 'Sie lädt sie nach.', 'Ela os está buscando.'],
-  backfillNoSource: [
-    'No connected voter supplies them.',
-    'Keine verbundene stimmberechtigte Replik liefert sie.',
-    'Nenhuma réplica votante conectada os fornece.',
-  ],
-  backfillDiskLow: [
-    'Fetching them is paused, because disk space is low.',
-    'Das Nachladen ruht, weil der Speicherplatz knapp ist.',
-    'A busca está pausada, porque há pouco espaço em disco.',
-  ],
-  backfillFork: [
-    'A peer sent a certified block that contradicts its ledger.',
-    'Eine andere Replik hat einen zertifizierten Block gesendet, der ihrem Register widerspricht.',
-    'Outra réplica enviou um bloco certificado que contradiz o seu registro.',
-  ],
-  delaysPruning: [
-    'It delays pruning, because these organizations still need the blocks: {organizations}.',
-    'Sie wartet mit dem Löschen, weil diese Organisationen die Blöcke noch brauchen: {organizations}.',
-    'Ela adia a remoção, porque estas organizações ainda precisam dos blocos: {organizations}.',
-  ],
-  prunesInSpite: [
-    'It is pruning blocks that these organizations still need: {organizations}.',
-    'Sie löscht Blöcke, die diese Organisationen noch brauchen: {organizations}.',
-    'Ela está apagando blocos de que estas organizações ainda precisam: {organizations}.',
-  ],
+  isBackfilling: ['It is fetching them.', 'Sie lädt sie nach.', 'Ela os está buscando.'],
   connected: ['connected', 'verbunden', 'conectado'],
   notConnected: ['not connected', 'nicht verbunden', 'desconectado'],
   addObserver: [
