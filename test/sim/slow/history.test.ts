@@ -55,11 +55,25 @@ describe('a history', () => {
         world.kill(machine)
         machine.database.clear()
         machine.disk.clear()
+        // The check of full replicas would also detect it earlier.
+        machine.held = []
       }
       for (const machine of world.machines) world.start(machine)
     })
     const { violations } = await history.run(60_000)
     expect(violations.map(({ kind }) => kind)).toEqual(expect.arrayContaining(['agreement']))
+  })
+
+  it('reports a full replica that has lost its blocks', async () => {
+    const history = new History(3, planWith(quiet, quiet))
+    const { world } = history
+    world.scheduler.after(20_000, () => {
+      world.kill(world.machine(0))
+      world.machine(0).database.clear()
+      world.start(world.machine(0))
+    })
+    const { violations } = await history.run(60_000)
+    expect(violations[0]).toMatchObject({ kind: 'history-lost', replica: 0 })
   })
 
   it('reports missing progress when more than f replicas are lost', async () => {
