@@ -123,8 +123,9 @@ class Years {
   }
 
   async #switchOff(): Promise<void> {
-    const voter = this.#random.pick(this.#network.voters.filter(isFull))
-    const source = await this.source([voter])
+    const full = this.#network.voters.filter(isFull)
+    const [voter, other] = shuffled(this.#random, full) as [Site, Site?]
+    const source = await this.source(full)
     await this.#observer.stop()
     await voter.stop()
     const { height, timeMs } = await this.#network.append()
@@ -133,7 +134,12 @@ class Years {
     }
     // Long enough that voters which did not wait would have pruned what the full replicas lack.
     while ((await this.#network.append()).timeMs < timeMs + 2 * DEDUP_WINDOW_MS) await pace()
+    // Without the other full voter, they must take a snapshot, and can fill the gap only after it is back.
+    await other?.stop()
     for (const site of [voter, this.#observer]) await this.#start(site, source)
+    if (other === undefined) return
+    for (const site of [voter, this.#observer]) await site.until(({ history }) => history.gaps.length > 0, 'has a gap')
+    await this.#start(other)
   }
 
   async #recover(): Promise<void> {
