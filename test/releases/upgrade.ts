@@ -117,6 +117,8 @@ async function found(release: string): Promise<void> {
 async function floodFrom(id: number): Promise<void> {
   await processes.cluster.stopReplica(id)
   attacker = id
+  // The attacker runs this build, where removing the setting later would bring the pruned blocks back.
+  configure(id, { retainBlocks: undefined })
   await processes.cluster.startReplica(id)
   attacker = undefined
   const metrics = async () => (await fetch(`${processes.url(1)}/metrics`)).text()
@@ -155,7 +157,12 @@ async function joinBySnapshot(): Promise<void> {
   await startOn(JOINER, RELEASE)
   await until(async () => (await status(JOINER)).finalized > proposed.height, 'the new replica has caught up')
   await expectSnapshotInstalled(JOINER)
-  await startOn(ARCHIVE, RELEASE)
+  await startOn(ARCHIVE, old)
+  await until(async () => (await status(JOINER)).oldest === 1, 'the release has served the oldest blocks')
+  // No voter but the archive may have block 1 when the late replica joins.
+  await Promise.all([ARCHIVE, JOINER].map((id) => cluster.stopReplica(id)))
+  expect((await etalon(['ledger', 'prune', '--keep', '1', '--config', configOf(JOINER)])).exit).toBe(0)
+  await Promise.all([ARCHIVE, JOINER].map((id) => startOn(id, RELEASE)))
   await settle(4)
   for (const id of [1, 2, 3]) await load.submit(organization(id), 'governance', 'vote', { proposal, approve: true })
   await until(async () => (await status(JOINER)).view === 1, 'the next view')
