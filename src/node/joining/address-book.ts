@@ -1,10 +1,11 @@
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Libp2pTransport } from '../../p2p/libp2p-transport.js'
+import { OWNER_ONLY } from '../../platform/private-files.js'
 import type { Transport } from '../../protocol/ports.js'
 import type { ReplicaInfo } from '../../protocol/types/index.js'
 import { isPeerAddress, type NodeConfig } from '../config/config.js'
 import { readBounded, SETUP_FILE_BYTES_MAX } from '../files/bounded-file.js'
-import { replaceFile } from '../files/replace-file.js'
 
 /** Addresses that are remembered per transport key, newest first. */
 const FOUND_PER_KEY_MAX = 2
@@ -72,7 +73,8 @@ export class AddressBook {
     this.#found = [[peerId, address] as const, ...rest.filter((found) => !surplus.includes(found))].slice(0, FOUND_MAX)
     this.#update()
     try {
-      replaceFile(this.#path, this.#found.map((found) => `${found.join(' ')}\n`).join(''))
+      // A sync would block the event loop, and losing this cache only costs a search.
+      writeFileSync(this.#path, this.#found.map((found) => `${found.join(' ')}\n`).join(''), { mode: OWNER_ONLY })
     } catch {
       // The disk may be full. The next start then searches again.
     }
