@@ -28,10 +28,12 @@ export const heldBy = ({ written, gaps }: HistoryClaim): HeightRanges => differe
 export const wantedBy = (claim: HistoryClaim): HeightRanges =>
   claim.isFull ? difference(heightsFrom(claim.floor), heldBy(claim)) : []
 
-/** Returns the other replicas whose claims count: the current voters, and the observers that this replica serves. */
+/** Returns the other replicas whose claims count: the newest known voters, and the observers that this replica serves. */
 export function claimants(
   { self, views }: ReplicaContext,
   roles: Pick<PeerRoles, 'observers'>,
 ): readonly ReplicaInfo[] {
-  return [...views.current.view.replicas, ...roles.observers.values()].filter(({ id }) => id !== self)
+  // While it catches up, its state may still list observers that have been promoted since.
+  const all = new Map([...roles.observers.values(), ...views.newest.replicas].map((info) => [info.id, info]))
+  return [...all.values()].filter(({ id }) => id !== self).sort((a, b) => a.id - b.id)
 }

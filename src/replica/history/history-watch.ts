@@ -43,7 +43,7 @@ export class HistoryWatch {
 
   status(): HistoryStatus {
     const { backfill, clock, isFull, ledger, pruneWait, roles } = this.#modules
-    const needed = quorumOf(this.#context.views.current.members.size).f + 1
+    const needed = quorumOf(this.#context.views.newest.replicas.length).f + 1
     const others = claimants(this.#context, roles)
     const heard = this.#heard()
     const holders = this.#holders(heard, needed)

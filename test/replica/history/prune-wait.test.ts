@@ -5,19 +5,19 @@ import { CounterMap } from '../../../src/node/monitoring/counters.js'
 import type { HistoryClaim } from '../../../src/protocol/codec/frame.js'
 import type { Ledger } from '../../../src/protocol/ports.js'
 import { PruneWait } from '../../../src/replica/history/prune-wait.js'
-import { contextOf } from '../../../src/replica/index.js'
+import { contextOf, type ReplicaContext } from '../../../src/replica/index.js'
 import { DiskWatch } from '../../../src/replica/maintenance/disk-watch.js'
 import { PeerStatuses } from '../../../src/replica/status/peer-statuses.js'
 import { appendBlocks, memoryDatabase, openWith } from '../../ledger/support.js'
 import { silent, statusOf, testGenesis, testReplica } from '../../support/in-process.js'
 
 const genesis = testGenesis(4)
-const context = contextOf(genesis, genesis.replicas[0] ?? expect.fail(), nativeSuite)
 const WAIT_MS = 1_000
 const DUE = 50
 const MIB = 1024 ** 2
 const OBSERVER = 77
 
+let context: ReplicaContext
 let ledger: Ledger
 let peers: PeerStatuses
 let counters: CounterMap
@@ -28,6 +28,7 @@ let disk: DiskWatch
 const observers = new Map()
 
 beforeEach(async () => {
+  context = contextOf(genesis, genesis.replicas[0] ?? expect.fail(), nativeSuite)
   ledger = await openWith({ database: memoryDatabase() })
   // Their times are 1 ms apart.
   await appendBlocks(ledger, 60, { transactions: 0 })
@@ -87,6 +88,12 @@ describe('rule H3: pruning waits for a full replica', () => {
     claim(OBSERVER, { written: 9 })
     expect(limit(wait)).toBe(10)
     observers.clear()
+    expect(limit(wait)).toBe(DUE)
+  })
+
+  it('unless it has left the network while this one is still catching up', () => {
+    const wait = started({ written: 20 })
+    context.views.learn({ id: 5, replicas: genesis.replicas.slice(0, 3) })
     expect(limit(wait)).toBe(DUE)
   })
 
