@@ -33,8 +33,8 @@ const REQUEST_ID_MIN = 2 ** 52
 const REPLY_BYTES = 256 * 1024
 /** Blocks of the first request to a peer, whose size is not known yet. */
 const FIRST_BLOCKS = 4
-/** After each reply, backfill rests this many times as long as it worked, so it uses at most a fifth of the main thread. */
-const REST_FACTOR = 4
+/** Share of the main thread's time that backfill spends on verification. Waiting for the peer or the disk counts as rest. */
+const WORK_SHARE = 0.2
 /** Time after which verification yields to the event loop, ms. */
 const SLICE_MS = 2
 /** Time that a peer has for a reply, and for which it is skipped after a failure, ms. */
@@ -88,6 +88,8 @@ export class Backfill {
   #turn: Turn | undefined
   #request: { readonly id: number; readonly sentMs: TimeMs } | undefined
   #requests = 0
+  /** Time spent verifying the last reply, ms. */
+  #workMs = 0
   #taking: Promise<void> | undefined
   #cancelRest: (() => void) | undefined
   #state: BackfillState | undefined
@@ -203,14 +205,16 @@ export class Backfill {
       ingress.reject('unwanted-reply')
       return false
     }
+    const { sentMs } = this.#request
     this.#request = undefined
-    const startedMs = clock.monotonicMs()
+    this.#workMs = 0
     this.#taking = this.#take(turn, blocks)
       .catch((error: unknown) => (isDamage(error) ? this.#endTurn('no-source') : report({ kind: 'failed', error })))
       .finally(() => {
         this.#taking = undefined
         if (this.#isStopped) return
-        this.#cancelRest = clock.after((clock.monotonicMs() - startedMs) * REST_FACTOR, () => {
+        const restMs = Math.max(0, sentMs + this.#workMs / WORK_SHARE - clock.monotonicMs())
+        this.#cancelRest = clock.after(restMs, () => {
           this.#cancelRest = undefined
           this.tick()
         })
@@ -239,14 +243,16 @@ export class Backfill {
 
   async #verify(fill: GapFill, blocks: readonly Uint8Array[]): Promise<ReturnType<GapFill['take']>> {
     const { clock } = this.#modules
-    let sliceMs = clock.monotonicMs()
+    let yieldedAtMs = 0
     for (const bytes of blocks) {
       if (fill.isDone) break
+      const startedMs = clock.monotonicMs()
       const outcome = fill.take(bytes)
+      this.#workMs += clock.monotonicMs() - startedMs
       if (outcome !== 'taken') return outcome
-      if (clock.monotonicMs() - sliceMs < SLICE_MS) continue
+      if (this.#workMs - yieldedAtMs < SLICE_MS) continue
       await new Promise<void>((resolve) => clock.soon(resolve))
-      sliceMs = clock.monotonicMs()
+      yieldedAtMs = this.#workMs
     }
     return blocks.length === 0 ? 'invalid' : 'taken'
   }
