@@ -259,7 +259,7 @@ program
 program
   .command('backfill')
   .description("speed of a backfill, and the serving voter's latency during it")
-  .option('--seconds <s>', 'time for which the history is written', number(15, 3_600), 90)
+  .option('--seconds <s>', 'time for which the history is written', number(15, 3_600), 20)
   .option('--pairs <n>', 'runs with and without a backfill', number(1, 20), 3)
   .action(async ({ seconds, pairs }: Readonly<Record<'seconds' | 'pairs', number>>) => {
     printJson(await (await import('./backfill.js')).benchBackfill(seconds, pairs, say))
