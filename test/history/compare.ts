@@ -1,3 +1,4 @@
+import { observerProposal } from '../../src/contracts/governance/v2-5/records.js'
 import type { Genesis } from '../../src/protocol/types/index.js'
 import type { Build } from './build.js'
 import { difference } from './difference.js'
@@ -5,8 +6,8 @@ import { Driver } from './driver.js'
 import { runAlgorithms } from './generate/algorithms.js'
 import { runCity } from './generate/city.js'
 import { runDeployments } from './generate/deployments.js'
-import { ALL_CONTRACTS, generate, hasPrograms, hasSurveys, storesCode } from './generate/generate.js'
-import { genesisWith } from './generate/network.js'
+import { ALL_CONTRACTS, contractOf, generate, hasPrograms, hasSurveys, storesCode } from './generate/generate.js'
+import { enact, genesisWith } from './generate/network.js'
 import { runPrograms } from './generate/programs.js'
 import { runSurveys } from './generate/surveys.js'
 import { World } from './generate/world.js'
@@ -77,5 +78,15 @@ export async function compareSeed(
   if (storesCode(driver, 'governance')) await driver.aside(() => runDeployments(world, CODE_ROUNDS))
   if (storesCode(driver, 'measuring')) await driver.aside(() => runAlgorithms(world, CODE_ROUNDS))
   if (hasPrograms(driver)) await driver.aside(() => runPrograms(world, CODE_ROUNDS))
+  if ('observers' in contractOf(driver, 'governance').queries) await driver.aside(() => listObservers(driver))
   await generate(world, ALL_CONTRACTS, CALLS_PER_SEED)
+}
+
+/** Asks for the observers after one was added, and again after it was removed. */
+async function listObservers(driver: Driver): Promise<void> {
+  const peerId = `12D3KooW${'P'.repeat(44)}`
+  for (const change of [{ addObserver: { organization: 'maker', peerId } }, { removeObserver: { peerId } }]) {
+    await enact(driver, observerProposal(change))
+    await driver.ask('governance.observers', {})
+  }
 }
