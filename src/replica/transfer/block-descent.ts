@@ -59,8 +59,9 @@ export class BlockDescent {
       return this.#fits(record) ? record.sealed.hash : this.#ingress.reject('bad-snapshot')
     })
     if (isSkipped) this.#next -= 1
-    else if (typeof block === 'object') this.#pass(block.record)
-    return isSkipped ? 'part' : block
+    if (typeof block !== 'object') return isSkipped ? 'part' : block
+    // The descent may have moved on since the first part of this block arrived.
+    return this.resume(block.record) ? block : this.#ingress.reject('bad-snapshot')
   }
 
   /** Passes a block that was verified earlier. @returns whether it is the next one */

@@ -1,6 +1,7 @@
 import { cpSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { leafHash } from '../../../src/base/crypto/index.js'
 import { nativeSuite } from '../../../src/base/crypto/native.js'
 import { createRuntime, type Runtime } from '../../../src/contracts/index.js'
 import { corrupt } from '../../../src/ledger/corrupt.js'
@@ -8,11 +9,13 @@ import { CounterMap } from '../../../src/node/monitoring/counters.js'
 import { inlineVerifier } from '../../../src/node/workers/inline-verifier.js'
 import type { RecoveryLink } from '../../../src/protocol/chain/index.js'
 import { decodeReceipt } from '../../../src/protocol/codec/block.js'
-import type { WholeBlock } from '../../../src/protocol/codec/snapshot.js'
+import { encodeBlockPart, encodeWholeBlock, type WholeBlock } from '../../../src/protocol/codec/snapshot.js'
 import type { Ledger } from '../../../src/protocol/ports.js'
 import { heightsFrom } from '../../../src/protocol/types/index.js'
 import type { ImportSource } from '../../../src/replica/history/import-source.js'
 import { adoptReplies, contextOf, importBlocks, snapshotReplies } from '../../../src/replica/index.js'
+import { Ingress } from '../../../src/replica/intake/ingress.js'
+import { BlockDescent } from '../../../src/replica/transfer/block-descent.js'
 import { InProcessNetwork, PATIENT, silent, until } from '../../support/in-process.js'
 import { testRecovery } from '../../support/recovery.js'
 import { FORGERIES, passDedupWindow, verified, work } from './support.js'
@@ -175,6 +178,18 @@ describe('rule H4: an import above the tip', () => {
     const pruned = changed({ held: () => heightsFrom(tip - 1) })
     await expect(importInto(other, pruned)).rejects.toMatchObject({ code: 'block/pruned' })
   })
+})
+
+it('rule H2: a source cannot skip a height while its block is arriving in parts', () => {
+  const context = contextIn(source)
+  const descent = new BlockDescent(context, new Ingress(context, modules()), 3, undefined)
+  const { record, receipts } = source.whole(3) ?? expect.fail()
+  const parts = [
+    encodeBlockPart({ record, leaves: receipts.map((receipt) => leafHash(nativeSuite.sha256, receipt)) }),
+    encodeWholeBlock({ record: { sealed: record.sealed, body: record.body }, receipts }),
+    encodeBlockPart({ receipts }),
+  ]
+  expect(parts.map((part) => descent.take(part))).toEqual(['part', 'part', undefined])
 })
 
 describe('rule H4: an import below the tip', () => {
