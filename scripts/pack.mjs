@@ -61,11 +61,17 @@ function onlyMessagesOf(output) {
   return { name: 'only-messages-of-client', load }
 }
 
-/** etalon.proto defines no services and no floating-point fields. */
+/** The methods of protobufjs for field types that etalon.proto does not use, such as floating-point and packed ones. */
+const UNUSED_METHODS =
+  /^(?:Reader|Writer)\.prototype\.(?:sfixed32|s?fixed64|s?fixed\d+s|sint\d+s?|floats?|doubles?|bools|u?int\d+s) = function.*?^\};$/gms
+
+/** etalon.proto defines no services either. */
 const withoutUnused = {
   name: 'without-unused',
   load: (id) =>
     /\/protobufjs\/src\/(rpc|util\/eventemitter|util\/float)\.js$/.test(id) ? 'module.exports = {}' : undefined,
+  transform: (code, id) =>
+    /\/protobufjs\/src\/(reader|writer)\.js$/.test(id) ? code.replace(UNUSED_METHODS, '') : undefined,
 }
 
 /** The single file for web pages has a size limit, so it does not collect attestations. */

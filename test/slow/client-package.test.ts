@@ -81,6 +81,13 @@ describe('the package etalon-client', () => {
     ])
   })
 
+  it('needs none of the protobuf field types that the build for browsers omits', () => {
+    const generated = readFileSync('src/protocol/codec/generated/wire.js', 'utf8')
+    const used = new Set(Array.from(generated.matchAll(/(?:\breader|\bwriter|\))\.(\w+)\(/g), ([, method]) => method))
+    expect(used).toContain('uint64')
+    expect([...used].filter((method) => /sfixed|fixed64|sint|float|double|bools|\d+s/.test(method ?? ''))).toEqual([])
+  })
+
   it('has a small build for browsers, which imports nothing and explains its errors', async () => {
     const path = join(built, 'browser.js')
     const code = readFileSync(path, 'utf8')
