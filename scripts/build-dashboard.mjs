@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { build } from 'vite'
 import { ERRORS } from '../dist/src/base/error-catalogue.js'
+import { leanProtobuf } from './lean-protobuf.mjs'
 import { licensesOf } from './licenses.mjs'
 import { withoutLookups } from './without-lookups.mjs'
 
@@ -90,6 +91,7 @@ const common = {
   logLevel: 'warn',
   plugins: [
     withoutLong,
+    leanProtobuf,
     withoutLookups,
     withoutDevices,
     withoutAttesting,

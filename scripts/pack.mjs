@@ -6,6 +6,7 @@ import { dirname, join, relative, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { rolldown } from 'rolldown'
 import ts from 'typescript'
+import { leanProtobuf } from './lean-protobuf.mjs'
 import { licensesOf } from './licenses.mjs'
 import { withoutLookups } from './without-lookups.mjs'
 
@@ -54,24 +55,8 @@ function onlyMessagesOf(output) {
   const used = new Set(modules.flatMap(([id, { code }]) => (id === WIRE ? [] : namesIn(code ?? ''))))
   for (const name of used) for (const part of namesIn(messages.get(name) ?? '')) used.add(part)
   const code = generated.replace(definition, (whole, name) => (used.has(name) ? whole : ''))
-  // The reader always discards unknown fields, so the code that keeps and writes them never runs.
-  const keeping = /^ *if \(!reader\.discardUnknown\) \{\n.*\n.*\n *\}\n/gm
-  const writing = /^ *if \(message\.\$unknowns != null .*\n *for .*\n *writer\.raw\(.*\n/gm
-  const load = (id) => (id === WIRE ? code.replace(keeping, '').replace(writing, '') : undefined)
+  const load = (id) => (id === WIRE ? code : undefined)
   return { name: 'only-messages-of-client', load }
-}
-
-/** The methods of protobufjs for field types that etalon.proto does not use, such as floating-point and packed ones. */
-const UNUSED_METHODS =
-  /^(?:Reader|Writer)\.prototype\.(?:sfixed32|s?fixed64|s?fixed\d+s|sint\d+s?|floats?|doubles?|bools|u?int\d+s) = function.*?^\};$/gms
-
-/** etalon.proto defines no services either. */
-const withoutUnused = {
-  name: 'without-unused',
-  load: (id) =>
-    /\/protobufjs\/src\/(rpc|util\/eventemitter|util\/float)\.js$/.test(id) ? 'module.exports = {}' : undefined,
-  transform: (code, id) =>
-    /\/protobufjs\/src\/(reader|writer)\.js$/.test(id) ? code.replace(UNUSED_METHODS, '') : undefined,
 }
 
 /** The single file for web pages has a size limit, so it does not collect attestations. */
@@ -89,7 +74,7 @@ const withoutAttesting = {
 async function client() {
   const output = await bundle('index.js', 'index.js', { external: ['#web-socket'] })
   const draft = await bundle('browser/index.js', 'browser.js', { plugins: [withoutAttesting] })
-  const plugins = [withoutUnused, withoutLookups, withoutAttesting, await onlyErrorsOf(draft), onlyMessagesOf(draft)]
+  const plugins = [leanProtobuf, withoutLookups, withoutAttesting, await onlyErrorsOf(draft), onlyMessagesOf(draft)]
   await bundle('browser/index.js', 'browser.js', { minify: true, plugins })
   // Each module of a package repeats its notice.
   const path = join(out, 'browser.js')

@@ -134,7 +134,7 @@ function bundle() {
 }
 
 function buildDashboard() {
-  const scripts = ['scripts/build-dashboard.mjs', 'scripts/licenses.mjs', 'scripts/without-lookups.mjs']
+  const scripts = ['build-dashboard', 'lean-protobuf', 'licenses', 'without-lookups'].map((it) => `scripts/${it}.mjs`)
   step('dashboard', { inputs: [...COMPILED, ...scripts, 'dashboard'], outputs: ['dist/dashboard'] }, () => {
     say('building the dashboard')
     run('the build of the dashboard', process.execPath, [join(root, 'scripts/build-dashboard.mjs')])

@@ -1,0 +1,20 @@
+/** The methods of protobufjs for field types that etalon.proto does not use, such as floating-point and packed ones. */
+const UNUSED_METHODS =
+  /^(?:Reader|Writer)\.prototype\.(?:sfixed32|s?fixed64|s?fixed\d+s|sint\d+s?|floats?|doubles?|bools|u?int\d+s) = function.*?^\};$/gms
+/** etalon.proto defines no services either. */
+const UNUSED_MODULES = /\/protobufjs\/src\/(rpc|util\/eventemitter|util\/float)\.js$/
+/** The reader always discards unknown fields, so the generated code that keeps and writes them never runs. */
+const KEEPING_UNKNOWN = /^ *if \(!reader\.discardUnknown\) \{\n.*\n.*\n *\}\n/gm
+const WRITING_UNKNOWN = /^ *if \(message\.\$unknowns != null .*\n *for .*\n *writer\.raw\(.*\n/gm
+
+/** A plugin for the bundles of web pages. It removes the parts of protobufjs and of the generated codec that never run. */
+export const leanProtobuf = {
+  name: 'lean-protobuf',
+  load: (id) => (UNUSED_MODULES.test(id) ? 'module.exports = {}' : undefined),
+  /** @type {(code: string, id: string) => string | undefined} */
+  transform(code, id) {
+    if (/\/protobufjs\/src\/(reader|writer)\.js$/.test(id)) return code.replace(UNUSED_METHODS, '')
+    if (id.endsWith('/codec/generated/wire.js')) return code.replace(KEEPING_UNKNOWN, '').replace(WRITING_UNKNOWN, '')
+    return undefined
+  },
+}
