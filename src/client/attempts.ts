@@ -15,13 +15,8 @@ export interface FailedAttempt {
   readonly retryAfterMs?: number
 }
 
-/** Returns when the first busy replica may accept the request, ms. Returns nothing if none was busy. */
-export function busyMs(attempts: readonly FailedAttempt[]): number | undefined {
-  const times = attempts.flatMap(({ error, retryAfterMs }) =>
-    error.code === 'replica/busy' ? (retryAfterMs ?? []) : [],
-  )
-  return times.length === 0 ? undefined : Math.min(...times)
-}
+/** The result of asking the replicas once. */
+export type Round<T> = { readonly value: T } | { readonly attempts: readonly FailedAttempt[] }
 
 /** Returns a refusal that so many replicas gave, and that no other replica would decide differently. */
 export function confirmedRefusal(attempts: readonly FailedAttempt[], needed: number): EtalonError | undefined {

@@ -3,17 +3,14 @@ import type { CryptoSuite } from '../base/crypto/index.js'
 import { EtalonError } from '../base/errors.js'
 import { type Attested, attestationStatement } from '../metrology/rules/attestation.js'
 import type { Digest, Height, ReplicaId, ViewId } from '../protocol/types/index.js'
-import { busyMs, confirmedRefusal, type FailedAttempt } from './attempts.js'
+import { confirmedRefusal, type FailedAttempt } from './attempts.js'
+import { busyMs, isBusy, waitToRetry } from './busy-retry.js'
 import { shownAddress } from './connections.js'
-import { pause } from './environment.js'
 import type { LightClient } from './light-client.js'
 import { type Answer, type Requests, readJson } from './requests.js'
 import { UnknownView, unproven } from './state-answer.js'
 
 /** Collects the voters' signatures on a program's result. Each replica that is asked sees the raw data. */
-
-/** Shortest pause before a busy replica is asked again, ms. */
-const PAUSE_MS_MIN = 50
 
 /** A result with one voter's verified signature. */
 export interface ReplicaAttestation {
@@ -140,9 +137,8 @@ export class Attesters {
   async #waitForBusy(answers: Answers, unasked: string[], endMs: number): Promise<boolean> {
     const { clock } = this.#requests
     const askedMs = busyMs(answers.failures)
-    if (askedMs === undefined || clock.monotonicMs() + askedMs >= endMs) return false
-    await pause(clock, Math.max(askedMs, PAUSE_MS_MIN))
-    const busy = answers.failures.filter(({ error }) => error.code === 'replica/busy')
+    if (askedMs === undefined || !(await waitToRetry(askedMs, { clock, endMs }))) return false
+    const busy = answers.failures.filter(({ error }) => isBusy(error))
     answers.failures = answers.failures.filter((failure) => !busy.includes(failure))
     unasked.unshift(...busy.map(({ url }) => url))
     return true

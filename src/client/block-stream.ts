@@ -3,7 +3,7 @@ import type { ProvenBlockDocument } from '../protocol/codec/proven-block.js'
 import type { Digest, Height } from '../protocol/types/index.js'
 import type { FailedAttempt } from './attempts.js'
 import type { BlockAnswer, Blocks } from './blocks.js'
-import { pause } from './environment.js'
+import { isPassing, waitToRetry } from './busy-retry.js'
 import type { Requests } from './requests.js'
 
 /** Options of `EtalonClient.blocks`. */
@@ -40,12 +40,9 @@ export const RETRY_MS = 1_000
 /** Blocks that are read one by one before the iterator looks whether it has fallen behind. */
 const LOOK_EVERY = 64
 
-/** Errors that end without help. */
-const PASSING = /^(client\/unreachable|read\/behind|replica\/(busy|stopping|halted)|api\/too-many-requests)$/
-
 // A proxy answers with 502 while its replica is away.
 const mayPass = ({ error, elsewhere }: FailedAttempt): boolean =>
-  PASSING.test(error.code) || (elsewhere && error.code === 'client/unexpected-answer')
+  isPassing(error) || error.code === 'replica/halted' || (elsewhere && error.code === 'client/unexpected-answer')
 
 /** One pass over consecutive blocks. */
 export class BlockStream {
@@ -153,7 +150,7 @@ export class BlockStream {
       if (isQuiet) this.#report(undefined)
       else if (limitedMs === 0 || limitedMs > LIMITED_MS_MAX) this.#fail(attempts)
       // Correct replicas have waited for the next block already.
-      if (behind < confirmations) await pause(clock, RETRY_MS)
+      if (behind < confirmations) await waitToRetry(RETRY_MS, { clock, signal })
     }
     return undefined
   }

@@ -5,7 +5,7 @@ import type { ProvenBlockDocument } from '../protocol/codec/proven-block.js'
 import type { Sha256 } from '../protocol/codec/statements.js'
 import type { Digest, Height } from '../protocol/types/index.js'
 import { quorumOf } from '../protocol/types/quorum.js'
-import type { FailedAttempt } from './attempts.js'
+import type { FailedAttempt, Round } from './attempts.js'
 import { readBlockAnswer } from './block-document.js'
 import { pause } from './environment.js'
 import { gather } from './gather.js'
@@ -15,9 +15,7 @@ import { staleError, staleIn } from './stale.js'
 import { unproven } from './state-answer.js'
 
 /** A result, or what went wrong at each replica. */
-export type BlockAnswer<T = ProvenBlockDocument> =
-  | { readonly value: T }
-  | { readonly attempts: readonly FailedAttempt[] }
+export type BlockAnswer<T = ProvenBlockDocument> = Round<T>
 
 /** The newest block that the replicas prove. */
 export interface Tip {

@@ -10,7 +10,6 @@ import { queryWith } from './ask.js'
 import { Attesters } from './attestation.js'
 import { BlockStream, type BlocksOptions } from './block-stream.js'
 import { Blocks } from './blocks.js'
-import { retryWhileBusy } from './busy-retry.js'
 import type { Channel, WebSocketLike } from './channel.js'
 import { type ConfirmedQuery, confirmQuery } from './confirmed-query.js'
 import { type ContractCalls, type ContractHandle, handleOf } from './contract-handle.js'
@@ -336,7 +335,7 @@ export class EtalonClient {
     const path = `/v1/query/${contract}/${query}${this.#minHeight(options).query}`
     const read = (text: string) => (readJson(text) as { value: QueryResult<C, Q> }).value
     const question = queryWith(args)
-    const answer = await retryWhileBusy(this.#requests, () => this.#requests.askAll(path, question, read))
+    const answer = await this.#requests.whileBusy(() => this.#requests.askAll(path, question, read))
     if ('attempts' in answer) throw this.#requests.errorOf(answer.attempts)
     return answer.value
   }

@@ -1,8 +1,7 @@
 import { EtalonError } from '../base/errors.js'
 import { isSameJson } from '../protocol/codec/same-json.js'
 import type { Height } from '../protocol/types/index.js'
-import { confirmedRefusal, type FailedAttempt } from './attempts.js'
-import { type Round, retryWhileBusy } from './busy-retry.js'
+import { confirmedRefusal, type FailedAttempt, type Round } from './attempts.js'
 import { gather } from './gather.js'
 import { type Answer, type Question, type Requests, readJson } from './requests.js'
 import { unproven } from './state-answer.js'
@@ -41,7 +40,7 @@ export async function confirmQuery(
   question: Question,
   minHeight: Height,
 ): Promise<ConfirmedQuery> {
-  const round = await retryWhileBusy(requests, () => confirmOnce(requests, path, question, minHeight))
+  const round = await requests.whileBusy(() => confirmOnce(requests, path, question, minHeight))
   if ('value' in round) return round.value
   const { witnesses, urls } = requests
   const cause = round.attempts[0]?.error

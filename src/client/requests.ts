@@ -3,7 +3,8 @@ import { EtalonError } from '../base/errors.js'
 import { ALL_BLOCKS } from '../protocol/codec/signed-read.js'
 import { readViewLink, type ViewLinkDocument } from '../protocol/codec/view-links.js'
 import { quorumOf } from '../protocol/types/quorum.js'
-import { confirmedRefusal, errorOf, type FailedAttempt, wasAnswered } from './attempts.js'
+import { confirmedRefusal, errorOf, type FailedAttempt, type Round, wasAnswered } from './attempts.js'
+import { busyMs, retry } from './busy-retry.js'
 import { resolvedFirst, shownAddress } from './connections.js'
 import { type ClientClock, DEFAULT_TIMEOUT_MS, type Environment, fetchText, machineClock } from './environment.js'
 import type { LightClient } from './light-client.js'
@@ -132,11 +133,7 @@ export class Requests {
   }
 
   /** The same as `ask`, but returns what went wrong. A stale replica's answer is used only if no other has one. */
-  async askAll<T>(
-    path: string,
-    question: Question,
-    read: (text: string) => T,
-  ): Promise<{ readonly value: T } | { readonly attempts: readonly FailedAttempt[] }> {
+  async askAll<T>(path: string, question: Question, read: (text: string) => T): Promise<Round<T>> {
     const attempts: FailedAttempt[] = []
     let fallback: { readonly value: T; readonly attempt: FailedAttempt } | undefined
     for (const url of question.as === 'token' ? this.tokenUrls : await this.ordered()) {
@@ -155,6 +152,18 @@ export class Requests {
     }
     this.reportStale(fallback === undefined ? attempts.filter(wasAnswered) : [fallback.attempt])
     return fallback ?? { attempts }
+  }
+
+  /**
+   * Repeats a read that failed while a replica was busy, until the client's timeout. Returns the last round.
+   * @param mayPass whether a failed round is worth repeating for another reason
+   */
+  whileBusy<T>(ask: () => Promise<Round<T>>, mayPass = (): boolean => false): Promise<Round<T>> {
+    const { clock, timeoutMs } = this
+    return retry({ clock, endMs: clock.monotonicMs() + timeoutMs }, ask, (round) => {
+      if ('value' in round) return undefined
+      return mayPass() ? 0 : busyMs(round.attempts, this.witnesses)
+    })
   }
 
   /** Tells the program if all the answers on which a result rests came from stale replicas. */

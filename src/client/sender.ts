@@ -1,7 +1,7 @@
 import { EtalonError } from '../base/errors.js'
 import type { Height } from '../protocol/types/index.js'
+import { isBusy, waitToRetry } from './busy-retry.js'
 import type { Channel, Submitted } from './channel.js'
-import { machineClock, pause } from './environment.js'
 import { inTurn } from './failover.js'
 import type { EncodedTransaction } from './transaction.js'
 
@@ -12,7 +12,7 @@ import type { EncodedTransaction } from './transaction.js'
  * @limit transactions: Further rows wait.
  */
 export const IN_FLIGHT_MAX = 1_024
-const RETRY_MS = 250
+const PAUSES = { pauseMsMin: 250, pauseMsMax: 5_000 }
 
 export type Delivery =
   /** The code is empty if the call was accepted. */
@@ -109,14 +109,16 @@ export class Sender {
       if (answer?.kind === 'refused' && LASTING.test(answer.code) && open === undefined) {
         return { kind: 'rejected', code: answer.code, detail: answer.detail }
       }
-      const code = answer?.kind === 'refused' ? answer.code : undefined
-      if (answer !== undefined && code !== 'replica/busy' && code !== 'transaction/expired') open = transaction
-      if (answer?.kind === 'refused') this.obstacle = `${answer.code}: ${answer.detail}`
-      if (code === 'replica/busy') this.#slowDown(round)
-      else if (code === 'transaction/expired') transaction = undefined
-      else this.#leave(connecting)
-      const retryMs = answer?.kind === 'refused' && code === 'replica/busy' ? answer.retryAfterMs : 0
-      await pause(machineClock, Math.min(Math.max(retryMs, RETRY_MS), 20 * RETRY_MS))
+      const refusal = answer?.kind === 'refused' ? answer : undefined
+      if (refusal !== undefined) this.obstacle = `${refusal.code}: ${refusal.detail}`
+      const askedMs = refusal !== undefined && isBusy(refusal) ? refusal.retryAfterMs : undefined
+      if (askedMs !== undefined) this.#slowDown(round)
+      else if (refusal?.code === 'transaction/expired') transaction = undefined
+      else {
+        if (answer !== undefined) open = transaction
+        this.#leave(connecting)
+      }
+      await waitToRetry(askedMs ?? 0, PAUSES)
     }
     return open === undefined ? { kind: 'unsent' } : { kind: 'unknown', transaction: open }
   }

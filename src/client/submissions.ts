@@ -2,9 +2,9 @@ import { EtalonError } from '../base/errors.js'
 import type { ProvenBlockDocument } from '../protocol/codec/proven-block.js'
 import type { Digest } from '../protocol/types/index.js'
 import { searchExpired, timeOf } from './absence.js'
-import { busyMs, confirmedRefusal, type FailedAttempt, mayHaveArrived, wasAnswered } from './attempts.js'
+import { confirmedRefusal, type FailedAttempt, mayHaveArrived, type Round, wasAnswered } from './attempts.js'
 import type { Blocks } from './blocks.js'
-import { pause } from './environment.js'
+import { busyMs, waitToRetry } from './busy-retry.js'
 import { gather } from './gather.js'
 import type { LightClient } from './light-client.js'
 import { OutcomeUnknownError } from './outcome-unknown.js'
@@ -17,8 +17,6 @@ import { type VerifiedReceipt, verifiedReceipt } from './verified-receipt.js'
 const EXPIRED = 'transaction/expired'
 /** Refusals that a wrong time of the client causes. */
 const BY_TIME = [EXPIRED, 'transaction/valid-too-long']
-
-type Sent = { readonly value: VerifiedReceipt } | { readonly attempts: readonly FailedAttempt[] }
 
 /** Submits transactions and finds their outcome. Decides when a program may sign the same call again. */
 export class Submissions {
@@ -44,7 +42,7 @@ export class Submissions {
     }
   }
 
-  #send({ id, bytes }: EncodedTransaction, query = ''): Promise<Sent> {
+  #send({ id, bytes }: EncodedTransaction, query = ''): Promise<Round<VerifiedReceipt>> {
     const headers = { 'content-type': 'application/octet-stream' }
     const body = bytes as Uint8Array<ArrayBuffer>
     const question = { method: 'POST', headers, body, as: this.#hasToken ? 'token' : 'nobody' } as const
@@ -57,17 +55,20 @@ export class Submissions {
    */
   async submit(transaction: EncodedTransaction, wasSent: boolean): Promise<VerifiedReceipt> {
     const requests = this.#requests
+    const { clock, networkClock } = requests
     const all: FailedAttempt[] = []
     for (;;) {
       const answer = await this.#send(transaction)
       if ('value' in answer) return answer.value
       const { attempts } = answer
       all.push(...attempts)
-      if (attempts.some(({ error }) => BY_TIME.includes(error.code))) requests.networkClock.doubt()
-      const retryMs = confirmedRefusal(attempts, requests.witnesses) === undefined ? busyMs(attempts) : undefined
-      if (retryMs === undefined || (await requests.networkClock.nowMs()) + retryMs >= transaction.validUntilMs)
-        return this.#afterFailure(transaction, attempts, wasSent || this.#mayBeKept(all, attempts))
-      await pause(requests.clock, retryMs)
+      if (attempts.some(({ error }) => BY_TIME.includes(error.code))) networkClock.doubt()
+      const askedMs = busyMs(attempts, requests.witnesses)
+      if (askedMs !== undefined) {
+        const validForMs = transaction.validUntilMs - (await networkClock.nowMs())
+        if (await waitToRetry(askedMs, { clock, endMs: clock.monotonicMs() + validForMs })) continue
+      }
+      return this.#afterFailure(transaction, attempts, wasSent || this.#mayBeKept(all, attempts))
     }
   }
 

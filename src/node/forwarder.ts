@@ -1,13 +1,6 @@
 import { setMaxListeners } from 'node:events'
-import {
-  busyMs,
-  confirmedRefusal,
-  errorOf,
-  type FailedAttempt,
-  mayHaveArrived,
-  wasAnswered,
-} from '../client/attempts.js'
-import { pause } from '../client/environment.js'
+import { confirmedRefusal, errorOf, type FailedAttempt, mayHaveArrived, wasAnswered } from '../client/attempts.js'
+import { busyMs, waitToRetry } from '../client/busy-retry.js'
 import { LightClient } from '../client/light-client.js'
 import { Requests } from '../client/requests.js'
 import { quorumOf } from '../consensus/index.js'
@@ -88,10 +81,10 @@ export class VoterForwarder implements Forwarder {
       const attempts = await this.#askInTurn(transaction, settles, isAwaited, needed)
       if (attempts === undefined) return undefined
       // A faulty voter can claim to be busy and keep the transaction, so the client must not hear that it was refused.
-      const retryMs = needed > 1 && confirmedRefusal(attempts, needed) === undefined ? busyMs(attempts) : undefined
+      const retryMs = needed > 1 ? busyMs(attempts, needed) : undefined
       if (retryMs === undefined) return this.#refusalOf(attempts, earlier, needed)
       earlier.push(...attempts)
-      await pause(clock, Math.min(Math.max(retryMs, RETRY_MS), FORWARD_WAIT_MS_MAX))
+      await waitToRetry(retryMs, { clock, pauseMsMin: RETRY_MS, pauseMsMax: FORWARD_WAIT_MS_MAX })
     }
     return undefined
   }

@@ -1,12 +1,10 @@
-import { setTimeout as pause } from 'node:timers/promises'
 import { EtalonError } from '../../../base/errors.js'
+import { isPassing, waitToRetry } from '../../../client/busy-retry.js'
 import { type EtalonClient, instrumentStateKey } from '../../../client/index.js'
 import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.js'
 import type { Height, Role } from '../../../protocol/types/index.js'
 import type { Refusal } from './action.js'
 
-/** Errors of a read after which a later attempt may succeed. */
-const PASSING = ['client/unreachable', 'api/too-many-requests', 'read/behind', 'replica/busy', 'replica/stopping']
 const RETRY_MS = 250
 /** Operators and type approvals whose existence is remembered. The network checks any further ones. */
 const REMEMBERED_MAX = 1_024
@@ -93,9 +91,9 @@ export class Registry {
       try {
         return await read()
       } catch (error) {
-        if (!(error instanceof EtalonError && PASSING.includes(error.code))) throw error
+        if (!(error instanceof EtalonError && isPassing(error))) throw error
       }
-      await pause(RETRY_MS)
+      await waitToRetry(RETRY_MS)
     }
   }
 }
