@@ -46,6 +46,7 @@ export { canonicalBytes } from './engine/canonical.js'
 export {
   type Ahead,
   type AheadContext,
+  type BlockQueryContext,
   type Caller,
   type Contract,
   type ContractSettings,

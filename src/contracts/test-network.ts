@@ -107,6 +107,7 @@ export class TestNetwork {
     const all = [...BUILT_IN_CONTRACTS, ...modules]
     const genesis = genesisOf(all, options)
     this.#timeMs = genesis.createdMs
+    this.#state.timeMs = genesis.createdMs
     this.#networkId = networkIdOf(sha256, genesis)
     this.#founders = genesis.organizations.map(({ id }) => id)
     this.#observer = new Observer(options)
@@ -165,6 +166,7 @@ export class TestNetwork {
     const height = this.#height + 1
     const { receipts, changes } = this.#runtime.execute({ height, timeMs: this.#timeMs }, transactions, this.#state)
     this.#state.apply(changes)
+    this.#state.timeMs = this.#timeMs
     this.#height = height
     this.#observer.report()
     return receipts
@@ -175,7 +177,7 @@ export class TestNetwork {
     return this.#timeMs
   }
 
-  /** Lets time pass. */
+  /** Lets time pass. As in a real network, queries see the new time only after the next call. */
   advance(ms: number): void {
     assert(Number.isSafeInteger(ms) && ms >= 0, `expected a whole number of ms that is not negative, got ${ms}`)
     this.#timeMs += ms
@@ -293,12 +295,18 @@ function genesisOf(contracts: readonly Contract[], options: TestNetworkOptions):
 }
 
 class MemoryState implements QueryReader {
+  /** Time of the last block. */
+  timeMs: TimeMs = 0
   #values: Map<string, Uint8Array>
   /** A query may still read the map, so the next change needs a copy. */
   #isShared = false
 
   constructor(values: Map<string, Uint8Array> = new Map()) {
     this.#values = values
+  }
+
+  tip(): { readonly header: { readonly timeMs: TimeMs } } {
+    return { header: { timeMs: this.timeMs } }
   }
 
   pin(): QueryReader & { release(): void } {

@@ -36,11 +36,13 @@ const counter = defineContract({
 
 const ACCOUNTS = 100
 const accounts = table<{ id: string; balance: number }>('accounts')
+const changed = cell('changed', 0)
 const bank = defineContract({
   name: 'bank',
   methods: {
     open: {
       handler(ctx) {
+        changed.set(ctx.state, ctx.height)
         for (let n = 0; n < ACCOUNTS; n++) accounts.set(ctx.state, `a${n}`, { id: `a${n}`, balance: 10 })
       },
     },
@@ -49,6 +51,7 @@ const bank = defineContract({
       args: { from: Name, to: Name, amount: Count },
       handler(ctx, { from, to, amount }) {
         const { balance } = accounts.need(ctx, from, 'bank/unknown')
+        changed.set(ctx.state, ctx.height)
         const moved = Math.min(amount, balance)
         if (moved === balance) accounts.delete(ctx.state, from)
         else accounts.set(ctx.state, from, { id: from, balance: balance - moved })
@@ -64,7 +67,7 @@ const bank = defineContract({
           for (const { id } of page) total += accounts.expect(ctx.state, id).balance
           page = await accounts.list(ctx, { limit: 7, after: page.at(-1)?.id })
         }
-        return total
+        return { total, changed: changed.get(ctx.state), height: ctx.height, timeMs: ctx.timeMs }
       },
     },
   },
@@ -159,7 +162,7 @@ describe('a network in this process', () => {
     expect((await handle.add({ by: 0 })).status).toBe('done')
   })
 
-  it('answers every query from one height while transfers run', async () => {
+  it('answers every query from one height, which it knows with its time, while transfers run', async () => {
     const handle = network.nodes[0].contract(bank)
     await handle.open()
     const overHttp = clientOf('maker').contract(bank)
@@ -168,19 +171,35 @@ describe('a network in this process', () => {
     const account = () => `a${random.below(2 * ACCOUNTS)}`
     const tip = () => network.nodes[0].ledger.tip().header.height
     const totals = new Set<number>()
+    const moments: { changed: number; height: number; timeMs: number }[] = []
     let acrossWrites = 0
     const write = async () => {
       while (acrossWrites < 12) await handle.transfer({ from: account(), to: account(), amount: 1 + random.below(20) })
     }
-    const read = async (total: () => Promise<number>) => {
+    const read = async (query: () => ReturnType<typeof handle.total>) => {
       while (acrossWrites < 12) {
         const before = tip()
-        totals.add(await total())
+        const { total, changed, height, timeMs } = await query()
+        totals.add(total)
+        moments.push({ changed, height, timeMs })
         if (tip() > before) acrossWrites += 1
       }
     }
     await Promise.all([...Array.from({ length: 16 }, write), read(handle.total), read(overHttp.total)])
     expect([...totals]).toEqual([10 * ACCOUNTS])
+    const [node] = network.nodes
+    const blocks = []
+    for await (const block of node.blocks({
+      from: 1,
+      to: Math.max(...moments.map(({ height }) => height)),
+      contract: bank,
+    }))
+      blocks.push(block)
+    for (const { changed, height, timeMs } of moments) {
+      expect(timeMs).toBe(node.ledger.header(height)?.header.timeMs)
+      const isDone = ({ receipt }: { receipt: { status: string } }) => receipt.status === 'done'
+      expect(changed).toBe(blocks.findLast((it) => it.height <= height && it.calls.some(isDone))?.height)
+    }
   })
 
   it('yields the calls of one contract with their types, and ends at an abort', async () => {

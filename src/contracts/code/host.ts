@@ -2,7 +2,7 @@ import type { EcdsaScheme } from '../../base/crypto/ecdsa.js'
 import type { CryptoSuite } from '../../base/crypto/suite.js'
 import { STATE_KEY_BYTES_MAX } from '../engine/block-state.js'
 import { encodeCanonical } from '../engine/canonical.js'
-import type { Json, MethodContext, QueryContext } from '../engine/contract.js'
+import type { BlockQueryContext, Json, MethodContext, QueryContext } from '../engine/contract.js'
 import { ContractMistake } from '../engine/mistakes.js'
 import { assertSpareStack } from '../sandbox/faults.js'
 import type { Host, Machine } from '../sandbox/machine.js'
@@ -48,7 +48,7 @@ function answerTo(ctx: Context, operation: string, operands: readonly unknown[])
   const [first, second] = operands
   switch (operation) {
     case 'fact':
-      return factOf(ctx, first)
+      return factOf(ctx, first, second)
     case 'get':
       return (second === undefined ? ctx.state : ctx.other(textIn(second, 'a contract', NAME_LENGTH_MAX))).get(
         keyIn(first),
@@ -69,10 +69,13 @@ function ofMethod(ctx: Context): MethodContext {
   throw new ContractMistake('only a method has a caller and a block, and can change the state')
 }
 
-function factOf(ctx: Context, name: unknown): unknown {
+function factOf(ctx: Context, name: unknown, asker: unknown): unknown {
   if (name === 'network') return ctx.network
   if (name === 'parameters') return sortedMembers(ctx.parameters)
   if (name === 'caller') return sortedMembers(ofMethod(ctx).caller)
+  // Queries of files built before 0.7.0 do not identify themselves, and must keep failing here.
+  if (asker === 'query' && !('caller' in ctx) && (name === 'height' || name === 'timeMs'))
+    return (ctx as BlockQueryContext)[name]
   if (name === 'height' || name === 'timeMs' || name === 'transaction') return ofMethod(ctx)[name]
   throw new ContractMistake('it asked the host for an unknown fact')
 }

@@ -143,6 +143,14 @@ export interface QueryContext<R extends string = string> extends BaseContext<R> 
   list<T extends Json>(prefix: string, limit: number, after?: string): Promise<readonly ListedEntry<T>[]>
 }
 
+/** The context that a query's handler receives. It also identifies the block that the query reads. */
+export interface BlockQueryContext<R extends string = string> extends QueryContext<R> {
+  /** Height of the block whose state the query reads. To follow later changes, start at the next block. */
+  readonly height: Height
+  /** Time of that block, in UTC milliseconds since 1970. It stands still while the network is idle. */
+  readonly timeMs: TimeMs
+}
+
 /** Settings that organizations change by votes, as one document. */
 export interface ContractSettings {
   /** Must be closed and bounded, as for arguments. */
@@ -248,7 +256,7 @@ export function defineQuery<A, const R extends string, const J extends Json>(
   query: Omit<Query, 'args' | 'refusals' | 'refusalCode' | 'handler'> & {
     readonly args: Schema<A>
     readonly refusals: readonly R[]
-    handler(ctx: QueryContext<R>, args: NoInfer<A>): Promise<J> | J
+    handler(ctx: BlockQueryContext<R>, args: NoInfer<A>): Promise<J> | J
   },
 ): Query<A, J, NoInfer<R>> {
   return query

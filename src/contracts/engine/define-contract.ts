@@ -1,12 +1,12 @@
 import { assert } from '../../base/assert.js'
 import type {
   Ahead,
+  BlockQueryContext,
   Contract,
   Json,
   Method,
   MethodContext,
   Query,
-  QueryContext,
   Refusals,
   TaskContext,
 } from './contract.js'
@@ -35,7 +35,7 @@ export interface QueryOutline<N extends string = string, A = unknown>
   /** The schema of each argument by its name. */
   readonly args?: A & (Properties | Schema)
   /** Answers the query. If it returns `undefined`, the answer is `null`. */
-  handler(ctx: QueryContext<`${N}/${string}`>, args: ArgsOf<A>): Promise<Json | undefined> | Json | undefined
+  handler(ctx: BlockQueryContext<`${N}/${string}`>, args: ArgsOf<A>): Promise<Json | undefined> | Json | undefined
 }
 
 /** The fields of a contract besides its calls. Only `name` is required. */
@@ -177,6 +177,6 @@ function queryOf(query: QueryOutline, refusals: Refusals): Query {
     ...query,
     args: schemaOf(query.args),
     unlisted: true,
-    handler: async (ctx, args) => (await query.handler(ctx, args)) ?? null,
+    handler: async (ctx, args) => (await query.handler(ctx as BlockQueryContext, args)) ?? null,
   }
 }

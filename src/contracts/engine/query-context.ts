@@ -1,9 +1,10 @@
+import { assert } from '../../base/assert.js'
 import type { CryptoSuite } from '../../base/crypto/suite.js'
 import type { StateReader } from '../../protocol/ports.js'
-import type { Digest, Genesis } from '../../protocol/types/index.js'
+import type { Digest, Genesis, Height, TimeMs } from '../../protocol/types/index.js'
 import { parseValue, readText, StateUnreadable, textOf, viewOf } from './block-state.js'
 import { assertReads, assertUnlisted, copyOfSuite, Refusal } from './call.js'
-import type { Json, ListedEntry, Query, QueryContext } from './contract.js'
+import type { BlockQueryContext, Json, ListedEntry, Query } from './contract.js'
 import type { Entry } from './registry.js'
 import { type Settings, settingsOf } from './settings.js'
 
@@ -15,6 +16,8 @@ export interface QueryReader extends StateReader {
     limit: number,
     after?: string,
   ): Promise<readonly { readonly key: string; readonly value: Uint8Array }[]>
+  /** Returns the block whose state the reader shows. Without it, a query that reads `ctx.timeMs` fails. */
+  tip?(): { readonly header: { readonly timeMs: TimeMs } }
   /** Returns a reader that keeps showing the present state until it is released. A state that changes must have it. */
   pin?(): QueryReader & {
     /** Ends the pin. */
@@ -22,24 +25,31 @@ export interface QueryReader extends StateReader {
   }
 }
 
-/** Common context of all queries of a node. */
+/** What a query knows besides the state. */
 export interface QueryEnvironment {
   readonly suite: CryptoSuite
   readonly genesis: Genesis
   readonly settings: Settings
   readonly network: Digest
+  readonly height: Height
+  readonly timeMs: TimeMs | undefined
 }
 
 /** Creates the context of a query. */
 export function queryContext(
   entry: Entry<Query>,
   reader: GuardedReader,
-  { suite, genesis, settings, network }: QueryEnvironment,
-): QueryContext {
+  { suite, genesis, settings, network, height, timeMs }: QueryEnvironment,
+): BlockQueryContext {
   const { contract, refusals } = entry
   const prefix = `${contract.name}/`
   const inForce = () => settings.inForce(entry, (key) => readText(reader, key))
-  return {
+  const ctx: BlockQueryContext = {
+    height,
+    get timeMs() {
+      assert(timeMs !== undefined, 'a query has a time only if its reader has `tip`')
+      return timeMs
+    },
     crypto: copyOfSuite(suite),
     network,
     parameters: { ...genesis.parameters },
@@ -61,6 +71,8 @@ export function queryContext(
       })
     },
   }
+  // A handler that only copies its context must not fail for want of a time.
+  return Object.defineProperty(ctx, 'timeMs', { enumerable: timeMs !== undefined })
 }
 
 /** Distinguishes a failing reader from a failing contract. */

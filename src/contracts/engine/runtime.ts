@@ -353,7 +353,9 @@ class ContractRuntime implements Runtime {
     const checked = checkArguments(args)
     if ('problem' in checked) return { ok: false, ...invalidArguments(checked.problem) }
     if (!entry.fits(args)) return { ok: false, ...unfit(entry, args) }
-    const environment = { ...this.#options, settings: this.#settings, network: this.#network }
+    // The time is read in the same tick as the pin, so both belong to one block.
+    const timeMs = reader.tip?.().header.timeMs
+    const environment = { ...this.#options, settings: this.#settings, network: this.#network, height, timeMs }
     const pinned = reader.pin?.()
     const answer = async (): Promise<Answer> => {
       const outcome = await this.#supervisor.query(entry, () => runQuery(entry, args, pinned ?? reader, environment))

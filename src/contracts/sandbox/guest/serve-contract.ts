@@ -7,6 +7,7 @@ import { type Entry, encodeJson, type HostFunction } from './message.js'
 
 let host: HostFunction
 let args: unknown
+let isQuery = false
 /** The first refusal of a method. A handler that catches it cannot undo it. */
 let refusal: Refusal | undefined
 /** The last message of a query. */
@@ -36,7 +37,7 @@ const ask = <T>(...request: readonly unknown[]): T => send(JSON.stringify(reques
 const facts: Record<string, unknown> = {}
 
 function fact(name: string): unknown {
-  facts[name] ??= ask('fact', name)
+  facts[name] ??= isQuery ? ask('fact', name, 'query') : ask('fact', name)
   return facts[name]
 }
 
@@ -90,6 +91,7 @@ function runMethod(method: Method): readonly unknown[] {
 }
 
 async function runQuery(query: Query): Promise<void> {
+  isQuery = true
   try {
     answer = ['done', await query.handler(context as never, args as never)]
   } catch (error) {

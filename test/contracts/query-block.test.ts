@@ -1,0 +1,63 @@
+import { describe, expect, it } from 'vitest'
+import { BUILT_IN_CONTRACTS, type Contract, defineContract, TestNetwork } from '../../src/contracts/index.js'
+import { built, handWritten } from '../support/built-code.js'
+import { Chain, genesisOf } from './support.js'
+
+const trusted = defineContract({
+  name: 'probe',
+  methods: { call: { handler: () => null } },
+  queries: {
+    ask: { handler: async (ctx) => ctx.list('', 1).then(() => ({ height: ctx.height, timeMs: ctx.timeMs })) },
+    copy: { handler: (ctx) => ({ ...ctx }).height },
+  },
+})
+const deployed = await built(`export default defineContract({
+  name: 'probe',
+  methods: { call: { handler: () => null } },
+  queries: {
+    ask: { handler: async (ctx) => ctx.list('', 1).then(() => ({ height: ctx.height, timeMs: ctx.timeMs })) },
+    who: { handler: (ctx) => ctx.caller },
+  },
+})`)
+
+describe("a query's height and time", () => {
+  it('are those of the genesis before the first block', async () => {
+    const network = new TestNetwork([trusted], { timeMs: 5_000 })
+    expect(await network.query('probe', 'ask')).toEqual({ height: 0, timeMs: 5_000 })
+  })
+
+  it.each<[string, Contract | string]>([
+    ['a trusted module', trusted],
+    ['deployed code', deployed],
+  ])('belong to the block at which it began, and stand still without blocks, in %s', async (_, contract) => {
+    const network = new TestNetwork([contract])
+    network.advance(1_000)
+    const { height, timeMs } = network.submit('maker', 'probe', 'call', {})
+    network.advance(1_000)
+    const running = network.query('probe', 'ask')
+    network.submit('maker', 'probe', 'call', {})
+    expect(await running).toEqual({ height, timeMs })
+    expect(await network.query('probe', 'ask')).toEqual({ height: height + 1, timeMs: timeMs + 1_000 })
+  })
+
+  it('do not come with a caller', async () => {
+    await expect(new TestNetwork([deployed]).query('probe', 'who')).rejects.toThrow('only a method has a caller')
+  })
+
+  it.each(['height', 'timeMs'])('stay hidden from a file that asks for %s as 0.6.0 did', async (fact) => {
+    const network = new TestNetwork([handWritten(`return '["done",' + host('["fact","${fact}"]') + ']'`)])
+    expect(network.submit('maker', 'probe', 'call', {}).status).toBe('done')
+    await expect(network.query('probe', 'ask')).rejects.toThrow('only a method has a caller and a block')
+  })
+
+  it('are never made up for a reader that knows no time', async () => {
+    const genesis = genesisOf()
+    const { runtime } = new Chain([...BUILT_IN_CONTRACTS, trusted], {
+      ...genesis,
+      contracts: { ...genesis.contracts, probe: trusted.version },
+    })
+    const ask = (query: string) => runtime.query('probe', query, {}, { get: () => undefined, list: async () => [] }, 0)
+    expect(await ask('ask')).toMatchObject({ code: 'runtime/contract-fault' })
+    expect(await ask('copy')).toEqual({ ok: true, value: 0 })
+  })
+})
