@@ -1,29 +1,19 @@
 import type { ChildProcess } from 'node:child_process'
-import { existsSync, readFileSync, writeFileSync } from 'node:fs'
-import { resolve as absolute, dirname, join } from 'node:path'
+import { readFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
 import { toHex } from '../base/bytes.js'
 import { ed25519PublicKey } from '../base/crypto/native-keys.js'
 import { EtalonError } from '../base/errors.js'
 import { decodeTransportKey, peerIdOf } from '../p2p/keys.js'
 import { askToStop } from '../platform/processes.js'
-import { refuseFormat2 } from '../protocol/codec/format-2.js'
-import { parseGenesis } from '../protocol/codec/genesis.js'
 import type { Genesis, Height, ReplicaInfo } from '../protocol/types/index.js'
+import { type ClusterLayout, type ClusterOptions, type Place, prepareCluster } from './cluster-layout.js'
 import type { NodeConfigFile } from './config/config.js'
-import { verifyWorkersDefault } from './config/config-defaults.js'
-import { loadContracts } from './config/contract-modules.js'
-import { createDevelopmentNetwork, type DevelopmentOptions } from './config/network-files.js'
 import { forkReplica } from './fork-replica.js'
 import { readReplicaKeys } from './keys/keystore.js'
-import { type LinkRelay, startLinkRelay } from './link-relay.js'
-import {
-  admitObservers,
-  type ClusterObserver,
-  checkObserverCount,
-  earlierObservers,
-  prepareObservers,
-} from './local-observers.js'
-import { freePorts, releasePorts } from './local-ports.js'
+import { admitObservers, type ClusterObserver } from './local-observers.js'
+
+export type { ClusterOptions }
 
 /** A running replica process. */
 export interface ClusterReplica {
@@ -35,68 +25,12 @@ export interface ClusterReplica {
   readonly finalizedAtStart: number
 }
 
-/** Options of {@link LocalCluster.prepare}. */
-export interface ClusterOptions {
-  readonly folder: string
-  readonly replicas: number
-  /** By default, as many as there are replicas. Further organizations may start replicas that join. */
-  readonly organizations?: number
-  /**
-   * Keeps the further organizations out of `peers` until their replicas have run, because `doctor` warns of unknown ones.
-   * @internal
-   */
-  readonly listsOnlyStarted?: boolean
-  /** For {@link LocalCluster.startObservers}. By default, as many as have run in the folder before. */
-  readonly observers?: number
-  /** First API port; free ports by default. */
-  readonly apiPort?: number
-  readonly members?: DevelopmentOptions['members']
-  readonly parameters?: DevelopmentOptions['parameters']
-  /** Paths of JavaScript modules with further contracts. Without them, an earlier network keeps its modules. */
-  readonly modules?: readonly string[]
-  /** All contracts of replicas that run in this process, instead of `modules`. @internal */
-  readonly contracts?: DevelopmentOptions['contracts']
-  readonly config?: Partial<Omit<NodeConfigFile, 'replica' | 'listen' | 'peers' | 'api'>>
-  /**
-   * One-way delay of every link between replicas, ms. If it is given, even as 0, their traffic passes through relays in
-   * this process, and {@link LocalCluster.isolate} can interrupt it.
-   */
-  readonly linkDelayMs?: number
-  /**
-   * Command that runs a replica instead of `etalon start`, for benchmarks. Its last argument is the path of the config.
-   */
-  readonly program?: (id: number) => { readonly path: URL; readonly args: readonly string[] } | undefined
-  /** File descriptor for the logs of the replicas. */
-  readonly logTo?: number
-}
-
 const START_TIMEOUT_MS = 180_000
 const STOP_TIMEOUT_MS = 15_000
 
-interface Slot {
-  readonly id: number
-  readonly organization: string
-  readonly configPath: string
+interface Slot extends Place {
   child: ChildProcess | undefined
   started: ClusterReplica | undefined
-}
-
-/** The ports that a cluster has claimed. It keeps them after a stop, because it may start again. */
-interface Lease {
-  readonly folder: string
-  readonly ports: readonly number[]
-  isStopped: boolean
-}
-
-const leases = new Set<Lease>()
-
-/** Each claim takes a file descriptor, so a new cluster ends the leases of those that are stopped, removed or replaced. */
-function endLeasesBefore(folder: string): void {
-  for (const lease of leases) {
-    if (!lease.isStopped && lease.folder !== folder && existsSync(lease.folder)) continue
-    releasePorts(lease.ports)
-    leases.delete(lease)
-  }
 }
 
 /**
@@ -112,29 +46,26 @@ export class LocalCluster {
   readonly genesis: Genesis
   /** Their ids work wherever a method takes the id of a replica. */
   readonly observers: readonly ClusterObserver[]
-  /** Those of the organizations, then those of the observers. */
   readonly #slots: readonly Slot[]
-  /** API addresses of the founding replicas. */
-  #voterUrls: readonly string[] = []
+  readonly #voterUrls: readonly string[]
   readonly #logTo: number | undefined
   readonly #program: NonNullable<ClusterOptions['program']>
-  readonly #lease: Lease
-  /** By the replica that dials, then by the one that it dials. */
-  #relays: readonly (readonly LinkRelay[])[] = []
+  readonly #lease: ClusterLayout['lease']
+  readonly #relays: ClusterLayout['relays']
 
-  private constructor(options: ClusterOptions, genesis: Genesis, observers: ClusterObserver[], lease: Lease) {
-    this.#lease = lease
+  private constructor(
+    options: ClusterOptions,
+    { genesis, observers, places, voterUrls, relays, lease }: ClusterLayout,
+  ) {
     this.folder = options.folder
     this.genesis = genesis
     this.observers = observers
+    this.#slots = places.map((it) => ({ ...it, child: undefined, started: undefined }))
+    this.#voterUrls = voterUrls
     this.#logTo = options.logTo
     this.#program = options.program ?? (() => undefined)
-    const own = genesis.organizations.map(({ id: organization }, id) => ({
-      id,
-      organization,
-      configPath: join(options.folder, organization, 'config.json'),
-    }))
-    this.#slots = [...own, ...observers].map((it) => ({ ...it, child: undefined, started: undefined }))
+    this.#lease = lease
+    this.#relays = relays
   }
 
   /**
@@ -142,81 +73,7 @@ export class LocalCluster {
    * replica.
    */
   static async prepare(options: ClusterOptions): Promise<LocalCluster> {
-    const { observers: observerCount = earlierObservers(options.folder) } = options
-    checkObserverCount(observerCount)
-    const genesisPath = join(options.folder, 'genesis.json')
-    const earlier = existsSync(genesisPath)
-    const stored = earlier ? parseGenesis(readFileSync(genesisPath, 'utf8')) : undefined
-    if (stored !== undefined) refuseFormat2(stored)
-    const count = stored?.replicas.length ?? options.replicas
-    if (earlier && count !== options.replicas) {
-      throw new EtalonError(
-        'cluster/other-size',
-        `the network in ${options.folder} has ${count} replicas, not ${options.replicas}`,
-      )
-    }
-    const organizations = Math.max(count, options.organizations ?? 0, stored?.organizations.length ?? 0)
-    endLeasesBefore(absolute(options.folder))
-    const { p2p, api, claimed } = await choosePorts(options, organizations, observerCount)
-    if (!earlier) {
-      const ports = p2p.map((port, i) => ({ p2p: port, api: api[i] ?? 0 }))
-      const { folder, replicas, members, parameters } = options
-      await createDevelopmentNetwork({
-        folder,
-        replicas,
-        organizations,
-        ports,
-        createdMs: Date.now(),
-        contracts: options.contracts ?? (await loadContracts(options.modules)),
-        ...(members === undefined ? {} : { members }),
-        ...(parameters === undefined ? {} : { parameters }),
-      })
-    }
-    const lease: Lease = { folder: absolute(options.folder), ports: claimed, isStopped: false }
-    leases.add(lease)
-    const genesis = parseGenesis(readFileSync(genesisPath, 'utf8'))
-    const observers = await prepareObservers(options.folder, genesis, observerCount)
-    const cluster = new LocalCluster(options, genesis, observers, lease)
-    cluster.#voterUrls = api.slice(0, count).map((port) => `http://127.0.0.1:${port}`)
-    const { linkDelayMs: delayMs } = options
-    if (delayMs !== undefined) {
-      const relaysOf = (): Promise<readonly LinkRelay[]> =>
-        Promise.all(p2p.map((port) => startLinkRelay(port, delayMs)))
-      cluster.#relays = await Promise.all(cluster.#slots.map(relaysOf))
-    }
-    const contracts = options.modules?.map((path) => absolute(path))
-    const hasRun = ({ organization }: Slot): boolean => existsSync(join(options.folder, organization, 'data'))
-    const listed = cluster.#slots
-      .slice(0, genesis.organizations.length)
-      .filter((slot) => !options.listsOnlyStarted || slot.id < count || hasRun(slot))
-    cluster.#setPorts(p2p, api, listed, { ...(contracts === undefined ? {} : { contracts }), ...options.config })
-    return cluster
-  }
-
-  #setPorts(
-    p2p: readonly number[],
-    api: readonly number[],
-    listed: readonly Slot[],
-    changes: ClusterOptions['config'],
-  ): void {
-    const address = (port: number | undefined): string => `/ip4/127.0.0.1/tcp/${port}`
-    for (const [i, { id: self, configPath }] of this.#slots.entries()) {
-      const reachedAt = this.#relays[i]?.map(({ port }) => port) ?? p2p
-      const peers = Object.fromEntries(listed.map(({ id }) => [String(id), [address(reachedAt[id])]]))
-      const config = JSON.parse(readFileSync(configPath, 'utf8')) as NodeConfigFile
-      const role = this.#isObserver(self)
-        ? { observer: { ...config.observer, ...changes?.observer, forwardTo: this.#voterUrls } }
-        : { listen: [address(p2p[i])] }
-      const changed = {
-        verifyWorkers: verifyWorkersDefault(this.#slots.length),
-        ...config,
-        ...changes,
-        ...role,
-        peers,
-        api: { ...config.api, host: '127.0.0.1', port: api[i] ?? 0 },
-      }
-      writeFileSync(configPath, `${JSON.stringify(changed, undefined, 2)}\n`)
-    }
+    return new LocalCluster(options, await prepareCluster(options))
   }
 
   /** Starts all founding replicas concurrently. @throws EtalonError `cluster/start-failed` */
@@ -374,12 +231,4 @@ export class LocalCluster {
     if (slot === undefined) throw new EtalonError('cluster/no-replica', `no replica ${id}`)
     return slot
   }
-}
-
-async function choosePorts({ apiPort }: ClusterOptions, count: number, observers: number) {
-  // All at once, because a released port may be assigned again.
-  const ports = await freePorts(2 * count + observers)
-  const api =
-    apiPort === undefined ? ports.slice(count) : Array.from({ length: count + observers }, (_, i) => apiPort + i)
-  return { p2p: ports.slice(0, count), api, claimed: ports }
 }

@@ -1,0 +1,108 @@
+import type { StateReader } from '../../protocol/ports.js'
+import type { Height, Transaction } from '../../protocol/types/index.js'
+import { BlockState, readText } from './block-state.js'
+import { authorized, examine, invalidArguments, type Prepared } from './call-checks.js'
+import { Callers, type RuntimeRefusal } from './callers.js'
+import type { Caller } from './contract.js'
+import type { Registered, Registry } from './registry.js'
+import type { SystemContracts } from './system-contracts.js'
+import { aheadOf, type TransactionAhead } from './task.js'
+import type { Versions } from './versions.js'
+
+/** What `admit` has read from the state before one height. */
+interface Admission {
+  readonly reader: StateReader
+  readonly height: Height
+  readonly contracts: Map<string, Registered | undefined>
+  readonly callers: Callers
+}
+
+/** Result of the checks of a transaction that do not need the state, for one version of the contract. */
+interface Judged {
+  readonly by: Registered | undefined
+  readonly prepared: Prepared
+}
+
+/** Checks transactions before they are ordered, and keeps the results that their execution can reuse. */
+export class Admissions {
+  readonly #identity: SystemContracts['identity']
+  readonly #registry: Registry
+  readonly #versions: Versions
+  /** Filled by `ahead`. To keep the arguments that `admit` has parsed would cost more than to parse them again. */
+  readonly #judged = new WeakMap<Transaction, Judged>()
+  #admission: Admission | undefined
+
+  constructor(identity: SystemContracts['identity'], registry: Registry, versions: Versions) {
+    this.#identity = identity
+    this.#registry = registry
+    this.#versions = versions
+  }
+
+  /** Drops what was read from the state. */
+  forget(): void {
+    this.#admission = undefined
+  }
+
+  ahead(transactions: readonly Transaction[], reader: StateReader, height: Height): readonly TransactionAhead[] {
+    const found: TransactionAhead[] = []
+    for (const transaction of transactions) {
+      if (!this.#registry.hasAhead(transaction.contract, transaction.method)) continue
+      let by: Registered | undefined
+      try {
+        by = this.#contractFor(transaction.contract, this.#admissionAt(reader, height))
+      } catch {
+        // Execution reports a missing contract or a damaged state, once it gets there.
+        break
+      }
+      const prepared = this.prepare(transaction, by)
+      this.#judged.set(transaction, { by, prepared })
+      const ahead = 'code' in prepared ? undefined : aheadOf(transaction, prepared)
+      if (ahead !== undefined) found.push(ahead)
+    }
+    return found
+  }
+
+  admit(transaction: Transaction, reader: StateReader, height: Height): RuntimeRefusal | undefined {
+    const by = this.#contractFor(transaction.contract, this.#admissionAt(reader, height))
+    const prepared = this.prepare(transaction, by)
+    if ('code' in prepared) return prepared
+    const problem = prepared.entry.earlyProblem?.(prepared.args, transaction.args.length)
+    if (problem !== undefined) return invalidArguments(problem)
+    const { definition } = prepared.entry
+    let caller = authorized(definition, this.#admissionAt(reader, height).callers.of(transaction))
+    if ('code' in caller) {
+      // The cache may be outdated, so a refusal is checked again without it.
+      this.#admission = undefined
+      caller = authorized(definition, this.#admissionAt(reader, height).callers.of(transaction))
+    }
+    return 'code' in caller ? caller : undefined
+  }
+
+  callerOf(transaction: Transaction, reader: StateReader, height: Height): Caller | undefined {
+    const caller = this.#admissionAt(reader, height).callers.of(transaction)
+    return 'code' in caller ? undefined : caller
+  }
+
+  #admissionAt(reader: StateReader, height: Height): Admission {
+    const known = this.#admission
+    if (known?.reader === reader && known.height === height) return known
+    const state = new BlockState(reader)
+    const callers = new Callers(this.#identity, (key) => state.text(key))
+    this.#admission = { reader, height, contracts: new Map(), callers }
+    return this.#admission
+  }
+
+  #contractFor(name: string, { reader, height, contracts }: Admission): Registered | undefined {
+    if (contracts.has(name)) return contracts.get(name)
+    const registered = this.#versions.inForce(name, height, (key) => readText(reader, key))
+    // Names that do not exist are not kept, because clients choose them.
+    if (registered !== undefined) contracts.set(name, registered)
+    return registered
+  }
+
+  /** Reuses the result of `ahead` if the same version of the contract produced it. */
+  prepare(transaction: Transaction, by: Registered | undefined): Prepared {
+    const judged = this.#judged.get(transaction)
+    return judged !== undefined && judged.by === by ? judged.prepared : examine(transaction, by)
+  }
+}

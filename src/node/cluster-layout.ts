@@ -1,0 +1,169 @@
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { resolve as absolute, join } from 'node:path'
+import { EtalonError } from '../base/errors.js'
+import { refuseFormat2 } from '../protocol/codec/format-2.js'
+import { parseGenesis } from '../protocol/codec/genesis.js'
+import type { Genesis } from '../protocol/types/index.js'
+import type { NodeConfigFile } from './config/config.js'
+import { verifyWorkersDefault } from './config/config-defaults.js'
+import { loadContracts } from './config/contract-modules.js'
+import { createDevelopmentNetwork, type DevelopmentOptions } from './config/network-files.js'
+import { type LinkRelay, startLinkRelay } from './link-relay.js'
+import { type ClusterObserver, checkObserverCount, earlierObservers, prepareObservers } from './local-observers.js'
+import { freePorts, releasePorts } from './local-ports.js'
+
+/** Options of `LocalCluster.prepare`. */
+export interface ClusterOptions {
+  readonly folder: string
+  readonly replicas: number
+  /** By default, as many as there are replicas. Further organizations may start replicas that join. */
+  readonly organizations?: number
+  /**
+   * Keeps the further organizations out of `peers` until their replicas have run, because `doctor` warns of unknown ones.
+   * @internal
+   */
+  readonly listsOnlyStarted?: boolean
+  /** For `startObservers`. By default, as many as have run in the folder before. */
+  readonly observers?: number
+  /** First API port; free ports by default. */
+  readonly apiPort?: number
+  readonly members?: DevelopmentOptions['members']
+  readonly parameters?: DevelopmentOptions['parameters']
+  /** Paths of JavaScript modules with further contracts. Without them, an earlier network keeps its modules. */
+  readonly modules?: readonly string[]
+  /** All contracts of replicas that run in this process, instead of `modules`. @internal */
+  readonly contracts?: DevelopmentOptions['contracts']
+  readonly config?: Partial<Omit<NodeConfigFile, 'replica' | 'listen' | 'peers' | 'api'>>
+  /**
+   * One-way delay of every link between replicas, ms. If it is given, even as 0, their traffic passes through relays in
+   * this process, and `isolate` can interrupt it.
+   */
+  readonly linkDelayMs?: number
+  /**
+   * Command that runs a replica instead of `etalon start`, for benchmarks. Its last argument is the path of the config.
+   */
+  readonly program?: (id: number) => { readonly path: URL; readonly args: readonly string[] } | undefined
+  /** File descriptor for the logs of the replicas. */
+  readonly logTo?: number
+}
+
+export type Place = Pick<ClusterObserver, 'id' | 'organization' | 'configPath'>
+
+/** Where the replicas of a local cluster keep their files, and how they reach each other. */
+export interface ClusterLayout {
+  readonly genesis: Genesis
+  readonly observers: readonly ClusterObserver[]
+  /** Those of the organizations, then those of the observers. */
+  readonly places: readonly Place[]
+  /** API addresses of the founding replicas. */
+  readonly voterUrls: readonly string[]
+  /** By the replica that dials, then by the one that it dials. */
+  readonly relays: readonly (readonly LinkRelay[])[]
+  readonly lease: Lease
+}
+
+/** The ports that a cluster has claimed. It keeps them after a stop, because it may start again. */
+interface Lease {
+  readonly folder: string
+  readonly ports: readonly number[]
+  isStopped: boolean
+}
+
+const leases = new Set<Lease>()
+
+/** Each claim takes a file descriptor, so a new cluster ends the leases of those that are stopped, removed or replaced. */
+function endLeasesBefore(folder: string): void {
+  for (const lease of leases) {
+    if (!lease.isStopped && lease.folder !== folder && existsSync(lease.folder)) continue
+    releasePorts(lease.ports)
+    leases.delete(lease)
+  }
+}
+
+export async function prepareCluster(options: ClusterOptions): Promise<ClusterLayout> {
+  const { observers: observerCount = earlierObservers(options.folder) } = options
+  checkObserverCount(observerCount)
+  const genesisPath = join(options.folder, 'genesis.json')
+  const earlier = existsSync(genesisPath)
+  const stored = earlier ? parseGenesis(readFileSync(genesisPath, 'utf8')) : undefined
+  if (stored !== undefined) refuseFormat2(stored)
+  const count = stored?.replicas.length ?? options.replicas
+  if (earlier && count !== options.replicas) {
+    throw new EtalonError(
+      'cluster/other-size',
+      `the network in ${options.folder} has ${count} replicas, not ${options.replicas}`,
+    )
+  }
+  const organizations = Math.max(count, options.organizations ?? 0, stored?.organizations.length ?? 0)
+  endLeasesBefore(absolute(options.folder))
+  const { p2p, api, claimed } = await choosePorts(options, organizations, observerCount)
+  if (!earlier) {
+    const ports = p2p.map((port, i) => ({ p2p: port, api: api[i] ?? 0 }))
+    const { folder, replicas, members, parameters } = options
+    await createDevelopmentNetwork({
+      folder,
+      replicas,
+      organizations,
+      ports,
+      createdMs: Date.now(),
+      contracts: options.contracts ?? (await loadContracts(options.modules)),
+      ...(members === undefined ? {} : { members }),
+      ...(parameters === undefined ? {} : { parameters }),
+    })
+  }
+  const lease: Lease = { folder: absolute(options.folder), ports: claimed, isStopped: false }
+  leases.add(lease)
+  const genesis = parseGenesis(readFileSync(genesisPath, 'utf8'))
+  const observers = await prepareObservers(options.folder, genesis, observerCount)
+  const own = genesis.organizations.map(({ id: organization }, id) => ({
+    id,
+    organization,
+    configPath: join(options.folder, organization, 'config.json'),
+  }))
+  const places = [...own, ...observers]
+  const voterUrls = api.slice(0, count).map((port) => `http://127.0.0.1:${port}`)
+  const { linkDelayMs: delayMs } = options
+  const relays =
+    delayMs === undefined
+      ? []
+      : await Promise.all(places.map(() => Promise.all(p2p.map((port) => startLinkRelay(port, delayMs)))))
+  const layout = { genesis, observers, places, voterUrls, relays, lease }
+  writeConfigs(options, layout, p2p, api)
+  return layout
+}
+
+function writeConfigs(options: ClusterOptions, layout: ClusterLayout, p2p: readonly number[], api: readonly number[]) {
+  const { genesis, observers, places, voterUrls, relays } = layout
+  const contracts = options.modules?.map((path) => absolute(path))
+  const changes = { ...(contracts === undefined ? {} : { contracts }), ...options.config }
+  const hasRun = ({ organization }: Place): boolean => existsSync(join(options.folder, organization, 'data'))
+  const listed = places
+    .slice(0, genesis.organizations.length)
+    .filter((place) => !options.listsOnlyStarted || place.id < genesis.replicas.length || hasRun(place))
+  const address = (port: number | undefined): string => `/ip4/127.0.0.1/tcp/${port}`
+  for (const [i, { id: self, configPath }] of places.entries()) {
+    const reachedAt = relays[i]?.map(({ port }) => port) ?? p2p
+    const peers = Object.fromEntries(listed.map(({ id }) => [String(id), [address(reachedAt[id])]]))
+    const config = JSON.parse(readFileSync(configPath, 'utf8')) as NodeConfigFile
+    const role = observers.some(({ id }) => id === self)
+      ? { observer: { ...config.observer, ...changes.observer, forwardTo: voterUrls } }
+      : { listen: [address(p2p[i])] }
+    const changed = {
+      verifyWorkers: verifyWorkersDefault(places.length),
+      ...config,
+      ...changes,
+      ...role,
+      peers,
+      api: { ...config.api, host: '127.0.0.1', port: api[i] ?? 0 },
+    }
+    writeFileSync(configPath, `${JSON.stringify(changed, undefined, 2)}\n`)
+  }
+}
+
+async function choosePorts({ apiPort }: ClusterOptions, count: number, observers: number) {
+  // All at once, because a released port may be assigned again.
+  const ports = await freePorts(2 * count + observers)
+  const api =
+    apiPort === undefined ? ports.slice(count) : Array.from({ length: count + observers }, (_, i) => apiPort + i)
+  return { p2p: ports.slice(0, count), api, claimed: ports }
+}
