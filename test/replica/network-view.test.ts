@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import type { Status } from '../../src/protocol/codec/frame.js'
+import type { Status } from '../../src/protocol/codec/peer-status.js'
 import type { Abstention, ReplicaInfo } from '../../src/protocol/types/index.js'
 import { type Heard, networkView, type OwnState } from '../../src/replica/status/network-view.js'
 

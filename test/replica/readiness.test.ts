@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { utf8 } from '../../src/base/bytes.js'
 import { nativeSuite } from '../../src/base/crypto/native.js'
-import type { Status } from '../../src/protocol/codec/frame.js'
+import type { Status } from '../../src/protocol/codec/peer-status.js'
 import { contextOf } from '../../src/replica/index.js'
 import { Readiness, type ReadinessModules } from '../../src/replica/maintenance/readiness.js'
 import { PeerStatuses } from '../../src/replica/status/peer-statuses.js'

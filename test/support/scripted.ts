@@ -8,7 +8,8 @@ import {
   encodeMessageBody,
   messageStatement,
 } from '../../src/protocol/codec/consensus.js'
-import { decodeFrame, encodeFrame, type Frame, type Status } from '../../src/protocol/codec/frame.js'
+import { decodeFrame, encodeFrame, type Frame } from '../../src/protocol/codec/frame.js'
+import type { Status } from '../../src/protocol/codec/peer-status.js'
 import { batchDigest } from '../../src/protocol/codec/statements.js'
 import { encodeBatch, encodeBatchBody } from '../../src/protocol/codec/transaction.js'
 import type { Transport } from '../../src/protocol/ports.js'

@@ -1,4 +1,4 @@
-import { GAPS_CLAIMED_MAX, type HistoryClaim, type Status } from '../../protocol/codec/frame.js'
+import { GAPS_CLAIMED_MAX, type HistoryClaim, type Status } from '../../protocol/codec/peer-status.js'
 import type { Ledger } from '../../protocol/ports.js'
 import {
   complement,

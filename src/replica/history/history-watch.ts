@@ -1,6 +1,6 @@
 import { defined } from '../../base/defined.js'
 import { quorumOf } from '../../consensus/index.js'
-import type { HistoryClaim } from '../../protocol/codec/frame.js'
+import type { HistoryClaim } from '../../protocol/codec/peer-status.js'
 import { complement, type TimeMs } from '../../protocol/types/index.js'
 import type { ReplicaContext, ReplicaModules } from '../context.js'
 import type { PeerRoles } from '../ordering/peer-roles.js'

@@ -1,6 +1,6 @@
 import { fromUtf8, utf8 } from '../../base/bytes.js'
 import { EtalonError } from '../../base/errors.js'
-import type { HistoryClaim } from '../../protocol/codec/frame.js'
+import type { HistoryClaim } from '../../protocol/codec/peer-status.js'
 import type { Ledger } from '../../protocol/ports.js'
 import { type Height, intersection, type ReplicaId, type TimeMs } from '../../protocol/types/index.js'
 import type { ReplicaContext, ReplicaModules } from '../context.js'

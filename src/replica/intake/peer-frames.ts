@@ -1,11 +1,9 @@
-import { memoize } from '../../base/memoize.js'
-import { slabAllocator } from '../../base/slab.js'
 import { type Input, quorumOf } from '../../consensus/index.js'
-import { decodeValue } from '../../protocol/codec/block.js'
 import type { CarriedMessage } from '../../protocol/codec/consensus.js'
-import { decodeFrame, encodeFrame, FETCH_HELD_MAX, type Frame, type Status } from '../../protocol/codec/frame.js'
+import { decodeFrame, encodeFrame, type Frame } from '../../protocol/codec/frame.js'
+import type { Status } from '../../protocol/codec/peer-status.js'
 import type { TrafficClass } from '../../protocol/ports.js'
-import { type BlockRecord, type Digest, LIMITS, type ReplicaId, type Signed } from '../../protocol/types/index.js'
+import { type Digest, LIMITS, type ReplicaId } from '../../protocol/types/index.js'
 import type { ReplicaContext, ReplicaModules } from '../context.js'
 import type { HeaderComparison } from '../execution/header-comparison.js'
 import { type Backfill, isBackfillReply } from '../history/backfill.js'
@@ -17,23 +15,15 @@ import type { Measures } from '../ordering/measures.js'
 import type { OwnVotes } from '../ordering/own-votes.js'
 import type { TwinWatch } from '../ordering/twin-watch.js'
 import type { Recoveries } from '../recovery/recoveries.js'
-import { sendFrame } from '../send-frame.js'
 import type { PeerStatuses } from '../status/peer-statuses.js'
-import { cutAtCertificates, openChain } from '../transfer/block-transfer.js'
-import { LongRun } from '../transfer/long-run.js'
 import type { SnapshotTransfer } from '../transfer/snapshot-transfer.js'
 import type { BatchIntake } from './batch-intake.js'
-import { HighWaterMark } from './first-times.js'
 import type { Ingress } from './ingress.js'
+import { PeerEnvelopes } from './peer-envelopes.js'
+import { PeerReplies } from './peer-replies.js'
 import { PeerRequests, type PeerRequestsModules } from './peer-requests.js'
 import { transportMs } from './peer-time.js'
 
-/**
- * Envelopes that are kept per peer for the next view (rule V3). Further ones are dropped, and the peer resends them.
- */
-const NEXT_VIEW_ENVELOPES_MAX = 64
-/** The same limit in bytes. */
-const NEXT_VIEW_BYTES_MAX = 256 * 1024
 /** Price of waking up for a non-voter's frame, which measurements miss, ms. */
 const NON_VOTER_FRAME_MS = 0.1
 /** All that an observer has to send. */
@@ -99,20 +89,21 @@ export class PeerFrames {
   readonly #context: ReplicaContext
   readonly #modules: PeerFramesModules
   readonly #requests: PeerRequests
-  readonly #longRun: LongRun
-  readonly #votedHeights = memoize((_: ReplicaId) => ({
-    propose: new HighWaterMark(),
-    write: new HighWaterMark(),
-    accept: new HighWaterMark(),
-  }))
-  readonly #early = new Map<ReplicaId, { readonly envelopes: Uint8Array[]; bytes: number }>()
+  readonly #replies: PeerReplies
+  readonly #envelopes: PeerEnvelopes
 
   /** @param answerBytesMax maximum size of the blocks in an answer to a peer, bytes */
   constructor(context: ReplicaContext, modules: PeerFramesModules, answerBytesMax: number = LIMITS.fetchReplyBytesMax) {
     this.#context = context
     this.#modules = modules
     this.#requests = new PeerRequests(context, modules, answerBytesMax)
-    this.#longRun = new LongRun(context, modules.ingress)
+    this.#replies = new PeerReplies(context, modules)
+    this.#envelopes = new PeerEnvelopes(context, modules)
+  }
+
+  /** Handles the messages of the current view that arrived before it began. */
+  replayEarly(): void {
+    this.#envelopes.replayEarly()
   }
 
   /**
@@ -120,13 +111,12 @@ export class PeerFrames {
    * @returns a promise if reading from the peer must wait until it settles
    */
   take(from: ReplicaId, traffic: TrafficClass, bytes: Uint8Array): void | Promise<void> {
-    const { budgets, ingress, roles, time } = this.#modules
+    const { budgets, roles, time } = this.#modules
     if (budgets.isBanned(from)) return
     const elapsedMs = time.stopwatch()
     const decoded = decodeFrame(this.#context.sha256, bytes)
     const frame = decoded && (READING_FRAMES.has(decoded.kind) || !roles.onlyReads(from)) ? decoded : undefined
-    // Votes stay in certificates. The copy lets the received chunk be freed.
-    const carried = frame?.kind === 'envelope' ? ingress.open(copy(frame.bytes)) : undefined
+    const carried = frame?.kind === 'envelope' ? this.#envelopes.open(frame.bytes) : undefined
     const of = classOf(frame, carried, traffic)
     const decodedMs = elapsedMs(bytes.length)
     return this.#admit({
@@ -185,8 +175,8 @@ export class PeerFrames {
     if (frame === undefined) return ingress.reject('malformed-frame')
     switch (frame.kind) {
       case 'envelope':
-        arrival.isFirst = this.#isFirstVote(arrival)
-        return this.#onEnvelope(from, carried)
+        arrival.isFirst = this.#envelopes.noteVote(from, carried)
+        return this.#envelopes.take(from, carried)
       case 'batch':
         return
       case 'status':
@@ -195,16 +185,17 @@ export class PeerFrames {
         arrival.isFirst = this.#requests.fetch(from, arrival.traffic, frame)
         return
       case 'reply':
-        return this.#onReply(arrival, frame)
+        arrival.brought = this.#replies.take(from, frame.reply)
+        return
       case 'certificate': {
         const certificate = ingress.certificate(frame.certificate)
         if (certificate !== undefined) this.#feed({ kind: 'certificate', certificate })
         return
       }
       case 'installation':
-        return this.#feed({ kind: 'installation', stops: ingress.stops(frame.stops.map(copy), this.#forged(from)) })
+        return this.#envelopes.takeInstallation(from, frame)
       case 'evidence':
-        return this.#onEvidence(frame)
+        return this.#envelopes.takeEvidence(frame)
       case 'recovery':
         return recoveries.take(from, frame.link)
       case 'pong':
@@ -239,90 +230,8 @@ export class PeerFrames {
     }
   }
 
-  #isFirstVote({ from, carried }: Arrival): boolean {
-    const { message, sender } = carried?.signed ?? {}
-    if (message === undefined || sender !== from || !('height' in message)) return false
-    const isNear = Math.abs(message.height - this.#modules.chain.final) <= 2 * this.#context.genesis.parameters.window
-    return isNear && this.#votedHeights(from)[message.kind].advance(message.height)
-  }
-
   #feed(input: Input): void {
     this.#modules.report({ kind: 'input', input })
-  }
-
-  /** Handles the messages of the current view that arrived before it began. */
-  replayEarly(): void {
-    const early = [...this.#early]
-    this.#early.clear()
-    for (const [from, { envelopes }] of early)
-      for (const bytes of envelopes) this.#onEnvelope(from, this.#modules.ingress.open(bytes))
-  }
-
-  #onEnvelope(from: ReplicaId, carried: CarriedMessage | undefined): void {
-    const { cores, ingress, ownVotes } = this.#modules
-    this.#noteAccept(from, carried)
-    if (cores.changing !== undefined) {
-      if (carried !== undefined) this.#keepEarly(from, carried.signed.bytes)
-      return
-    }
-    const message = ingress.check(carried, {
-      wants: (signed) => this.#wants(from, signed),
-      forged: this.#forged(from),
-    })
-    if (message !== undefined) {
-      ownVotes.newest.note(message)
-      this.#feed({ kind: 'message', message })
-    } else if (carried?.signed.view === this.#context.views.current.view.id + 1)
-      this.#keepEarly(from, carried.signed.bytes)
-  }
-
-  /**
-   * Most votes arrive after the quorum, and nobody verifies their signatures. The connection proves who sent them,
-   * which is enough for a metric. The bound prevents a peer from hiding its silence behind one vote for a high number.
-   */
-  #noteAccept(from: ReplicaId, carried: CarriedMessage | undefined): void {
-    const { chain, peers } = this.#modules
-    const { message, sender } = carried?.signed ?? {}
-    if (message?.kind !== 'accept' || sender !== from) return
-    if (message.height <= chain.final + this.#context.genesis.parameters.window) peers.noteAccept(from, message.height)
-  }
-
-  /**
-   * Bans a peer that sent an invalid signature under its own name. A peer that forwarded one is only charged for it.
-   */
-  #forged(from: ReplicaId): (author: ReplicaId) => void {
-    return (author) => {
-      if (author === from) this.#modules.budgets.ban(from)
-    }
-  }
-
-  /**
-   * Skips the signature check of messages that bring nothing new. Answers a vote for a final height with the
-   * certificate.
-   */
-  #wants(from: ReplicaId, signed: Signed): boolean {
-    const { cores, ownVotes } = this.#modules
-    if (cores.core.wants(signed)) return true
-    const { message, sender } = signed
-    if (sender === from) ownVotes.newest.noteDirect(signed)
-    const isVote = message.kind === 'write' || message.kind === 'accept'
-    if (isVote && sender === from) this.#feed({ kind: 'outdated', from, height: message.height })
-    return false
-  }
-
-  #keepEarly(from: ReplicaId, bytes: Uint8Array): void {
-    const early = this.#early.get(from) ?? { envelopes: [], bytes: 0 }
-    if (early.envelopes.length >= NEXT_VIEW_ENVELOPES_MAX || early.bytes + bytes.length > NEXT_VIEW_BYTES_MAX) return
-    early.envelopes.push(bytes)
-    early.bytes += bytes.length
-    this.#early.set(from, early)
-  }
-
-  #onEvidence({ first, second }: Extract<Frame, { kind: 'evidence' }>): void {
-    const { ingress } = this.#modules
-    const messages = [first, second].flatMap((bytes) => ingress.message(copy(bytes)) ?? [])
-    const [one, other] = messages
-    if (one !== undefined && other !== undefined) this.#feed({ kind: 'evidence', first: one, second: other })
   }
 
   #onStatus(from: ReplicaId, status: Status): void {
@@ -345,41 +254,6 @@ export class PeerFrames {
     const finality = status.finality && ingress.finality(status.finality)
     this.#feed({ kind: 'status', from, status, ...(finality === undefined ? {} : { finality }) })
   }
-
-  #onReply(arrival: Arrival, { reply }: Extract<Frame, { kind: 'reply' }>): void {
-    const { cores, ingress, chain } = this.#modules
-    for (const bytes of reply.values) {
-      const value = decodeValue(this.#context.sha256, bytes)
-      if (value === undefined || !cores.core.namesValue(value.digest)) {
-        ingress.reject('unwanted-reply')
-        continue
-      }
-      this.#feed({ kind: 'value', value })
-    }
-    const wanted = reply.blocks.filter(({ sealed }) => sealed.header.height > chain.final)
-    if (wanted.length > 0 && cores.changing === undefined) this.#onBlocks(arrival, wanted)
-  }
-
-  #onBlocks(arrival: Arrival, records: readonly BlockRecord[]): void {
-    const { from } = arrival
-    const { budgets, chain, ingress, store } = this.#modules
-    const { genesis, views } = this.#context
-    const opened = openChain(this.#context, ingress, records, (digest) => store.get(digest))
-    const long = this.#longRun.take(records, opened, chain.final)
-    if (long?.kind === 'missing') {
-      const { fromHeight, toHeight } = long
-      const request = { batches: [], values: [], fromHeight, toHeight, held: store.digests(FETCH_HELD_MAX) }
-      sendFrame(this.#modules, [from], 'transfer', { kind: 'fetch', request })
-    }
-    const segments = long?.kind === 'complete' ? [long.segment] : cutAtCertificates(opened, genesis.parameters.window)
-    const to = segments.at(-1)?.certificate.cid
-    if (to === undefined) return
-    // Their certificates are verified later, when the blocks are executed.
-    budgets.charge(from, 'pulls', { checks: segments.length * quorumOf(views.current.view.replicas.length).votes })
-    arrival.brought = segments.at(-1)?.certificate.header
-    chain.adopt({ segments })
-    this.#feed({ kind: 'sent-blocks', from, to })
-  }
 }
 
 function classOf(frame: Frame | undefined, carried: CarriedMessage | undefined, traffic: TrafficClass): FrameClass {
@@ -387,13 +261,4 @@ function classOf(frame: Frame | undefined, carried: CarriedMessage | undefined, 
   const kind = carried?.signed.message.kind
   if (frame === undefined || kind === undefined) return CLASSES_OF_STREAMS[traffic]
   return kind === 'stop-data' || kind === 'sync' ? 'proofs' : 'votes'
-}
-
-/** Votes have small slabs of their own, because a certificate keeps them alive. */
-const envelopeBytes = slabAllocator(4 * 1024)
-
-function copy(bytes: Uint8Array): Uint8Array {
-  const copied = envelopeBytes(bytes.length)
-  copied.set(bytes)
-  return copied
 }

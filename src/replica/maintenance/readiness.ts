@@ -1,7 +1,7 @@
 import { toHex, utf8 } from '../../base/bytes.js'
 import { quorumOf } from '../../consensus/index.js'
 import { type CandidateRecord, type CandidatesRecord, governanceKeys } from '../../contracts/index.js'
-import type { SignedReady } from '../../protocol/codec/frame.js'
+import type { SignedReady } from '../../protocol/codec/peer-status.js'
 import { readyStatement } from '../../protocol/codec/ready-statement.js'
 import { REPLICA_CLIENT, type ReplicaId } from '../../protocol/types/index.js'
 import type { ReplicaContext, ReplicaModules } from '../context.js'

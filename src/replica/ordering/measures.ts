@@ -1,5 +1,5 @@
 import { sortNumbers } from '../../base/sort-numbers.js'
-import { ROUND_TRIP_MS_MAX, type RoundTrip } from '../../protocol/codec/frame.js'
+import { ROUND_TRIP_MS_MAX, type RoundTrip } from '../../protocol/codec/peer-status.js'
 import type { Clock } from '../../protocol/ports.js'
 import type { ReplicaId } from '../../protocol/types/index.js'
 

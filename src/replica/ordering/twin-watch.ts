@@ -1,4 +1,4 @@
-import type { Status, Twin } from '../../protocol/codec/frame.js'
+import type { Status, Twin } from '../../protocol/codec/peer-status.js'
 import type { Counters, Logger } from '../../protocol/ports.js'
 import type { ReplicaId } from '../../protocol/types/index.js'
 

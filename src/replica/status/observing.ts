@@ -1,6 +1,6 @@
 import { defined } from '../../base/defined.js'
 import { quorumOf } from '../../consensus/index.js'
-import type { Status } from '../../protocol/codec/frame.js'
+import type { Status } from '../../protocol/codec/peer-status.js'
 import type { Height } from '../../protocol/types/index.js'
 import { observerId } from '../../protocol/types/observer.js'
 import type { ReplicaContext, ReplicaModules } from '../context.js'

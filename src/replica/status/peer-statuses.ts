@@ -1,4 +1,4 @@
-import type { Status } from '../../protocol/codec/frame.js'
+import type { Status } from '../../protocol/codec/peer-status.js'
 import { type Height, LIMITS, type ReplicaId, type TimeMs } from '../../protocol/types/index.js'
 
 /** Time for which a status counts, ms. Without a newer one, the peer counts as away. */

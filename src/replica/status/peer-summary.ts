@@ -1,4 +1,4 @@
-import type { RoundTrip } from '../../protocol/codec/frame.js'
+import type { RoundTrip } from '../../protocol/codec/peer-status.js'
 import type { Height, Regency, ReplicaId } from '../../protocol/types/index.js'
 import type { ReplicaParts } from '../wiring.js'
 import { releaseIn } from './releases.js'

@@ -1,5 +1,5 @@
 import type { Runtime } from '../../contracts/index.js'
-import type { Status } from '../../protocol/codec/frame.js'
+import type { Status } from '../../protocol/codec/peer-status.js'
 import type { Release } from '../../protocol/codec/release.js'
 import type { Clock, Counters, Ledger, Transport } from '../../protocol/ports.js'
 import type { Height, PeerStatus, ReplicaId } from '../../protocol/types/index.js'

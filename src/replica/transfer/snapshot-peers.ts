@@ -1,5 +1,5 @@
 import { quorumOf } from '../../consensus/index.js'
-import type { Status } from '../../protocol/codec/frame.js'
+import type { Status } from '../../protocol/codec/peer-status.js'
 import type { Ledger } from '../../protocol/ports.js'
 import type { Height, ReplicaId, TimeMs } from '../../protocol/types/index.js'
 import type { ReplicaContext } from '../context.js'

@@ -1,4 +1,5 @@
-import { encodeFrame, type SnapshotReply, type SnapshotRequest, type Status } from '../../protocol/codec/frame.js'
+import { encodeFrame, type SnapshotReply, type SnapshotRequest } from '../../protocol/codec/frame.js'
+import type { Status } from '../../protocol/codec/peer-status.js'
 import { type ChunkRoot, decodeChunk, type SnapshotManifest } from '../../protocol/codec/snapshot.js'
 import type { Height, ReplicaId, TimeMs } from '../../protocol/types/index.js'
 import type { ReplicaContext, ReplicaModules } from '../context.js'

@@ -21,11 +21,10 @@ import {
   FETCH_HELD_MAX,
   type FetchReply,
   type FetchRequest,
-  ROUND_TRIP_MS_MAX,
-  type RoundTrip,
   type SnapshotReply,
   type SnapshotRequest,
 } from '../../../src/protocol/codec/frame.js'
+import { ROUND_TRIP_MS_MAX, type RoundTrip } from '../../../src/protocol/codec/peer-status.js'
 import { decodeManifest, encodeManifest } from '../../../src/protocol/codec/snapshot.js'
 import {
   decodeBatch,

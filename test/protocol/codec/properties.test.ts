@@ -20,13 +20,8 @@ import {
   encodeChannelRequest,
 } from '../../../src/protocol/codec/channel.js'
 import { decodeEnvelope } from '../../../src/protocol/codec/consensus.js'
-import {
-  decodeFrame,
-  encodeFrame,
-  type Frame,
-  ROUND_TRIP_MS_MAX,
-  type Status,
-} from '../../../src/protocol/codec/frame.js'
+import { decodeFrame, encodeFrame, type Frame } from '../../../src/protocol/codec/frame.js'
+import { ROUND_TRIP_MS_MAX, type Status } from '../../../src/protocol/codec/peer-status.js'
 import { formatProvenReceipt, parseProvenReceipt } from '../../../src/protocol/codec/proven-receipt.js'
 import {
   decodeBatch,

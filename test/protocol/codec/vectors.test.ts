@@ -20,8 +20,9 @@ import {
   encodeChannelRequest,
 } from '../../../src/protocol/codec/channel.js'
 import { decodeEnvelope, encodeMessageBody, messageStatement } from '../../../src/protocol/codec/consensus.js'
-import { decodeFrame, encodeFrame, type Frame, type Status } from '../../../src/protocol/codec/frame.js'
+import { decodeFrame, encodeFrame, type Frame } from '../../../src/protocol/codec/frame.js'
 import { genesisView, networkIdOf } from '../../../src/protocol/codec/genesis.js'
+import type { Status } from '../../../src/protocol/codec/peer-status.js'
 import { formatProvenReceipt, parseProvenReceipt } from '../../../src/protocol/codec/proven-receipt.js'
 import {
   bodyDigest,

@@ -5,12 +5,8 @@ import { MerkleTree } from '../../../src/base/crypto/merkle.js'
 import { nativeSuite } from '../../../src/base/crypto/native.js'
 import { type Database, type LevelLedger, verifyLedger } from '../../../src/ledger/index.js'
 import { encodeBlockBody, makeValue, sealHeader } from '../../../src/protocol/codec/block.js'
-import {
-  decodeFrame,
-  type SnapshotReply,
-  type SnapshotRequest,
-  type Status,
-} from '../../../src/protocol/codec/frame.js'
+import { decodeFrame, type SnapshotReply, type SnapshotRequest } from '../../../src/protocol/codec/frame.js'
+import type { Status } from '../../../src/protocol/codec/peer-status.js'
 import { decodeWholeBlock, encodeWholeBlock } from '../../../src/protocol/codec/snapshot.js'
 import type { StateChange, Transport } from '../../../src/protocol/ports.js'
 import {

@@ -1,0 +1,147 @@
+import { memoize } from '../../base/memoize.js'
+import { slabAllocator } from '../../base/slab.js'
+import type { Input } from '../../consensus/index.js'
+import type { CarriedMessage } from '../../protocol/codec/consensus.js'
+import type { Frame } from '../../protocol/codec/frame.js'
+import type { ReplicaId, Signed } from '../../protocol/types/index.js'
+import type { ReplicaContext } from '../context.js'
+import type { OwnVotes } from '../ordering/own-votes.js'
+import type { PeerStatuses } from '../status/peer-statuses.js'
+import { HighWaterMark } from './first-times.js'
+import type { Ingress } from './ingress.js'
+import type { PeerRequestsModules } from './peer-requests.js'
+
+/**
+ * Envelopes that are kept per peer for the next view (rule V3). Further ones are dropped, and the peer resends them.
+ */
+const NEXT_VIEW_ENVELOPES_MAX = 64
+/** The same limit in bytes. */
+const NEXT_VIEW_BYTES_MAX = 256 * 1024
+
+export interface PeerEnvelopesModules extends Pick<PeerRequestsModules, 'budgets' | 'chain' | 'cores' | 'report'> {
+  readonly ingress: Ingress
+  readonly ownVotes: OwnVotes
+  readonly peers: PeerStatuses
+}
+
+/** Verifies the signed consensus messages of peers, and passes them to the core. */
+export class PeerEnvelopes {
+  readonly #context: ReplicaContext
+  readonly #modules: PeerEnvelopesModules
+  readonly #votedHeights = memoize((_: ReplicaId) => ({
+    propose: new HighWaterMark(),
+    write: new HighWaterMark(),
+    accept: new HighWaterMark(),
+  }))
+  readonly #early = new Map<ReplicaId, { readonly envelopes: Uint8Array[]; bytes: number }>()
+
+  constructor(context: ReplicaContext, modules: PeerEnvelopesModules) {
+    this.#context = context
+    this.#modules = modules
+  }
+
+  /** Decodes an envelope. Votes stay in certificates, so it works on a copy that lets the received chunk be freed. */
+  open(bytes: Uint8Array): CarriedMessage | undefined {
+    return this.#modules.ingress.open(copy(bytes))
+  }
+
+  /** Returns whether this is the peer's first vote of its kind at a height, which is free (rule P3). */
+  noteVote(from: ReplicaId, carried: CarriedMessage | undefined): boolean {
+    const { message, sender } = carried?.signed ?? {}
+    if (message === undefined || sender !== from || !('height' in message)) return false
+    const isNear = Math.abs(message.height - this.#modules.chain.final) <= 2 * this.#context.genesis.parameters.window
+    return isNear && this.#votedHeights(from)[message.kind].advance(message.height)
+  }
+
+  /** Handles the messages of the current view that arrived before it began. */
+  replayEarly(): void {
+    const early = [...this.#early]
+    this.#early.clear()
+    for (const [from, { envelopes }] of early)
+      for (const bytes of envelopes) this.take(from, this.#modules.ingress.open(bytes))
+  }
+
+  take(from: ReplicaId, carried: CarriedMessage | undefined): void {
+    const { cores, ingress, ownVotes } = this.#modules
+    this.#noteAccept(from, carried)
+    if (cores.changing !== undefined) {
+      if (carried !== undefined) this.#keepEarly(from, carried.signed.bytes)
+      return
+    }
+    const message = ingress.check(carried, {
+      wants: (signed) => this.#wants(from, signed),
+      forged: this.#forged(from),
+    })
+    if (message !== undefined) {
+      ownVotes.newest.note(message)
+      this.#feed({ kind: 'message', message })
+    } else if (carried?.signed.view === this.#context.views.current.view.id + 1)
+      this.#keepEarly(from, carried.signed.bytes)
+  }
+
+  /**
+   * Most votes arrive after the quorum, and nobody verifies their signatures. The connection proves who sent them,
+   * which is enough for a metric. The bound prevents a peer from hiding its silence behind one vote for a high number.
+   */
+  #noteAccept(from: ReplicaId, carried: CarriedMessage | undefined): void {
+    const { chain, peers } = this.#modules
+    const { message, sender } = carried?.signed ?? {}
+    if (message?.kind !== 'accept' || sender !== from) return
+    if (message.height <= chain.final + this.#context.genesis.parameters.window) peers.noteAccept(from, message.height)
+  }
+
+  /**
+   * Bans a peer that sent an invalid signature under its own name. A peer that forwarded one is only charged for it.
+   */
+  #forged(from: ReplicaId): (author: ReplicaId) => void {
+    return (author) => {
+      if (author === from) this.#modules.budgets.ban(from)
+    }
+  }
+
+  /**
+   * Skips the signature check of messages that bring nothing new. Answers a vote for a final height with the
+   * certificate.
+   */
+  #wants(from: ReplicaId, signed: Signed): boolean {
+    const { cores, ownVotes } = this.#modules
+    if (cores.core.wants(signed)) return true
+    const { message, sender } = signed
+    if (sender === from) ownVotes.newest.noteDirect(signed)
+    const isVote = message.kind === 'write' || message.kind === 'accept'
+    if (isVote && sender === from) this.#feed({ kind: 'outdated', from, height: message.height })
+    return false
+  }
+
+  #keepEarly(from: ReplicaId, bytes: Uint8Array): void {
+    const early = this.#early.get(from) ?? { envelopes: [], bytes: 0 }
+    if (early.envelopes.length >= NEXT_VIEW_ENVELOPES_MAX || early.bytes + bytes.length > NEXT_VIEW_BYTES_MAX) return
+    early.envelopes.push(bytes)
+    early.bytes += bytes.length
+    this.#early.set(from, early)
+  }
+
+  takeInstallation(from: ReplicaId, { stops }: Extract<Frame, { kind: 'installation' }>): void {
+    this.#feed({ kind: 'installation', stops: this.#modules.ingress.stops(stops.map(copy), this.#forged(from)) })
+  }
+
+  takeEvidence({ first, second }: Extract<Frame, { kind: 'evidence' }>): void {
+    const { ingress } = this.#modules
+    const messages = [first, second].flatMap((bytes) => ingress.message(copy(bytes)) ?? [])
+    const [one, other] = messages
+    if (one !== undefined && other !== undefined) this.#feed({ kind: 'evidence', first: one, second: other })
+  }
+
+  #feed(input: Input): void {
+    this.#modules.report({ kind: 'input', input })
+  }
+}
+
+/** Votes have small slabs of their own, because a certificate keeps them alive. */
+const envelopeBytes = slabAllocator(4 * 1024)
+
+function copy(bytes: Uint8Array): Uint8Array {
+  const copied = envelopeBytes(bytes.length)
+  copied.set(bytes)
+  return copied
+}
