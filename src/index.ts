@@ -17,7 +17,16 @@ export { type NodeConfig, type NodeConfigFile, readConfig } from './node/config/
 export { loadContracts } from './node/config/contract-modules.js'
 export { createNode, genesisHashOf } from './node/embed.js'
 export { type Network, type NetworkOptions, startNetwork } from './node/embedded/start-network.js'
-export type { CallerOptions, FinalCall, FinalCallOf, NodeBlock, NodeBlocksOptions } from './node/embedded/types.js'
+export type {
+  CallerOptions,
+  CallOptions,
+  FinalCall,
+  FinalCallOf,
+  NodeBlock,
+  NodeBlocksOptions,
+  QueryOptions,
+  WaitOptions,
+} from './node/embedded/types.js'
 export type { Node, NodeOptions } from './node/interface.js'
 export { type ClusterOptions, type ClusterReplica, LocalCluster } from './node/local-cluster.js'
 export type { ClusterObserver } from './node/local-observers.js'

@@ -494,6 +494,10 @@ export const ERROR_GROUPS = {
         title: "The call's arguments are invalid, or cannot be encoded as JSON",
         remedy: 'Pass an object with finite numbers only.',
       },
+      'client/cancelled': {
+        title: 'A `signal` or `timeoutMs` ended a query, or a call that had not been sent',
+        remedy: 'Nothing was executed, and nothing will be, so it is safe to try again.',
+      },
       'client/unexpected-answer': {
         title: 'The server that answered is not a replica',
         remedy: "Check that the address points to a replica's API.",

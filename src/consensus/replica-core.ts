@@ -1,5 +1,5 @@
 import { isBehind } from '../protocol/chain/index.js'
-import type { Batch, Digest, FinalityCertificate, Message, Signed, Value } from '../protocol/types/index.js'
+import type { Batch, Digest, FinalityCertificate, Height, Message, Signed, Value } from '../protocol/types/index.js'
 import { abstainsUntil, abstentionOf } from './abstention.js'
 import { askOthers, isUnknownIn } from './asking.js'
 import { audit, auditCompaction } from './audit.js'
@@ -10,6 +10,7 @@ import type { CoreOptions, Effect, Input, Now, Restored, WalRecord } from './int
 import { headOf } from './lanes.js'
 import { wantsVote } from './normal-case.js'
 import { leaderOf } from './quorum.js'
+import { readIndexOf } from './read-index.js'
 import { resign } from './regency.js'
 import { durableRecords, markOf, restore } from './restore.js'
 import { type CoreState, leader } from './state/index.js'
@@ -53,6 +54,11 @@ export class ReplicaCore {
 
   status(): CoreStatus {
     return statusOf(this.#state)
+  }
+
+  /** Returns the height that a fresh read must reach before it may count this replica, or nothing if that is unknown. */
+  readIndex(): Height | undefined {
+    return readIndexOf(this.#state)
   }
 
   /** Returns a value of an open instance, for a peer that fetches it. */

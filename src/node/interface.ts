@@ -5,7 +5,7 @@ import type { Runtime } from '../contracts/engine/interface.js'
 import type { Ledger, Logger, Transport } from '../protocol/ports.js'
 import type { Digest, Genesis, ReplicaId } from '../protocol/types/index.js'
 import type { ReplicaInterface } from '../replica/interface.js'
-import type { CallerOptions, FinalCallOf, NodeBlock, NodeBlocksOptions } from './embedded/types.js'
+import type { CallOptions, FinalCallOf, NodeBlock, NodeBlocksOptions, QueryOptions } from './embedded/types.js'
 
 /** A replica that runs inside this program. */
 export interface Node {
@@ -13,14 +13,21 @@ export interface Node {
   /** Address of its API, `http://host:port`. */
   readonly url: string
   /**
-   * Returns the methods and queries of a contract as functions with the types of its definition. They need no HTTP. A call
-   * waits while the replica is busy, and throws what `EtalonClient.submit` throws. A query sees all calls that are final here.
-   * @param caller who calls, unless a call names another one. By default the replica vouches for the program
+   * Returns the methods and queries of a contract as functions with the types of its definition. They need no HTTP.
+   *
+   * On a voter, one caller's calls execute in the order in which they were made. A call waits for its turn while the replica
+   * is busy, and throws what `EtalonClient.submit` throws. A query sees all calls that are final here, or with `fresh`,
+   * anywhere.
+   * @param defaults the options of every call and query that does not set its own. By default, the replica vouches for the caller
    * @example
-   * const receipt = await node.contract(counter).add({ by: 1 })
+   * const receipt = await node.contract(counter).add({ by: 1 }, { timeoutMs: 5_000 })
+   * const total = await node.contract(counter).total({}, { fresh: true })
    * const signed = await node.contract(weights).calibrate(args, { key: readMemberKey(text) })
    */
-  contract<C extends ContractCalls>(definition: C, caller?: CallerOptions): ContractHandle<C, CallerOptions>
+  contract<C extends ContractCalls>(
+    definition: C,
+    defaults?: CallOptions & QueryOptions,
+  ): ContractHandle<C, CallOptions, QueryOptions>
   /**
    * Yields each final block once and in order, with the arguments and receipts of its calls. It reads old blocks from the
    * ledger, and then waits for new ones. A slow reader does not hold up the replica. A block is yielded once it is on the

@@ -10,6 +10,7 @@ export { importBlocks } from './history/import-blocks.js'
 export { PRUNE_WAIT_MS } from './history/prune-wait.js'
 export type { BudgetStatus } from './intake/daily-budget.js'
 export { DayCount } from './intake/day-count.js'
+export type { OrderedCall, Place } from './intake/ordered-calls.js'
 export type {
   Forwarder,
   OnOutcome,

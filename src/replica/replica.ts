@@ -19,6 +19,7 @@ import { Diverged } from './execution/executor.js'
 import type { FinalBlock } from './execution/final-block.js'
 import type { StagedBlock } from './execution/staged-block.js'
 import type { BudgetStatus } from './intake/daily-budget.js'
+import type { OrderedCall, Place } from './intake/ordered-calls.js'
 import { publishBatch } from './intake/publish-batch.js'
 import { diskFull, halted } from './intake/refusals.js'
 import type { OnEachOutcome, OnOutcome, ReplicaInterface, ReplicaStatus, Submitter } from './interface.js'
@@ -30,6 +31,7 @@ import { stopParts } from './ordering/orderly-stop.js'
 import { type RestoredLog, readLog } from './ordering/restored-log.js'
 import { startCore } from './ordering/start.js'
 import { enterNextView } from './ordering/view-change.js'
+import type { OnFresh } from './reads/fresh-reads.js'
 import { replaceView } from './recovery/replace-view.js'
 import { reportAbstention } from './status/abstention-report.js'
 import type { NetworkView } from './status/network-view.js'
@@ -105,6 +107,29 @@ export class Replica implements ReplicaInterface {
   /** Like `submit`, with one callback for many transactions. */
   submitAll(transactions: readonly Uint8Array[], submitter: Submitter, onOutcome: OnEachOutcome): void {
     this.#parts.submissions.submitAll(transactions, submitter, this.#shield('submit', onOutcome))
+  }
+
+  /** Reserves a place for a call of the program, behind the earlier calls of the same caller (rule L8). */
+  enqueue(call: OrderedCall, onOutcome: OnOutcome): Place {
+    return this.#parts.calls.enqueue(call, this.#shield('submit', onOutcome))
+  }
+
+  /**
+   * Calls back once the final blocks include every write that was acknowledged anywhere before now (rule F2).
+   * @returns a function that abandons the read
+   */
+  awaitFresh(onFresh: OnFresh): () => void {
+    return this.#parts.reads.begin(this.#shield('awaitFresh', onFresh))
+  }
+
+  /** Explains why fresh reads are waiting. */
+  freshProblem(): string {
+    return this.#parts.reads.problem
+  }
+
+  /** Returns the height up to which blocks may be final with this replica's vote, if it knows that (rule F1). */
+  readIndex(): Height | undefined {
+    return this.#parts.cores.readIndex()
   }
 
   /**
@@ -284,6 +309,8 @@ export class Replica implements ReplicaInterface {
     this.#parts.dailyBudget.onFinal(block.sealed.header, own)
     submissions.skipped(skipped)
     submissions.onFinal(block)
+    this.#parts.calls.resume()
+    this.#parts.reads.check()
     this.#announce(block)
     if (changed || snapshots.isDue(block.sealed.header.height)) chain.flush()
     statuses.tellObservers()
@@ -336,6 +363,8 @@ export class Replica implements ReplicaInterface {
     logger.error({ problem: health.problem, height }, 'replica halted')
     const refusal = halted(health.problem)
     submissions.stop(refusal, isDiskFull(cause) ? diskFull() : refusal)
+    this.#parts.calls.sweep()
+    this.#parts.reads.stop(refusal)
     if (error instanceof Diverged) comparison.diverged(error)
     this.#shield('onHalt', () => this.onHalt(error))()
   }

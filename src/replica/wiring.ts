@@ -12,6 +12,7 @@ import { BatchStore } from './intake/batch-store.js'
 import { DailyBudget } from './intake/daily-budget.js'
 import { Ingress } from './intake/ingress.js'
 import { Lane } from './intake/lane.js'
+import { OrderedCalls } from './intake/ordered-calls.js'
 import { defaultBudgets, PeerBudgets } from './intake/peer-budgets.js'
 import { PeerFrames } from './intake/peer-frames.js'
 import { PeerTime } from './intake/peer-time.js'
@@ -31,6 +32,7 @@ import { OwnVotes } from './ordering/own-votes.js'
 import { PeerRoles } from './ordering/peer-roles.js'
 import type { RestoredLog } from './ordering/restored-log.js'
 import { TwinWatch } from './ordering/twin-watch.js'
+import { FreshReads } from './reads/fresh-reads.js'
 import { Recoveries } from './recovery/recoveries.js'
 import { Ages } from './status/ages.js'
 import { Health } from './status/health.js'
@@ -107,10 +109,12 @@ export function wire(
   const serving = {
     ...ordering,
     comparison: new HeaderComparison(context, ordering),
+    reads: new FreshReads(context, ordering, options.instance),
     submissions: new Submissions(context, ordering),
   }
   const governing = {
     ...serving,
+    calls: new OrderedCalls(context, serving),
     announcer: new KeyAnnouncer(context, serving),
     oldKeys: new OldKeys(context, serving),
     readiness: new Readiness(context, serving),

@@ -5,10 +5,10 @@ import { MUTANTS } from '../../src/sim/planted/mutants.js'
 
 /** Keeps docs/internals/consensus.md, the code and the tests consistent: they refer to the rules of the protocol by their ids. */
 
-const ID = /\b([HNDRVLPOT]\d{1,2}a?)\b/g
-const DEFINED = /^\*\*([HNDRVLPOT]\d{1,2}a?)\. /gm
+const ID = /\b([FHNDRVLPOT]\d{1,2}a?)\b/g
+const DEFINED = /^\*\*([FHNDRVLPOT]\d{1,2}a?)\. /gm
 /** `rule N1`, `rules R1 and R2`, `rules N7, D1`. */
-const CITED = /\brules? ((?:[HNDRVLPOT]\d{1,2}a?(?:, | and | to | or )?)+)/g
+const CITED = /\brules? ((?:[FHNDRVLPOT]\d{1,2}a?(?:, | and | to | or )?)+)/g
 const TITLE = /\b(?:describe|it)(?:\.each)?\((?:[^'"`]*\)\()?\s*(['"`])(.*?)\1/gs
 
 const page = readFileSync('docs/internals/consensus.md', 'utf8')

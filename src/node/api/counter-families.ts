@@ -35,6 +35,7 @@ export const COUNTER_FAMILIES: Readonly<Record<string, string>> = {
   'non-voter-seconds': 'Main thread time charged to the budget that observers, candidates and former voters share',
   pausesIn: 'Times reading from a peer was paused',
   peers: 'Peer budget usage and bans',
+  'read-rounds': "Rounds in which this replica asked the voters on behalf of its program's fresh queries",
   recovery: 'Messages about conflicting recoveries',
   refused: 'Transactions and connections refused',
   'regency-changes': 'Leader changes',

@@ -18,14 +18,13 @@ const RELEASED_PER_TURN_MAX = 32
 const RETRY_AFTER_MS = 1_000
 
 /**
- * A final block may not be written yet, and a speculative one may be rolled back. Delay before both are checked again,
- * ms.
+ * Interval at which the ledger's height and the read index are checked, because neither change has an event, ms.
  */
 const RECHECK_MS = 5
 
 interface Waiting {
   readonly height: Height
-  /** Also resolves when this replica no longer has anything executed at that height. */
+  /** Also resolves if the read index falls to the ledger's height, as it can in a leader change. */
   readonly speculative: boolean
   readonly release: () => void
 }
@@ -35,7 +34,7 @@ interface Waiting {
  * number is bounded, and only a few are released per turn.
  */
 export class HeightGate {
-  readonly #replica: Pick<Replica, 'flush' | 'status'>
+  readonly #replica: Pick<Replica, 'flush' | 'readIndex' | 'status'>
   readonly #ledger: Pick<Ledger, 'tip'>
   readonly #waiting = new Set<Waiting>()
   #released: (() => void)[] = []
@@ -43,7 +42,7 @@ export class HeightGate {
   #recheck: ReturnType<typeof setTimeout> | undefined
   readonly #end: () => void
 
-  constructor(replica: Pick<Replica, 'flush' | 'onFinal' | 'status'>, ledger: Pick<Ledger, 'tip'>) {
+  constructor(replica: Pick<Replica, 'flush' | 'onFinal' | 'readIndex' | 'status'>, ledger: Pick<Ledger, 'tip'>) {
     this.#replica = replica
     this.#ledger = ledger
     this.#end = replica.onFinal(() => this.#open())
@@ -72,11 +71,16 @@ export class HeightGate {
   }
 
   /**
-   * Resolves when everything executed at the time of the call is final or rolled back.
+   * Resolves when the ledger has reached the read index (rule F1), so that a quorum read may count this replica.
    * @throws ProblemError `state/not-final`, or `replica/busy`
    */
   async settled(): Promise<void> {
-    await this.#wait(this.#replica.status().executed, 'state/not-final', true)
+    await this.#wait(this.#readIndex(), 'state/not-final', true)
+  }
+
+  /** A replica that does not know its read index must not answer. */
+  #readIndex(): Height {
+    return this.#replica.readIndex() ?? Number.POSITIVE_INFINITY
   }
 
   async #wait(height: Height, code: 'state/not-final' | 'read/behind', speculative: boolean): Promise<void> {
@@ -93,7 +97,10 @@ export class HeightGate {
       }
       const timer = setTimeout(() => {
         this.#waiting.delete(waiting)
-        reject(new ProblemError(code, `height ${height} is not final here yet, ${this.#height()} is`, RETRY_AFTER_MS))
+        const detail = Number.isFinite(height)
+          ? `height ${height} is not final here yet, ${this.#height()} is`
+          : 'this replica cannot tell yet which blocks it has voted for'
+        reject(new ProblemError(code, detail, RETRY_AFTER_MS))
       }, FINAL_WAIT_MS)
       this.#waiting.add(waiting)
       this.#openSoon()
@@ -116,9 +123,9 @@ export class HeightGate {
   #open(): void {
     if (this.#waiting.size === 0) return
     const height = this.#height()
-    const { executed } = this.#replica.status()
+    const readIndex = this.#readIndex()
     for (const waiting of this.#waiting) {
-      if ((waiting.speculative ? Math.min(waiting.height, executed) : waiting.height) > height) continue
+      if ((waiting.speculative ? Math.min(waiting.height, readIndex) : waiting.height) > height) continue
       this.#waiting.delete(waiting)
       this.#released.push(waiting.release)
     }

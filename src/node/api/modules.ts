@@ -22,6 +22,7 @@ export interface ApiModules {
     | 'releases'
     | 'network'
     | 'onFinal'
+    | 'readIndex'
     | 'evidence'
     | 'snapshots'
     | 'budget'

@@ -12,6 +12,31 @@ export interface CallerOptions {
   readonly key?: Identity
 }
 
+/** Limits how long a call or query on a node may take. */
+export interface WaitOptions {
+  /**
+   * Abandons it. A call that was already sent throws `OutcomeUnknownError`, and may still execute. Anything else throws
+   * `client/cancelled`.
+   */
+  readonly signal?: AbortSignal | undefined
+  /** Abandons it after this time, as `signal` does. It does not extend the 45 s for which a call is valid. */
+  readonly timeoutMs?: number | undefined
+}
+
+/** Options of a call on a node. Without `client` or `key`, it keeps the caller of its handle. */
+export interface CallOptions extends CallerOptions, WaitOptions {}
+
+/** Options of a query on a node. */
+export interface QueryOptions extends WaitOptions {
+  /**
+   * The query sees every write that was acknowledged anywhere before it began. It asks a quorum of the voters, and throws
+   * `client/no-quorum` if they have not confirmed this within `timeoutMs`, or 10 s by default.
+   */
+  readonly fresh?: boolean | undefined
+  /** The query sees at least this block. It throws `read/behind` after `timeoutMs`, or 10 s by default. */
+  readonly minHeight?: Height | undefined
+}
+
 /** Options of `Node.blocks`. */
 export interface NodeBlocksOptions {
   /** Height of the first block. Blocks begin at 1. By default, the first one that is not final yet. */

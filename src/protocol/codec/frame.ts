@@ -84,6 +84,15 @@ export type Frame =
   /** Asks a peer how it executed the block with this header hash (rule N8). */
   | { readonly kind: 'compare'; readonly height: Height; readonly header: Digest }
   | { readonly kind: 'compared'; readonly block: ComparedBlock }
+  /** Asks a voter for its read index (rule F2). */
+  | ({ readonly kind: 'read-question' } & ReadRound)
+  | ({ readonly kind: 'read-index'; readonly view: ViewId; readonly height: Height } & ReadRound)
+
+/** Identifies a question: the process that asks (rule T5), and its count of questions. */
+interface ReadRound {
+  readonly instance: number
+  readonly round: number
+}
 
 export function encodeFrame(frame: Frame): Uint8Array {
   switch (frame.kind) {
@@ -138,6 +147,10 @@ export function encodeFrame(frame: Frame): Uint8Array {
       return encodeWire(wire.Frame, { compare: { height: frame.height, header: digestBytes(frame.header) } })
     case 'compared':
       return encodeWire(wire.Frame, { compared: comparedToWire(frame.block) })
+    case 'read-question':
+      return encodeWire(wire.Frame, { readQuestion: frame })
+    case 'read-index':
+      return encodeWire(wire.Frame, { readIndex: frame })
   }
 }
 
@@ -176,6 +189,8 @@ export function decodeFrame(sha256: Sha256, bytes: Uint8Array): Frame | undefine
     const block = comparedFromWire(carried.compared)
     return block && { kind: 'compared', block }
   }
+  if (carried.readQuestion) return decodeRead('read-question', carried.readQuestion)
+  if (carried.readIndex) return decodeRead('read-index', carried.readIndex)
   return undefined
 }
 
@@ -191,6 +206,12 @@ const TOLD_ENVELOPES_MAX = 2
 function decodeTold({ view, envelopes }: wire.Told.$Properties): Frame | undefined {
   if ((envelopes?.length ?? 0) > TOLD_ENVELOPES_MAX) return undefined
   return { kind: 'told', view: view ?? 0, envelopes: envelopes ?? [] }
+}
+
+function decodeRead(kind: 'read-question' | 'read-index', carried: wire.ReadIndex.$Properties): Frame | undefined {
+  const { instance = 0, round = 0, view = 0, height = 0 } = carried as Partial<wire.ReadIndex>
+  if (![instance, round, height].every(isCount)) return undefined
+  return kind === 'read-question' ? { kind, instance, round } : { kind, instance, round, view, height }
 }
 
 function decodeCompare(carried: wire.Compare.$Properties): Frame | undefined {

@@ -10,7 +10,7 @@ export const WAITING_MAX = 32_768
 const WAITING_MIN = 1_024
 /**
  * Time a replica would need to order its accepted transactions, at its own rate or the voters' average, whichever is higher.
- * @limit ms: Further ones are queued. Embedded calls and `wait=accepted` get `replica/busy`.
+ * @limit ms: Further ones are queued. `replica.submit` and `wait=accepted` get `replica/busy`.
  */
 const QUEUE_MS_MAX = 500
 /** Minimum period of a measurement of the speed, ms. */

@@ -14,6 +14,7 @@ import type { FrameClass } from '../options.js'
 import type { Measures } from '../ordering/measures.js'
 import type { OwnVotes } from '../ordering/own-votes.js'
 import type { TwinWatch } from '../ordering/twin-watch.js'
+import type { FreshReads } from '../reads/fresh-reads.js'
 import type { Recoveries } from '../recovery/recoveries.js'
 import type { PeerStatuses } from '../status/peer-statuses.js'
 import type { SnapshotTransfer } from '../transfer/snapshot-transfer.js'
@@ -27,7 +28,14 @@ import { transportMs } from './peer-time.js'
 /** Price of waking up for a non-voter's frame, which measurements miss, ms. */
 const NON_VOTER_FRAME_MS = 0.1
 /** All that an observer has to send. */
-const READING_FRAMES: ReadonlySet<Frame['kind']> = new Set(['status', 'pong', 'fetch', 'snapshot-request', 'compare'])
+const READING_FRAMES: ReadonlySet<Frame['kind']> = new Set([
+  'status',
+  'pong',
+  'fetch',
+  'snapshot-request',
+  'compare',
+  'read-question',
+])
 
 export interface PeerFramesModules extends PeerRequestsModules, Pick<ReplicaModules, 'clock' | 'counters'> {
   readonly backfill: Backfill
@@ -41,6 +49,7 @@ export interface PeerFramesModules extends PeerRequestsModules, Pick<ReplicaModu
   readonly ownVotes: OwnVotes
   readonly twins: TwinWatch
   readonly readiness: Readiness
+  readonly reads: FreshReads
   readonly comparison: HeaderComparison
   readonly peers: PeerStatuses
 }
@@ -62,6 +71,8 @@ const CLASSES: Readonly<Record<Exclude<Frame['kind'], 'envelope'>, FrameClass>> 
   recovery: 'proofs',
   compare: 'pulls',
   compared: 'pulls',
+  'read-question': 'pulls',
+  'read-index': 'pulls',
 }
 const CLASSES_OF_STREAMS: Readonly<Record<TrafficClass, FrameClass>> = {
   consensus: 'votes',
@@ -212,6 +223,10 @@ export class PeerFrames {
         if (!wasWanted) ingress.reject('unwanted-reply')
         return
       }
+      case 'read-question':
+        return budgets.charge(from, 'pulls', { bytes: this.#modules.reads.answer(from, frame) })
+      case 'read-index':
+        return this.#modules.reads.take(from, frame)
       case 'told': {
         const told = ownVotes.open(from, frame)
         return told && this.#feed(told)

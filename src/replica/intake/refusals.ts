@@ -24,6 +24,10 @@ export function busy(): OwnRefusal {
   return { code: 'replica/busy', detail: 'too many transactions are waiting here', retryAfterMs: RETRY_AFTER_MS }
 }
 
+export function badSignature(): OwnRefusal {
+  return { code: 'transaction/bad-signature', detail: 'the signature does not match key and content' }
+}
+
 /** The answer to clients after the replica halted. It does not resume without an operator. */
 export function halted(problem: string): OwnRefusal {
   return { code: 'replica/halted', detail: problem, retryAfterMs: DISK_RETRY_AFTER_MS }

@@ -1,6 +1,4 @@
-import { assert } from '../../base/assert.js'
 import { equalBytes } from '../../base/bytes.js'
-import type { ErrorCode } from '../../base/error-catalogue.js'
 import { renewed } from '../../base/renewed.js'
 import { timeText } from '../../base/time-text.js'
 import type { Skipped } from '../../protocol/chain/index.js'
@@ -10,7 +8,7 @@ import type { ReplicaContext, ReplicaModules } from '../context.js'
 import type { Report } from '../events.js'
 import type { FinalBlock } from '../execution/final-block.js'
 import type { Chain } from '../execution/staged-chain.js'
-import type { Forwarder, OnEachOutcome, Outcome, Submitter } from '../interface.js'
+import type { Forwarder, OnEachOutcome, Outcome, Refusal, Submitter } from '../interface.js'
 import type { ClockWatch } from '../maintenance/clock-watch.js'
 import { Latencies, type Latency } from '../status/latencies.js'
 import { OBSERVER_LAG_MS_MAX } from '../status/observing.js'
@@ -22,7 +20,8 @@ import type { DailyBudget } from './daily-budget.js'
 import type { Ingress } from './ingress.js'
 import type { Lane } from './lane.js'
 import { type PrecheckModules, precheck } from './precheck.js'
-import { busy, type OwnRefusal, RETRY_AFTER_MS, stopping } from './refusals.js'
+import { badSignature, busy, type OwnRefusal, stopping } from './refusals.js'
+import { SignatureChecks } from './signature-checks.js'
 
 /**
  * Forwarded transactions whose outcome an observer awaits.
@@ -43,15 +42,15 @@ export interface SubmissionModules
 
 /** Where the outcome of one submission goes. */
 interface Listener extends Pick<Submission, 'onOutcome' | 'position' | 'sinceMs'> {
-  /** The backlog in which it holds a place until it is answered. */
-  readonly backlog: Backlog | undefined
+  /** The queue in which it holds a place until it is answered. */
+  readonly queue: Pick<Backlog, 'release'> | undefined
   isAnswered: boolean
 }
 
 function answer(listener: Listener, outcome: Outcome): void {
   if (listener.isAnswered) return
   listener.isAnswered = true
-  listener.backlog?.release()
+  listener.queue?.release()
   listener.onOutcome(outcome, listener.position)
 }
 
@@ -81,12 +80,11 @@ export class Submissions {
   readonly #backlog: Backlog
   readonly #quota = new CodeQuota()
   readonly #latencies: Latencies
-  #incoming: Incoming[] = []
-  /** Groups of transactions whose signatures are being verified. */
-  readonly #groups = new Set<readonly Incoming[]>()
-  #verifying = 0
+  readonly #checks: SignatureChecks<Incoming>
+  /** Number of transactions that came through `offer`, and have no outcome yet. */
+  #offered = 0
+  readonly #offers = { release: (): number => this.#offered-- }
   #forwardedBytes = 0
-  /** Refusal for all clients, once this replica accepts nothing more. */
   #stopped: OwnRefusal | undefined
 
   constructor(context: ReplicaContext, modules: SubmissionModules) {
@@ -94,6 +92,7 @@ export class Submissions {
     this.#modules = modules
     this.#admission = new Admission(modules.clock)
     this.#backlog = new Backlog(modules, this.#admission, (submissions, turn) => this.#takeAll(submissions, turn))
+    this.#checks = new SignatureChecks(modules, (incoming, isValid) => this.#onVerdict(incoming, isValid))
     this.#latencies = new Latencies(modules.clock)
   }
 
@@ -113,48 +112,76 @@ export class Submissions {
     else this.#backlog.add(submissions)
   }
 
+  /**
+   * Takes a transaction whose signature is verified, and whose turn has come in `OrderedCalls`.
+   * @returns false, without an outcome, if it must wait
+   */
+  offer(transaction: Transaction, submitter: Submitter, sinceMs: number, onOutcome: OnEachOutcome): boolean {
+    const listener: Listener = { onOutcome, position: 0, sinceMs, queue: this.#offers, isAnswered: false }
+    let isTaken = true
+    this.#offered += 1
+    try {
+      isTaken = this.#answerEarly(transaction, submitter, listener) || this.#admit(transaction, listener)
+    } catch (error) {
+      this.#refuseFailed(listener, error)
+    }
+    if (!isTaken) this.#offers.release()
+    return isTaken
+  }
+
+  /** Number of further transactions that may be offered now. They have a capacity of their own. */
+  get room(): number {
+    return Math.min(this.#admission.capacity - this.#offered, WAITING_MAX - this.#waiting.size - this.#checks.size)
+  }
+
+  /** The refusal for all clients, once this replica accepts nothing more. */
+  get stopped(): OwnRefusal | undefined {
+    return this.#stopped
+  }
+
   #takeAll(submissions: readonly Submission[], turn?: Turn): void {
-    const backlog = turn === 'granted' ? this.#backlog : undefined
+    const queue = turn === 'granted' ? this.#backlog : undefined
     const encoded = submissions.map(({ bytes }) => bytes)
     let decoded: readonly Decoded[] | undefined
     submissions.forEach(({ submitter, onOutcome, position, sinceMs }, i) => {
-      const listener: Listener = { onOutcome, position, sinceMs, backlog, isAnswered: false }
+      const listener: Listener = { onOutcome, position, sinceMs, queue, isAnswered: false }
       try {
         decoded ??= decodeTransactions(this.#context, encoded)
         this.#take(decoded[i] as Decoded, submitter, listener, turn)
       } catch (error) {
-        this.#modules.logger.error({ problem: problemText(error) }, 'a submission failed')
-        this.#refuse(listener, 'api/internal', 'the transaction could not be checked; the log of the replica says why')
+        this.#refuseFailed(listener, error)
       }
     })
   }
 
+  #refuseFailed(listener: Listener, error: unknown): void {
+    this.#modules.logger.error({ problem: problemText(error) }, 'a submission failed')
+    const detail = 'the transaction could not be checked; the log of the replica says why'
+    this.#refuse(listener, { code: 'api/internal', detail })
+  }
+
   #take(transaction: Decoded, submitter: Submitter, listener: Listener, turn: Turn | undefined): void {
     if (isRefused(transaction)) {
-      this.#refuse(listener, transaction.refused, transaction.detail)
+      this.#refuse(listener, { code: transaction.refused, detail: transaction.detail })
       return
     }
-    const refusal = this.#stopped ?? precheck(this.#context, this.#modules, transaction, submitter, this.timeMs)
-    if (refusal !== undefined) {
-      // A client that is told that its transaction has expired signs a new one.
-      if (refusal.code === 'transaction/expired' && this.#answerFinal(transaction, listener)) return
-      this.#refuse(listener, refusal.code, refusal.detail, refusal.retryAfterMs)
-      return
-    }
-    if (this.#answerKnown(transaction, listener)) return
     // A repeated submission is answered even by a busy replica, because its first one may have been accepted.
+    if (this.#answerEarly(transaction, submitter, listener)) return
     const retryAfterMs = this.#retryAfterMs(transaction.id, submitter, turn)
-    if (retryAfterMs !== undefined) {
-      const { code, detail } = busy()
-      this.#refuse(listener, code, detail, retryAfterMs)
-      return
-    }
-    if (transaction.authentication.mode === 'vouched') {
-      this.#admit(transaction, listener)
-      return
-    }
-    this.#incoming.push({ transaction, listener, settles: submitter.settles === true })
-    if (this.#incoming.length === 1) this.#modules.clock.soon(() => this.#verifyIncoming())
+    if (retryAfterMs !== undefined) this.#refuse(listener, { ...busy(), retryAfterMs })
+    else if (transaction.authentication.mode === 'signed')
+      this.#checks.add({ transaction, listener, settles: submitter.settles === true })
+    else if (!this.#admit(transaction, listener)) this.#refuse(listener, busy())
+  }
+
+  /** Handles a transaction that fails the cheap checks, or that is known already. Returns whether it did. */
+  #answerEarly(transaction: Transaction, submitter: Submitter, listener: Listener): boolean {
+    const refusal = this.#stopped ?? precheck(this.#context, this.#modules, transaction, submitter, this.timeMs)
+    if (refusal === undefined) return this.#answerKnown(transaction, listener)
+    // A client that is told that its transaction has expired signs a new one.
+    const isExecuted = refusal.code === 'transaction/expired' && this.#answerFinal(transaction, listener)
+    if (!isExecuted) this.#refuse(listener, refusal)
+    return true
   }
 
   /** Time by which transactions expire. Block time never goes back, even if all clocks do. */
@@ -181,10 +208,12 @@ export class Submissions {
   /** Returns when a client must retry because this replica is busy. Its own calls keep the network working. */
   #retryAfterMs(id: Digest, { client }: Submitter, turn: Turn | undefined): number | undefined {
     if (client === REPLICA_CLIENT) return undefined
-    const accepted = this.#waiting.size + this.#incoming.length + this.#verifying
+    const accepted = this.#waiting.size + this.#checks.size
     if (turn === 'denied' || accepted >= WAITING_MAX) return this.#admission.refuse()
     // Callers that do not queue have a capacity of their own, so neither kind can starve the other.
-    return turn === 'granted' ? undefined : this.#admission.refusal(id, accepted - this.#backlog.granted)
+    return turn === 'granted'
+      ? undefined
+      : this.#admission.refusal(id, accepted - this.#backlog.granted - this.#offered)
   }
 
   /** Answers a repeated submission: with the first receipt, or together with the pending one. */
@@ -209,40 +238,21 @@ export class Submissions {
     return true
   }
 
-  #verifyIncoming(): void {
-    const incoming = this.#incoming
-    if (incoming.length === 0) return
-    this.#incoming = []
-    this.#groups.add(incoming)
-    this.#verifying += incoming.length
-    this.#modules.ingress
-      .verifyTransactions(incoming.map(({ transaction }) => transaction))
-      .then((verdicts) => {
-        assert(verdicts.length === incoming.length, 'each transaction must have one verdict')
-        this.#verifying -= incoming.length
-        incoming.forEach(({ transaction, listener, settles }, i) => {
-          // A halt or a stop has refused it in the meantime.
-          if (listener.isAnswered) return
-          if (verdicts[i] !== true)
-            this.#refuse(listener, 'transaction/bad-signature', 'the signature does not match key and content')
-          // The transaction may have been executed while its signature was verified.
-          else if (!this.#answerKnown(transaction, listener)) this.#admit(transaction, listener, settles)
-        })
-        // After an error the group stays, so that the halt answers the rest of it.
-        this.#groups.delete(incoming)
-      })
-      .catch((error: unknown) => this.#modules.report({ kind: 'failed', error }))
+  #onVerdict({ transaction, listener, settles }: Incoming, isValid: boolean): void {
+    // A halt or a stop has refused it in the meantime.
+    if (listener.isAnswered) return
+    if (!isValid) this.#refuse(listener, badSignature())
+    // The transaction may have been executed while its signature was verified.
+    else if (!this.#answerKnown(transaction, listener) && !this.#admit(transaction, listener, settles))
+      this.#refuse(listener, busy())
   }
 
   /** Leaves admission to the voters, because this ledger may lag. The receipt comes from this replica's own execution. */
-  #forward(forwarder: Forwarder, { transaction, listener, settles }: Incoming): void {
+  #forward(forwarder: Forwarder, { transaction, listener, settles }: Incoming): boolean {
     const { id, bytes } = transaction
-    if (this.#forwardedBytes + bytes.length > FORWARDED_BYTES_MAX) {
-      this.#refuse(listener, 'replica/busy', busy().detail, RETRY_AFTER_MS)
-      return
-    }
+    if (this.#forwardedBytes + bytes.length > FORWARDED_BYTES_MAX) return false
     const waiting = this.#wait(transaction, listener)
-    if (waiting.isForwarded === true) return
+    if (waiting.isForwarded === true) return true
     waiting.isForwarded = true
     this.#forwardedBytes += waiting.transaction.bytes.length
     const isAwaited = (): boolean => this.#waiting.get(id) === waiting
@@ -256,37 +266,33 @@ export class Submissions {
         for (const listener of waiting.listeners) answer(listener, { ...refusal, forwarded: true })
       })
       .catch((error: unknown) => this.#modules.logger.error({ problem: problemText(error) }, 'forwarding failed'))
+    return true
   }
 
-  #admit(transaction: Transaction, listener: Listener, settles = false): void {
+  /** @returns false, without an outcome, if the replica is too busy for the transaction */
+  #admit(transaction: Transaction, listener: Listener, settles = false): boolean {
     const { forwarder, observing } = this.#modules
-    if (forwarder !== undefined && observing.isObserver) {
-      this.#forward(forwarder, { transaction, listener, settles })
-      return
-    }
+    if (forwarder !== undefined && observing.isObserver)
+      return this.#forward(forwarder, { transaction, listener, settles })
     // Reads the final state, not the ledger: receipts leave before their block is written, and a client may submit as
     // soon as it is enrolled.
     const { finalState, final } = this.#modules.chain
     const refusal = this.#modules.runtime.admit(transaction, finalState, final + 1)
     if (refusal !== undefined) {
-      this.#answerRefused(listener, refusal.code, refusal.detail)
-      return
+      this.#answerRefused(listener, { code: refusal.code, detail: refusal.detail })
+      return true
     }
     const overBudget = this.#modules.dailyBudget.refusal(transaction, this.timeMs)
     if (overBudget !== undefined) {
-      this.#refuse(listener, 'identity/over-budget', overBudget.detail, overBudget.retryAfterMs)
-      return
+      this.#refuse(listener, { code: 'identity/over-budget', ...overBudget })
+      return true
     }
     const codeCost = this.#modules.chain.codeCostOf(transaction)
     const { costMax } = this.#context.views.current.bounds
     const isAdded =
       this.#quota.admits(transaction.organization, codeCost, costMax) && this.#modules.lane.add(transaction)
-    if (!isAdded) {
-      const { code, detail, retryAfterMs } = busy()
-      this.#refuse(listener, code, detail, retryAfterMs)
-      return
-    }
-    this.#wait(transaction, listener, codeCost, transaction.bytes.length)
+    if (isAdded) this.#wait(transaction, listener, codeCost, transaction.bytes.length)
+    return isAdded
   }
 
   #remove(id: Digest): void {
@@ -310,15 +316,15 @@ export class Submissions {
     return waiting
   }
 
-  #refuse(listener: Listener, code: ErrorCode, detail: string, retryAfterMs?: number): void {
-    this.#answerRefused(listener, code, detail, retryAfterMs)
+  #refuse(listener: Listener, refusal: OwnRefusal): void {
+    this.#answerRefused(listener, refusal)
   }
 
-  /** @param code of this replica, or of its runtime */
-  #answerRefused(listener: Listener, code: string, detail: string, retryAfterMs?: number): void {
+  /** @param refusal of this replica, or of its runtime */
+  #answerRefused(listener: Listener, refusal: Omit<Refusal, 'kind'>): void {
     if (listener.isAnswered) return
-    this.#modules.counters.add(`refused.${code}`)
-    answer(listener, { kind: 'refused', code, detail, ...(retryAfterMs === undefined ? {} : { retryAfterMs }) })
+    this.#modules.counters.add(`refused.${refusal.code}`)
+    answer(listener, { kind: 'refused', ...refusal })
   }
 
   /** Answers clients whose transactions were executed in the blocks of an adopted snapshot. */
@@ -356,8 +362,11 @@ export class Submissions {
       if (reason === 'duplicate') continue
       const waiting = this.#waiting.get(id)
       if (waiting !== undefined && waiting.budgetBytes > 0) this.#modules.dailyBudget.addSkipped(waiting.transaction)
-      if (reason === 'over-cost') this.#abandon(id, 'transaction/over-cost', 'its cost exceeded the rest of the block')
-      else this.#abandon(id, `transaction/${reason}`, 'it was ordered outside its time of validity')
+      const detail =
+        reason === 'over-cost'
+          ? 'its cost exceeded the rest of the block'
+          : 'it was ordered outside its time of validity'
+      this.#abandon(id, { code: `transaction/${reason}`, detail })
     }
   }
 
@@ -375,13 +384,11 @@ export class Submissions {
     for (const [id, { transaction, isForwarded, sinceMs }] of this.#waiting) {
       const { validUntilMs } = transaction
       const isUnderWay = isForwarded === true && sinceMs > recentMs
-      if (validUntilMs < finalMs) this.#abandon(id, 'transaction/expired', 'it was not ordered before it expired')
+      if (validUntilMs < finalMs)
+        this.#abandon(id, { code: 'transaction/expired', detail: 'it was not ordered before it expired' })
       else if (validUntilMs < latest && !isUnderWay) {
-        this.#abandon(
-          id,
-          'transaction/outcome-unknown',
-          `it expired at ${timeText(validUntilMs)}, and no later block is final`,
-        )
+        const detail = `it expired at ${timeText(validUntilMs)}, and no later block is final`
+        this.#abandon(id, { code: 'transaction/outcome-unknown', detail })
       }
     }
   }
@@ -394,18 +401,14 @@ export class Submissions {
   stop(pending: OwnRefusal = stopping(), future = pending): void {
     this.#stopped = future
     this.#backlog.denyAll()
-    const { code, detail, retryAfterMs } = pending
-    for (const id of [...this.#waiting.keys()]) this.#abandon(id, code, detail, retryAfterMs)
-    const unverified = [...this.#groups, this.#incoming].flat()
-    this.#groups.clear()
-    this.#incoming = []
-    for (const { listener } of unverified) this.#refuse(listener, future.code, future.detail, future.retryAfterMs)
+    for (const id of [...this.#waiting.keys()]) this.#abandon(id, pending)
+    for (const { listener } of this.#checks.takeAll()) this.#refuse(listener, future)
   }
 
-  #abandon(id: Digest, code: ErrorCode, detail: string, retryAfterMs?: number): void {
+  #abandon(id: Digest, refusal: OwnRefusal): void {
     const waiting = this.#waiting.get(id)
     if (waiting === undefined) return
     this.#remove(id)
-    for (const listener of waiting.listeners) this.#refuse(listener, code, detail, retryAfterMs)
+    for (const listener of waiting.listeners) this.#refuse(listener, refusal)
   }
 }

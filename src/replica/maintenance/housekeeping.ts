@@ -45,6 +45,7 @@ export class Housekeeping {
     const seesNetwork = cores.signer !== undefined || this.#parts.observing.status()?.lagMs === 0
     if (health.isRunning && seesNetwork && !this.#parts.context.views.isOutdated) quorums.check(networkOf(this.#parts))
     submissions.sweep()
+    this.#parts.calls.sweep()
     announcer.check()
     readiness.check()
     if (health.isRunning) oldKeys.check().catch((error: unknown) => report({ kind: 'failed', error }))

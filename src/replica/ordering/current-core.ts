@@ -111,6 +111,11 @@ export class CurrentCore {
     return this.#changing !== undefined || this.#core.wantsBatch(batch)
   }
 
+  /** Returns the core's read index (rule F1). Between two cores, none speaks for the current view. */
+  readIndex(): Height | undefined {
+    return this.#changing === undefined ? this.#core.readIndex() : undefined
+  }
+
   now(): Now {
     const { clock } = this.#modules
     return { monotonicMs: clock.monotonicMs(), wallMs: clock.nowMs() }

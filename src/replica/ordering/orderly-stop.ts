@@ -1,5 +1,6 @@
 import { quorumOf } from '../../consensus/index.js'
 import { encodeLogRecord } from '../../protocol/codec/wal.js'
+import { stopping } from '../intake/refusals.js'
 import type { ReplicaParts } from '../wiring.js'
 
 /** Longest time that a resigning leader waits for the next regency, ms. */
@@ -40,6 +41,8 @@ export async function stopParts(parts: ReplicaParts): Promise<void> {
   if (isOrderly && !disk.isShort) await attempt(() => stepDown(parts))
   if (health.isRunning) health.state = 'stopped'
   submissions.stop()
+  parts.calls.sweep()
+  parts.reads.stop(stopping())
   lane.stop()
   transfer.stop()
   await attempt(() => runner.stop())

@@ -29,6 +29,7 @@ export function statusOf(parts: ReplicaParts): ReplicaStatus {
   const { freeBytes } = disk
   const { keySinceMs, viewSinceMs } = parts.ages
   const { latency: latencyMs } = submissions
+  const queued = submissions.queued + parts.calls.size
   const core = cores.core.status()
   const status: Writable<ReplicaStatus> = {
     replica: self,
@@ -42,7 +43,7 @@ export function statusOf(parts: ReplicaParts): ReplicaStatus {
     observers: parts.observing.others(),
     twins: parts.twins.replicas(measures.nowMs()),
     waiting: submissions.size,
-    ...(submissions.queued === 0 ? {} : { queued: submissions.queued }),
+    ...(queued === 0 ? {} : { queued }),
     leaderChanges: parts.leaderChanges.all,
     heldBatches: store.size,
     heldBytes: store.bytes,

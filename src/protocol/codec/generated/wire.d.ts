@@ -2291,6 +2291,12 @@ export namespace etalon {
         /** Frame pongTimeMs. */
         pongTimeMs: number;
 
+        /** Frame readQuestion. */
+        readQuestion?: (etalon.ReadIndex.$Properties|null);
+
+        /** Frame readIndex. */
+        readIndex?: (etalon.ReadIndex.$Properties|null);
+
         /**
          * Encodes the specified Frame message. Does not implicitly {@link etalon.Frame.verify|verify} messages.
          * @param message Frame message or plain object to encode
@@ -2366,12 +2372,93 @@ export namespace etalon {
             /** Frame pongTimeMs */
             pongTimeMs?: (number|null);
 
+            /** Frame readQuestion */
+            readQuestion?: (etalon.ReadIndex.$Properties|null);
+
+            /** Frame readIndex */
+            readIndex?: (etalon.ReadIndex.$Properties|null);
+
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];
         }
 
         /** Shape of a Frame. */
         type $Shape = etalon.Frame.$Properties;
+    }
+
+    /**
+     * Properties of a ReadIndex.
+     * @deprecated Use etalon.ReadIndex.$Properties instead.
+     */
+    interface IReadIndex extends etalon.ReadIndex.$Properties {
+    }
+
+    /** Represents a ReadIndex. */
+    class ReadIndex {
+
+        /**
+         * Constructs a new ReadIndex.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etalon.ReadIndex.$Properties);
+
+        /** Unknown fields preserved while decoding when enabled */
+        $unknowns?: Uint8Array[];
+
+        /** ReadIndex instance. */
+        instance: number;
+
+        /** ReadIndex round. */
+        round: number;
+
+        /** ReadIndex view. */
+        view: number;
+
+        /** ReadIndex height. */
+        height: number;
+
+        /**
+         * Encodes the specified ReadIndex message. Does not implicitly {@link etalon.ReadIndex.verify|verify} messages.
+         * @param message ReadIndex message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        static encode(message: etalon.ReadIndex.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a ReadIndex message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns {etalon.ReadIndex & etalon.ReadIndex.$Shape} ReadIndex
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etalon.ReadIndex & etalon.ReadIndex.$Shape;
+    }
+
+    namespace ReadIndex {
+
+        /** Properties of a ReadIndex. */
+        interface $Properties {
+
+            /** ReadIndex instance */
+            instance?: (number|null);
+
+            /** ReadIndex round */
+            round?: (number|null);
+
+            /** ReadIndex view */
+            view?: (number|null);
+
+            /** ReadIndex height */
+            height?: (number|null);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+        }
+
+        /** Shape of a ReadIndex. */
+        type $Shape = etalon.ReadIndex.$Properties;
     }
 
     /**

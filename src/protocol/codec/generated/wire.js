@@ -3552,6 +3552,8 @@ export const etalon = $root.etalon = (() => {
         Frame.prototype.compare = null;
         Frame.prototype.compared = null;
         Frame.prototype.pongTimeMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+        Frame.prototype.readQuestion = null;
+        Frame.prototype.readIndex = null;
 
         let $oneOfFields;
 
@@ -3614,6 +3616,10 @@ export const etalon = $root.etalon = (() => {
                 $root.etalon.Compared.encode(message.compared, writer.uint32(130).fork(), _depth + 1).ldelim();
             if (message.pongTimeMs != null && $Object.hasOwnProperty.call(message, "pongTimeMs") && (typeof message.pongTimeMs === "object" ? message.pongTimeMs.low || message.pongTimeMs.high : message.pongTimeMs !== 0))
                 writer.uint32(136).uint64(message.pongTimeMs);
+            if (message.readQuestion != null && $Object.hasOwnProperty.call(message, "readQuestion"))
+                $root.etalon.ReadIndex.encode(message.readQuestion, writer.uint32(146).fork(), _depth + 1).ldelim();
+            if (message.readIndex != null && $Object.hasOwnProperty.call(message, "readIndex"))
+                $root.etalon.ReadIndex.encode(message.readIndex, writer.uint32(154).fork(), _depth + 1).ldelim();
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -3758,6 +3764,18 @@ export const etalon = $root.etalon = (() => {
                             delete message.pongTimeMs;
                         continue;
                     }
+                case 18: {
+                        if (wireType !== 2)
+                            break;
+                        message.readQuestion = $root.etalon.ReadIndex.decode(reader, reader.size(), $undefined, _depth + 1, message.readQuestion);
+                        continue;
+                    }
+                case 19: {
+                        if (wireType !== 2)
+                            break;
+                        message.readIndex = $root.etalon.ReadIndex.decode(reader, reader.size(), $undefined, _depth + 1, message.readIndex);
+                        continue;
+                    }
                 }
                 reader.skipType(wireType, _depth, tag);
                 if (!reader.discardUnknown) {
@@ -3776,6 +3794,124 @@ export const etalon = $root.etalon = (() => {
         };
 
         return Frame;
+    })();
+
+    etalon.ReadIndex = (function() {
+
+        const ReadIndex = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        ReadIndex.prototype.instance = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+        ReadIndex.prototype.round = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+        ReadIndex.prototype.view = 0;
+        ReadIndex.prototype.height = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+        ReadIndex.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.instance != null && $Object.hasOwnProperty.call(message, "instance") && (typeof message.instance === "object" ? message.instance.low || message.instance.high : message.instance !== 0))
+                writer.uint32(8).uint64(message.instance);
+            if (message.round != null && $Object.hasOwnProperty.call(message, "round") && (typeof message.round === "object" ? message.round.low || message.round.high : message.round !== 0))
+                writer.uint32(16).uint64(message.round);
+            if (message.view != null && $Object.hasOwnProperty.call(message, "view") && message.view !== 0)
+                writer.uint32(24).uint32(message.view);
+            if (message.height != null && $Object.hasOwnProperty.call(message, "height") && (typeof message.height === "object" ? message.height.low || message.height.high : message.height !== 0))
+                writer.uint32(32).uint64(message.height);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        ReadIndex.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.etalon.ReadIndex();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 0)
+                            break;
+                        if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            message.instance = value;
+                        else
+                            delete message.instance;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 0)
+                            break;
+                        if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            message.round = value;
+                        else
+                            delete message.round;
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 0)
+                            break;
+                        if (value = reader.uint32())
+                            message.view = value;
+                        else
+                            delete message.view;
+                        continue;
+                    }
+                case 4: {
+                        if (wireType !== 0)
+                            break;
+                        if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            message.height = value;
+                        else
+                            delete message.height;
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return ReadIndex;
     })();
 
     etalon.Compare = (function() {

@@ -154,6 +154,7 @@ function stubbed(now: { height: number; executed: number; finalized: number }) {
   return {
     now,
     status: () => ({ executed: now.executed, finalized: now.finalized }) as ReplicaStatus,
+    readIndex: () => now.executed,
     tip: () => ({ header: { height: now.height } }) as SealedHeader,
   }
 }
@@ -161,7 +162,7 @@ function stubbed(now: { height: number; executed: number; finalized: number }) {
 describe('waiting reads', () => {
   it('for the final height wait until it is written, even if no further block becomes final', async () => {
     const chain = stubbed({ height: 1, executed: 3, finalized: 2 })
-    const gate = new HeightGate({ flush() {}, onFinal: () => () => undefined, status: chain.status }, chain)
+    const gate = new HeightGate({ flush() {}, onFinal: () => () => undefined, ...chain }, chain)
     let done = false
     const read = gate.written().then(() => {
       done = true
@@ -176,7 +177,7 @@ describe('waiting reads', () => {
   it('of a quorum wait until executed blocks are final or rolled back', async () => {
     for (const end of [{ height: 3 }, { executed: 2 }]) {
       const chain = stubbed({ height: 1, executed: 3, finalized: 1 })
-      const gate = new HeightGate({ flush() {}, onFinal: () => () => undefined, status: chain.status }, chain)
+      const gate = new HeightGate({ flush() {}, onFinal: () => () => undefined, ...chain }, chain)
       await gate.written()
       let done = false
       const read = gate.settled().then(() => {
@@ -199,7 +200,7 @@ describe('waiting reads', () => {
       return () => listeners.delete(listener)
     }
     const chain = stubbed({ height: 1, executed: 1, finalized: 1 })
-    const gate = new HeightGate({ flush() {}, onFinal, status: chain.status }, chain)
+    const gate = new HeightGate({ flush() {}, onFinal, ...chain }, chain)
     const reads = Array.from({ length: WAITING_READS_MAX }, (_, i) => gate.reached(2 + (i % 2), 'read/behind'))
     expect(gate.size).toBe(WAITING_READS_MAX)
     await expect(gate.reached(9, 'read/behind')).rejects.toMatchObject({ code: 'replica/busy' })

@@ -1,0 +1,36 @@
+import { ERRORS } from '../../base/error-catalogue.js'
+import { EtalonError } from '../../base/errors.js'
+import type { Runtime } from '../../contracts/index.js'
+import type { Ledger } from '../../protocol/ports.js'
+import type { Replica, ReplicaContext } from '../../replica/index.js'
+import type { LedgerTip } from './ledger-tip.js'
+
+/** What the calls and queries of an embedding program need. They use no HTTP. */
+export interface CallModules {
+  readonly context: ReplicaContext
+  readonly ledger: Ledger
+  readonly replica: Replica
+  readonly runtime: Runtime
+  readonly tip: LedgerTip
+}
+
+export interface Call {
+  readonly contract: string
+  readonly method: string
+  readonly args: unknown
+}
+
+/** Turns a refusal by the replica or by a contract into an error. */
+export function refusalError(
+  { runtime }: CallModules,
+  { code, detail, remedy }: { readonly code: string; readonly detail: string; readonly remedy?: string | undefined },
+): EtalonError {
+  return EtalonError.reported(code, detail, remedy ?? remedyOf(runtime, code))
+}
+
+function remedyOf(runtime: Runtime, code: string): string | undefined {
+  if (code === 'runtime/signature-required') return 'Pass a member key: `node.contract(definition, { key })`.'
+  // A contract need not describe its refusals, and the reference of errors does not have them.
+  const fallback = code in ERRORS ? undefined : 'See the documentation of the contract.'
+  return runtime.explain(code)?.remedy ?? fallback
+}

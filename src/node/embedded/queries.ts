@@ -1,0 +1,113 @@
+import { setTimeout } from 'node:timers/promises'
+import { EtalonError } from '../../base/errors.js'
+import { jsonOf } from '../../client/transaction.js'
+import type { Answer } from '../../contracts/index.js'
+import { type Call, type CallModules, refusalError } from './modules.js'
+import { type Abandonment, badOption, cancelled, checkWaitOptions, untilAbandoned } from './time-limit.js'
+import type { QueryOptions } from './types.js'
+
+/**
+ * Time an embedding program's query waits for a busy replica.
+ * @limit ms: `replica/busy`
+ */
+const QUERY_WAIT_MS_MAX = 45_000
+/**
+ * Default `timeoutMs` of an embedding program's query with `fresh` or `minHeight`. It covers a leader change.
+ * @limit ms: `client/no-quorum` or `read/behind`
+ */
+const CATCH_UP_MS_MAX = 10_000
+/** First pause before such a query is tried again, ms. */
+const RETRY_MS_MIN = 25
+/** The pause doubles up to this, ms. */
+const RETRY_MS_MAX = 1_000
+
+/**
+ * Answers a query from a state that has all calls that are final here. Like a call, it waits while the replica is busy.
+ * @throws EtalonError with the code of the refusal
+ */
+export async function runQuery(modules: CallModules, call: Call, options: QueryOptions): Promise<unknown> {
+  const { fresh = false, minHeight = 0, signal } = options
+  if (typeof fresh !== 'boolean') throw badOption('fresh', fresh, '`true` or `false`')
+  if (!Number.isSafeInteger(minHeight) || minHeight < 0) throw badOption('minHeight', minHeight, "a receipt's `height`")
+  checkWaitOptions(options, 'query')
+  const { timeoutMs = fresh || minHeight > 0 ? CATCH_UP_MS_MAX : undefined } = options
+  const query = new PendingQuery(modules, call)
+  return await untilAbandoned({ signal, timeoutMs }, query.answer(fresh, minHeight), (why) => query.abandon(why))
+}
+
+const stopped = (): EtalonError => new EtalonError('replica/stopping', 'the node has stopped')
+
+/** A query from the moment that it is made until its answer. */
+class PendingQuery {
+  readonly #modules: CallModules
+  readonly #call: Call
+  /** What the query is waiting for: how to stop, and how to explain a timeout. */
+  #wait: { readonly end: () => void; readonly late: (why: Abandonment) => EtalonError } | undefined
+  #isAbandoned = false
+
+  constructor(modules: CallModules, call: Call) {
+    this.#modules = modules
+    // Arguments and answer are copied as by HTTP, so that program and contract share no object.
+    this.#call = { ...call, args: JSON.parse(jsonOf(call.args)) as unknown }
+  }
+
+  async answer(fresh: boolean, minHeight: number): Promise<unknown> {
+    if (fresh) await this.#awaitQuorum()
+    if (minHeight > this.#modules.tip.height) await this.#awaitHeight(minHeight)
+    this.#wait = undefined
+    const endMs = performance.now() + QUERY_WAIT_MS_MAX
+    for (let pauseMs = RETRY_MS_MIN; !this.#isAbandoned; pauseMs = Math.min(2 * pauseMs, RETRY_MS_MAX)) {
+      const answer = await this.#ask()
+      if (answer.ok) return JSON.parse(JSON.stringify(answer.value))
+      if (answer.code !== 'replica/busy' || performance.now() >= endMs) throw refusalError(this.#modules, answer)
+      // Without jitter, queries that were refused together would return together, and leave the queue idle in between.
+      await setTimeout(pauseMs * (0.5 + Math.random()))
+    }
+    return undefined
+  }
+
+  abandon(why: Abandonment): EtalonError {
+    const error = why.isTimeout && this.#wait !== undefined ? this.#wait.late(why) : cancelled('query', why)
+    this.#isAbandoned = true
+    this.#wait?.end()
+    return error
+  }
+
+  #awaitQuorum(): Promise<void> {
+    const { replica } = this.#modules
+    // The query reads the ledger, which can be written during the round.
+    replica.flush()
+    return new Promise((resolve, reject) => {
+      const end = replica.awaitFresh((refusal) => (refusal ? reject(refusalError(this.#modules, refusal)) : resolve()))
+      const late = ({ text }: Abandonment): EtalonError => {
+        const remedy =
+          'Try again once `node.replica.status()` shows a quorum. Without `fresh`, the result may be stale.'
+        const message = `the fresh query failed, because ${text}: ${replica.freshProblem()}`
+        return new EtalonError('client/no-quorum', message, { remedy })
+      }
+      this.#wait = { end, late }
+    })
+  }
+
+  async #awaitHeight(height: number): Promise<void> {
+    const { replica, tip } = this.#modules
+    const abort = new AbortController()
+    const late = ({ text }: Abandonment): EtalonError =>
+      new EtalonError('read/behind', `the query failed, because ${text}: block ${height} is not final here yet`)
+    this.#wait = { end: () => abort.abort(), late }
+    // Final blocks would otherwise gather for a moment before they are written.
+    const unlisten = replica.onFinal(() => replica.flush())
+    replica.flush()
+    await tip.reached(height, abort.signal).finally(unlisten)
+  }
+
+  async #ask(): Promise<Answer> {
+    const { ledger, runtime, tip } = this.#modules
+    const { contract, method, args } = this.#call
+    await tip.final()
+    if (tip.isClosed) throw stopped()
+    return await runtime.query(contract, method, args, ledger, tip.height).catch((error: unknown) => {
+      throw tip.isClosed ? stopped() : error
+    })
+  }
+}

@@ -1,0 +1,89 @@
+import { EtalonError } from '../../base/errors.js'
+import type { WaitOptions } from './types.js'
+
+/** Longer delays make `setTimeout` fire at once, ms. */
+const TIMER_MS_MAX = 2 ** 31 - 1
+
+/** Why a program stopped waiting. */
+export interface Abandonment {
+  readonly isTimeout: boolean
+  /** A clause such as `its signal aborted`. */
+  readonly text: string
+  readonly cause?: unknown
+}
+
+/** Calls that share a signal share one listener, because Node warns of more than ten and adds each in linear time. */
+const waitingOn = new WeakMap<AbortSignal, { readonly callbacks: Set<() => void>; readonly listener: () => void }>()
+
+export function badOption(name: string, value: unknown, expected: string): EtalonError {
+  return new EtalonError('client/bad-arguments', `\`${name}\` cannot be ${String(value)}`, {
+    remedy: `Pass ${expected}.`,
+  })
+}
+
+/** @throws EtalonError `client/bad-arguments`, or `client/cancelled` if there is no time to begin */
+export function checkWaitOptions({ signal, timeoutMs }: WaitOptions, what: 'call' | 'query'): void {
+  if (signal !== undefined && typeof signal?.addEventListener !== 'function')
+    throw badOption('signal', signal, 'an `AbortSignal`')
+  if (timeoutMs !== undefined && !(typeof timeoutMs === 'number' && timeoutMs >= 0))
+    throw badOption('timeoutMs', timeoutMs, 'a positive number of milliseconds')
+  if (signal?.aborted === true) throw cancelled(what, aborted(signal))
+  if (timeoutMs === 0) throw cancelled(what, timedOut(0))
+}
+
+export function cancelled(what: 'call' | 'query', { text, cause }: Abandonment): EtalonError {
+  const outcome = what === 'call' ? ' before it was sent, so it will never execute' : ''
+  return new EtalonError('client/cancelled', `the ${what} was abandoned${outcome}: ${text}`, { cause })
+}
+
+const timedOut = (ms: number): Abandonment => ({ isTimeout: true, text: `its time limit of ${ms} ms has passed` })
+const aborted = ({ reason }: AbortSignal): Abandonment => ({
+  isTimeout: false,
+  text: 'its signal aborted',
+  cause: reason,
+})
+
+/**
+ * Settles as the work does, unless the signal aborts or the time is up first.
+ * @param abandon ends the work, and returns the error for the program
+ */
+export function untilAbandoned<T>(
+  { signal, timeoutMs = Number.POSITIVE_INFINITY }: WaitOptions,
+  work: Promise<T>,
+  abandon: (why: Abandonment) => EtalonError,
+): Promise<T> {
+  if (signal === undefined && timeoutMs > TIMER_MS_MAX) return work
+  return new Promise((resolve, reject) => {
+    const unwatch = (): void => {
+      clearTimeout(timer)
+      unlisten?.()
+    }
+    const end = (why: Abandonment): void => {
+      unwatch()
+      reject(abandon(why))
+    }
+    const late = (): void => end(timedOut(timeoutMs))
+    const timer = setTimeout(late, Math.min(timeoutMs, TIMER_MS_MAX))
+    const unlisten = signal && listen(signal, () => end(aborted(signal)))
+    work.then(resolve, reject).then(unwatch, unwatch)
+  })
+}
+
+function listen(signal: AbortSignal, callback: () => void): () => void {
+  let waiting = waitingOn.get(signal)
+  if (waiting === undefined) {
+    const callbacks = new Set<() => void>()
+    const listener = (): void => {
+      for (const call of callbacks) call()
+    }
+    waiting = { callbacks, listener }
+    waitingOn.set(signal, waiting)
+  }
+  const { callbacks, listener } = waiting
+  if (callbacks.size === 0) signal.addEventListener('abort', listener)
+  callbacks.add(callback)
+  return () => {
+    callbacks.delete(callback)
+    if (callbacks.size === 0) signal.removeEventListener('abort', listener)
+  }
+}

@@ -1,0 +1,207 @@
+import { assert } from '../../base/assert.js'
+import { decodeTransaction, isRefused } from '../../protocol/codec/transaction.js'
+import type { TimeMs, Transaction } from '../../protocol/types/index.js'
+import type { ReplicaContext, ReplicaModules } from '../context.js'
+import type { OnOutcome, Refusal, Submitter } from '../interface.js'
+import { badSignature, busy } from './refusals.js'
+import { type SignatureCheckModules, SignatureChecks } from './signature-checks.js'
+import type { Submissions } from './submissions.js'
+
+/** Signatures that are verified at a time for one caller, so that a burst does not hold up the event loop. */
+const VERIFIED_AHEAD_MAX = 256
+const WARNING_INTERVAL_MS = 60_000
+
+/** A call of the program that runs the replica. */
+export interface OrderedCall {
+  /** Calls with the same caller execute in the order in which they were enqueued. */
+  readonly caller: string
+  readonly submitter: Submitter
+  /** The call waits for its turn until this time, and is then refused with `replica/busy`. */
+  readonly validUntilMs: TimeMs
+}
+
+/** The place of a call in its caller's queue. It is taken before the call is signed, because signing can take any time. */
+export interface Place {
+  /** Supplies the encoded transaction. */
+  fill(bytes: Uint8Array): void
+  /** Gives up the place, without an outcome. @returns false if the replica has admitted the call, so it may execute */
+  withdraw(): boolean
+}
+
+interface Entry extends OrderedCall {
+  readonly onOutcome: OnOutcome
+  readonly sinceMs: number
+  state: 'empty' | 'unverified' | 'verifying' | 'ready' | 'admitted' | 'dropped'
+  transaction: Transaction | undefined
+  next: Entry | undefined
+}
+
+interface Queue {
+  first: Entry | undefined
+  last: Entry
+}
+
+export interface OrderedCallModules extends SignatureCheckModules, Pick<ReplicaModules, 'counters' | 'logger'> {
+  readonly submissions: Pick<Submissions, 'offer' | 'room' | 'stopped' | 'timeMs'>
+}
+
+/**
+ * Queues the calls of an embedding program, and admits each caller's calls in order (rule L8). Callers take turns. Only
+ * time limits the queue, because the program holds these calls in memory anyway.
+ */
+export class OrderedCalls {
+  readonly #context: ReplicaContext
+  readonly #modules: OrderedCallModules
+  /** By caller, in the order of their turns. */
+  readonly #queues = new Map<string, Queue>()
+  readonly #checks: SignatureChecks<{ readonly transaction: Transaction; readonly entry: Entry }>
+  #size = 0
+  #isScheduled = false
+  #warnedMs = Number.NEGATIVE_INFINITY
+
+  constructor(context: ReplicaContext, modules: OrderedCallModules) {
+    this.#context = context
+    this.#modules = modules
+    this.#checks = new SignatureChecks(modules, ({ entry }, isValid) => {
+      if (!isValid) this.#refuse(entry, badSignature())
+      else if (entry.state === 'verifying') entry.state = 'ready'
+      this.resume()
+    })
+  }
+
+  /** Number of calls that wait for their turn. */
+  get size(): number {
+    return this.#size
+  }
+
+  /** @param onOutcome is called once, unless the call is withdrawn */
+  enqueue({ caller, submitter, validUntilMs }: OrderedCall, onOutcome: OnOutcome): Place {
+    const { clock, counters } = this.#modules
+    const sinceMs = clock.monotonicMs()
+    const entry: Entry = {
+      caller,
+      submitter,
+      validUntilMs,
+      onOutcome,
+      sinceMs,
+      state: 'empty',
+      transaction: undefined,
+      next: undefined,
+    }
+    const queue = this.#queues.get(caller)
+    if (queue === undefined) this.#queues.set(caller, { first: entry, last: entry })
+    else {
+      queue.last.next = entry
+      queue.last = entry
+    }
+    this.#size += 1
+    counters.add('submissions')
+    return { fill: (bytes) => this.#fill(entry, bytes), withdraw: () => this.#withdraw(entry) }
+  }
+
+  /** Admits waiting calls soon. Called whenever the replica may have room again. */
+  resume(): void {
+    if (this.#isScheduled || this.#queues.size === 0) return
+    this.#isScheduled = true
+    this.#modules.clock.soon(() => {
+      this.#isScheduled = false
+      // A caller that was served moves to the end of the map, where this loop reaches it again.
+      for (const [caller, queue] of this.#queues) this.#takeTurn(caller, queue)
+    })
+  }
+
+  /** Refuses the calls that have expired, or all if the replica has stopped. Called periodically, and when it stops. */
+  sweep(): void {
+    const { clock, logger, submissions } = this.#modules
+    const { stopped, timeMs } = submissions
+    const nowMs = clock.monotonicMs()
+    for (const { first } of [...this.#queues.values()]) {
+      if (first?.state === 'ready' && nowMs - this.#warnedMs >= WARNING_INTERVAL_MS) {
+        this.#warnedMs = nowMs
+        logger.warn(
+          { queued: this.#size },
+          "the program's calls arrive faster than they are ordered, so they are queued",
+        )
+      }
+      for (let entry = first; entry !== undefined; entry = entry.next) {
+        if (stopped === undefined && entry.validUntilMs >= timeMs) break
+        this.#refuse(entry, stopped ?? busy())
+      }
+    }
+    this.resume()
+  }
+
+  #fill(entry: Entry, bytes: Uint8Array): void {
+    if (entry.state !== 'empty') return
+    const transaction = decodeTransaction(this.#context, bytes)
+    const { stopped } = this.#modules.submissions
+    if (stopped !== undefined) this.#refuse(entry, stopped)
+    else if (isRefused(transaction)) this.#refuse(entry, { code: transaction.refused, detail: transaction.detail })
+    else {
+      entry.transaction = transaction
+      entry.state = transaction.authentication.mode === 'vouched' ? 'ready' : 'unverified'
+    }
+    const queue = this.#queues.get(entry.caller)
+    // With nobody ahead, the call need not wait for the next turn of the event loop.
+    if (queue?.first === entry && entry.next === undefined && !this.#isScheduled) this.#takeTurn(entry.caller, queue)
+    else this.resume()
+  }
+
+  #withdraw(entry: Entry): boolean {
+    if (entry.state === 'admitted') return false
+    if (entry.state !== 'dropped') this.#size -= 1
+    entry.state = 'dropped'
+    this.resume()
+    return true
+  }
+
+  #refuse(entry: Entry, refusal: Omit<Refusal, 'kind'>): void {
+    if (entry.state === 'admitted' || entry.state === 'dropped') return
+    this.#withdraw(entry)
+    this.#modules.counters.add(`refused.${refusal.code}`)
+    entry.onOutcome({ kind: 'refused', ...refusal })
+  }
+
+  /** Admits a caller's first call if it can. A call that must wait holds back all later ones. */
+  #takeTurn(caller: string, queue: Queue): void {
+    const { first } = queue
+    assert(first !== undefined, 'an empty queue must be removed')
+    if (first.state === 'unverified') this.#verifyFrom(first)
+    if (first.state === 'ready') this.#offer(first)
+    if (first.state !== 'admitted' && first.state !== 'dropped') return
+    queue.first = first.next
+    // The caller keeps the entry until its outcome, and must not keep all later ones with it.
+    first.next = undefined
+    this.#queues.delete(caller)
+    if (queue.first !== undefined) this.#queues.set(caller, queue)
+  }
+
+  #verifyFrom(first: Entry): void {
+    let left = Math.min(VERIFIED_AHEAD_MAX, this.#modules.submissions.room - this.#checks.size)
+    for (let entry: Entry | undefined = first; entry !== undefined && left > 0; entry = entry.next, left--) {
+      if (entry.state !== 'unverified' || entry.transaction === undefined) continue
+      entry.state = 'verifying'
+      this.#checks.add({ transaction: entry.transaction, entry })
+    }
+  }
+
+  #offer(entry: Entry): void {
+    const { submissions } = this.#modules
+    const { transaction, submitter, sinceMs, validUntilMs } = entry
+    assert(transaction !== undefined, 'a call that is ready must have its transaction')
+    if (submissions.room <= 0) return
+    if (validUntilMs < submissions.timeMs) {
+      this.#refuse(entry, busy())
+      return
+    }
+    const isTaken = submissions.offer(transaction, submitter, sinceMs, (outcome) => {
+      // An outcome during the offer is a rejection, so the call has not left this replica.
+      if (entry.state === 'ready') this.#withdraw(entry)
+      this.resume()
+      entry.onOutcome(outcome)
+    })
+    if (!isTaken || entry.state !== 'ready') return
+    entry.state = 'admitted'
+    this.#size -= 1
+  }
+}

@@ -1,0 +1,78 @@
+import { assert } from '../../base/assert.js'
+import type { Transaction } from '../../protocol/types/index.js'
+import type { ReplicaModules } from '../context.js'
+import type { Report } from '../events.js'
+import type { Ingress } from './ingress.js'
+
+export interface SignatureCheckModules extends Pick<ReplicaModules, 'clock'> {
+  readonly ingress: Pick<Ingress, 'verifyTransactions'>
+  readonly report: Report
+}
+
+interface Group<T> {
+  readonly items: T[]
+  verdicts?: readonly boolean[]
+}
+
+/**
+ * Verifies client signatures in groups. Worker threads finish groups in any order, but the verdicts are reported in the
+ * order of arrival, so that a client's transactions keep their order (rule L8).
+ */
+export class SignatureChecks<T extends { readonly transaction: Transaction }> {
+  readonly #modules: SignatureCheckModules
+  readonly #onVerdict: (item: T, isValid: boolean) => void
+  /** Oldest first. */
+  readonly #groups: Group<T>[] = []
+  /** The last group, while it still takes items. */
+  #open: Group<T> | undefined
+  #size = 0
+
+  constructor(modules: SignatureCheckModules, onVerdict: (item: T, isValid: boolean) => void) {
+    this.#modules = modules
+    this.#onVerdict = onVerdict
+  }
+
+  /** Number of items without a verdict. */
+  get size(): number {
+    return this.#size
+  }
+
+  add(item: T): void {
+    if (this.#open === undefined) {
+      const group: Group<T> = { items: [] }
+      this.#open = group
+      this.#groups.push(group)
+      this.#modules.clock.soon(() => this.#verify(group))
+    }
+    this.#open.items.push(item)
+    this.#size += 1
+  }
+
+  /** Removes all items. They include those of a group whose report has failed midway. */
+  takeAll(): readonly T[] {
+    this.#open = undefined
+    this.#size = 0
+    return this.#groups.splice(0).flatMap(({ items }) => items)
+  }
+
+  #verify(group: Group<T>): void {
+    if (this.#open !== group) return
+    this.#open = undefined
+    this.#modules.ingress
+      .verifyTransactions(group.items.map(({ transaction }) => transaction))
+      .then((verdicts) => {
+        assert(verdicts.length === group.items.length, 'each transaction must have one verdict')
+        group.verdicts = verdicts
+        this.#reportFinished()
+      })
+      .catch((error: unknown) => this.#modules.report({ kind: 'failed', error }))
+  }
+
+  #reportFinished(): void {
+    for (let [group] = this.#groups; group?.verdicts !== undefined; [group] = this.#groups) {
+      this.#size -= group.items.length
+      for (const [i, item] of group.items.entries()) this.#onVerdict(item, group.verdicts[i] === true)
+      this.#groups.shift()
+    }
+  }
+}
