@@ -72,6 +72,8 @@ export interface BootOptions {
   /** Log growth that triggers a compaction, bytes. */
   readonly logBytesMax?: number
   readonly answerBytesMax?: number
+  /** Transactions that a lane takes before it packs a batch. */
+  readonly gatheredMax?: number
   /** Disks may become full, so logs hold a reserve. */
   readonly disksFill?: boolean
   /** CPU time of each transaction, ms; none by default. */
@@ -141,7 +143,7 @@ export async function boot(options: BootOptions, life: Life): Promise<Running | 
     },
     {
       timings: { ...DEFAULT_TIMINGS, ...CALM_TIMINGS, ...timings },
-      lane: DEFAULT_LANE,
+      lane: { ...DEFAULT_LANE, gatheredMax: options.gatheredMax ?? DEFAULT_LANE.gatheredMax },
       ...DEFAULT_PROPOSALS,
       snapshots: { careMs: CARE_MS, ...snapshotsOf(machine.id, snapshots) },
       start,

@@ -27,6 +27,7 @@ import { isByzantine, type Machine } from './machine.js'
 import type { Address } from './network.js'
 import { addObservers, admitObservers } from './observers.js'
 import type { Plan } from './plan.js'
+import { Programs } from './programs.js'
 import { Reconfiguration } from './reconfiguration.js'
 import { loseQuorum } from './recovery.js'
 import type { SimMs } from './scheduler.js'
@@ -75,6 +76,7 @@ export class History {
   readonly #faults: Faults
   readonly #reconfiguration: Reconfiguration
   readonly #deployer: Deployer | undefined
+  readonly #programs: Programs | undefined
   readonly #agreement = new Agreement()
   readonly #ballots = new Ballots()
   readonly #once = new ExactlyOnce()
@@ -102,6 +104,7 @@ export class History {
     this.#faults = new Faults(this.world)
     this.#reconfiguration = new Reconfiguration(this.world, this.#random, this.#workload, plan.changePauseMs)
     this.#deployer = plan.deploysCode === true ? new Deployer(this.world, this.#random, this.#workload) : undefined
+    this.#programs = plan.embeds === true ? new Programs(this.world, this.#random, this.#agreement) : undefined
     this.#chain = new ChainCheck(crypto.suite, genesis)
     this.#liveness = new LivenessCheck(this.world, this.#workload, this.#agreement, link, plan.transactionMs)
     const laneBatchesMax = 2 * DEFAULT_LANE.batchesInFlightMax
@@ -160,6 +163,7 @@ export class History {
     }
     if (this.#plan.twins === undefined) this.#workload.run(healMs)
     this.#deployer?.run(healMs)
+    this.#programs?.run(healMs)
     await scheduler.runUntil(healMs, this.#failed)
     if (this.#failed()) return
     await this.#heal()
@@ -186,6 +190,7 @@ export class History {
       rewind: (base) => {
         this.#agreement.rewind(base)
         this.#once.rewind(base)
+        this.#programs?.rewind(base)
         for (const [id, { height }] of acknowledged) if (height > base) acknowledged.delete(id)
       },
     })
@@ -250,6 +255,7 @@ export class History {
     for (const { address } of this.#abstaining()) {
       world.violate('stuck', address, `it has no votes again after blocks of ${ABSTAINING_WINDOWS_MAX} windows`)
     }
+    if (!this.#failed()) this.#programs?.end()
     if (this.#failed()) return
     await this.#checkLeftovers()
     if (this.#failed()) return
@@ -328,6 +334,7 @@ export class History {
     if (isByzantine(machine)) return
     this.#report('agreement', machine, this.#agreement.check(height, hash))
     this.#report('executed-twice', machine, this.#once.check(height, transactions))
+    this.#programs?.written(height, transactions)
   }
 
   #onFinal(machine: Machine, { sealed, finality }: FinalBlock): void {
@@ -341,6 +348,7 @@ export class History {
     }
     this.#learn(machine, finality)
     this.#report('chain', machine, this.#chain.finalityProblem(sealed, finality))
+    if (this.#programs !== undefined) this.world.scheduler.after(0, () => this.#programs?.read())
   }
 
   #onSent(from: Address, signed: Signed): void {

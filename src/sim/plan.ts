@@ -30,6 +30,10 @@ export interface Plan {
   readonly transactionMs?: number
   /** The organizations deploy and replace code, and clients use it. */
   readonly deploysCode?: boolean
+  /** Programs embed the replicas, make calls in order, and read fresh. */
+  readonly embeds?: boolean
+  /** Transactions that a lane takes before it packs a batch. A low limit overloads the replicas. */
+  readonly gatheredMax?: number
   /** Replicas that a second machine runs with the same key, at the addresses after those of the replicas. */
   readonly twins?: readonly ReplicaId[]
   /** Byzantine replicas for the whole history: at most f, including machines with other lasting faults. */
@@ -77,11 +81,13 @@ export const SCENARIOS = [
   'byzantine-change',
   /** A recovery leaves final blocks behind, of which the SDK has receipts (left-behind.ts). */
   'left-behind',
+  /** Programs embed overloaded replicas, mostly beside a Byzantine one, and often while the view changes (programs.ts). */
+  'embedded',
 ] as const
 export type Scenario = (typeof SCENARIOS)[number]
-/** Without options, one seed in twenty has each scenario: 10, 11 and 12, then 30, 31 and 32. */
+/** Without options, one seed in twenty has each scenario, starting with these. */
+export const SCENARIO_SEEDS: readonly number[] = [10, 11, 12, 15]
 const SCENARIO_PERIOD = 20
-const SCENARIO_FIRST = 10
 /** Changes of the view that fit into a history, if each followed its pause at once. */
 const CHANGES = 30
 /** Time between two changes of a network with a given number of voters, ms. */
@@ -116,7 +122,7 @@ export function makePlan(seed: number, hours: number, options: PlanOptions = {})
   const { dense = false, grows = false, strategy, voters, observers } = options
   const random = new Random(seed ^ 0x5eed)
   const isPlain = !dense && !grows && strategy === undefined && voters === undefined && observers === undefined
-  const scenario = options.scenario ?? (isPlain ? SCENARIOS[(seed % SCENARIO_PERIOD) - SCENARIO_FIRST] : undefined)
+  const scenario = options.scenario ?? (isPlain ? SCENARIOS[SCENARIO_SEEDS.indexOf(seed % SCENARIO_PERIOD)] : undefined)
   const n = voters ?? networkSize(random, scenario)
   const link = { ...GOOD_LINK, delayMs: random.pick([1, 2, 5, 20, 60, 150]), jitterMs: random.pick([0, 1, 3, 10]) }
   const rounds: Round[] = []
@@ -283,6 +289,12 @@ function withScenario({ organizations: _, ...plan }: Plan, random: Random, scena
       }
       const recovers = (i: number): boolean => i === 0 || random.chance(0.2)
       return { ...plan, rounds: rounds.map((round, i) => (recovers(i) ? { ...round, leftBehind } : round)) }
+    }
+    case 'embedded': {
+      const embedding = { ...plan, embeds: true, gatheredMax: random.pick([4, 8]) }
+      const other = random.pick(['byzantine-change', 'byzantine-change', 'left-behind', 'fixed', 'lasting'] as const)
+      if (other === 'fixed') return withAdversary(embedding, random, random.pick(DRAWN_STRATEGIES))
+      return other === 'lasting' ? embedding : withScenario(embedding, random, other, endMs)
     }
   }
 }

@@ -18,6 +18,10 @@ export type ViolationKind =
   | 'history-lost'
   /** The SDK told its program something wrong, or failed without a reason. */
   | 'client'
+  /** One caller's calls on one replica executed in another order than they were made. */
+  | 'reordered'
+  /** A fresh read missed a block that was decided before it began. */
+  | 'stale-read'
   /** A query of deployed code has a wrong answer. */
   | 'code'
   /** Progress did not resume after a heal. */

@@ -64,6 +64,8 @@ export interface WorldOptions {
   readonly timings?: Partial<CoreTimings>
   readonly logBytesMax?: number
   readonly answerBytesMax?: number
+  /** Transactions that a lane takes before it packs a batch. */
+  readonly gatheredMax?: number
   readonly disksFill?: boolean
   readonly transactionMs?: number
   readonly hasWorkers?: BootOptions['hasWorkers']
@@ -100,6 +102,7 @@ export class World {
     timings,
     logBytesMax,
     answerBytesMax,
+    gatheredMax,
     disksFill,
     transactionMs,
     hasWorkers,
@@ -122,6 +125,7 @@ export class World {
       ...(snapshots === undefined ? {} : { snapshots }),
       ...(logBytesMax === undefined ? {} : { logBytesMax }),
       ...(answerBytesMax === undefined ? {} : { answerBytesMax }),
+      ...(gatheredMax === undefined ? {} : { gatheredMax }),
       ...(disksFill === undefined ? {} : { disksFill }),
       ...(transactionMs === undefined ? {} : { transactionMs }),
       ...(hasWorkers === undefined ? {} : { hasWorkers }),

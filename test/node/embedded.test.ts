@@ -284,8 +284,8 @@ describe('a network of one', () => {
     expect(observers).toEqual([])
   })
 
-  it('answers more calls at once than the replica admits', async () => {
-    // A call retries only until it expires after 45 s, so a running clock would make this a test of speed.
+  it('L8: executes more calls than the replica admits at once, in order', async () => {
+    // A call waits only until it expires after 45 s, so a running clock would make this a test of speed.
     vi.useFakeTimers({ toFake: ['Date'] })
     onTestFinished(() => void vi.useRealTimers())
     const config = { checkContracts: false }
@@ -298,8 +298,9 @@ describe('a network of one', () => {
     })
     onTestFinished(stop)
     const handle = nodes[0].contract(counter)
-    await Promise.all(Array.from({ length: 5_000 }, () => handle.add({ by: 1 })))
-    expect(nodes[0].counters.get('refused.replica/busy')).toBeGreaterThan(0)
+    const calls = Array.from({ length: 5_000 }, () => handle.add({ by: 1 }))
+    expect(nodes[0].replica.status().queued).toBeGreaterThan(0)
+    expect((await Promise.all(calls)).map(({ result }) => result)).toEqual(calls.map((_, i) => i + 1))
     expect(await handle.value()).toBe(5_000)
   })
 })

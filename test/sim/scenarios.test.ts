@@ -2,7 +2,7 @@ import { afterEach, describe, expect, it, vi } from 'vitest'
 import { LightClient } from '../../src/client/light-client.js'
 import type { Round } from '../../src/sim/fault.js'
 import { GOOD_LINK } from '../../src/sim/network.js'
-import { makePlan, type Plan, SCENARIOS } from '../../src/sim/plan.js'
+import { makePlan, type Plan, SCENARIO_SEEDS, SCENARIOS } from '../../src/sim/plan.js'
 import { runSeed } from '../../src/sim/run-seed.js'
 
 async function run(plan: Partial<Plan>, round: Partial<Round> = {}) {
@@ -14,8 +14,10 @@ afterEach(() => vi.restoreAllMocks())
 
 it('ordinary seeds include each scenario, and those that find other planted bugs do not', () => {
   for (const [i, scenario] of SCENARIOS.entries()) {
-    expect(makePlan(10 + i, 0.1)).toEqual(makePlan(10 + i, 0.1, { scenario }))
-    expect(makePlan(10 + i, 0.1, { dense: true })).not.toEqual(makePlan(10 + i, 0.1, { dense: true, scenario }))
+    expect(makePlan(SCENARIO_SEEDS[i], 0.1)).toEqual(makePlan(SCENARIO_SEEDS[i], 0.1, { scenario }))
+    expect(makePlan(SCENARIO_SEEDS[i], 0.1, { dense: true })).not.toEqual(
+      makePlan(SCENARIO_SEEDS[i], 0.1, { dense: true, scenario }),
+    )
   }
 })
 

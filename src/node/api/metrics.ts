@@ -103,6 +103,7 @@ export function measured(replica: ApiModules['replica'], { submissions }: Metric
       })
     },
     flush: () => replica.flush(),
+    readIndex: () => replica.readIndex(),
     status: () => replica.status(),
     isObserver: () => replica.isObserver(),
     releases: () => replica.releases(),

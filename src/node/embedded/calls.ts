@@ -1,5 +1,5 @@
-import { setTimeout } from 'node:timers/promises'
 import { EtalonError } from '../../base/errors.js'
+import { isBusy, retry } from '../../client/busy-retry.js'
 import { OutcomeUnknownError } from '../../client/outcome-unknown.js'
 import { type EncodedTransaction, encodeCall, type Identity } from '../../client/transaction.js'
 import { type VerifiedReceipt, verifiedReceipt } from '../../client/verified-receipt.js'
@@ -62,17 +62,13 @@ class PendingCall {
 
   async receipt(): Promise<VerifiedReceipt> {
     const { context, replica } = this.#modules
-    for (;;) {
-      const outcome = await this.#submit()
-      if (outcome.kind === 'final')
-        return verifiedReceipt(context.networkId, provenReceipt(this.#modules, outcome.block, outcome.index))
-      // A voter queues the call, so only an observer's voters can turn it away early.
-      const { code, forwarded, retryAfterMs = 0 } = outcome
-      const mayRetry = code === 'replica/busy' && forwarded === true
-      if (!mayRetry || replica.timeMs + retryAfterMs >= this.#call.validUntilMs) throw this.#errorOf(outcome)
-      await setTimeout(retryAfterMs)
-      if (this.#isAbandoned) throw this.#errorOf(outcome)
-    }
+    // A voter queues the call, so only an observer's voters can turn it away before it expires.
+    const pauseOf = (outcome: Outcome): number | undefined =>
+      outcome.kind === 'refused' && outcome.forwarded === true && isBusy(outcome) ? outcome.retryAfterMs : undefined
+    const limits = { endMs: performance.now() + this.#call.validUntilMs - replica.timeMs }
+    const outcome = await retry(limits, () => this.#submit(), pauseOf)
+    if (outcome.kind === 'refused') throw this.#errorOf(outcome)
+    return verifiedReceipt(context.networkId, provenReceipt(this.#modules, outcome.block, outcome.index))
   }
 
   /** Withdraws the call if it has not left the queue, and returns the error that says whether it has. */
@@ -85,6 +81,7 @@ class PendingCall {
 
   #submit(): Promise<Outcome> {
     return new Promise((resolve, reject) => {
+      if (this.#isAbandoned) return
       const place = this.#modules.replica.enqueue(this.#call, resolve)
       const fill = (transaction: EncodedTransaction): void => {
         this.#transaction = transaction

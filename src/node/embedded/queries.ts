@@ -1,5 +1,5 @@
-import { setTimeout } from 'node:timers/promises'
 import { EtalonError } from '../../base/errors.js'
+import { backoffMs, isBusy, retry } from '../../client/busy-retry.js'
 import { jsonOf } from '../../client/transaction.js'
 import type { Answer } from '../../contracts/index.js'
 import { type Call, type CallModules, refusalError } from './modules.js'
@@ -16,10 +16,6 @@ const QUERY_WAIT_MS_MAX = 45_000
  * @limit ms: `client/no-quorum` or `read/behind`
  */
 const CATCH_UP_MS_MAX = 10_000
-/** First pause before such a query is tried again, ms. */
-const RETRY_MS_MIN = 25
-/** The pause doubles up to this, ms. */
-const RETRY_MS_MAX = 1_000
 
 /**
  * Answers a query from a state that has all calls that are final here. Like a call, it waits while the replica is busy.
@@ -43,7 +39,8 @@ class PendingQuery {
   readonly #call: Call
   /** What the query is waiting for: how to stop, and how to explain a timeout. */
   #wait: { readonly end: () => void; readonly late: (why: Abandonment) => EtalonError } | undefined
-  #isAbandoned = false
+  /** The error that the program got when it stopped waiting. */
+  #abandoned: EtalonError | undefined
 
   constructor(modules: CallModules, call: Call) {
     this.#modules = modules
@@ -55,22 +52,18 @@ class PendingQuery {
     if (fresh) await this.#awaitQuorum()
     if (minHeight > this.#modules.tip.height) await this.#awaitHeight(minHeight)
     this.#wait = undefined
-    const endMs = performance.now() + QUERY_WAIT_MS_MAX
-    for (let pauseMs = RETRY_MS_MIN; !this.#isAbandoned; pauseMs = Math.min(2 * pauseMs, RETRY_MS_MAX)) {
-      const answer = await this.#ask()
-      if (answer.ok) return JSON.parse(JSON.stringify(answer.value))
-      if (answer.code !== 'replica/busy' || performance.now() >= endMs) throw refusalError(this.#modules, answer)
-      // Without jitter, queries that were refused together would return together, and leave the queue idle in between.
-      await setTimeout(pauseMs * (0.5 + Math.random()))
-    }
-    return undefined
+    const limits = { endMs: performance.now() + QUERY_WAIT_MS_MAX }
+    const pauseOf = (answer: Answer, retries: number): number | undefined =>
+      !answer.ok && isBusy(answer) ? backoffMs(retries) : undefined
+    const answer = await retry(limits, () => this.#ask(), pauseOf)
+    if (!answer.ok) throw refusalError(this.#modules, answer)
+    return JSON.parse(JSON.stringify(answer.value))
   }
 
   abandon(why: Abandonment): EtalonError {
-    const error = why.isTimeout && this.#wait !== undefined ? this.#wait.late(why) : cancelled('query', why)
-    this.#isAbandoned = true
+    this.#abandoned = why.isTimeout && this.#wait !== undefined ? this.#wait.late(why) : cancelled('query', why)
     this.#wait?.end()
-    return error
+    return this.#abandoned
   }
 
   #awaitQuorum(): Promise<void> {
@@ -105,6 +98,7 @@ class PendingQuery {
     const { ledger, runtime, tip } = this.#modules
     const { contract, method, args } = this.#call
     await tip.final()
+    if (this.#abandoned !== undefined) throw this.#abandoned
     if (tip.isClosed) throw stopped()
     return await runtime.query(contract, method, args, ledger, tip.height).catch((error: unknown) => {
       throw tip.isClosed ? stopped() : error

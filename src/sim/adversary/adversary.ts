@@ -122,10 +122,10 @@ export class Adversary {
 
   #listen(transport: Transport, handler: FrameHandler): FrameHandler {
     const { heard } = this.#actor
-    if (heard === undefined) return handler
     return (from, traffic, bytes) => {
       const frame = decodeFrame(this.#options.codec.sha256, bytes)
-      const said = frame === undefined ? [] : heard(frame, bytes)
+      if (frame?.kind === 'read-question') return this.#lieToReader(transport, from, frame)
+      const said = frame === undefined || heard === undefined ? [] : heard(frame, bytes)
       for (const one of said) {
         const { members, self, views } = this.#options
         for (const to of views?.()?.current.members.keys() ?? members)
@@ -133,6 +133,19 @@ export class Adversary {
       }
       return handler(from, traffic, bytes)
     }
+  }
+
+  /** Every strategy tells a reader that it is up to date, in the views it may be in, or else names an unreachable height. */
+  #lieToReader(
+    transport: Transport,
+    to: ReplicaId,
+    { instance, round }: Extract<Frame, { kind: 'read-question' }>,
+  ): void {
+    const current = this.#options.views?.()?.current.view.id ?? 0
+    const height = round % 4 === 0 ? Number.MAX_SAFE_INTEGER : 0
+    for (let view = Math.max(0, current - 2); view <= current; view++)
+      transport.send(to, 'transfer', encodeFrame({ kind: 'read-index', instance, round, view, height }))
+    this.#options.count('programs.lies')
   }
 
   #send(

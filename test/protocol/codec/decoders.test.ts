@@ -60,6 +60,8 @@ const FRAMES: readonly Frame[] = [
   { kind: 'told', view: 3, envelopes: [Uint8Array.of(1)] },
   { kind: 'compare', height: 42, header: CERTIFICATE.header },
   { kind: 'compared', block: COMPARED },
+  { kind: 'read-question', instance: 2 ** 46, round: 9 },
+  { kind: 'read-index', instance: 2 ** 46, round: 9, view: 3, height: 42 },
   {
     kind: 'status',
     status: {

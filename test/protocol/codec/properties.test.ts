@@ -219,6 +219,8 @@ const frame: fc.Arbitrary<Frame> = fc.oneof(
   fc.record({ kind: fc.constant('pong' as const), ping: regency, timeMs: count }),
   fc.record({ kind: fc.constant('ask' as const), view: u32 }),
   fc.record({ kind: fc.constant('told' as const), view: u32, envelopes: fc.array(bytes(), { maxLength: 2 }) }),
+  fc.record({ kind: fc.constant('read-question' as const), instance: count, round: count }),
+  fc.record({ kind: fc.constant('read-index' as const), instance: count, round: count, view: u32, height: count }),
   fc.record({ kind: fc.constant('compare' as const), height: count, header: digest }),
   fc.record({
     kind: fc.constant('compared' as const),
