@@ -26,6 +26,7 @@ REMEDIES: dict[str, str] = {
     "cli/unreadable": "Check the path, the permissions and the size of the file.",
     "cli/usage": "Follow the message. Add `--help` to the command to see its options.",
     "client/bad-arguments": "Pass an object with finite numbers only.",
+    "client/cancelled": "Nothing was executed, and nothing will be, so it is safe to try again.",
     "client/no-identity": "Configure an identity for the client.",
     "client/no-quorum": "Pass the addresses of all voters, and check which ones are not responding. Observers do not count.",
     "client/unexpected-answer": "Check that the address points to a replica's API.",
