@@ -2,7 +2,9 @@
 const UNUSED_METHODS =
   /^(?:Reader|Writer)\.prototype\.(?:sfixed32|s?fixed64|s?fixed\d+s|sint\d+s?|floats?|doubles?|bools|u?int\d+s) = function.*?^\};$/gms
 /** etalon.proto defines no services either. */
-const UNUSED_MODULES = /\/protobufjs\/src\/(rpc|util\/eventemitter|util\/float)\.js$/
+const UNUSED_MODULES = /\/protobufjs\/src\/(rpc|util\/aspromise|util\/eventemitter|util\/float)\.js$/
+/** Only the conversion to and from JSON objects needs these, and the codec is generated without it. */
+const UNUSED_BASE64 = /^base64\.(?:encode|test) = function.*?^\};$/gms
 /** The reader always discards unknown fields, so the generated code that keeps and writes them never runs. */
 const KEEPING_UNKNOWN = /^ *if \(!reader\.discardUnknown\) \{\n.*\n.*\n *\}\n/gm
 const WRITING_UNKNOWN = /^ *if \(message\.\$unknowns != null .*\n *for .*\n *writer\.raw\(.*\n/gm
@@ -14,6 +16,7 @@ export const leanProtobuf = {
   /** @type {(code: string, id: string) => string | undefined} */
   transform(code, id) {
     if (/\/protobufjs\/src\/(reader|writer)\.js$/.test(id)) return code.replace(UNUSED_METHODS, '')
+    if (id.endsWith('/protobufjs/src/util/base64.js')) return code.replace(UNUSED_BASE64, '')
     if (id.endsWith('/codec/generated/wire.js')) return code.replace(KEEPING_UNKNOWN, '').replace(WRITING_UNKNOWN, '')
     return undefined
   },

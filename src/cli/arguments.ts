@@ -2,6 +2,7 @@ import { EtalonError } from '../base/errors.js'
 import { parseExactJson } from '../base/exact-json.js'
 import { fileText } from '../base/file-text.js'
 import { FILE_BYTES_MAX, readBinaryFile, readTextFile } from '../node/files/whole-file.js'
+import { usage } from './output.js'
 
 /** Reads the arguments of a call: JSON, `@FILE`, or `-` for standard input. @throws EtalonError `cli/bad-arguments` */
 export function readArguments(text: string): Readonly<Record<string, unknown>> {
@@ -29,4 +30,10 @@ export function parseArguments(json: string, source: string): Readonly<Record<st
 
 function badArguments(message: string): EtalonError {
   return new EtalonError('cli/bad-arguments', message)
+}
+
+/** Parses the value of `--min-height`. @throws EtalonError `cli/usage` */
+export function readHeight(text = '0'): number {
+  if (!/^[0-9]{1,15}$/.test(text)) throw usage(`${text} is not a height`, 'Use an integer, such as --min-height 42.')
+  return Number(text)
 }

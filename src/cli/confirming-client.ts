@@ -13,7 +13,7 @@ export class ConfirmingClient extends EtalonClient {
     args: QueryArgs<C, Q>,
     options: ReadOptions = {},
   ): Promise<QueryResult<C, Q>> {
-    if (this.#isUnconfirmed) return super.query(contract, query, args, options)
+    if (this.#isUnconfirmed || options.fresh) return super.query(contract, query, args, options)
     try {
       return (await this.confirmedQuery(contract, query, args, options)).value
     } catch (error) {

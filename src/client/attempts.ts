@@ -15,8 +15,10 @@ export interface FailedAttempt {
   readonly retryAfterMs?: number
 }
 
-/** The result of asking the replicas once. */
-export type Round<T> = { readonly value: T } | { readonly attempts: readonly FailedAttempt[] }
+/** The result of asking the replicas once. With `mayPass`, asking again may help although no replica was busy. */
+export type Round<T> =
+  | { readonly value: T }
+  | { readonly attempts: readonly FailedAttempt[]; readonly mayPass?: boolean }
 
 /** Returns a refusal that so many replicas gave, and that no other replica would decide differently. */
 export function confirmedRefusal(attempts: readonly FailedAttempt[], needed: number): EtalonError | undefined {

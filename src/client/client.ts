@@ -1,17 +1,15 @@
-import { toHex } from '../base/bytes.js'
 import { type CryptoSuite, nobleSuite } from '../base/crypto/index.js'
 import { EtalonError } from '../base/errors.js'
 import { validityMs } from '../protocol/codec/genesis.js'
 import type { ProvenBlockDocument } from '../protocol/codec/proven-block.js'
 import { decodeTransaction, isRefused } from '../protocol/codec/transaction.js'
-import type { ViewLinkDocument } from '../protocol/codec/view-links.js'
 import type { Digest, Genesis, Height } from '../protocol/types/index.js'
 import { queryWith } from './ask.js'
 import { Attesters } from './attestation.js'
 import { BlockStream, type BlocksOptions } from './block-stream.js'
 import { Blocks } from './blocks.js'
 import type { Channel, WebSocketLike } from './channel.js'
-import { type ConfirmedQuery, confirmQuery } from './confirmed-query.js'
+import { type ConfirmedQuery, confirmFresh, confirmQuery } from './confirmed-query.js'
 import { type ContractCalls, type ContractHandle, handleOf } from './contract-handle.js'
 import type { Environment } from './environment.js'
 import { dialersOf, inTurn } from './failover.js'
@@ -22,10 +20,10 @@ import {
   measureProgram,
   type ProgramMeasurement,
 } from './measure-program.js'
-import { newestOfQuorum, type QuorumState } from './quorum-read.js'
+import { QuorumReads, type QuorumState } from './quorum-read.js'
+import { fetchStateFile, type ReadOptions, readQuery, readState, withMinHeight } from './reads.js'
 import { Requests, readJson } from './requests.js'
-import { fileAnswer, readStateAnswer, type StateAnswer, unproven, type VerifiedState } from './state-answer.js'
-import type { StateFile } from './state-file.js'
+import type { VerifiedState } from './state-answer.js'
 import { Submissions } from './submissions.js'
 import { type EncodedTransaction, encodeCall, type Identity } from './transaction.js'
 import { readContent, type TransactionContent } from './transaction-content.js'
@@ -70,12 +68,6 @@ export interface ClientOptions extends Environment {
   readonly webSocket?: (url: string, headers: Readonly<Record<string, string>>) => WebSocketLike
 }
 
-/** Options of a read. */
-export interface ReadOptions {
-  /** The read reflects at least the block of this height. The replica waits for it for a few seconds. */
-  readonly minHeight?: Height
-}
-
 /**
  * Default validity of an SDK transaction, or three quarters of `dedupWindowMs` if that is less.
  * @limit ms: `transaction/expired`
@@ -84,7 +76,7 @@ const VALIDITY_MS = 45_000
 
 /**
  * Submits transactions and reads through any replica. Receipts, blocks and state are verified against the genesis.
- * `confirmedQuery` needs f + 1 equal answers; `query` and `status` return the word of one replica. When a replica does
+ * `confirmedQuery` needs f + 1 equal answers; `query` and `status` return the word of one replica, unless a query is `fresh`. When a replica does
  * not answer in time, the client sends the same bytes to the next one.
  * @example
  * const identity = readMemberKey(await readFile('alice.key.json', 'utf8'))
@@ -99,6 +91,7 @@ export class EtalonClient {
   readonly #requests: Requests
   readonly #blocks: Blocks
   readonly #submissions: Submissions
+  readonly #quorum: QuorumReads
   readonly #attesters: Attesters
   /** Place of the newest receipt of this client's own transactions. */
   #newestOwn: { readonly view: number; readonly height: Height } = { view: 0, height: 0 }
@@ -110,6 +103,7 @@ export class EtalonClient {
     this.#requests = new Requests(options, this.light, this.#suite.sha256)
     this.#blocks = new Blocks(this.#requests, this.light, this.#suite.sha256)
     this.#submissions = new Submissions(this.#requests, this.#blocks, this.light, options.token !== undefined)
+    this.#quorum = new QuorumReads(this.#requests, this.light, this.#suite.sha256)
     this.#attesters = new Attesters(this.#requests, this.light, this.#suite)
   }
 
@@ -245,7 +239,7 @@ export class EtalonClient {
    * @throws EtalonError `transaction/unknown` if none has it now. Only `outcome` shows that it was not executed.
    */
   async receipt(transaction: Digest, options: ReadOptions = {}): Promise<VerifiedReceipt> {
-    const path = `/v1/transactions/${transaction}${this.#minHeight(options).query}`
+    const path = withMinHeight(`/v1/transactions/${transaction}`, await this.#least(options))
     return this.#requests.ask(path, {}, this.#submissions.receiptReader(transaction))
   }
 
@@ -317,14 +311,18 @@ export class EtalonClient {
     return ((await this.#blocks.newest())?.height ?? 0) + 1
   }
 
-  #minHeight({ minHeight = 0 }: ReadOptions): { readonly least: Height; readonly query: string } {
-    const least = Math.max(minHeight, this.#options.readYourWrites === true ? this.#ownHeight : 0)
-    return { least, query: least === 0 ? '' : `?minHeight=${least}` }
+  /** Returns the lowest height that may answer a read. */
+  async #least({ minHeight = 0, fresh }: ReadOptions): Promise<Height> {
+    const certified = fresh ? await this.#quorum.height() : 0
+    return Math.max(minHeight, certified, this.#options.readYourWrites === true ? this.#ownHeight : 0)
   }
 
   /**
    * Sends a query of a contract to one replica. The answer is not proven: `confirmedQuery` compares several, and `state`
-   * returns proven values. While the replicas are busy, it waits and tries again for up to `timeoutMs`.
+   * returns proven values. While the replicas are busy, it waits and tries again for up to `timeoutMs`. With `fresh`, it
+   * is a `confirmedQuery`.
+   * @example
+   * const member = await client.query('identity', 'member', { organization: 'nmi', name: 'alice' }, { fresh: true })
    */
   async query<const C extends string, const Q extends string>(
     contract: C,
@@ -332,12 +330,9 @@ export class EtalonClient {
     args: QueryArgs<C, Q>,
     options: ReadOptions = {},
   ): Promise<QueryResult<C, Q>> {
-    const path = `/v1/query/${contract}/${query}${this.#minHeight(options).query}`
-    const read = (text: string) => (readJson(text) as { value: QueryResult<C, Q> }).value
-    const question = queryWith(args)
-    const answer = await this.#requests.whileBusy(() => this.#requests.askAll(path, question, read))
-    if ('attempts' in answer) throw this.#requests.errorOf(answer.attempts)
-    return answer.value
+    if (options.fresh) return (await this.confirmedQuery(contract, query, args, options)).value
+    const path = `/v1/query/${contract}/${query}`
+    return (await readQuery(this.#requests, path, queryWith(args), await this.#least(options))) as QueryResult<C, Q>
   }
 
   /**
@@ -352,8 +347,9 @@ export class EtalonClient {
     args: QueryArgs<C, Q>,
     options: ReadOptions = {},
   ): Promise<ConfirmedQuery<QueryResult<C, Q>>> {
-    const { least } = this.#minHeight(options)
-    const confirmed = await confirmQuery(this.#requests, `/v1/query/${contract}/${query}`, queryWith(args), least)
+    const confirm = options.fresh ? confirmFresh : confirmQuery
+    const path = `/v1/query/${contract}/${query}`
+    const confirmed = await confirm(this.#requests, path, queryWith(args), await this.#least(options))
     return confirmed as ConfirmedQuery<QueryResult<C, Q>>
   }
 
@@ -363,12 +359,7 @@ export class EtalonClient {
    * @returns the parsed value, or `undefined` if the proof shows that the key has none
    */
   async state(key: string, options: ReadOptions = {}): Promise<VerifiedState> {
-    const { least, query } = this.#minHeight(options)
-    return this.#requests.ask(`/v1/state/${encodeURIComponent(key)}${query}`, {}, (text) => {
-      const { height, value } = this.#state(key, text)
-      if (height < least) throw unproven(`the answer is from height ${height}, which is older than requested`)
-      return { height, value }
-    })
+    return readState(this.#requests, this.light, this.#suite.sha256, key, await this.#least(options))
   }
 
   /**
@@ -392,40 +383,12 @@ export class EtalonClient {
 
   /** Reads one key with its proof, as a file that can be verified offline at any later time with `readStateFile`. */
   async stateFile(key: string, options: ReadOptions = {}): Promise<string> {
-    const { least, query } = this.#minHeight(options)
-    const answer = await this.#requests.ask(`/v1/state/${encodeURIComponent(key)}${query}`, {}, (text) => {
-      const { height, document } = fileAnswer(this.light, this.#suite.sha256, key, readJson(text))
-      if (height < least) throw unproven(`the answer is from height ${height}, which is older than requested`)
-      return document
-    })
-    const { view = 0 } = (answer.certificate ?? {}) as { view?: number }
-    const views = await this.#linksTo(view)
-    const file: StateFile = { format: 'etalon-state-1', network: toHex(this.light.networkId), key, answer, views }
-    return `${JSON.stringify(file)}\n`
-  }
-
-  /** Returns the links from the genesis view to another view. */
-  async #linksTo(view: number): Promise<readonly ViewLinkDocument[]> {
-    const links: ViewLinkDocument[] = []
-    while (links.length < view) {
-      const page = await this.#requests.ask(`/v1/views?after=${links.length}`, {}, (text) => {
-        const { links: found } = readJson(text) as { links: readonly ViewLinkDocument[] }
-        if (found.length === 0) throw unproven(`no link to view ${links.length + 1}`)
-        return found
-      })
-      links.push(...page)
-    }
-    return links.slice(0, view)
+    return fetchStateFile(this.#requests, this.light, this.#suite.sha256, key, await this.#least(options))
   }
 
   /**
    * Reads one key so that the result reflects every write acknowledged before the read began, by any client. Queries
-   * all addresses at once, verifies each answer, and returns the newest one from a quorum Q of distinct replicas.
-   *
-   * Why this is correct: an acknowledged write has a finality certificate, so Q replicas had accepted its block before.
-   * Any two quorums share a correct replica. For such a read, a correct replica answers only once every block that it
-   * has executed is final. So one of the Q answers has at least the height of that block, and the newest answer has
-   * too.
+   * all addresses at once, verifies each answer, and returns the newest one from a quorum of the current view.
    *
    * Trust: at most f of the replicas behind the given addresses lie, and an address leads to the replica whose operator
    * published it (TLS). Each replica names itself in its answer. A liar can pose as one replica per address that it
@@ -433,14 +396,7 @@ export class EtalonClient {
    * @throws EtalonError `client/no-quorum`
    */
   async quorumState(key: string): Promise<QuorumState> {
-    const path = `/v1/state/${encodeURIComponent(key)}?settled=true`
-    const read = (text: string): StateAnswer => this.#state(key, text)
-    const answers = this.#requests.urls.map((base) => this.#requests.valueOf(base, path, {}, read))
-    return newestOfQuorum(() => this.light.view, answers)
-  }
-
-  #state(key: string, text: string): StateAnswer {
-    return readStateAnswer(this.light, this.#suite.sha256, key, readJson(text))
+    return this.#quorum.state(key)
   }
 
   /** Returns what one replica says about itself. Nothing in it is proven. */

@@ -4,7 +4,7 @@ import type { Height } from '../protocol/types/index.js'
 import { confirmedRefusal, type FailedAttempt, type Round } from './attempts.js'
 import { gather } from './gather.js'
 import { type Answer, type Question, type Requests, readJson } from './requests.js'
-import { unproven } from './state-answer.js'
+import { atLeast, unproven } from './state-answer.js'
 
 /** The result of a query that f + 1 replicas gave alike, so at least one correct replica. */
 export interface ConfirmedQuery<Value = unknown> {
@@ -42,11 +42,59 @@ export async function confirmQuery(
 ): Promise<ConfirmedQuery> {
   const round = await requests.whileBusy(() => confirmOnce(requests, path, question, minHeight))
   if ('value' in round) return round.value
-  const { witnesses, urls } = requests
-  const cause = round.attempts[0]?.error
-  const hasObserver = round.attempts.some(({ error, observer }) => observer || error.code === 'client/no-quorum')
+  throw confirmedRefusal(round.attempts, requests.witnesses) ?? noAgreement(requests, round.attempts)
+}
+
+/**
+ * Like `confirmQuery`, at a height that a quorum has certified. It asks all replicas at once, and passes on no height
+ * that one of them claims. A refusal must be equal word for word, because it tells as much about the state as a result.
+ */
+export async function confirmFresh(
+  requests: Requests,
+  path: string,
+  question: Question,
+  least: Height,
+): Promise<ConfirmedQuery> {
+  const read = (text: string): QueryAnswer => atLeast(least, readQueryAnswer(text))
+  const ask = async (url: string, signal: AbortSignal): Promise<Word> => {
+    const answer = await requests.askOne(url, `${path}?minHeight=${least}`, { ...question, signal }, read)
+    return { url, ...answer }
+  }
+  const once = async (): Promise<Round<ConfirmedQuery>> => {
+    const { urls, witnesses } = requests
+    // So many words include f + 1 correct ones, which differ only while the state changes. A silent replica delays no retry.
+    const enough = 2 * witnesses - 1
+    const isDecided = (words: readonly Word[]) => agreement(words, witnesses) ?? equalRefusal(words, witnesses)
+    const words = await gather(
+      urls,
+      ask,
+      (all) => isDecided(all) !== undefined || all.filter(isOfState).length >= enough,
+    )
+    const decision = isDecided(words)
+    if (decision instanceof EtalonError) throw decision
+    if (decision !== undefined) return { value: decision }
+    const attempts = words.flatMap((word) => ('value' in word ? [] : word))
+    const overtaken = attempts.filter(({ error }) => error.code === 'read/overtaken')
+    return { attempts, mayPass: words.filter(isOfState).length + overtaken.length >= witnesses }
+  }
+  const round = await requests.whileBusy(once)
+  if ('value' in round) return round.value
+  throw noAgreement(requests, round.attempts)
+}
+
+/** Returns whether a voter has run the query, so that its word is a result or a refusal. */
+const isOfState = (word: Word): boolean => 'value' in word || !(word.elsewhere || word.observer)
+
+function equalRefusal(words: readonly Word[], needed: number): EtalonError | undefined {
+  const errors = words.filter(isOfState).flatMap((word) => ('value' in word ? [] : word.error))
+  const textOf = ({ code, message, remedy }: EtalonError): string => JSON.stringify([code, message, remedy])
+  return errors.find((error) => errors.filter((other) => textOf(other) === textOf(error)).length >= needed)
+}
+
+function noAgreement({ witnesses, urls }: Requests, attempts: readonly FailedAttempt[]): EtalonError {
+  const hasObserver = attempts.some(({ error, observer }) => observer || error.code === 'client/no-quorum')
   const text = `fewer than ${witnesses} of ${urls.length} addresses gave the same answer${hasObserver ? '; observers do not count' : ''}`
-  throw confirmedRefusal(round.attempts, witnesses) ?? new EtalonError('client/no-quorum', text, { cause })
+  return new EtalonError('client/no-quorum', text, { cause: attempts[0]?.error })
 }
 
 /**

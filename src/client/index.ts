@@ -81,7 +81,7 @@ export {
 export type { BlocksOptions } from './block-stream.js'
 export type { ChannelTiming } from './channel.js'
 export { Channel, type Submitted, type WebSocketLike } from './channel.js'
-export { type ClientOptions, EtalonClient, type ReadOptions } from './client.js'
+export { type ClientOptions, EtalonClient } from './client.js'
 export {
   type Disclosure,
   type DocumentPlace,
@@ -150,6 +150,7 @@ export {
   type RecordBatch,
 } from './pki.js'
 export type { QuorumState } from './quorum-read.js'
+export type { ReadOptions } from './reads.js'
 export { anchoredRecords, type RecordFilter } from './records.js'
 export type { BillVerdict } from './series/bill.js'
 export type { SeriesSegment } from './series/counters.js'

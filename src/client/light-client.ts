@@ -131,6 +131,11 @@ export class LightClient {
     return (this.#views.at(-1) as KnownView).view
   }
 
+  /** The first height that the newest proven view orders. */
+  get viewStart(): Height {
+    return (this.#views.at(-1) as KnownView).from
+  }
+
   /** The recoveries proven to this client, ascending by view. */
   get recoveries(): readonly ProvenRecovery[] {
     return this.#views.flatMap(({ view, recovery: link }) => {

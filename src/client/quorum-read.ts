@@ -1,7 +1,14 @@
+import { toHex } from '../base/bytes.js'
 import { EtalonError } from '../base/errors.js'
-import { quorumOf } from '../consensus/quorum.js'
-import type { ReplicaId, View } from '../protocol/types/index.js'
-import type { StateAnswer, VerifiedState } from './state-answer.js'
+import { viewHash } from '../protocol/codec/block.js'
+import type { Sha256 } from '../protocol/codec/statements.js'
+import type { Height, ReplicaId, View } from '../protocol/types/index.js'
+import { quorumOf } from '../protocol/types/quorum.js'
+import type { FailedAttempt } from './attempts.js'
+import { gather } from './gather.js'
+import type { LightClient } from './light-client.js'
+import { type Answer, type Requests, readJson } from './requests.js'
+import { atLeast, readStateAnswer, type StateAnswer, UnknownView, type VerifiedState } from './state-answer.js'
 
 /** The newest answer of a quorum. */
 export interface QuorumState extends VerifiedState {
@@ -9,47 +16,99 @@ export interface QuorumState extends VerifiedState {
   readonly replicas: readonly ReplicaId[]
 }
 
+interface Shortfall {
+  readonly attempts: readonly FailedAttempt[]
+  readonly mayPass: boolean
+  readonly shortfall: string
+}
+
+/** A fresh read asks for this key to get a certified header. Its value is of no interest. */
+export const HEIGHT_KEY = 'etalon/height'
+
 /**
- * Waits for answers from a quorum of distinct replicas and returns the one with the greatest height.
- * @param viewNow the newest known view
- * @param answers one per queried address
- * @throws EtalonError `client/no-quorum` if too few replicas answer, or `api/unauthorized` if one of them
- *   does not know the reader
+ * Reads that reflect every write acknowledged before they began.
+ *
+ * An acknowledged write has a certificate, so a quorum of its view had accepted its block. A correct replica answers
+ * `settled` reads only once every block that it has executed is final, and any two quorums of a view share a correct
+ * replica. The newest answer of a quorum therefore covers the writes of that view. It covers those of earlier views
+ * because no answer from before the view counts. And there are no later views: the last header of this one would have
+ * been among the answers, and it names its successor.
  */
-export function newestOfQuorum(viewNow: () => View, answers: readonly Promise<StateAnswer>[]): Promise<QuorumState> {
-  const all = new Map<ReplicaId, StateAnswer>()
-  return new Promise((resolve, reject) => {
-    let open = answers.length
-    let refusal: EtalonError | undefined
-    const settled = (cause?: unknown) => {
-      open -= 1
-      if (cause instanceof EtalonError && cause.code === 'api/unauthorized') refusal = cause
-      // Answers may have revealed a newer view, whose quorum then applies.
-      const { replicas } = viewNow()
-      const needed = quorumOf(replicas.length).votes
-      const given = new Map([...all].filter(([id]) => replicas.some((replica) => replica.id === id)))
-      if (given.size >= needed) resolve(newest([...given.values()]))
-      else if (open <= 0) reject(refusal ?? noQuorum(given.size, needed, cause))
+export class QuorumReads {
+  readonly #requests: Requests
+  readonly #light: LightClient
+  readonly #sha256: Sha256
+  /** Resolves when the newest round for a height has ended. */
+  #inFlight: Promise<unknown> = Promise.resolve()
+  /** The round that starts after it. */
+  #next: Promise<Height> | undefined
+
+  constructor(requests: Requests, light: LightClient, sha256: Sha256) {
+    this.#requests = requests
+    this.#light = light
+    this.#sha256 = sha256
+  }
+
+  /**
+   * Returns a certified height that covers every write acknowledged before this call. Concurrent calls share a round, but
+   * never one that is in flight, because its answers may be older than the call.
+   */
+  height(): Promise<Height> {
+    this.#next ??= this.#inFlight.then(async () => {
+      this.#next = undefined
+      const round = this.state(HEIGHT_KEY)
+      this.#inFlight = round.catch(() => undefined)
+      return (await round).height
+    })
+    return this.#next
+  }
+
+  /** @throws EtalonError `client/no-quorum`, or `api/unauthorized` if a replica does not know the reader */
+  async state(key: string): Promise<QuorumState> {
+    const round = await this.#requests.whileBusy(() => this.#round(key))
+    if ('value' in round) return round.value
+    const errors = round.attempts.map(({ error }) => error)
+    const refusal = errors.find(({ code }) => code === 'api/unauthorized')
+    throw refusal ?? new EtalonError('client/no-quorum', round.shortfall, { cause: errors.at(-1) })
+  }
+
+  async #round(key: string): Promise<{ readonly value: QuorumState } | Shortfall> {
+    const light = this.#light
+    const { view, viewStart } = light
+    let isViewOver = false
+    const read = (text: string): StateAnswer => {
+      const document = readJson(text)
+      // Height 0 claims nothing, so it needs no proof unless its value is used.
+      if (key === HEIGHT_KEY && viewStart === 1 && document.certificate === null)
+        return { height: 0, value: undefined, replica: document.replica as ReplicaId }
+      const answer = atLeast(viewStart - 1, readStateAnswer(light, this.#sha256, key, document))
+      if (answer.height < light.viewStart || answer.nextView === toHex(viewHash(this.#sha256, light.view)))
+        return answer
+      isViewOver = true
+      // Makes the client fetch the link from this replica. Without it, the answer does not count.
+      throw new UnknownView()
     }
-    if (open === 0) settled()
-    for (const answer of answers) {
-      answer.then((state) => {
-        const { replica } = state
-        // Two addresses of one replica count as one answer.
-        if (state.height >= (all.get(replica)?.height ?? 0)) all.set(replica, state)
-        settled()
-      }, settled)
-    }
-  })
+    const path = `/v1/state/${encodeURIComponent(key)}?settled=true&minHeight=${viewStart - 1}`
+    const { votes } = quorumOf(view.replicas.length)
+    const answers = await gather(
+      this.#requests.urls,
+      (url, signal) => this.#requests.askOne(url, path, { signal }, read),
+      (all) => light.view !== view || newestOf(view, all).replicas.length >= votes,
+    )
+    // The answers so far may be from before the new view, or from blocks that a recovery has left behind.
+    if (light.view !== view) return this.#round(key)
+    const newest = newestOf(view, answers)
+    if (newest.replicas.length >= votes) return { value: newest }
+    const shortfall = `${newest.replicas.length} replicas answered with a proof, ${votes} are needed`
+    // A replica writes the last block of a view a moment before it serves the link.
+    return { attempts: answers.flatMap((answer) => ('value' in answer ? [] : answer)), mayPass: isViewOver, shortfall }
+  }
 }
 
-function newest(answers: readonly StateAnswer[]): QuorumState {
-  const [{ height, value }] = [...answers].sort((a, b) => b.height - a.height) as [StateAnswer]
-  return { height, value, replicas: answers.map(({ replica }) => replica).sort((a, b) => a - b) }
-}
-
-function noQuorum(given: number, needed: number, cause: unknown): EtalonError {
-  return new EtalonError('client/no-quorum', `${given} replicas answered with a proof, ${needed} are needed`, {
-    ...(cause === undefined ? {} : { cause }),
-  })
+/** Returns the newest answer of a view's members, and who they are. Two addresses of one replica count once. */
+export function newestOf(view: View, answers: readonly Answer<StateAnswer>[]): QuorumState {
+  const isMember = ({ replica }: StateAnswer): boolean => view.replicas.some(({ id }) => id === replica)
+  const given = answers.flatMap((answer) => ('value' in answer ? answer.value : [])).filter(isMember)
+  const { height = 0, value } = given.sort((a, b) => b.height - a.height)[0] ?? {}
+  return { height, value, replicas: [...new Set(given.map(({ replica }) => replica))].sort((a, b) => a - b) }
 }

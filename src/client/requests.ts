@@ -154,15 +154,12 @@ export class Requests {
     return fallback ?? { attempts }
   }
 
-  /**
-   * Repeats a read that failed while a replica was busy, until the client's timeout. Returns the last round.
-   * @param mayPass whether a failed round is worth repeating for another reason
-   */
-  whileBusy<T>(ask: () => Promise<Round<T>>, mayPass = (): boolean => false): Promise<Round<T>> {
+  /** Repeats a read while a replica is busy or the failure may pass, until the timeout. Returns the last round. */
+  whileBusy<R extends Round<unknown>>(ask: () => Promise<R>): Promise<R> {
     const { clock, timeoutMs } = this
     return retry({ clock, endMs: clock.monotonicMs() + timeoutMs }, ask, (round) => {
       if ('value' in round) return undefined
-      return mayPass() ? 0 : busyMs(round.attempts, this.witnesses)
+      return round.mayPass ? 0 : busyMs(round.attempts, this.witnesses)
     })
   }
 

@@ -6,7 +6,7 @@ import { isFormat2 } from '../protocol/codec/format-2.js'
 import { isSameJson } from '../protocol/codec/same-json.js'
 import { type FinalityDocument, finalityDocument, readFinalityDocument } from '../protocol/codec/view-links.js'
 import type { StateProof } from '../protocol/ports.js'
-import type { Finality, Height, ReplicaId, SealedHeader } from '../protocol/types/index.js'
+import type { Digest, Finality, Height, ReplicaId, SealedHeader } from '../protocol/types/index.js'
 import type { LightClient } from './light-client.js'
 
 /** A value, or its absence, that was verified against a final header or that of the genesis. */
@@ -18,6 +18,8 @@ export interface VerifiedState {
 /** The replica that claims to have answered. This claim is not proven; everything else is. */
 export interface StateAnswer extends VerifiedState {
   readonly replica: ReplicaId
+  /** Hash of the view that the header names for the next height. */
+  readonly nextView?: Digest
 }
 
 interface StateDocument extends Omit<FinalityDocument, 'certificate'> {
@@ -54,7 +56,14 @@ export function readStateAnswer(
   answer: Record<string, unknown>,
 ): StateAnswer {
   const document = answer as unknown as StateDocument
-  return { ...stateOf(proveAnswer(light, sha256, key, document)), replica: document.replica }
+  const proven = proveAnswer(light, sha256, key, document)
+  return { ...stateOf(proven), replica: document.replica, nextView: proven.sealed.header.view }
+}
+
+/** Returns an answer unless it is older than requested. @throws EtalonError `client/unproven` */
+export function atLeast<T extends { readonly height: Height }>(least: Height, answer: T): T {
+  if (answer.height < least) throw unproven(`the answer is from height ${answer.height}, which is older than requested`)
+  return answer
 }
 
 /**

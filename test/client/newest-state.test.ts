@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { nativeSuite } from '../../src/base/crypto/native.js'
 import { judgeAnchored, LightClient, readLogExport, readStateFile } from '../../src/client/index.js'
-import { newestOfQuorum } from '../../src/client/quorum-read.js'
+import { newestOf } from '../../src/client/quorum-read.js'
 import { GENESIS, recorded } from '../support/recorded.js'
 
 /** A state that is proven but old hides later events, such as a revocation. */
@@ -11,9 +11,9 @@ const light = new LightClient(GENESIS, nativeSuite)
 /** States of meter-77 before its records were anchored, and after. */
 const [OLD, NEW] = [recorded('files/first-view.proof.json'), recorded('files/meter.proof.json')]
 
-it('returns the newest answer of a quorum, in whichever place it arrives', async () => {
-  const answers = [4, 9, 7].map(async (height, replica) => ({ replica, height, value: `at ${height}` }))
-  expect(await newestOfQuorum(() => light.view, answers)).toEqual({ height: 9, value: 'at 9', replicas: [0, 1, 2] })
+it('returns the newest answer of a quorum, in whichever place it arrives', () => {
+  const answers = [4, 9, 7].map((height, replica) => ({ value: { replica, height, value: `at ${height}` } }))
+  expect(newestOf(light.view, answers)).toEqual({ height: 9, value: 'at 9', replicas: [0, 1, 2] })
 })
 
 it('judges no anchored record by a state from before its block', () => {

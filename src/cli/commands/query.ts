@@ -1,5 +1,6 @@
 import { askFirst, queryWith } from '../../client/ask.js'
-import { readArguments } from '../arguments.js'
+import { withMinHeight } from '../../client/reads.js'
+import { readArguments, readHeight } from '../arguments.js'
 import { reading } from '../command.js'
 import { urlsOf } from '../network.js'
 import { printResult, say } from '../output.js'
@@ -12,21 +13,26 @@ export const query = reading('query')
   .argument('<query>', 'name of the query')
   .argument('[args]', 'arguments as JSON; @FILE reads a file, - standard input', '{}')
   .option('--confirm', 'ask all replicas, and require f + 1 matching answers')
+  .option('--fresh', 'like --confirm, and include every write acknowledged so far')
+  .option('--min-height <h>', 'wait until the replica has reached this height')
   .action(async (contract, name, argsText, options) => {
     const args = readArguments(argsText)
-    if (options.confirm === true) {
+    const minHeight = readHeight(options.minHeight)
+    const fresh = options.fresh === true
+    if (fresh || options.confirm === true) {
       const client = readerOf(options)
       const { urls, height, value } = await client.confirmedQuery(
         encodeURIComponent(contract),
         encodeURIComponent(name),
         args as object,
+        { minHeight, fresh },
       )
       printResult(options.json, { url: urls[0], urls, height, value }, JSON.stringify(value, undefined, 2))
-      say(`height ${height}, confirmed by ${urls.join(' and ')}`)
+      say(`height ${height}, ${fresh ? 'fresh and ' : ''}confirmed by ${urls.join(' and ')}`)
       return
     }
     const ask = askingAs(options)
-    const path = `/v1/query/${encodeURIComponent(contract)}/${encodeURIComponent(name)}`
+    const path = withMinHeight(`/v1/query/${encodeURIComponent(contract)}/${encodeURIComponent(name)}`, minHeight)
     const { url, answer } = await askFirst(urlsOf(options), (base) => ask(base, path, queryWith(args)))
     const { height, value } = answer as { readonly height: number; readonly value: unknown }
     printResult(options.json, { url, height, value }, JSON.stringify(value, undefined, 2))

@@ -1,5 +1,6 @@
 import type { EtalonClient } from '../../client/index.js'
 import { writeNewFile } from '../../node/files/new-file.js'
+import { readHeight } from '../arguments.js'
 import { reading } from '../command.js'
 import { printResult, say, usage } from '../output.js'
 import { readerOf } from '../submit-call.js'
@@ -14,7 +15,7 @@ export const state = reading('state')
     const client = readerOf(options)
     if (options.out !== undefined) {
       if (options.quorum === true) throw usage('--out cannot be used with --quorum', 'Use one of them.')
-      writeNewFile(options.out, await client.stateFile(key))
+      writeNewFile(options.out, await client.stateFile(key, { minHeight: readHeight(options.minHeight) }))
       say(`written to ${options.out}; verify it with: etalon verify ${options.out}`)
     }
     const { height, value, replicas } = await read(client, key, options.minHeight, options.quorum)
@@ -32,9 +33,6 @@ async function read(client: EtalonClient, key: string, minHeight: string | undef
     if (minHeight !== undefined) throw usage('--quorum cannot be used with --min-height', 'Use one of them.')
     return await client.quorumState(key)
   }
-  if (minHeight !== undefined && !/^[0-9]{1,15}$/.test(minHeight)) {
-    throw usage(`${minHeight} is not a height`, 'Use an integer, such as --min-height 42.')
-  }
-  const state = await client.state(key, minHeight === undefined ? {} : { minHeight: Number(minHeight) })
+  const state = await client.state(key, { minHeight: readHeight(minHeight) })
   return { ...state, replicas: undefined }
 }

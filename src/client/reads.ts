@@ -1,0 +1,76 @@
+import { toHex } from '../base/bytes.js'
+import type { Sha256 } from '../protocol/codec/statements.js'
+import type { ViewLinkDocument } from '../protocol/codec/view-links.js'
+import type { Height } from '../protocol/types/index.js'
+import type { LightClient } from './light-client.js'
+import { type Question, type Requests, readJson } from './requests.js'
+import { atLeast, fileAnswer, readStateAnswer, unproven, type VerifiedState } from './state-answer.js'
+import type { StateFile } from './state-file.js'
+
+/** Reads that one replica answers, at a given height or above. */
+
+/** Options of a read. */
+export interface ReadOptions {
+  /** The read reflects at least the block of this height. The replica waits for it for a few seconds. */
+  readonly minHeight?: Height
+  /**
+   * The read reflects every write that was acknowledged to anyone before it began, even if f replicas lie. It needs the
+   * addresses of a quorum of voters, and otherwise fails with `client/no-quorum`. A query's result or refusal is also
+   * confirmed by f + 1 replicas.
+   */
+  readonly fresh?: boolean
+}
+
+export const withMinHeight = (path: string, least: Height): string =>
+  least === 0 ? path : `${path}?minHeight=${least}`
+
+const statePath = (key: string, least: Height): string => withMinHeight(`/v1/state/${encodeURIComponent(key)}`, least)
+
+export async function readQuery(requests: Requests, path: string, question: Question, least: Height): Promise<unknown> {
+  const read = (text: string): unknown => readJson(text).value
+  const round = await requests.whileBusy(() => requests.askAll(withMinHeight(path, least), question, read))
+  if ('attempts' in round) throw requests.errorOf(round.attempts)
+  return round.value
+}
+
+export function readState(
+  requests: Requests,
+  light: LightClient,
+  sha256: Sha256,
+  key: string,
+  least: Height,
+): Promise<VerifiedState> {
+  return requests.ask(statePath(key, least), {}, (text) => {
+    const { height, value } = atLeast(least, readStateAnswer(light, sha256, key, readJson(text)))
+    return { height, value }
+  })
+}
+
+export async function fetchStateFile(
+  requests: Requests,
+  light: LightClient,
+  sha256: Sha256,
+  key: string,
+  least: Height,
+): Promise<string> {
+  const read = (text: string) => atLeast(least, fileAnswer(light, sha256, key, readJson(text))).document
+  const answer = await requests.ask(statePath(key, least), {}, read)
+  const { view = 0 } = (answer.certificate ?? {}) as { view?: number }
+  const views = await linksTo(requests, view)
+  const file: StateFile = { format: 'etalon-state-1', network: toHex(light.networkId), key, answer, views }
+  return `${JSON.stringify(file)}\n`
+}
+
+/** Returns the links from the genesis view to another view. */
+async function linksTo(requests: Requests, view: number): Promise<readonly ViewLinkDocument[]> {
+  const links: ViewLinkDocument[] = []
+  while (links.length < view) {
+    const page = await requests.ask(`/v1/views?after=${links.length}`, {}, (text) => {
+      const { links: found } = readJson(text) as { links: readonly ViewLinkDocument[] }
+      if (found.length === 0) throw unproven(`no link to view ${links.length + 1}`)
+      return found
+    })
+    links.push(...page)
+  }
+  return links.slice(0, view)
+}
