@@ -6,7 +6,7 @@ import { BUILT_IN_CONTRACTS } from '../dist/src/contracts/index.js'
 /** Members of a D-SI quantity that are decimal numbers. `etalon.values` has the same list. */
 const DECIMALS = new Set(['value', 'uncertainty', 'coverageFactor', 'coverageProbability'])
 const SIMPLE = { string: 'str', integer: 'int', boolean: 'bool', null: 'None' }
-const RESERVED = /^(and|as|class|confirmed|def|del|for|from|global|if|import|in|is|lambda|not|or|pass|self|with)$/
+const RESERVED = /^(and|as|class|confirmed|def|del|for|fresh|from|global|if|import|in|is|lambda|not|or|pass|self|with)$/
 
 const quoted = JSON.stringify
 const titled = (name) => name.replace(/(?:^|-)(.)/g, (_, letter) => letter.toUpperCase())
@@ -62,12 +62,12 @@ function callOf(contract, { name, summary, args }, isQuery, definitions) {
   const parameters = members.map(
     ({ member, type, isRequired }) => `${snake(member)}: ${type}${isRequired ? '' : ' | None = None'}`,
   )
-  if (isQuery) parameters.push('confirmed: bool = False')
+  if (isQuery) parameters.push('confirmed: bool = False', 'fresh: bool = False')
   const given = `_given({${members.map(({ member }) => `${quoted(member)}: ${snake(member)}`).join(', ')}})`
   const call = `${quoted(contract)}, ${quoted(name)}, ${given}`
   return `    def ${snake(name)}(${['self', ...(parameters.length > 0 ? ['*'] : []), ...parameters].join(', ')}) -> ${isQuery ? 'Answered' : 'Submitted'}:
         ""${quoted(summary)}""
-        return ${isQuery ? `self._query(${call}, confirmed)` : `self._submit(${call})`}
+        return ${isQuery ? `self._read(${call}, confirmed, fresh)` : `self._submit(${call})`}
 `
 }
 
@@ -99,9 +99,17 @@ def _given(args: dict[str, Any]) -> dict[str, Any]:
 
 
 class _Calls(Generic[Submitted, Answered]):
-    def __init__(self, submit: Callable[[str, str, dict[str, Any]], Submitted], query: Callable[[str, str, dict[str, Any], bool], Answered]) -> None:
+    def __init__(self, submit: Callable[[str, str, dict[str, Any]], Submitted], query: Callable[[str, str, dict[str, Any], bool], Answered], fresh_query: Callable[[str, str, dict[str, Any]], Answered] | None = None) -> None:
         self._submit = submit
         self._query = query
+        self._fresh_query = fresh_query
+
+    def _read(self, contract: str, query: str, args: dict[str, Any], confirmed: bool, fresh: bool) -> Answered:
+        if not fresh:
+            return self._query(contract, query, args, confirmed)
+        if self._fresh_query is None:
+            raise TypeError("a fresh read needs the argument fresh_query of the constructor")
+        return self._fresh_query(contract, query, args)
 
 
 ${classes.join('\n\n')}
@@ -109,6 +117,6 @@ ${classes.join('\n\n')}
 class BuiltInContracts(Generic[Submitted, Answered]):
     """One attribute for each built-in contract."""
 
-    def __init__(self, submit: Callable[[str, str, dict[str, Any]], Submitted], query: Callable[[str, str, dict[str, Any], bool], Answered]) -> None:
-${contracts.map(({ name }) => `        self.${name} = ${titled(name)}(submit, query)\n`).join('')}`
+    def __init__(self, submit: Callable[[str, str, dict[str, Any]], Submitted], query: Callable[[str, str, dict[str, Any], bool], Answered], fresh_query: Callable[[str, str, dict[str, Any]], Answered] | None = None) -> None:
+${contracts.map(({ name }) => `        self.${name} = ${titled(name)}(submit, query, fresh_query)\n`).join('')}`
 }

@@ -12,7 +12,7 @@ from typing import Any, cast
 import httpx
 
 from ._connections import Connections
-from ._steps import Answer, Ask, Request, Sleep, Steps, T, printable
+from ._steps import Answer, Ask, Request, Sleep, Steps, T, Wait, printable
 
 ANSWER_BYTES_MAX = 256 * 2**20
 """Size of an answer. A larger one counts as none."""
@@ -133,9 +133,14 @@ class Driver:
             while True:
                 if isinstance(step, Sleep):
                     time.sleep(step.seconds)
-                step = steps.send([] if isinstance(step, Sleep) else self._ask(step))
+                elif isinstance(step, Wait):
+                    step.future.result()
+                step = steps.send(self._ask(step) if isinstance(step, Ask) else [])
         except StopIteration as end:
             return cast(T, end.value)
+        finally:
+            # After an interruption, this releases the reads that wait for these steps.
+            steps.close()
 
     def _ask(self, step: Ask) -> list[Answer]:
         arrived: queue.SimpleQueue[Answer | Exception] = queue.SimpleQueue()
@@ -183,9 +188,13 @@ class AsyncDriver:
             while True:
                 if isinstance(step, Sleep):
                     await asyncio.sleep(step.seconds)
-                step = steps.send([] if isinstance(step, Sleep) else await self._ask(step))
+                elif isinstance(step, Wait):
+                    await asyncio.shield(asyncio.wrap_future(step.future))
+                step = steps.send(await self._ask(step) if isinstance(step, Ask) else [])
         except StopIteration as end:
             return cast(T, end.value)
+        finally:
+            steps.close()
 
     async def _ask(self, step: Ask) -> list[Answer]:
         arrived: asyncio.Queue[Answer | Exception | None] = asyncio.Queue()

@@ -4,12 +4,13 @@ import json
 import logging
 import re
 import time
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import replace
 from typing import Any
 from urllib.parse import quote
 
-from ._replicas import BUSY_ROUNDS_MAX, TRANSIENT, Replicas, most_telling, unproven
+from ._fresh import RETRY_SECONDS
+from ._replicas import BUSY, BUSY_ROUNDS_MAX, TRANSIENT, Replicas, most_telling, unproven
 from ._steps import Answer, Sleep, Steps
 from .errors import EtalonError
 from .values import to_json, with_decimals
@@ -52,11 +53,12 @@ class Reads:
 
         return self._replicas.proven(answer, verify)
 
-    def receipt(self, transaction: str) -> Steps[Receipt]:
+    def receipt(self, transaction: str, min_height: int = 0) -> Steps[Receipt]:
         transaction = transaction.strip().lower()
         if not re.fullmatch("[0-9a-f]{64}", transaction):
             raise EtalonError("api/invalid-request", "the id of a transaction has 64 hexadecimal characters")
-        return self._replicas.first(f"/v1/transactions/{transaction}", lambda it: self.receipt_in(it, transaction))
+        path = f"/v1/transactions/{transaction}{_from(min_height)}"
+        return self._replicas.first(path, lambda it: self.receipt_in(it, transaction))
 
     def block(self, height: int, *, wait: bool = False) -> Steps[Block]:
         def verify(answer: Answer) -> Block:
@@ -146,15 +148,8 @@ class Reads:
             raise EtalonError("client/no-quorum", f"a confirmed query needs {replicas.witnesses} addresses")
 
         def confirmed(answers: list[Answer]) -> Answer | None:
-            alike: dict[tuple[str, str], list[Answer]] = {}
-            for answer in _of_voters(answers):
-                error = _query_error(answer, min_height)
-                if error is None:
-                    value = json.dumps(answer.document["value"], sort_keys=True, default=float)
-                    alike.setdefault(("value", value), []).append(answer)
-                elif error.code not in TRANSIENT:
-                    alike.setdefault(("error", error.code), []).append(answer)
-            return next((it[0] for it in alike.values() if len(it) >= replicas.witnesses), None)
+            groups = _alike(answers, min_height, lambda error: error.code)
+            return next((it[0] for it in groups if len(it) >= replicas.witnesses), None)
 
         path = _query_path(contract, query, min_height)
         # Correct replicas differ while one of them is a block ahead.
@@ -167,8 +162,53 @@ class Reads:
                 if all(it.stale for it in answers if not it.code):
                     replicas.warn_stale(answer)
                 return with_decimals(answer.document["value"])
-        told = ", ".join(f"{it.url}: {_summary(it)}" for it in answers)
-        raise EtalonError("client/no-quorum", f"no {replicas.witnesses} replicas gave the same answer ({told})")
+        raise _no_agreement(answers, replicas.witnesses)
+
+    def fresh_query(self, contract: str, query: str, args: Mapping[str, object] | None, height: int) -> Steps[Any]:
+        """Like `confirmed_query` at a certified height. It asks until the timeout while the state is changing."""
+        replicas, body, path = self._replicas, encode_arguments(args), _query_path(contract, query, height)
+        end, needed = time.monotonic() + replicas.timeout, replicas.witnesses
+
+        def groups_of(answers: list[Answer]) -> list[list[Answer]]:
+            # A refusal tells as much about the state as a result, so it must be equal word for word.
+            finished = [it for it in answers if it.code != "read/overtaken"]
+            return _alike(finished, height, lambda it: repr((it.code, it.message, it.remedy)))
+
+        def is_enough(answers: list[Answer]) -> bool:
+            # 2f + 1 answers include f + 1 correct ones, so a silent replica need not delay the next attempt.
+            sizes = [len(it) for it in groups_of(answers)]
+            return max(sizes, default=0) >= needed or sum(sizes) >= 2 * needed - 1
+
+        while True:
+            answers = yield from replicas.ask(replicas.urls, path, body, is_enough)
+            groups = groups_of(answers)
+            if (answer := next((it[0] for it in groups if len(it) >= needed), None)) is not None:
+                if answer.error is not None:
+                    raise answer.error
+                return with_decimals(answer.document["value"])
+            pauses = [it.retry_after for it in answers if it.code in {*BUSY, "read/overtaken"}]
+            pauses += [RETRY_SECONDS] if len(groups) > 1 else []
+            if not pauses or time.monotonic() + min(pauses) >= end:
+                raise _no_agreement(answers, needed)
+            yield Sleep(min(pauses))
+
+
+def _alike(answers: list[Answer], min_height: int, text_of: Callable[[EtalonError], str]) -> list[list[Answer]]:
+    """Groups the voters' results and refusals of a query. Refusals with the same text are alike."""
+    groups: dict[tuple[str, str], list[Answer]] = {}
+    for answer in _of_voters(answers):
+        error = _query_error(answer, min_height)
+        if error is None:
+            value = json.dumps(answer.document["value"], sort_keys=True, default=float)
+            groups.setdefault(("value", value), []).append(answer)
+        elif error.code not in TRANSIENT:
+            groups.setdefault(("error", text_of(error)), []).append(answer)
+    return list(groups.values())
+
+
+def _no_agreement(answers: list[Answer], needed: int) -> EtalonError:
+    told = ", ".join(f"{it.url}: {_summary(it)}" for it in answers)
+    return EtalonError("client/no-quorum", f"no {needed} replicas gave the same answer ({told})")
 
 
 def _of_voters(answers: list[Answer]) -> list[Answer]:

@@ -2,6 +2,7 @@
 
 import json
 from collections.abc import Callable, Generator, Mapping, Sequence
+from concurrent.futures import Future
 from dataclasses import dataclass, field
 from decimal import Decimal
 from functools import cached_property
@@ -107,4 +108,11 @@ class Sleep:
     seconds: float
 
 
-Steps = Generator[Ask | Sleep, list[Answer], T]
+@dataclass(frozen=True)
+class Wait:
+    """Waits for the work of another thread or task."""
+
+    future: Future[Any]
+
+
+Steps = Generator[Ask | Sleep | Wait, list[Answer], T]

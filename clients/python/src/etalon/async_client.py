@@ -1,6 +1,7 @@
 """The client for asyncio."""
 
 from collections.abc import AsyncIterator, Coroutine, Mapping, Sequence
+from functools import partial
 from typing import Any
 
 import httpx
@@ -29,7 +30,7 @@ class AsyncClient(BuiltInContracts[Coroutine[Any, Any, Receipt], Coroutine[Any, 
         http: httpx.AsyncClient | None = None,
         connections: int | None = None,
     ) -> None:
-        super().__init__(self.submit, self._run_query)
+        super().__init__(self.submit, self._run_query, partial(self.query, fresh=True))
         self._core = Core(genesis, urls, identity, timeout, valid_for)
         self._driver = AsyncDriver(self._core.urls, http, connections)
 
@@ -69,22 +70,33 @@ class AsyncClient(BuiltInContracts[Coroutine[Any, Any, Receipt], Coroutine[Any, 
         steps = self._core.programs.measure(system, version, raw_data, salt, signed, height, timeout)
         return await self._driver.run(steps)
 
-    async def receipt(self, transaction: str) -> Receipt:
-        return await self._driver.run(self._core.reads.receipt(transaction))
+    async def receipt(self, transaction: str, *, fresh: bool = False) -> Receipt:
+        return await self._driver.run(self._core.receipt(transaction, fresh))
 
-    async def state(self, key: str, *, min_height: int = 0) -> State:
-        return await self._driver.run(self._core.reads.state(key, self._core.floor(min_height)))
+    async def state(self, key: str, *, min_height: int = 0, fresh: bool = False) -> State:
+        return await self._driver.run(self._core.state(key, min_height, fresh))
 
     async def query(
-        self, contract: str, query: str, args: Mapping[str, object] | None = None, *, min_height: int = 0
+        self,
+        contract: str,
+        query: str,
+        args: Mapping[str, object] | None = None,
+        *,
+        min_height: int = 0,
+        fresh: bool = False,
     ) -> Any:
-        return await self._driver.run(self._core.reads.query(contract, query, args, self._core.floor(min_height)))
+        return await self._driver.run(self._core.query(contract, query, args, min_height, confirmed=False, fresh=fresh))
 
     async def confirmed_query(
-        self, contract: str, query: str, args: Mapping[str, object] | None = None, *, min_height: int = 0
+        self,
+        contract: str,
+        query: str,
+        args: Mapping[str, object] | None = None,
+        *,
+        min_height: int = 0,
+        fresh: bool = False,
     ) -> Any:
-        steps = self._core.reads.confirmed_query(contract, query, args, self._core.floor(min_height))
-        return await self._driver.run(steps)
+        return await self._driver.run(self._core.query(contract, query, args, min_height, confirmed=True, fresh=fresh))
 
     async def _run_query(self, contract: str, query: str, args: Mapping[str, object], confirmed: bool) -> Any:
         return await (self.confirmed_query if confirmed else self.query)(contract, query, args)

@@ -1,6 +1,7 @@
 """The blocking client. `AsyncClient` has the same methods, and runs the same steps."""
 
 from collections.abc import Iterator, Mapping, Sequence
+from functools import partial
 from typing import Any
 
 import httpx
@@ -34,7 +35,7 @@ class Client(BuiltInContracts[Receipt, Any]):
         http: httpx.Client | None = None,
         connections: int | None = None,
     ) -> None:
-        super().__init__(self.submit, self._run_query)
+        super().__init__(self.submit, self._run_query, partial(self.query, fresh=True))
         self._core = Core(genesis, urls, identity, timeout, valid_for)
         self._driver = Driver(self._core.urls, http, connections)
 
@@ -92,24 +93,41 @@ class Client(BuiltInContracts[Receipt, Any]):
         steps = self._core.programs.measure(system, version, raw_data, salt, signed, height, timeout)
         return self._driver.run(steps)
 
-    def receipt(self, transaction: str) -> Receipt:
+    def receipt(self, transaction: str, *, fresh: bool = False) -> Receipt:
         """Returns the receipt for an id. The error `transaction/unknown` does not prove that there is none."""
-        return self._driver.run(self._core.reads.receipt(transaction))
+        return self._driver.run(self._core.receipt(transaction, fresh))
 
-    def state(self, key: str, *, min_height: int = 0) -> State:
+    def state(self, key: str, *, min_height: int = 0, fresh: bool = False) -> State:
         """Returns the proven value of a key, or its proven absence. Its `file` verifies offline."""
-        return self._driver.run(self._core.reads.state(key, self._core.floor(min_height)))
+        return self._driver.run(self._core.state(key, min_height, fresh))
 
-    def query(self, contract: str, query: str, args: Mapping[str, object] | None = None, *, min_height: int = 0) -> Any:
-        """Returns the result of a query. It is the word of one replica."""
-        return self._driver.run(self._core.reads.query(contract, query, args, self._core.floor(min_height)))
+    def query(
+        self,
+        contract: str,
+        query: str,
+        args: Mapping[str, object] | None = None,
+        *,
+        min_height: int = 0,
+        fresh: bool = False,
+    ) -> Any:
+        """Returns the result of a query. It is the word of one replica, unless it is `fresh`.
+
+        A `fresh` read sees every write that was acknowledged to anyone before it began, even if f replicas lie. It
+        needs the addresses of a quorum of voters, and otherwise raises `client/no-quorum`.
+        """
+        return self._driver.run(self._core.query(contract, query, args, min_height, confirmed=False, fresh=fresh))
 
     def confirmed_query(
-        self, contract: str, query: str, args: Mapping[str, object] | None = None, *, min_height: int = 0
+        self,
+        contract: str,
+        query: str,
+        args: Mapping[str, object] | None = None,
+        *,
+        min_height: int = 0,
+        fresh: bool = False,
     ) -> Any:
         """Returns the result that f + 1 replicas give alike."""
-        steps = self._core.reads.confirmed_query(contract, query, args, self._core.floor(min_height))
-        return self._driver.run(steps)
+        return self._driver.run(self._core.query(contract, query, args, min_height, confirmed=True, fresh=fresh))
 
     def _run_query(self, contract: str, query: str, args: Mapping[str, object], confirmed: bool) -> Any:
         return (self.confirmed_query if confirmed else self.query)(contract, query, args)

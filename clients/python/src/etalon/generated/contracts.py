@@ -117,9 +117,17 @@ def _given(args: dict[str, Any]) -> dict[str, Any]:
 
 
 class _Calls(Generic[Submitted, Answered]):
-    def __init__(self, submit: Callable[[str, str, dict[str, Any]], Submitted], query: Callable[[str, str, dict[str, Any], bool], Answered]) -> None:
+    def __init__(self, submit: Callable[[str, str, dict[str, Any]], Submitted], query: Callable[[str, str, dict[str, Any], bool], Answered], fresh_query: Callable[[str, str, dict[str, Any]], Answered] | None = None) -> None:
         self._submit = submit
         self._query = query
+        self._fresh_query = fresh_query
+
+    def _read(self, contract: str, query: str, args: dict[str, Any], confirmed: bool, fresh: bool) -> Answered:
+        if not fresh:
+            return self._query(contract, query, args, confirmed)
+        if self._fresh_query is None:
+            raise TypeError("a fresh read needs the argument fresh_query of the constructor")
+        return self._fresh_query(contract, query, args)
 
 
 class Fuel(_Calls[Submitted, Answered]):
@@ -185,53 +193,53 @@ class Fuel(_Calls[Submitted, Answered]):
         """Records an inspection of a listed station, optionally with its own date. Only periods that begin later count, and an earlier accusation stays visible."""
         return self._submit("fuel", "inspectStation", _given({"station": station, "passed": passed, "note": note, "dateMs": date_ms}))
 
-    def verdict(self, *, dispenser: str, confirmed: bool = False) -> Answered:
+    def verdict(self, *, dispenser: str, confirmed: bool = False, fresh: bool = False) -> Answered:
         """The verdict on a dispenser with its evidence, its last inspection, and the analysis."""
-        return self._query("fuel", "verdict", _given({"dispenser": dispenser}), confirmed)
+        return self._read("fuel", "verdict", _given({"dispenser": dispenser}), confirmed, fresh)
 
-    def ranking(self, *, region: str, limit: int | None = None, confirmed: bool = False) -> Answered:
+    def ranking(self, *, region: str, limit: int | None = None, confirmed: bool = False, fresh: bool = False) -> Answered:
         """A region's dispensers by inspection priority, least likely to conform first."""
-        return self._query("fuel", "ranking", _given({"region": region, "limit": limit}), confirmed)
+        return self._read("fuel", "ranking", _given({"region": region, "limit": limit}), confirmed, fresh)
 
-    def dispenser(self, *, dispenser: str, confirmed: bool = False) -> Answered:
+    def dispenser(self, *, dispenser: str, confirmed: bool = False, fresh: bool = False) -> Answered:
         """A dispenser: its station, pulser, status, last inspection, and number of counted readings."""
-        return self._query("fuel", "dispenser", _given({"dispenser": dispenser}), confirmed)
+        return self._read("fuel", "dispenser", _given({"dispenser": dispenser}), confirmed, fresh)
 
-    def vehicle(self, *, vehicle: str, confirmed: bool = False) -> Answered:
+    def vehicle(self, *, vehicle: str, confirmed: bool = False, fresh: bool = False) -> Answered:
         """A vehicle: its organization, tank, sensor, key, and the sequence number of its last refuel."""
-        return self._query("fuel", "vehicle", _given({"vehicle": vehicle}), confirmed)
+        return self._read("fuel", "vehicle", _given({"vehicle": vehicle}), confirmed, fresh)
 
-    def station(self, *, station: str, confirmed: bool = False) -> Answered:
+    def station(self, *, station: str, confirmed: bool = False, fresh: bool = False) -> Answered:
         """A station and its dispensers."""
-        return self._query("fuel", "station", _given({"station": station}), confirmed)
+        return self._read("fuel", "station", _given({"station": station}), confirmed, fresh)
 
-    def refuel(self, *, commitment: str, confirmed: bool = False) -> Answered:
+    def refuel(self, *, commitment: str, confirmed: bool = False, fresh: bool = False) -> Answered:
         """An unsettled refuel. For a settled one, see the fuel/refuelled event in the receipt of its reveal."""
-        return self._query("fuel", "refuel", _given({"commitment": commitment}), confirmed)
+        return self._read("fuel", "refuel", _given({"commitment": commitment}), confirmed, fresh)
 
-    def region(self, *, region: str, confirmed: bool = False) -> Answered:
+    def region(self, *, region: str, confirmed: bool = False, fresh: bool = False) -> Answered:
         """A region: its country, number of dispensers, and last analysis."""
-        return self._query("fuel", "region", _given({"region": region}), confirmed)
+        return self._read("fuel", "region", _given({"region": region}), confirmed, fresh)
 
-    def parameters(self, *, confirmed: bool = False) -> Answered:
+    def parameters(self, *, confirmed: bool = False, fresh: bool = False) -> Answered:
         """The current settings, including each country's limits."""
-        return self._query("fuel", "parameters", _given({}), confirmed)
+        return self._read("fuel", "parameters", _given({}), confirmed, fresh)
 
-    def station_ranking(self, *, region: str, time_ms: int, limit: int | None = None, place: str | None = None, confirmed: bool = False) -> Answered:
+    def station_ranking(self, *, region: str, time_ms: int, limit: int | None = None, place: str | None = None, confirmed: bool = False, fresh: bool = False) -> Answered:
         """A region's listed stations by inspection priority, optionally filtered by city or area."""
-        return self._query("fuel", "stationRanking", _given({"region": region, "timeMs": time_ms, "limit": limit, "place": place}), confirmed)
+        return self._read("fuel", "stationRanking", _given({"region": region, "timeMs": time_ms, "limit": limit, "place": place}), confirmed, fresh)
 
-    def station_verdict(self, *, station: str, time_ms: int, confirmed: bool = False) -> Answered:
+    def station_verdict(self, *, station: str, time_ms: int, confirmed: bool = False, fresh: bool = False) -> Answered:
         """The verdict on a listed station, with the result of each organization, the last inspection and a former owner."""
-        return self._query("fuel", "stationVerdict", _given({"station": station, "timeMs": time_ms}), confirmed)
+        return self._read("fuel", "stationVerdict", _given({"station": station, "timeMs": time_ms}), confirmed, fresh)
 
-    def listed_stations(self, *, region: str, after: str | None = None, confirmed: bool = False) -> Answered:
+    def listed_stations(self, *, region: str, after: str | None = None, confirmed: bool = False, fresh: bool = False) -> Answered:
         """The next page of a region's listed stations. An empty page marks the end."""
-        return self._query("fuel", "listedStations", _given({"region": region, "after": after}), confirmed)
+        return self._read("fuel", "listedStations", _given({"region": region, "after": after}), confirmed, fresh)
 
-    def survey(self, *, organization: str, survey: str, confirmed: bool = False) -> Answered:
+    def survey(self, *, organization: str, survey: str, confirmed: bool = False, fresh: bool = False) -> Answered:
         """A fleet's report: its period, how much of it has arrived, and the hash of its results."""
-        return self._query("fuel", "survey", _given({"organization": organization, "survey": survey}), confirmed)
+        return self._read("fuel", "survey", _given({"organization": organization, "survey": survey}), confirmed, fresh)
 
 
 class Governance(_Calls[Submitted, Answered]):
@@ -265,49 +273,49 @@ class Governance(_Calls[Submitted, Answered]):
         """Uploads one part of a file of code, which `code` names by its SHA-256. The last part completes the file."""
         return self._submit("governance", "upload", _given({"code": code, "part": part, "parts": parts, "text": text}))
 
-    def view(self, *, id: int | None = None, confirmed: bool = False) -> Answered:
+    def view(self, *, id: int | None = None, confirmed: bool = False, fresh: bool = False) -> Answered:
         """One view with its replicas, proposal bounds and first height. Defaults to the newest."""
-        return self._query("governance", "view", _given({"id": id}), confirmed)
+        return self._read("governance", "view", _given({"id": id}), confirmed, fresh)
 
-    def views(self, *, limit: int | None = None, after: int | None = None, confirmed: bool = False) -> Answered:
+    def views(self, *, limit: int | None = None, after: int | None = None, confirmed: bool = False, fresh: bool = False) -> Answered:
         """Views in ascending order. `after` is the last id of the previous page."""
-        return self._query("governance", "views", _given({"limit": limit, "after": after}), confirmed)
+        return self._read("governance", "views", _given({"limit": limit, "after": after}), confirmed, fresh)
 
-    def proposal(self, *, id: int, confirmed: bool = False) -> Answered:
+    def proposal(self, *, id: int, confirmed: bool = False, fresh: bool = False) -> Answered:
         """One proposal with its votes."""
-        return self._query("governance", "proposal", _given({"id": id}), confirmed)
+        return self._read("governance", "proposal", _given({"id": id}), confirmed, fresh)
 
-    def proposals(self, *, limit: int | None = None, after: int | None = None, confirmed: bool = False) -> Answered:
+    def proposals(self, *, limit: int | None = None, after: int | None = None, confirmed: bool = False, fresh: bool = False) -> Answered:
         """Proposals in ascending order, including closed ones. `after` is the last id of the previous page."""
-        return self._query("governance", "proposals", _given({"limit": limit, "after": after}), confirmed)
+        return self._read("governance", "proposals", _given({"limit": limit, "after": after}), confirmed, fresh)
 
-    def candidates(self, *, confirmed: bool = False) -> Answered:
+    def candidates(self, *, confirmed: bool = False, fresh: bool = False) -> Answered:
         """Replicas that open proposals would add or rekey. Members already let them fetch blocks."""
-        return self._query("governance", "candidates", _given({}), confirmed)
+        return self._read("governance", "candidates", _given({}), confirmed, fresh)
 
-    def parameters(self, *, contract: str, confirmed: bool = False) -> Answered:
+    def parameters(self, *, contract: str, confirmed: bool = False, fresh: bool = False) -> Answered:
         """A contract's approved settings, with their proposal; null if the defaults apply."""
-        return self._query("governance", "parameters", _given({"contract": contract}), confirmed)
+        return self._read("governance", "parameters", _given({"contract": contract}), confirmed, fresh)
 
-    def versions(self, *, contract: str, confirmed: bool = False) -> Answered:
+    def versions(self, *, contract: str, confirmed: bool = False, fresh: bool = False) -> Answered:
         """Approved versions of a contract, each with its first height. Empty if the initial version is in force."""
-        return self._query("governance", "versions", _given({"contract": contract}), confirmed)
+        return self._read("governance", "versions", _given({"contract": contract}), confirmed, fresh)
 
-    def audit(self, *, limit: int | None = None, after: int | None = None, confirmed: bool = False) -> Answered:
+    def audit(self, *, limit: int | None = None, after: int | None = None, confirmed: bool = False, fresh: bool = False) -> Answered:
         """Changes to permissions and settings, in chronological order. `after` is the last index of the previous page."""
-        return self._query("governance", "audit", _given({"limit": limit, "after": after}), confirmed)
+        return self._read("governance", "audit", _given({"limit": limit, "after": after}), confirmed, fresh)
 
-    def code(self, *, code: str, confirmed: bool = False) -> Answered:
+    def code(self, *, code: str, confirmed: bool = False, fresh: bool = False) -> Answered:
         """The text of an uploaded code file. Compare its SHA-256 with the hash."""
-        return self._query("governance", "code", _given({"code": code}), confirmed)
+        return self._read("governance", "code", _given({"code": code}), confirmed, fresh)
 
-    def deployments(self, *, contract: str, confirmed: bool = False) -> Answered:
+    def deployments(self, *, contract: str, confirmed: bool = False, fresh: bool = False) -> Answered:
         """The decisions to deploy or retire code under a name, oldest first."""
-        return self._query("governance", "deployments", _given({"contract": contract}), confirmed)
+        return self._read("governance", "deployments", _given({"contract": contract}), confirmed, fresh)
 
-    def observers(self, *, confirmed: bool = False) -> Answered:
+    def observers(self, *, confirmed: bool = False, fresh: bool = False) -> Answered:
         """Replicas that receive the ledger and never vote, in order of admission."""
-        return self._query("governance", "observers", _given({}), confirmed)
+        return self._read("governance", "observers", _given({}), confirmed, fresh)
 
 
 class Identity(_Calls[Submitted, Answered]):
@@ -325,29 +333,29 @@ class Identity(_Calls[Submitted, Answered]):
         """Replaces a member's key. Admins can do this for anyone in their organization, other members only for themselves. The old key is retired permanently."""
         return self._submit("identity", "rotate", _given({"name": name, "keyType": key_type, "publicKey": public_key}))
 
-    def organization(self, *, id: str, confirmed: bool = False) -> Answered:
+    def organization(self, *, id: str, confirmed: bool = False, fresh: bool = False) -> Answered:
         """One organization with its roles."""
-        return self._query("identity", "organization", _given({"id": id}), confirmed)
+        return self._read("identity", "organization", _given({"id": id}), confirmed, fresh)
 
-    def organizations(self, *, limit: int | None = None, after: str | None = None, confirmed: bool = False) -> Answered:
+    def organizations(self, *, limit: int | None = None, after: str | None = None, confirmed: bool = False, fresh: bool = False) -> Answered:
         """Organizations sorted by id. `after` is the last id of the previous page."""
-        return self._query("identity", "organizations", _given({"limit": limit, "after": after}), confirmed)
+        return self._read("identity", "organizations", _given({"limit": limit, "after": after}), confirmed, fresh)
 
-    def member(self, *, organization: str, name: str, confirmed: bool = False) -> Answered:
+    def member(self, *, organization: str, name: str, confirmed: bool = False, fresh: bool = False) -> Answered:
         """One member of an organization."""
-        return self._query("identity", "member", _given({"organization": organization, "name": name}), confirmed)
+        return self._read("identity", "member", _given({"organization": organization, "name": name}), confirmed, fresh)
 
-    def members(self, *, organization: str, limit: int | None = None, after: str | None = None, confirmed: bool = False) -> Answered:
+    def members(self, *, organization: str, limit: int | None = None, after: str | None = None, confirmed: bool = False, fresh: bool = False) -> Answered:
         """An organization's members sorted by name, including retired ones."""
-        return self._query("identity", "members", _given({"organization": organization, "limit": limit, "after": after}), confirmed)
+        return self._read("identity", "members", _given({"organization": organization, "limit": limit, "after": after}), confirmed, fresh)
 
-    def did(self, *, id: str, limit: int | None = None, after: str | None = None, confirmed: bool = False) -> Answered:
+    def did(self, *, id: str, limit: int | None = None, after: str | None = None, confirmed: bool = False, fresh: bool = False) -> Answered:
         """Resolves the DID of an organization or member. Returns its document with the current keys, and whether it is deactivated. If there are more keys, pass `next` as `after` to get the next page."""
-        return self._query("identity", "did", _given({"id": id, "limit": limit, "after": after}), confirmed)
+        return self._read("identity", "did", _given({"id": id, "limit": limit, "after": after}), confirmed, fresh)
 
-    def audit(self, *, limit: int | None = None, after: int | None = None, confirmed: bool = False) -> Answered:
+    def audit(self, *, limit: int | None = None, after: int | None = None, confirmed: bool = False, fresh: bool = False) -> Answered:
         """Changes to permissions and settings, in chronological order. `after` is the last index of the previous page."""
-        return self._query("identity", "audit", _given({"limit": limit, "after": after}), confirmed)
+        return self._read("identity", "audit", _given({"limit": limit, "after": after}), confirmed, fresh)
 
 
 class Logbook(_Calls[Submitted, Answered]):
@@ -369,25 +377,25 @@ class Logbook(_Calls[Submitted, Answered]):
         """Revokes a digital calibration certificate, giving a reason."""
         return self._submit("logbook", "revokeDcc", _given({"identifier": identifier, "organization": organization, "reason": reason}))
 
-    def subjects(self, *, limit: int | None = None, after: str | None = None, confirmed: bool = False) -> Answered:
+    def subjects(self, *, limit: int | None = None, after: str | None = None, confirmed: bool = False, fresh: bool = False) -> Answered:
         """Subjects of listed entries in ascending order, each with its entry count and latest entry."""
-        return self._query("logbook", "subjects", _given({"limit": limit, "after": after}), confirmed)
+        return self._read("logbook", "subjects", _given({"limit": limit, "after": after}), confirmed, fresh)
 
-    def categories(self, *, limit: int | None = None, after: str | None = None, confirmed: bool = False) -> Answered:
+    def categories(self, *, limit: int | None = None, after: str | None = None, confirmed: bool = False, fresh: bool = False) -> Answered:
         """Categories of listed entries in ascending order, each with its entry count and latest entry."""
-        return self._query("logbook", "categories", _given({"limit": limit, "after": after}), confirmed)
+        return self._read("logbook", "categories", _given({"limit": limit, "after": after}), confirmed, fresh)
 
-    def dcc(self, *, identifier: str, organization: str | None = None, hash: str | None = None, confirmed: bool = False) -> Answered:
+    def dcc(self, *, identifier: str, organization: str | None = None, hash: str | None = None, confirmed: bool = False, fresh: bool = False) -> Answered:
         """Digital calibration certificates with this identifier, one per registering organization, and the file's status: valid, superseded, revoked, altered or unknown."""
-        return self._query("logbook", "dcc", _given({"identifier": identifier, "organization": organization, "hash": hash}), confirmed)
+        return self._read("logbook", "dcc", _given({"identifier": identifier, "organization": organization, "hash": hash}), confirmed, fresh)
 
-    def dcc_by_hash(self, *, hash: str, confirmed: bool = False) -> Answered:
+    def dcc_by_hash(self, *, hash: str, confirmed: bool = False, fresh: bool = False) -> Answered:
         """The certificates with this file: identifiers and the organizations that registered them."""
-        return self._query("logbook", "dccByHash", _given({"hash": hash}), confirmed)
+        return self._read("logbook", "dccByHash", _given({"hash": hash}), confirmed, fresh)
 
-    def dccs(self, *, limit: int | None = None, organization: str | None = None, after: str | None = None, confirmed: bool = False) -> Answered:
+    def dccs(self, *, limit: int | None = None, organization: str | None = None, after: str | None = None, confirmed: bool = False, fresh: bool = False) -> Answered:
         """Certificates sorted by organization and identifier. `after` is the last identifier of the previous page if `organization` is given, otherwise ORGANIZATION/IDENTIFIER."""
-        return self._query("logbook", "dccs", _given({"limit": limit, "organization": organization, "after": after}), confirmed)
+        return self._read("logbook", "dccs", _given({"limit": limit, "organization": organization, "after": after}), confirmed, fresh)
 
 
 class Measuring(_Calls[Submitted, Answered]):
@@ -449,37 +457,37 @@ class Measuring(_Calls[Submitted, Answered]):
         """Records a program's result that voters have attested, or an attempt with a version that is not in force."""
         return self._submit("measuring", "measureAttested", _given({"system": system, "version": version, "inputHash": input_hash, "signed": signed, "attested": attested}))
 
-    def algorithms(self, *, confirmed: bool = False) -> Answered:
+    def algorithms(self, *, confirmed: bool = False, fresh: bool = False) -> Answered:
         """This release's algorithms and their code hashes."""
-        return self._query("measuring", "algorithms", _given({}), confirmed)
+        return self._read("measuring", "algorithms", _given({}), confirmed, fresh)
 
-    def version(self, *, software: str, version: str, confirmed: bool = False) -> Answered:
+    def version(self, *, software: str, version: str, confirmed: bool = False, fresh: bool = False) -> Answered:
         """One software version."""
-        return self._query("measuring", "version", _given({"software": software, "version": version}), confirmed)
+        return self._read("measuring", "version", _given({"software": software, "version": version}), confirmed, fresh)
 
-    def versions(self, *, software: str, limit: int | None = None, after: str | None = None, confirmed: bool = False) -> Answered:
+    def versions(self, *, software: str, limit: int | None = None, after: str | None = None, confirmed: bool = False, fresh: bool = False) -> Answered:
         """The software's versions, sorted by name."""
-        return self._query("measuring", "versions", _given({"software": software, "limit": limit, "after": after}), confirmed)
+        return self._read("measuring", "versions", _given({"software": software, "limit": limit, "after": after}), confirmed, fresh)
 
-    def system(self, *, system: str, confirmed: bool = False) -> Answered:
+    def system(self, *, system: str, confirmed: bool = False, fresh: bool = False) -> Answered:
         """A measuring system and the end of its event log."""
-        return self._query("measuring", "system", _given({"system": system}), confirmed)
+        return self._read("measuring", "system", _given({"system": system}), confirmed, fresh)
 
-    def systems(self, *, limit: int | None = None, after: str | None = None, confirmed: bool = False) -> Answered:
+    def systems(self, *, limit: int | None = None, after: str | None = None, confirmed: bool = False, fresh: bool = False) -> Answered:
         """Measuring systems sorted by name."""
-        return self._query("measuring", "systems", _given({"limit": limit, "after": after}), confirmed)
+        return self._read("measuring", "systems", _given({"limit": limit, "after": after}), confirmed, fresh)
 
-    def identify(self, *, system: str, height: int, confirmed: bool = False) -> Answered:
+    def identify(self, *, system: str, height: int, confirmed: bool = False, fresh: bool = False) -> Answered:
         """A system's software: versions, hashes, approvals, and which version may be used at a given height."""
-        return self._query("measuring", "identify", _given({"system": system, "height": height}), confirmed)
+        return self._read("measuring", "identify", _given({"system": system, "height": height}), confirmed, fresh)
 
-    def reevaluate(self, *, software: str, version: str, inputs: MeasuringReevaluateInputs, input_hash: str, finding_hash: str, confirmed: bool = False) -> Answered:
+    def reevaluate(self, *, software: str, version: str, inputs: MeasuringReevaluateInputs, input_hash: str, finding_hash: str, confirmed: bool = False, fresh: bool = False) -> Answered:
         """Recomputes an earlier result from its raw data, using the original version."""
-        return self._query("measuring", "reevaluate", _given({"software": software, "version": version, "inputs": inputs, "inputHash": input_hash, "findingHash": finding_hash}), confirmed)
+        return self._read("measuring", "reevaluate", _given({"software": software, "version": version, "inputs": inputs, "inputHash": input_hash, "findingHash": finding_hash}), confirmed, fresh)
 
-    def code(self, *, code: str, confirmed: bool = False) -> Answered:
+    def code(self, *, code: str, confirmed: bool = False, fresh: bool = False) -> Answered:
         """The text of an uploaded algorithm. Compare its SHA-256 with the hash."""
-        return self._query("measuring", "code", _given({"code": code}), confirmed)
+        return self._read("measuring", "code", _given({"code": code}), confirmed, fresh)
 
 
 class Pki(_Calls[Submitted, Answered]):
@@ -577,53 +585,53 @@ class Pki(_Calls[Submitted, Answered]):
         """Corrects when a key came into use, in the calling organization's endorsement. The latest time among all endorsements applies."""
         return self._submit("pki", "correctEndorsement", _given({"instrument": instrument, "key": key, "sinceMs": since_ms, "reason": reason}))
 
-    def instrument(self, *, instrument: str, confirmed: bool = False) -> Answered:
+    def instrument(self, *, instrument: str, confirmed: bool = False, fresh: bool = False) -> Answered:
         """An instrument with its history and its keys, their status and last counters."""
-        return self._query("pki", "instrument", _given({"instrument": instrument}), confirmed)
+        return self._read("pki", "instrument", _given({"instrument": instrument}), confirmed, fresh)
 
-    def instruments(self, *, limit: int | None = None, after: str | None = None, confirmed: bool = False) -> Answered:
+    def instruments(self, *, limit: int | None = None, after: str | None = None, confirmed: bool = False, fresh: bool = False) -> Answered:
         """Instruments sorted by id, with their status. `after` is the last id of the previous page."""
-        return self._query("pki", "instruments", _given({"limit": limit, "after": after}), confirmed)
+        return self._read("pki", "instruments", _given({"limit": limit, "after": after}), confirmed, fresh)
 
-    def key_owner(self, *, public_key: str, curve: Literal["p256", "p384", "p521", "secp256k1", "brainpoolP256r1", "brainpoolP384r1", "brainpoolP512r1", "secp192r1", "secp192k1", "ed25519"] | None = None, confirmed: bool = False) -> Answered:
+    def key_owner(self, *, public_key: str, curve: Literal["p256", "p384", "p521", "secp256k1", "brainpoolP256r1", "brainpoolP384r1", "brainpoolP512r1", "secp192r1", "secp192k1", "ed25519"] | None = None, confirmed: bool = False, fresh: bool = False) -> Answered:
         """The instrument that owns a public key, given in any supported form."""
-        return self._query("pki", "keyOwner", _given({"publicKey": public_key, "curve": curve}), confirmed)
+        return self._read("pki", "keyOwner", _given({"publicKey": public_key, "curve": curve}), confirmed, fresh)
 
-    def type_approval(self, *, approval: str, confirmed: bool = False) -> Answered:
+    def type_approval(self, *, approval: str, confirmed: bool = False, fresh: bool = False) -> Answered:
         """A type approval."""
-        return self._query("pki", "typeApproval", _given({"approval": approval}), confirmed)
+        return self._read("pki", "typeApproval", _given({"approval": approval}), confirmed, fresh)
 
-    def status_at(self, *, instrument: str, key: int | None = None, time_ms: int, known_at_height: int | None = None, confirmed: bool = False) -> Answered:
+    def status_at(self, *, instrument: str, key: int | None = None, time_ms: int, known_at_height: int | None = None, confirmed: bool = False, fresh: bool = False) -> Answered:
         """Whether a key was entitled to sign at a given time, as known now or at a given height."""
-        return self._query("pki", "statusAt", _given({"instrument": instrument, "key": key, "timeMs": time_ms, "knownAtHeight": known_at_height}), confirmed)
+        return self._read("pki", "statusAt", _given({"instrument": instrument, "key": key, "timeMs": time_ms, "knownAtHeight": known_at_height}), confirmed, fresh)
 
-    def verify(self, *, instrument: str, key: int | None = None, format: Literal["etalon-1", "etalon-2", "fabpki", "ocmf", "jws", "alfen", "pcdf", "sml", "mennekes", "signed-meter-value"] | None = None, message: str, signature: str | None = None, counter: int | None = None, time_ms: int | None = None, clock: Literal["unknown", "informative", "relative", "synchronized"] | None = None, known_at_height: int | None = None, confirmed: bool = False) -> Answered:
+    def verify(self, *, instrument: str, key: int | None = None, format: Literal["etalon-1", "etalon-2", "fabpki", "ocmf", "jws", "alfen", "pcdf", "sml", "mennekes", "signed-meter-value"] | None = None, message: str, signature: str | None = None, counter: int | None = None, time_ms: int | None = None, clock: Literal["unknown", "informative", "relative", "synchronized"] | None = None, known_at_height: int | None = None, confirmed: bool = False, fresh: bool = False) -> Answered:
         """Verifies a signed record. Returns separate cryptographic, legal and quality verdicts."""
-        return self._query("pki", "verify", _given({"instrument": instrument, "key": key, "format": format, "message": message, "signature": signature, "counter": counter, "timeMs": time_ms, "clock": clock, "knownAtHeight": known_at_height}), confirmed)
+        return self._read("pki", "verify", _given({"instrument": instrument, "key": key, "format": format, "message": message, "signature": signature, "counter": counter, "timeMs": time_ms, "clock": clock, "knownAtHeight": known_at_height}), confirmed, fresh)
 
-    def anchored_root(self, *, organization: str, root: str, confirmed: bool = False) -> Answered:
+    def anchored_root(self, *, organization: str, root: str, confirmed: bool = False, fresh: bool = False) -> Answered:
         """The transaction in which an organization anchored a root with `anchorRecords`, or null if there is none."""
-        return self._query("pki", "anchoredRoot", _given({"organization": organization, "root": root}), confirmed)
+        return self._read("pki", "anchoredRoot", _given({"organization": organization, "root": root}), confirmed, fresh)
 
-    def look_up(self, *, instruments: Sequence[str], confirmed: bool = False) -> Answered:
+    def look_up(self, *, instruments: Sequence[str], confirmed: bool = False, fresh: bool = False) -> Answered:
         """The records of several instruments in the given order, with null for unregistered ones. The list stops at the first record that does not fit in the response."""
-        return self._query("pki", "lookUp", _given({"instruments": instruments}), confirmed)
+        return self._read("pki", "lookUp", _given({"instruments": instruments}), confirmed, fresh)
 
-    def directory(self, *, after: str | None = None, confirmed: bool = False) -> Answered:
+    def directory(self, *, after: str | None = None, confirmed: bool = False, fresh: bool = False) -> Answered:
         """Instrument records after the id `after`, in ascending order, as many as fit in one response. An empty list marks the end."""
-        return self._query("pki", "directory", _given({"after": after}), confirmed)
+        return self._read("pki", "directory", _given({"after": after}), confirmed, fresh)
 
-    def by_serial(self, *, serial: str, limit: int | None = None, after: str | None = None, confirmed: bool = False) -> Answered:
+    def by_serial(self, *, serial: str, limit: int | None = None, after: str | None = None, confirmed: bool = False, fresh: bool = False) -> Answered:
         """Instruments with exactly this serial number, in the format of the `instruments` query."""
-        return self._query("pki", "bySerial", _given({"serial": serial, "limit": limit, "after": after}), confirmed)
+        return self._read("pki", "bySerial", _given({"serial": serial, "limit": limit, "after": after}), confirmed, fresh)
 
-    def archives(self, *, after: str | None = None, limit: int | None = None, confirmed: bool = False) -> Answered:
+    def archives(self, *, after: str | None = None, limit: int | None = None, confirmed: bool = False, fresh: bool = False) -> Answered:
         """Each organization's current archive with its latest closing, starting after the name `after`."""
-        return self._query("pki", "archives", _given({"after": after, "limit": limit}), confirmed)
+        return self._read("pki", "archives", _given({"after": after, "limit": limit}), confirmed, fresh)
 
-    def archive(self, *, organization: str, archive: int, confirmed: bool = False) -> Answered:
+    def archive(self, *, organization: str, archive: int, confirmed: bool = False, fresh: bool = False) -> Answered:
         """An organization's archive by number, even if it has ended, or null if there is none."""
-        return self._query("pki", "archive", _given({"organization": organization, "archive": archive}), confirmed)
+        return self._read("pki", "archive", _given({"organization": organization, "archive": archive}), confirmed, fresh)
 
 
 class Privacy(_Calls[Submitted, Answered]):
@@ -661,47 +669,47 @@ class Privacy(_Calls[Submitted, Answered]):
         """States that the caller has destroyed its key to a document. The document is erased once all holders have done so."""
         return self._submit("privacy", "destroyKey", _given({"document": document}))
 
-    def key(self, *, key: str, confirmed: bool = False) -> Answered:
+    def key(self, *, key: str, confirmed: bool = False, fresh: bool = False) -> Answered:
         """A public Paillier key."""
-        return self._query("privacy", "key", _given({"key": key}), confirmed)
+        return self._read("privacy", "key", _given({"key": key}), confirmed, fresh)
 
-    def keys(self, *, limit: int | None = None, after: str | None = None, confirmed: bool = False) -> Answered:
+    def keys(self, *, limit: int | None = None, after: str | None = None, confirmed: bool = False, fresh: bool = False) -> Answered:
         """Public Paillier keys sorted by name."""
-        return self._query("privacy", "keys", _given({"limit": limit, "after": after}), confirmed)
+        return self._read("privacy", "keys", _given({"limit": limit, "after": after}), confirmed, fresh)
 
-    def cohort(self, *, cohort: str, confirmed: bool = False) -> Answered:
+    def cohort(self, *, cohort: str, confirmed: bool = False, fresh: bool = False) -> Answered:
         """A cohort: its size, the product of its ciphertexts, and its sum if published."""
-        return self._query("privacy", "cohort", _given({"cohort": cohort}), confirmed)
+        return self._read("privacy", "cohort", _given({"cohort": cohort}), confirmed, fresh)
 
-    def cohorts(self, *, limit: int | None = None, after: str | None = None, confirmed: bool = False) -> Answered:
+    def cohorts(self, *, limit: int | None = None, after: str | None = None, confirmed: bool = False, fresh: bool = False) -> Answered:
         """Cohorts sorted by name."""
-        return self._query("privacy", "cohorts", _given({"limit": limit, "after": after}), confirmed)
+        return self._read("privacy", "cohorts", _given({"limit": limit, "after": after}), confirmed, fresh)
 
-    def contribution(self, *, cohort: str, meter: str, confirmed: bool = False) -> Answered:
+    def contribution(self, *, cohort: str, meter: str, confirmed: bool = False, fresh: bool = False) -> Answered:
         """A meter's contribution to a cohort with its ciphertext hash, or null."""
-        return self._query("privacy", "contribution", _given({"cohort": cohort, "meter": meter}), confirmed)
+        return self._read("privacy", "contribution", _given({"cohort": cohort, "meter": meter}), confirmed, fresh)
 
-    def recipient(self, *, organization: str, member: str, confirmed: bool = False) -> Answered:
+    def recipient(self, *, organization: str, member: str, confirmed: bool = False, fresh: bool = False) -> Answered:
         """A member's encryption key."""
-        return self._query("privacy", "recipient", _given({"organization": organization, "member": member}), confirmed)
+        return self._read("privacy", "recipient", _given({"organization": organization, "member": member}), confirmed, fresh)
 
-    def document(self, *, document: str, confirmed: bool = False) -> Answered:
+    def document(self, *, document: str, confirmed: bool = False, fresh: bool = False) -> Answered:
         """The public data of a confidential document, and whether it is erased."""
-        return self._query("privacy", "document", _given({"document": document}), confirmed)
+        return self._read("privacy", "document", _given({"document": document}), confirmed, fresh)
 
-    def documents(self, *, limit: int | None = None, after: str | None = None, confirmed: bool = False) -> Answered:
+    def documents(self, *, limit: int | None = None, after: str | None = None, confirmed: bool = False, fresh: bool = False) -> Answered:
         """Confidential documents sorted by name."""
-        return self._query("privacy", "documents", _given({"limit": limit, "after": after}), confirmed)
+        return self._read("privacy", "documents", _given({"limit": limit, "after": after}), confirmed, fresh)
 
 
 class BuiltInContracts(Generic[Submitted, Answered]):
     """One attribute for each built-in contract."""
 
-    def __init__(self, submit: Callable[[str, str, dict[str, Any]], Submitted], query: Callable[[str, str, dict[str, Any], bool], Answered]) -> None:
-        self.fuel = Fuel(submit, query)
-        self.governance = Governance(submit, query)
-        self.identity = Identity(submit, query)
-        self.logbook = Logbook(submit, query)
-        self.measuring = Measuring(submit, query)
-        self.pki = Pki(submit, query)
-        self.privacy = Privacy(submit, query)
+    def __init__(self, submit: Callable[[str, str, dict[str, Any]], Submitted], query: Callable[[str, str, dict[str, Any], bool], Answered], fresh_query: Callable[[str, str, dict[str, Any]], Answered] | None = None) -> None:
+        self.fuel = Fuel(submit, query, fresh_query)
+        self.governance = Governance(submit, query, fresh_query)
+        self.identity = Identity(submit, query, fresh_query)
+        self.logbook = Logbook(submit, query, fresh_query)
+        self.measuring = Measuring(submit, query, fresh_query)
+        self.pki = Pki(submit, query, fresh_query)
+        self.privacy = Privacy(submit, query, fresh_query)
