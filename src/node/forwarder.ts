@@ -1,11 +1,12 @@
 import { setMaxListeners } from 'node:events'
-import { confirmedRefusal, errorOf, type FailedAttempt, mayHaveArrived, wasAnswered } from '../client/attempts.js'
+import { confirmedRefusal, type FailedAttempt } from '../client/attempts.js'
 import { busyMs, waitToRetry } from '../client/busy-retry.js'
 import { LightClient } from '../client/light-client.js'
 import { Requests } from '../client/requests.js'
 import { quorumOf } from '../consensus/index.js'
 import type { Transaction } from '../protocol/types/index.js'
 import type { Forwarder, ForwardingTarget, Refusal, ReplicaContext, ReplicaModules } from '../replica/index.js'
+import { RETRY_MS, refusalOf } from './forwarding-refusal.js'
 import { silence, VoterLink } from './voter-link.js'
 import { forwardingProblem, VoterReach } from './voter-reach.js'
 
@@ -14,8 +15,9 @@ import { forwardingProblem, VoterReach } from './voter-reach.js'
  * @limit ms: It also sends the transaction to the next voter.
  */
 export const FORWARD_WAIT_MS_MAX = 2_500
-/** Shortest pause before a transaction is tried again, ms. */
-const RETRY_MS = 500
+
+/** What went wrong at one voter, or nothing if it has proven that the transaction is final. */
+type Attempt = FailedAttempt | undefined
 
 type ForwarderModules = Pick<ReplicaModules, 'clock' | 'counters' | 'logger'>
 
@@ -37,6 +39,83 @@ export class VoterForwarder implements Forwarder {
     this.#light = new LightClient(context.genesis, context.suite)
     this.#reach = new VoterReach(modules.logger)
     this.#requests = this.#connect(urls)
+  }
+
+  /** Resolves to nothing once the transaction is final or no longer awaited. */
+  async forward(transaction: Transaction, settles: boolean, isAwaited: () => boolean): Promise<Refusal | undefined> {
+    const { clock, counters } = this.#modules
+    const send = (url: string) => this.#send(url, transaction, settles)
+    const earlier: FailedAttempt[] = []
+    counters.add('forwarded')
+    while (isAwaited()) {
+      const needed = Math.min(this.#witnesses, this.targets.length)
+      const last = await this.#askInTurn(send, needed, isAwaited)
+      if (last === undefined) break
+      // A faulty voter can claim to be busy and keep the transaction, so the client must not hear that it was refused.
+      const askedMs = needed > 1 ? busyMs(last, needed) : undefined
+      if (askedMs === undefined) return this.#refuse(last, earlier, needed)
+      earlier.push(...last)
+      await waitToRetry(askedMs, { clock, pauseMsMin: RETRY_MS, pauseMsMax: FORWARD_WAIT_MS_MAX })
+    }
+    return undefined
+  }
+
+  /** Tries each voter once. Resolves to the failed attempts, or to nothing if no more are needed. */
+  async #askInTurn(
+    send: (url: string) => Promise<Attempt>,
+    needed: number,
+    isAwaited: () => boolean,
+  ): Promise<readonly FailedAttempt[] | undefined> {
+    const failed: FailedAttempt[] = []
+    const answers: Promise<Attempt>[] = []
+    for (const url of this.#requests.urls) {
+      const answer = send(url)
+      answers.push(answer)
+      const attempt = await this.#orSilence(url, answer)
+      if (attempt === undefined) {
+        this.#requests.prefer(url, failed)
+        return undefined
+      }
+      if (!isAwaited()) return undefined
+      failed.push(attempt)
+      if (confirmedRefusal(failed, needed) !== undefined) {
+        const unhelpful = failed.filter(({ elsewhere }) => elsewhere)
+        this.#requests.prefer(url, unhelpful)
+        return failed
+      }
+    }
+    // Voters that are only slow may still order it.
+    const late = await Promise.all(answers)
+    return late.every((it) => it !== undefined) && isAwaited() ? late : undefined
+  }
+
+  /** Stops waiting for a slow voter, without withdrawing the transaction. */
+  #orSilence(url: string, answer: Promise<Attempt>): Promise<Attempt> {
+    return new Promise((resolve) => {
+      const cancel = this.#modules.clock.after(FORWARD_WAIT_MS_MAX, () => resolve(silence(url)))
+      void answer.then(resolve).then(cancel)
+    })
+  }
+
+  async #send(url: string, transaction: Transaction, settles: boolean): Promise<Attempt> {
+    // A reload may have removed the address during this round.
+    const link = this.#links.get(url)
+    const attempt = link === undefined ? silence(url) : await link.send(transaction, settles)
+    if (!this.#closing.signal.aborted) this.#reach.noteAttempt(url, attempt)
+    return attempt
+  }
+
+  #refuse(last: readonly FailedAttempt[], earlier: readonly FailedAttempt[], needed: number): Refusal {
+    const refusal = refusalOf({ last, earlier, needed, witnesses: this.#witnesses, problem: this.problem })
+    // Voters can send any code, so their refusals share one counter.
+    const isPassedOn = refusal.code === confirmedRefusal(last, needed)?.code
+    this.#modules.counters.add(`forwarding-failed.${isPassedOn ? 'refused' : refusal.code}`)
+    return { kind: 'refused', ...refusal }
+  }
+
+  /** f + 1. The light client learns of a view only from a receipt, so its count may be old. */
+  get #witnesses(): number {
+    return quorumOf(this.#context.views.current.members.size).join
   }
 
   get targets(): readonly ForwardingTarget[] {
@@ -72,97 +151,9 @@ export class VoterForwarder implements Forwarder {
     return requests
   }
 
-  async forward(transaction: Transaction, settles: boolean, isAwaited: () => boolean): Promise<Refusal | undefined> {
-    const { clock } = this.#requests
-    const earlier: FailedAttempt[] = []
-    this.#modules.counters.add('forwarded')
-    while (isAwaited()) {
-      const needed = Math.min(this.#witnesses, this.targets.length)
-      const attempts = await this.#askInTurn(transaction, settles, isAwaited, needed)
-      if (attempts === undefined) return undefined
-      // A faulty voter can claim to be busy and keep the transaction, so the client must not hear that it was refused.
-      const retryMs = needed > 1 ? busyMs(attempts, needed) : undefined
-      if (retryMs === undefined) return this.#refusalOf(attempts, earlier, needed)
-      earlier.push(...attempts)
-      await waitToRetry(retryMs, { clock, pauseMsMin: RETRY_MS, pauseMsMax: FORWARD_WAIT_MS_MAX })
-    }
-    return undefined
-  }
-
-  /** Resolves to the failed attempts, or to nothing if the transaction is final or no longer awaited. */
-  async #askInTurn(
-    transaction: Transaction,
-    settles: boolean,
-    isAwaited: () => boolean,
-    needed: number,
-  ): Promise<readonly FailedAttempt[] | undefined> {
-    const { urls, clock } = this.#requests
-    const attempts: FailedAttempt[] = []
-    const answers: Promise<FailedAttempt | undefined>[] = []
-    for (const url of urls) {
-      const answer = this.#send(url, transaction, settles)
-      answers.push(answer)
-      const attempt = await new Promise<FailedAttempt | undefined>((resolve) => {
-        const cancel = clock.after(FORWARD_WAIT_MS_MAX, () => resolve(silence(url)))
-        void answer.then(resolve).then(cancel)
-      })
-      if (attempt === undefined) this.#requests.prefer(url, attempts)
-      if (attempt === undefined || !isAwaited()) return undefined
-      attempts.push(attempt)
-      if (confirmedRefusal(attempts, needed) !== undefined) {
-        this.#requests.prefer(
-          url,
-          attempts.filter(({ elsewhere }) => elsewhere),
-        )
-        return attempts
-      }
-    }
-    // Voters that are only slow may still order it.
-    const late = await Promise.all(answers)
-    return late.every((it) => it !== undefined) && isAwaited() ? late : undefined
-  }
-
   /** Closes all connections. The replica must have stopped. */
   close(): void {
     this.#closing.abort()
     for (const link of this.#links.values()) link.close()
-  }
-
-  /** f + 1. The light client learns of a view only from a receipt, so its count may be old. */
-  get #witnesses(): number {
-    return quorumOf(this.#context.views.current.members.size).join
-  }
-
-  /** @param earlier the attempts of rounds in which a voter was busy */
-  #refusalOf(attempts: readonly FailedAttempt[], earlier: readonly FailedAttempt[], needed: number): Refusal {
-    const confirmed = confirmedRefusal(attempts, needed)
-    const { code, message } = confirmed ?? errorOf(attempts)
-    const refusal = (code: string, detail: string, retryAfterMs?: number): Refusal => {
-      this.#modules.counters.add(`forwarding-failed.${code === confirmed?.code ? 'refused' : code}`)
-      return { kind: 'refused', code, detail, ...(retryAfterMs === undefined ? {} : { retryAfterMs }) }
-    }
-    const answered = attempts.filter(wasAnswered)
-    if (![...earlier, ...attempts].some(mayHaveArrived)) {
-      if (confirmed !== undefined) {
-        const { retryAfterMs } = attempts.find(({ error }) => error === confirmed) ?? {}
-        return { ...refusal(code, message, retryAfterMs), unconfirmed: needed < this.#witnesses }
-      }
-      const retryMs = busyMs(attempts)
-      if (retryMs !== undefined) return refusal('replica/busy', "this observer's voters are busy", retryMs)
-      // A faulty voter can keep a transaction that it turns away, unless it is the only one and so must be trusted.
-      if (needed === 1 || answered.length + earlier.length === 0) {
-        const why = this.problem ?? message
-        return refusal('replica/following', `no voter accepted it from this observer: ${why}`, RETRY_MS)
-      }
-    }
-    return refusal('transaction/outcome-unknown', `a voter may have accepted it; last result: ${code}: ${message}`)
-  }
-
-  async #send(url: string, transaction: Transaction, settles: boolean): Promise<FailedAttempt | undefined> {
-    // A reload may have removed the address during this round.
-    const link = this.#links.get(url)
-    const attempt = link === undefined ? silence(url) : await link.send(transaction, settles)
-    if (!this.#closing.signal.aborted) this.#reach.noteAttempt(url, attempt)
-    return attempt
   }
 }

@@ -1,0 +1,45 @@
+import { confirmedRefusal, errorOf, type FailedAttempt, mayHaveArrived, wasAnswered } from '../client/attempts.js'
+import { busyMs } from '../client/busy-retry.js'
+import type { Refusal } from '../replica/index.js'
+
+/** Shortest pause before a forwarded transaction is tried again, ms. */
+export const RETRY_MS = 500
+
+/** What the voters made of a transaction that did not become final. */
+export interface FailedForwarding {
+  /** The attempts of the last round. */
+  readonly last: readonly FailedAttempt[]
+  /** The attempts of the rounds before, in which a voter was busy. */
+  readonly earlier: readonly FailedAttempt[]
+  /** Equal refusals that end the forwarding: f + 1, or one from each voter if the observer knows fewer. */
+  readonly needed: number
+  /** f + 1. */
+  readonly witnesses: number
+  /** Why no voter can be reached, if that is known. */
+  readonly problem: string | undefined
+}
+
+/** Decides what an observer tells its client. It reports a refusal only if no voter can still order the transaction. */
+export function refusalOf({ last, earlier, needed, witnesses, problem }: FailedForwarding): Omit<Refusal, 'kind'> {
+  const confirmed = confirmedRefusal(last, needed)
+  const { code, message } = confirmed ?? errorOf(last)
+  const detail = `a voter may have accepted it; last result: ${code}: ${message}`
+  const unknown = { code: 'transaction/outcome-unknown', detail }
+  if ([...earlier, ...last].some(mayHaveArrived)) return unknown
+
+  if (confirmed !== undefined) {
+    const { retryAfterMs } = last.find(({ error }) => error === confirmed) ?? {}
+    const wait = retryAfterMs === undefined ? {} : { retryAfterMs }
+    return { code, detail: message, ...wait, unconfirmed: needed < witnesses }
+  }
+
+  const retryAfterMs = busyMs(last)
+  if (retryAfterMs !== undefined)
+    return { code: 'replica/busy', detail: "this observer's voters are busy", retryAfterMs }
+
+  // A faulty voter can keep a transaction that it turns away, unless it is the only one and so must be trusted.
+  const wasSeen = earlier.length > 0 || last.some(wasAnswered)
+  if (wasSeen && needed !== 1) return unknown
+  const why = `no voter accepted it from this observer: ${problem ?? message}`
+  return { code: 'replica/following', detail: why, retryAfterMs: RETRY_MS }
+}
