@@ -322,3 +322,20 @@ def test_uses_the_time_of_the_network_despite_a_wrong_clock_and_a_liar(network, 
         return httpx.Response(200, json={"timeMs": 5}) if replica == 0 and request.url.path == "/v1/status" else None
 
     assert network.client(lie).logbook.append(**note()).status == "done"
+
+
+def test_a_call_that_is_sent_again_is_overtaken_unless_its_receipt_is_awaited(network):
+    refused, overtaken = threading.Event(), threading.Event()
+
+    def busy(_, request):
+        if is_submission(request) and b"first call" in request.content and not overtaken.is_set():
+            refused.set()
+            return problem("replica/busy", 429, retryAfterMs=20)
+
+    client = network.client(busy, urls=network.urls[:1])
+    with ThreadPoolExecutor(1) as pool:
+        first = pool.submit(client.logbook.append, **note(payload="first call"))
+        assert refused.wait(60)
+        second = client.logbook.append(**note())
+        overtaken.set()
+        assert second.height < first.result().height < client.logbook.append(**note()).height
