@@ -5,6 +5,8 @@ const UNUSED_METHODS =
 const UNUSED_MODULES = /\/protobufjs\/src\/(rpc|util\/aspromise|util\/eventemitter|util\/float)\.js$/
 /** Only the conversion to and from JSON objects needs these, and the codec is generated without it. */
 const UNUSED_BASE64 = /^base64\.(?:encode|test) = function.*?^\};$/gms
+/** Only required fields raise this error, and proto3 has none. */
+const UNUSED_ERROR = /^util\.(?:newError|ProtocolError) = .*$/gm
 /** The reader always discards unknown fields, so the generated code that keeps and writes them never runs. */
 const KEEPING_UNKNOWN = /^ *if \(!reader\.discardUnknown\) \{\n.*\n.*\n *\}\n/gm
 const WRITING_UNKNOWN = /^ *if \(message\.\$unknowns != null .*\n *for .*\n *writer\.raw\(.*\n/gm
@@ -17,6 +19,7 @@ export const leanProtobuf = {
   transform(code, id) {
     if (/\/protobufjs\/src\/(reader|writer)\.js$/.test(id)) return code.replace(UNUSED_METHODS, '')
     if (id.endsWith('/protobufjs/src/util/base64.js')) return code.replace(UNUSED_BASE64, '')
+    if (id.endsWith('/protobufjs/src/util/minimal.js')) return code.replace(UNUSED_ERROR, '')
     if (id.endsWith('/codec/generated/wire.js')) return code.replace(KEEPING_UNKNOWN, '').replace(WRITING_UNKNOWN, '')
     return undefined
   },

@@ -94,6 +94,7 @@ export class QuorumReads {
       this.#requests.urls,
       (url, signal) => this.#requests.askOne(url, path, { signal }, read),
       (all) => light.view !== view || newestOf(view, all).replicas.length >= votes,
+      this.#requests.clock,
     )
     // The answers so far may be from before the new view, or from blocks that a recovery has left behind.
     if (light.view !== view) return this.#round(key)

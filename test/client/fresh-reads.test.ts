@@ -163,7 +163,7 @@ describe('while the state changes', () => {
     // Pauses pass at once, and requests have no timeout.
     let nowMs = 0
     const after = (ms: number, callback: () => void) => {
-      if (ms === timeoutMs) return () => undefined
+      if (ms > 50) return () => undefined
       nowMs += ms
       queueMicrotask(callback)
       return () => undefined
@@ -182,6 +182,24 @@ describe('while the state changes', () => {
       message: expect.stringContaining('same answer'),
     })
   })
+})
+
+it('lets a slow replica finish its answer, which keeps the connection, but not for long', async () => {
+  const timers = new Map<() => void, number>()
+  const after = (ms: number, callback: () => void) => {
+    timers.set(callback, ms)
+    return () => void timers.delete(callback)
+  }
+  const signals: (AbortSignal | null | undefined)[] = []
+  const slow: Address = (url, init) => {
+    signals.push(init.signal)
+    return mute(url, init)
+  }
+  const clock = { nowMs: Date.now, monotonicMs: () => 0, after }
+  await member(stand.clientOf(network, [slow, live(1), live(2), live(3)], { clock }), 'admin')
+  expect(signals.map((it) => it?.aborted)).toEqual([false, false])
+  for (const [callback, ms] of timers) if (ms < 1_000) callback()
+  expect(signals.map((it) => it?.aborted)).toEqual([true, true])
 })
 
 it('shares a round among concurrent reads, but none that started before a read', async () => {

@@ -5,6 +5,7 @@ import { pathToFileURL } from 'node:url'
 import { expect, onTestFinished } from 'vitest'
 import { RELEASE } from '../../src/base/release.js'
 import type * as Client from '../../src/client/index.js'
+import { EtalonClient } from '../../src/client/index.js'
 import { BUILT_IN_CONTRACTS } from '../../src/contracts/index.js'
 import type * as Node from '../../src/index.js'
 import type { Releases } from '../../src/replica/status/releases.js'
@@ -94,7 +95,7 @@ async function replace(id: number, release: string): Promise<void> {
 /** A network that a release founds and runs, under a load from the client of that release. */
 async function found(release: string): Promise<void> {
   const { LocalCluster } = await importReleased<typeof Node>(release, 'src/index.js')
-  const { EtalonClient } = await importReleased<typeof Client>(release, 'src/client/index.js')
+  const { EtalonClient: ReleasedClient } = await importReleased<typeof Client>(release, 'src/client/index.js')
   // A short window lets replicas prune early.
   await LocalCluster.prepare({ folder, replicas: 4, organizations: 6, parameters: { dedupWindowMs: 20_000 } })
   const released = { path: pathToFileURL(join(releaseFolder(release), 'dist/bundle/cli/main.js')), args: ['start'] }
@@ -108,9 +109,19 @@ async function found(release: string): Promise<void> {
   expect(genesis.contracts === undefined).toBe(old === '0.1.0')
   const clients = FOUNDERS.map((id) => {
     const urls = [id, ...FOUNDERS.filter((other) => other !== id)].map((it) => processes.url(it))
-    return [organization(id), new EtalonClient({ genesis, urls, identity: processes.identity(id) })]
+    return [organization(id), new ReleasedClient({ genesis, urls, identity: processes.identity(id) })]
   })
   load = new AllContractsLoad(Object.fromEntries(clients), hasSurveys())
+}
+
+/** The client of this build reads freshly from these replicas, whichever release they run. */
+async function expectFreshRead(ids: readonly number[]): Promise<void> {
+  const urls = ids.map((id) => processes.url(id))
+  const client = new EtalonClient({ genesis: processes.cluster.genesis, urls, timeoutMs: 200_000 })
+  const acknowledged = Math.max(...load.acknowledged.map(({ receipt }) => receipt.height))
+  const { height, value } = await client.confirmedQuery('identity', 'organization', { id: 'nmi' }, { fresh: true })
+  expect(value).toMatchObject({ id: 'nmi' })
+  expect(height).toBeGreaterThanOrEqual(acknowledged)
 }
 
 /** Both releases go on serving while a member floods them, and replica 1, which runs this build, throttles it. */
@@ -399,6 +410,8 @@ export async function upgradeFrom(release: string): Promise<void> {
   if (hasCode()) await deployReleasedWeights(release)
   for (const id of [1, 2, 3]) await until(async () => (await status(id)).oldest > 1, `replica ${id} has pruned`)
   await replace(1, RELEASE)
+  await expectFreshRead([0, 2, 3])
+  await expectFreshRead([0, 1, 2])
   await floodFrom(2)
   await replace(2, RELEASE)
   await until(
