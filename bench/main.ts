@@ -266,6 +266,19 @@ program
   })
 
 program
+  .command('embedded')
+  .description('latency of fresh reads against writes, on an embedded node and on a client')
+  .option('--rounds <n>', 'writes, each followed by reads', number(10, 100_000), 500)
+  .option('--against <version>', 'instead: CPU time of ordinary calls and queries, against a commit or checkout')
+  .option('--pairs <n>', 'concurrent runs of both versions', number(1, 20), 5)
+  .action(async ({ rounds, against, pairs }: Readonly<Record<'rounds' | 'pairs', number> & { against?: string }>) => {
+    if (against !== undefined) return printJson(await (await import('./embedded/calls.js')).benchCalls(against, pairs, say))
+    const { inOneProcess, inSeparateProcesses } = await import('./embedded/reads.js')
+    const separate = await inSeparateProcesses(rounds)
+    printJson({ node: process.versions.node, rounds, ...separate, oneProcess: await inOneProcess(rounds) })
+  })
+
+program
   .command('statement')
   .description('time and memory of etalon fuel survey, on an invented statement')
   .option('--rows <n>', 'refuels', number(1_000, 3_000_000), 1_000_000)
