@@ -272,7 +272,8 @@ program
   .option('--against <version>', 'instead: CPU time of ordinary calls and queries, against a commit or checkout')
   .option('--pairs <n>', 'concurrent runs of both versions', number(1, 20), 5)
   .action(async ({ rounds, against, pairs }: Readonly<Record<'rounds' | 'pairs', number> & { against?: string }>) => {
-    if (against !== undefined) return printJson(await (await import('./embedded/calls.js')).benchCalls(against, pairs, say))
+    if (against !== undefined)
+      return printJson(await (await import('./embedded/calls.js')).benchCalls(against, pairs, say))
     const { inOneProcess, inSeparateProcesses } = await import('./embedded/reads.js')
     const separate = await inSeparateProcesses(rounds)
     printJson({ node: process.versions.node, rounds, ...separate, oneProcess: await inOneProcess(rounds) })
