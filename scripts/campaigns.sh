@@ -43,6 +43,11 @@ simulate() {
 
 searches() {
   export ETALON_MUTATIONS="$work/mutations.json"
+  # The linearizability checker is written in Go.
+  if ! command -v go >/dev/null; then
+    micromamba create --yes --quiet --prefix "$work/go" --channel conda-forge go-nocgo >&2
+    PATH="$PATH:$work/go/bin"
+  fi
   step 'searches at their full size'
   node scripts/run.mjs searches
   step 'the Python verifier on the same mutations'

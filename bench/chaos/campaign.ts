@@ -8,6 +8,7 @@ import { type LinkRelay, startLinkRelay } from '../../src/node/link-relay.js'
 import { LocalCluster } from '../../src/node/local-cluster.js'
 import { Load, type LoadTarget, type Seen } from './clients.js'
 import { canMount, dataMiBOf, FAULTS, type Fault, idsOf, mountSmall, NAME_FAULTS, runningIn } from './faults.js'
+import { type Linearizability, LinearizabilityCheck, type Mode } from './linearizability/check.js'
 import { LogPipe } from './log-pipe.js'
 import { nameOf, Zone } from './names.js'
 import { Programs, type Verdict } from './programs.js'
@@ -22,6 +23,8 @@ export interface ChaosOptions {
   readonly names?: boolean
   /** Only the fault with this name. */
   readonly only?: string
+  /** Also runs the key-value example, and checks its history. */
+  readonly linearizability?: Mode
   /** Ends the campaign early. */
   readonly signal: AbortSignal
 }
@@ -40,6 +43,7 @@ export interface ChaosResult extends Omit<Verdict, 'lost'> {
   readonly stuck: number
   /** Longest time without a final transaction, ms, and the fault during which it occurred. */
   readonly longestGap: { readonly ms: number; readonly fault: string }
+  readonly linearizability?: Linearizability
 }
 
 const CLIENTS_EACH = 1
@@ -56,6 +60,16 @@ const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout
 
 /** Runs replica processes under load while faults hit them, one after the other, and checks what clients were told. */
 export async function runChaos(options: ChaosOptions, say: (text: string) => void): Promise<ChaosResult> {
+  const check = options.linearizability && (await LinearizabilityCheck.prepare(options.linearizability))
+  const result = await runNetwork(options, check, say)
+  return check === undefined ? result : { ...result, linearizability: check.verdict() }
+}
+
+async function runNetwork(
+  options: ChaosOptions,
+  check: Setting['check'],
+  say: (text: string) => void,
+): Promise<ChaosResult> {
   const folder = mkdtempSync(join(tmpdir(), 'etalon-chaos-'))
   const log = new LogPipe(folder)
   const cluster = await LocalCluster.prepare({
@@ -64,7 +78,8 @@ export async function runChaos(options: ChaosOptions, say: (text: string) => voi
     observers: options.observers ?? 0,
     linkDelayMs: 0,
     logTo: log.descriptor,
-    program: () => ({ path: new URL('replica.js', import.meta.url), args: ['start'] }),
+    program: () => ({ path: new URL('replica.js', import.meta.url), args: [...(check?.replicaArgs ?? []), 'start'] }),
+    ...(check && { modules: [check.module] }),
     config: { logLevel: 'info', diskFreeBytesMin: DISK_FREE_BYTES_MIN },
   })
   const dataOf = (id: number): string => {
@@ -78,7 +93,7 @@ export async function runChaos(options: ChaosOptions, say: (text: string) => voi
     const zone = options.names ? await Zone.of(cluster) : undefined
     const started = [...(await cluster.start()), ...(await cluster.startObservers())]
     const doors = await Promise.all(started.map(({ url }) => startLinkRelay(Number(new URL(url).port), 0)))
-    return await new Campaign({ cluster, dataOf, dataMiB, doors, log, zone }, options, say).run()
+    return await new Campaign({ cluster, dataOf, dataMiB, doors, log, zone, check }, options, say).run()
   } finally {
     for (const { id } of runningIn(cluster)) cluster.signal(id, 'SIGCONT')
     await cluster.stop('SIGKILL')
@@ -97,6 +112,7 @@ interface Setting {
   readonly doors: readonly LinkRelay[]
   readonly log: LogPipe
   readonly zone: Zone | undefined
+  readonly check: LinearizabilityCheck | undefined
 }
 
 class Campaign {
@@ -135,13 +151,14 @@ class Campaign {
     for (const [name, reason] of Object.entries(missing)) this.#say(`${name}: left out, ${reason}`)
     const faults = chosen.filter(({ name }) => !(name in missing))
     const endMs = performance.now() + minutes * 60_000
+    await this.#setting.check?.startClients(this.#cluster, targetsOf(this.#setting), this.#programs.clockErrorsMs)
     await this.#recovered('start')
     // There are few faults of names, so even the shortest campaign has each of them.
     for (const fault of names ? faults : []) if (!this.#options.signal.aborted) await this.#hit(fault)
     while (faults.length > 0 && performance.now() < endMs && !this.#options.signal.aborted)
       await this.#hit(this.#random.pick(faults))
     this.#load.stop()
-    await this.#programs.stop()
+    await Promise.all([this.#programs.stop(), this.#setting.check?.stopCallers(this.#cluster)])
     const seen = [...this.#load.seen.values()]
     const { divergent } = await compare(runningIn(this.#cluster), RECOVERY_MS_MAX)
     const ledgers = await Promise.all(runningIn(this.#cluster).map(({ url }) => ledgerOf(url)))

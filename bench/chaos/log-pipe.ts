@@ -25,7 +25,7 @@ export class LogPipe {
       const length = this.#isStalled ? 0 : unlessBlocked(() => readSync(this.#own, buffer))
       if (length > 0)
         appendFileSync(join(folder, 'replicas.log'), buffer.toString('utf8', 0, length).replace(/^\n+/, ''))
-    }, READ_MS)
+    }, READ_MS).unref()
   }
 
   /** Stops reading, and leaves no room for another line. */

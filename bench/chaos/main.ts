@@ -3,6 +3,7 @@ import { Command, InvalidArgumentError, Option } from 'commander'
 import { printJson, say, sayError } from '../../src/cli/output.js'
 import { type ChaosOptions, runChaos } from './campaign.js'
 import { FAULTS, NAME_FAULTS } from './faults.js'
+import { MODES } from './linearizability/check.js'
 import { isInNamespaces, rerunInNamespaces } from './names.js'
 import { runStorage, type StorageOptions } from './storage/campaign.js'
 import { EPISODES } from './storage/history.js'
@@ -35,6 +36,14 @@ const program = new Command('npm run chaos --')
   .addOption(
     new Option('--only <fault>', 'only this fault').choices([...FAULTS, ...NAME_FAULTS].map(({ name }) => name)),
   )
+  .addOption(
+    new Option(
+      '--linearizability [mode]',
+      'check the key-value example with Porcupine; needs Go. Only `fresh` should pass',
+    )
+      .choices(MODES)
+      .preset('fresh'),
+  )
   .option('--json', 'the result as one line of JSON')
   .exitOverride()
   .showHelpAfterError()
@@ -49,6 +58,8 @@ const program = new Command('npm run chaos --')
     print(result, json)
     const { ackedLost, divergent, stuck, executedTwice, falseNotExecuted, transactions } = result
     if (ackedLost + divergent + stuck + executedTwice + falseNotExecuted > 0 || transactions === 0) process.exitCode = 1
+    const { linearizability: checked } = result
+    if (checked !== undefined && (checked.verdict !== 'Ok' || checked.completed === 0)) process.exitCode = 1
     if (names && result.longestGap.ms > STALL_MS_MAX) process.exitCode = 1
   })
 

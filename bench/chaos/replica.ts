@@ -14,4 +14,5 @@ const read = (): void => {
 read()
 setInterval(read, READ_MS).unref()
 Date.now = (): number => now() + errorMs
-await import(new URL('../../bundle/cli/main.js', import.meta.url).href)
+const program = process.argv[2] === 'start' ? '../../bundle/cli/main.js' : 'linearizability/replica.js'
+await import(new URL(program, import.meta.url).href)

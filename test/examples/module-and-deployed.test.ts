@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { beforeAll, describe, expect, it } from 'vitest'
 import { bank } from '../../examples/accounts/bank.js'
+import { store } from '../../examples/key-value/store.js'
 import { weightRegistry } from '../../examples/own-contract/contract.js'
 import { weightRegistry11 } from '../../examples/own-contract/upgrade.js'
 import taximeter from '../../examples/taximeter/algorithm.js'
@@ -90,6 +91,17 @@ const EXAMPLES: Readonly<Record<string, { load(path: string): Promise<Example>; 
       { query: 'balance', args: { id: ID } },
     ],
   },
+  'examples/key-value/store.ts': {
+    load: async (path) => ({ module: store, file: await fileOf(path) }),
+    steps: [
+      { by: 'maker', method: 'put', args: { key: ID, value: 'é'.repeat(1_024), leaseMs: 1_000 } },
+      { by: 'maker', method: 'swap', args: { key: ID, value: 'b' }, code: 'store/mismatch' },
+      { by: 'maker', method: 'swap', args: { key: ID, expected: 'é'.repeat(1_024), value: 'è'.repeat(1_024) } },
+      { by: 'maker', method: 'delete', args: { key: ID } },
+      { by: 'maker', method: 'tick', args: {} },
+      { query: 'get', args: { key: ID } },
+    ],
+  },
   'README.md': {
     load: exampleIn,
     steps: [
@@ -131,6 +143,11 @@ it.each(Object.entries(EXAMPLES))('the contract in %s gives the same results bot
   const { module, file } = await example.load(path)
   const { name, methods, queries } = module
   const [trusted, deployed] = [networkWith(module), networkWith(file)]
+  // Deploying takes blocks, and a query may return its height.
+  const addBlock = (network: TestNetwork): number =>
+    network.submit('maker', 'logbook', 'append', { category: 'note', subject: 'block', payload: 'padding' }).height
+  const height = addBlock(deployed)
+  while (addBlock(trusted) < height);
   for (const step of example.steps) {
     if ('query' in step) {
       expect(await deployed.query(name, step.query, step.args)).toEqual(
