@@ -47,10 +47,12 @@ async function changeThenEnroll(changes: readonly object[], voters: readonly num
     if (ledger.tip().header.view !== before) recordings.push(await stand.record(urls[0] ?? '', name))
   })
   await network.changeView(changes, voters)
-  await until(() => network.replicas.every((it) => it?.replica.status().view === view + 1), 'the next view', 10000)
+  await until(() => network.replicas.every((it) => it?.replica.status().view === view + 1), 'the next view')
   spy.mockRestore()
   await stand.enroll(stand.clientOf(network, [live(0)]), name)
-  await network.settled(running())
+  // A removed replica may wait for a call of its own until that expires.
+  await network.settled(replica.context.views.current.view.replicas.map(({ id }) => id))
+  await network.written(running())
   return recordings[0] as Recording
 }
 
