@@ -65,7 +65,8 @@ export async function confirmFresh(
     // So many words include f + 1 correct ones, which differ only while the state changes. A silent replica delays no retry.
     const enough = 2 * witnesses - 1
     const isDecided = (words: readonly Word[]) => agreement(words, witnesses) ?? equalRefusal(words, witnesses)
-    const suffice = (words: readonly Word[]) => isDecided(words) !== undefined || words.filter(isOfState).length >= enough
+    const suffice = (words: readonly Word[]) =>
+      isDecided(words) !== undefined || words.filter(isOfState).length >= enough
     const words = await gather(urls, ask, suffice, requests.clock)
     const decision = isDecided(words)
     if (decision instanceof EtalonError) throw decision
