@@ -1,10 +1,12 @@
-// Generates the static protobuf code from src/protocol/codec/etalon.proto, and the types of the calls of the built-in contracts.
+// Generates the static protobuf code from src/protocol/codec/etalon.proto, the types of the calls of the built-in contracts,
+// and the schemas of the HTTP API's responses.
 // `--check` writes nothing and fails when the committed code is not what the schema gives.
 import { execFileSync } from 'node:child_process'
 import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { contractCalls, contractNames } from './contract-calls.mjs'
+import { responseSchemas } from './response-schemas.mjs'
 
 const root = new URL('..', import.meta.url).pathname
 const wire = join(root, 'src/protocol/codec/generated')
@@ -14,6 +16,7 @@ const FILES = [
   [wire, 'wire.js'],
   [wire, 'wire.d.ts'],
   [join(root, 'src/contracts/generated'), 'calls.ts'],
+  [join(root, 'src/node/api/generated'), 'schemas.ts'],
 ]
 
 const pbjs = (file, ...options) =>
@@ -41,6 +44,7 @@ pbjs('wire.js', '--dts')
 pbjs('wire.js', '--no-comments')
 
 writeFileSync(join(out, 'calls.ts'), formatted('calls.ts', contractCalls(contractNames())))
+writeFileSync(join(out, 'schemas.ts'), responseSchemas())
 
 if (check) {
   const stale = FILES.filter(

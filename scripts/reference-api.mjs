@@ -8,15 +8,15 @@ import { registerRoutes } from '../dist/src/node/api/routes.js'
 
 const HTTP_HEADER = `# HTTP API
 
-Each replica serves this API at the \`api.host\` and \`api.port\` in its [configuration](configuration.md). \`GET /openapi.json\` returns the full description
-with all schemas. JavaScript clients should use \`etalon/client\`, which encodes transactions and verifies proofs ([write a client](../how-to/write-a-client.md)).
+Each replica serves this API at the \`api.host\` and \`api.port\` in its [configuration](configuration.md). \`GET /openapi.json\` returns the full description,
+with the type and meaning of every response field. Later releases may add fields and values, so ignore those that you do not know. JavaScript clients should use \`etalon/client\`, which encodes transactions and verifies proofs ([write a client](../how-to/write-a-client.md)).
 
 - Errors have the content type \`application/problem+json\` and a stable \`code\` ([errors](errors.md)). [Rules for clients](clients.md) says which may be retried.
 - \`authorization: Bearer TOKEN\` identifies a client that the replica vouches for. Signed transactions need no token.
 - Transaction content may name people, so members sign requests for it: \`authorization: Etalon key=PUBLICKEY, type=ed25519, until=MS, signature=HEX\`. The signature covers \`etalon/read/1\`, a zero byte, the 32-byte network id, and the string \`MS PATH\`. MS is network time (\`timeMs\` in the status), and the path is percent-encoded and includes the query. A signature of the path \`/v1/blocks/*/receipts\` is valid for every block.
 - [Reads](../explanation/reads.md) explains who vouches for each route's response.
 - \`/v1/channel\` is a WebSocket that carries many transactions at a time. \`etalon/client\` uses it through \`Channel\`.
-- \`/v1/events\` sends a \`block\` event for each final block. To resume, send the last id as \`Last-Event-ID\`, as browsers do. With \`contract\`, only blocks with that contract's events are sent. Ids without data are sent in between, so a listener need not resume from its last match.
+- \`/v1/events\` sends a \`block\` event for each final block, whose data matches the schema \`BlockEvent\`. To resume, send the last id as \`Last-Event-ID\`, as browsers do. With \`contract\`, only blocks with that contract's events are sent. Ids without data are sent in between, so a listener need not resume from its last match.
 
 Any HTTP client can submit a call as JSON. While \`npm start\` runs:
 

@@ -13,6 +13,9 @@ export * from './client/deprecated/protocol.js'
 export type { AcceptedHeader, HeaderConflict } from './consensus/header-conflict.js'
 export type { ChangedExecution, RequestCause as WishCause } from './consensus/interface.js'
 export type { Phase } from './consensus/state/regency.js'
+export type { Takeover } from './contracts/governance/v2-4/records.js'
+export type { WantedVersion } from './contracts/governance/wanted-versions.js'
+export type { NodeStatus } from './node/api/responses.js'
 export { type NodeConfig, type NodeConfigFile, readConfig } from './node/config/config.js'
 export { loadContracts } from './node/config/contract-modules.js'
 export { createNode, genesisHashOf } from './node/embed.js'
@@ -27,12 +30,20 @@ export type {
   QueryOptions,
   WaitOptions,
 } from './node/embedded/types.js'
-export type { Node, NodeOptions } from './node/interface.js'
+export type { Node, NodeOptions, NodeReplica } from './node/interface.js'
 export { type ClusterOptions, type ClusterReplica, LocalCluster } from './node/local-cluster.js'
 export type { ClusterObserver } from './node/local-observers.js'
 export { createLogger } from './node/monitoring/logger.js'
 export type { LogFields, Logger } from './protocol/ports.js'
-export type { Abstention, HeightRange, HeightRanges, ProposalBounds } from './protocol/types/index.js'
+export type {
+  Abstention,
+  Fractional,
+  HeightRange,
+  HeightRanges,
+  OperatedReplica,
+  ProposalBounds,
+  RoundTrip,
+} from './protocol/types/index.js'
 export type { FinalBlock } from './replica/execution/final-block.js'
 export type {
   AwaitedReplica,
@@ -42,8 +53,8 @@ export type {
   PruneWaitStatus,
 } from './replica/history/history-status.js'
 export type { OnOutcome, Outcome, Refusal, ReplicaInterface, ReplicaStatus, Submitter } from './replica/interface.js'
-export type { ScrubStatus } from './replica/options.js'
 export type { HealthState } from './replica/status/health.js'
 export type { Latency } from './replica/status/latencies.js'
 export type { LeaderChange } from './replica/status/leader-changes.js'
 export type { ForwardingTarget, ObserverStatus, ObserverSummary } from './replica/status/observer-status.js'
+export type * from './replica/status/status-types.js'

@@ -1,4 +1,4 @@
-import type { BlockEvent } from './replica.js'
+import type { BlockEvent } from '../../src/node/api/responses.js'
 import { request } from './request.js'
 
 /**

@@ -1,6 +1,7 @@
 import { useEffect, useRef, useState } from 'preact/hooks'
+import type { BlockEvent, NodeStatus } from '../../src/node/api/responses.js'
 import { streamBlocks } from './block-stream.js'
-import { type BlockEvent, get, type Status } from './replica.js'
+import { get } from './replica.js'
 import { READER } from './session.js'
 import { t } from './texts.js'
 
@@ -55,7 +56,7 @@ export function useEvery(ms: number, work: () => void): void {
 
 /** Loads final blocks, newest first. Leaves out those that the replica has pruned. @param to last height */
 export async function loadBlocks(from: number, to: number): Promise<readonly BlockEvent[]> {
-  const last = Math.min(to, (await get<Status>('status')).finalized)
+  const last = Math.min(to, (await get<NodeStatus>('status')).finalized)
   if (last < from) return []
   const connection = new AbortController()
   const blocks: BlockEvent[] = []
@@ -71,14 +72,14 @@ export async function loadBlocks(from: number, to: number): Promise<readonly Blo
 }
 
 /** Whether the replica lets only members read, and nobody has signed in. */
-export const needsSignIn = ({ reads }: Status): boolean => reads === 'members' && READER === undefined
+export const needsSignIn = ({ reads }: NodeStatus): boolean => reads === 'members' && READER === undefined
 
 /** Reports the newest final blocks and all later ones. After an error, it resumes where it stopped. */
 async function followBlocks(signal: AbortSignal, onBlock: (block: BlockEvent) => void): Promise<void> {
   let next = 1
   while (!signal.aborted) {
     try {
-      const status = await get<Status>('status')
+      const status = await get<NodeStatus>('status')
       if (needsSignIn(status)) return
       for await (const block of streamBlocks(Math.max(next, status.finalized - BLOCKS_KEPT + 1), signal)) {
         next = block.height + 1
@@ -92,7 +93,7 @@ async function followBlocks(signal: AbortSignal, onBlock: (block: BlockEvent) =>
 }
 
 export interface Live {
-  readonly status?: Status
+  readonly status?: NodeStatus
   readonly isReachable: boolean
   /** When `status` arrived. */
   readonly answeredMs: number
@@ -110,7 +111,7 @@ export function useLive(): Live {
   useEvery(STATUS_MS, () => {
     if (isAsking.current) return
     isAsking.current = true
-    get<Status>('status', { signal: AbortSignal.timeout(STATUS_TIMEOUT_MS) })
+    get<NodeStatus>('status', { signal: AbortSignal.timeout(STATUS_TIMEOUT_MS) })
       .then((status) => {
         setAnswer({ status, answeredMs: Date.now() })
         setReachable(true)

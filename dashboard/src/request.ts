@@ -1,4 +1,5 @@
 import { LightClient } from '../../src/client/light-client.js'
+import type { NodeStatus } from '../../src/node/api/responses.js'
 import { parseGenesis } from '../../src/protocol/codec/genesis.js'
 import { formatSignedRead, readStatement } from '../../src/protocol/codec/signed-read.js'
 import { BASE, READER, type Reader } from './session.js'
@@ -16,7 +17,7 @@ let known: { readonly network: Promise<Network>; readonly atMs: number } | undef
 
 async function loadNetwork(): Promise<Network> {
   const { networkId } = new LightClient(parseGenesis(await (await send('/v1/genesis')).text()))
-  const { timeMs } = (await (await send('/v1/status')).json()) as { readonly timeMs: number }
+  const { timeMs } = (await (await send('/v1/status')).json()) as NodeStatus
   return { id: networkId, aheadMs: timeMs - Date.now() }
 }
 

@@ -113,8 +113,9 @@ export function* inputFacts(subject, schema, isRequired) {
  * @param {string} subject @param {Record<string, any>} schema
  */
 export function* outputFacts(subject, schema, isAlways = false) {
-  const type = schema.const ?? schema.$ref?.split('/').at(-1) ?? [schema.type ?? []].flat().join('|')
-  yield [subject, [...(type === '' ? [] : [String(type)]), ...(isAlways ? ['always'] : [])]]
+  const type = schema.$ref?.split('/').at(-1) ?? [schema.type ?? []].flat().join('|')
+  const traits = [String(schema.const ?? ''), type].filter((it) => it !== '')
+  yield [subject, [...traits, ...(isAlways ? ['always'] : [])]]
   for (const part of partsOf(subject, schema)) yield* outputFacts(...part)
 }
 

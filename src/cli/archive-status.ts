@@ -2,6 +2,7 @@ import type { Row } from '../apps/operations/replica-states.js'
 import { timeText } from '../base/time-text.js'
 import { type ListedArchive, listArchives, runsPki22 } from '../client/archive-list.js'
 import { queryWith } from '../client/ask.js'
+import type { QueryResult } from '../node/api/responses.js'
 import type { NetworkOptions } from './command.js'
 import { errorDocument } from './output.js'
 import { askingAs } from './read-access.js'
@@ -19,7 +20,7 @@ export async function archivesOf(
   try {
     const ask = askingAs(options)
     const archives = await listArchives(async (name, args) => {
-      return ((await ask(best.url, `/v1/query/pki/${name}`, queryWith(args))) as { readonly value: unknown }).value
+      return ((await ask(best.url, `/v1/query/pki/${name}`, queryWith(args))) as QueryResult).value
     }, Date.now())
     return { archives }
   } catch (error) {

@@ -1,12 +1,7 @@
-import {
-  type Member,
-  type ReplicaState,
-  type Row,
-  type SilentMember,
-  statesIn,
-  twinsIn,
-} from '../apps/operations/replica-states.js'
+import { type ReplicaState, type Row, statesIn, twinsIn } from '../apps/operations/replica-states.js'
 import { timeText } from '../base/time-text.js'
+import type { OperatedReplica } from '../protocol/types/index.js'
+import type { AbstainingMember } from '../replica/status/status-types.js'
 
 /** Why a member does not vote, and what ends this. */
 const SILENCE: Readonly<Record<string, readonly [reason: string, end: string]>> = {
@@ -76,7 +71,8 @@ export function explain(rows: readonly Row[]): Explanation {
 /** Whether silent addresses belong to members that the others do not hear either, so that these were named already. */
 function areAway(addresses: number, { peers, silentMembers }: ReplicaState, states: readonly ReplicaState[]): boolean {
   const missing = peers.filter(({ replica }) => !states.some((state) => state.replica === replica))
-  const isAway = ({ replica }: Member) => silentMembers.some((it) => it.replica === replica && it.why === 'away')
+  const isAway = ({ replica }: OperatedReplica) =>
+    silentMembers.some((it) => it.replica === replica && it.why === 'away')
   return addresses === missing.length && missing.every(isAway)
 }
 
@@ -97,17 +93,17 @@ function uncertainty({ organization, replica, silent }: ReplicaState): string {
 }
 
 /** Adds the twins that other replicas have noticed. They do not count as voting. */
-function withTwins(state: ReplicaState, twins: readonly Member[]): ReplicaState {
-  const isTwin = ({ replica }: Member): boolean => twins.some((twin) => twin.replica === replica)
+function withTwins(state: ReplicaState, twins: readonly OperatedReplica[]): ReplicaState {
+  const isTwin = ({ replica }: OperatedReplica): boolean => twins.some((twin) => twin.replica === replica)
   const others = state.silentMembers.filter((member) => !isTwin(member))
-  const silentMembers = [...others, ...twins.map((twin) => ({ ...twin, why: 'twin' }))]
+  const silentMembers = [...others, ...twins.map((twin) => ({ ...twin, why: 'twin' as const }))]
   const voting = state.voting + state.silentMembers.length - silentMembers.length
   const quorum = state.quorum === 'present' && voting < state.votesNeeded ? 'forming' : state.quorum
   return { ...state, silentMembers, voting, quorum }
 }
 
 /** Only a replica that follows knows the reason. If it answers, its advice says it. */
-const explainsItself = ({ replica, why }: SilentMember, states: readonly ReplicaState[]): boolean =>
+const explainsItself = ({ replica, why }: AbstainingMember, states: readonly ReplicaState[]): boolean =>
   why === 'following' && states.some((state) => state.replica === replica && state.advice !== undefined)
 
 function verdict(
@@ -125,7 +121,7 @@ function verdict(
   return `No quorum${since}: ${votes} No blocks can be finalized after height ${finalized}.`
 }
 
-function silence({ replica, organization, why, until }: SilentMember, { quorum }: ReplicaState): string {
+function silence({ replica, organization, why, until }: AbstainingMember, { quorum }: ReplicaState): string {
   const [reason, end] = SILENCE[why] ?? [why, 'see its status']
   // Its votes cease to matter at a later height, which is never reached.
   if (quorum === 'lost' && why === 'lost') return `Replica ${replica} of ${organization} is not voting: ${reason}.`

@@ -2,7 +2,9 @@ import { toHex } from '../base/bytes.js'
 import { ed25519PublicKey } from '../base/crypto/native-keys.js'
 import { EtalonError } from '../base/errors.js'
 import { type Ask, askFirst, askReplica, queryWith } from '../client/ask.js'
+import type { NodeStatus, QueryResult } from '../node/api/responses.js'
 import type { ReplicaKeys } from '../node/keys/keystore.js'
+import type { View } from '../protocol/types/index.js'
 import type { NetworkOptions } from './command.js'
 import { urlsOf } from './network.js'
 import { askingAs } from './read-access.js'
@@ -13,10 +15,6 @@ export interface VotingKey {
   readonly view: number
   readonly replica?: number
   readonly key?: string
-}
-
-interface ViewAnswer {
-  readonly value: { readonly replicas: readonly { readonly id: number; readonly consensusKey: string }[] }
 }
 
 /** Asks a replica which key of a file votes in the current view. Returns the reason if nobody can tell. */
@@ -31,8 +29,8 @@ export async function votingKey(keys: ReplicaKeys, options: NetworkOptions): Pro
 }
 
 async function votingKeyAt(ask: Ask, url: string, { consensusSeeds }: ReplicaKeys): Promise<VotingKey> {
-  const { network, view } = (await askReplica(url, '/v1/status')) as Pick<VotingKey, 'network' | 'view'>
-  const { value } = (await ask(url, '/v1/query/governance/view', queryWith({ id: view }))) as ViewAnswer
+  const { network, view } = (await askReplica(url, '/v1/status')) as NodeStatus
+  const { value } = (await ask(url, '/v1/query/governance/view', queryWith({ id: view }))) as QueryResult<View>
   const held = new Set(consensusSeeds.map((seed) => toHex(ed25519PublicKey(seed))))
   const member = value.replicas.find(({ consensusKey }) => held.has(consensusKey))
   return { network, view, ...(member && { replica: member.id, key: member.consensusKey }) }

@@ -27,6 +27,7 @@ export { rawDataStatement, type SignedRawData } from '../metrology/rules/raw-dat
 export type { RecoveryLink } from '../protocol/chain/recovery.js'
 export { parseGenesis } from '../protocol/codec/genesis.js'
 export type { ProvenBlockDocument } from '../protocol/codec/proven-block.js'
+export type { EventDocument, ReceiptDocument } from '../protocol/codec/proven-receipt.js'
 export { formatProvenReceipt, type ProvenReceipt, type ReceiptFile } from '../protocol/codec/proven-receipt.js'
 export { formatReceiptCode, parseReceiptCode } from '../protocol/codec/receipt-code.js'
 export type {

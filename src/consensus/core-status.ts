@@ -13,15 +13,19 @@ import type { Phase } from './state/regency.js'
 export interface CoreStatus {
   readonly regency: Regency
   readonly phase: Phase
+  /** The leader of the current regency. */
   readonly leader: ReplicaId
   /** Highest height that was executed speculatively, or accepted before a restart. */
   readonly executed: Height
+  /** Highest final height. */
   readonly finalized: Height
-  /** Why the replica abstains, and the final height above which it votes again; 0 if unknown. */
+  /** Why the replica abstains. Absent while it votes. */
   readonly silent?: Abstention
+  /** The final height above which it votes again; 0 if unknown. */
   readonly silentUntil: Height
   /** Number of batches that wait to be ordered. */
   readonly pendingBatches: number
+  /** Number of heights on which consensus is under way. */
   readonly openInstances: number
   /** Replicas computed different headers for the next height, so it cannot become final. */
   readonly headersDiffer: boolean

@@ -182,8 +182,9 @@ export interface ChangedExecution {
   readonly accepted: Digest
   /** The header that it computes now. */
   readonly executed: Digest
-  /** Number of others that accepted the new header in the current regency, and the number needed. */
+  /** Number of others that accepted the new header in the current regency. */
   readonly supporters: number
+  /** Number of supporters that it needs. */
   readonly needed: number
 }
 

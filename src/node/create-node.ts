@@ -37,9 +37,10 @@ import { attestationOptions, DEFAULTS, verifyWorkersDefault } from './config/con
 import { loadContracts } from './config/contract-modules.js'
 import { LiveOptions } from './config/live-options.js'
 import { LedgerTip } from './embedded/ledger-tip.js'
+import { nodeReplica } from './embedded/node-replica.js'
 import { programServices } from './embedded/services.js'
 import { VoterForwarder } from './forwarder.js'
-import type { Node, NodeOptions } from './interface.js'
+import type { Node, NodeOptions, NodeReplica } from './interface.js'
 import { AddressBook } from './joining/address-book.js'
 import { VoterSearch } from './joining/voter-search.js'
 import { checkFoundingKeys } from './keys/founding-keys.js'
@@ -71,7 +72,7 @@ import { WorkerPool } from './workers/worker-pool.js'
 
 /** A node with the parts that its API, tests and benchmarks use. */
 export interface NodeParts extends Node {
-  readonly replica: Replica
+  readonly replica: NodeReplica & Replica
   readonly context: ReplicaContext
   readonly ledger: Ledger
   readonly runtime: Runtime
@@ -245,20 +246,16 @@ export async function startNode(given: NodeConfig, tuned: TunedOptions): Promise
       ledger,
       logger: options.logger,
     })
+    const parts = { replica, context, ledger, runtime, attester, added: () => growth.sums() }
     const api = await createApi(
       { ...config.api, tls: live.tls, connectionsMax: openFiles.api },
       {
-        replica,
-        context,
-        ledger,
-        runtime,
-        attester,
+        ...parts,
         logger: options.logger,
         counters: () => allCounters(counters, transport),
         authenticate: (token) => live.authenticate(token),
         quotaOf: (client) => live.quotaOf(client),
         whereabouts,
-        added: () => growth.sums(),
         onWritten: (listener) => blocks.onWritten(listener),
       },
     )
@@ -281,7 +278,8 @@ export async function startNode(given: NodeConfig, tuned: TunedOptions): Promise
       return stopping
     }
     const services = programServices({ context, ledger, replica, runtime, tip })
-    return { ...services, replica, context, ledger, runtime, transport, counters, url: api.url, stop }
+    const embedded = nodeReplica({ ...parts, reads: config.api.reads })
+    return { ...services, replica: embedded, context, ledger, runtime, transport, counters, url: api.url, stop }
   } catch (error) {
     for (const module of opened.reverse()) await module.close().catch(() => undefined)
     await watchdog.close()

@@ -5,11 +5,18 @@ import type { Runtime } from '../contracts/engine/interface.js'
 import type { Ledger, Logger, Transport } from '../protocol/ports.js'
 import type { Digest, Genesis, ReplicaId } from '../protocol/types/index.js'
 import type { ReplicaInterface } from '../replica/interface.js'
+import type { NodeStatus } from './api/responses.js'
 import type { CallOptions, FinalCallOf, NodeBlock, NodeBlocksOptions, QueryOptions } from './embedded/types.js'
+
+/** The replica of a node. */
+export interface NodeReplica extends ReplicaInterface {
+  /** Returns what `GET /v1/status` returns. `health` describes only this replica, so check `quorum` and `stale` too. */
+  status(): NodeStatus
+}
 
 /** A replica that runs inside this program. */
 export interface Node {
-  readonly replica: ReplicaInterface
+  readonly replica: NodeReplica
   /** Address of its API, `http://host:port`. */
   readonly url: string
   /**

@@ -2,6 +2,7 @@ import type { CoreStatus } from '../consensus/core-status.js'
 import type {
   Evidence,
   Height,
+  OperatedReplica,
   ProposalBounds,
   ReplicaId,
   TimeMs,
@@ -10,11 +11,11 @@ import type {
 } from '../protocol/types/index.js'
 import type { FinalBlock } from './execution/final-block.js'
 import type { HistoryStatus } from './history/history-status.js'
-import type { ScrubStatus } from './options.js'
 import type { HealthState } from './status/health.js'
 import type { Latency } from './status/latencies.js'
 import type { LeaderChange } from './status/leader-changes.js'
 import type { ForwardingTarget, ObserverStatus, ObserverSummary } from './status/observer-status.js'
+import type { ScrubStatus } from './status/status-types.js'
 
 /** A replica as the API and other programs use it. */
 
@@ -71,9 +72,7 @@ export type OnOutcome = (outcome: Outcome) => void
 export type OnEachOutcome = (outcome: Outcome, position: number) => void
 
 /** Status of a replica, for operators. */
-export interface ReplicaStatus extends CoreStatus {
-  readonly replica: ReplicaId
-  readonly organization: string
+export interface ReplicaStatus extends CoreStatus, OperatedReplica {
   readonly view: ViewId
   /** Bounds of every proposal in the view (rule N1). */
   readonly bounds: ProposalBounds
@@ -109,8 +108,9 @@ export interface ReplicaStatus extends CoreStatus {
   readonly latencyMs?: Latency
   /** The latest changes of the leader since the start of this replica, newest first. */
   readonly leaderChanges: readonly LeaderChange[]
-  /** Batches in memory, ordered but not final ones included, and their encoded size in bytes. */
+  /** Batches in memory, including those that are ordered but not final. */
   readonly heldBatches: number
+  /** Encoded size of those batches. */
   readonly heldBytes: number
   /** First height from which every block is held. Older ones may be held below a gap. */
   readonly oldest: Height

@@ -96,17 +96,6 @@ export interface LedgerMaintenanceOptions {
   readonly careMs?: number
 }
 
-/** Progress of the background check of the ledger. */
-export interface ScrubStatus {
-  /** Rows checked since the start. */
-  readonly rows: number
-  /** Number of complete passes over the ledger. */
-  readonly rounds: number
-  /** Damaged places found, and blocks repaired by peers. */
-  readonly damaged: number
-  readonly repaired: number
-}
-
 export interface SnapshotServerOptions {
   /** Height interval of snapshots. One more is taken at the start. */
   readonly everyBlocks: number

@@ -1,12 +1,13 @@
 import { describe, expect, it } from 'vitest'
-import type { Row, SilentMember } from '../../src/apps/operations/replica-states.js'
+import type { Row } from '../../src/apps/operations/replica-states.js'
 import { explain } from '../../src/cli/explanation.js'
 import type { View } from '../../src/protocol/types/index.js'
 import { networkView } from '../../src/replica/status/network-view.js'
+import type { AbstainingMember } from '../../src/replica/status/status-types.js'
 import { stateOf } from './states.js'
 
-const lost: SilentMember = { replica: 1, organization: 'notified', why: 'lost', until: 56 }
-const away: SilentMember = { replica: 2, organization: 'maker', why: 'away' }
+const lost: AbstainingMember = { replica: 1, organization: 'notified', why: 'lost', until: 56 }
+const away: AbstainingMember = { replica: 2, organization: 'maker', why: 'away' }
 
 it('explains a network that works', () => {
   expect(explain([0, 1, 2, 3].map((id) => stateOf(id)))).toEqual({
@@ -46,9 +47,9 @@ it('explains since when a network stands still, and names silent addresses and h
 })
 
 describe('says nothing twice', () => {
-  const also: SilentMember = { replica: 3, organization: 'utility', why: 'away' }
+  const also: AbstainingMember = { replica: 3, organization: 'utility', why: 'away' }
   const unanswered = (id: number): Row => ({ url: `http://127.0.0.1:800${id}`, error: 'client/unreachable' })
-  const silence = ({ replica, organization }: SilentMember) =>
+  const silence = ({ replica, organization }: AbstainingMember) =>
     `Replica ${replica} of ${organization} is not voting: its peers are not hearing from it; start it and check that they can reach it.`
   const leads = 'Replica 1 of notified is the leader (regency 5).'
 
@@ -92,7 +93,7 @@ it('concludes nothing from a replica that has just started or only follows', () 
 })
 
 describe('a replica that only follows', () => {
-  const following: SilentMember = { replica: 3, organization: 'utility', why: 'following' }
+  const following: AbstainingMember = { replica: 3, organization: 'utility', why: 'following' }
   const advice = 'This replica does not vote yet: it is still catching up.'
   const seen = { voting: 3, silentMembers: [following] }
 

@@ -1,14 +1,15 @@
+import type { BlockSummary } from '../../../src/node/api/responses.js'
 import { formatTime, short } from '../format.js'
 import { loadBlocks, useData } from '../live.js'
 import { Card } from '../parts/card.js'
 import { Loaded } from '../parts/loaded.js'
 import { SubjectLink, subjectOf, submitterOf, type Transaction } from '../parts/parties.js'
 import { type Column, Table } from '../parts/table.js'
-import { type Block, get } from '../replica.js'
+import { get } from '../replica.js'
 import { t } from '../texts.js'
 
 export function BlockPage({ height }: { readonly height: string }) {
-  const block = useData(() => get<Block>(`blocks/${height}`), height)
+  const block = useData(() => get<BlockSummary>(`blocks/${height}`), height)
   return (
     <Card title={t('block', { height })}>
       <Loaded of={block}>{(data) => <Content block={data} />}</Loaded>
@@ -31,7 +32,7 @@ const COLUMNS: readonly Column<Transaction>[] = [
   { title: t('submitter'), cell: (transaction) => submitterOf(transaction) ?? '–' },
 ]
 
-function Content({ block }: { readonly block: Block }) {
+function Content({ block }: { readonly block: BlockSummary }) {
   // Only the stream has the events of a block.
   const streamed = useData(() => loadBlocks(block.height, block.height), block.height)
   return (

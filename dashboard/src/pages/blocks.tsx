@@ -1,4 +1,5 @@
 import type { ComponentChildren } from 'preact'
+import type { BlockEvent, NodeStatus } from '../../../src/node/api/responses.js'
 import { type Filters, useAddress } from '../address.js'
 import { short } from '../format.js'
 import { type Live, loadBlocks, useData } from '../live.js'
@@ -8,7 +9,7 @@ import { contains, TextFilter } from '../parts/filters.js'
 import { Loaded } from '../parts/loaded.js'
 import { SubjectLink, subjectOf, submitterOf, type Transaction } from '../parts/parties.js'
 import { type Column, Table } from '../parts/table.js'
-import { type BlockEvent, get, type Status } from '../replica.js'
+import { get } from '../replica.js'
 import { t } from '../texts.js'
 
 const ROWS_MAX = 100
@@ -120,7 +121,7 @@ function matching(blocks: readonly BlockEvent[], filters: Filters): readonly Blo
 
 /** Iterates over all matching blocks below a height, newest first. @throws Error at the first one that is pruned */
 async function* allBlocks(below: number, filters: Filters): AsyncGenerator<BlockEvent> {
-  for (let to = Math.min(below - 1, (await get<Status>('status')).finalized); to >= 1; to -= LOADED_BLOCKS) {
+  for (let to = Math.min(below - 1, (await get<NodeStatus>('status')).finalized); to >= 1; to -= LOADED_BLOCKS) {
     const from = Math.max(1, to - LOADED_BLOCKS + 1)
     const blocks = await loadBlocks(from, to)
     yield* matching(blocks, filters)

@@ -1,3 +1,7 @@
+import type { BlockEvent, NodeStatus } from '../../../src/node/api/responses.js'
+import type { OperatedReplica } from '../../../src/protocol/types/index.js'
+import type { ObserverSummary } from '../../../src/replica/status/observer-status.js'
+import type { AbstainingMember, PeerSummary } from '../../../src/replica/status/status-types.js'
 import { isoTime } from '../csv.js'
 import { formatNumber, formatTime } from '../format.js'
 import { type Live, useData } from '../live.js'
@@ -13,7 +17,7 @@ import { PendingChanges } from '../parts/pending-changes.js'
 import { RoundTrips } from '../parts/round-trips.js'
 import { Signatures } from '../parts/signatures.js'
 import { type Column, Table } from '../parts/table.js'
-import { type BlockEvent, get, type Member, type Peer, type SilentMember, type Status } from '../replica.js'
+import { get } from '../replica.js'
 import { type TextKey, t } from '../texts.js'
 
 const CHART_SECONDS = 120
@@ -38,7 +42,7 @@ export function OverviewPage({ live }: { readonly live: Live }) {
         <Replicas status={status} members={members} isKnown={isReachable} />
       </Card>
       <Observers status={status} />
-      <WholeHistory of={status.history} />
+      {status.history && <WholeHistory of={status.history} />}
       {members.length < 2 ? null : (
         <Card
           title={t('roundTrips')}
@@ -59,11 +63,11 @@ export function OverviewPage({ live }: { readonly live: Live }) {
   )
 }
 
-const membersOf = ({ replica, organization, observer, peers }: Status): readonly Member[] =>
+const membersOf = ({ replica, organization, observer, peers }: NodeStatus): readonly OperatedReplica[] =>
   [...(observer === undefined ? [{ replica, organization }] : []), ...peers].sort((a, b) => a.replica - b.replica)
 
 /** One sentence on whether the network works, and what to do if it does not. */
-function Headline(properties: { readonly live: Live; readonly status: Status; readonly members: number }) {
+function Headline(properties: { readonly live: Live; readonly status: NodeStatus; readonly members: number }) {
   const { live, status, members } = properties
   const { voting, votesNeeded: needed, quorum, problem, advice, health, observer } = status
   const values = { voting, needed, members }
@@ -119,7 +123,7 @@ const REASONS: Readonly<Record<string, TextKey>> = {
   'other-network': 'otherNetwork',
 }
 
-function silenceText({ peers }: Status, { replica, why, until }: SilentMember, timeText = formatTime): string {
+function silenceText({ peers }: NodeStatus, { replica, why, until }: AbstainingMember, timeText = formatTime): string {
   if (why === 'away') {
     const silentForMs = peers.find((peer) => peer.replica === replica)?.silentForMs
     return silentForMs === undefined ? t('neverHeard') : t('away', { time: timeText(Date.now() - silentForMs) })
@@ -129,13 +133,13 @@ function silenceText({ peers }: Status, { replica, why, until }: SilentMember, t
 }
 
 function Replicas(properties: {
-  readonly status: Status
-  readonly members: readonly Member[]
+  readonly status: NodeStatus
+  readonly members: readonly OperatedReplica[]
   readonly isKnown: boolean
 }) {
   const { status, members, isKnown } = properties
-  const peerOf = ({ replica }: Member) => status.peers.find((peer) => peer.replica === replica)
-  const columns: readonly Column<Member>[] = [
+  const peerOf = ({ replica }: OperatedReplica) => status.peers.find((peer) => peer.replica === replica)
+  const columns: readonly Column<OperatedReplica>[] = [
     { title: t('organization'), cell: ({ organization }) => <strong>{organization}</strong> },
     {
       title: t('state'),
@@ -153,7 +157,7 @@ function Replicas(properties: {
   return <Table label={t('replicas')} rows={members} keyOf={({ replica }) => replica} columns={columns} />
 }
 
-const OBSERVERS: readonly Column<Peer>[] = [
+const OBSERVERS: readonly Column<ObserverSummary>[] = [
   { title: t('organization'), cell: ({ organization }) => <strong>{organization}</strong> },
   { title: t('replica'), cell: ({ replica }) => String(replica) },
   {
@@ -164,7 +168,7 @@ const OBSERVERS: readonly Column<Peer>[] = [
 ]
 
 /** Observers connect only to voters, so only a voter knows their state. */
-function Observers({ status: { observer, observers = [] } }: { readonly status: Status }) {
+function Observers({ status: { observer, observers = [] } }: { readonly status: NodeStatus }) {
   if (observer !== undefined || observers.length === 0) return null
   return (
     <Card title={t('observers')} note={t('observersNote')}>
@@ -173,17 +177,17 @@ function Observers({ status: { observer, observers = [] } }: { readonly status: 
   )
 }
 
-function Voting({ status, member }: { readonly status: Status; readonly member: Member }) {
+function Voting({ status, member }: { readonly status: NodeStatus; readonly member: OperatedReplica }) {
   const silent = status.silentMembers.find(({ replica }) => replica === member.replica)
   return <Mark isGood={silent === undefined}>{silent === undefined ? t('votes') : silenceText(status, silent)}</Mark>
 }
 
-function savedState(status: Status, member: Member): string {
+function savedState(status: NodeStatus, member: OperatedReplica): string {
   const silent = status.silentMembers.find(({ replica }) => replica === member.replica)
   return silent === undefined ? t('votes') : silenceText(status, silent, isoTime)
 }
 
-function roundTripText(peer: Peer | undefined): string {
+function roundTripText(peer: PeerSummary | undefined): string {
   if (peer === undefined) return t('thisReplica')
   return peer.roundTripMs === undefined ? '–' : `${formatNumber(peer.roundTripMs)} ms`
 }

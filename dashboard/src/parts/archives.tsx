@@ -1,7 +1,8 @@
 import { type ListedArchive, listArchives, runsPki22 } from '../../../src/client/archive-list.js'
+import type { NodeStatus } from '../../../src/node/api/responses.js'
 import { formatTime } from '../format.js'
 import { useCurrent } from '../live.js'
-import { query, type Status } from '../replica.js'
+import { query } from '../replica.js'
 import { t } from '../texts.js'
 import { Card } from './card.js'
 import { Count, Time } from './cells.js'
@@ -9,7 +10,7 @@ import { Mark } from './mark.js'
 import { type Column, Table } from './table.js'
 
 /** Returns the archives of all organizations, and none while they load or if the network has none. */
-export function useArchives(status: Status | undefined): readonly ListedArchive[] {
+export function useArchives(status: NodeStatus | undefined): readonly ListedArchive[] {
   const isOffered = runsPki22(status?.contractVersions)
   const load = () => listArchives(async (name, args) => (await query('pki', name, args)).value, Date.now())
   return useCurrent(async () => (isOffered ? await load() : []), isOffered).data ?? []

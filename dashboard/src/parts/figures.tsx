@@ -1,14 +1,15 @@
+import type { BlockEvent, NodeStatus } from '../../../src/node/api/responses.js'
+import type { OperatedReplica } from '../../../src/protocol/types/index.js'
 import { formatAge, formatAgo, formatBytes, formatNumber } from '../format.js'
-import type { BlockEvent, Member, Status } from '../replica.js'
 import { t } from '../texts.js'
 
 const MINUTE_MS = 60_000
 
 /** The state of the network and of this replica in numbers. */
 export function Figures(properties: {
-  readonly status: Status
+  readonly status: NodeStatus
   readonly blocks: readonly BlockEvent[]
-  readonly members: readonly Member[]
+  readonly members: readonly OperatedReplica[]
 }) {
   const { status, blocks, members } = properties
   const { clockAheadMs: aheadMs, diskFreeBytes, keySinceMs, latencyMs, observer, view, viewSinceMs } = status

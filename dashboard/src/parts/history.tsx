@@ -1,11 +1,11 @@
+import type { HistoryStatus } from '../../../src/replica/history/history-status.js'
 import { formatNumber } from '../format.js'
-import type { History } from '../replica.js'
 import { t } from '../texts.js'
 import { Card } from './card.js'
 import { Mark } from './mark.js'
 
 /** Shows who claims to hold every block, and which blocks this replica lacks. */
-export function WholeHistory({ of: { backfill, gaps, holders, warning } }: { readonly of: History }) {
+export function WholeHistory({ of: { backfill, gaps, holders, warning } }: { readonly of: HistoryStatus }) {
   const names = [...new Set(holders.map(({ organization }) => organization))].join(', ')
   const ranges = gaps.map(({ from, to }) => `${formatNumber(from)}–${formatNumber(to)}`).join('; ')
   return (

@@ -1,4 +1,5 @@
-import type { LeaderChange, Member } from '../replica.js'
+import type { OperatedReplica } from '../../../src/protocol/types/index.js'
+import type { LeaderChange } from '../../../src/replica/status/leader-changes.js'
 import { type TextKey, t } from '../texts.js'
 import { Card } from './card.js'
 import { Time } from './cells.js'
@@ -20,7 +21,7 @@ const CAUSES: Readonly<Record<string, TextKey>> = {
 /** The latest changes of the leader, and why this replica requested them. */
 export function LeaderChanges(properties: {
   readonly changes: readonly LeaderChange[]
-  readonly members: readonly Member[]
+  readonly members: readonly OperatedReplica[]
 }) {
   const { changes, members } = properties
   if (changes.length === 0) return null

@@ -1,4 +1,4 @@
-import type { BlockEvent } from '../replica.js'
+import type { BlockEvent } from '../../../src/node/api/responses.js'
 
 /** Who submitted a transaction, and what it is about, as far as its events say. */
 

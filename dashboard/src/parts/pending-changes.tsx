@@ -1,9 +1,9 @@
+import type { NodeStatus } from '../../../src/node/api/responses.js'
 import { formatNumber, formatTime } from '../format.js'
-import type { Status } from '../replica.js'
 import { t } from '../texts.js'
 
 /** Shows what votes have decided for later, and warns of members that would stop when a version takes effect. */
-export function PendingChanges({ status }: { readonly status: Status | undefined }) {
+export function PendingChanges({ status }: { readonly status: NodeStatus | undefined }) {
   if (status === undefined) return null
   const spareMembers = status.voting + status.silentMembers.length - status.votesNeeded
   const missing = status.missingVersions.map(({ approved, lacking, engine, ...version }) => {

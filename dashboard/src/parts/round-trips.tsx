@@ -1,10 +1,17 @@
+import type { NodeStatus } from '../../../src/node/api/responses.js'
+import type { OperatedReplica } from '../../../src/protocol/types/index.js'
 import { formatAgo, formatNumber } from '../format.js'
-import type { Member, Status } from '../replica.js'
 import { t } from '../texts.js'
 import { Scroll } from './scroll.js'
 
 /** A matrix of the round trips between all members. Only the row of this replica contains its own measurements. */
-export function RoundTrips({ status, members }: { readonly status: Status; readonly members: readonly Member[] }) {
+export function RoundTrips({
+  status,
+  members,
+}: {
+  readonly status: NodeStatus
+  readonly members: readonly OperatedReplica[]
+}) {
   const rows = status.observer === undefined ? members : [...members, status]
   return (
     <Scroll label={t('roundTrips')}>
@@ -52,7 +59,7 @@ function Cell({ isOwn, ms }: { readonly isOwn: boolean; readonly ms: number | un
 /** Logarithmic: 0 for 1 ms, 1 for 1 s and more. */
 const shareOf = (ms: number): number => Math.min(1, Math.log10(Math.max(1, ms)) / 3)
 
-function rowOf({ replica: self, peers }: Status, replica: number): ReadonlyMap<number, number> {
+function rowOf({ replica: self, peers }: NodeStatus, replica: number): ReadonlyMap<number, number> {
   const row =
     replica === self
       ? peers.map((peer) => ({ replica: peer.replica, ms: peer.roundTripMs }))
@@ -60,7 +67,7 @@ function rowOf({ replica: self, peers }: Status, replica: number): ReadonlyMap<n
   return new Map(row.flatMap((one) => (one.ms === undefined ? [] : [[one.replica, one.ms]])))
 }
 
-function ageText({ replica: self, peers }: Status, replica: number): string {
+function ageText({ replica: self, peers }: NodeStatus, replica: number): string {
   if (replica === self) return t('measuredHere')
   const silentForMs = peers.find((peer) => peer.replica === replica)?.silentForMs
   return silentForMs === undefined ? '–' : formatAgo(0, silentForMs)

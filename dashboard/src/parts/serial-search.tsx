@@ -1,7 +1,8 @@
 import { runsPki22 } from '../../../src/client/archive-list.js'
 import { defaultKey, type InstrumentRecord, standingOf } from '../../../src/metrology/rules/pki/key-status.js'
+import type { NodeStatus } from '../../../src/node/api/responses.js'
 import { useData } from '../live.js'
-import { get, query, type Status } from '../replica.js'
+import { get, query } from '../replica.js'
 import { t } from '../texts.js'
 import { Loaded } from './loaded.js'
 import { type Column, Table } from './table.js'
@@ -39,7 +40,7 @@ interface Found {
 
 async function search(serial: string): Promise<Found> {
   if (!SERIAL.test(serial)) return { rows: [], isPartial: false }
-  const { contractVersions } = await get<Status>('status')
+  const { contractVersions } = await get<NodeStatus>('status')
   const rows = runsPki22(contractVersions) ? (await query<InstrumentRow[]>('pki', 'bySerial', { serial })).value : []
   if (rows.length > 0) return { rows, isPartial: false }
   const hasDirectory = contractVersions.some((it) => it.inForce && it.name === 'pki' && it.version !== '2.0.0')

@@ -1,6 +1,8 @@
+import type { BlockEvent } from '../../../src/node/api/responses.js'
+import type { OperatedReplica } from '../../../src/protocol/types/index.js'
 import { formatNumber } from '../format.js'
 import { useData } from '../live.js'
-import { type BlockEvent, loadViews, type Member } from '../replica.js'
+import { loadViews } from '../replica.js'
 import { leaderOf, shareOf, type Views } from '../signing.js'
 import { t } from '../texts.js'
 import { Scroll } from './scroll.js'
@@ -9,7 +11,7 @@ const SHOWN = 200
 
 /** A grid of replicas and blocks: whose signature the certificate of a block contains. */
 export function Signatures(properties: {
-  readonly members: readonly Member[]
+  readonly members: readonly OperatedReplica[]
   /** Newest first. */
   readonly blocks: readonly BlockEvent[]
 }) {

@@ -11,6 +11,7 @@ import { EtalonError } from '../../base/errors.js'
 import { RELEASE } from '../../base/release.js'
 import { askReplica } from '../../client/ask.js'
 import { EtalonClient, parseGenesis } from '../../client/index.js'
+import type { NodeStatus } from '../../node/api/responses.js'
 import type { NodeConfigFile } from '../../node/config/config.js'
 import { verifyWorkersDefault } from '../../node/config/config-defaults.js'
 import { forkReplica } from '../../node/fork-replica.js'
@@ -85,7 +86,7 @@ export interface Usage {
   readonly inMemory: boolean
 }
 
-type Progress = Readonly<Record<'leader' | 'regency' | 'finalized', number>>
+type Progress = Pick<NodeStatus, 'leader' | 'regency' | 'finalized'>
 
 const START_TIMEOUT_MS = 180_000
 const LOG_TAIL_CHARACTERS = 1_000
@@ -263,7 +264,7 @@ export class Agent {
   /** Returns the lag of an observer in ms, or `null` while it hears too few voters. */
   async observerLag(url: string): Promise<number | null> {
     const status = await askReplica(url, '/v1/status', { signal: AbortSignal.timeout(START_TIMEOUT_MS) })
-    return (status as { readonly observer?: { readonly lagMs?: number } }).observer?.lagMs ?? null
+    return (status as NodeStatus).observer?.lagMs ?? null
   }
 
   compare(urls: readonly string[]): Promise<Comparison> {

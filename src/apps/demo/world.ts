@@ -5,6 +5,7 @@ import { setTimeout } from 'node:timers/promises'
 import { nativeSuite } from '../../base/crypto/native.js'
 import { Random } from '../../base/random.js'
 import { EtalonClient, type Identity, type VerifiedReceipt } from '../../client/index.js'
+import type { Entries } from '../../node/api/responses.js'
 import { createSigner } from '../../node/keys/signer.js'
 import type { LocalCluster } from '../../node/local-cluster.js'
 import { type EnergyMeter, energyMeters, nextReading } from './energy-meters.js'
@@ -119,7 +120,7 @@ export class DemoWorld {
     const [first] = this.#cluster.running()
     const headers = first === undefined ? {} : { authorization: `Bearer ${this.#cluster.token(first.organization)}` }
     const response = await fetch(`${first?.url}/v1/entries?limit=1&prefix=${encodeURIComponent(prefix)}`, { headers })
-    return ((await response.json()) as { readonly entries: readonly unknown[] }).entries.length > 0
+    return ((await response.json()) as Entries).entries.length > 0
   }
 
   #stage(scene: string): Stage {

@@ -1,4 +1,5 @@
 import { askReplica } from '../../client/ask.js'
+import type { BlockSummary, NodeStatus } from '../../node/api/responses.js'
 import type { Height } from '../../protocol/types/index.js'
 
 export const SETTLE_MS = 15_000
@@ -43,7 +44,7 @@ export async function compare(
 export async function finalizedHeight(url: string): Promise<Height | undefined> {
   try {
     const response = await fetch(`${url}/v1/status`, { signal: AbortSignal.timeout(TIMEOUT_MS) })
-    return ((await response.json()) as { finalized: Height }).finalized
+    return ((await response.json()) as NodeStatus).finalized
   } catch {
     return undefined
   }
@@ -60,7 +61,7 @@ async function blockHash(
   try {
     const headers = token === undefined ? {} : { authorization: `Bearer ${token}` }
     const answer = await askReplica(url, `/v1/blocks/${height}`, { headers, signal: AbortSignal.timeout(TIMEOUT_MS) })
-    return (answer as { readonly hash?: string }).hash ?? url
+    return (answer as Partial<BlockSummary>).hash ?? url
   } catch (error) {
     say(`${url} did not return block ${height}: ${(error as Error).message}`)
     return url

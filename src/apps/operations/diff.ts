@@ -1,14 +1,10 @@
 import { usage } from '../../base/errors.js'
 import type { Ask } from '../../client/ask.js'
+import type { BlockSummary } from '../../node/api/responses.js'
 import type { ProvenBlockDocument } from '../../protocol/codec/proven-block.js'
-import type { BlockHeader, Height } from '../../protocol/types/index.js'
+import type { Height } from '../../protocol/types/index.js'
 import { HEADER_FIELDS } from '../../replica/index.js'
 import type { ReplicaState } from './replica-states.js'
-
-/** Answer to GET /v1/blocks/{height}. */
-interface Block extends BlockHeader {
-  readonly hash: string
-}
 
 export type Pair<T> = readonly [T, T]
 
@@ -20,7 +16,7 @@ interface Replicas {
 export type Field = (typeof HEADER_FIELDS)[number]
 
 export interface Difference {
-  readonly blocks: Pair<Block>
+  readonly blocks: Pair<BlockSummary>
   readonly hashes: Pair<string>
   readonly fields: readonly Field[]
   /** The first transaction that both replicas executed at the same position, but with different receipts. */
@@ -47,7 +43,7 @@ export async function findFork(
 
 export async function differenceAt(replicas: Replicas, height: Height): Promise<Difference> {
   const blocks = await blocksAt(replicas, height)
-  const [a, b] = await both<Pick<ProvenBlockDocument, 'transactions'>>(replicas, `/v1/blocks/${height}/receipts`)
+  const [a, b] = await both<ProvenBlockDocument>(replicas, `/v1/blocks/${height}/receipts`)
   const transaction = a.transactions.find((mine, i) => {
     const theirs = b.transactions[i]
     return mine.id === theirs?.id && JSON.stringify(mine) !== JSON.stringify(theirs)
@@ -64,7 +60,8 @@ async function both<T>({ urls, ask }: Replicas, path: string): Promise<Pair<T>> 
   return (await Promise.all([ask(urls[0], path), ask(urls[1], path)])) as [T, T]
 }
 
-const blocksAt = (replicas: Replicas, height: Height): Promise<Pair<Block>> => both(replicas, `/v1/blocks/${height}`)
+const blocksAt = (replicas: Replicas, height: Height): Promise<Pair<BlockSummary>> =>
+  both(replicas, `/v1/blocks/${height}`)
 
 /** Binary search: every header contains the hash of the previous one, so all blocks above a difference differ. */
 async function firstHeight(

@@ -1,42 +1,11 @@
 import type { EtalonError } from '../../base/errors.js'
 import { askReplica } from '../../client/ask.js'
-import type { AddedBytes } from '../../node/api/index.js'
-import type { BudgetStatus } from '../../replica/index.js'
-import type { ReplicaStatus } from '../../replica/interface.js'
-import type { Releases } from '../../replica/status/releases.js'
+import type { NodeStatus } from '../../node/api/responses.js'
+import type { OperatedReplica } from '../../protocol/types/index.js'
+import type { Releases } from '../../replica/status/status-types.js'
 
-export interface Member {
-  readonly replica: number
-  readonly organization: string
-}
-
-/** A member that does not vote, as another one sees it. */
-export interface SilentMember extends Member {
-  readonly why: string
-  /** It votes again once a height above this one is final. */
-  readonly until?: number
-}
-
-/** The displayed part of a replica's status. */
-export interface ReplicaState
-  extends Partial<Releases>,
-    Pick<ReplicaStatus, 'replica' | 'organization' | 'health' | 'problem' | 'waiting' | 'connected' | 'twins'>,
-    Pick<ReplicaStatus, 'sandboxProblem' | 'history' | 'stale' | 'observer' | 'observers' | 'queued'>,
-    Pick<ReplicaStatus, 'executed' | 'finalized' | 'oldest' | 'view' | 'regency' | 'leader' | 'bounds'> {
-  readonly network: string
-  readonly peers: readonly Member[]
-  readonly silentMembers: readonly SilentMember[]
-  /** Reason why the replica abstains, and the final height above which it votes again. */
-  readonly silent?: string
-  readonly silentUntil?: number
-  readonly voting: number
-  readonly votesNeeded: number
-  readonly quorum: 'present' | 'forming' | 'lost'
-  readonly noQuorumSinceMs?: number
-  readonly advice?: string
-  readonly added?: AddedBytes
-  readonly budget?: BudgetStatus
-}
+/** The status of a replica of any release. The first one did not report its contracts. */
+export type ReplicaState = Omit<NodeStatus, keyof Releases> & Partial<Releases>
 
 /** The state of the replica at an address, or the code of the error. */
 export type Row =
@@ -47,22 +16,22 @@ export const statesIn = (rows: readonly Row[]): readonly ReplicaState[] =>
   rows.flatMap((row) => ('status' in row ? [row.status] : []))
 
 /** Returns the members whose key two processes use, if any replica has noticed. The others may not know yet. */
-export function twinsIn(rows: readonly Row[]): readonly Member[] {
+export function twinsIn(rows: readonly Row[]): readonly OperatedReplica[] {
   const states = statesIn(rows)
   const ids = new Set(states.flatMap(({ replica, silent, twins }) => (silent === 'twin' ? [...twins, replica] : twins)))
   return membersIn(states).filter(({ replica }) => ids.has(replica))
 }
 
 /** Returns the members that do not answer, if as many addresses are left. Which of them has which address is unknown. */
-export function unansweredMembers(rows: readonly Row[]): readonly Member[] {
+export function unansweredMembers(rows: readonly Row[]): readonly OperatedReplica[] {
   const states = statesIn(rows)
   const missing = membersIn(states).filter(({ replica }) => !states.some((state) => state.replica === replica))
   return missing.length === rows.length - states.length ? missing : []
 }
 
 /** Returns all members that these replicas know, ascending by number. */
-function membersIn(states: readonly ReplicaState[]): readonly Member[] {
-  const all = states.flatMap((state) => (state.observer === undefined ? [state, ...state.peers] : state.peers))
+function membersIn(states: readonly ReplicaState[]): readonly OperatedReplica[] {
+  const all = states.flatMap<OperatedReplica>((it) => (it.observer === undefined ? [it, ...it.peers] : it.peers))
   const names = new Map(all.map(({ replica, organization }) => [replica, organization]))
   return [...names].map(([replica, organization]) => ({ replica, organization })).sort((a, b) => a.replica - b.replica)
 }

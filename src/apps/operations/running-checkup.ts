@@ -3,14 +3,8 @@ import type { Finding } from '../../node/checkup/finding.js'
 import { forwardingFindings } from '../../node/checkup/forwarding-checkup.js'
 import { peerFinding } from '../../node/checkup/peer-checkup.js'
 import { sandboxFindings } from '../../node/checkup/sandbox-test.js'
-import type { Member, ReplicaState } from './replica-states.js'
+import type { ReplicaState } from './replica-states.js'
 import { isDeployed, missingIn, missingRemedy, missingText } from './versions.js'
-
-export interface Status extends ReplicaState {
-  readonly clockAheadMs: number
-  /** The other members of the current view. */
-  readonly peers: readonly (Member & { readonly connected: boolean; readonly release?: string })[]
-}
 
 /** Larger differences of the clock are reported, ms. */
 const CLOCK_AHEAD_MS_MAX = 1_000
@@ -23,7 +17,7 @@ const BUSY: Finding = {
   remedy: 'Try again. If a reverse proxy runs on this machine, add it to `api.trustedProxies`.',
 }
 
-export const runningFindings = (status: Status | 'busy'): readonly Finding[] =>
+export const runningFindings = (status: ReplicaState | 'busy'): readonly Finding[] =>
   status === 'busy'
     ? [BUSY]
     : [
@@ -34,11 +28,11 @@ export const runningFindings = (status: Status | 'busy'): readonly Finding[] =>
         ...releaseFindings(status),
       ]
 
-const ownSandbox = ({ sandboxProblem, contractVersions = [] }: Status): readonly Finding[] =>
+const ownSandbox = ({ sandboxProblem, contractVersions = [] }: ReplicaState): readonly Finding[] =>
   sandboxFindings(sandboxProblem, contractVersions.some(isDeployed))
 
 /** Returns the connections of the running replica. It knows the current view, and a peer may have only dialled it. */
-function connections({ observer, peers, votesNeeded }: Status): Finding {
+function connections({ observer, peers, votesNeeded }: ReplicaState): Finding {
   const missing = peers.filter(({ connected }) => !connected).map(({ organization }) => organization)
   return peerFinding('are connected', missing, {
     others: peers.length,
@@ -54,7 +48,7 @@ function replicaFindings({
   problem,
   replica,
   stale,
-}: Status): readonly Finding[] {
+}: ReplicaState): readonly Finding[] {
   const name = `replica ${replica} of ${organization}`
   const trouble = problem ?? advice ?? stale
   const isClockRight = Math.abs(clockAheadMs) <= CLOCK_AHEAD_MS_MAX
@@ -75,7 +69,7 @@ function replicaFindings({
   ]
 }
 
-function releaseFindings(status: Status): readonly Finding[] {
+function releaseFindings(status: ReplicaState): readonly Finding[] {
   const { release = FIRST_RELEASE, peers } = status
   const others = peers.map((peer) => `${peer.organization} ${peer.release ?? 'unknown'}`).join(', ')
   const text = `the replica runs ${release}${others === '' ? '' : `; peers: ${others}`}`

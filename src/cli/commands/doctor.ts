@@ -1,4 +1,5 @@
-import { runningFindings, type Status } from '../../apps/operations/running-checkup.js'
+import { runningFindings } from '../../apps/operations/running-checkup.js'
+import type { NodeStatus } from '../../node/api/responses.js'
 import { checkMachine, checkStart } from '../../node/checkup/checkup.js'
 import type { Finding } from '../../node/checkup/finding.js'
 import { ownStatus } from '../../node/checkup/own-api.js'
@@ -11,7 +12,7 @@ import { columns } from '../table.js'
 async function checkRunning(
   config: NodeConfig,
   freeBytesMin: number,
-  status: Status | 'busy',
+  status: NodeStatus | 'busy',
 ): Promise<readonly Finding[]> {
   const machine = await checkMachine(config, freeBytesMin)
   // The replica's own test of the sandbox counts, because its process may be bundled or have other limits than this one.
@@ -25,7 +26,7 @@ export const doctor = command('doctor')
   .action(async (path, options) => {
     const config = readConfig(path)
     const freeBytesMin = config.diskFreeBytesMin ?? FREE_BYTES_MIN
-    const status = (await ownStatus(config)) as Status | 'busy' | undefined
+    const status = await ownStatus(config)
     const findings =
       status === undefined ? await checkStart(config, freeBytesMin) : await checkRunning(config, freeBytesMin, status)
     const healthy = findings.every(({ isGood }) => isGood)

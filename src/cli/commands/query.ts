@@ -1,5 +1,6 @@
 import { askFirst, queryWith } from '../../client/ask.js'
 import { withMinHeight } from '../../client/reads.js'
+import type { QueryResult } from '../../node/api/responses.js'
 import { readArguments, readHeight } from '../arguments.js'
 import { reading } from '../command.js'
 import { urlsOf } from '../network.js'
@@ -34,7 +35,7 @@ export const query = reading('query')
     const ask = askingAs(options)
     const path = withMinHeight(`/v1/query/${encodeURIComponent(contract)}/${encodeURIComponent(name)}`, minHeight)
     const { url, answer } = await askFirst(urlsOf(options), (base) => ask(base, path, queryWith(args)))
-    const { height, value } = answer as { readonly height: number; readonly value: unknown }
+    const { height, value } = answer as QueryResult
     printResult(options.json, { url, height, value }, JSON.stringify(value, undefined, 2))
     say(
       `height ${height}, answer from ${url} without proof; use --confirm to ask more replicas, or \`etalon state\` for a proof`,

@@ -1,27 +1,24 @@
 import { installSnapshot, writeSnapshot } from '../../apps/operations/snapshot-file.js'
 import { timeText } from '../../base/time-text.js'
 import { askReplica } from '../../client/ask.js'
+import type { Snapshots } from '../../node/api/responses.js'
 import { readConfig } from '../../node/config/config.js'
 import { refuseExisting } from '../../node/files/new-file.js'
 import type { Logger } from '../../protocol/ports.js'
 import type { SealedHeader } from '../../protocol/types/index.js'
-import type { SnapshotSummary } from '../../replica/index.js'
 import { command, contacting, group } from '../command.js'
 import { endpointsOf } from '../network.js'
 import { printResult, say } from '../output.js'
 import { card, columns } from '../table.js'
 
-interface Held {
-  readonly replica: number
-  readonly organization: string
-  readonly snapshots: readonly SnapshotSummary[]
-}
-
 const list = contacting('list')
   .description('list the state snapshots that replicas hold for others')
   .action(async (options) => {
     const replicas = await Promise.all(
-      endpointsOf(options).map(async ({ url }) => ({ url, ...((await askReplica(url, '/v1/snapshots')) as Held) })),
+      endpointsOf(options).map(async ({ url }) => ({
+        url,
+        ...((await askReplica(url, '/v1/snapshots')) as Snapshots),
+      })),
     )
     const rows = replicas.flatMap(({ replica, organization, snapshots }) =>
       snapshots.map(({ height, header, timeMs, bytes }) => [

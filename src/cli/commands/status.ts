@@ -3,7 +3,6 @@ import {
   areHealthy,
   healthOf,
   isHealthy,
-  type Member,
   type ReplicaState,
   type Row,
   statesIn,
@@ -15,6 +14,7 @@ import { MISSING_REMEDY, missingWarnings, pendingTexts, sandboxWarnings } from '
 import { FIRST_RELEASE } from '../../base/release.js'
 import { timeText } from '../../base/time-text.js'
 import { shownAddress } from '../../client/connections.js'
+import type { OperatedReplica } from '../../protocol/types/index.js'
 import { archiveLines, archivesOf } from '../archive-status.js'
 import { boundsText } from '../bounds-text.js'
 import { reading } from '../command.js'
@@ -151,7 +151,7 @@ function adviceIn(rows: readonly Row[]): readonly string[] {
   })
 }
 
-const twinText = ({ replica, organization }: Member): string =>
+const twinText = ({ replica, organization }: OperatedReplica): string =>
   `two processes are using the key of replica ${replica} of ${organization}: stop both, and start the one with the newest data folder`
 
 /** Says what is missing until all replicas vote. */
@@ -195,7 +195,7 @@ const HEADINGS = [
 const ALTERNATIVES_SHOWN = 3
 
 /** @param unanswered the members at the addresses that do not answer, if they are known */
-function cells(row: Row, unanswered: readonly Member[]): readonly string[] {
+function cells(row: Row, unanswered: readonly OperatedReplica[]): readonly string[] {
   if ('error' in row) {
     const named = unanswered.length > ALTERNATIVES_SHOWN ? [] : unanswered
     return [

@@ -1,4 +1,4 @@
-import type { Member, Role } from '../../protocol/types/index.js'
+import type { ContractVersion, Member, Role } from '../../protocol/types/index.js'
 import type { Contract, Method, Query, RefusalEntry, Refusals } from './contract.js'
 import { plainSchema } from './schema.js'
 
@@ -9,18 +9,23 @@ export type JsonSchema = Readonly<Record<string, unknown>>
 
 /** A stable code or name with its meaning. */
 export interface Meaning {
+  /** The refusal's code, or the event's name. */
   readonly code: string
+  /** What it means. */
   readonly text: string
 }
 
 /** A refusal with its meaning and what the caller can do. */
 export interface RefusalMeaning extends Meaning {
+  /** What the caller can do. */
   readonly remedy: string
 }
 
 /** Description of a query. `args` is a JSON Schema. */
 export interface QueryDescription {
+  /** Name within the contract. */
   readonly name: string
+  /** What it does. */
   readonly summary: string
   readonly args: JsonSchema
   readonly refusals: readonly RefusalMeaning[]
@@ -32,6 +37,7 @@ export interface MethodDescription extends QueryDescription {
   readonly roles: readonly Role[]
   /** Empty: any member. */
   readonly kinds: readonly Member['kind'][]
+  /** Whether a call needs the signature of a member's own key. */
   readonly signed: boolean
   /** Cost units of a call. Each one buys deployed code 10,000 fuel. */
   readonly cost?: number
@@ -39,12 +45,15 @@ export interface MethodDescription extends QueryDescription {
 }
 
 /** Description of a contract. */
-export interface ContractDescription {
-  readonly name: string
-  readonly version: string
-  /** Only code that is deployed from the ledger has it: the SHA-256 of its file, and the number of its engine. */
-  readonly deployed?: { readonly code: string; readonly engine: number }
+export interface ContractDescription extends Pick<ContractVersion, 'name' | 'version'> {
+  /** Only code that is deployed from the ledger has it. */
+  readonly deployed?: Pick<Required<ContractVersion>, 'engine'> & {
+    /** SHA-256 of the file. */
+    readonly code: string
+  }
+  /** What the contract is for. */
   readonly summary: string
+  /** Other contracts whose state it may read. */
   readonly reads: readonly string[]
   readonly methods: readonly MethodDescription[]
   readonly queries: readonly QueryDescription[]

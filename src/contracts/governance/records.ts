@@ -1,11 +1,4 @@
-import type {
-  KeyType,
-  ProposalBounds,
-  ReplicaId,
-  ReplicaInfo,
-  Role,
-  ScheduledView,
-} from '../../protocol/types/index.js'
+import type { Member, ProposalBounds, ReplicaId, ReplicaInfo, Role, ScheduledView } from '../../protocol/types/index.js'
 import type { Json } from '../engine/contract.js'
 import { cell, table } from '../engine/table.js'
 
@@ -34,7 +27,7 @@ export type ReplicaRecord = {
 }
 
 /** An admin whom votes give to an organization. */
-export type NewAdmin = { readonly name: string; readonly keyType: KeyType; readonly publicKey: string }
+export type NewAdmin = Pick<Member, 'name' | 'keyType' | 'publicKey'>
 
 /** A change that organizations vote on. */
 export type Change =

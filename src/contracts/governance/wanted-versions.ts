@@ -10,7 +10,9 @@ import { deployedNow, inForceAt } from './v2-4/records.js'
 export interface WantedVersion extends ContractVersion {
   /** First height that it executes. Approval may still move that of an open proposal. */
   readonly from: Height
+  /** Number of the proposal. */
   readonly proposal: number
+  /** False while the proposal is open. */
   readonly approved: boolean
 }
 

@@ -4,11 +4,13 @@ import { RAW_DATA_BYTES_MAX, SALT_BYTES, saltedInputHash } from '../../metrology
 import { atLeast, MinHeight, type MinHeightQuery, type RouteModules } from './modules.js'
 import { ProblemError } from './problems.js'
 import { requireReader } from './readers.js'
+import type { AttestationAnswer } from './responses.js'
 
 /** The salt, followed by the raw data. */
 const BODY_BYTES_MAX = SALT_BYTES + RAW_DATA_BYTES_MAX
 
 interface Route {
+  readonly Reply: AttestationAnswer
   readonly Params: { readonly system: string; readonly version: string }
   readonly Querystring: MinHeightQuery & {
     readonly replica: string

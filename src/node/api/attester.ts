@@ -1,4 +1,5 @@
-import type { Digest, ReplicaId, ViewId } from '../../protocol/types/index.js'
+import type { Digest } from '../../protocol/types/index.js'
+import type { AttestationAnswer, NodeStatus } from './responses.js'
 
 export interface AttestationRequest {
   /** The authenticated sender. */
@@ -12,19 +13,9 @@ export interface AttestationRequest {
   readonly signal: AbortSignal
 }
 
-export interface AttestationAnswer {
-  readonly replica: ReplicaId
-  readonly view: ViewId
-  readonly codeHash: Digest
-  readonly parametersHash: Digest
-  readonly result: object
-  /** Base64. */
-  readonly signature: string
-}
-
 /** What the API needs of the attestation service. */
 export interface Attester {
-  status(): { readonly enabled: boolean; readonly waiting: number }
+  status(): NodeStatus['attestation']
   /** Reserves room for a request, and returns a function that releases it. @throws ProblemError */
   admit(organization: string, bytes: number): () => void
   /** @throws ProblemError */

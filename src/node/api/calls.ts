@@ -9,6 +9,7 @@ import type { Digest, TimeMs } from '../../protocol/types/index.js'
 import type { Outcome } from '../../replica/index.js'
 import { clientOf, type RouteModules } from './modules.js'
 import { ProblemError } from './problems.js'
+import type { AcceptedCall } from './responses.js'
 import { receiptFile } from './transactions.js'
 
 const NONCE_BYTES = 12
@@ -101,13 +102,7 @@ export function callRoutes(app: FastifyInstance, modules: RouteModules): void {
             Type.String({ description: 'requests with the same key, call and `validUntil` are executed once' }),
           ),
         }),
-        response: {
-          200: Type.Object({}, { additionalProperties: true, description: 'receipt with proof, etalon-receipt-1' }),
-          202: Type.Object({ transaction: Type.String(), validUntil: Type.Number() }),
-        },
       },
-      // Receipts are text already.
-      serializerCompiler: () => (data) => (typeof data === 'string' ? data : JSON.stringify(data)),
     },
     async ({ params, query, body, headers, ip }, reply) => {
       const { client } = clientOf(modules, headers.authorization)
@@ -136,7 +131,7 @@ export function callRoutes(app: FastifyInstance, modules: RouteModules): void {
       })
       // A call without an address is not queued, so the replica has accepted or refused it by now.
       if (wait === 'accepted' && outcome === undefined) {
-        return reply.code(202).send({ transaction: id, validUntil: validUntilMs })
+        return reply.code(202).send({ transaction: id, validUntil: validUntilMs } satisfies AcceptedCall)
       }
       const known = await settled
       if (known.kind === 'refused') throw ProblemError.reported(known)

@@ -1,3 +1,4 @@
+import { SCHEMAS } from './generated/schemas.js'
 import { reportedProblem } from './problems.js'
 
 /** The parts from which the replica and the gateway build their OpenAPI documents. */
@@ -33,7 +34,6 @@ export const flag: Schema = { type: 'boolean' }
 export const count: Schema = { type: 'integer', minimum: 0, maximum: Number.MAX_SAFE_INTEGER }
 export const hash: Schema = { type: 'string', pattern: '^[0-9a-f]{64}$' }
 export const open: Schema = { type: 'object', additionalProperties: true }
-export const mark: Schema = { const: true, description: 'The answer comes from an observer, so it must not be counted' }
 export const listOf = (items: Schema): Schema => ({ type: 'array', items })
 export const object = (
   properties: Readonly<Record<string, Schema>>,
@@ -44,11 +44,6 @@ export const object = (
   required: Object.keys(properties),
   additionalProperties: true,
 })
-
-const PROBLEM: Schema = object(
-  { type: text, title: text, status: count, code: text, detail: text, remedy: text },
-  { retryAfterMs: count, observer: mark },
-)
 
 const PROBLEM_CONTENT = { 'application/problem+json': { schema: { $ref: '#/components/schemas/Problem' } } }
 
@@ -66,7 +61,7 @@ export const headOf = (
 
 /** What the operations of `described` refer to. */
 export const COMPONENTS: Json = {
-  schemas: { Problem: PROBLEM },
+  schemas: { Problem: SCHEMAS.Problem },
   securitySchemes: { client: { type: 'http', scheme: 'bearer' } },
 }
 

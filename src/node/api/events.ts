@@ -8,6 +8,7 @@ import { type FinalBlock, loadFinalBlock } from '../../replica/index.js'
 import type { ApiModules, RouteModules } from './modules.js'
 import { ProblemError } from './problems.js'
 import { isStillReader } from './readers.js'
+import type { BlockEvent } from './responses.js'
 import { StreamPlaces } from './stream-places.js'
 
 /**
@@ -248,7 +249,7 @@ function follow(
   return { stop, isPaused: () => paused, position: () => next - 1 }
 }
 
-function contentOf({ sealed, finality, receipts }: FinalBlock, contract: string | undefined) {
+function contentOf({ sealed, finality, receipts }: FinalBlock, contract: string | undefined): BlockEvent {
   const transactions = receipts.flatMap((bytes) => {
     const receipt = decodeReceipt(bytes)
     if (receipt === undefined) return []

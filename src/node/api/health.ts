@@ -1,14 +1,16 @@
 import type { FastifyInstance } from 'fastify'
+import { defined } from '../../base/defined.js'
 import { quorumOf } from '../../protocol/types/quorum.js'
 import { STATUS_MS_MAX } from '../../replica/index.js'
 import type { ApiModules } from './modules.js'
+import type { Health, Liveness, Readiness } from './responses.js'
 
 /** Routes that supervisors and load balancers poll. */
 export const PROBES: readonly string[] = ['/v1/health', '/v1/live', '/v1/ready']
 
 /** Answers whether the replica should be restarted, and whether it should get clients. */
 export function healthRoutes(app: FastifyInstance, modules: ApiModules): void {
-  app.get(
+  app.get<{ Reply: Liveness }>(
     '/v1/live',
     { schema: { summary: "Returns 503 if the replica has halted, otherwise 200, regardless of the network's state" } },
     async (_request, reply) => {
@@ -17,7 +19,7 @@ export function healthRoutes(app: FastifyInstance, modules: ApiModules): void {
     },
   )
 
-  app.get(
+  app.get<{ Reply: Readiness }>(
     '/v1/ready',
     { schema: { summary: 'Returns 200 while the replica can serve clients, otherwise 503 with the reason' } },
     async (_request, reply) => {
@@ -43,7 +45,7 @@ export function healthRoutes(app: FastifyInstance, modules: ApiModules): void {
   )
 }
 
-function healthOf({ replica, context }: ApiModules) {
+function healthOf({ replica, context }: ApiModules): Health {
   const { health, problem, sandboxProblem, connected, observer, queued, stale } = replica.status()
   const { voting, needed, silent, ...more } = replica.network()
   const behind = blocksBehind(replica)
@@ -54,19 +56,14 @@ function healthOf({ replica, context }: ApiModules) {
   return {
     healthy: health === 'running' && more.quorum === 'present' && (problem ?? advice ?? stale) === undefined,
     health,
-    problem,
-    sandboxProblem,
     connected: connected.length,
     needed: needed - 1,
     voting,
     votesNeeded: needed,
     silent,
     behind,
-    stale,
-    queued,
-    observer,
     ...more,
-    advice,
+    ...defined({ problem, sandboxProblem, stale, queued, observer, advice }),
   }
 }
 

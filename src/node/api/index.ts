@@ -1,4 +1,4 @@
 export { REQUESTS_PER_SECOND_MAX } from './access.js'
-export type { AddedBytes, ApiModules, ApiOptions, BlockTimes } from './modules.js'
+export type { ApiModules, ApiOptions, BlockTimes } from './modules.js'
 export { type Api, createApi } from './server.js'
 export { provenReceipt } from './transactions.js'

@@ -5,9 +5,11 @@ import type { Runtime } from '../../contracts/index.js'
 import type { Ledger, Logger } from '../../protocol/ports.js'
 import { REPLICA_CLIENT } from '../../protocol/types/index.js'
 import type { Replica, ReplicaContext, Submitter } from '../../replica/index.js'
+import type { AddedBytes } from '../../replica/status/status-types.js'
 import type { Attester } from './attester.js'
 import type { HeightGate } from './height-gate.js'
 import { ProblemError } from './problems.js'
+import type { ViewLinks } from './responses.js'
 import type { TlsFiles } from './tls-certificate.js'
 
 /** The parts of a node that the API exposes. */
@@ -47,21 +49,7 @@ export interface ApiModules {
 }
 
 /** Unproven hints for a replica that looks for the voters. */
-export interface Whereabouts {
-  /** Multiaddrs at which this replica expects the voters. */
-  readonly addresses: readonly string[]
-  /** TCP ports on which this replica listens for peers. */
-  readonly peerPorts: readonly number[]
-}
-
-/** What each organization has added to the ledger: transactions, receipts and growth of the state. */
-export interface AddedBytes {
-  /** Height of the last block that was counted. */
-  readonly height: number
-  /** Blocks that were counted. Those of a snapshot or of an earlier release are not among them. */
-  readonly blocks: number
-  readonly bytes: Readonly<Record<string, number>>
-}
+export type Whereabouts = Required<Pick<ViewLinks, 'addresses' | 'peerPorts'>>
 
 /** When a block reached each phase in this replica, by a monotonic clock, ms. */
 export interface BlockTimes {

@@ -1,18 +1,5 @@
-import {
-  type Answer,
-  COMPONENTS,
-  count,
-  described,
-  flag,
-  hash,
-  type Json,
-  listOf,
-  mark,
-  type Operation,
-  object,
-  open,
-  text,
-} from './description.js'
+import { type Answer, COMPONENTS, described, type Json, type Operation, text } from './description.js'
+import { SCHEMAS } from './generated/schemas.js'
 
 /**
  * Answers of each route, for the OpenAPI document only. Answers are not filtered by these schemas, so a newer replica
@@ -32,24 +19,14 @@ const TAGS = {
   Operation: 'State of this replica, for its operator',
 } as const
 
-const receipt = object({ format: { const: 'etalon-receipt-1' } })
-const proof = { header: text, certificate: { type: ['object', 'null'] } }
-const forwardTo = listOf(object({ url: text }, { problem: text }))
-const observer = object({}, { lagMs: count, executedFrom: count, forwardingProblem: text, forwardTo })
-const observers = listOf(object({ replica: count, organization: text, connected: flag }, { finalized: count }))
 const READ = ['api/unauthorized', 'read/behind', 'state/not-final', 'replica/busy']
+const CALL = ['api/too-large', 'runtime/unknown-contract', 'runtime/invalid-arguments', 'identity/unknown-organization']
 const SUBMIT = [
-  ...[
-    'api/unauthorized',
-    'api/too-large',
-    'transaction/malformed',
-    'transaction/bad-signature',
-    'transaction/too-large',
-  ],
+  ...[...CALL, 'api/unauthorized', 'transaction/malformed', 'transaction/bad-signature', 'transaction/too-large'],
   ...['transaction/foreign-vouching', 'transaction/expired', 'transaction/over-cost', 'transaction/valid-too-long'],
   ...['transaction/wrong-network', 'replica/busy', 'replica/disk-full', 'replica/following', 'replica/halted'],
-  'replica/stopping',
-  'identity/over-budget',
+  ...['replica/stopping', 'runtime/unknown-method', 'runtime/signature-required', 'identity/over-budget'],
+  ...['identity/not-authorized', 'identity/unknown-key', 'identity/wrong-organization'],
 ]
 
 const ENCODED = {
@@ -62,7 +39,7 @@ const ANSWERS: Readonly<Record<string, Answer<keyof typeof TAGS>>> = {
   'post /v1/transactions': {
     id: 'submitTransaction',
     tag: 'Transactions',
-    schema: receipt,
+    schema: SCHEMAS.ReceiptDocument,
     problems: [...SUBMIT, 'transaction/outcome-unknown'],
     forwarded: true,
     body: ENCODED,
@@ -70,33 +47,26 @@ const ANSWERS: Readonly<Record<string, Answer<keyof typeof TAGS>>> = {
   'post /v1/transactions/batch': {
     id: 'submitTransactions',
     tag: 'Transactions',
-    schema: object({ results: listOf(object({}, { receipt: text, problem: open })) }),
+    schema: SCHEMAS.BatchResults,
     problems: ['api/unauthorized', 'api/too-large', 'replica/busy'],
   },
   'get /v1/transactions/{id}/content': {
     id: 'getTransaction',
     tag: 'Transactions',
-    schema: object({ transaction: text }),
+    schema: SCHEMAS.TransactionContent,
     problems: ['api/unauthorized', 'state/not-final', 'transaction/unknown', 'transaction/not-held'],
   },
   'post /v1/calls/{contract}/{method}': {
     id: 'submitCall',
     tag: 'Transactions',
-    schema: receipt,
+    schema: SCHEMAS.ReceiptDocument,
     problems: SUBMIT,
-    accepted: object({ transaction: hash, validUntil: count }),
+    accepted: SCHEMAS.AcceptedCall,
   },
   'post /v1/attestations/{system}/{version}': {
     id: 'attest',
     tag: 'Transactions',
-    schema: object({
-      replica: count,
-      view: count,
-      codeHash: hash,
-      parametersHash: hash,
-      result: open,
-      signature: text,
-    }),
+    schema: SCHEMAS.AttestationAnswer,
     problems: [
       ...[...READ, 'api/too-large', 'replica/stopping'],
       ...['measure/not-attesting', 'measure/not-in-force', 'measure/program-failed', 'measuring/bad-input'],
@@ -107,118 +77,76 @@ const ANSWERS: Readonly<Record<string, Answer<keyof typeof TAGS>>> = {
   'get /v1/transactions/{id}': {
     id: 'getReceipt',
     tag: 'Transactions',
-    schema: receipt,
+    schema: SCHEMAS.ReceiptDocument,
     problems: [...READ, 'transaction/unknown', 'transaction/not-held'],
     kept: true,
   },
   'get /v1/state/{key}': {
     id: 'getState',
     tag: 'Reads',
-    schema: object({ height: count, key: text, value: { type: ['string', 'null'] }, proof: open, ...proof }),
+    schema: SCHEMAS.ProvenValue,
     problems: READ,
   },
   'get /v1/entries': {
     id: 'listEntries',
     tag: 'Reads',
-    schema: object({ height: count, entries: listOf(object({ key: text, value: {} })) }),
+    schema: SCHEMAS.Entries,
     problems: READ,
   },
   'post /v1/query/{contract}/{query}': {
     id: 'query',
     tag: 'Reads',
-    schema: object({ height: count, value: {} }, { observer: mark }),
-    problems: [...READ, 'api/too-large', 'runtime/invalid-arguments', 'identity/unknown-organization'],
+    schema: SCHEMAS.QueryResult,
+    problems: [...READ, ...CALL, 'runtime/unknown-query', 'runtime/answer-too-large', 'read/overtaken'],
   },
   'get /v1/blocks/{height}': {
     id: 'getBlock',
     tag: 'Reads',
-    schema: object(
-      { hash, height: count, previous: hash, timeMs: count, proof: open, receipts: listOf(open) },
-      { observer: mark },
-    ),
+    schema: SCHEMAS.BlockSummary,
     problems: [...READ, 'block/unknown', 'block/pruned'],
+    kept: true,
   },
   'get /v1/blocks/{height}/receipts': {
     id: 'getBlockReceipts',
     tag: 'Reads',
-    schema: object({
-      format: { const: 'etalon-block-1' },
-      height: count,
-      hash,
-      transactions: listOf(open),
-      proof: open,
-    }),
+    schema: SCHEMAS.ProvenBlockDocument,
     problems: [...READ, 'block/unknown', 'block/pruned'],
+    kept: true,
   },
   'get /v1/events': {
     id: 'getEvents',
     tag: 'Reads',
-    schema: text,
+    schema: { ...text, description: 'The data of a `block` event matches the schema `BlockEvent`.' },
     type: 'text/event-stream',
     problems: ['api/unauthorized', 'replica/busy'],
   },
-  'get /v1/contracts': { id: 'getContracts', tag: 'Network', schema: {} },
-  'get /v1/genesis': {
-    id: 'getGenesis',
-    tag: 'Network',
-    schema: object({
-      format: text,
-      network: text,
-      createdMs: count,
-      organizations: listOf(open),
-      replicas: listOf(open),
-    }),
-  },
-  'get /v1/views': {
-    id: 'getViews',
-    tag: 'Network',
-    schema: object(
-      { view: count, links: listOf(open) },
-      { addresses: listOf(text), peerPorts: listOf(count), observer: mark },
-    ),
-  },
+  'get /v1/contracts': { id: 'getContracts', tag: 'Network', schema: SCHEMAS.Description },
+  'get /v1/genesis': { id: 'getGenesis', tag: 'Network', schema: SCHEMAS.Genesis },
+  'get /v1/views': { id: 'getViews', tag: 'Network', schema: SCHEMAS.ViewLinks },
   'get /v1/evidence': {
     id: 'getEvidence',
     tag: 'Network',
-    schema: object({ evidence: listOf(object({ replica: count, reason: text, messages: listOf(text) })) }),
+    schema: SCHEMAS.EvidenceList,
     problems: ['api/unauthorized'],
   },
-  'get /v1/status': {
-    id: 'getStatus',
-    tag: 'Operation',
-    schema: object(
-      { replica: count, organization: text, network: text, health: text, view: count, finalized: count },
-      { stale: text, observer, observers },
-    ),
-  },
-  'get /v1/snapshots': {
-    id: 'getSnapshots',
-    tag: 'Operation',
-    schema: object({
-      replica: count,
-      organization: text,
-      snapshots: listOf(object({ height: count, header: text, timeMs: count, bytes: count })),
-    }),
-  },
+  'get /v1/status': { id: 'getStatus', tag: 'Operation', schema: SCHEMAS.NodeStatus },
+  'get /v1/snapshots': { id: 'getSnapshots', tag: 'Operation', schema: SCHEMAS.Snapshots },
   'get /v1/health': {
     id: 'getHealth',
     tag: 'Operation',
-    schema: object(
-      { healthy: flag, health: text, voting: count, votesNeeded: count, quorum: text },
-      { problem: text, stale: text, observer },
-    ),
+    schema: SCHEMAS.Health,
     also: { 503: 'The replica does not work, is far behind, or too few replicas vote' },
   },
   'get /v1/live': {
     id: 'getLive',
     tag: 'Operation',
-    schema: object({ live: flag }, { reason: text }),
+    schema: SCHEMAS.Liveness,
     also: { 503: 'The replica has halted' },
   },
   'get /v1/ready': {
     id: 'getReady',
     tag: 'Operation',
-    schema: object({ ready: flag }, { reason: text }),
+    schema: SCHEMAS.Readiness,
     also: { 503: 'The replica cannot serve clients now' },
   },
   'get /metrics': { id: 'getMetrics', tag: 'Operation', schema: text, type: 'text/plain' },
@@ -235,12 +163,13 @@ export function completed(document: Document): Document {
     )
     return [named, Object.fromEntries(operations)] as const
   })
+  const { BlockEvent, Problem } = SCHEMAS
   const tags = Object.entries(TAGS).map(([name, description]) => ({ name, description }))
   return {
     ...document,
     paths: Object.fromEntries(paths),
     tags,
-    components: { ...document.components, ...COMPONENTS },
+    components: { ...document.components, ...COMPONENTS, schemas: { Problem, BlockEvent } },
   }
 }
 

@@ -1,16 +1,6 @@
 import { ERRORS, type ErrorCode, type ErrorEntry } from '../../base/error-catalogue.js'
 import type { RefusalEntry } from '../../contracts/index.js'
-
-/** A problem document (RFC 9457) with a stable code and a remedy. docs/reference/errors.md lists all codes. */
-export interface Problem {
-  readonly type: string
-  readonly title: string
-  readonly status: number
-  readonly code: string
-  readonly detail: string
-  readonly remedy: string
-  readonly retryAfterMs?: number
-}
+import type { Problem } from './responses.js'
 
 const CATALOGUE: Readonly<Record<string, ErrorEntry | undefined>> = ERRORS
 

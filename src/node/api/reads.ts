@@ -1,6 +1,7 @@
 import type { FastifyInstance } from 'fastify'
 import Type from 'typebox'
 import { fromUtf8, toBase64, toHex } from '../../base/bytes.js'
+import { defined } from '../../base/defined.js'
 import { decodeReceipt } from '../../protocol/codec/block.js'
 import { provenBlockDocument } from '../../protocol/codec/proven-block.js'
 import { finalityDocument } from '../../protocol/codec/view-links.js'
@@ -8,6 +9,7 @@ import { hasHeight, nextHeight } from '../../protocol/types/index.js'
 import { loadFinalBlock } from '../../replica/index.js'
 import { atLeast, MinHeight, type MinHeightQuery, observerMark, type RouteModules } from './modules.js'
 import { ProblemError } from './problems.js'
+import type * as responses from './responses.js'
 import { clientHas, markUnchanging } from './unchanged.js'
 import { viewsAnswer } from './views.js'
 
@@ -26,7 +28,7 @@ const RETRY_AFTER_MS = 1_000
 
 /** Blocks, state with proof, queries, and descriptions of the network. */
 export function readRoutes(app: FastifyInstance, modules: RouteModules): void {
-  const { context, ledger, runtime } = modules
+  const { context, ledger, replica, runtime } = modules
   blockRoute(app, modules)
   provenBlockRoute(app, modules)
   entriesRoute(app, modules)
@@ -64,7 +66,7 @@ export function readRoutes(app: FastifyInstance, modules: RouteModules): void {
         querystring: MinHeight,
       },
     },
-    async ({ params, body, query }) => {
+    async ({ params, body, query }): Promise<responses.QueryResult> => {
       await atLeast(modules, query)
       const { height } = ledger.tip().header
       const answer = await runtime.query(params.contract, params.query, body ?? {}, ledger, height)
@@ -74,13 +76,17 @@ export function readRoutes(app: FastifyInstance, modules: RouteModules): void {
     },
   )
 
-  app.get(
+  app.get<{ Reply: responses.Description }>(
     '/v1/contracts',
     { schema: { summary: 'Describes all contracts: methods, queries, schemas, roles and refusal codes' } },
-    async () => runtime.describe(modules.replica.releases().contractVersions.filter(({ inForce }) => inForce)),
+    async () => runtime.describe(replica.releases().contractVersions.filter(({ inForce }) => inForce)),
   )
-  app.get('/v1/genesis', { schema: { summary: "Returns the network's genesis file" } }, async () => context.genesis)
-  app.get<{ Querystring: { after?: string } }>(
+  app.get(
+    '/v1/genesis',
+    { schema: { summary: "Returns the network's genesis file" } },
+    async (): Promise<responses.Genesis> => context.genesis,
+  )
+  app.get<{ Querystring: { after?: string }; Reply: responses.ViewLinks }>(
     '/v1/views',
     {
       schema: {
@@ -94,13 +100,11 @@ export function readRoutes(app: FastifyInstance, modules: RouteModules): void {
     },
     async ({ query }) => ({ ...viewsAnswer(modules, Number(query.after ?? 0)), ...observerMark(modules) }),
   )
-  app.get('/v1/evidence', { schema: { summary: 'Returns conflicting messages signed by replicas' } }, async () => ({
-    evidence: modules.replica.evidence().map(({ replica, reason, messages }) => ({
-      replica,
-      reason,
-      messages: messages.map(toBase64),
-    })),
-  }))
+  app.get<{ Reply: responses.EvidenceList }>(
+    '/v1/evidence',
+    { schema: { summary: 'Returns conflicting messages signed by replicas' } },
+    async () => ({ evidence: replica.evidence().map((it) => ({ ...it, messages: it.messages.map(toBase64) })) }),
+  )
 }
 
 function blockRoute(app: FastifyInstance, modules: RouteModules): void {
@@ -115,7 +119,7 @@ function blockRoute(app: FastifyInstance, modules: RouteModules): void {
         }),
       },
     },
-    async (request, reply) => {
+    async (request, reply): Promise<responses.BlockSummary> => {
       const { params } = request
       await modules.gate.written()
       const height = params.height === 'latest' ? ledger.tip().header.height : Number(params.height)
@@ -136,7 +140,7 @@ function blockRoute(app: FastifyInstance, modules: RouteModules): void {
         proof: { header: toBase64(sealed.bytes), ...finalityDocument(finality) },
         receipts: receipts.map((bytes) => {
           const receipt = decodeReceipt(bytes)
-          return { transaction: receipt?.transaction, status: receipt?.status, code: receipt?.code }
+          return defined({ transaction: receipt?.transaction, status: receipt?.status, code: receipt?.code })
         }),
       }
     },
@@ -155,7 +159,7 @@ function provenBlockRoute(app: FastifyInstance, modules: RouteModules): void {
         querystring: MinHeight,
       },
     },
-    async (request, reply) => {
+    async (request, reply): Promise<responses.ProvenBlockDocument> => {
       await atLeast(modules, request.query)
       const height = Number(request.params.height)
       refusePruned(modules, height)
@@ -198,7 +202,7 @@ function entriesRoute(app: FastifyInstance, modules: RouteModules): void {
         querystring: EntriesQuerySchema,
       },
     },
-    async ({ query }) => {
+    async ({ query }): Promise<responses.Entries> => {
       await atLeast(modules, query)
       const { prefix, after, limit = ENTRIES_MAX } = query
       const { height } = ledger.tip().header
@@ -219,7 +223,7 @@ export function refusePruned({ ledger }: RouteModules, height: number): void {
   throw new ProblemError('block/pruned', `block ${height} was pruned here; the ${kept} one kept is ${next}`)
 }
 
-function stateDocument(modules: RouteModules, key: string) {
+function stateDocument(modules: RouteModules, key: string): responses.ProvenValue {
   const { ledger } = modules
   if (key.length === 0 || key.length > KEY_LENGTH_MAX)
     throw new ProblemError('api/invalid-request', 'a key has 1 to 512 bytes')

@@ -1,7 +1,7 @@
 import type { FastifyInstance, FastifyReply } from 'fastify'
 import { STALE_HEADER } from '../../protocol/codec/stale-header.js'
 import type { ApiModules } from './modules.js'
-import type { Problem } from './problems.js'
+import type { Problem } from './responses.js'
 
 /** Routes that answer from the newest block. */
 const AT_TIP: ReadonlySet<string> = new Set([

@@ -16,6 +16,7 @@ import {
 import { atLeast, MinHeight, type MinHeightQuery, observerMark, type RouteModules, submitterOf } from './modules.js'
 import { asForwarded, ProblemError, problem, reportedProblem } from './problems.js'
 import { requireOwnReader } from './readers.js'
+import type { BatchResults, TransactionContent } from './responses.js'
 import { clientHas, markUnchanging } from './unchanged.js'
 
 /**
@@ -33,9 +34,6 @@ const Settle = Type.Object({
     }),
   ),
 })
-const ReceiptDocument = Type.Unsafe<string>(
-  Type.Object({}, { additionalProperties: true, description: 'receipt with proof, etalon-receipt-1' }),
-)
 
 /** Returns the receipt file of a transaction in a final block. */
 export const receiptFile = (modules: RouteModules, block: FinalBlock, index: number): string =>
@@ -76,9 +74,7 @@ export function transactionRoutes(app: FastifyInstance, modules: RouteModules): 
         summary: 'Submits an encoded transaction, waits until it is final, and returns its receipt',
         consumes: ['application/octet-stream'],
         querystring: Settle,
-        response: { 200: ReceiptDocument },
       },
-      serializerCompiler: () => (text) => text as unknown as string,
     },
     async (request, reply) => {
       if (!(request.body instanceof Uint8Array)) {
@@ -101,7 +97,7 @@ export function transactionRoutes(app: FastifyInstance, modules: RouteModules): 
         }),
       },
     },
-    async (request) => {
+    async (request): Promise<BatchResults> => {
       const submitter = submitterOf(modules, request.headers, request.ip)
       const results = request.body.transactions.map(async (text) => {
         const bytes = fromBase64(text)
@@ -126,7 +122,7 @@ export function transactionRoutes(app: FastifyInstance, modules: RouteModules): 
         params: Type.Object({ id: Id }),
       },
     },
-    async (request) => {
+    async (request): Promise<TransactionContent> => {
       const { params } = request
       // Texts of entries may name people, so this route is restricted even if reads are open.
       await requireOwnReader(modules, request, `/v1/transactions/${params.id}/content`)
@@ -146,9 +142,7 @@ export function transactionRoutes(app: FastifyInstance, modules: RouteModules): 
         summary: "Returns a final transaction's receipt with its proof",
         params: Type.Object({ id: Id }),
         querystring: MinHeight,
-        response: { 200: ReceiptDocument },
       },
-      serializerCompiler: () => (text) => text as unknown as string,
     },
     async (request, reply) => {
       const { params, query } = request

@@ -3,6 +3,7 @@ import { type ViewLinkDocument, viewLinkDocument } from '../../protocol/codec/vi
 import type { ViewId } from '../../protocol/types/index.js'
 import { viewLinks } from '../../replica/index.js'
 import type { ApiModules } from './modules.js'
+import type { ViewLinks } from './responses.js'
 
 /**
  * View links per response.
@@ -13,7 +14,7 @@ const LINKS_MAX = 100
 const LINKS_BYTES_MAX = MIB
 
 /** Returns a page of view links, for clients and for replicas that look for the voters (rule V5). */
-export function viewsAnswer(modules: Pick<ApiModules, 'context' | 'ledger' | 'whereabouts'>, after: ViewId) {
+export function viewsAnswer(modules: Pick<ApiModules, 'context' | 'ledger' | 'whereabouts'>, after: ViewId): ViewLinks {
   const { context, ledger } = modules
   const { id } = context.views.current.view
   const links: ViewLinkDocument[] = []

@@ -2,6 +2,7 @@ import { get as getPlain, type IncomingMessage } from 'node:http'
 import { get as getSecure } from 'node:https'
 import { isIPv6 } from 'node:net'
 import { json } from 'node:stream/consumers'
+import type { NodeStatus } from '../api/responses.js'
 import type { NodeConfig } from '../config/config.js'
 import { readRunNote } from '../startup/run-note.js'
 
@@ -15,7 +16,7 @@ const LOOPBACK: Readonly<Record<string, string>> = { '0.0.0.0': '127.0.0.1', '::
  * Returns the status of the replica of a config, if it runs on this machine.
  * @returns `'busy'` if the API answers, but refuses the request because of its rate limit
  */
-export async function ownStatus(config: NodeConfig): Promise<object | 'busy' | undefined> {
+export async function ownStatus(config: NodeConfig): Promise<NodeStatus | 'busy' | undefined> {
   const { api, data, genesisDocument, replica } = config
   const host = LOOPBACK[api.host] ?? api.host
   const configured = `http${api.tls === undefined ? '' : 's'}://${isIPv6(host) ? `[${host}]` : host}:${api.port}`
@@ -24,7 +25,7 @@ export async function ownStatus(config: NodeConfig): Promise<object | 'busy' | u
     if (url === undefined) continue
     try {
       const response = await get(`${url}/v1/status`)
-      const status = (await json(response)) as { readonly replica?: number; readonly network?: string }
+      const status = (await json(response)) as NodeStatus
       if (response.statusCode === 429) return 'busy'
       if (status.replica === replica && status.network === genesisDocument.network) return status
     } catch {

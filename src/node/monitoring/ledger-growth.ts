@@ -6,7 +6,7 @@ import { Value } from 'typebox/value'
 import { OWNER_ONLY } from '../../platform/private-files.js'
 import type { Logger } from '../../protocol/ports.js'
 import { DayCount, type ReplicaEvent } from '../../replica/index.js'
-import type { AddedBytes } from '../api/index.js'
+import type { AddedBytes } from '../../replica/status/status-types.js'
 
 /** Interval at which the sums are saved while blocks are written, ms. A crash loses the blocks since then. */
 const SAVE_MS = 60_000

@@ -10,6 +10,7 @@ import {
   LIMITS,
   type PeerStatus,
   type ReplicaId,
+  type RoundTrip,
 } from '../types/index.js'
 import { certificateToWire, finalityFromWire } from './block.js'
 import type { ReadyStatement } from './ready-statement.js'
@@ -60,12 +61,6 @@ export interface HistoryClaim {
 export interface Twin {
   readonly replica: ReplicaId
   readonly instance: number
-}
-
-export interface RoundTrip {
-  readonly replica: ReplicaId
-  /** Median of the latest measurements, rounded up. */
-  readonly ms: number
 }
 
 export interface SignedReady extends Omit<ReadyStatement, 'replica'> {

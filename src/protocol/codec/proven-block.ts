@@ -1,7 +1,7 @@
 import { fromBase64, toBase64, toHex } from '../../base/bytes.js'
-import type { Finality, SealedHeader } from '../types/index.js'
+import type { Finality, Receipt, SealedHeader } from '../types/index.js'
 import { decodeHeader, decodeReceipt } from './block.js'
-import { readable } from './proven-receipt.js'
+import { type ReceiptDocument, readable } from './proven-receipt.js'
 import { isSameJson } from './same-json.js'
 import type { Sha256 } from './statements.js'
 import { type FinalityDocument, finalityDocument, readFinalityDocument } from './view-links.js'
@@ -17,21 +17,24 @@ export interface ProvenBlock {
 const FORMAT = 'etalon-block-1'
 
 /** A block as JSON. The readable fields repeat the encoded parts in `proof`. */
-export interface ProvenBlockDocument {
+export interface ProvenBlockDocument extends Pick<ReceiptDocument, 'network' | 'height' | 'time'> {
+  /** Name and version of the file format. */
   readonly format: typeof FORMAT
-  readonly network: string
-  readonly height: number
-  readonly time: string
+  /** Hash of the header, in hexadecimal. */
   readonly hash: string
-  readonly transactions: readonly {
+  /** The receipts, in the order of execution. */
+  readonly transactions: readonly (Pick<ReceiptDocument, 'result' | 'events'> & {
+    readonly [Name in keyof Pick<Receipt, 'status' | 'code' | 'detail'>]: Receipt[Name] | undefined
+  } & {
+    /** Id of the transaction. */
     readonly id: string | undefined
-    readonly status: string | undefined
-    readonly code: string | undefined
-    readonly detail: string | undefined
-    readonly result: unknown
-    readonly events: readonly { readonly name: string; readonly data: unknown }[]
-  }[]
-  readonly proof: FinalityDocument & { readonly header: string; readonly receipts: readonly string[] }
+  })[]
+  readonly proof: FinalityDocument & {
+    /** The encoded header, in base64. */
+    readonly header: string
+    /** The encoded receipts, in base64. */
+    readonly receipts: readonly string[]
+  }
 }
 
 /** Formats a block in its canonical form. A reader formats it again and compares, so every part is proven. */

@@ -1,7 +1,7 @@
 import { fromBase64, fromHex, fromUtf8, toBase64, toHex } from '../../base/bytes.js'
 import { parseExactJson } from '../../base/exact-json.js'
 import { withoutMark } from '../../base/file-text.js'
-import type { Finality, FinalityCertificate, Receipt, SealedHeader, ViewLink } from '../types/index.js'
+import type { Digest, Finality, FinalityCertificate, Height, Receipt, SealedHeader, ViewLink } from '../types/index.js'
 import { decodeHeader, decodeReceipt } from './block.js'
 import { NO_REGENCY } from './format-2.js'
 import { isSameJson } from './same-json.js'
@@ -38,6 +38,40 @@ export const withCertificate = (proven: ProvenReceipt): ProvenReceipt =>
 
 const FORMAT = 'etalon-receipt-1'
 
+/** An event that a contract emitted. */
+export interface EventDocument {
+  /** Starts with the name of the contract. */
+  readonly name: string
+  /** The JSON that the contract attached. */
+  readonly data: unknown
+}
+
+/** A receipt as JSON. The readable fields repeat the encoded parts in `proof`. */
+export interface ReceiptDocument extends Omit<Receipt, 'result' | 'events'> {
+  /** Name and version of the file format. */
+  readonly format: typeof FORMAT
+  /** The network id, in hexadecimal. */
+  readonly network: string
+  /** The JSON that the method returned. */
+  readonly result: unknown
+  readonly events: readonly EventDocument[]
+  readonly height: Height
+  /** Time of the block, in ISO 8601. */
+  readonly time: string
+  readonly proof: FinalityDocument & {
+    /** The encoded receipt, in base64. */
+    readonly receipt: string
+    /** Position of the receipt in its block. */
+    readonly index: number
+    /** Audit path in the receipt tree, starting with the leaf's sibling. */
+    readonly path: readonly Digest[]
+    /** The encoded header, in base64. */
+    readonly header: string
+    /** Links from the genesis to the view of the certificate. Absent in the first view. */
+    readonly views?: readonly ViewLinkDocument[]
+  }
+}
+
 /**
  * Formats the receipt as a file, in its canonical form. The readable fields (status, time, result) repeat the encoded
  * parts. A reader formats them again and compares the texts, so every part of the file is proven.
@@ -48,7 +82,7 @@ export function formatProvenReceipt(networkId: Uint8Array, proven: ProvenReceipt
   const { receipt, sealed, finality, views } = proven
   // The format-2 release also wrote an empty list.
   const hasViews = views !== undefined && (views.length > 0 || finality.certificate.regency === NO_REGENCY)
-  const document = {
+  const document: ReceiptDocument = {
     format: FORMAT,
     network: toHex(networkId),
     transaction: receipt.transaction,
@@ -94,7 +128,7 @@ export interface ReceiptFile {
 export function parseProvenReceipt(sha256: Sha256, networkId: Uint8Array, text: string): ReceiptFile | undefined {
   try {
     const document = parseExactJson(withoutMark(text))
-    const read = readDocument(sha256, document as Document)
+    const read = readDocument(sha256, document as ReceiptDocument)
     if (read === undefined) return undefined
     const proven = withCertificate(read)
     const canonical = formatProvenReceipt(networkId, proven)
@@ -105,18 +139,8 @@ export function parseProvenReceipt(sha256: Sha256, networkId: Uint8Array, text: 
   }
 }
 
-interface Document {
-  readonly proof: FinalityDocument & {
-    readonly receipt: string
-    readonly index: number
-    readonly path: readonly string[]
-    readonly header: string
-    readonly views?: readonly ViewLinkDocument[]
-  }
-}
-
 /** The cast is unchecked. Any other content fails in one of these steps or in the comparison of the texts. */
-function readDocument(sha256: Sha256, { proof }: Document): ProvenReceipt | undefined {
+function readDocument(sha256: Sha256, { proof }: ReceiptDocument): ProvenReceipt | undefined {
   const receiptBytes = fromBase64(proof.receipt)
   const receipt = receiptBytes && decodeReceipt(receiptBytes)
   const headerBytes = fromBase64(proof.header)

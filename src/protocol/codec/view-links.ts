@@ -2,13 +2,17 @@ import { fromBase64, fromHex, fromUtf8, toBase64, toHex, utf8 } from '../../base
 import type {
   Finality,
   FinalityCertificate,
-  KeyType,
+  Member,
   ProvenRecord,
   Recovery,
   RecoverySignature,
+  ReplicaId,
+  ReplicaInfo,
   ReplicaSignature,
   SealedHeader,
+  TimeMs,
   View,
+  ViewId,
   ViewLink,
 } from '../types/index.js'
 import { LIMITS } from '../types/index.js'
@@ -20,10 +24,15 @@ import type { Sha256 } from './statements.js'
 
 /** A certificate as JSON, with binary data in base64. */
 export interface CertificateDocument {
-  readonly view: number
-  /** Absent in files of the format-2 release. */
+  readonly view: ViewId
+  /** The regency in which it was signed. Absent in files of the format-2 release. */
   readonly regency: number
-  readonly signatures: readonly { readonly replica: number; readonly signature: string }[]
+  /** The signatures of a quorum. */
+  readonly signatures: readonly {
+    readonly replica: ReplicaId
+    /** Signature of its ACCEPT, in base64. */
+    readonly signature: string
+  }[]
 }
 
 export function certificateDocument({ view, regency, signatures }: FinalityCertificate): CertificateDocument {
@@ -83,13 +92,9 @@ export function readFinalityDocument(
 
 /** A link to the next view as JSON, with binary data in base64. */
 export interface ViewLinkDocument {
-  readonly view: number
-  readonly replicas: readonly {
-    readonly id: number
-    readonly organization: string
-    readonly consensusKey: string
-    readonly peerId: string
-  }[]
+  readonly view: ViewId
+  readonly replicas: readonly Omit<ReplicaInfo, 'addresses'>[]
+  /** The last header before the view, in base64. */
   readonly header: string
   readonly certificate: CertificateDocument
   readonly recovery?: RecoveryDocument
@@ -97,24 +102,27 @@ export interface ViewLinkDocument {
 
 /** A recovery as JSON. */
 export interface RecoveryDocument {
+  /** The reason that the administrators gave. */
   readonly reason: string
-  readonly timeMs: number
+  readonly timeMs: TimeMs
   readonly signatures: readonly RecoverySignatureDocument[]
 }
 
 /** A signature of a recovery as JSON. */
-export interface RecoverySignatureDocument {
+export interface RecoverySignatureDocument extends Pick<Member, 'keyType' | 'publicKey'> {
+  /** Id of the administrator's organization. */
   readonly organization: string
-  readonly keyType: KeyType
-  readonly publicKey: string
+  /** Signature of the recovery statement, in base64. */
   readonly signature: string
   readonly key: ProvenRecordDocument
   readonly standing: ProvenRecordDocument
 }
 
-/** Siblings in hexadecimal; null for an empty subtree. */
+/** A state record with its proof. */
 export interface ProvenRecordDocument {
+  /** The record, in base64. */
   readonly value: string
+  /** Siblings in hexadecimal; null for an empty subtree. */
   readonly siblings: readonly (string | null)[]
 }
 

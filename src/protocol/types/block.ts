@@ -5,10 +5,13 @@ import type { Digest, Height, TimeMs, View } from './view.js'
 /** Header of a block. Its hash identifies the block and everything before it. */
 export interface BlockHeader {
   readonly height: Height
+  /** Hash of the previous header. */
   readonly previous: Digest
   /** Digest of the decided value. */
   readonly value: Digest
+  /** Root of the Merkle tree of the block's transactions. */
   readonly transactionRoot: Digest
+  /** Root of the Merkle tree of their receipts. */
   readonly receiptRoot: Digest
   /** Root of the sparse Merkle tree after this block. */
   readonly stateRoot: Digest
@@ -37,7 +40,9 @@ export interface ContractEvent {
 
 /** Result of executing a transaction. A refusal produces a receipt too. */
 export interface Receipt {
+  /** Id of the transaction. */
   readonly transaction: Digest
+  /** Whether the contract executed the call or refused it. */
   readonly status: 'done' | 'refused'
   /** Stable refusal code such as `pki/not-endorsed`; empty when the status is `done`. */
   readonly code: string

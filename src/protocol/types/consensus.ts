@@ -155,6 +155,7 @@ export interface Signed<M extends Message = Message> {
 /** Signed messages that no correct replica would send. */
 export interface Evidence {
   readonly replica: ReplicaId
+  /** The kind of misbehaviour. */
   readonly reason: 'equivocation' | 'bad-sync' | 'bad-batch'
   /** Encoded envelopes. */
   readonly messages: readonly Uint8Array[]

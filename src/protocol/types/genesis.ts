@@ -18,6 +18,7 @@ export type Role = (typeof ROLES)[number]
 
 /** A key that may sign transactions for an organization. */
 export interface Member {
+  /** Name within the organization. */
   readonly name: string
   readonly keyType: KeyType
   /** 64 hex characters (Ed25519) or 66 (P-256, compressed point). */
@@ -28,7 +29,9 @@ export interface Member {
 
 /** A founding organization with its first members. */
 export interface GenesisOrganization {
+  /** Short id, such as `nmi`. */
   readonly id: string
+  /** Full name. */
   readonly name: string
   readonly roles: readonly Role[]
   readonly members: readonly Member[]
@@ -44,15 +47,19 @@ export interface NetworkParameters {
   readonly clockDriftMsMax: number
   /** Endorsements by notified bodies or NMIs that a meter key needs to become active. */
   readonly endorsements: number
-  /** Bounds of a proposal in the first view (rule N1): transactions, encoded bytes of its batches, and cost units. Votes change them. */
+  /** Transactions per proposal in the first view (rule N1). Votes change this bound and the next two. */
   readonly proposalTransactionsMax: number
+  /** Encoded bytes of a proposal's batches. */
   readonly proposalBytesMax: number
+  /** Cost units of a proposal's transactions. */
   readonly proposalCostMax: number
 }
 
 /** The founding document of a network. Its hash is the network id. */
 export interface Genesis {
+  /** Name and version of the file format. */
   readonly format: 'etalon-genesis-1'
+  /** Name of the network. */
   readonly network: string
   readonly createdMs: TimeMs
   readonly organizations: readonly GenesisOrganization[]
@@ -67,7 +74,9 @@ export interface Genesis {
 
 /** Identity of a version of a contract. */
 export interface ContractVersion {
+  /** Name of the contract. */
   readonly name: string
+  /** Its version, such as `2.1.0`. */
   readonly version: string
   /** The hash that votes and receipts name. */
   readonly code: Digest

@@ -40,3 +40,20 @@ export interface PeerStatus {
   /** First height whose whole block the replica holds; 1 if it does not say. */
   readonly oldest?: Height
 }
+
+/** The round-trip time to another replica. */
+export interface RoundTrip {
+  readonly replica: ReplicaId
+  /** Median of the latest measurements, rounded up. */
+  readonly ms: number
+}
+
+/** A measurement that need not be an integer. */
+export type Fractional = number
+
+/** A replica and its operator. */
+export interface OperatedReplica {
+  readonly replica: ReplicaId
+  /** Id of the organization that runs the replica. */
+  readonly organization: string
+}

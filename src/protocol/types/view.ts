@@ -37,6 +37,7 @@ export interface View {
 
 /** Bounds of a proposal, which voters enforce (rule N1). */
 export type ProposalBounds = {
+  /** Number of its transactions. */
   readonly transactionsMax: number
   /** Encoded bytes of its batches. */
   readonly bytesMax: number

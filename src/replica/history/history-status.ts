@@ -1,4 +1,4 @@
-import type { Height, HeightRanges, ReplicaId, TimeMs } from '../../protocol/types/index.js'
+import type { Height, HeightRanges, OperatedReplica, TimeMs } from '../../protocol/types/index.js'
 
 /**
  * What a full replica is doing about its gaps. `no-source`: no connected voter supplies the blocks. `disk-low`: it
@@ -7,10 +7,7 @@ import type { Height, HeightRanges, ReplicaId, TimeMs } from '../../protocol/typ
 export type BackfillState = 'running' | 'no-source' | 'disk-low' | 'fork'
 
 /** A replica and its operator. */
-export interface HistoryHolder {
-  readonly replica: ReplicaId
-  readonly organization: string
-}
+export type HistoryHolder = OperatedReplica
 
 /** A full replica that lacks blocks which are due for pruning here. */
 export interface AwaitedReplica extends HistoryHolder {

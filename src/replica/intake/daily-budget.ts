@@ -8,22 +8,12 @@ import {
 } from '../../protocol/types/index.js'
 import type { ReplicaModules } from '../context.js'
 import type { Chain } from '../execution/staged-chain.js'
+import type { BudgetStatus } from '../status/status-types.js'
 import { DayCount, endOfDay } from './day-count.js'
 import { isExempt, Reserves } from './exempt-calls.js'
 
 /** Share of the budget from which a replica warns. `EtalonBudgetNearlyUsed` in deploy/alerts.yml has the same. */
 const WARNING_SHARE = 0.8
-
-/** The daily budget, by the count of one replica. */
-export interface BudgetStatus {
-  readonly dailyBytesMax: number
-  /** When the counts start again: the next midnight in UTC. */
-  readonly resetMs: TimeMs
-  /** What each organization has added today. */
-  readonly bytes: Readonly<Record<string, number>>
-  /** By organization, for those that have used most or all of their budget. */
-  readonly warnings: Readonly<Record<string, string>>
-}
 
 interface BudgetModules extends Pick<ReplicaModules, 'logger' | 'runtime'> {
   readonly chain: Pick<Chain, 'final' | 'finalState'>

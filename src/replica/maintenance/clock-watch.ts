@@ -51,8 +51,8 @@ export class ClockWatch {
     sortNumbers(recent)
     const lower = recent[(recent.length - 1) >> 1] as number
     const upper = recent[recent.length >> 1] as number
-    // Of two peers that disagree, the one that agrees with this replica is right.
-    return Math.round(Math.abs(lower) <= Math.abs(upper) ? lower : upper)
+    // Of two peers that disagree, the one that agrees with this replica is right. JSON has no -0.
+    return Math.round(Math.abs(lower) <= Math.abs(upper) ? lower : upper) || 0
   }
 
   /** Time by the clocks of most replicas. */

@@ -1,7 +1,7 @@
 import { sortNumbers } from '../../base/sort-numbers.js'
-import { ROUND_TRIP_MS_MAX, type RoundTrip } from '../../protocol/codec/peer-status.js'
+import { ROUND_TRIP_MS_MAX } from '../../protocol/codec/peer-status.js'
 import type { Clock } from '../../protocol/ports.js'
-import type { ReplicaId } from '../../protocol/types/index.js'
+import type { ReplicaId, RoundTrip } from '../../protocol/types/index.js'
 
 /** Time for which a round trip counts, ms. */
 const SAMPLES_MS = 30_000

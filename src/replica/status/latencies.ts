@@ -7,7 +7,9 @@ const SAMPLES_MS = 60_000
 
 /** Time from the submission of a transaction to its receipt, ms. */
 export interface Latency {
+  /** Median. */
   readonly p50: number
+  /** 99th percentile. */
   readonly p99: number
 }
 

@@ -1,36 +1,11 @@
 import { type ChangedExecution, type HeaderConflict, quorumOf } from '../../consensus/index.js'
-import type { Abstention, Height, ReplicaId, TimeMs, View } from '../../protocol/types/index.js'
+import type { Abstention, Height, ReplicaId, View } from '../../protocol/types/index.js'
 import { type BlockDifference, differenceText } from '../execution/block-difference.js'
 import { SHADOWED } from '../ordering/twin-watch.js'
 import { TWIN_REMEDY } from './abstention-report.js'
 import { type HeardStatus, STATUS_MS_MAX } from './peer-statuses.js'
 import { changedError, conflictError, problemText } from './problem-text.js'
-
-/** A member that abstains now, as far as this replica knows. */
-export interface AbstainingMember {
-  readonly replica: ReplicaId
-  readonly organization: string
-  readonly why: Abstention | 'away' | 'other-network'
-  /** The member votes again once a height above this one is final. Absent if unknown. */
-  readonly until?: Height
-}
-
-/**
- * Whether blocks can become final, as one replica sees it (rule T4). `present`: enough members vote. `forming`: too few
- * vote now, but this may change by itself. Barred members vote again in the next regency, and absent ones may return.
- * `lost`: so many disks are lost that the remaining members are no quorum. This cannot end by itself.
- */
-export interface NetworkView {
-  readonly voting: number
-  /** Q, the size of a quorum. */
-  readonly needed: number
-  readonly silent: readonly AbstainingMember[]
-  readonly quorum: 'present' | 'forming' | 'lost'
-  /** Since when too few members vote, by the clock of this replica. Absent while a quorum votes or it cannot tell. */
-  readonly noQuorumSinceMs?: TimeMs
-  /** Description for people of the missing replicas and of what to do. Absent if nothing is missing. */
-  readonly advice?: string
-}
+import type { AbstainingMember, NetworkView } from './status-types.js'
 
 /** What this replica knows of the others. */
 export interface Heard {

@@ -1,4 +1,4 @@
-import type { Height, ReplicaId } from '../../protocol/types/index.js'
+import type { Height, OperatedReplica } from '../../protocol/types/index.js'
 
 /** The status of a replica that is an observer. */
 export interface ObserverStatus {
@@ -14,15 +14,15 @@ export interface ObserverStatus {
 
 /** A voter's address to which an observer forwards transactions. */
 export interface ForwardingTarget {
+  /** Address of the voter's API. */
   readonly url: string
   /** Present while the observer cannot reach a voter there. */
   readonly problem?: string
 }
 
 /** An observer, as another replica sees it. */
-export interface ObserverSummary {
-  readonly replica: ReplicaId
-  readonly organization: string
+export interface ObserverSummary extends OperatedReplica {
+  /** Whether a link to it is open. */
   readonly connected: boolean
   /** The height that its last status claims. Absent without a recent one. */
   readonly finalized?: Height

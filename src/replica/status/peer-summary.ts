@@ -1,26 +1,6 @@
-import type { RoundTrip } from '../../protocol/codec/peer-status.js'
-import type { Height, Regency, ReplicaId } from '../../protocol/types/index.js'
 import type { ReplicaParts } from '../wiring.js'
 import { releaseIn } from './releases.js'
-
-/** Another member of the view, as this replica sees it. */
-export interface PeerSummary {
-  readonly replica: ReplicaId
-  readonly organization: string
-  readonly connected: boolean
-  /** Time since its last status, ms. Absent if none has arrived. */
-  readonly silentForMs?: number
-  /** The release that its last status claims. */
-  readonly release?: string
-  readonly finalized?: Height
-  readonly regency?: Regency
-  /** Highest height for which its ACCEPT arrived since this replica started; 0 if none has. */
-  readonly accepted: Height
-  /** Median round trip, ms. Absent if the peer has not answered lately. */
-  readonly roundTripMs?: number
-  /** Round trips to the members of the view, as its last status claims. They are as old as `silentForMs`. */
-  readonly roundTrips?: readonly RoundTrip[]
-}
+import type { PeerSummary } from './status-types.js'
 
 export function peersOf({ context, measures, peers, transport }: ReplicaParts): readonly PeerSummary[] {
   const connected = transport.connected()

@@ -1,6 +1,6 @@
 import type { Clock, Logger } from '../../protocol/ports.js'
 import type { TimeMs } from '../../protocol/types/index.js'
-import type { NetworkView } from './network-view.js'
+import type { NetworkView } from './status-types.js'
 
 /** Time after the start in which a replica may not have heard from all others, ms. */
 export const FIRST_STATUSES_MS = 10_000

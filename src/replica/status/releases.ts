@@ -1,52 +1,15 @@
 import { FIRST_RELEASE, RELEASE } from '../../base/release.js'
 import { isInEveryRelease } from '../../contracts/code-hashes.js'
-import { deployedNow, type Takeover, takeovers } from '../../contracts/governance/v2-4/records.js'
-import {
-  governanceState,
-  type WantedVersion,
-  wantedCode,
-  wantedVersions,
-} from '../../contracts/governance/wanted-versions.js'
+import { deployedNow, takeovers } from '../../contracts/governance/v2-4/records.js'
+import { governanceState, wantedCode, wantedVersions } from '../../contracts/governance/wanted-versions.js'
 import type { Runtime } from '../../contracts/index.js'
 import type { Release } from '../../protocol/codec/release.js'
 import type { Ledger } from '../../protocol/ports.js'
-import type { ContractVersion, Height, ReplicaId } from '../../protocol/types/index.js'
+import type { ContractVersion, Height } from '../../protocol/types/index.js'
 import type { ReplicaContext } from '../context.js'
 import type { Chain } from '../execution/staged-chain.js'
 import type { HeardStatus, PeerStatuses } from './peer-statuses.js'
-
-/** A member that lacks a version, or has not said that it has it. */
-export interface LackingMember {
-  readonly replica: ReplicaId
-  readonly organization: string
-  /** Absent if no status of the member has arrived. */
-  readonly release?: string
-}
-
-/**
- * A proposed or approved version, with the members that would stop at its first height. Deployed code has an `engine`,
- * and is missing at the members that cannot run the sandbox.
- */
-export interface MissingVersion extends WantedVersion {
-  readonly lacking: readonly LackingMember[]
-}
-
-/** The contracts of a replica, and whether the members of its view are ready for the next ones. */
-export interface Releases {
-  readonly release: string
-  readonly contractVersions: readonly (ContractVersion & {
-    readonly inForce: boolean
-    /** Votes would add the contract without the state of its `genesis`. */
-    readonly withoutInitialState?: true
-  })[]
-  readonly missingVersions: readonly MissingVersion[]
-  /** Members that report that they cannot run deployed contracts and algorithms. */
-  readonly withoutSandbox: readonly LackingMember[]
-  /** Approved versions whose first height is not final yet. */
-  readonly pendingSwitches: readonly WantedVersion[]
-  /** Organizations that wait for a new admin. */
-  readonly takeovers: readonly Takeover[]
-}
+import type { LackingMember, Releases } from './status-types.js'
 
 interface ReleasesInput {
   readonly context: ReplicaContext

@@ -4,8 +4,9 @@ import { differenceText } from '../execution/block-difference.js'
 import type { ReplicaStatus } from '../interface.js'
 import type { ReplicaParts } from '../wiring.js'
 import { followingText } from './following.js'
-import { type NetworkView, networkView } from './network-view.js'
+import { networkView } from './network-view.js'
 import { problemText } from './problem-text.js'
+import type { NetworkView } from './status-types.js'
 
 export function statusOf(parts: ReplicaParts): ReplicaStatus {
   const {

@@ -4,9 +4,10 @@ import type { SnapshotReply, SnapshotRequest } from '../../protocol/codec/frame.
 import { encodeChunk, encodeManifest } from '../../protocol/codec/snapshot.js'
 import { encodeViewLinks } from '../../protocol/codec/view-links.js'
 import type { Ledger, LedgerSnapshot, Logger } from '../../protocol/ports.js'
-import { type Digest, type Height, LIMITS, type TimeMs } from '../../protocol/types/index.js'
+import { type Height, LIMITS } from '../../protocol/types/index.js'
 import type { ReplicaContext } from '../context.js'
 import type { SnapshotServerOptions } from '../options.js'
+import type { SnapshotSummary } from '../status/status-types.js'
 import { receiptsPart, wholeOrHead } from './block-parts.js'
 import { snapshotFirstHeight } from './snapshot-window.js'
 import { viewLinks } from './view-links.js'
@@ -20,17 +21,6 @@ interface Served {
   readonly snapshot: LedgerSnapshot
   /** Built on the first request, because it reads the whole state. */
   readonly manifest: () => Promise<Uint8Array>
-}
-
-/** A snapshot that a replica holds for others. */
-export interface SnapshotSummary {
-  readonly height: Height
-  /** Hash of the header at this height. */
-  readonly header: Digest
-  /** Time of that block. */
-  readonly timeMs: TimeMs
-  /** Size of the state, without the blocks that come with it. */
-  readonly bytes: number
 }
 
 const NOTHING = { manifest: new Uint8Array(), chunks: [], blocks: [] } as const

@@ -24,7 +24,7 @@ import {
   type SnapshotReply,
   type SnapshotRequest,
 } from '../../../src/protocol/codec/frame.js'
-import { ROUND_TRIP_MS_MAX, type RoundTrip } from '../../../src/protocol/codec/peer-status.js'
+import { ROUND_TRIP_MS_MAX } from '../../../src/protocol/codec/peer-status.js'
 import { decodeManifest, encodeManifest } from '../../../src/protocol/codec/snapshot.js'
 import {
   decodeBatch,
@@ -36,6 +36,7 @@ import {
   type TransactionFields,
 } from '../../../src/protocol/codec/transaction.js'
 import { decodeWire, encodeWire, FIELDS_MAX, wire } from '../../../src/protocol/codec/wire.js'
+import type { RoundTrip } from '../../../src/protocol/types/index.js'
 import { LIMITS } from '../../../src/protocol/types/index.js'
 import { quorumOf } from '../../../src/protocol/types/quorum.js'
 import {

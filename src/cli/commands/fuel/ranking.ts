@@ -15,6 +15,7 @@ import { defined } from '../../../base/defined.js'
 import { EtalonError } from '../../../base/errors.js'
 import type { QueryResult } from '../../../client/typed.js'
 import type { JudgedStation } from '../../../contracts/index.js'
+import type { Entries } from '../../../node/api/responses.js'
 import { type OptionsOf, reading } from '../../command.js'
 import { urlsOf } from '../../network.js'
 import { printResult, readInteger, say, usage } from '../../output.js'
@@ -129,7 +130,7 @@ async function listRegions(options: OptionsOf<typeof declared>): Promise<void> {
   const ask = askingAs(options)
   const idsAfter = async (prefix: string): Promise<readonly string[]> => {
     const answer = await ask(url, `/v1/entries?prefix=${encodeURIComponent(prefix)}`)
-    const { entries } = answer as { readonly entries: readonly { readonly key: string }[] }
+    const { entries } = answer as Entries
     return entries.map(({ key }) => key.slice(prefix.length))
   }
   const regions = await idsAfter('fuel/regions/')

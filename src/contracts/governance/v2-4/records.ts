@@ -28,8 +28,10 @@ export function inForceAt(list: readonly Deployment[], height: Height): readonly
 
 /** A new admin that votes have given to an organization, and that has not taken over yet. */
 export type Takeover = {
+  /** Id of the organization. */
   readonly organization: string
   readonly admin: NewAdmin
+  /** Number of the approved proposal. */
   readonly proposal: number
   /** Block time from which the old keys are retired. */
   readonly dueMs: TimeMs

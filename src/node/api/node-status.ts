@@ -1,0 +1,25 @@
+import { defined } from '../../base/defined.js'
+import { blocksBehind } from './health.js'
+import type { RouteModules } from './modules.js'
+import type { NodeStatus } from './responses.js'
+
+export type StatusModules = Pick<RouteModules, 'added' | 'attester' | 'context' | 'reads' | 'replica' | 'runtime'>
+
+/** Returns the status for HTTP clients and embedding programs. It reads the state, so hot paths use `Replica.status`. */
+export function nodeStatus({ added, attester, context, reads = 'open', replica, runtime }: StatusModules): NodeStatus {
+  const { needed: votesNeeded, silent: silentMembers, ...quorum } = replica.network()
+  return {
+    ...replica.status(),
+    ...replica.releases(),
+    ...quorum,
+    peers: replica.peers(),
+    network: context.genesis.network,
+    contracts: runtime.contractSetHash,
+    votesNeeded,
+    silentMembers,
+    reads,
+    attestation: attester?.status() ?? { enabled: false, waiting: 0 },
+    behind: blocksBehind(replica),
+    ...defined({ added: added?.(), budget: replica.budget() }),
+  }
+}

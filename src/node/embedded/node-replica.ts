@@ -1,0 +1,16 @@
+import type { Replica } from '../../replica/index.js'
+import { nodeStatus, type StatusModules } from '../api/node-status.js'
+import type { NodeReplica } from '../interface.js'
+
+/** Returns the replica as programs see it: the same object, except that `status` returns the status of the whole node. */
+export function nodeReplica(modules: StatusModules & { readonly replica: Replica }): NodeReplica & Replica {
+  const status = () => nodeStatus(modules)
+  return new Proxy(modules.replica, {
+    get(replica, name) {
+      if (name === 'status') return status
+      const member: unknown = Reflect.get(replica, name)
+      // Methods use private fields, which a proxy does not have.
+      return typeof member === 'function' && !Object.hasOwn(replica, name) ? member.bind(replica) : member
+    },
+  }) as NodeReplica & Replica
+}

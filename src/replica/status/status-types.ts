@@ -1,0 +1,135 @@
+import type { Takeover } from '../../contracts/governance/v2-4/records.js'
+import type { WantedVersion } from '../../contracts/governance/wanted-versions.js'
+import type {
+  Abstention,
+  ContractVersion,
+  Digest,
+  Fractional,
+  Height,
+  OperatedReplica,
+  Regency,
+  RoundTrip,
+  TimeMs,
+} from '../../protocol/types/index.js'
+
+/** The parts of a replica's status. Programs and the dashboard import them, so this file imports no replica code. */
+
+/** A member that abstains now, as far as this replica knows. */
+export interface AbstainingMember extends OperatedReplica {
+  readonly why: Abstention | 'away' | 'other-network'
+  /** The member votes again once a height above this one is final. Absent if unknown. */
+  readonly until?: Height
+}
+
+/** Whether blocks can become final, as one replica sees it (rule T4). */
+export interface NetworkView {
+  /** Number of members that vote now. */
+  readonly voting: number
+  /** Q, the size of a quorum. */
+  readonly needed: number
+  readonly silent: readonly AbstainingMember[]
+  /**
+   * Whether blocks can become final. `present`: enough members vote. `forming`: too few vote now, but absent members may
+   * return, and barred ones vote again in the next regency. `lost`: too many disks are lost, so it needs a recovery.
+   */
+  readonly quorum: 'present' | 'forming' | 'lost'
+  /** Since when too few members vote, by the clock of this replica. Absent while a quorum votes or it cannot tell. */
+  readonly noQuorumSinceMs?: TimeMs
+  /** Description for people of the missing replicas and of what to do. Absent if nothing is missing. */
+  readonly advice?: string
+}
+
+/** Another member of the view, as this replica sees it. */
+export interface PeerSummary extends OperatedReplica {
+  /** Whether a link to it is open. */
+  readonly connected: boolean
+  /** Time since its last status, ms. Absent if none has arrived. */
+  readonly silentForMs?: Fractional
+  /** The release that its last status claims. */
+  readonly release?: string
+  readonly finalized?: Height
+  readonly regency?: Regency
+  /** Highest height for which its ACCEPT arrived since this replica started; 0 if none has. */
+  readonly accepted: Height
+  /** Median round trip, ms. Absent if the peer has not answered lately. */
+  readonly roundTripMs?: Fractional
+  /** Round trips to the members of the view, as its last status claims. They are as old as `silentForMs`. */
+  readonly roundTrips?: readonly RoundTrip[]
+}
+
+/** A member that lacks a version, or has not said that it has it. */
+export interface LackingMember extends OperatedReplica {
+  /** Absent if no status of the member has arrived. */
+  readonly release?: string
+}
+
+/**
+ * A proposed or approved version, with the members that would stop at its first height. Deployed code has an `engine`,
+ * and is missing at the members that cannot run the sandbox.
+ */
+export interface MissingVersion extends WantedVersion {
+  readonly lacking: readonly LackingMember[]
+}
+
+/** The contracts of a replica, and whether the members of its view are ready for the next ones. */
+export interface Releases {
+  /** The release of etalon that this replica runs. */
+  readonly release: string
+  readonly contractVersions: readonly (ContractVersion & {
+    /** Whether this version executes the next block. */
+    readonly inForce: boolean
+    /** Votes would add the contract without the state of its `genesis`. */
+    readonly withoutInitialState?: true
+  })[]
+  readonly missingVersions: readonly MissingVersion[]
+  /** Members that report that they cannot run deployed contracts and algorithms. */
+  readonly withoutSandbox: readonly LackingMember[]
+  /** Approved versions whose first height is not final yet. */
+  readonly pendingSwitches: readonly WantedVersion[]
+  /** Organizations that wait for a new admin. */
+  readonly takeovers: readonly Takeover[]
+}
+
+/** The daily budget, by the count of one replica. */
+export interface BudgetStatus {
+  /** Bytes that each organization may add per day. */
+  readonly dailyBytesMax: number
+  /** When the counts start again: the next midnight in UTC. */
+  readonly resetMs: TimeMs
+  /** What each organization has added today. */
+  readonly bytes: Readonly<Record<string, number>>
+  /** By organization, for those that have used most or all of their budget. */
+  readonly warnings: Readonly<Record<string, string>>
+}
+
+/** Progress of the background check of the ledger. */
+export interface ScrubStatus {
+  /** Rows checked since the start. */
+  readonly rows: number
+  /** Number of complete passes over the ledger. */
+  readonly rounds: number
+  /** Damaged places found. */
+  readonly damaged: number
+  /** Blocks repaired by peers. */
+  readonly repaired: number
+}
+
+/** What each organization has added to the ledger: transactions, receipts and growth of the state. */
+export interface AddedBytes {
+  /** Height of the last block that was counted. */
+  readonly height: number
+  /** Blocks that were counted. Those of a snapshot or of an earlier release are not among them. */
+  readonly blocks: number
+  /** By organization. */
+  readonly bytes: Readonly<Record<string, number>>
+}
+/** A snapshot that a replica holds for others. */
+export interface SnapshotSummary {
+  readonly height: Height
+  /** Hash of the header at this height. */
+  readonly header: Digest
+  /** Time of that block. */
+  readonly timeMs: TimeMs
+  /** Size of the state, without the blocks that come with it. */
+  readonly bytes: number
+}
