@@ -33,7 +33,6 @@ export const text: Schema = { type: 'string' }
 export const flag: Schema = { type: 'boolean' }
 export const count: Schema = { type: 'integer', minimum: 0, maximum: Number.MAX_SAFE_INTEGER }
 export const hash: Schema = { type: 'string', pattern: '^[0-9a-f]{64}$' }
-export const open: Schema = { type: 'object', additionalProperties: true }
 export const listOf = (items: Schema): Schema => ({ type: 'array', items })
 export const object = (
   properties: Readonly<Record<string, Schema>>,
