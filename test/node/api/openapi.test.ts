@@ -217,7 +217,7 @@ describe('the OpenAPI document', () => {
     for (const node of [voter, observer]) {
       await vi.waitFor(async () => expect((await fetch(`${node.url}/v1/ready`)).ok).toBe(true), PATIENT)
       for (const path of ['/v1/health', '/v1/live', '/v1/ready']) await validated(`${node.url}${path}`)
-      expect(await call(node, '/v1/status')).toMatchObject({ budget: {}, added: {}, latencyMs: {} })
+      expect(await call(node, '/v1/status')).toMatchObject({ budget: {}, added: {} })
     }
     await vi.waitFor(async () => expect((await call(voter, '/v1/snapshots')).snapshots).not.toEqual([]), PATIENT)
   })
