@@ -47,5 +47,7 @@ it('a watch that starts during writes misses and repeats none, and reports an ex
     const all = [...values.slice(i), 'leased', null]
     expect(seen).toEqual(all.slice(all.indexOf(seen[0] ?? null)))
   }
-  expect([(await last.next()).value, (await last.next()).value]).toEqual(['leased', null])
+  const [next] = await Promise.all([last.next(), handle.put({ key: 'key', value: 'later' })])
+  expect(next.value).toBe('leased')
+  expect([(await last.next()).value, (await last.next()).value]).toEqual([null, 'later'])
 })
