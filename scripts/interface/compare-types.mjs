@@ -202,7 +202,10 @@ class Comparison {
   #signatures(old, now, use, at) {
     const kept = old.parameters.flatMap((was, i) => {
       const [place, is] = [`${at}(${was.name.text})`, now.parameters[i]]
-      return is === undefined ? [`${place}: is missing`] : this.types(was.type, is.type, OPPOSITE[use], place)
+      if (is === undefined) return [`${place}: is missing`]
+      // An optional parameter accepts `undefined`, although its printed type does not say so.
+      if (use === 'takes' && is.questionToken && was.type.getText() === 'undefined') return []
+      return this.types(was.type, is.type, OPPOSITE[use], place)
     })
     const isRequired = (it) => it !== undefined && !it.questionToken && !it.dotDotDotToken
     const demanded = now.parameters
