@@ -12,7 +12,7 @@ import { type Spread, spreadOf } from '../report/figures.js'
 const LOADS = {
   vouched: { callers: 200, calls: 60_000 },
   single: { callers: 1, calls: 1_500 },
-  signed: { callers: 200, calls: 6_000 },
+  signed: { callers: 200, calls: 1_600 },
   query: { callers: 1, calls: 60_000 },
 } as const
 

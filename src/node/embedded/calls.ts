@@ -1,5 +1,5 @@
 import { EtalonError } from '../../base/errors.js'
-import { isBusy, retry } from '../../client/busy-retry.js'
+import { isBusy, retry, waitToRetry } from '../../client/busy-retry.js'
 import { OutcomeUnknownError } from '../../client/outcome-unknown.js'
 import { type EncodedTransaction, encodeCall, type Identity } from '../../client/transaction.js'
 import { type VerifiedReceipt, verifiedReceipt } from '../../client/verified-receipt.js'
@@ -22,10 +22,15 @@ const LEAVE_OUTCOME_OPEN: readonly string[] = ['replica/halted', 'replica/stoppi
  * Submits a call behind the earlier calls of its caller, and resolves when it is final.
  * @throws OutcomeUnknownError if it may have been executed, or may still be. After any other error, it never executes.
  */
-export async function submitCall(modules: CallModules, call: Call, options: CallOptions): Promise<VerifiedReceipt> {
-  checkWaitOptions(options, 'call')
-  const pending = new PendingCall(modules, call, identityOf(modules, options))
-  return await untilAbandoned(options, pending.receipt(), (why) => pending.abandon(why))
+export function submitCall(modules: CallModules, call: Call, options: CallOptions): Promise<VerifiedReceipt> {
+  // An async function would cost each call another promise.
+  try {
+    checkWaitOptions(options, 'call')
+    const pending = new PendingCall(modules, call, identityOf(modules, options))
+    return untilAbandoned(options, pending.receipt(), (why) => pending.abandon(why))
+  } catch (error) {
+    return Promise.reject(error)
+  }
 }
 
 function identityOf({ context }: CallModules, caller: CallerOptions): Identity {
@@ -38,6 +43,10 @@ function identityOf({ context }: CallModules, caller: CallerOptions): Identity {
     throw new EtalonError('api/unauthorized', `only the replica itself may use the name ${REPLICA_CLIENT}`)
   return key
 }
+
+/** A voter queues a call, so only an observer's voters can turn it away before it expires. */
+const pauseAfter = (outcome: Outcome): number | undefined =>
+  outcome.kind === 'refused' && outcome.forwarded === true && isBusy(outcome) ? outcome.retryAfterMs : undefined
 
 /** A call from the moment that it is made until its outcome. */
 class PendingCall {
@@ -61,12 +70,9 @@ class PendingCall {
   }
 
   async receipt(): Promise<VerifiedReceipt> {
-    const { context, replica } = this.#modules
-    // A voter queues the call, so only an observer's voters can turn it away before it expires.
-    const pauseOf = (outcome: Outcome): number | undefined =>
-      outcome.kind === 'refused' && outcome.forwarded === true && isBusy(outcome) ? outcome.retryAfterMs : undefined
-    const limits = { endMs: performance.now() + this.#call.validUntilMs - replica.timeMs }
-    const outcome = await retry(limits, () => this.#submit(), pauseOf)
+    const { context } = this.#modules
+    let outcome = await this.#submit()
+    if (pauseAfter(outcome) !== undefined) outcome = await this.#retry(outcome)
     if (outcome.kind === 'refused') throw this.#errorOf(outcome)
     return verifiedReceipt(context.networkId, provenReceipt(this.#modules, outcome.block, outcome.index))
   }
@@ -77,6 +83,12 @@ class PendingCall {
     const sent = this.#withdraw()
     if (sent === undefined) return cancelled('call', why)
     return new OutcomeUnknownError(sent, `the call was abandoned after it was sent: ${why.text}`, why.cause)
+  }
+
+  async #retry(refusal: Outcome): Promise<Outcome> {
+    const limits = { endMs: performance.now() + this.#call.validUntilMs - this.#modules.replica.timeMs }
+    const mayRetry = await waitToRetry(pauseAfter(refusal) ?? 0, limits)
+    return mayRetry ? await retry(limits, () => this.#submit(), pauseAfter) : refusal
   }
 
   #submit(): Promise<Outcome> {

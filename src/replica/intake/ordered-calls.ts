@@ -52,7 +52,7 @@ export interface OrderedCallModules extends SignatureCheckModules, Pick<ReplicaM
 export class OrderedCalls {
   readonly #context: ReplicaContext
   readonly #modules: OrderedCallModules
-  /** By caller, in the order of their turns. */
+  /** By caller, in the order of their turns. Empty ones stay for a while, because most calls do not wait. */
   readonly #queues = new Map<string, Queue>()
   readonly #checks: SignatureChecks<{ readonly transaction: Transaction; readonly entry: Entry }>
   #size = 0
@@ -91,7 +91,8 @@ export class OrderedCalls {
     const queue = this.#queues.get(caller)
     if (queue === undefined) this.#queues.set(caller, { first: entry, last: entry })
     else {
-      queue.last.next = entry
+      if (queue.first === undefined) queue.first = entry
+      else queue.last.next = entry
       queue.last = entry
     }
     this.#size += 1
@@ -101,12 +102,16 @@ export class OrderedCalls {
 
   /** Admits waiting calls soon. Called whenever the replica may have room again. */
   resume(): void {
-    if (this.#isScheduled || this.#queues.size === 0) return
+    if (this.#isScheduled || this.#size === 0) return
     this.#isScheduled = true
     this.#modules.clock.soon(() => {
       this.#isScheduled = false
       // A caller that was served moves to the end of the map, where this loop reaches it again.
-      for (const [caller, queue] of this.#queues) this.#takeTurn(caller, queue)
+      for (const [caller, queue] of this.#queues) {
+        if (queue.first !== undefined && !this.#takeTurn(queue)) continue
+        this.#queues.delete(caller)
+        if (queue.first !== undefined) this.#queues.set(caller, queue)
+      }
     })
   }
 
@@ -128,6 +133,7 @@ export class OrderedCalls {
         this.#refuse(entry, stopped ?? busy())
       }
     }
+    if (this.#size === 0) this.#queues.clear()
     this.resume()
   }
 
@@ -143,7 +149,7 @@ export class OrderedCalls {
     }
     const queue = this.#queues.get(entry.caller)
     // With nobody ahead, the call need not wait for the next turn of the event loop.
-    if (queue?.first === entry && entry.next === undefined && !this.#isScheduled) this.#takeTurn(entry.caller, queue)
+    if (queue?.first === entry && entry.next === undefined && !this.#isScheduled) this.#takeTurn(queue)
     else this.resume()
   }
 
@@ -162,18 +168,17 @@ export class OrderedCalls {
     entry.onOutcome({ kind: 'refused', ...refusal })
   }
 
-  /** Admits a caller's first call if it can. A call that must wait holds back all later ones. */
-  #takeTurn(caller: string, queue: Queue): void {
+  /** Admits a caller's first call if it can. A call that must wait holds back all later ones. @returns whether it has left */
+  #takeTurn(queue: Queue): boolean {
     const { first } = queue
-    assert(first !== undefined, 'an empty queue must be removed')
+    assert(first !== undefined, 'only a queue with calls may take a turn')
     if (first.state === 'unverified') this.#verifyFrom(first)
     if (first.state === 'ready') this.#offer(first)
-    if (first.state !== 'admitted' && first.state !== 'dropped') return
+    if (first.state !== 'admitted' && first.state !== 'dropped') return false
     queue.first = first.next
     // The caller keeps the entry until its outcome, and must not keep all later ones with it.
     first.next = undefined
-    this.#queues.delete(caller)
-    if (queue.first !== undefined) this.#queues.set(caller, queue)
+    return true
   }
 
   #verifyFrom(first: Entry): void {
