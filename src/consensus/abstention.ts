@@ -11,15 +11,27 @@ import { baseOf, type CoreState } from './state/index.js'
 
 /** Time to wait for more than a quorum of answers, so that a false one can be left out, ms. */
 const ANSWERS_MS = 2_000
+/** A member may have lost its disk if it abstains for one of these reasons. */
+const FORGETFUL: readonly (Abstention | undefined)[] = ['lost', 'following', 'twin']
 
-/** Returns whether the newest certificate belongs to this view and lies more than two windows above a height. */
-function isBeyond(state: CoreState, height: Height, reached: Height = state.heights.final): boolean {
+/**
+ * Returns whether this replica has reached a height of this view that is more than two windows above another. A
+ * certificate without its blocks is not enough, because a status reports only executed heights.
+ */
+function isBeyond(state: CoreState, height: Height, reached: Height = state.heights.executedFinal): boolean {
   return state.heights.certificate !== undefined && reached > height + 2 * state.options.window
+}
+
+/** Returns whether the replica may have forgotten WRITEs of a regency above a height that it has reached (rule D3). */
+export function isBarred(state: CoreState, regency: Regency, reached?: Height): boolean {
+  const { barredIn, barHeight } = state.abstaining
+  const isFreed = barHeight !== undefined && isBeyond(state, barHeight, reached)
+  return barredIn !== undefined && regency <= barredIn && !isFreed
 }
 
 /** Returns why this replica abstains in a regency, or nothing if it votes. */
 export function abstentionIn(state: CoreState, regency: Regency): Abstention | undefined {
-  const { asking, barredIn, barHeight, changedIn, lost, twin } = state.abstaining
+  const { asking, changedIn, lost, twin } = state.abstaining
   if (!state.options.votes) return 'following'
   if (twin) return 'twin'
   if (lost !== undefined) {
@@ -31,9 +43,7 @@ export function abstentionIn(state: CoreState, regency: Regency): Abstention | u
       isBeyond(state, bounds.height)
     if (!isFree) return 'lost'
   }
-  if (changedIn === regency) return 'barred'
-  const isFreed = barHeight !== undefined && isBeyond(state, barHeight)
-  if (barredIn !== undefined && regency <= barredIn && !isFreed) return 'barred'
+  if (changedIn === regency || isBarred(state, regency)) return 'barred'
   return asking === undefined ? undefined : 'asking'
 }
 
@@ -91,6 +101,8 @@ export function onAnswer(state: CoreState, input: Extract<Input, { kind: 'status
   const { abstaining, members, options } = state
   if (!abstaining.lacksBounds() || status.view !== options.view.id || !members.has(from) || from === options.self)
     return
+  // A member that has forgotten its own votes may report too little, and disks can be lost one after the other.
+  if (FORGETFUL.includes(status.abstention)) return
   const height = finality?.cid ?? 0
   if (status.final !== height && status.final !== baseOf(options)) return
   const answer = { height: status.final, requested: Math.max(status.requested, status.regency) }

@@ -1,5 +1,5 @@
 import type { Height, Regency, WalRecord } from '../protocol/types/index.js'
-import { abstentionOf } from './abstention.js'
+import { abstentionOf, isBarred } from './abstention.js'
 import { acceptRecord } from './execution.js'
 import type { CoreOptions, Restored } from './interface.js'
 import { BatchPool } from './pool.js'
@@ -98,6 +98,8 @@ export function markOf(state: CoreState): Mark | undefined {
   // A replica that still asks has not voted since its start.
   if (abstention !== undefined && abstention !== 'asking') return undefined
   const regency = state.regency.number
+  // The next start has only the ledger, so a height that is final in memory does not lift the bar for it.
+  if (isBarred(state, regency, state.heights.durable)) return undefined
   const writes = state.instances
     .ascending()
     .flatMap(({ height, ownWrite }) => (ownWrite?.regency === regency ? [{ height, digest: ownWrite.digest }] : []))
