@@ -3,7 +3,7 @@
 # `npm run test:campaigns -- PART...` runs only some parts.
 set -euo pipefail
 
-PARTS=(searches releases chaos storage postgres cpu simulations)
+PARTS=(proof searches releases chaos storage postgres cpu simulations)
 [ $# -gt 0 ] || set -- "${PARTS[@]}"
 for part in "$@"; do
   if ! printf '%s\n' "${PARTS[@]}" | grep -Fx -- "$part" >/dev/null; then
@@ -39,6 +39,13 @@ simulate() {
   expect 'worlds.baseline.sensitivity === 1' dist/bench/worlds/main.js fuel --world baseline --seeds 1 --json
   expect 'diskBytes > 0' dist/bench/main.js ledger --blocks 1200 --transactions 50 --keys 100 --retain 400
   expect 'Object.keys(micros).length > 0' dist/bench/main.js micro --quick --json
+}
+
+proof() {
+  step 'the proof without each guard, and with a second solver'
+  expect 'guards > 0 && needed === guards' scripts/prove.mjs --guards --json
+  command -v cvc5 >/dev/null || apt-get install -y --no-install-recommends cvc5 >&2
+  expect 'obligations > 0 && proved === obligations' scripts/prove.mjs --cvc5 cvc5 --json
 }
 
 searches() {

@@ -33,6 +33,7 @@ const CHECKS = [
   [
     [bin('@biomejs/biome/bin/biome'), 'ci', '.', ...(process.stdout.isTTY ? [] : ['--colors=off'])],
     [bin('typescript/bin/tsc'), '-p', 'tsconfig.browser.json'],
+    [bin('typescript/bin/tsc'), '-p', 'spec/tsconfig.json'],
     [bin('knip/bin/knip.js')],
     // Without tests, simulator and benchmarks: the package must not ship code that only they use.
     [bin('knip/bin/knip.js'), '--production', '--no-tag-hints'],
@@ -52,6 +53,7 @@ const COMMANDS = {
   up: () => [join(root, 'dist/bundle/cli/main.js'), 'up', ...rest],
   sim: () => [join(root, 'dist/src/sim/main.js'), ...rest],
   model: () => [join(root, 'scripts/model.mjs'), ...rest],
+  prove: () => [join(root, 'scripts/prove.mjs'), ...rest],
   hostile: () => [join(root, 'scripts/hostile.mjs'), ...rest],
   worlds: () => [join(root, 'dist/bench/worlds/main.js'), ...rest],
   chaos: () => [join(root, 'dist/bench/chaos/main.js'), ...rest],

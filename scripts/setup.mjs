@@ -76,7 +76,7 @@ function step(name, { inputs, outputs }, build) {
  * @param {boolean} checkTypes
  */
 function compileIfChanged(checkTypes) {
-  const paths = { inputs: ['src', 'bench', 'tsconfig.json'], outputs: ['dist/.tsbuildinfo'] }
+  const paths = { inputs: ['src', 'bench', 'spec', 'tsconfig.json'], outputs: ['dist/.tsbuildinfo'] }
   step(checkTypes ? 'checked' : 'compiled', paths, () => compile(checkTypes))
 }
 
