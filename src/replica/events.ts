@@ -1,4 +1,4 @@
-import type { Effect, Input } from '../consensus/index.js'
+import type { Effect, Input, ReplicaCore } from '../consensus/index.js'
 import type { RecoveryLink } from '../protocol/chain/index.js'
 import type { SnapshotManifest } from '../protocol/codec/snapshot.js'
 import type { Batch, FinalityCertificate, Height, Verified } from '../protocol/types/index.js'
@@ -26,6 +26,8 @@ export type ForwardedEffect = Extract<
 export type ReplicaEvent =
   /** An input for the core. */
   | { readonly kind: 'input'; readonly input: Input }
+  /** A core has returned these effects, and none has been carried out yet. */
+  | { readonly kind: 'decided'; readonly core: ReplicaCore; readonly effects: readonly Effect[] }
   | { readonly kind: 'effect'; readonly effect: ForwardedEffect }
   /** The lane of this replica packed a batch. */
   | { readonly kind: 'batch-packed'; readonly batch: Batch }

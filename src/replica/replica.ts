@@ -238,6 +238,7 @@ export class Replica implements ReplicaInterface {
         this.#halt(event.error)
         break
       // Only the `observe` callback needs these.
+      case 'decided':
       case 'adopted':
       case 'closing':
         break

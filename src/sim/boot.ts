@@ -16,6 +16,7 @@ import type { Genesis, HeightRanges, ReplicaId } from '../protocol/types/index.j
 import { contextOf, DEFAULT_LANE, DEFAULT_PROPOSALS, Replica, type SnapshotOptions } from '../replica/index.js'
 import { WAL_BYTES_MAX } from '../replica/ordering/effect-runner.js'
 import { busyRuntime } from './busy-runtime.js'
+import type { Monitor } from './conformance/monitor.js'
 import type { SimCrypto } from './crypto.js'
 import { DEPLOYED } from './deployed-code.js'
 import { genesisBlock, organizationName } from './genesis.js'
@@ -90,6 +91,8 @@ export interface Life {
   /** Start counter of the key, including this start. */
   readonly start: number
   readonly votesLost: boolean
+  /** Absent for a machine that is exempt from the specification. */
+  readonly monitor: Monitor | undefined
   readonly onWritten: (block: NewBlock) => void
   readonly onHeld: (held: HeightRanges) => void
   readonly onHalt: (error: unknown) => void
@@ -134,7 +137,9 @@ export async function boot(options: BootOptions, life: Life): Promise<Running | 
       workers: options.hasWorkers?.(machine.id) ? unreliableWorkers(suite, process, random, onCount) : undefined,
       transport,
       disk: { freeBytes: async () => machine.disk.health.roomBytes },
-      wal: scaled(log, options.logBytesMax ?? LOG_BYTES_MAX, () => onCount('compactions', 1)),
+      wal: scaled(life.monitor?.start(log, votesLost) ?? log, options.logBytesMax ?? LOG_BYTES_MAX, () =>
+        onCount('compactions', 1),
+      ),
       ledger,
       runtime: transactionMs === undefined ? runtime : busyRuntime(runtime, process, transactionMs, life.onBlocked),
       suite,
@@ -155,6 +160,7 @@ export async function boot(options: BootOptions, life: Life): Promise<Running | 
       // Voters that take snapshots also prune.
       ...(machine.observer && { ...machine.observer, observer: { allowSnapshots: snapshots !== undefined } }),
       onHalt: life.onHalt,
+      observe: (event) => life.monitor?.observe(event),
       diskFreeBytesMin: SIM_FREE_BYTES_MIN,
       ...(answerBytesMax === undefined ? {} : { answerBytesMax }),
     },

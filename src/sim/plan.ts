@@ -83,10 +83,35 @@ export const SCENARIOS = [
   'left-behind',
   /** Programs embed overloaded replicas, mostly beside a Byzantine one, and often while the view changes (programs.ts). */
   'embedded',
+  /** Replicas crash or lose a disk, and are struck again before they vote (rules D3, D4 and T2). */
+  'amnesia',
+  /** Ambushes leave locks behind, and a Byzantine leader sends SYNCs with defects (rules R6 and R7). */
+  'botched-syncs',
 ] as const
 export type Scenario = (typeof SCENARIOS)[number]
-/** Without options, one seed in twenty has each scenario, starting with these. */
-export const SCENARIO_SEEDS: readonly number[] = [10, 11, 12, 15]
+/**
+ * The seeds that have a scenario, modulo twenty. Dense histories look for safety bugs, so more of them are steered to the
+ * situations that the guards of the specification exist for. The other seeds reveal the planted bugs.
+ */
+export const SCENARIO_SEEDS: Readonly<Record<'plain' | 'dense', Readonly<Record<number, Scenario>>>> = {
+  plain: {
+    10: 'collusion',
+    11: 'byzantine-change',
+    12: 'left-behind',
+    14: 'amnesia',
+    15: 'embedded',
+    17: 'botched-syncs',
+  },
+  dense: {
+    0: 'amnesia',
+    5: 'botched-syncs',
+    8: 'amnesia',
+    14: 'amnesia',
+    16: 'byzantine-change',
+    17: 'botched-syncs',
+    18: 'collusion',
+  },
+}
 const SCENARIO_PERIOD = 20
 /** Changes of the view that fit into a history, if each followed its pause at once. */
 const CHANGES = 30
@@ -121,8 +146,10 @@ function withFullReplicas(plan: Plan, random: Random): Plan {
 export function makePlan(seed: number, hours: number, options: PlanOptions = {}): Plan {
   const { dense = false, grows = false, strategy, voters, observers } = options
   const random = new Random(seed ^ 0x5eed)
-  const isPlain = !dense && !grows && strategy === undefined && voters === undefined && observers === undefined
-  const scenario = options.scenario ?? (isPlain ? SCENARIOS[SCENARIO_SEEDS.indexOf(seed % SCENARIO_PERIOD)] : undefined)
+  const isFree = !grows && strategy === undefined && voters === undefined && observers === undefined
+  const isPlain = isFree && !dense
+  const scenario =
+    options.scenario ?? (isFree ? SCENARIO_SEEDS[dense ? 'dense' : 'plain'][seed % SCENARIO_PERIOD] : undefined)
   const n = voters ?? networkSize(random, scenario)
   const link = { ...GOOD_LINK, delayMs: random.pick([1, 2, 5, 20, 60, 150]), jitterMs: random.pick([0, 1, 3, 10]) }
   const rounds: Round[] = []
@@ -289,6 +316,16 @@ function withScenario({ organizations: _, ...plan }: Plan, random: Random, scena
       }
       const recovers = (i: number): boolean => i === 0 || random.chance(0.2)
       return { ...plan, rounds: rounds.map((round, i) => (recovers(i) ? { ...round, leftBehind } : round)) }
+    }
+    case 'amnesia': {
+      const planner = new Planner(random, n, REST_MS_DENSE)
+      const parameters = { ...plan.parameters, window: random.pick([1, 2, 2, 4]) }
+      return { ...plan, parameters, rounds: rounds.map((round) => ({ ...round, faults: planner.amnesia(second) })) }
+    }
+    case 'botched-syncs': {
+      const planner = new Planner(random, n, REST_MS_DENSE)
+      const ambushed = rounds.map((round) => ({ ...round, faults: planner.ambushes(round.lastsMs) }))
+      return { ...plan, rounds: ambushed, adversaries: [{ target: first, strategy: 'botch-sync' }] }
     }
     case 'embedded': {
       const embedding = { ...plan, embeds: true, gatheredMax: random.pick([4, 8]) }

@@ -23,6 +23,8 @@ const BLACKOUT_MS_MIN = 4_000
 const BLACKOUT_MS_SPREAD = 8_000
 const RESTART_MS_MIN = 400
 const RESTART_MS_SPREAD = 3_000
+/** About as long as a replica abstains after it has forgotten its votes, ms. */
+const AMNESIA_MS = 5_000
 const WALL_JUMP_MS_MAX = 10_000
 
 /** Share of quiet periods in which service is checked closely, and transactions per replica in them. */
@@ -76,7 +78,7 @@ export class Planner {
   #faults(lastsMs: SimMs): readonly Fault[] {
     const random = this.#random
     if (this.#n >= 4) {
-      if (random.chance(AMBUSHES_CHANCE)) return this.#inTurn(lastsMs, (at) => this.#ambush(at))
+      if (random.chance(AMBUSHES_CHANCE)) return this.ambushes(lastsMs)
       if (random.chance(BLACKOUTS_CHANCE)) return this.#inTurn(lastsMs, (at) => this.#blackout(at))
       if (random.chance(ROLLING_CHANCE)) return this.#rolling(lastsMs)
     }
@@ -96,6 +98,37 @@ export class Planner {
       faults.push({ ...fault, until: Math.min(lastsMs, fault.until) })
     }
     return faults
+  }
+
+  /** Draws a round of ambushes, which leave locks of several regencies. */
+  ambushes(lastsMs: SimMs): readonly Fault[] {
+    return this.#inTurn(lastsMs, (at) => this.#ambush(at))
+  }
+
+  /**
+   * Makes a replica forget its votes, and strikes again while it abstains or just after: the replica stops or crashes, or
+   * the leader changes (rules D3, D4 and T2).
+   * @param unlucky the only replica that may lose its disk
+   */
+  amnesia(unlucky: Address): readonly Fault[] {
+    const random = this.#random
+    const loses = random.chance(0.5)
+    const target = loses ? unlucky : random.below(this.#n)
+    const brief = (kind: FaultKind, at: SimMs, targets: readonly Address[] = [target]): Fault => {
+      return { kind, at, until: at + FAULT_MS_MIN, targets, parameters: {} }
+    }
+    // A stalled ledger also makes clients send a stream of transactions, so that several heights are open.
+    const stall = { ...brief('stalled-ledger', 0), until: random.pick([FAULT_MS_MIN, AMNESIA_MS]) }
+    const first = brief(loses ? 'lost-disk' : 'power', random.below(AMBUSH_MS_MIN))
+    const at = first.until + random.below(AMNESIA_MS)
+    const second = random.pick([
+      brief('restart', at),
+      brief('restart', at),
+      brief('power', at),
+      brief('restart', at, this.#shuffled().slice(0, 2)),
+      this.#ambush(at),
+    ])
+    return [stall, first, second]
   }
 
   /** See ambush.ts. */

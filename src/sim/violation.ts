@@ -36,6 +36,8 @@ export type ViolationKind =
   | 'accused'
   /** A correct replica contradicted its earlier messages. */
   | 'broken-promise'
+  /** A correct replica took a step that the specification in spec/ forbids. */
+  | 'nonconforming'
   /** Production code failed: an assertion, an unhandled rejection, or a halt without a valid reason. */
   | 'crash'
 

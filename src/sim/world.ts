@@ -17,6 +17,7 @@ import {
 } from '../protocol/types/index.js'
 import { type FinalBlock, type OnOutcome, ROOM_CHECK_MS, type Submitter } from '../replica/index.js'
 import { type BootOptions, boot, SIM_FREE_BYTES_MIN, type SimSnapshots, snapshotsOf } from './boot.js'
+import { Conformance } from './conformance/conformance.js'
 import { SimCrypto } from './crypto.js'
 import { replicaKeyName, simGenesis } from './genesis.js'
 import { SimKeyRing } from './key-ring.js'
@@ -91,6 +92,7 @@ export class World {
   events: WorldEvents = NOTHING_LISTENS
   readonly random: Random
   readonly #boot: BootOptions
+  readonly conformance = new Conformance(this)
 
   constructor({
     n,
@@ -201,6 +203,7 @@ export class World {
       transport: machine.adversary?.wrap(transport, process.clock) ?? transport,
       start,
       votesLost,
+      monitor: this.conformance.monitorOf(machine),
       onWritten: (block) => this.#onWritten(machine, block),
       onHeld: (held) => this.#onHeld(machine, process, held),
       onHalt: (error) => this.#onHalt(machine, process, error),
@@ -273,6 +276,7 @@ export class World {
     const { id, adversary, forgetful, observer, running } = this.machine(from)
     if (observer !== undefined) this.violate('broken-promise', from, `an observer sent ${signed.message.kind}`)
     this.#onVoteFromOldDisk(this.machine(from), signed)
+    this.conformance.sent(this.machine(from), signed)
     // Relayed messages come from another replica.
     if (adversary !== undefined || forgetful || signed.sender !== id) return
     const views = running?.context.views

@@ -25,7 +25,8 @@ it('D2: a promise that was logged just before a new core began survives a power 
   const open = () => finish(openWriteAheadLog({ path: 'wal', fileSystem: disk.mount(process), reserveBytes: 0 }))
   // The new core begins in the same turn of the event loop, before the runner has started a sync.
   const clock = { ...process.clock, soon: (_: () => void): void => undefined }
-  const runner = new EffectRunner({} as ReplicaContext, { clock, wal: await open() } as EffectRunnerModules)
+  const modules = { clock, wal: await open(), cores: {}, report: () => undefined }
+  const runner = new EffectRunner({} as ReplicaContext, modules as EffectRunnerModules)
   const record = { kind: 'stop', regency: 2 } as const
   runner.run([{ kind: 'persist', record }])
   await finish(runner.reset())
@@ -58,7 +59,7 @@ it.each([
     store: new BatchStore({} as ReplicaContext),
     disk: { isShort: false },
     cores: { core: { liveBatches: () => new Set(), durableRecords: () => [] } },
-    report: (event: unknown) => failures.push(event),
+    report: (event) => event.kind === 'decided' || failures.push(event),
   }
   const runner = new EffectRunner({} as ReplicaContext, modules as never)
   runner.run([{ kind: 'persist', record: { kind: 'stop', regency: 2 } }])

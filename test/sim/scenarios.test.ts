@@ -12,12 +12,16 @@ async function run(plan: Partial<Plan>, round: Partial<Round> = {}) {
 
 afterEach(() => vi.restoreAllMocks())
 
-it('ordinary seeds include each scenario, and those that find other planted bugs do not', () => {
-  for (const [i, scenario] of SCENARIOS.entries()) {
-    expect(makePlan(SCENARIO_SEEDS[i], 0.1)).toEqual(makePlan(SCENARIO_SEEDS[i], 0.1, { scenario }))
-    expect(makePlan(SCENARIO_SEEDS[i], 0.1, { dense: true })).not.toEqual(
-      makePlan(SCENARIO_SEEDS[i], 0.1, { dense: true, scenario }),
-    )
+it('ordinary seeds include each scenario, and dense ones those that reach the guards', () => {
+  expect(Object.values(SCENARIO_SEEDS.plain).sort()).toEqual([...SCENARIOS].sort())
+  for (const dense of [false, true]) {
+    const scenarios = SCENARIO_SEEDS[dense ? 'dense' : 'plain']
+    for (let seed = 20; seed < 40; seed++) {
+      const plan = JSON.stringify(makePlan(seed, 0.1, { dense }))
+      const same = SCENARIOS.filter((scenario) => JSON.stringify(makePlan(seed, 0.1, { dense, scenario })) === plan)
+      if (scenarios[seed - 20] !== undefined) expect(same).toContain(scenarios[seed - 20])
+      else expect(same).toEqual([])
+    }
   }
 })
 

@@ -70,6 +70,7 @@ export class EffectRunner {
 
   run(effects: readonly Effect[]): void {
     if (effects.length === 0 || this.#stopped) return
+    this.#modules.report({ kind: 'decided', core: this.#modules.cores.core, effects })
     for (const effect of effects) {
       if (effect.kind === 'persist') this.#append(effect.record)
       else this.#waiting.push({ effect, after: this.#needs(effect) })

@@ -9,7 +9,7 @@ import type { Actor, Tools } from './actor.js'
 import { Coalition } from './coalition.js'
 import { flood, laneToLeaderAlone, padStopData } from './costing.js'
 import { dripSnapshot, pacedLeader, replay, silent, slow, slowLeader, voteTwice, withhold } from './delaying.js'
-import { forgeSync, lieInStopData, staleCertificates } from './electing.js'
+import { botchSync, forgeSync, lieInStopData, staleCertificates } from './electing.js'
 import { censorLane, emptyLeader, equivocate, equivocateToOne, oversizeProposal } from './leading.js'
 import { mutate } from './mutating.js'
 import { straddleViews } from './straddling.js'
@@ -40,6 +40,7 @@ const ACTORS: Readonly<Record<Strategy, (tools: Tools, coalition: Coalition) => 
   'lane-to-leader-alone': laneToLeaderAlone,
   flood,
   'pad-stop-data': padStopData,
+  'botch-sync': botchSync,
 }
 
 export interface AdversaryOptions {

@@ -13,7 +13,7 @@ import {
   type TimeMs,
   type Value,
 } from '../../protocol/types/index.js'
-import type { MakeActor, Tools } from './actor.js'
+import type { Actor, MakeActor, Tools } from './actor.js'
 import { randomDigest } from './mutate.js'
 
 /** Instances for which a forged SYNC is followed by another value. */
@@ -75,16 +75,21 @@ function withLock({ message, proofs }: Lie, { random, members }: Tools, proven: 
   }
 }
 
+/** Returns the SYNC that a leader sends instead of its real one, if any. */
+type Forge = (sync: Sync) => Sync | undefined
+
 /**
  * Withholds its ACCEPTs, so that decisions depend on the others and few replicas know of them. When it leads a new
- * regency, its SYNC has no locks or lacks their proofs, and it proposes other values for the instances that this frees.
+ * regency, it forges its SYNC, and proposes other values for the instances that this frees.
  */
 class Usurper {
   readonly #tools: Tools
+  readonly #forge: Forge
   readonly #values = new Map<Regency, Value>()
 
-  constructor(tools: Tools) {
+  constructor(tools: Tools, forge: Forge) {
     this.#tools = tools
+    this.#forge = forge
   }
 
   own({ message, view }: Signed, bytes: Uint8Array, nowMs: TimeMs): readonly Uint8Array[] {
@@ -103,12 +108,11 @@ class Usurper {
   }
 
   #sync(message: Sync, view: number, nowMs: TimeMs, bytes: Uint8Array): readonly Uint8Array[] {
-    const { codec, random, acted, sign } = this.#tools
-    if (message.stopData.every(({ message: { locks } }) => locks.length === 0)) return [bytes]
+    const { codec, acted, sign } = this.#tools
+    const forged = this.#forge(message)
+    if (forged === undefined) return [bytes]
     acted()
-    const proofs = message.proofs.filter(({ kind }) => kind !== 'write')
-    const stopData = random.chance(0.5) ? message.stopData : message.stopData.map(withoutLocks)
-    const { regency } = message
+    const { regency, stopData } = forged
     const value = this.#values.get(regency) ?? makeValue(codec.sha256, nowMs, [])
     this.#values.set(regency, value)
     const base = Math.max(...stopData.map(({ message: { base } }) => base.height))
@@ -119,7 +123,7 @@ class Usurper {
         { kind: 'write', height, regency, digest: value.digest },
       ]
     })
-    return [{ ...message, stopData, proofs }, ...said.flat()].map((instead) => sign(instead, view))
+    return [forged, ...said.flat()].map((instead) => sign(instead, view))
   }
 
   /** ACCEPTs its own value as soon as another replica does and thereby reveals the header. */
@@ -138,12 +142,49 @@ function withoutLocks({ message, sender, view, signature }: Signed<StopData>): S
   return { message: changed, sender, view, signature, bytes }
 }
 
-export const forgeSync: MakeActor = (tools) => {
-  const usurper = new Usurper(tools)
+function usurp(tools: Tools, forge: Forge): Actor {
+  const usurper = new Usurper(tools, forge)
   return {
     own: (signed, _, bytes, nowMs) => usurper.own(signed, bytes, nowMs),
     heard: (frame) => usurper.heard(frame),
   }
+}
+
+const withoutLockProofs = (sync: Sync): Sync => ({
+  ...sync,
+  proofs: sync.proofs.filter(({ kind }) => kind !== 'write'),
+})
+
+/** Its SYNC has no locks, or lacks their proofs. */
+export const forgeSync: MakeActor = (tools) =>
+  usurp(tools, (sync) => {
+    if (sync.stopData.every(({ message: { locks } }) => locks.length === 0)) return undefined
+    const stopData = tools.random.chance(0.5) ? sync.stopData : sync.stopData.map(withoutLocks)
+    return { ...withoutLockProofs(sync), stopData }
+  })
+
+/** Each regency gets the next defect. The real SYNC is among them, so that only the proposals defy the locks. */
+export const botchSync: MakeActor = (tools) => {
+  const forged = new Map<Regency, Sync>()
+  let earlier: Sync | undefined
+  const defects: readonly ((sync: Sync) => Sync)[] = [
+    (sync) => ({ ...sync, stopData: sync.stopData.slice(1) }),
+    (sync) => ({ ...sync, stopData: [...sync.stopData.slice(0, 1), ...sync.stopData.slice(0, -1)] }),
+    (sync) => ({ ...(earlier ?? sync), regency: sync.regency }),
+    (sync) => sync,
+    withoutLockProofs,
+    (sync) => ({
+      ...sync,
+      proofs: sync.proofs.map((it) => (it.kind === 'write' ? { ...it, signatures: it.signatures.slice(1) } : it)),
+    }),
+  ]
+  return usurp(tools, (sync) => {
+    if (!forged.has(sync.regency)) {
+      forged.set(sync.regency, defects[forged.size % defects.length]?.(sync) ?? sync)
+      earlier = sync
+    }
+    return forged.get(sync.regency)
+  })
 }
 
 /** Resends outdated messages and shows every certificate. */

@@ -57,6 +57,8 @@ export const STRATEGIES = [
   'flood',
   /** Pads its STOPDATA to the largest size, so that a SYNC with it would be too large. Never leads (rule R6). */
   'pad-stop-data',
+  /** As leader of a new regency, sends a SYNC with one defect, and proposes other values as if it were valid (rule R6). */
+  'botch-sync',
 ] as const
 
 export type Strategy = (typeof STRATEGIES)[number]

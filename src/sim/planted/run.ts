@@ -16,7 +16,17 @@ const SEEDS_MAX = 24
 const HOURS = 0.25
 const RUN_MS_MAX = 1_800_000
 /** The parts of the project that the simulator and the tests need. */
-const COPIED = ['dist/src', 'scripts', 'src', 'test', 'package.json', 'tsconfig.json', 'vitest.config.ts']
+const COPIED = [
+  'dist/spec',
+  'dist/src',
+  'scripts',
+  'spec',
+  'src',
+  'test',
+  'package.json',
+  'tsconfig.json',
+  'vitest.config.ts',
+]
 
 export interface MutantResult {
   readonly name: string

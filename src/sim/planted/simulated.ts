@@ -447,8 +447,8 @@ export const SIMULATED: readonly Mutant[] = [
     name: 'early-messages-trusted',
     rule: 'V3',
     about: 'The signatures of messages that arrived before their view began are never verified.',
-    in: 'PeerFrames.replayEarly',
-    find: 'this.#onEnvelope($FROM, $CARRIED)',
+    in: 'PeerEnvelopes.replayEarly',
+    find: 'this.take($FROM, $CARRIED)',
     replace: `{
       const message = $CARRIED.signed, { view, members } = this.#context.views.current
       if (message.view === view.id && members.has(message.sender) && this.#wants($FROM, message))

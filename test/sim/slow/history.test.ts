@@ -48,8 +48,9 @@ describe('a history', () => {
   it('reports lost transactions when every disk is lost', async () => {
     const history = new History(3, planWith(quiet, quiet))
     const { world } = history
-    // Disables the check of messages, which would detect the loss earlier.
+    // Disables the checks of messages and steps, which would detect the loss earlier.
     world.promises.check = () => undefined
+    world.conformance.monitorOf = () => undefined
     world.scheduler.after(20_000, () => {
       for (const machine of world.machines) {
         world.kill(machine)

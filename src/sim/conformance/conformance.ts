@@ -1,0 +1,56 @@
+import type { Genesis, Signed } from '../../protocol/types/index.js'
+import { isByzantine, type Machine } from '../machine.js'
+import type { Address } from '../network.js'
+import { Monitor } from './monitor.js'
+import { Sent } from './sent.js'
+
+export interface ConformanceWorld {
+  readonly genesis: Genesis
+  violate(kind: 'nonconforming', replica: Address, detail: string): void
+  count(name: string): void
+}
+
+/**
+ * Checks every correct replica of a world against the specification. `spec.ACTION` counts the checked steps, and
+ * `spec.exempt` the messages of Byzantine machines, which include twins and unnoticed old disks.
+ */
+export class Conformance {
+  readonly #world: ConformanceWorld
+  readonly #sent = new Sent()
+  readonly #monitors = new Map<Machine, Monitor>()
+
+  constructor(world: ConformanceWorld) {
+    this.#world = world
+  }
+
+  /** Returns the monitor for a machine that starts, unless it is Byzantine for good. */
+  monitorOf(machine: Machine): Monitor | undefined {
+    const world = this.#world
+    if (machine.adversary !== undefined || machine.twin) {
+      this.#sent.byzantine.add(machine.id)
+      return undefined
+    }
+    const monitor =
+      this.#monitors.get(machine) ??
+      new Monitor({
+        self: machine.id,
+        window: world.genesis.parameters.window,
+        sent: this.#sent,
+        running: () => machine.running,
+        isFaulty: () => machine.faulty,
+        count: (name) => world.count(name),
+        report: (problem) => {
+          if (problem !== undefined && !isByzantine(machine)) world.violate('nonconforming', machine.address, problem)
+        },
+      })
+    this.#monitors.set(machine, monitor)
+    return monitor
+  }
+
+  /** Takes a message that a machine has put on the network. */
+  sent(machine: Machine, { sender, view, message }: Signed): void {
+    if (sender !== machine.id) return
+    if (isByzantine(machine)) this.#world.count('spec.exempt')
+    this.#monitors.get(machine)?.sent(view, message)
+  }
+}

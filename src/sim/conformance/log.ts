@@ -1,0 +1,66 @@
+import type { Digest, Height, LostBounds, Regency, ViewId, WalRecord } from '../../protocol/types/index.js'
+
+type AcceptRecord = Extract<WalRecord, { kind: 'accept' }>
+
+/** What a prefix of the write-ahead log says about one view. It shares no code with the core's own reader. */
+export class LogState {
+  view: ViewId = 0
+  regency: Regency = 0
+  stop: Regency = 0
+  /** Present if the log ends with the mark of an orderly stop. */
+  mark: Extract<WalRecord, { kind: 'mark' }> | undefined
+  lost: { readonly bounds?: LostBounds } | undefined
+  /** The ACCEPT records of each height, oldest first. */
+  readonly accepts = new Map<Height, AcceptRecord[]>()
+
+  static of(records: readonly WalRecord[]): LogState {
+    const state = new LogState()
+    for (const record of records) state.apply(record)
+    return state
+  }
+
+  apply(record: WalRecord): void {
+    this.mark = record.kind === 'mark' ? record : undefined
+    if (record.kind === 'view' && record.view !== this.view) {
+      this.forget()
+      this.view = record.view
+      this.lost = undefined
+    }
+    if (record.kind === 'regency') this.regency = Math.max(this.regency, record.regency)
+    if (record.kind === 'stop') this.stop = Math.max(this.stop, record.regency)
+    if (record.kind === 'lost') this.lost = record
+    if (record.kind === 'accept')
+      this.accepts.set(record.prepared.cid, [...(this.accepts.get(record.prepared.cid) ?? []), record])
+  }
+
+  forget(): void {
+    this.regency = 0
+    this.stop = 0
+    this.accepts.clear()
+  }
+
+  acceptedIn(height: Height): Regency {
+    return this.accepts.get(height)?.at(-1)?.prepared.regency ?? 0
+  }
+
+  hasAccept(regency: Regency, height: Height, digest: Digest): boolean {
+    return (
+      this.accepts.get(height)?.some(({ prepared }) => prepared.regency === regency && prepared.digest === digest) ===
+      true
+    )
+  }
+
+  recordOf(height: Height, header: Digest | undefined): AcceptRecord | undefined {
+    return this.accepts.get(height)?.findLast((record) => record.header === header)
+  }
+
+  /** Names something that an earlier state had and this one lacks. Records up to the ledger's tip may go. */
+  missing(earlier: LogState, tip: Height): string | undefined {
+    if (earlier.view !== this.view) return earlier.view > this.view ? `view ${earlier.view}` : undefined
+    if (this.regency < earlier.regency) return `regency ${earlier.regency}`
+    if (this.stop < earlier.stop) return `the request for regency ${earlier.stop}`
+    if (this.lost === undefined && earlier.lost !== undefined) return 'the loss of a disk'
+    const height = [...earlier.accepts.keys()].find((it) => it > tip && this.acceptedIn(it) < earlier.acceptedIn(it))
+    return height === undefined ? undefined : `the ACCEPT of height ${height}`
+  }
+}

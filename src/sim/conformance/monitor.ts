@@ -1,0 +1,203 @@
+import type { Effect, Input, ReplicaCore } from '../../consensus/index.js'
+import { decodeLogRecord } from '../../protocol/codec/wal.js'
+import type { WriteAheadLog } from '../../protocol/ports.js'
+import type { Abstention, Height, Message, ReplicaId, WalRecord } from '../../protocol/types/index.js'
+import type { ReplicaEvent } from '../../replica/index.js'
+import type { Problem } from '../checkers.js'
+import type { Running } from '../machine.js'
+import { LogState } from './log.js'
+import { SpecNode } from './node.js'
+import type { Sent } from './sent.js'
+import { Steps } from './steps.js'
+
+/** A status with one of these is no answer (rule T2). */
+const NO_ANSWER: readonly (Abstention | undefined)[] = ['lost', 'following', 'twin']
+
+export interface MonitorModules {
+  readonly self: ReplicaId
+  readonly window: number
+  readonly sent: Sent
+  readonly running: () => Running | undefined
+  /** Its disk may have lost what it had synced. */
+  readonly isFaulty: () => boolean
+  readonly report: (problem: Problem) => void
+  readonly count: (name: string) => void
+}
+
+const recordsIn = (encoded: Iterable<Uint8Array>): WalRecord[] =>
+  [...encoded].flatMap((bytes) => {
+    const record = decodeLogRecord(bytes)
+    return record === undefined || record.kind === 'batch' ? [] : record
+  })
+
+/** Holds one machine to the specification in spec/: every step of its replica must be an action whose guards hold. */
+export class Monitor {
+  readonly #modules: MonitorModules
+  readonly #logs = { logged: new LogState(), synced: new LogState() }
+  /** Changes to the log that have not reached the disk, oldest first. */
+  #unsynced: ((state: LogState) => void)[] = []
+  /** What the previous process had synced, until the next one has read its log and ledger. */
+  #before: LogState | undefined
+  #core: ReplicaCore | undefined
+  #steps: Steps | undefined
+  /** The messages that a core has decided to send, as opposed to copies that peers return. */
+  readonly #own = new WeakSet<Message>()
+  /** The WRITEs that the last mark had to hold. */
+  #markWrites: SpecNode['writes'] | undefined
+
+  constructor(modules: MonitorModules) {
+    this.#modules = modules
+  }
+
+  /** Starts a new process. @returns its log, which reports to this monitor */
+  start(log: WriteAheadLog, votesLost: boolean): WriteAheadLog {
+    const records = recordsIn(log.records())
+    const isIntact = !votesLost && !this.#modules.isFaulty()
+    this.#before = isIntact ? (this.#before ?? this.#logs.synced) : undefined
+    if (!isIntact) this.#markWrites = undefined
+    Object.assign(this.#logs, { logged: LogState.of(records), synced: LogState.of(records) })
+    // Whether or not the replica notices.
+    if (votesLost) this.#logs.logged.lost = {}
+    this.#unsynced = []
+    this.#core = undefined
+    this.#steps = undefined
+    return {
+      records: () => log.records(),
+      size: () => log.size(),
+      close: () => log.close(),
+      append: (bytes) => {
+        for (const record of recordsIn([bytes])) this.#append(record)
+        log.append(bytes)
+      },
+      sync: () => this.#whileSyncing(log.sync()),
+      rewrite: (encoded) => {
+        this.#rewrite(recordsIn(encoded))
+        return this.#whileSyncing(log.rewrite(encoded))
+      },
+    }
+  }
+
+  observe(event: ReplicaEvent): void {
+    if (event.kind === 'input') this.#onInput(event.input)
+    if (event.kind !== 'decided') return
+    if (event.core !== this.#core) this.#beginCore(event.core)
+    for (const effect of event.effects) this.#modules.report(this.#onEffect(effect))
+  }
+
+  /** A message with this replica's signature has left it. */
+  sent(view: number, message: Message): void {
+    if (view === this.#steps?.node.view.id) this.#modules.report(this.#steps.send(message))
+    this.#modules.sent.note(this.#modules.self, view, message)
+  }
+
+  #change(change: (state: LogState) => void): void {
+    change(this.#logs.logged)
+    this.#unsynced.push(change)
+  }
+
+  #append(record: WalRecord): void {
+    this.#modules.report(this.#steps?.append(record))
+    if (record.kind === 'mark') this.#markWrites = this.#steps?.node.writes
+    if (record.kind === 'lost' && record.bounds === undefined) this.#change((state) => state.forget())
+    this.#change((state) => state.apply(record))
+  }
+
+  /** A compaction is invisible to the specification, so it must keep whatever a guard reads (rule D5). */
+  #rewrite(records: readonly WalRecord[]): void {
+    const next = LogState.of(records)
+    if (next.view === this.#logs.logged.view) this.#mustKeep(next, this.#logs.logged, 'D5: a compaction')
+    for (const record of records) this.#change((state) => state.apply(record))
+  }
+
+  #mustKeep(now: LogState, before: LogState, what: string): void {
+    const missing = now.missing(before, this.#modules.running()?.ledger.tip().header.height ?? 0)
+    this.#modules.report(missing && `${what} has dropped ${missing} from the log`)
+  }
+
+  async #whileSyncing(done: Promise<void>): Promise<void> {
+    const unsynced = this.#unsynced
+    const covered = [...unsynced]
+    await done
+    // Another sync may have covered some of them, and another process has another list.
+    if (unsynced !== this.#unsynced) return
+    while (unsynced[0] !== undefined && covered.includes(unsynced[0])) unsynced.shift()?.(this.#logs.synced)
+  }
+
+  /** A process has started, adopted a snapshot or entered a view. */
+  #beginCore(core: ReplicaCore): void {
+    const { context, ledger } = this.#modules.running() as Running
+    const { view } = context.views.current
+    const { header, hash } = ledger.tip()
+    if (this.#before !== undefined) this.#mustKeep(this.#logs.synced, this.#before, 'D2: a restart')
+    this.#before = undefined
+    this.#core = core
+    if (view.id !== this.#steps?.node.view.id) {
+      const viewAt = (height: Height): number => context.views.at(height).view.id
+      this.#steps = new Steps(this.#restoredNode(view), { ...this.#modules, logs: this.#logs, viewAt })
+    }
+    const { node } = this.#steps
+    node.tip = header.height
+    node.final = header.height
+    node.headers.set(header.height, hash)
+    // The certificate at the tip may prove a later regency.
+    const { regency } = core.status()
+    if (regency > node.regency) this.#modules.report(this.#steps.install(regency))
+  }
+
+  /** The actions `crash` and `restart from the mark`. */
+  #restoredNode(view: SpecNode['view']): SpecNode {
+    const { self, sent, window } = this.#modules
+    const node = new SpecNode(self, view, window, this.#logs, sent)
+    const { logged } = this.#logs
+    if (logged.view !== view.id) return node
+    const { mark } = logged
+    node.regency = Math.max(1, logged.regency, mark?.regency ?? 0)
+    node.barredIn = mark === undefined ? logged.regency : 0
+    if (mark === undefined) return node
+    const inMark = mark.writes.map(({ height, digest }) => [height, { regency: mark.regency, digest }] as const)
+    for (const [height, write] of this.#markWrites ?? inMark) node.writes.set(height, write)
+    return node
+  }
+
+  #onInput(input: Input): void {
+    const node = this.#steps?.node
+    if (node === undefined) return
+    if (input.kind === 'written') node.tip = Math.max(node.tip, input.certificate.cid)
+    if (input.kind === 'executed' && input.block.height > node.final)
+      node.headers.set(input.block.height, input.block.header)
+    if (input.kind === 'adopted') {
+      for (const { height, header } of input.blocks) node.headers.set(height, header)
+      node.final = Math.max(node.final, input.blocks.at(-1)?.height ?? 0)
+    }
+    if (input.kind === 'status') this.#onStatus(node, input)
+    if (input.kind !== 'message') return
+    const { message, sender, view } = input.message
+    // A message to itself need not pass the network.
+    if (sender === this.#modules.self && this.#own.has(message)) this.sent(view, message)
+    if (message.kind === 'sync' && view === node.view.id)
+      node.syncs.set(message.regency, [...(node.syncs.get(message.regency) ?? []).slice(-3), message])
+  }
+
+  #onStatus(node: SpecNode, { from, status }: Extract<Input, { kind: 'status' }>): void {
+    if (status.view !== node.view.id || !node.members.includes(from) || NO_ANSWER.includes(status.abstention)) return
+    const { height = Number.POSITIVE_INFINITY, regency = Number.POSITIVE_INFINITY } = node.answers.get(from) ?? {}
+    const requested = Math.max(status.requested, status.regency)
+    node.answers.set(from, { height: Math.min(height, status.final), regency: Math.min(regency, requested) })
+  }
+
+  #onEffect(effect: Effect): Problem {
+    const steps = this.#steps as Steps
+    if (effect.kind === 'send') {
+      this.#own.add(effect.message)
+      return steps.decide(effect.message)
+    }
+    if (effect.kind === 'regency-installed') return steps.install(effect.regency)
+    if (effect.kind === 'send-status' && !NO_ANSWER.includes(effect.status.abstention))
+      return steps.answer(effect.status)
+    if (effect.kind === 'final') {
+      steps.node.final = effect.certificate.cid
+      steps.node.headers.set(effect.certificate.cid, effect.certificate.header)
+    }
+    return undefined
+  }
+}

@@ -1,0 +1,27 @@
+import type { Digest, Height, Message, Regency, ReplicaId, ViewId } from '../../protocol/types/index.js'
+
+/** The votes and requests that each replica has really sent. It decides which certificates can exist. */
+export class Sent {
+  /** The specification lets a Byzantine replica count as having sent everything. */
+  readonly byzantine = new Set<ReplicaId>()
+  readonly #writes = new Map<string, Set<ReplicaId>>()
+  readonly #stops = new Map<string, Regency>()
+
+  note(sender: ReplicaId, view: ViewId, message: Message): void {
+    if (message.kind === 'stop')
+      this.#stops.set(`${view} ${sender}`, Math.max(message.regency, this.stop(sender, view)))
+    if (message.kind !== 'write') return
+    const key = `${view} ${message.regency} ${message.height} ${message.digest}`
+    this.#writes.set(key, (this.#writes.get(key) ?? new Set()).add(sender))
+  }
+
+  hasWrite(sender: ReplicaId, view: ViewId, regency: Regency, height: Height, digest: Digest): boolean {
+    return (
+      this.byzantine.has(sender) || this.#writes.get(`${view} ${regency} ${height} ${digest}`)?.has(sender) === true
+    )
+  }
+
+  stop(sender: ReplicaId, view: ViewId): Regency {
+    return this.byzantine.has(sender) ? Number.MAX_SAFE_INTEGER : (this.#stops.get(`${view} ${sender}`) ?? 0)
+  }
+}

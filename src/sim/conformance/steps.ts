@@ -1,0 +1,225 @@
+import { install, logStop, sendStop, sendStopData, stopData } from '../../../spec/actions/regency.js'
+import { answer, conclude, mark } from '../../../spec/actions/restarts.js'
+import { logAccept, sendAccept, sendWrite, write } from '../../../spec/actions/voting.js'
+import type { Action } from '../../../spec/tools/action.js'
+import { brokenGuards, type Element, type Meaning } from '../../../spec/tools/evaluate.js'
+import type {
+  Accept,
+  Digest,
+  Height,
+  Message,
+  PeerStatus,
+  Regency,
+  ReplicaId,
+  StopData,
+  Sync,
+  ViewId,
+  WalRecord,
+  Write,
+} from '../../protocol/types/index.js'
+import type { Problem } from '../checkers.js'
+import { type Logs, quorumText, type SpecNode } from './node.js'
+import type { Sent } from './sent.js'
+
+const heightsFrom = (low: Height, high: Height): Height[] =>
+  Array.from({ length: Math.max(1, high - low + 1) }, (_, i) => low + i)
+
+export interface StepModules {
+  readonly self: ReplicaId
+  readonly window: number
+  readonly logs: Logs
+  readonly sent: Sent
+  /** Returns the view that orders a height, according to the replica's final blocks. */
+  readonly viewAt: (height: Height) => ViewId
+  readonly count: (name: string) => void
+}
+
+/** Turns what a replica does into actions of the specification, with witnesses for their parameters, and checks their guards. */
+export class Steps {
+  readonly node: SpecNode
+  readonly #modules: StepModules
+  /** For each ACCEPT that the core has decided to send: its final height and header at that time. */
+  readonly #floors = new Map<string, readonly [Height, Digest | undefined]>()
+  readonly #queued = new Set<string>()
+
+  constructor(node: SpecNode, modules: StepModules) {
+    this.node = node
+    this.#modules = modules
+  }
+
+  /** The core has decided to send a message. */
+  decide(message: Message): Problem {
+    if (message.kind === 'write') return this.#write(message)
+    if (message.kind === 'stop-data') return this.#promise(message)
+    if (message.kind !== 'accept') return undefined
+    const floor = Math.min(this.node.final, message.height - 1)
+    this.#floors.set(keyOf(message), [floor, this.node.headers.get(floor)])
+    return undefined
+  }
+
+  /** A message leaves the replica. */
+  send(message: Message): Problem {
+    const { self, sent } = this.#modules
+    const { regency: r } = message
+    const isQueued = (): boolean => this.#queued.has(keyOf(message))
+    switch (message.kind) {
+      case 'write':
+        if (sent.hasWrite(self, this.node.view.id, r, message.height, message.digest)) return undefined
+        return this.#check(sendWrite, { r, h: message.height, v: message.digest }, { queuedWrite: isQueued })
+      case 'accept':
+        return this.#sendAccept(message)
+      case 'stop':
+        return this.#check(sendStop, { r })
+      case 'stop-data':
+        return this.#check(sendStopData, {}, { ...this.#stopDataMeanings(() => message), queuedStopData: isQueued })
+      default:
+        return undefined
+    }
+  }
+
+  /** The replica is about to append a record. */
+  append(record: WalRecord): Problem {
+    const { node } = this
+    if (record.kind === 'stop') {
+      const other = node.members.find((id) => this.#modules.sent.stop(id, node.view.id) >= record.regency)
+      return this.#check(logStop, { r: record.regency, other: other ?? this.#modules.self })
+    }
+    if (record.kind === 'mark') return this.#mark(record)
+    if (record.kind === 'lost' && record.bounds !== undefined) {
+      const { height: h, regency: g } = record.bounds
+      return this.#check(conclude, { h, g, q: quorumText(node.members.filter((id) => node.hasAnswered(id, h, g))) })
+    }
+    if (record.kind !== 'accept') return undefined
+    const { cid: h, digest: v, regency } = record.prepared
+    return this.#inRegency(regency) ?? this.#check(logAccept, { h, v }, {}, heightsFrom(node.tip, h))
+  }
+
+  install(r: Regency): Problem {
+    const { node } = this
+    const q = quorumText(node.members.filter((id) => this.#modules.sent.stop(id, node.view.id) >= r))
+    const problem = this.#check(install, { r, q })
+    node.regency = r
+    return problem
+  }
+
+  /** The replica sends a status that others may take as an answer. */
+  answer({ final: h, regency, requested }: PeerStatus): Problem {
+    return this.#check(answer, { h, g: Math.max(regency, requested) })
+  }
+
+  /** The action saves the regency and the WRITEs, so the record must have them. */
+  #mark({ height: tip = 0, regency, writes }: Extract<WalRecord, { kind: 'mark' }>): Problem {
+    for (const [height, write] of this.node.writes) {
+      const isKept = writes.some((it) => it.height === height && it.digest === write.digest)
+      if (height > tip && write.regency === regency && !isKept)
+        return `D4: the mark lacks the WRITE of height ${height}`
+    }
+    return this.#inRegency(regency) ?? this.#check(mark, {}, { tip: () => tip })
+  }
+
+  #write(message: Write): Problem {
+    const { node } = this
+    const { height: h, digest: v, regency } = message
+    const last = node.writes.get(h)
+    this.#queued.add(keyOf(message))
+    // A repetition is no new step.
+    if (last?.regency === regency && last.digest === v) return undefined
+    const syncs = node.syncs.get(regency) ?? [NO_SYNC]
+    const problems = syncs.map((sync) => this.#writeWith(h, v, sync))
+    node.writes.set(h, { regency, digest: v })
+    return this.#inRegency(regency) ?? (problems.includes(undefined) ? undefined : problems[0])
+  }
+
+  #writeWith(h: Height, v: Digest, sync: Sync): Problem {
+    const all = new Map(sync.stopData.map(({ sender, message }) => [sender, message]))
+    const messages = [...all.values()]
+    const base = Math.max(0, ...messages.map((it) => it.base.height))
+    const highestAt = (height: Height): Regency => Math.max(0, ...messages.map((it) => lockAt(it, height)))
+    let gap = base + 1
+    while (highestAt(gap) > 0) gap += 1
+    const meanings = {
+      ...this.#stopDataMeanings((sender) => all.get(sender) as StopData),
+      sender: (sender: ReplicaId) => sender,
+      stopDataIn: (_: string, sender: ReplicaId) => sender,
+      syncQuorum: () => quorumText([...all.keys()]),
+      // The ingress has verified their signatures.
+      sentStopData: () => true,
+    }
+    return this.#check(write, { h, v, base, gap, highest: highestAt(h) }, meanings)
+  }
+
+  #promise(message: StopData): Problem {
+    const { tip } = this.node
+    this.#queued.add(keyOf(message))
+    return this.#check(
+      stopData,
+      {},
+      this.#stopDataMeanings(() => message),
+      heightsFrom(tip, tip + this.#modules.window),
+    )
+  }
+
+  #stopDataMeanings(messageOf: (id: ReplicaId) => StopData): Readonly<Record<string, Meaning>> {
+    return {
+      sender: () => this.#modules.self,
+      stopRegency: (id: ReplicaId) => messageOf(id).regency,
+      stopBase: (id: ReplicaId) => messageOf(id).base.height,
+      lockRegency: (id: ReplicaId, height: Height) => lockAt(messageOf(id), height),
+    }
+  }
+
+  /** Follows the header down through the log. At the floor, a header hash stands for all the values up to it. */
+  #sendAccept(message: Accept): Problem {
+    const { height: k, regency: r } = message
+    const [floor, finalHeader] = this.#floors.get(keyOf(message)) ?? []
+    if (floor === undefined) return 'send ACCEPT: the core has not decided to'
+    const values = new Map<Height, Digest | undefined>()
+    let header: Digest | undefined = message.header
+    for (let height = k; height > floor; height--) {
+      const record = this.#modules.logs.logged.recordOf(height, header)
+      values.set(height, record?.prepared.digest)
+      header = record?.previous
+    }
+    // The record of a view's first height names no header below it.
+    values.set(floor, header ?? finalHeader)
+    const valueAt = (c: string, height: Height): Element =>
+      (c === 'head' ? finalHeader : values.get(height)) ?? 'unknown'
+    if (values.get(k) !== undefined && values.get(k) !== message.digest)
+      return 'send ACCEPT: its digest is not that of its header'
+    return this.#check(sendAccept, { r, k, c: 'accepted', floor }, { valueAt }, heightsFrom(floor, k))
+  }
+
+  #inRegency(regency: Regency): Problem {
+    return regency === this.node.regency
+      ? undefined
+      : `R1: a vote for regency ${regency} in regency ${this.node.regency}`
+  }
+
+  /** @param heights those for which a guard may say something. For all others, its premise is false or a hash covers them. */
+  #check(
+    action: Action,
+    parameters: Readonly<Record<string, Element>>,
+    more: Readonly<Record<string, Meaning>> = {},
+    heights: readonly Height[] = [0],
+  ): Problem {
+    const { self, viewAt, count } = this.#modules
+    const meanings = {
+      ...this.node.meanings,
+      head: () => 'head',
+      viewAt: (_: string, height: Height) => viewAt(height),
+      ...more,
+    }
+    const structure = { domains: { Node: this.node.members, Int: heights }, meanings }
+    const broken = brokenGuards(structure, action, { n: self, d: self, sync: 'sync', ...parameters })
+    count(`spec.${action.name}`)
+    return broken.length === 0 ? undefined : `${action.name} ${JSON.stringify(parameters)} breaks ${broken.join('; ')}`
+  }
+}
+
+const NO_SYNC: Sync = { kind: 'sync', regency: 0, stopData: [], proofs: [] }
+const lockAt = ({ locks }: StopData, height: Height): Regency => locks.find((it) => it.height === height)?.regency ?? 0
+
+function keyOf(message: Message): string {
+  const vote = 'height' in message && 'digest' in message ? `${message.height} ${message.digest}` : ''
+  return `${message.kind} ${message.regency} ${vote} ${message.kind === 'accept' ? message.header : ''}`
+}
