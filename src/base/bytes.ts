@@ -43,6 +43,8 @@ export function fromHex(text: string, length: number = text.length / 2): Uint8Ar
 
 /** Encodes as standard base64 with padding. */
 export function toBase64(bytes: Uint8Array): string {
+  const encode = NodeBuffer?.prototype.base64Slice
+  if (encode !== undefined) return encode.call(bytes, 0, bytes.length)
   let text = ''
   for (let i = 0; i < bytes.length; i += 0x2000) {
     text += String.fromCharCode(...bytes.subarray(i, i + 0x2000))

@@ -162,6 +162,11 @@ export class Replica implements ReplicaInterface {
     return this.#parts.submissions.timeMs
   }
 
+  /** Height of the newest block whose receipts have left. Cheaper than `status()`. */
+  get finalHeight(): Height {
+    return this.#parts.chain.final
+  }
+
   /** Cheaper than `status().observer`. */
   isObserver(): boolean {
     return this.#parts.observing.isObserver

@@ -5,12 +5,12 @@ import type { Replica, ReplicaEvent } from '../../replica/index.js'
 
 /** Lets the readers of a program wait for the ledger, and tells them when it will not grow any more. */
 export class LedgerTip {
-  readonly #replica: Pick<Replica, 'flush' | 'status'>
+  readonly #replica: Pick<Replica, 'finalHeight' | 'flush' | 'status'>
   readonly #ledger: Pick<Ledger, 'tip'>
   readonly #waiting = new Set<() => void>()
   #isClosed = false
 
-  constructor(replica: Pick<Replica, 'flush' | 'status'>, ledger: Pick<Ledger, 'tip'>) {
+  constructor(replica: Pick<Replica, 'finalHeight' | 'flush' | 'status'>, ledger: Pick<Ledger, 'tip'>) {
     this.#replica = replica
     this.#ledger = ledger
   }
@@ -46,9 +46,10 @@ export class LedgerTip {
 
   /** Resolves when the ledger has all blocks that are final now. A receipt leaves before its block is written. */
   async final(): Promise<void> {
-    const { finalized } = this.#replica.status()
-    if (finalized > this.height) this.#replica.flush()
-    await this.reached(finalized)
+    const { finalHeight } = this.#replica
+    if (finalHeight <= this.height) return
+    this.#replica.flush()
+    await this.reached(finalHeight)
   }
 
   #nextChange(signal: AbortSignal | undefined): Promise<void> {
