@@ -29,7 +29,7 @@ export const HEIGHT_KEY = 'etalon/height'
  * Reads that reflect every write acknowledged before they began.
  *
  * An acknowledged write has a certificate, so a quorum of its view had accepted its block. A correct replica answers
- * `settled` reads only once every block that it has executed is final, and any two quorums of a view share a correct
+ * `settled` reads only once every block that it has accepted is final, and any two quorums of a view share a correct
  * replica. The newest answer of a quorum therefore covers the writes of that view. It covers those of earlier views
  * because no answer from before the view counts. And there are no later views: the last header of this one would have
  * been among the answers, and it names its successor.

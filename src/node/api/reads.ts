@@ -43,7 +43,7 @@ export function readRoutes(app: FastifyInstance, modules: RouteModules): void {
           settled: Type.Optional(
             Type.Literal('true', {
               description:
-                'wait up to a few seconds until every block this replica has executed is final; used by quorum reads',
+                'wait up to a few seconds until every block this replica has accepted is final; used by quorum reads',
             }),
           ),
         }),
