@@ -121,5 +121,6 @@ it('V5: a replica that was off for years takes a snapshot from voters that it ha
 
   await sleeper.configure(via(successor)).start()
   await network.settle([sleeper])
-  expect(sleeper.log.join()).toContain('snapshot installed')
+  // The status shows the snapshot's height before the new view's log is synced.
+  await expect.poll(() => sleeper.log.join(), { timeout: 200_000 }).toContain('snapshot installed')
 })
