@@ -108,6 +108,18 @@ describe('F2: a fresh read', () => {
     expect([read.outcomes, reads.problem]).toEqual([[], 'this replica is still catching up with view 1'])
   })
 
+  it('waits while a snapshot replaces the ledger', async () => {
+    const { begin, wait, answer, cores } = reader()
+    const read = begin()
+    await wait()
+    cores.changing = 'snapshot'
+    answer([1, 2, 3])
+    expect(read.outcomes).toEqual([])
+    cores.changing = undefined
+    await wait(100)
+    expect(read.outcomes).toEqual(['fresh'])
+  })
+
   it('neither counts nor answers for a replica that does not know its votes', async () => {
     const { reads, begin, wait, answer, cores } = reader()
     cores.readIndex = () => undefined

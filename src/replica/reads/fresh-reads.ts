@@ -24,7 +24,7 @@ export type OnFresh = (refusal?: OwnRefusal) => void
 
 export interface FreshReadModules extends Pick<ReplicaModules, 'clock' | 'counters' | 'transport'> {
   readonly chain: Pick<Chain, 'final'>
-  readonly cores: Pick<CurrentCore, 'readIndex' | 'signer'>
+  readonly cores: Pick<CurrentCore, 'changing' | 'readIndex' | 'signer'>
   readonly peers: PeerStatuses
 }
 
@@ -112,7 +112,9 @@ export class FreshReads {
     }
     const { length } = round.view.replicas
     const confirmed = length - this.#unconfirmed(round.view, round.indexes).length
-    const isFresh = confirmed >= quorumOf(length).votes && !this.#isSuperseded(round.view)
+    // While a snapshot or recovery replaces the ledger, the height and the views may not belong together.
+    const knowsView = this.#modules.cores.changing === undefined && !this.#isSuperseded(round.view)
+    const isFresh = confirmed >= quorumOf(length).votes && knowsView
     if (!isFresh && round.reads.size > 0) return
     this.#round = undefined
     this.#cancelTimer?.()
