@@ -145,7 +145,7 @@ describe('documents with headers in their proof', () => {
       ...finalityDocument(FINALITY),
     }
     const read = (change: object) => readStateAnswer(light(), sha256, 'absent', { ...answer, ...change })
-    expect(read({})).toEqual({ height: 7, value: undefined, replica: 2 })
+    expect(read({})).toEqual({ height: 7, value: undefined, replica: 2, nextView: '06'.repeat(32) })
     for (const change of [{ headers: undefined }, { headers: [toBase64(utf8('x'))] }, { headers: ['-'] }]) {
       expect(() => read(change), JSON.stringify(change)).toThrow(expect.objectContaining({ code: 'client/unproven' }))
     }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { GOOD_LINK } from '../../src/sim/network.js'
-import { makePlan } from '../../src/sim/plan.js'
+import { makePlan, SCENARIO_SEEDS } from '../../src/sim/plan.js'
 import { runSeed } from '../../src/sim/run-seed.js'
 
 const HOURS = 0.02
@@ -22,6 +22,8 @@ describe('an ambush', () => {
   it('occurs in some plans with at least four replicas, and only full disks and stalled ledgers share its rounds', () => {
     let rounds = 0
     for (let seed = 1; seed <= 100; seed++) {
+      // This scenario combines an ambush with a restart on purpose.
+      if (SCENARIO_SEEDS.plain[seed % 20] === 'amnesia') continue
       const plan = makePlan(seed, 0.5)
       for (const { faults } of plan.rounds) {
         const kinds = new Set(

@@ -12,7 +12,7 @@ it('ddmin keeps only the necessary elements', async () => {
 })
 
 it('a plan is reduced to the relevant faults, within a limited number of runs', async () => {
-  const plan = makePlan(8, 1, { dense: true })
+  const plan = makePlan(8, 1, { dense: true, voters: 4 })
   const [wanted] = plan.rounds.flatMap(({ faults }) => faults.filter(({ kind }) => kind === 'power-all'))
   expect(wanted).toBeDefined()
   let runs = 0

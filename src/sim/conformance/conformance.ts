@@ -6,6 +6,7 @@ import { Sent } from './sent.js'
 
 export interface ConformanceWorld {
   readonly genesis: Genesis
+  readonly machines: readonly Machine[]
   violate(kind: 'nonconforming', replica: Address, detail: string): void
   count(name: string): void
 }
@@ -16,7 +17,7 @@ export interface ConformanceWorld {
  */
 export class Conformance {
   readonly #world: ConformanceWorld
-  readonly #sent = new Sent()
+  readonly #sent = new Sent((id) => this.#world.machines.some((it) => it.id === id && isByzantine(it)))
   readonly #monitors = new Map<Machine, Monitor>()
 
   constructor(world: ConformanceWorld) {
@@ -26,10 +27,7 @@ export class Conformance {
   /** Returns the monitor for a machine that starts, unless it is Byzantine for good. */
   monitorOf(machine: Machine): Monitor | undefined {
     const world = this.#world
-    if (machine.adversary !== undefined || machine.twin) {
-      this.#sent.byzantine.add(machine.id)
-      return undefined
-    }
+    if (machine.adversary !== undefined || machine.twin) return undefined
     const monitor =
       this.#monitors.get(machine) ??
       new Monitor({

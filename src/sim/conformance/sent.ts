@@ -3,9 +3,13 @@ import type { Digest, Height, Message, Regency, ReplicaId, ViewId } from '../../
 /** The votes and requests that each replica has really sent. It decides which certificates can exist. */
 export class Sent {
   /** The specification lets a Byzantine replica count as having sent everything. */
-  readonly byzantine = new Set<ReplicaId>()
+  readonly #isByzantine: (replica: ReplicaId) => boolean
   readonly #writes = new Map<string, Set<ReplicaId>>()
   readonly #stops = new Map<string, Regency>()
+
+  constructor(isByzantine: (replica: ReplicaId) => boolean) {
+    this.#isByzantine = isByzantine
+  }
 
   note(sender: ReplicaId, view: ViewId, message: Message): void {
     if (message.kind === 'stop')
@@ -16,12 +20,10 @@ export class Sent {
   }
 
   hasWrite(sender: ReplicaId, view: ViewId, regency: Regency, height: Height, digest: Digest): boolean {
-    return (
-      this.byzantine.has(sender) || this.#writes.get(`${view} ${regency} ${height} ${digest}`)?.has(sender) === true
-    )
+    return this.#isByzantine(sender) || this.#writes.get(`${view} ${regency} ${height} ${digest}`)?.has(sender) === true
   }
 
   stop(sender: ReplicaId, view: ViewId): Regency {
-    return this.byzantine.has(sender) ? Number.MAX_SAFE_INTEGER : (this.#stops.get(`${view} ${sender}`) ?? 0)
+    return this.#isByzantine(sender) ? Number.MAX_SAFE_INTEGER : (this.#stops.get(`${view} ${sender}`) ?? 0)
   }
 }
