@@ -295,6 +295,11 @@ describe('the service', () => {
   })
 
   it('can be turned off, and then gets no raw data', async () => {
+    // A client passes over the restarted replicas for as long as they say that they may be behind.
+    for (const { url } of cluster.running()) {
+      const status = async () => await (await fetch(`${url}/v1/status`)).json()
+      await expect.poll(status, { timeout: 200_000 }).not.toHaveProperty('stale')
+    }
     const { measure, saw } = clientOf()
     const measured = await measure()
     expect([attestersOf(measured), saw.sort()]).toEqual([
