@@ -1070,7 +1070,7 @@ export const ERROR_GROUPS = {
 
 type Groups = typeof ERROR_GROUPS
 
-/** Code of an error that this program raises itself. */
+/** The code of an error that etalon itself raises. */
 export type ErrorCode = { [G in keyof Groups]: keyof Groups[G]['errors'] }[keyof Groups] & string
 
 /** All entries by code. */

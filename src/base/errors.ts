@@ -1,15 +1,14 @@
 import { ERRORS, type ErrorCode } from './error-catalogue.js'
 
-/** Options of an error. */
+/** Options for {@link EtalonError}. */
 export interface ErrorOptions {
-  /** More specific than the remedy of the catalogue, for example with a path. */
+  /** Overrides the error catalogue's remedy with a more specific one, for example one that includes a path. */
   readonly remedy?: string
   readonly cause?: unknown
 }
 
 /**
- * An error that a person can act on: a stable code, a description and a remedy. docs/reference/errors.md lists all codes.
- *
+ * An actionable error with a stable code, a message and a remedy. docs/reference/errors.md lists all codes.
  * @example
  * throw new EtalonError('keys/too-open', `${path} is readable by others`, { remedy: `Run \`chmod 600 ${path}\`.` })
  */
@@ -17,14 +16,14 @@ export class EtalonError extends Error {
   override readonly name = 'EtalonError'
   /** An `ErrorCode`, or the code of a contract's refusal. */
   readonly code: string
-  /** What the reader can do. */
+  /** What to do about the error. */
   readonly remedy: string
-  /** Set by the client if this refusal is the word of fewer than f + 1 replicas, which may all be faulty or behind. */
+  /** Set by the client if fewer than f + 1 replicas reported this refusal. They could all be faulty or behind. */
   declare readonly unconfirmed?: boolean
 
   /** @param message what happened, with the relevant values */
   constructor(code: ErrorCode, message: string, options?: ErrorOptions)
-  /** @deprecated Pass the remedy in the options, or use `EtalonError.reported` for a code of your own. */
+  /** @deprecated Pass the remedy in the options, or use `EtalonError.reported` for a custom code. */
   constructor(code: string, message: string, remedy: string, options?: { readonly cause?: unknown })
   constructor(code: string, message: string, third: ErrorOptions | string = {}, fourth?: ErrorOptions) {
     const options = typeof third === 'string' ? { ...fourth, remedy: third } : third
@@ -34,7 +33,7 @@ export class EtalonError extends Error {
     this.remedy = remedy
   }
 
-  /** An error that a replica reported, whose code may come from a contract or a newer version. */
+  /** Creates an error that a replica reported. Its code may come from a contract or a newer release. */
   static reported(code: string, message: string, remedy?: string): EtalonError {
     const known: Readonly<Record<string, { readonly remedy: string } | undefined>> = ERRORS
     const error = new EtalonError('api/internal', message, {

@@ -25,11 +25,11 @@ const namedKey = ({ events }: Pick<AnchoringReceipt, 'events'>): NamedKey | unde
   events.find(({ name }) => ANCHORED.includes(name))?.data as NamedKey | undefined
 
 /**
- * Judges the key of an anchored record by a state of its instrument, which may know of later events such as a
- * revocation. The receipt only knows the events before its block.
- * @param state state of the instrument at the height of the receipt or above
- * @returns `null` for a batch, unless its key was already revoked when it was anchored. The times of its records are not
- * in the receipt, so each needs its own check.
+ * Checks an anchored record's key against the instrument's state, which may include later events such as a revocation.
+ * The receipt alone reflects only the events before its block.
+ * @param state the instrument's state at or above the receipt's height
+ * @returns `null` for a batch, unless its key was already revoked when it was anchored. The receipt does not include
+ *   the times of a batch's records, so each must be checked separately.
  * @throws EtalonError `proof/too-old`, or `proof/not-proven` if the state does not contain the key
  * @example
  * const key = instrumentStateKey('meter-7')
@@ -56,7 +56,7 @@ export function judgeAnchored(state: ProvenState, receipt: AnchoringReceipt): Le
   return judgeLocalTime(record, { key, legal: stated }, legal?.localMs, anchoredMs)
 }
 
-/** The verdict on the key of a record, as known at a height. */
+/** The verdict on a record's key, as of a given height. */
 export interface CurrentVerdict {
   /** `null` for most batches, see `judgeAnchored`. */
   readonly legal: LegalVerdict | null
@@ -64,9 +64,9 @@ export interface CurrentVerdict {
 }
 
 /**
- * Judges the key of an anchored record by the current state of its instrument, which is proven.
- * @returns `undefined` if the transaction anchored no record
- * @throws EtalonError as `client.state`
+ * Checks an anchored record's key against the instrument's current, proven state.
+ * @returns `undefined` if the transaction did not anchor a record
+ * @throws EtalonError in the same cases as `client.state`
  * @example
  * const verdict = await currentVerdict(client, await client.receipt(id))
  * if (verdict?.legal?.verdict === 'not-entitled') console.error('the reading is not valid')
@@ -90,9 +90,9 @@ async function stateOf(client: EtalonClient, instrument: string, minHeight: Heig
 export type JudgedRecord = ChainedEvent & CurrentVerdict
 
 /**
- * Iterates over the anchored records of an instrument as `anchoredRecords` does, and judges the key of each by the
- * current state of the instrument.
- * @throws EtalonError as `anchoredRecords`
+ * Iterates over an instrument's anchored records like `anchoredRecords`, and checks each record's key against the
+ * instrument's current state.
+ * @throws EtalonError in the same cases as `anchoredRecords`
  * @example
  * for await (const { receipt, legal } of judgedRecords(client, 'meter-1')) console.log(receipt.timeMs, legal?.status)
  */

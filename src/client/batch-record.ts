@@ -18,28 +18,25 @@ import type { LightClient } from './light-client.js'
 import { instrumentStateKey, isInBatch } from './pki.js'
 import { readStateFile } from './state-file.js'
 
-/** One record of an anchored batch, with all proofs that an offline check needs. */
+/** One record from an anchored batch, with all the proofs needed to verify it offline. */
 export interface BatchRecordFile {
   readonly format: 'etalon-batch-record-1'
   readonly record: BareRecord
   /** Position in the batch, starting at 0. */
   readonly index: number
-  /** Base64. */
+  /** The audit path, in base64. */
   readonly path: readonly string[]
-  /** Receipt file of the batch. */
+  /** The batch's receipt file. */
   readonly receipt: string
-  /**
-   * State file of the instrument, read at or after the block of the batch. Without it, the signature of the record cannot
-   * be checked.
-   */
+  /** The instrument's state file, read at or after the batch's block. Required to check the record's signature. */
   readonly instrument?: string
 }
 
-/** The verdicts on a record of a batch. */
+/** The verdicts on a record in a batch. */
 export interface BatchRecordVerdict {
   readonly record: BareRecord
   readonly instrument: string
-  /** Number of the key whose batch it is. */
+  /** Number of the key that the batch belongs to. */
   readonly key: number
   readonly index: number
   readonly count: number
@@ -50,9 +47,9 @@ export interface BatchRecordVerdict {
     /** Why the signature is malformed or not checked. */
     readonly problem?: string | undefined
   }
-  /** `null` if the file does not contain the state of the instrument. */
+  /** `null` if the file does not include the instrument's state. */
   readonly legal: BatchLegalVerdict | null
-  /** Height at which the state of the instrument was read. The file contains no later events. */
+  /** Height at which the instrument's state was read. The file does not reflect later events. */
   readonly knownAtHeight: Height | null
   readonly quality: { readonly findings: readonly RecordFinding[] }
 }
@@ -73,12 +70,11 @@ const MEMBERS = ['format', 'record', 'index', 'path', 'receipt', 'instrument']
 const RECORD_MEMBERS = ['format', 'message', 'signature', 'counter', 'timeMs', 'clock']
 
 /**
- * Verifies that a record belongs to an anchored batch, and judges its own signature by the proven keys of the
- * instrument.
- * @param otherState a further state file of the instrument. The newest one counts.
+ * Verifies that a record belongs to an anchored batch, and checks its signature against the instrument's proven keys.
+ * @param otherState an additional state file for the instrument. The newer state is used.
  * @throws EtalonError `proof/not-a-proof`, `proof/not-proven`, `proof/other-network`
  * @example
- * const verdict = readBatchRecord(light, nativeSuite, await readFile('record.json', 'utf8'))
+ * const verdict = readBatchRecord(light, nobleSuite, await readFile('record.json', 'utf8'))
  * if (verdict.cryptographic.verdict !== 'good') console.error('the signature of the record is not valid')
  */
 export function readBatchRecord(

@@ -6,21 +6,26 @@ import type { BlockAnswer, Blocks } from './blocks.js'
 import { isPassing, waitToRetry } from './busy-retry.js'
 import type { Requests } from './requests.js'
 
-/** Options of `EtalonClient.blocks`. */
+/** Options for `EtalonClient.blocks`. */
 export interface BlocksOptions {
-  /** Height of the first block; the next one by default. */
+  /** Height of the first block. Defaults to the next block. */
   readonly from?: Height | undefined
-  /** Height of the last block. Without it, the iterator waits for new blocks. */
+  /** Height of the last block. If omitted, the iterator keeps waiting for new blocks. */
   readonly to?: Height | undefined
-  /** Number of blocks that are requested at the same time, from 1 to 64; 8 by default. */
+  /** Number of blocks to request concurrently, from 1 to 64. Default: 8. */
   readonly ahead?: number | undefined
-  /** Ends the iterator without an error, also before `to`. */
+  /** Ends the iteration without an error, even before `to` is reached. */
   readonly signal?: AbortSignal | undefined
-  /** Hash of the block before `from`, as it was read earlier. It shows whether a recovery has left that block behind. */
+  /**
+   * Hash of the block before `from`, saved from an earlier read. Used to detect that a recovery abandoned that block.
+   */
   readonly previousHash?: Digest | undefined
-  /** Waits for ever while a replica may still deliver the next block, instead of throwing. */
+  /** Waits indefinitely instead of throwing, as long as a replica may still deliver the next block. */
   readonly wait?: boolean | undefined
-  /** With `wait`: receives the error when an outage begins, and nothing when it ends. A stale replica counts as one. */
+  /**
+   * With `wait`, called with the error when an outage begins, and with `undefined` when it ends. A stale replica counts
+   * as an outage.
+   */
   readonly onOutage?: ((error: EtalonError | undefined) => void) | undefined
 }
 

@@ -19,7 +19,7 @@ import { type ClientClock, DEFAULT_TIMEOUT_MS, machineClock } from './environmen
 import type { LightClient } from './light-client.js'
 import type { EncodedTransaction } from './transaction.js'
 
-/** Outcome of a submitted transaction: a verified receipt, or the refusal of the replica. */
+/** Outcome of a submitted transaction: a verified receipt, or the replica's refusal. */
 export type Submitted =
   | { readonly kind: 'final'; readonly proven: ProvenReceipt }
   /**
@@ -41,11 +41,11 @@ export interface WebSocketLike {
   send(data: Uint8Array): void
   /** Closes the connection. */
   close(): void
-  /** Closes the connection without waiting for the other side. Browsers lack it. */
+  /** Closes the connection without waiting for the peer. Not available in browsers. */
   terminate?(): void
-  /** Registers a listener for the state of the connection. */
+  /** Registers a listener for connection events. */
   addEventListener(type: 'open' | 'close' | 'error', listener: () => void): void
-  /** Registers a listener for messages, whose data are an `ArrayBuffer`. */
+  /** Registers a listener for messages, whose `data` is an `ArrayBuffer`. */
   addEventListener(type: 'message', listener: (event: { readonly data: unknown }) => void): void
 }
 
@@ -56,7 +56,7 @@ const MESSAGE_BYTES_MAX = 1024 * 1024
 const afterTurn: (callback: () => void) => unknown =
   (globalThis as { readonly setImmediate?: (callback: () => void) => unknown }).setImmediate ?? setTimeout
 
-/** The clock of a channel, and how long its replica may take to answer, ms. */
+/** A channel's clock, and its response timeout in ms. */
 export interface ChannelTiming {
   readonly clock: ClientClock
   readonly timeoutMs: number
@@ -78,9 +78,10 @@ interface Queued {
 }
 
 /**
- * A connection to one replica with many transactions in flight. Transactions submitted in one turn of the event loop
- * leave as one message. Every receipt is verified before it is returned. A replica that is silent for the timeout of the
- * client is pinged; if it stays silent as long again, the channel closes.
+ * A connection to one replica that carries many transactions at a time. Transactions submitted in the same event loop
+ * turn are sent as one message, and every receipt is verified before it is returned.
+ *
+ * If the replica is silent for the client's timeout, the channel pings it. After a second timeout, the channel closes.
  * @example
  * const channel = await client.channel()
  * const submitted = await channel.submit(await client.encode('logbook', 'append', entry))

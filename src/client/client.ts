@@ -30,41 +30,41 @@ import { readContent, type TransactionContent } from './transaction-content.js'
 import type { MethodArgs, MethodResult, QueryArgs, QueryResult } from './typed.js'
 import type { VerifiedReceipt } from './verified-receipt.js'
 
-/** Options of {@link EtalonClient}. */
+/** Options for {@link EtalonClient}. */
 export interface ClientOptions extends Environment {
   readonly genesis: Genesis
   /**
-   * API addresses of one or more replicas, `http://host:port`, in order of preference. Give one address per replica:
-   * where f + 1 replicas must agree, the client counts addresses.
+   * API URLs of one or more replicas (`http://host:port`), in order of preference. List each replica only once, because
+   * the client counts URLs when f + 1 replicas must agree.
    */
   readonly urls: readonly string[]
-  /** Required to submit. Its key also signs reads at replicas that let only members read. */
+  /** Required to submit transactions. Its key also signs read requests to replicas that restrict reads to members. */
   readonly identity?: Identity | undefined
   /** Bearer token, if the organization's replica vouches for this client. */
   readonly token?: string
   /**
-   * The addresses of the replica that knows the token. No other one receives it. By default, submissions carry it to any
-   * of `urls`, and reads only to the first.
+   * URLs of the replica that knows the token. The token is sent only to these. By default, it is sent to any of `urls`
+   * for submissions, and only to the first for reads.
    */
   readonly tokenUrls?: readonly string[]
-  /** noble's by default. */
+  /** The cryptographic primitives. Default: `nobleSuite`. */
   readonly suite?: CryptoSuite
-  /** Timeout per replica before the next one is tried, ms. */
+  /** How long to wait for a replica before trying the next one, in ms. */
   readonly timeoutMs?: number
   /**
-   * Makes every read reflect the earlier submissions of this client. The client remembers the height of its newest
-   * receipt and requests no older state, whichever replica answers. Does not cover submissions through a channel,
-   * or those that a recovery of the network has left behind.
+   * Makes every read reflect this client's earlier submissions. The client tracks the height of its newest receipt and
+   * never requests older state, whichever replica answers. This does not cover submissions made through a channel, or
+   * those that a network recovery abandoned.
    */
   readonly readYourWrites?: boolean
-  /** Hash of the header of height 0. Needed to read the state of a network without any block. */
+  /** Hash of the header at height 0. Required to read state from a network that has no blocks yet. */
   readonly genesisHash?: Digest
   /**
-   * Called for each read that only a replica that is behind or cut off could answer. The result is valid, but the network
-   * may have newer state.
+   * Called whenever a read could be served only by a replica that is behind or cut off. The result is valid, but the
+   * network may have newer state.
    */
   readonly onStale?: ((warning: EtalonError) => void) | undefined
-  /** For environments without a global WebSocket. */
+  /** Creates a WebSocket, for environments without a global `WebSocket`. */
   readonly webSocket?: (url: string, headers: Readonly<Record<string, string>>) => WebSocketLike
 }
 
@@ -75,9 +75,11 @@ export interface ClientOptions extends Environment {
 const VALIDITY_MS = 45_000
 
 /**
- * Submits transactions and reads through any replica. Receipts, blocks and state are verified against the genesis.
- * `confirmedQuery` needs f + 1 equal answers; `query` and `status` return the word of one replica, unless a query is `fresh`. When a replica does
- * not answer in time, the client sends the same bytes to the next one.
+ * A client that submits transactions and reads data through any replica. If a replica times out, the client sends the
+ * same bytes to the next one.
+ *
+ * Receipts, blocks and state are verified against the genesis. `confirmedQuery` and `fresh` queries require f + 1
+ * matching answers. Other queries and `status` trust a single replica.
  * @example
  * const identity = readMemberKey(await readFile('alice.key.json', 'utf8'))
  * const client = new EtalonClient({ genesis, urls: ['http://127.0.0.1:8080'], identity })
@@ -109,8 +111,8 @@ export class EtalonClient {
 
   /**
    * Encodes and signs a call.
-   * @param validForMs how long the transaction may be executed and resent; 45 s by default, or three quarters of the
-   *   network's `dedupWindowMs` if that is less
+   * @param validForMs how long the transaction can be executed and resent. Defaults to 45 s, or three quarters of the
+   *   network's `dedupWindowMs` if that is shorter.
    */
   async encode(contract: string, method: string, args: unknown, validForMs?: number): Promise<EncodedTransaction> {
     const { identity, genesis } = this.#options
@@ -123,14 +125,14 @@ export class EtalonClient {
     return encodeCall(network, identity, { contract, method, args, validUntilMs })
   }
 
-  /** How far the clock of this machine is ahead of the network, ms. Known after the first call was encoded. */
+  /** How far this machine's clock is ahead of the network's, in ms. Available once the first call has been encoded. */
   get clockAheadMs(): number {
     return this.#requests.networkClock.aheadMs
   }
 
   /**
    * Submits a call and waits until it is final.
-   * @returns the receipt; a refusal by the contract is a receipt with status `refused`
+   * @returns the receipt. If the contract refused the call, its status is `refused`.
    * @throws EtalonError with the replica's code if the transaction was rejected, or `client/unreachable` if it was not
    *   sent. A rejection is `unconfirmed` if the client could not ask f + 1 replicas.
    * @throws OutcomeUnknownError if it may have been executed
@@ -145,8 +147,8 @@ export class EtalonClient {
   }
 
   /**
-   * Has voters run a measuring program on raw data, and records the result that they attest. The raw data stays off the
-   * ledger. It goes to the first f + 1 of `urls`, and to a further one only if one of those fails or disagrees.
+   * Asks voters to run a measuring program on raw data, and records the result they attest. The raw data stays off the
+   * ledger. It is sent to the first f + 1 of `urls`, and to another replica only if one of those fails or disagrees.
    * @throws EtalonError `measuring/bad-input` if the program rejects the raw data, `measure/too-few-attesters`, and the
    *   errors of `submit`
    * @example
@@ -173,8 +175,8 @@ export class EtalonClient {
   }
 
   /**
-   * Returns the methods and queries of a contract as functions with the types of its definition. A method is a `submit`,
-   * and a query a `query`.
+   * Returns a typed handle with a function for each of the contract's methods and queries. Methods go through `submit`,
+   * and queries through `query`.
    * @example
    * const receipt = await client.contract(counter).add({ by: 1 })
    */
@@ -188,11 +190,11 @@ export class EtalonClient {
   }
 
   /**
-   * Submits previously encoded bytes to one replica after another until one returns a proven receipt. While the replicas
-   * are busy, it waits for as long as they ask, and tries again until the transaction expires. The network executes
-   * equal bytes once.
-   * @param transaction without `validUntilMs`, the client reads it from the bytes
-   * @throws EtalonError, OutcomeUnknownError as `submit`
+   * Submits an encoded transaction to each replica in turn until one returns a proven receipt. If the replicas are
+   * busy, it backs off for as long as they ask, and retries until the transaction expires. The network executes
+   * identical bytes only once.
+   * @param transaction if `validUntilMs` is omitted, the client reads it from the bytes
+   * @throws EtalonError, OutcomeUnknownError in the same cases as `submit`
    */
   async submitEncoded(
     transaction: Omit<EncodedTransaction, 'validUntilMs'> & Partial<EncodedTransaction>,
@@ -223,11 +225,12 @@ export class EtalonClient {
   }
 
   /**
-   * Finds the outcome of a transaction after an `OutcomeUnknownError`. Resends it while it is valid.
-   * @returns the receipt, or undefined if the transaction was not executed and never will be. The evidence for that is a
-   *   verified block after its expiry, and either all blocks of its time of validity or the word of f + 1 replicas that
-   *   hold them.
-   * @throws OutcomeUnknownError if the outcome is still open
+   * Determines a transaction's outcome after an `OutcomeUnknownError`, resending the transaction while it is still
+   * valid.
+   * @returns the receipt, or `undefined` if the transaction was not executed and never will be. That conclusion
+   *   requires a verified block after its expiry, plus either every block in its validity period or confirmation from
+   *   f + 1 replicas that hold those blocks.
+   * @throws OutcomeUnknownError if the outcome is still unknown
    */
   async outcome(transaction: EncodedTransaction): Promise<VerifiedReceipt | undefined> {
     const receipt = await this.#submissions.outcome(transaction)
@@ -236,7 +239,8 @@ export class EtalonClient {
 
   /**
    * Returns the receipt of a transaction that is already final, from any replica that has it.
-   * @throws EtalonError `transaction/unknown` if none has it now. Only `outcome` shows that it was not executed.
+   * @throws EtalonError `transaction/unknown` if no replica has it right now. Only `outcome` can establish that it was
+   *   not executed.
    */
   async receipt(transaction: Digest, options: ReadOptions = {}): Promise<VerifiedReceipt> {
     const path = withMinHeight(`/v1/transactions/${transaction}`, await this.#least(options))
@@ -244,8 +248,9 @@ export class EtalonClient {
   }
 
   /**
-   * Returns a final transaction with its arguments, such as the text of a log entry. The content is verified by the id.
-   * Only members and clients of the replica's organization may read it: they sign the request or send their token.
+   * Returns a final transaction with its arguments, such as the text of a log entry. The content is verified against
+   * the transaction id. Only members and clients of the replica's organization may read it, by signing the request or
+   * sending their token.
    * @throws EtalonError `api/unauthorized`, `transaction/unknown`, `transaction/not-held`
    * @example
    * const { args } = await client.content(entry.transaction)
@@ -261,8 +266,8 @@ export class EtalonClient {
   }
 
   /**
-   * Returns a final block with the receipts and events of all its transactions. A replica waits for it for a few
-   * seconds.
+   * Returns a final block with the receipts and events of all its transactions. If the block is not final yet, the
+   * replica waits a few seconds for it.
    * @throws EtalonError `read/behind` if it is not final by then, `block/pruned`
    */
   async block(height: Height): Promise<ProvenBlockDocument> {
@@ -270,8 +275,8 @@ export class EtalonClient {
   }
 
   /**
-   * Returns the greatest height that a replica proves, among the first quorum that answers. 0 without any block.
-   * @throws EtalonError `read/behind` if every replica that answers says that it is behind or cut off
+   * Returns the highest proven height among the first quorum of replicas to answer, or 0 if there are no blocks.
+   * @throws EtalonError `read/behind` if every replica that answers reports being behind or cut off
    */
   async height(): Promise<Height> {
     const { block, stale } = await this.#blocks.tip()
@@ -280,17 +285,17 @@ export class EtalonClient {
   }
 
   /**
-   * Yields verified blocks in order, without a gap. Reads ahead, and waits while replicas limit the rate of requests.
-   * @throws EtalonError `block/pruned` if all addresses say so, `block/left-behind` if a recovery of the network has
-   *   replaced the block before. Without `wait` also `client/unreachable`, and `read/behind` if `to` is not final or
-   *   all replicas are behind or cut off.
+   * Yields verified blocks in order, without gaps. It prefetches blocks, and backs off when rate-limited.
+   * @throws EtalonError `block/pruned` if every URL reports it, or `block/left-behind` if a network recovery replaced
+   *   the previous block. Without `wait`, also `client/unreachable`, or `read/behind` if `to` is not final or all
+   *   replicas are behind or cut off.
    * @example
    * for await (const block of client.blocks({ from: 1, to: await client.height() })) console.log(block.hash)
    */
   blocks(options: BlocksOptions): AsyncGenerator<ProvenBlockDocument>
   /**
-   * Yields verified blocks as they become final, without a gap. Waits while no replica answers.
-   * @param from height of the first block; the next one by default
+   * Yields verified blocks as they become final, without gaps. Keeps waiting if no replica answers.
+   * @param from height of the first block. Defaults to the next block.
    * @example
    * for await (const { transactions } of client.blocks()) {
    *   for (const { name, data } of transactions.flatMap(({ events }) => events)) console.log(name, data)
@@ -318,9 +323,9 @@ export class EtalonClient {
   }
 
   /**
-   * Sends a query of a contract to one replica. The answer is not proven: `confirmedQuery` compares several, and `state`
-   * returns proven values. While the replicas are busy, it waits and tries again for up to `timeoutMs`. With `fresh`, it
-   * is a `confirmedQuery`.
+   * Runs a contract query on one replica. The answer is not proven: use `confirmedQuery` to compare several replicas,
+   * or `state` for proven values. If the replicas are busy, it backs off and retries for up to `timeoutMs`. With
+   * `fresh`, it behaves like `confirmedQuery`.
    * @example
    * const member = await client.query('identity', 'member', { organization: 'nmi', name: 'alice' }, { fresh: true })
    */
@@ -336,7 +341,8 @@ export class EtalonClient {
   }
 
   /**
-   * Returns a result of a query that f + 1 replicas give alike, so that it is right as long as at most f are faulty.
+   * Runs a query and returns a result that f + 1 replicas agree on. The result is correct if at most f replicas are
+   * faulty.
    * @throws EtalonError `client/no-quorum` if too few replicas answer, or the result changes with every block
    * @example
    * const { value, height } = await client.confirmedQuery('fuel', 'verdict', { dispenser: 'pump-7' })
@@ -354,23 +360,24 @@ export class EtalonClient {
   }
 
   /**
-   * Reads one key of the state with its proof.
+   * Reads a state key and verifies its proof.
    * @param key `<contract>/<key>`
-   * @returns the parsed value, or `undefined` if the proof shows that the key has none
+   * @returns the parsed value, or `undefined` if the key is proven absent
    */
   async state(key: string, options: ReadOptions = {}): Promise<VerifiedState> {
     return readState(this.#requests, this.light, this.#suite.sha256, key, await this.#least(options))
   }
 
   /**
-   * Lists up to 100 keys of the state that begin with a prefix, in ascending order. The answer is the word of one replica.
-   * @param after the last key of the page before
+   * Lists up to 100 state keys with the given prefix, in ascending order. The answer comes from one replica and is not
+   * proven.
+   * @param after the last key of the previous page
    */
   async keys(prefix: string, after?: string): Promise<readonly string[]> {
     return (await this.entries(prefix, after)).map(({ key }) => key)
   }
 
-  /** Like `keys`, with their values. */
+  /** Like `keys`, but also returns the values. */
   async entries(prefix: string, after?: string): Promise<readonly { readonly key: string; readonly value: unknown }[]> {
     const query = new URLSearchParams({ prefix, ...(after === undefined ? {} : { after }) })
     const entriesIn = (text: string) =>
@@ -381,25 +388,26 @@ export class EtalonClient {
     return this.#requests.ask(`/v1/entries?${query}`, {}, entriesIn)
   }
 
-  /** Reads one key with its proof, as a file that can be verified offline at any later time with `readStateFile`. */
+  /** Returns a state key and its proof as a file, which `readStateFile` can verify offline at any later time. */
   async stateFile(key: string, options: ReadOptions = {}): Promise<string> {
     return fetchStateFile(this.#requests, this.light, this.#suite.sha256, key, await this.#least(options))
   }
 
   /**
-   * Reads one key so that the result reflects every write acknowledged before the read began, by any client. Queries
-   * all addresses at once, verifies each answer, and returns the newest one from a quorum of the current view.
+   * Reads a state key so that the result reflects every write acknowledged to any client before the read began. It
+   * queries all URLs in parallel, verifies each answer, and returns the newest answer from a quorum of the current
+   * view.
    *
-   * Trust: at most f of the replicas behind the given addresses lie, and an address leads to the replica whose operator
-   * published it (TLS). Each replica names itself in its answer. A liar can pose as one replica per address that it
-   * serves, and counts among the f either way. It cannot forge a value, only withhold newer ones.
+   * This assumes that at most f of the replicas behind the URLs lie, and that each URL leads to the replica whose
+   * operator published it (TLS). Replicas identify themselves in their answers. A liar can pose as one replica per URL
+   * that it serves, and counts among the f either way. It can withhold newer values, but cannot forge one.
    * @throws EtalonError `client/no-quorum`
    */
   async quorumState(key: string): Promise<QuorumState> {
     return this.#quorum.state(key)
   }
 
-  /** Returns what one replica says about itself. Nothing in it is proven. */
+  /** Returns one replica's self-reported status. None of it is proven. */
   async status(): Promise<Record<string, unknown>> {
     return this.#requests.ask('/v1/status', {}, readJson)
   }

@@ -18,14 +18,14 @@ import type { Digest } from '../protocol/types/index.js'
 
 /** A named field of a confidential document. */
 export interface Field {
-  /** Without line breaks. */
+  /** Must not contain line breaks. */
   readonly name: string
   readonly value: string
 }
 
 /** A field with its salt, as in an opened document. */
 export interface SaltedField extends Field {
-  /** 32 bytes, hexadecimal. Without the salt, nobody can test guesses against the root. */
+  /** 32 bytes in hexadecimal. Without the salt, nobody can test guesses against the root. */
   readonly salt: string
 }
 
@@ -34,7 +34,7 @@ export interface Recipient {
   readonly organization: string
   readonly member: string
   readonly version: number
-  /** X25519, hexadecimal. */
+  /** X25519 public key, in hexadecimal. */
   readonly publicKey: string
 }
 
@@ -61,7 +61,7 @@ interface Envelope {
   readonly sealed: readonly Sealed[]
 }
 
-/** Some fields of a document, with proofs that they belong to it. */
+/** Selected fields of a document, with proofs that they belong to it. */
 export interface Disclosure {
   readonly format: typeof DISCLOSURE
   readonly document: string
@@ -87,7 +87,7 @@ export function generateRecipientKey(): { readonly secretKey: string; readonly p
 
 /**
  * Encrypts a document.
- * @returns `envelope`: the file for the recipients. `commitment` and `ciphertext`: for `privacy.publish`
+ * @returns `envelope`, the file to send to the recipients, and `commitment` and `ciphertext` for `privacy.publish`
  * @example
  * const fields = [{ name: 'owner', value: 'Alice' }]
  * const { envelope, commitment } = sealDocument({ networkId, document: 'contract-5' }, fields, recipients)
@@ -167,15 +167,15 @@ const bindingOf = ({ networkId, document }: DocumentPlace, root: string): Uint8A
 /** The decrypted document. */
 export interface OpenedDocument {
   readonly document: string
-  /** Compare it with the record on the ledger. */
+  /** The document's Merkle root. Compare it with the record on the ledger. */
   readonly root: Digest
   readonly ciphertextHash: Digest
   readonly fields: readonly SaltedField[]
 }
 
 /**
- * Opens an envelope.
- * @param secretKey X25519, hexadecimal
+ * Decrypts an envelope.
+ * @param secretKey X25519 secret key, in hexadecimal
  * @throws EtalonError `confidential/malformed`, `confidential/not-a-recipient`, `confidential/cannot-open`
  * @example
  * const { fields, root } = openEnvelope(networkId, await readFile('contract-5.json', 'utf8'), secretKey)
@@ -237,7 +237,7 @@ function malformed(why: string): EtalonError {
 }
 
 /**
- * Discloses some fields. Anyone with the ledger record can verify them and learns nothing about the others.
+ * Discloses selected fields. Anyone with the ledger record can verify them without learning anything about the others.
  * @example
  * const disclosure = discloseFields(openEnvelope(networkId, text, secretKey), ['owner'])
  */

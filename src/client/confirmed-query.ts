@@ -6,12 +6,12 @@ import { gather } from './gather.js'
 import { type Answer, type Question, type Requests, readJson } from './requests.js'
 import { atLeast, unproven } from './state-answer.js'
 
-/** The result of a query that f + 1 replicas gave alike, so at least one correct replica. */
+/** A query result that f + 1 replicas agree on, so at least one correct replica returned it. */
 export interface ConfirmedQuery<Value = unknown> {
   readonly value: Value
-  /** The result reflects at least the block of this height. */
+  /** The result reflects the state at this height or later. */
   readonly height: Height
-  /** The addresses that gave it. */
+  /** URLs of the replicas that returned it. */
   readonly urls: readonly string[]
 }
 

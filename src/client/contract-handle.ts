@@ -2,16 +2,16 @@ import { EtalonError } from '../base/errors.js'
 import type { Contract, Method, Query } from '../contracts/engine/contract.js'
 import type { VerifiedReceipt } from './verified-receipt.js'
 
-/** The part of a contract from which the types of its calls follow. */
+/** The parts of a contract definition that determine the types of its calls. */
 export type ContractCalls = Pick<Contract, 'name' | 'methods' | 'queries'>
 
-/** A function that takes arguments `A`, and options `O`. The arguments may be left out if none is required. */
+/** A function that takes arguments `A` and options `O`. The arguments can be omitted if none of them is required. */
 export type CallOf<A, O, R> =
   Record<never, never> extends A ? (args?: A, options?: O) => Promise<R> : (args: A, options?: O) => Promise<R>
 
 /**
- * The methods and queries of a contract as functions. A method resolves to its receipt, also if the contract refused the
- * call. A query resolves to its answer, and throws a refusal.
+ * A contract's methods and queries as functions. A method resolves to its receipt, even if the contract refused the
+ * call. A query resolves to its answer, or throws if it is refused.
  */
 export type ContractHandle<C extends ContractCalls, MethodOptions = never, QueryOptions = never> = {
   readonly [K in keyof C['methods']]: C['methods'][K] extends Method<infer A, infer J>

@@ -4,19 +4,19 @@ import { fetchReplica } from './connections.js'
 
 /** The clocks and timers of a client. */
 export interface ClientClock {
-  /** Time of day, which may be wrong and may jump. */
+  /** Returns the wall-clock time, which may be wrong and may jump. */
   nowMs(): TimeMs
-  /** Time that never jumps. */
+  /** Returns a monotonic time, which never jumps. */
   monotonicMs(): number
-  /** Calls back once after `afterMs`. The returned function cancels the timer. */
+  /** Calls `callback` once after `afterMs`. Returns a function that cancels the timer. */
   after(afterMs: number, callback: () => void): () => void
 }
 
-/** What a client takes from the machine that it runs on. */
+/** The platform services that a client uses. */
 export interface Environment {
-  /** Replaces the global `fetch`, for example to use a proxy or a certificate of the client. */
+  /** Replaces the global `fetch`, for example to use a proxy or a client certificate. */
   readonly fetch?: (url: string, init: RequestInit) => Promise<Response>
-  /** Replaces the clocks and timers of this machine, for simulations. */
+  /** Replaces the system clocks and timers, for simulations. */
   readonly clock?: ClientClock
 }
 

@@ -4,12 +4,12 @@ import { unproven } from './state-answer.js'
 import type { VerifiedReceipt } from './verified-receipt.js'
 
 /**
- * Events that form a chain. Each event has the next number and names the transaction of the previous event, and a state
- * key holds the number and transaction of the last one. A reader that follows the chain backwards from that key, with
- * proofs, notices any omitted or inserted event.
+ * A linked list of events. Each event has a sequence number and references the previous event's transaction, and a
+ * state key holds the number and transaction of the latest event. Following the chain backwards from that key, with
+ * proofs, reveals any omitted or inserted event.
  */
 export interface EventChain {
-  /** `<contract>/<key>` of the state entry with the end of the chain: `{ counter, last }`. */
+  /** The state key (`<contract>/<key>`) that holds the end of the chain: `{ counter, last }`. */
   readonly key: string
   /** Returns the position of an event in this chain, or `undefined` for other events. */
   place(name: string, data: Readonly<Record<string, unknown>>): EventPlace | undefined
@@ -17,28 +17,28 @@ export interface EventChain {
 
 /** Position of an event in its chain. */
 export interface EventPlace {
-  /** From 1. */
+  /** Sequence number, starting at 1. */
   readonly counter: number
   /** Transaction of the previous event; `null` for the first one. */
   readonly previous: Digest | null
 }
 
-/** An event of a chain with its proven receipt. */
+/** An event in a chain, with its proven receipt. */
 export interface ChainedEvent extends EventPlace {
   readonly name: string
   readonly data: Readonly<Record<string, unknown>>
   readonly receipt: VerifiedReceipt
 }
 
-/** End of a chain: number and transaction of the last event. */
+/** The end of a chain: the latest event's number and transaction. */
 export interface ChainEnd {
   readonly counter: number
   readonly last: Digest | null
 }
 
 /**
- * Reads the end of a chain with its proof. The counter is 0 if there is no event yet.
- * @throws EtalonError as `client.state`
+ * Reads the end of a chain and verifies its proof. The counter is 0 if there are no events yet.
+ * @throws EtalonError in the same cases as `client.state`
  * @example
  * const { counter } = await endOfChain(client, measuringLog('brake-tester-3'))
  */
@@ -54,8 +54,9 @@ export function readChainEnd(value: unknown): ChainEnd {
 
 /**
  * Iterates over the events of a chain, newest first, each with its proven receipt.
- * @throws EtalonError `client/unproven` if a receipt is not the expected event; and as `client.receipt`
- * @param from end of the chain at which to start; the current one by default
+ * @throws EtalonError `client/unproven` if a receipt does not contain the expected event, and the errors of
+ *   `client.receipt`
+ * @param from the chain end to start from. Defaults to the current one.
  * @example
  * for await (const { name, data } of eventsOfChain(client, measuringLog('brake-tester-3'))) console.log(name, data)
  */
@@ -77,7 +78,7 @@ export async function* eventsOfChain(
 }
 
 /**
- * Returns the event of a receipt that has the given position in a chain.
+ * Returns the event in a receipt that has the given position in a chain.
  * @example
  * const event = chainedEvent(measuringLog('brake-tester-3'), receipt, 12)
  */

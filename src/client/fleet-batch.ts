@@ -10,17 +10,17 @@ import type { Digest } from '../protocol/types/index.js'
 /** A record in a fleet batch, with the key that signed it. */
 export interface FleetEntry {
   readonly instrument: string
-  /** Number of the key in the record of the instrument, from 1. */
+  /** The key's number in the instrument's record, starting at 1. */
   readonly key: number
   readonly record: BareRecord
 }
 
-/** The tree over a fleet batch. */
+/** The Merkle tree of a fleet batch. */
 export interface FleetBatch {
   /** Arguments of `anchorRecords`. The root is hexadecimal. */
   readonly statement: { readonly root: Digest; readonly count: number }
   /**
-   * Returns the audit path of a record by its position in the tree, from 0.
+   * Returns the audit path of the record at a zero-based position in the tree.
    * @throws RangeError if the tree has no such position
    */
   path(index: number): readonly Uint8Array[]
@@ -39,8 +39,8 @@ export function entryProblem({ instrument, key, record }: Partial<FleetEntry>): 
 const isLine = (text: string): boolean => text !== '' && !text.includes('\n')
 
 /**
- * Returns the leaf hash of a record in a fleet batch, 32 bytes. It covers the instrument and the number of the key. The
- * signature is not verified, neither here nor by the network.
+ * Returns the 32-byte leaf hash of a record in a fleet batch. The hash covers the instrument and the key number.
+ * Neither this function nor the network verifies the signature.
  * @throws EtalonError `records/invalid`
  * @example
  * const leaf = fleetLeaf(sha256, { instrument: 'meter-7', key: 1, record: { format: 'ocmf', message } })
@@ -55,7 +55,7 @@ export function fleetLeaf(sha256: CryptoSuite['sha256'], entry: FleetEntry): Uin
 
 /**
  * Builds the tree of a fleet batch. It needs only the leaf hashes, so the records can stay on disk.
- * @param leaves results of `fleetLeaf`, in any order. The network takes at most 1,048,576.
+ * @param leaves hashes from `fleetLeaf`, in any order. The network accepts at most 1,048,576.
  * @throws EtalonError `records/invalid`
  * @example
  * const batch = fleetBatchOf(sha256, entries.map((entry) => fleetLeaf(sha256, entry)))
@@ -77,8 +77,8 @@ export function fleetBatchOf(sha256: CryptoSuite['sha256'], leaves: readonly Uin
 }
 
 /**
- * Returns the state key that proves whether an organization has anchored a root. Its value is the result of the query
- * `anchoredRoot`: `transaction`, `count`, `height` and `timeMs`.
+ * Returns the state key that proves whether an organization has anchored a root. Its value matches the result of the
+ * `anchoredRoot` query: `transaction`, `count`, `height` and `timeMs`.
  * @example
  * const { value } = await client.quorumState(anchoredRootStateKey('utility', batch.statement.root))
  */

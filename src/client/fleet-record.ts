@@ -16,20 +16,20 @@ import {
 import { entryProblem, type FleetEntry, fleetLeaf } from './fleet-batch.js'
 import type { LightClient } from './light-client.js'
 
-/** One record of a fleet batch, with all proofs that an offline check needs. */
+/** One record from a fleet batch, with all the proofs needed to verify it offline. */
 export interface FleetRecordFile extends FleetEntry {
   readonly format: 'etalon-fleet-record-1'
   /** Position in the batch, starting at 0. */
   readonly index: number
-  /** Base64. */
+  /** The audit path, in base64. */
   readonly path: readonly string[]
-  /** Receipt file of the call of `anchorRecords`. */
+  /** Receipt file of the `anchorRecords` call. */
   readonly receipt: string
-  /** State file of the instrument, read at or after the block of the batch. Without it, the signature cannot be checked. */
+  /** The instrument's state file, read at or after the batch's block. Required to check the signature. */
   readonly state?: string
 }
 
-/** The verdicts on a record of a fleet batch. */
+/** The verdicts on a record in a fleet batch. */
 export interface FleetRecordVerdict extends BatchRecordVerdict {
   /** Organization that anchored the batch. */
   readonly organization: string
@@ -42,15 +42,15 @@ const COUNTER = {
   note: 'the ledger did not check the counter, so a replayed or missing record is not excluded',
 } as const
 
-/** What proves an entry of a fleet batch. */
+/** The proofs for an entry in a fleet batch. */
 export interface FleetProofs extends Pick<FleetRecordFile, 'index' | 'receipt'> {
   readonly path: readonly Uint8Array[]
-  /** State file of the instrument, read at or after the block of the batch. */
+  /** The instrument's state file, read at or after the batch's block. */
   readonly state: string
 }
 
 /**
- * Returns the text of the proof file of one record. It verifies nothing; `readFleetRecord` does.
+ * Returns the contents of a proof file for one record. It does not verify anything; use `readFleetRecord` for that.
  * @example
  * const state = await client.stateFile(instrumentStateKey(entry.instrument), { minHeight: receipt.height })
  * const text = fleetRecordFile(entry, { index, path: batch.path(index), receipt: receipt.file, state })
@@ -67,12 +67,12 @@ export function fleetRecordFile(entry: FleetEntry, { index, path, receipt, state
 const MEMBERS = ['format', 'instrument', 'key', 'record', 'index', 'path', 'receipt', 'state']
 
 /**
- * Verifies that a record belongs to an anchored fleet batch, and judges its signature and its key by the proven state of
- * the instrument. Nothing shows that the record was anchored only once, or that no other record is missing.
- * @param otherState a further state file of the instrument. The newest one counts.
+ * Verifies that a record belongs to an anchored fleet batch, and checks its signature and key against the instrument's
+ * proven state. This does not prove that the record was anchored only once, or that no other record is missing.
+ * @param otherState an additional state file for the instrument. The newer state is used.
  * @throws EtalonError `proof/not-a-proof`, `proof/not-proven`, `proof/other-network`, `release/newer`
  * @example
- * const { cryptographic, legal } = readFleetRecord(light, nativeSuite, await readFile('record.json', 'utf8'))
+ * const { cryptographic, legal } = readFleetRecord(light, nobleSuite, await readFile('record.json', 'utf8'))
  * const isValid = cryptographic.verdict === 'good' && legal?.verdict === 'entitled'
  */
 export function readFleetRecord(

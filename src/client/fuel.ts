@@ -11,7 +11,7 @@ import { signWith } from './sign-with.js'
 
 export { declarationStatement, type FuelReading }
 
-/** Tank levels from the vehicle's sensor while it stands, in ppm of the capacity. */
+/** Tank levels from a stationary vehicle's sensor, in ppm of the tank's capacity. */
 export interface TankLevels {
   readonly before: readonly number[]
   readonly after: readonly number[]
@@ -28,8 +28,8 @@ export interface RefuelOpening {
 /**
  * Computes the refuelled volume as the difference of the medians, which ignores single spikes. Samples of 0 are sensor
  * drop-outs and are skipped.
- * @returns `samples` is the smaller number of samples behind a median; `undefined` if one median has no samples or the
- *   level did not rise
+ * @returns the volume, with `samples` as the smaller of the two sample counts, or `undefined` if either median has no
+ *   samples or the level did not rise
  * @param tankMicrolitre nominal capacity of the tank
  * @example
  * const measured = measuredVolume({ before: [120_000, 121_000], after: [870_000, 869_000] }, 50_000_000)

@@ -1,5 +1,5 @@
 /**
- * Client of a network, for Node and browsers: submits transactions, and verifies receipts and state against the genesis
+ * The etalon client for Node and browsers. It submits transactions, and verifies receipts and state against the genesis
  * document.
  * @module
  */

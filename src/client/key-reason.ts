@@ -31,7 +31,7 @@ export function keyReason(legal: BatchLegalVerdict): keyof typeof KEY_REASONS {
 }
 
 /**
- * Returns the reason for the verdict on the key of a record, in English. It is for people, and its words may change.
+ * Explains the verdict on a record's key in English. The text is meant for display, and its wording may change.
  * @example
  * if (legal !== null && legal.verdict !== 'entitled') console.error(keyReasonText(legal))
  */

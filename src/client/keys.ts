@@ -5,17 +5,17 @@ import { newerText, refuseNewer } from '../base/file-formats.js'
 import { withoutMark } from '../base/file-text.js'
 import type { KeyType } from '../protocol/types/index.js'
 
-/** Signs for one member of an organization. An implementation may call a device or a key store. */
+/** Signs on behalf of one member of an organization. An implementation may delegate to a device or a key store. */
 export interface ClientSigner {
   readonly keyType: KeyType
-  /** Hexadecimal: 32 bytes (Ed25519) or a compressed point of 33 bytes (P-256). */
+  /** The public key in hexadecimal: 32 bytes (Ed25519) or a 33-byte compressed point (P-256). */
   readonly publicKey: string
-  /** Returns 64 bytes. For P-256 with SHA-256, these are r || s with any s, and DER is accepted too. */
+  /** Returns a 64-byte signature. For P-256 with SHA-256, that is r || s with high or low s. DER is also accepted. */
   sign(statement: Uint8Array): Uint8Array | Promise<Uint8Array>
 }
 
 /**
- * Creates a signer from an Ed25519 seed of 32 bytes.
+ * Creates a signer from a 32-byte Ed25519 seed.
  * @example
  * const identity = { organization: 'acme', signer: ed25519Signer(seed) }
  */
@@ -28,7 +28,7 @@ export function ed25519Signer(seed: Uint8Array): ClientSigner {
 }
 
 /**
- * Creates a signer from a P-256 secret scalar of 32 bytes.
+ * Creates a signer from a 32-byte P-256 secret scalar.
  * @example
  * const identity = { organization: 'acme', signer: p256Signer(secret) }
  */
@@ -50,7 +50,7 @@ const softwareSigner = (keyType: KeyType, secret: Uint8Array): ClientSigner =>
   keyType === 'ed25519' ? ed25519Signer(secret) : p256Signer(secret)
 
 /**
- * Parses a member key file. Returns `undefined` if it is not one.
+ * Parses a member key file. Returns `undefined` if the text is not a member key file.
  * @param signerOf creates the signer, for example one with native cryptography
  * @throws EtalonError `release/newer`
  * @example

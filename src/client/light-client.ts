@@ -43,11 +43,11 @@ import { format2CertificateProblem } from './format-2.js'
  */
 const CHECKED_MAX = 1_024
 
-/** A view that began by a statement of administrators, after the loss of too many disks (rule T3). */
+/** A view that was started by an admin-signed recovery statement after too many disks were lost (rule T3). */
 export interface ProvenRecovery {
   /** Id of the new view. It replaces the previous one. */
   readonly view: ViewId
-  /** The newest height that was found certified. The new view orders the heights above it. */
+  /** The highest height found to be certified. The new view orders the heights above it. */
   readonly height: Height
   readonly reason: string
   readonly timeMs: TimeMs
@@ -82,7 +82,7 @@ function knownView(view: View, hash: Digest, link?: ViewLink): KnownView {
 }
 
 /**
- * Verifies answers of replicas against the genesis document alone. Works in browsers and trusts no replica.
+ * Verifies replicas' responses using only the genesis document. It trusts no replica, and works in browsers.
  * @example
  * const light = new LightClient(parseGenesis(text))
  * const read = light.readReceipt(await readFile('receipt.json', 'utf8'))
@@ -90,7 +90,7 @@ function knownView(view: View, hash: Digest, link?: ViewLink): KnownView {
  */
 export class LightClient {
   readonly genesis: Genesis
-  /** 32 bytes. */
+  /** The 32-byte network id. */
   readonly networkId: Uint8Array
   readonly #suite: CryptoSuite
   /** Ascending by id, starting with the genesis view. */
@@ -101,10 +101,9 @@ export class LightClient {
   readonly #checked = new Map<Digest, string>()
 
   /**
-   * @param suite the primitives; noble's by default, the native ones are faster in Node
-   * @param genesisHash hash of the header of height 0. It follows from the genesis document and the contracts
-   *   (`genesisHashOf` in the node's library). Without it, the client rejects every proof of the state before the first
-   *   block.
+   * @param suite the cryptographic primitives. Defaults to `nobleSuite`; the native suite is faster in Node.
+   * @param genesisHash hash of the header at height 0, derived from the genesis document and the contracts (see
+   *   `genesisHashOf` in `etalon`). Without it, the client rejects all state proofs from before the first block.
    * @throws EtalonError `client/bad-arguments` if the genesis is not a parsed document
    */
   constructor(genesis: Genesis, suite: CryptoSuite = nobleSuite, genesisHash?: Digest) {
@@ -136,7 +135,7 @@ export class LightClient {
     return (this.#views.at(-1) as KnownView).from
   }
 
-  /** The recoveries proven to this client, ascending by view. */
+  /** The recoveries proven to this client, in ascending view order. */
   get recoveries(): readonly ProvenRecovery[] {
     return this.#views.flatMap(({ view, recovery: link }) => {
       if (link === undefined) return []
@@ -147,8 +146,9 @@ export class LightClient {
   }
 
   /**
-   * Adds links to further views, in order. A link to a known view is verified too, so no verdict depends on earlier files.
-   * @returns the problem of the first invalid link; later ones are not added
+   * Adds links to later views, in order. Links to known views are verified too, so a verdict never depends on earlier
+   * files.
+   * @returns the problem with the first invalid link, if any. Links after it are not added.
    */
   follow(links: readonly ViewLink[]): string | undefined {
     for (const link of links) {
@@ -166,17 +166,18 @@ export class LightClient {
   }
 
   /**
-   * Adds the valid links of receipts and state files. Call it before you verify files that belong together, because one of
-   * them may contain the recovery that left another one behind. It reports nothing; verifying a damaged file does.
-   * @param files texts, or their parsed JSON
+   * Adds the valid view links found in receipts and state files. Call it before verifying a set of related files,
+   * because one may contain the recovery that abandoned another. It reports no errors; those appear when you verify a
+   * damaged file.
+   * @param files file contents, as text or parsed JSON
    */
   learnLinks(files: Iterable<unknown>): void {
     for (const file of files) this.follow(linksIn(this.#suite.sha256, file))
   }
 
   /**
-   * Explains why a recovery statement for the newest known view is invalid, signatures aside. Returns nothing if it is
-   * valid (rule T3).
+   * Returns why a recovery statement for the newest known view is invalid, or `undefined` if it is valid (rule T3).
+   * Does not check signatures.
    */
   statementProblem(link: RecoveryLink): string | undefined {
     const old = this.#views.at(-1) as KnownView
@@ -185,7 +186,7 @@ export class LightClient {
     )
   }
 
-  /** Explains why an administrator's signature under such a statement does not count. Returns nothing if it does. */
+  /** Returns why an admin's signature on a recovery statement does not count, or `undefined` if it does. */
   statementSignatureProblem(link: RecoveryLink, signature: RecoverySignature): string | undefined {
     return signatureProblem(link, signature, this.view, this.#checksFor(this.#views.length))
   }
@@ -209,9 +210,9 @@ export class LightClient {
   }
 
   /**
-   * Explains why a header is not proven final. Returns nothing if it is. Every signature must be valid, and every link
-   * up to the certificate.
-   * @param proof a certificate alone must be that of this header
+   * Returns why a header is not proven final, or `undefined` if it is. Every signature, and every link up to the
+   * certificate, must be valid.
+   * @param proof a bare certificate must be for this header
    */
   headerProblem(sealed: SealedHeader, proof: Finality | FinalityCertificate): string | undefined {
     const finality = 'certificate' in proof ? proof : { certificate: proof, headers: [] }
@@ -249,7 +250,7 @@ export class LightClient {
     if (oldest !== undefined) this.#checked.delete(oldest)
   }
 
-  /** Explains why a receipt is not proven. Returns nothing if it is. */
+  /** Returns why a receipt is not proven, or `undefined` if it is. */
   receiptProblem(proven: ProvenReceipt): string | undefined {
     const { sealed, index, path, receiptBytes, views = [] } = proven
     const problem = this.follow(views) ?? this.headerProblem(sealed, proven.finality)
@@ -262,7 +263,7 @@ export class LightClient {
       : 'the receipt is not in the block'
   }
 
-  /** Verifies a receipt file. Everything in it counts, except white space and the order of members. */
+  /** Verifies a receipt file. Everything in the file is checked, except white space and key order. */
   readReceipt(text: string): ReceiptFile | { readonly problem: string } {
     const file = parseProvenReceipt(this.#suite.sha256, this.networkId, text)
     if (file === undefined) {
@@ -286,8 +287,8 @@ export class LightClient {
   }
 
   /**
-   * Explains why the value of a key, or its absence, is not proven under a final header. Returns nothing if it is.
-   * @param finality absent at the genesis
+   * Returns why a key's value or absence is not proven under a final header, or `undefined` if it is.
+   * @param finality omitted for the genesis state
    */
   stateProblem(
     sealed: SealedHeader,

@@ -19,13 +19,13 @@ import { verifiedReceipt } from './verified-receipt.js'
 
 /** Listings and exports of the logbook (docs/explanation/contracts/logbook.md): chains of entries, read backwards with proofs. */
 
-/** The entries of a subject, or those of a category. */
+/** Selects the log entries of a subject or a category. */
 export interface LogChain {
   readonly by: 'subject' | 'category'
   readonly name: string
 }
 
-/** Block times, both inclusive. */
+/** A range of block times, inclusive at both ends. */
 export interface LogFilter {
   readonly fromMs?: number
   readonly toMs?: number
@@ -36,7 +36,7 @@ const NAME_LENGTH_MAX = 512
 const chainShape = record<LogChain>({ by: oneOf('subject', 'category'), name: text('', NAME_LENGTH_MAX) })
 
 /**
- * Returns the chain of the entries of a subject or category.
+ * Returns the event chain for a subject's or category's log entries.
  * @throws EtalonError `client/bad-arguments`
  * @example
  * const { counter } = await endOfChain(client, logChain({ by: 'subject', name: 'scale-1' }))
@@ -62,9 +62,9 @@ export function logChain(chain: LogChain): EventChain {
 }
 
 /**
- * Iterates over the entries of a period, newest first, each with its proven receipt. Block times never go back, so the
- * first older entry ends the iteration.
- * @throws EtalonError `client/bad-arguments` for another chain; and as `client.receipt`
+ * Iterates over the log entries in a period, newest first, each with its proven receipt. Block times never decrease, so
+ * iteration stops at the first entry before the period.
+ * @throws EtalonError `client/bad-arguments` for any other kind of chain, and the errors of `client.receipt`
  * @example
  * for await (const { data, receipt } of listLog(client, { by: 'subject', name: 'scale-1' })) {
  *   console.log(receipt.timeMs, data)
@@ -104,9 +104,9 @@ interface ExportDocument {
 }
 
 /**
- * Exports the entries of a period with their proofs, as a file that {@link readLogExport} verifies.
+ * Exports the log entries in a period with their proofs, as a file that {@link readLogExport} verifies.
  * @throws RangeError for more than 100,000 entries
- * @throws EtalonError as `client.receipt`
+ * @throws EtalonError in the same cases as `client.receipt`
  * @example
  * const { text, entries } = await exportLog(client, { by: 'category', name: 'calibration' }, { fromMs })
  */
@@ -148,14 +148,14 @@ export async function exportLog(
 export interface LogExport {
   readonly chain: LogChain
   readonly filter: LogFilter
-  /** Newest first. All entries of the period up to the height. */
+  /** All entries in the period up to `height`, newest first. */
   readonly entries: readonly ChainedEvent[]
-  /** Entries of later blocks are not in the export. */
+  /** The export does not include entries from blocks above this height. */
   readonly height: Height
 }
 
 /**
- * Verifies an export against the genesis document alone.
+ * Verifies a log export using only the genesis document.
  * @returns the export, or the reason why it is not valid
  * @example
  * const log = readLogExport(new LightClient(genesis), nobleSuite.sha256, text)

@@ -18,39 +18,39 @@ const ATTESTATION_TIMEOUT_MS = 30_000
 const ROUNDS_MAX = 4
 const SETTINGS_KEY = 'governance/parameters/measuring'
 
-/** Raw data for a version whose algorithm is a program. */
+/** Raw data for a software version whose algorithm is a measuring program. */
 export interface ProgramMeasurement {
   readonly system: string
   readonly version: string
-  /** Up to 8 MiB of any bytes. */
+  /** Arbitrary bytes, up to 8 MiB. */
   readonly rawData: Uint8Array
   /**
-   * 32 bytes, random by default. An instrument that signs its raw data chooses them. Pass a salt that you have already
-   * stored, because a call that ends with an unknown outcome may still record the result.
+   * A 32-byte salt, random by default. An instrument that signs its raw data chooses the salt itself. Pass a salt that
+   * you have already stored, because a call with an unknown outcome may still record the result.
    */
   readonly salt?: Uint8Array
   /** The instrument's counter, and its signature on {@link inputHashStatement} in base64. */
   readonly signed?: { readonly counter: number; readonly signature: string }
 }
 
-/** Options of {@link EtalonClient.measure}. */
+/** Options for {@link EtalonClient.measure}. */
 export interface MeasureOptions {
   /** Replicas wait for this block, such as the one that approved the version. */
   readonly minHeight?: Height
-  /** Time to wait for one replica's attestation, ms. 30 s by default. */
+  /** How long to wait for each replica's attestation, in ms. Default: 30 s. */
   readonly timeoutMs?: number
-  /** Replaces the submission of `measureAttested`, for example to journal the transaction first. */
+  /** Overrides how `measureAttested` is submitted, for example to journal the transaction first. */
   readonly submit?: (args: MethodArgs<'measuring', 'measureAttested'>) => Promise<VerifiedReceipt>
 }
 
 /** The outcome of {@link EtalonClient.measure}. */
 export interface AttestedMeasurement {
   readonly receipt: VerifiedReceipt<MethodResult<'measuring', 'measureAttested'>>
-  /** Keep it with the raw data. Nobody can recompute the result without it. */
+  /** Store this with the raw data. The result cannot be recomputed without it. */
   readonly salt: Uint8Array
   /** Voters that signed a different result. Either they or the attesters are faulty, or the program is not deterministic. */
   readonly dissent: readonly ReplicaAttestation[]
-  /** Addresses that were asked, but did not sign. */
+  /** Replicas that were asked but did not sign, by URL. */
   readonly failures: readonly { readonly url: string; readonly error: EtalonError }[]
 }
 

@@ -1,7 +1,8 @@
 import type { EventChain } from './event-chain.js'
 
 /**
- * The event log of a measuring system (docs/explanation/contracts/measuring.md): registration, results, refused versions, retirement.
+ * Returns a measuring system's event log (docs/explanation/contracts/measuring.md), which covers its registration,
+ * results, refused versions and retirement.
  * @example
  * for await (const event of eventsOfChain(client, measuringLog('brake-tester-3'))) console.log(event.name)
  */

@@ -3,8 +3,8 @@ import { timeText } from '../base/time-text.js'
 import type { EncodedTransaction } from './transaction.js'
 
 /**
- * No replica reported the outcome of a transaction in time. It may have been executed, and may still be. Submitting the
- * same call again could execute it twice; resending the same bytes cannot.
+ * Thrown when no replica reports a transaction's outcome in time. The transaction may have been executed, or may be
+ * executed later. Submitting the call again could execute it twice, but resending the same bytes is safe.
  * @example
  * try {
  *   await client.submit('logbook', 'record', entry)
@@ -15,10 +15,13 @@ import type { EncodedTransaction } from './transaction.js'
  */
 export class OutcomeUnknownError extends EtalonError {
   readonly transaction: EncodedTransaction
-  /** The code with which a replica refused the transaction. It is not confirmed, because that replica may be faulty. */
+  /**
+   * The code that a replica gave when it refused the transaction. It is unconfirmed, because that replica may be
+   * faulty.
+   */
   readonly reportedCode: string | undefined
 
-  /** @param reason why there is no outcome, as a sentence without its period */
+  /** @param reason why the outcome is unknown, as a sentence without a full stop */
   constructor(transaction: EncodedTransaction, reason: string, cause?: unknown, reportedCode?: string) {
     const { id, validUntilMs } = transaction
     const text = `${reason}. Transaction ${id} may have been executed. Otherwise, it can still be executed until ${timeText(validUntilMs)}`

@@ -32,7 +32,7 @@ export function paillierPublicPart(
 /**
  * Encrypts a reading for the owner of a key.
  * @param n modulus from the key's record
- * @param value 0 or more, in the unit of the cohort
+ * @param value a non-negative value in the cohort's unit
  * @returns the ciphertext in lower-case hexadecimal
  * @example
  * const ciphertext = encryptReading(n, 17_300)
@@ -43,8 +43,8 @@ export function encryptReading(n: string, value: number | bigint): string {
 }
 
 /**
- * Decrypts a product of ciphertexts and proves the result: arguments of `privacy.openCohort`.
- * @param product from the record of the cohort
+ * Decrypts a product of ciphertexts and proves the result. Returns arguments for `privacy.openCohort`.
+ * @param product from the cohort's record
  * @example
  * await client.submit('privacy', 'openCohort', { cohort: 'street-5', ...openProduct(secret, product) })
  */

@@ -30,23 +30,23 @@ const PREFIX = 'pki/instruments/'
  */
 export const instrumentStateKey = (instrument: string): string => PREFIX + instrument
 
-/** Whether a key was entitled to sign at a time, and the facts behind it. */
+/** Whether a key was entitled to sign at a given time, with the supporting facts. */
 export interface Entitlement {
   readonly instrument: string
-  /** Number of the key; 0 if the instrument was never registered. */
+  /** The key number, or 0 if the instrument was never registered. */
   readonly key: number
   readonly curve: KeyCurve | null
-  /** Uncompressed point or Ed25519 key, hexadecimal. */
+  /** An uncompressed point or an Ed25519 key, in hexadecimal. */
   readonly publicKey: string | null
   readonly usages: readonly KeyUsage[]
   readonly timeMs: TimeMs
-  /** Height up to which changes are considered, at most that of the proof. */
+  /** Changes up to this height are taken into account. Never above the proof's height. */
   readonly knownAtHeight: Height
   readonly status: KeyStatus
   /** Whether the key was entitled to sign at that time, within its usages. */
   readonly entitled: boolean
   readonly invalidSinceMs: TimeMs | null
-  /** End of the period of verification at that time. `null`: no authority has set one. */
+  /** End of the verification period in effect at that time, or `null` if no authority has set one. */
   readonly verifiedUntilMs: TimeMs | null
   /** Whether that period had ended. The key stays entitled, and its records get a finding. */
   readonly verificationExpired: boolean
@@ -55,7 +55,7 @@ export interface Entitlement {
 /**
  * Determines from a proven instrument record whether a key was entitled to sign at a given time.
  * @param state the proven value of `instrumentStateKey`, or its proven absence
- * @param number the key to check; by default the one that the contract would use
+ * @param number the key to check. Defaults to the one that the contract would use.
  * @throws EtalonError `proof/not-a-proof` if the state belongs to another key
  * @example
  * const state = { key: instrumentStateKey('meter-7'), ...(await client.state(instrumentStateKey('meter-7'))) }
@@ -97,7 +97,7 @@ export function entitlementOf(
   }
 }
 
-/** The tree over a batch of records. */
+/** The Merkle tree of a record batch. */
 export interface RecordBatch {
   /** Arguments of `anchorBatch`, and the text that the instrument signs. */
   readonly statement: BatchStatement
@@ -106,7 +106,7 @@ export interface RecordBatch {
 }
 
 /**
- * Builds the tree over individually signed records, in the order of their counters.
+ * Builds a Merkle tree over individually signed records, in counter order.
  * @throws EtalonError `records/invalid`
  * @example
  * const { statement } = batchOf(sha256, 'meter-7', records)
@@ -138,7 +138,7 @@ export function batchOf(
 
 /**
  * Returns whether a record is at a given position of an anchored batch.
- * @param index position of the record in the tree, from 0
+ * @param index the record's zero-based position in the tree
  * @example
  * const isAnchored = isInBatch(sha256, { root, count }, record, 3, path)
  */

@@ -10,9 +10,9 @@ import type { LightClient } from './light-client.js'
 import { type Answer, type Requests, readJson } from './requests.js'
 import { atLeast, readStateAnswer, type StateAnswer, UnknownView, type VerifiedState } from './state-answer.js'
 
-/** The newest answer of a quorum. */
+/** The newest answer from a quorum of replicas. */
 export interface QuorumState extends VerifiedState {
-  /** The replicas that answered, ascending. */
+  /** The replicas that answered, in ascending order. */
   readonly replicas: readonly ReplicaId[]
 }
 

@@ -9,14 +9,14 @@ import type { StateFile } from './state-file.js'
 
 /** Reads that one replica answers, at a given height or above. */
 
-/** Options of a read. */
+/** Options for a read. */
 export interface ReadOptions {
-  /** The read reflects at least the block of this height. The replica waits for it for a few seconds. */
+  /** Reads the state at this height or later. A replica that has not reached it waits for a few seconds. */
   readonly minHeight?: Height
   /**
-   * The read reflects every write that was acknowledged to anyone before it began, even if f replicas lie. It needs the
-   * addresses of a quorum of voters, and otherwise fails with `client/no-quorum`. A query's result or refusal is also
-   * confirmed by f + 1 replicas.
+   * Guarantees that the read reflects every write acknowledged to anyone before it began, even if f replicas lie.
+   * Requires the URLs of a quorum of voters, and fails with `client/no-quorum` otherwise. A query's result or refusal
+   * is also confirmed by f + 1 replicas.
    */
   readonly fresh?: boolean
 }

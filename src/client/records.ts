@@ -18,17 +18,17 @@ export function recordChain(instrument: string): EventChain {
 
 /** Selects anchored records. */
 export interface RecordFilter {
-  /** Times of their blocks, both inclusive. */
+  /** A range of block times, inclusive at both ends. */
   readonly fromMs?: number
   readonly toMs?: number
-  /** OBIS code with all its groups. Batches remain, because the network does not know their readings. */
+  /** A full OBIS code. Batches are never filtered out, because the network does not know their readings. */
   readonly register?: string
 }
 
 /**
- * Iterates over the records of an instrument that were anchored alone, and over its batches, newest first, each with its
- * proven receipt. The chain proves that none of these is missing. It does not contain fleet batches.
- * @throws EtalonError as `eventsOfChain`
+ * Iterates over an instrument's individually anchored records and its batches, newest first, each with its proven
+ * receipt. The chain proves that none is missing. Fleet batches are not included.
+ * @throws EtalonError in the same cases as `eventsOfChain`
  * @example
  * for await (const { receipt } of anchoredRecords(client, 'meter-1')) console.log(receipt.timeMs, receipt.result)
  */

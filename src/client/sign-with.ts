@@ -25,9 +25,9 @@ function signInTurn(signer: ClientSigner, statement: Uint8Array): Uint8Array | P
 }
 
 /**
- * Signs a statement, and returns the signature as replicas accept it. A device returns a P-256 signature with a high s half
- * of the time, which this makes low. The client does so for everything that it signs. A signer is asked for one
- * signature at a time.
+ * Signs a statement, and returns the signature in the form that replicas accept. P-256 signatures are normalized to
+ * low-S, because devices return a high S half the time. The client uses this for everything it signs. Each signer is
+ * asked for one signature at a time.
  * @example
  * const signature = await signWith(identity.signer, statement)
  */

@@ -5,13 +5,13 @@ import type { BareRecord } from '../metrology/rules/pki/signed-record.js'
 import type { TimeMs } from '../protocol/types/index.js'
 import { readCorrectedRecord } from './corrected-record.js'
 
-/** The time of measurement that an instrument signed. Of a record with several readings, it is that of the last one. */
+/** The measurement time that an instrument signed. For a record with several readings, the time of the last one. */
 export interface SignedTime {
-  /** Since 1970. If `isLocal`, it is what the clock of the instrument showed, read as if it were UTC. */
+  /** Milliseconds since the Unix epoch. If `isLocal` is set, this is the instrument's local time interpreted as UTC. */
   readonly timeMs: TimeMs
   /** Whether the signature covers a local time without its zone. */
   readonly isLocal: boolean
-  /** `unknown`: the clock was not set, so the time says nothing. */
+  /** `unknown` means that the clock was not set, so the time is meaningless. */
   readonly clock: 'unknown' | 'informative' | 'relative' | 'synchronized'
 }
 
@@ -21,8 +21,8 @@ interface AnchoredResult {
 }
 
 /**
- * Returns the signed time in the receipt of a record that was anchored alone.
- * @returns `null` if the record signs no time, or the receipt is that of a batch
+ * Returns the signed time from the receipt of an individually anchored record.
+ * @returns `null` if the record has no signed time, or the receipt is for a batch
  * @example
  * const measuredMs = signedTimeOfReceipt(receipt)?.timeMs
  */
@@ -32,8 +32,8 @@ export function signedTimeOfReceipt({ result }: { readonly result: unknown }): S
 }
 
 /**
- * Returns the time that a record states. It is proven only if the signature of the record is good.
- * @returns `null` if the record signs no time, or cannot be read
+ * Returns the time stated in a record. It is proven only if the record's signature is good.
+ * @returns `null` if the record has no signed time, or cannot be read
  * @example
  * const measuredMs = signedTimeOfRecord(readFleetRecord(light, nobleSuite, text))?.timeMs
  */

@@ -9,7 +9,7 @@ import type { StateProof } from '../protocol/ports.js'
 import type { Digest, Finality, Height, ReplicaId, SealedHeader } from '../protocol/types/index.js'
 import type { LightClient } from './light-client.js'
 
-/** A value, or its absence, that was verified against a final header or that of the genesis. */
+/** A value, or its absence, verified against a final header or the genesis header. */
 export interface VerifiedState {
   readonly height: Height
   readonly value: unknown

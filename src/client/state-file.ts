@@ -18,11 +18,11 @@ import { readFiledAnswer, UnknownView, type VerifiedState } from './state-answer
  */
 export interface StateFile {
   readonly format: 'etalon-state-1'
-  /** Network id, hexadecimal. */
+  /** The network id, in hexadecimal. */
   readonly network: string
   /** `<contract>/<key>` */
   readonly key: string
-  /** The answer of a replica to GET /v1/state, without the number of the replica. */
+  /** A replica's response to `GET /v1/state`, without the replica id. */
   readonly answer: Readonly<Record<string, unknown>>
   /** Links from the genesis view to the view that certified the answer. */
   readonly views: readonly ViewLinkDocument[]
@@ -36,7 +36,7 @@ export interface ProvenState extends VerifiedState {
 const MEMBERS = ['format', 'network', 'key', 'answer', 'views']
 
 /**
- * Verifies a state file. Everything in it must be covered by the proof. White space and the order of members do not matter.
+ * Verifies a state file. The proof must cover everything in it, except white space and key order.
  * @throws EtalonError `proof/not-a-proof`, `proof/other-network`, `proof/not-proven`, `release/newer`
  * @example
  * const { key, value, height } = readStateFile(new LightClient(genesis), nobleSuite.sha256, text)

@@ -9,26 +9,26 @@ import type { Authentication, Digest, TimeMs } from '../protocol/types/index.js'
 import type { ClientSigner } from './keys.js'
 import { signWith } from './sign-with.js'
 
-/** Identity of the client: a member with its own key, or a client that its organization's replica vouches for. */
+/** A client's identity: a member with its own key, or a client that its organization's replica vouches for. */
 export type Identity =
   | { readonly organization: string; readonly signer: ClientSigner }
   | { readonly organization: string; readonly client: string }
 
-/** A call of a method. */
+/** A method call. */
 export interface Call {
   readonly contract: string
   readonly method: string
-  /** JSON according to the schema of the method. */
+  /** JSON that matches the method's schema. */
   readonly args: unknown
-  /** Block time until which the transaction may be executed. */
+  /** The latest block time at which the transaction can be executed. */
   readonly validUntilMs: TimeMs
 }
 
-/** An encoded transaction with its id, by which its receipt is found. */
+/** An encoded transaction and its id, which is used to look up its receipt. */
 export interface EncodedTransaction {
   readonly id: Digest
   readonly bytes: Uint8Array
-  /** Block time until which it may be executed. */
+  /** The latest block time at which the transaction can be executed. */
   readonly validUntilMs: TimeMs
 }
 

@@ -15,14 +15,14 @@ type ArgsOf<F> = F extends (args: infer A) => unknown ? A : F
 type ResultOf<F> = F extends (args: never) => infer J ? J : F
 
 /**
- * Arguments of the method `M` of the contract `C`.
+ * The argument type of method `M` in contract `C`.
  * @example
  * const vote: MethodArgs<'governance', 'vote'> = { proposal: 7, approve: true }
  */
 export type MethodArgs<C, M> = ArgsOf<CallOf<C, 'methods', M>>
-/** Result of the method `M` of the contract `C`. */
+/** The result type of method `M` in contract `C`. */
 export type MethodResult<C, M> = ResultOf<CallOf<C, 'methods', M>>
-/** Arguments of the query `Q` of the contract `C`. */
+/** The argument type of query `Q` in contract `C`. */
 export type QueryArgs<C, Q> = ArgsOf<CallOf<C, 'queries', Q>>
-/** Result of the query `Q` of the contract `C`. */
+/** The result type of query `Q` in contract `C`. */
 export type QueryResult<C, Q> = ResultOf<CallOf<C, 'queries', Q>>

@@ -9,7 +9,7 @@ export type VerifiedReceipt<R = unknown> = ReceiptFacts &
     | { readonly status: 'refused'; readonly result: null }
   )
 
-/** Facts of every verified receipt. */
+/** The fields common to all verified receipts. */
 export interface ReceiptFacts {
   readonly transaction: Digest
   readonly height: Height
@@ -23,7 +23,7 @@ export interface ReceiptFacts {
   readonly file: string
 }
 
-/** What a receipt says, without its proof. */
+/** The contents of a receipt, without its proof. */
 export type ReceiptContent<R = unknown> = Omit<ReceiptFacts, 'proven' | 'file'> &
   ({ readonly status: 'done'; readonly result: R } | { readonly status: 'refused'; readonly result: null })
 

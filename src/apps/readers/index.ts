@@ -1,6 +1,6 @@
 /**
- * Reads tables from the field: interval data, lists of meters, and logs of tank levels. A reader gives a number only if
- * the file or an option settles what it means. It runs in Node.
+ * Readers for field data: interval data, meter lists and tank level logs. They run in Node, and return a number only if
+ * the file or an option makes its meaning unambiguous.
  * @example
  * import { readIntervals, tableTextOf } from 'etalon/readers'
  *

@@ -22,13 +22,13 @@ export interface LinkLine {
   readonly link: ViewLinkDocument
 }
 
-/** The verdict on a file of `etalon export`. */
+/** The verdict on a file written by `etalon export`. */
 export interface ExportSummary {
   readonly valid: boolean
   readonly from?: Height
   readonly to?: Height
   readonly transactions: number
-  /** Only of the format-2 release: the state in the file, or `null` if it has none. */
+  /** For exports of the format-2 release only: the state in the file, or `null` if it has none. */
   readonly state?: { readonly height: Height; readonly keys: number } | null
   /** The first problem. All blocks before it are valid. */
   readonly problem?: string

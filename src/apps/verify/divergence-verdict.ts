@@ -1,18 +1,18 @@
 import type { Digest, Height, ReplicaId } from '../../protocol/types/index.js'
 
-/** The verdict on an observer's evidence. It rests on signatures and on the verifier's own execution alone. */
+/** The verdict on an observer's evidence. It relies only on signatures and on the verifier's own re-execution. */
 export interface DivergenceVerdict {
-  /** The certified blocks are right, so the finding is `quorum-right`. */
+  /** Whether the certified blocks are correct, in which case the finding is `quorum-right`. */
   readonly valid: boolean
-  /** `wrong-result`, `forged-transaction` and `fork` are proven faults of the voters. */
+  /** `wrong-result`, `forged-transaction` and `fork` prove that the voters misbehaved. */
   readonly finding: 'wrong-result' | 'forged-transaction' | 'fork' | 'quorum-right' | 'undecided'
-  /** The finding in words, or why the file does not decide. */
+  /** Explains the finding, or why the file is inconclusive. */
   readonly reason: string
-  /** Of the block that the finding is about. */
+  /** Height of the block in question. */
   readonly height: Height
   /** The replicas whose certificate covers that block. */
   readonly signers: readonly { readonly replica: ReplicaId; readonly organization: string }[]
-  /** In a fork, those that certified the other chain. */
+  /** For a fork, the replicas that certified the other chain. */
   readonly rivalSigners?: DivergenceVerdict['signers']
   /** The first header field that is wrong. */
   readonly field?: string

@@ -18,12 +18,14 @@ import type { GivenKey } from './signatures.js'
 import type { NamedBytes, TrustStore } from './x509/trust.js'
 
 /**
- * Finds out what a file is, and verifies it without a network. Rely on the file only if `valid` is true. A file that
- * cannot be read, or whose proof fails, has no content to report, and causes an error. `valid` says nothing about a bill:
- * see `complete`, `bill` and `chargeDetails`. Of a ZIP archive or a PDF document, it covers only one part: see `wrappers`.
- * @param file content of the file. Pass the bytes of a certificate, because its hash covers its encoding.
- * @throws EtalonError `receipt/not-a-receipt` for a file of no known kind, `verify/bad-option`, `release/newer`,
- * `keys/invalid`, `log/not-proven`, and the codes of `receipt/`, `proof/` and `dcc/`
+ * Detects the type of an evidence file and verifies it offline. Rely on the file only if `valid` is true. Throws if the
+ * file cannot be read or its proof fails, because there is then no content to report.
+ *
+ * `valid` says nothing about a bill: see `complete`, `bill` and `chargeDetails`. For a ZIP archive or a PDF document,
+ * it covers only one part: see `wrappers`.
+ * @param file the file's contents. Pass a certificate as bytes, because its hash depends on its encoding.
+ * @throws EtalonError `receipt/not-a-receipt` for an unrecognized file, `verify/bad-option`, `release/newer`,
+ *   `keys/invalid`, `log/not-proven`, or a `receipt/`, `proof/` or `dcc/` code
  * @example
  * const genesis = parseGenesis(await readFile('genesis.json', 'utf8'))
  * const verdict = await verifyEvidence(await readFile('receipt.json'), { genesis })

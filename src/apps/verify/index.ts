@@ -1,6 +1,6 @@
 /**
- * Verifies files of evidence without a network: receipts, proofs, exports, signed meter records, their series, and
- * calibration certificates. It runs in Node, and takes the content of a file, so it opens no file either.
+ * Verifies evidence files offline: receipts, proofs, exports, signed meter records, series and calibration
+ * certificates. It runs in Node, and takes a file's contents rather than its path.
  * @example
  * import { verifyEvidence } from 'etalon/verify'
  *

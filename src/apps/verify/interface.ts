@@ -17,55 +17,71 @@ import type { ReceiptVerdict } from './receipt.js'
 import type { RecordsVerdict } from './record-file.js'
 import type { SignatureReport } from './x509/report.js'
 
-/** What the caller trusts. Each option applies to some kinds of files, and is an error with the others. */
+/**
+ * Options for `verifyEvidence`, including what the caller trusts. Each applies to certain file types, and is an error
+ * with any other.
+ */
 export interface EvidenceOptions {
-  /** Genesis of the network. Receipts, proofs, records of batches, series, exports and an observer's evidence need it. */
+  /** The network's genesis. Required for receipts, proofs, batch records, series, exports and observer evidence. */
   readonly genesis?: Genesis | undefined
-  /** Text of a newer file of `etalon meter proof`, for an anchored record or a series. It shows later revocations of the key. */
+  /**
+   * Contents of a newer file from `etalon meter proof`, for an anchored record or a series. It reveals later key
+   * revocations.
+   */
   readonly proof?: string | undefined
-  /** Public key of the meter: PEM, hexadecimal or base64. Without it, the key that the file states is used. */
+  /** The meter's public key, as PEM, hexadecimal or base64. Defaults to the key stated in the file. */
   readonly publicKey?: string | undefined
-  /** Curve of a public key that is only a point. By default, that of the record. */
+  /** Curve for a public key given as a bare point. Defaults to the record's curve. */
   readonly curve?: KeyCurve | undefined
-  /** Files of trust anchors for the signer of a certificate, X.509 in PEM or DER. */
+  /** Trust anchors for a certificate's signer: X.509 files in PEM or DER. */
   readonly trust?: readonly (Uint8Array | string)[] | undefined
   /** Certificate revocation lists, in PEM or DER. */
   readonly crl?: readonly (Uint8Array | string)[] | undefined
-  /** The files of `etalon timestamp attach`, by their names. The verdict then has `existedBy`. */
+  /** Files from `etalon timestamp attach`, keyed by name. Adds `existedBy` to the verdict. */
   readonly timestamps?: Readonly<Record<string, Uint8Array>> | undefined
-  /** Files of trust anchors for time stamping authorities. Without them, the age is unknown. */
+  /** Trust anchor files for time-stamp authorities. Without them, the age is unknown. */
   readonly tsaTrust?: readonly (Uint8Array | string)[] | undefined
-  /** The keys of the network may have been stolen after this time. A file without an earlier time stamp causes an error. */
+  /**
+   * Time after which the network's keys may have been stolen. Verification throws unless the file has an earlier time
+   * stamp.
+   */
   readonly distrustAfterMs?: number | undefined
   /** The amount on the bill, such as `30 kWh`, for a series or for signed records. See `bill` in the verdict. */
   readonly billed?: string | undefined
-  /** The period of the bill, from `fromMs` until just before `toMs`. By default, that of the series. */
+  /** The billing period, from `fromMs` (inclusive) to `toMs` (exclusive). Defaults to the period of the series. */
   readonly fromMs?: number | undefined
   readonly toMs?: number | undefined
-  /** OBIS code of the billed register. By default the only one, or the total of imported energy. */
+  /** OBIS code of the billed register. Defaults to the only register, or to total imported energy. */
   readonly register?: string | undefined
-  /** The serial number on the bill. With another meter, the bill is not decided. */
+  /** The serial number on the bill. If it belongs to a different meter, the bill is undecided. */
   readonly serial?: SeriesOptions['serial']
-  /** The bill is for one charging session: with `true` the only one, and otherwise that of this time or period. */
+  /** Limits the bill to one charging session: `true` for the only session, or a time or period that identifies one. */
   readonly session?: SeriesOptions['session']
-  /** The card and the outlet on the bill. Charges for which the meter signed other ones do not count. */
+  /** The card and the outlet on the bill. Charges that the meter signed for a different card or outlet are excluded. */
   readonly user?: SeriesOptions['user']
   readonly outlet?: SeriesOptions['outlet']
-  /** Returns the offset of the meter's time zone from UTC at an instant, ms, for a series whose meter signs no zone. */
+  /**
+   * Returns the meter's UTC offset at a given instant, in ms. Used for a series whose meter does not sign a time zone.
+   */
   readonly offsetAt?: SeriesOptions['offsetAt']
-  /** File of a ZIP archive, attachment of a PDF document or sheet of a workbook. It is needed if there are several. */
+  /** The ZIP entry, PDF attachment or workbook sheet to verify. Required if there are several. */
   readonly part?: string | undefined
 }
 
-/** The verdict on a calibration certificate without its registry, which alone knows whether it was revoked or superseded. */
+/**
+ * The offline verdict on a calibration certificate. Only its registry can tell whether it was revoked or superseded.
+ */
 export interface CertificateVerdict {
-  /** The signature is valid for the whole file. If trust anchors or revocation lists are given, the signer is also trusted. */
+  /**
+   * Whether the signature is valid for the whole file and, if trust anchors or revocation lists are given, the signer
+   * is trusted.
+   */
   readonly valid: boolean
   readonly certificate: Certificate
   readonly signature: SignatureReport
 }
 
-/** The kind of a file, whether it is valid, and what it contains. */
+/** The result of `verifyEvidence`: the kind of file, whether it is valid, and its contents. */
 export type EvidenceVerdict =
   | ({ readonly kind: 'receipt' } & ReceiptVerdict)
   | ({ readonly kind: 'state'; readonly valid: true; readonly fuel?: FuelEvidence } & ProvenState)

@@ -2,7 +2,7 @@ import { fromUtf8, toHex } from '../../base/bytes.js'
 import type { ProvenReceipt } from '../../client/index.js'
 import type { Genesis, ViewLink } from '../../protocol/types/index.js'
 
-/** Contents of a proven receipt for scripts. The names are stable. */
+/** A machine-readable summary of a proven receipt. Field names are stable. */
 export interface ReceiptSummary {
   readonly network: string
   readonly networkId: string
@@ -13,17 +13,17 @@ export interface ReceiptSummary {
   readonly result: unknown
   readonly events: readonly { readonly name: string; readonly data: unknown }[]
   readonly height: number
-  /** Height of the signed block: the block of the transaction, or a later one. */
+  /** Height of the signed block, which is the transaction's block or a later one. */
   readonly signedHeight: number
   readonly time: string
   readonly signers: readonly { readonly replica: number; readonly organization: string }[]
   /** Number of replicas in the view that signed. */
   readonly replicas: number
-  /** Views up to that one that began with a recovery. */
+  /** The views, up to the signing one, that began with a recovery. */
   readonly recoveries: readonly RecoverySummary[]
 }
 
-/** A recovery with which a view began. */
+/** A recovery that started a view. */
 export interface RecoverySummary {
   readonly view: number
   /** Highest height that was certified before the recovery. */

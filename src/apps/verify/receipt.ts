@@ -8,9 +8,9 @@ import { type ReceiptSummary, summarize } from './receipt-summary.js'
 
 /** The verdict on a proven receipt. */
 export interface ReceiptVerdict extends ReceiptSummary {
-  /** `false`: the transaction anchored a record, and it is not proven that the key was entitled to sign it. */
+  /** `false` if the transaction anchored a record whose key is not proven to have been entitled to sign it. */
   readonly valid: boolean
-  /** White space or the order of keys differs from what a replica writes. */
+  /** Whether white space or key order differs from what a replica writes. */
   readonly reformatted: boolean
   /** Present if the transaction anchored a single record. */
   readonly verdicts?: AnchoredVerdicts
@@ -18,11 +18,11 @@ export interface ReceiptVerdict extends ReceiptSummary {
 
 /** The verdicts on an anchored record. */
 export interface AnchoredVerdicts {
-  /** Number of the key among those of the instrument. */
+  /** The key's number within the instrument. */
   readonly key: number
   readonly cryptographic: { readonly verdict: string }
   readonly legal: LegalVerdict
-  /** Later events, such as a revocation, are unknown. */
+  /** The verdicts reflect events up to this height. Later ones, such as a revocation, are unknown. */
   readonly knownAtHeight: number
   readonly quality: { readonly findings: readonly string[] }
 }

@@ -12,14 +12,16 @@ import { billOf, energiesIn, type RecordsBill } from './bill/records-bill.js'
 import { withQuality } from './records.js'
 import { checkAll, formatOf, type GivenKey, type OfflineVerdict } from './signatures.js'
 
-/** The verdict on a file with one signed record, or a container of them. */
+/** The verdict on a file that holds one signed record or a container of records. */
 export interface RecordsVerdict {
-  /** There is a record, and every signature is good. Findings on quality and the bill do not count. */
+  /**
+   * Whether there is at least one record and every signature is good. Quality findings and the bill do not affect it.
+   */
   readonly valid: boolean
   readonly records: readonly OfflineVerdict[]
-  /** Present with the option `billed`. */
+  /** Present if the `billed` option was given. */
   readonly bill?: RecordsBill
-  /** Present if the file has charge detail records of OCPI or OICP. Each is compared with its signed values. */
+  /** Present if the file contains OCPI or OICP charge detail records. Each is compared with its signed values. */
   readonly chargeDetails?: readonly ChargeDetailVerdict[]
 }
 

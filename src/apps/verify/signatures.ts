@@ -17,7 +17,7 @@ import { LooseKeys, parseKey } from './loose-keys.js'
 
 /** Checks the signatures of records without a network. It also runs in browsers. */
 
-/** The verdict on a record by a public key alone, without a network. */
+/** The verdict on a record that was checked offline, using only a public key. */
 export interface OfflineVerdict {
   readonly format: string
   readonly cryptographic: {
@@ -25,16 +25,16 @@ export interface OfflineVerdict {
     /** Why the signature is malformed or not checked. */
     readonly problem?: string | undefined
   }
-  /** Nothing is known about the key, so nothing can be said about its status. */
+  /** Always `not-checked`, because the key's status is unknown offline. */
   readonly legal: { readonly verdict: 'not-checked' }
   readonly quality: {
     readonly clock: string
     readonly timeMs: number | null
     readonly findings: readonly RecordFinding[]
-    /** The parts that cannot be interpreted. */
+    /** Parts of the record that could not be interpreted. */
     readonly notes: readonly string[]
   }
-  /** `null`: there is none. */
+  /** `null` if no key is available. */
   readonly key: OfflineKey | null
   readonly counter: number | null
   /** Serial numbers in the record. */
@@ -43,7 +43,7 @@ export interface OfflineVerdict {
 }
 
 export interface OfflineKey extends Pick<PublicKey, 'curve' | 'key'> {
-  /** `stated`: by the record or its container. Anyone can have written it. */
+  /** `stated` means that the key came from the record or its container, so anyone could have put it there. */
   readonly source: 'given' | 'stated'
 }
 

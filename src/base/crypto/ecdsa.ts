@@ -7,11 +7,11 @@ import { CURVES } from './curves.js'
  * implementations of CryptoSuite use these checks, so they differ only in the curve arithmetic.
  */
 
-/** A signature scheme. All of them accept high S, because no instrument format forbids it. */
+/** An ECDSA signature scheme. All schemes accept high-S signatures, because no instrument format forbids them. */
 export interface EcdsaScheme {
   readonly curve: EcdsaCurve
   readonly hash: 'sha256' | 'sha384' | 'sha512'
-  /** `der`: ASN.1, strict; `compact`: r || s, each as long as the order of the curve. */
+  /** `der` is strict ASN.1. `compact` is r || s, each padded to the length of the curve order. */
   readonly encoding: 'der' | 'compact'
 }
 

@@ -7,9 +7,9 @@ export interface BatchHasher {
   hashPairs(tag: number, pairs: Uint8Array, target: Uint8Array, at: number): void
 }
 
-/** A hash function, with optional faster ways to the same results. */
+/** A hash function, with optional fast paths that give the same results. */
 export type Sha256 = CryptoSuite['sha256'] & {
-  /** A string is cheaper than a new array. */
+  /** Returns the hash as a string, which is cheaper than allocating an array. */
   readonly asText?: (data: Uint8Array, encoding: 'hex' | 'binary') => string
   readonly batchHasher?: () => BatchHasher | undefined
 }

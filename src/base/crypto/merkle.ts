@@ -23,8 +23,8 @@ export const widthAbove = (width: number): number => (width + 1) >> 1
 const nodeCount = (width: number): number => (width <= 1 ? width : width + nodeCount(widthAbove(width)))
 
 /**
- * A Merkle tree of RFC 6962 over leaf hashes, stored level after level so that audit paths are look-ups. The last node of
- * an odd level moves up unchanged, which yields the same tree as the recursive definition in the RFC.
+ * An RFC 6962 Merkle tree over leaf hashes. It is stored level by level, so audit paths need only look-ups. The last
+ * node of an odd-sized level is promoted unchanged, which gives the same tree as the RFC's recursive definition.
  * @example
  * const tree = MerkleTree.ofData(sha256, receipts)
  * const path = tree.path(3)
@@ -38,7 +38,7 @@ export class MerkleTree {
   readonly root: Uint8Array
 
   /**
-   * @param putLeaf writes the hash of an item. By default, the items are the hashes, with 32 bytes each.
+   * @param putLeaf writes an item's hash. By default, the items are already 32-byte hashes.
    * @param putLeaves writes the hashes of all items at once, instead of `putLeaf`
    */
   constructor(
@@ -68,7 +68,9 @@ export class MerkleTree {
     return new MerkleTree(sha256, data, undefined, (nodes) => hashEach(sha256, LEAF, data, nodes))
   }
 
-  /** Returns the audit path of a leaf, starting with its sibling. Its hashes are views of the whole tree. */
+  /**
+   * Returns a leaf's audit path, starting with its sibling. The hashes are views into the tree's buffer, not copies.
+   */
   path(index: number): Uint8Array[] {
     const path: Uint8Array[] = []
     let levelStart = 0

@@ -55,7 +55,7 @@ function verifyP256(publicKey: Uint8Array, message: Uint8Array, signature: Uint8
   )
 }
 
-/** The reference implementation, also used in browsers. About twenty times slower than `native`. */
+/** The reference crypto suite, which also runs in browsers. About twenty times slower than the native one. */
 export const nobleSuite: CryptoSuite = {
   sha256: (data) => sha256(data),
   verifyEd25519,

@@ -3,8 +3,8 @@ import { concatBytes, equalBytes, fromHex, toHex } from '../bytes.js'
 import { fromDigits, modPow, toDigits } from './paillier.js'
 
 /**
- * RSA signatures of instruments: RSASSA-PKCS1-v1_5 (RFC 8017, section 8.2.2) with the exponent 65537. There is one
- * implementation for nodes and browsers, because one power modulo 4096 bits takes about 1 ms.
+ * An RSA signature scheme used by instruments: RSASSA-PKCS1-v1_5 (RFC 8017, section 8.2.2) with exponent 65537. Nodes
+ * and browsers share one implementation, because a 4096-bit modular exponentiation takes only about 1 ms.
  */
 
 export interface RsaScheme {

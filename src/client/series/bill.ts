@@ -12,18 +12,21 @@ import { exactDecimal, exactText, sumOf } from './values.js'
 
 /** Compares the amount on a bill with the signed energy. */
 
-/** How a billed amount relates to the signed energy. Numbers are exact decimal texts. */
+/** The result of comparing a billed amount with the signed energy. Numbers are exact decimal strings. */
 export interface BillVerdict {
   readonly billedKWh: string
   /**
-   * `matches`: the bill has the signed energy, rounded half up to the places that it states, the sum of the charges so
-   * rounded, or the difference of the readings truncated to those places. `differs`: no energy in the range gives the
-   * bill, so neither a missing record nor rounding can explain it.
+   * `matches` if the billed amount equals, at its own number of decimal places, the signed energy rounded half up, the
+   * sum of the charges rounded that way, or the difference of the truncated readings. `differs` if no energy in the
+   * range yields the billed amount, so neither a missing record nor rounding can explain it.
    */
   readonly verdict: 'matches' | 'differs' | 'undecided'
-  /** Billed minus signed, or minus the nearer end of the range if no energy is signed. `null` if the bill is undecided. */
+  /**
+   * Billed minus signed energy. Without a signed energy, the nearer end of the range is used. `null` if the bill is
+   * undecided.
+   */
   readonly differenceKWh: string | null
-  /** The range of the energy in the whole period. `null`: the records give no such bound. */
+  /** Bounds on the energy over the whole period. A bound is `null` if the records do not establish it. */
   readonly leastKWh: string | null
   readonly mostKWh: string | null
 }

@@ -21,7 +21,7 @@ export interface Counted extends Shown {
   readonly isUndated?: boolean
 }
 
-/** Records with one key and unbroken counters. */
+/** A run of records with the same key and consecutive counters. */
 export interface SeriesSegment {
   readonly stream: string
   readonly key: number

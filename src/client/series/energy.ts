@@ -20,7 +20,7 @@ import { exactText, sumOf } from './values.js'
 
 /** Adds up the energy of a line of a bill, exactly, for each register. */
 
-/** A charge that a bill may cover, as the meter signed it. `null`: the records do not show it. */
+/** A charge that a bill may cover, as signed by the meter. Fields that the records do not show are `null`. */
 export interface SeriesCharge {
   readonly serial: string | null
   readonly outlet: string | null
@@ -28,36 +28,43 @@ export interface SeriesCharge {
   readonly user: string | null
   readonly beginMs: TimeMs | null
   readonly endMs: TimeMs | null
-  /** Whether the signatures show its begin and its end, and that they belong together. */
+  /** Whether the signatures cover its start and end, and prove that they belong together. */
   readonly whole: boolean
-  /** What it adds to the signed energy, and to the two ends of the range. */
+  /** Its contribution to the signed energy, and to the lower and upper bounds. */
   readonly kWh: string | null
   readonly leastKWh: string
   readonly mostKWh: string | null
 }
 
-/** The energy of one register in a period. Numbers are exact decimal texts. */
+/** One register's energy over a period. Numbers are exact decimal strings. */
 export interface SeriesEnergy {
-  /** OBIS code with all groups. Empty if the meter does not name the register. */
+  /** The full OBIS code. Empty if the meter does not name the register. */
   readonly register: string
-  /** `transactions`: the sum of those that end in the period. `register`: the increase of the register. */
+  /**
+   * `transactions` sums the transactions that end in the period. `register` takes the increase in the register's value.
+   */
   readonly basis: 'register' | 'transactions'
-  /** `null`: the series does not decide it. */
+  /** `null` if the series does not determine it. */
   readonly kWh: string | null
-  /** The finding that leaves it undecided. */
+  /** The finding that leaves the energy undecided. */
   readonly undecided: SeriesFindingCode | null
-  /** The first and the last value that count. `null` if there are none, or the energy is undecided. */
+  /** The first and last values used. `null` if there are none, or if the energy is undecided. */
   readonly first: { readonly timeMs: TimeMs; readonly kWh: string } | null
   readonly last: SeriesEnergy['first']
   /**
-   * What the records prove of the true energy, also if no reading lies at a boundary or records are missing. `mostKWh` is
-   * `null` if they give no upper bound, and the range is `null` if the readings cannot be trusted.
+   * Proven bounds on the true energy, even if records are missing or no reading falls on a period boundary. `mostKWh`
+   * is `null` if there is no upper bound, and the whole range is `null` if the readings cannot be trusted.
    */
   readonly range: { readonly leastKWh: string; readonly mostKWh: string | null } | null
-  /** The parts of the energy: what was measured until a time, since the value before it or the begin of its transaction. */
+  /**
+   * The energy in increments. Each is what was measured up to its time, since the previous value or the start of its
+   * transaction.
+   */
   readonly steps: readonly (readonly [timeMs: TimeMs, kWh: string])[]
   readonly charges: readonly SeriesCharge[]
-  /** Number of records that are missing between the counters of the period. `null`: a counter restarts, so it is unknown. */
+  /**
+   * Number of records missing from the period's counter sequence. `null` if it is unknown because a counter restarted.
+   */
   readonly missingRecords: number | null
 }
 

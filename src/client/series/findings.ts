@@ -45,41 +45,48 @@ const ofQuality = {
   exchanged: "The instrument was replaced. Later records are in its successor's series.",
 } as const
 
-/** Every finding with its meaning. Later releases may add to them. */
+/** Every finding code with its meaning. Later releases may add more. */
 export const SERIES_FINDINGS = { ...ofRecords, ...ofCompleteness, ...ofQuality } as const
 /** Code of a finding on a series. */
 export type SeriesFindingCode = keyof typeof SERIES_FINDINGS
 
-/** Something that is wrong with a series, or that its reader should know. */
+/** A problem with a series, or something else that its reader should know. */
 export interface SeriesFinding {
   readonly code: SeriesFindingCode
-  /** The time concerned; of several records, that of the first one. `null`: none, or not disclosed. */
+  /**
+   * The time that the finding refers to (the first record's, if it covers several). `null` if there is none or it is
+   * not disclosed.
+   */
   readonly timeMs: TimeMs | null
-  /** The counter concerned. For a gap, the first missing one. */
+  /** The affected counter. For a gap, the first missing one. */
   readonly counter?: number
-  /** Number of records concerned; for `several-users` and `session-unclear`, that of the users or sessions. */
+  /** Number of affected records. For `several-users` and `session-unclear`, the number of users or sessions. */
   readonly count?: number
-  /** For `not-signed`, the number of these records whose energy counts, because only their time is uncertain. */
+  /**
+   * For `not-signed`, the number of affected records whose energy still counts, because only their time is uncertain.
+   */
   readonly placed?: number
   readonly register?: string
-  /** For `closed-late`, the longest delay, ms. */
+  /** For `closed-late`, the longest delay in ms. */
   readonly delayMs?: number
   /** For `installed` and `exchanged`, the other instrument. */
   readonly instrument?: string
-  /** For `serial-differs` on records, the serial number that the first one names. For `other-meter`, that of the bill. */
+  /**
+   * For `serial-differs` on records, the serial number in the first of them. For `other-meter`, the one on the bill.
+   */
   readonly serial?: string
 }
 
 export const makesInvalid = ({ code }: SeriesFinding): boolean => code in ofRecords
 
 /**
- * Returns whether a finding keeps a series from being complete. The others concern its quality.
+ * Returns whether a finding makes a series incomplete. All other findings are about quality.
  * @example
  * const lacks = verdict.findings.filter(makesIncomplete)
  */
 export const makesIncomplete = ({ code }: SeriesFinding): boolean => !(code in ofQuality)
 
-/** From `fromMs` until just before `toMs`. */
+/** A period from `fromMs` (inclusive) to `toMs` (exclusive). */
 export interface Period {
   readonly fromMs: TimeMs
   readonly toMs: TimeMs

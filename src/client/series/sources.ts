@@ -7,19 +7,24 @@ import { type EnergyValue, energyValuesOf } from './values.js'
 
 /** Sorts the values of a series by register, and chooses the stream from which each register takes them. */
 
-/** What a line of a bill says besides its amount and its period. */
+/** The details of a bill's line item, other than its amount and period. */
 export interface BillLine {
-  /** OBIS code of the billed register, such as `1-0:1.8.1` or `1.8.1`. By default the only one, or the total of imported energy. */
+  /**
+   * OBIS code of the billed register, such as `1-0:1.8.1` or `1.8.1`. Defaults to the only register, or to total
+   * imported energy.
+   */
   readonly register?: string | undefined
-  /** The serial number on the bill, or at least its last six characters. Only charges of this meter count. */
+  /** The serial number on the bill, or at least its last six characters. Only this meter's charges count. */
   readonly serial?: string | undefined
-  /** The outlet on the bill, such as `DE*ABC*E100*1`. Charges for which the meter signed another one do not count. */
+  /**
+   * The outlet on the bill, such as `DE*ABC*E100*1`. Charges that the meter signed for a different outlet are excluded.
+   */
   readonly outlet?: string | undefined
-  /** The card or contract on the bill. Charges for which the meter signed another one do not count. */
+  /** The card or contract on the bill. Charges that the meter signed for a different one are excluded. */
   readonly user?: string | undefined
   /**
-   * The bill is for one charging session: with `true` the only one that ends in the period, and otherwise that of this
-   * time, or with this begin and end. The records before and after it do not matter then.
+   * Limits the bill to one charging session, so that earlier and later records do not matter. Pass `true` for the only
+   * session that ends in the period, or identify the session by a time or by its start and end.
    */
   readonly session?: true | TimeMs | { readonly fromMs: TimeMs; readonly toMs: TimeMs } | undefined
 }

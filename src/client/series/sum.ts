@@ -11,24 +11,24 @@ import { readSeries, type SeriesOptions, type SeriesVerdict } from './verdict.js
 /** The verdict on several series that belong to one bill, such as those of a meter and its successor. */
 export interface SeriesSum extends Period {
   readonly valid: boolean
-  /** Each series is complete, and each meter has series for all the time in which it was in place. */
+  /** Whether every series is complete, and each meter's series cover the whole time it was installed. */
   readonly complete: boolean
   /** The verdict on each series, for its part of the period. */
   readonly series: readonly SeriesVerdict[]
-  /** Instruments that took over from one of the meters, or handed over to it, and whose series is missing. */
+  /** Predecessors or successors of these meters whose series are missing. */
   readonly missing: readonly string[]
-  /** Sum of the signed energies. `null` if one is undecided, or if they mix import and export. */
+  /** Sum of the signed energies. `null` if any is undecided, or if they mix import and export. */
   readonly kWh: string | null
-  /** `null` without the option `billed`. */
+  /** `null` unless the `billed` option was given. */
   readonly bill: BillVerdict | null
 }
 
 /**
- * Verifies several series without a network, and adds up their energies. By default, the period reaches from the earliest
- * begin to the latest end.
- * @throws EtalonError as `readSeries`, and `verify/bad-option` if two series of one instrument overlap
+ * Verifies several series offline and sums their energy. The period defaults to the earliest start through the latest
+ * end.
+ * @throws EtalonError `verify/bad-option` if two series of the same instrument overlap, and the errors of `readSeries`
  * @example
- * const { bill } = await sumSeries(light, nativeSuite, [oldMeter, newMeter], { billed: '28.8 kWh' })
+ * const { bill } = await sumSeries(light, nobleSuite, [oldMeter, newMeter], { billed: '28.8 kWh' })
  */
 export async function sumSeries(
   light: LightClient,

@@ -23,30 +23,33 @@ import { proveChain } from './proof.js'
 import { judgeShown, readShown, type SignatureCheck } from './records.js'
 import type { BillLine } from './sources.js'
 
-/** What to ask of a series. */
+/** Options for verifying a series. */
 export interface SeriesOptions extends BillLine {
-  /** The period of the bill, from `fromMs` until just before `toMs`. By default, that of the file. */
+  /** The billing period, from `fromMs` (inclusive) to `toMs` (exclusive). Defaults to the file's period. */
   readonly fromMs?: TimeMs | undefined
   readonly toMs?: TimeMs | undefined
   /** The amount on the bill, such as `30 kWh`. */
   readonly billed?: string | undefined
-  /** Returns the offset of the meter's time zone from UTC at an instant, ms. It places records whose zone is not signed. */
+  /** Returns the meter's UTC offset at a given instant, in ms. Used for records whose time zone is not signed. */
   readonly offsetAt?: ((timeMs: TimeMs) => number) | undefined
-  /** Text of a further state file of the instrument. The newest one counts. */
+  /** Contents of an additional state file for the instrument. The newer state is used. */
   readonly proof?: string | undefined
-  /** Checks the signatures in place of the suite, so that a web page can use WebCrypto and show its progress. */
+  /** Verifies the signatures instead of the suite, so that a web page can use WebCrypto and show progress. */
   readonly checkSignatures?: (checks: readonly SignatureCheck[]) => Promise<readonly CryptographicVerdict[]>
 }
 
-/** The verdict on a series whose proofs hold. */
+/** The verdict on a series whose proofs are valid. */
 export interface SeriesVerdict extends Period {
-  /** Every shown record has a good signature by a key that was entitled to make it. */
+  /** Whether every disclosed record has a good signature from a key that was entitled to make it. */
   readonly valid: boolean
-  /** It is valid, and no record of the period, or of the session, is missing, hidden or contradicted. */
+  /** Whether the series is valid, and no record in the period or session is missing, hidden or contradicted. */
   readonly complete: boolean
-  /** Whether the verdict is on one session, and not on the whole period. */
+  /** Whether the verdict covers one session rather than the whole period. */
   readonly ofSession: boolean
-  /** Id of the network whose genesis the proofs hold for. Anyone can found a network, so compare it with a trusted one. */
+  /**
+   * Id of the network that the proofs were verified against. Anyone can create a network, so compare it with an id you
+   * trust.
+   */
   readonly network: string
   readonly instrument: string
   readonly serial: string | null
@@ -60,31 +63,32 @@ export interface SeriesVerdict extends Period {
     /** Time of the last closing. */
     readonly closedMs: TimeMs
   }
-  /** The part of the period between the exchanges of the instrument. The energy is that of this part. */
+  /** The part of the period in which the instrument was installed. The energy covers only this part. */
   readonly inPlace: { readonly fromMs: TimeMs; readonly toMs: TimeMs }
   /** The instrument that replaced this one at the end of `inPlace`. */
   readonly successor: string | null
-  /** Height at which the state of the instrument was read. */
+  /** Height at which the instrument's state was read. */
   readonly knownAtHeight: Height
-  /** Number of the records that the file shows. */
+  /** Number of records that the file discloses. */
   readonly records: number
   readonly segments: readonly SeriesSegment[]
   readonly findings: readonly SeriesFinding[]
-  /** The energy of the billed register. `null`: the series has no such register, or several that could be meant. */
+  /** The billed register's energy. `null` if the series has no such register, or if several could be meant. */
   readonly energy: SeriesEnergy | null
   /** The energy of every register. */
   readonly registers: readonly Pick<SeriesEnergy, 'register' | 'kWh'>[]
-  /** `null` without the option `billed`. */
+  /** `null` unless the `billed` option was given. */
   readonly bill: BillVerdict | null
 }
 
 /**
- * Verifies a series without a network: whether it is complete, and what energy its records add up to. It does not prove
- * that the meter measured correctly, and does not exclude one consistent forgery by a holder of its key.
+ * Verifies a series offline, and reports whether it is complete and how much energy its records add up to. This does
+ * not prove that the meter measured correctly, and cannot rule out a single consistent forgery by someone who holds its
+ * key.
  * @throws EtalonError `proof/not-a-proof`, `proof/not-proven`, `proof/other-network`, `proof/too-large`, `release/newer`,
  * `verify/bad-option`
  * @example
- * const { complete, energy, bill } = await readSeries(light, nativeSuite, text, { billed: '30 kWh' })
+ * const { complete, energy, bill } = await readSeries(light, nobleSuite, text, { billed: '30 kWh' })
  */
 export async function readSeries(
   light: LightClient,

@@ -6,11 +6,11 @@ import type { IntervalOptions } from './options.js'
 export const isSeries = (text: string): boolean => /^\s*\{/.test(text) && /"format"\s*:\s*"etalon-series-/.test(text)
 
 /**
- * Reads interval data as `etalon measure read` does. What the file leaves open or contradicts is an error, whose remedy
- * names the option that settles it.
- * @param text a table as a utility exports it, or a series of signed readings
- * @param genesis genesis of the network, against which a series is verified
- * @throws EtalonError `cli/bad-table`, `cli/usage`, and for a series the codes of `proof/`
+ * Reads interval data, as `etalon measure read` does. Throws if the file is ambiguous or contradicts itself. The
+ * error's remedy names the option that resolves it.
+ * @param text a table exported by a utility, or a series of signed readings
+ * @param genesis the network's genesis, used to verify a series
+ * @throws EtalonError `cli/bad-table`, `cli/usage`, or a `proof/` code for a series
  * @example
  * const text = await tableTextOf(await readFile('march.xlsx'))
  * const { energy, notes } = await readIntervals(text, { zone: 'Europe/Vienna' })

@@ -21,25 +21,25 @@ import { coversWholeDays, edgeOf, inOrder, intervalMinutesOf, MINUTE_MS, stepOf,
 import { isPower, splitUnit, type Unit } from './units.js'
 import { type Direction, isRegisterText, LABELS, says } from './words.js'
 
-/** Interval data, and how they were understood. */
+/** Interval data, with details of how the file was interpreted. */
 export interface Intervals {
-  /** The raw data of the algorithm `energy-1`: consecutive intervals without gaps. */
+  /** Raw data for the `energy-1` algorithm: consecutive intervals without gaps. */
   readonly energy: {
     readonly startMs: number
     readonly intervalMinutes: 15 | 30 | 60
     readonly energyWattHour: number[]
   }
-  /** Title of the column with the values, or the register of a series. */
+  /** Header of the value column, or the register if the input is a series. */
   readonly column: string
   readonly unit: Unit
-  /** `null`: neither the file nor an option states it. */
+  /** `null` if neither the file nor an option specifies it. */
   readonly direction: Direction | null
   readonly timeColumns: readonly string[]
-  /** What a time marks: an edge of its interval, or a reading of the register. */
+  /** What each timestamp marks: the start or end of its interval, or a register reading. */
   readonly times: 'start' | 'end' | 'reading'
   readonly marked: readonly MarkedValues[]
   readonly dropped: readonly DroppedLines[]
-  /** Assumptions and doubts. Show them with the result. */
+  /** Assumptions and warnings. Show them with the result. */
   readonly notes: readonly string[]
 }
 

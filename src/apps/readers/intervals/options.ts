@@ -8,35 +8,35 @@ import { type Edge, STEP_MINUTES } from './timeline.js'
 import { UNITS, type Unit, unitNamed } from './units.js'
 import type { Direction } from './words.js'
 
-/** What settles the points that a file leaves open. These are the options of `etalon measure read`, as they are typed. */
+/** Options that resolve ambiguities in a file. They take the same values as the options of `etalon measure read`. */
 export interface IntervalOptions {
-  /** Time zone of times without an offset, such as `Europe/Berlin` or `+01:00`. */
+  /** Time zone for timestamps without an offset, such as `Europe/Berlin` or `+01:00`. */
   readonly zone?: string | undefined
   /** `dmy` or `mdy`: whether 03/04/2026 has the day or the month first. */
   readonly dates?: string | undefined
-  /** `point` or `comma`: the decimal mark. */
+  /** The decimal separator: `point` or `comma`. */
   readonly decimal?: string | undefined
-  /** Title or number of the column with the energy. `2+3` adds up two. For a series, the OBIS code of a register. */
+  /** Header or number of the energy column. `2+3` sums two columns. For a series, the OBIS code of a register. */
   readonly column?: string | undefined
-  /** Title or number of the column with the time. */
+  /** Header or number of the time column. */
   readonly timeColumn?: string | undefined
-  /** `COLUMN=TEXT`: only these rows are read, such as those of one meter. */
+  /** Row filter of the form `COLUMN=TEXT`, for example to select one meter. */
   readonly where?: string | undefined
   /** `import` for consumption, or `export` for feed-in. */
   readonly direction?: string | undefined
   /** `Wh`, `kWh` or `MWh`, or `W`, `kW` or `MW` for mean power. */
   readonly unit?: string | undefined
-  /** Number by which the values are multiplied, such as the ratio of a transformer. */
+  /** Multiplier for the values, such as a transformer ratio. */
   readonly factor?: string | undefined
-  /** `start` or `end`: what a time marks of its interval. */
+  /** Whether a timestamp marks the `start` or the `end` of its interval. */
   readonly times?: string | undefined
-  /** `intervals`, or `register` for readings that add up. */
+  /** `intervals`, or `register` for cumulative readings. */
   readonly values?: string | undefined
   /** Minutes from one row to the next. */
   readonly minutes?: string | undefined
-  /** Start of the period by the clock of the table, such as `2026-03-01` or `2026-03-01T06:00`. */
+  /** Start of the period in the table's own time, such as `2026-03-01` or `2026-03-01T06:00`. */
   readonly from?: string | undefined
-  /** End of the period, which is not part of it. */
+  /** End of the period (exclusive). */
   readonly until?: string | undefined
   /** Whether to round to whole Wh. The total is then off by at most half a Wh. */
   readonly round?: boolean | undefined

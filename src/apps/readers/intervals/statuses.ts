@@ -5,12 +5,12 @@ import type { Row } from '../table/records.js'
 import { titleList } from '../table/table.js'
 import { LABELS, NO, type Status, says, statusIn, YES } from './words.js'
 
-/** Values that the file does not mark as measured. They are counted as they are written. */
+/** Values that the file flags as something other than measured. They still count at face value. */
 export interface MarkedValues {
-  /** `unknown`: the reader does not know what the mark means. */
+  /** `unknown` if the reader does not recognize the flag. */
   readonly status: 'substitute' | 'missing' | 'unknown'
   readonly count: number
-  /** The first lines that have the mark. */
+  /** The first few lines with this flag. */
   readonly lines: readonly number[]
 }
 

@@ -5,39 +5,39 @@ import { type ListedMeter, METER_FIELDS, meterOf } from './meter.js'
 export type { KeyCurve } from '../../../metrology/formats/frozen/public-key.js'
 export type { ListedMeter }
 
-/** What a list of meters may leave open. The names are those of the options of `etalon meter import`. */
+/** Options for reading a meter list, named after those of `etalon meter import`. */
 export interface MeterListOptions {
-  /** Type of the meters whose row has none. */
+  /** Meter type for rows that do not specify one. */
   readonly type?: string
-  /** Curve of public keys that are only a point, such as `p256`. */
+  /** Curve for public keys given as a bare point, such as `p256`. */
   readonly curve?: string
-  /** Time zone of times without an offset, such as `Europe/Berlin`. */
+  /** Time zone for timestamps without an offset, such as `Europe/Berlin`. */
   readonly zone?: string
-  /** Columns with titles of their own, such as `serial=S/N`. */
+  /** Maps fields to custom column headers, such as `serial=S/N`. */
   readonly column?: readonly string[]
-  /** Fields whose values are right although they look like converted numbers or dates, such as `serial`. */
+  /** Fields to accept as written even if they look like auto-converted numbers or dates, such as `serial`. */
   readonly verbatim?: readonly string[]
-  /** Sheet of a workbook or file of a ZIP, if there are several. */
+  /** The workbook sheet or ZIP entry to read, if there are several. */
   readonly part?: string
-  /** Receives each line that is no row, such as a title or a comment. */
+  /** Called for each line that is not a data row, such as a heading or a comment. */
   readonly onDropped?: (line: number, reason: string) => void
 }
 
-/** A row of a list. It has either a meter or a problem. */
+/** A row of a meter list. It has either a `meter` or a `problem`. */
 export interface MeterListRow {
-  /** Line of the file on which the row begins, from 1. */
+  /** The line on which the row starts (1-based). */
   readonly line: number
   /** The meter that the row describes. */
   readonly meter?: ListedMeter
-  /** The cell `record`: a signed record that proves the possession of the key. */
+  /** The `record` cell: a signed record that proves possession of the key. */
   readonly record?: string
-  /** Why the row cannot be read, and what to do. */
+  /** Why the row cannot be read, and how to fix it. */
   readonly problem?: string
 }
 
 /**
- * Yields the rows of a list of meters, as `etalon meter import` reads them. Each row is read by itself, so this finds
- * neither duplicates nor what a network would refuse.
+ * Yields the rows of a meter list, as `etalon meter import` reads them. Rows are parsed independently, so this does not
+ * detect duplicates or entries that a network would refuse.
  * @throws EtalonError `cli/unreadable`, `cli/bad-table`, or `cli/usage` for a bad option or a missing column
  * @example
  * for await (const row of readMeterList('meters.csv', { type: 'gas meter' })) console.log(row.meter ?? row.problem)

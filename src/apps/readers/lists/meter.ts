@@ -2,13 +2,13 @@ import type { CurveKey, KeyCurve } from '../../../metrology/formats/frozen/publi
 import { BadRow, type Cells } from './cells.js'
 import type { Fields } from './list-file.js'
 
-/** A meter in a list. The names are those of the arguments of `pki/propose`, and an empty cell gives no member. */
+/** A meter in a list. Fields are named after the arguments of `pki/propose`, and empty cells are omitted. */
 export interface ListedMeter {
   /** Id of the instrument. */
   readonly instrument: string
   /** Type of the instrument. */
   readonly type: string
-  /** Public key in hexadecimal, whatever form it has in the list. */
+  /** Public key in hexadecimal, regardless of its format in the list. */
   readonly publicKey: string
   /** Curve of the key. */
   readonly curve: KeyCurve
@@ -18,13 +18,13 @@ export interface ListedMeter {
   readonly approval?: string
   /** Serial number. */
   readonly serial?: string
-  /** Numbers of the seals. */
+  /** Seal numbers. */
   readonly seals?: readonly string[]
   /** What the key may sign. */
   readonly usages?: readonly string[]
-  /** End of the validity of the key, in ms since 1970. */
+  /** When the key expires, in ms since the Unix epoch. */
   readonly validUntilMs?: number
-  /** Signature that proves the possession of the key. */
+  /** Signature that proves possession of the key. */
   readonly possession?: string
 }
 

@@ -5,7 +5,7 @@ import type { Dropped } from './table.js'
 /** Lines that are listed for each reason to drop them. */
 export const LISTED_LINES_MAX = 10
 
-/** Lines that were not read for one reason. `lines` has the first ten. */
+/** Lines that were skipped for the same reason. `lines` lists the first ten. */
 export interface DroppedLines {
   readonly reason: string
   readonly count: number

@@ -47,9 +47,9 @@ export const quoted = (cell: string): string => JSON.stringify(cell.length > 60 
 
 const SPLIT = 'Split the file, or export fewer columns.'
 
-/** Chooses a table in a file that has several. */
+/** Selects a table in a file that contains several. */
 export type PartOptions = {
-  /** Name of a sheet of a workbook, or of a file in a ZIP. It is needed if there are several. */
+  /** Name of the workbook sheet or ZIP entry. Required if there are several. */
   readonly part?: string | undefined
 }
 
@@ -60,8 +60,8 @@ export async function readTableText(path: string | 0, { part }: PartOptions = {}
 }
 
 /**
- * Returns the delimited text of a table, which may be a sheet of a workbook (xlsx) or in a ZIP archive. The lines of a
- * sheet have the numbers of its rows.
+ * Returns a table as delimited text. The table may be a sheet in an xlsx workbook or a file in a ZIP archive. For a
+ * sheet, line numbers match row numbers.
  * @throws EtalonError `cli/bad-table`
  */
 export async function tableTextOf(bytes: Uint8Array, { part }: PartOptions = {}): Promise<string> {

@@ -39,7 +39,7 @@ const UNITS = {
   L: /^(?:l|lt|ltr|lit(?:er|re|ro)s?)$/,
 } as const
 
-/** Unit of the levels in a log. Per cent and ppm are shares of the tank. */
+/** Unit of the levels in a log. Percent and ppm are relative to the tank's capacity. */
 export type LevelUnit = '%' | 'ppm' | 'L' | 'US gal' | 'imp gal'
 
 /** Returns whether levels are volumes, and not shares of the tank. */

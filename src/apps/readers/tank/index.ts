@@ -9,43 +9,45 @@ import { type MeasuredRefuel, measureLevels } from './measure.js'
 
 export type { LevelUnit, TankLogOptions }
 
-/** A refuel in a log of tank levels. */
+/** A refuel found in a tank level log. */
 export interface TankRefuel {
-  /** Time of the first sample after the refuel in ISO 8601, if it is a date with one meaning. */
+  /** Time of the first sample after the refuel, in ISO 8601. `null` unless it is an unambiguous date. */
   readonly time: string | null
-  /** That time as it is written. */
+  /** The same time, as written in the log. */
   readonly timeText: string | null
-  /** Value for `--rows` of `etalon fuel commit`. */
+  /** The value to pass to `etalon fuel commit --rows`. */
   readonly rows: string | null
-  /** Number of samples on the shorter side. */
+  /** Number of samples before or after the refuel, whichever is smaller. */
   readonly samples: number
-  /** Rise in ppm of the tank. Levels that are volumes need the capacity for it. */
+  /** Rise in level, in ppm of the tank's capacity. If the levels are volumes, this requires the capacity. */
   readonly risePpm: number | null
-  /** Volume. Levels that are shares of the tank need the capacity for it. */
+  /** Refuelled volume. If the levels are fractions of the tank, this requires the capacity. */
   readonly volumeMicrolitre: number | null
-  /** Set if the level falls, the odometer runs or the speed shows driving among the samples. Such a reading is not `stationary`. */
+  /**
+   * Set if the samples show a falling level, a running odometer or driving speed. Such a reading is not `stationary`.
+   */
   readonly moving?: true
 }
 
-/** What a log of tank levels contains. */
+/** The contents of a tank level log. */
 export interface TankLog {
-  /** Title of the column with the level, or `null` for JSON. */
+  /** Header of the level column, or `null` for JSON. */
   readonly column: string | null
   /** Unit of the levels in the file. */
   readonly unit: LevelUnit
   /** Number of levels that were read. */
   readonly samples: number
-  /** The refuels whose volume is known, the oldest first. */
+  /** Refuels with a known volume, oldest first. */
   readonly refuels: readonly TankRefuel[]
-  /** Lines without a level, and rises whose volume is not known. */
+  /** Lines without a level, and rises of unknown volume. */
   readonly dropped: readonly DroppedLines[]
   /** Assumptions and corrections. Show them to the user. */
   readonly notes: readonly string[]
 }
 
 /**
- * Returns the refuels in a log of tank levels, as `etalon fuel read --json` prints them.
- * @param text a table (CSV), or JSON with the lists `before` and `after`
+ * Returns the refuels in a tank level log, as `etalon fuel read --json` prints them.
+ * @param text a CSV table, or JSON with `before` and `after` arrays
  * @param tankMicrolitre capacity of the tank, from 1 to 2,000 litres
  * @throws EtalonError `cli/bad-table` or `cli/bad-arguments` for a damaged or ambiguous log, `cli/usage` for a bad option
  * @example

@@ -27,15 +27,15 @@ export const LEVEL_PPM_MIN = 1_000
  */
 export const TANK_LITRES_MAX = 2_000
 
-/** What a log of tank levels may leave open. The names are those of the options of `etalon fuel read`. */
+/** Options for reading a tank level log, named after those of `etalon fuel read`. */
 export interface TankLogOptions {
-  /** Whether levels are in per cent, as the OBD parameter 2F states them. */
+  /** Whether levels are percentages, as reported by OBD parameter 2F. */
   readonly percent?: true | undefined
-  /** Title or number of the column with the level. */
+  /** Header or number of the level column. */
   readonly column?: string | undefined
-  /** `us` or `imperial`. */
+  /** Which gallon the log uses: `us` or `imperial`. */
   readonly gallon?: string | undefined
-  /** Title or number of the column with the distance. */
+  /** Header or number of the distance column. */
   readonly distance?: string | undefined
   /** `dmy` or `mdy`: whether 03/04/2026 has the day or the month first. */
   readonly dates?: string | undefined

@@ -11,12 +11,12 @@ import type { SheetOptions } from './sheet.js'
  */
 const WRAPPER_DEPTH_MAX = 3
 
-/** A ZIP archive, workbook or PDF document from which one part was read. A verdict says nothing about the rest of it. */
+/** A ZIP archive, workbook or PDF document from which one part was read. The verdict covers only that part. */
 export interface Wrapper {
   readonly format: 'zip' | 'xlsx' | 'pdf'
   /** Name of the file or sheet that was read. */
   readonly part: string
-  /** What else it has, in words: other parts, and the pages and the signature of a PDF document. */
+  /** Describes the remaining contents: other parts, and a PDF document's pages and signature. */
   readonly notChecked: readonly string[]
 }
 

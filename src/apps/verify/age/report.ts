@@ -1,21 +1,25 @@
-/** What time stamps prove about the age of a file of evidence. */
+/** What time stamps prove about the age of an evidence file. */
 export interface Age {
   /**
-   * Every block on which the file rests existed by this time, with a certificate. That need not be the one in the file, so
-   * the time does not cover the signers and recoveries that the file names. ISO 8601; `null` if it is unknown.
+   * Every block that the file depends on existed and was certified by this time (ISO 8601), or `null` if unknown. The
+   * stamped certificate may differ from the one in the file, so the time does not cover the signers and recoveries that
+   * the file lists.
    */
   readonly existedBy: string | null
   readonly timestamps: {
-    /** The blocks, each with its earliest time stamp that counts. */
+    /** The blocks, each with its earliest accepted time stamp. */
     readonly blocks: readonly {
       readonly height: number
       readonly hash: string
       readonly existedBy: string | null
       readonly authority: string | null
     }[]
-    /** Whether revocation lists clear the certificates of the authorities. A retirement after a stamp does not count. */
+    /**
+     * Whether revocation lists show that the authorities' certificates are unrevoked. Retirement after a stamp is
+     * ignored.
+     */
     readonly revocation: 'not-revoked' | 'unknown'
-    /** What was not checked, and the stamps that do not count. */
+    /** Checks that were skipped, and stamps that were not accepted. */
     readonly notes: readonly string[]
   }
 }

@@ -13,18 +13,21 @@ import { billOf, energiesIn, type RecordsBill } from './records-bill.js'
 
 /** Compares charge detail records of OCPI and OICP with their signed values. Each is a line of a bill. */
 
-/** How a charge detail record relates to its own signed values. */
+/** The result of comparing a charge detail record with its own signed values. */
 export interface ChargeDetailVerdict {
   readonly id: string | null
-  /** `differs` if the energy or a time does, `undecided` with a `problem`, and otherwise the verdict on the energy. */
+  /**
+   * `differs` if the energy or a time differs, `undecided` if there is a `problem`, and otherwise the verdict on the
+   * energy.
+   */
   readonly verdict: BillVerdict['verdict']
   readonly energy: RecordsBill
   readonly times: readonly StatedTime[]
-  /** Whether the signatures show that the compared values are the begin and the end of the same transactions. */
+  /** Whether the signatures prove that the compared values are the start and end of the same transactions. */
   readonly wholeTransactions: boolean
-  /** Why its times leave it undecided, although its energy matches. */
+  /** Why the times leave the verdict undecided even though the energy matches. */
   readonly problem?: string
-  /** Set in a credit record and in the record that it cancels, if the file has both. Neither bills anything then. */
+  /** Set on a credit record and on the record it cancels, if the file contains both. Neither then bills anything. */
   readonly cancelled?: true
 }
 

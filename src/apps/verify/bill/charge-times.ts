@@ -10,14 +10,17 @@ import type { Checked } from '../signatures.js'
 
 /** Compares the times in a charge detail record with the signed ones. */
 
-/** A time that a charge detail record states, and the signed one. Times are in ISO 8601, and durations in hours. */
+/** A time from a charge detail record, next to the signed time. Times are in ISO 8601, and durations in hours. */
 export interface StatedTime {
   readonly member: 'start_date_time' | 'end_date_time' | 'total_time' | 'ChargingStart' | 'ChargingEnd'
   readonly stated: string
-  /** `null`: the records sign no such time, or not its zone, or the clock of the meter was not set. */
+  /** `null` if this time or its zone is not signed, or if the meter's clock was not set. */
   readonly signed: string | null
   readonly verdict: BillVerdict['verdict']
-  /** Set if it matches because the signed time lies between it and the start or end of OICP's session. */
+  /**
+   * Set if the times match only because the signed time lies between the stated time and the OICP session's start or
+   * end.
+   */
   readonly withinSession?: true
 }
 

@@ -15,11 +15,11 @@ import { ENGLISH } from './wording.js'
 
 /** Compares a billed amount with the signed records in a file, by the rules of a series. */
 
-/** How a billed amount relates to the transactions in a file of signed records. */
+/** The result of comparing a billed amount with the transactions in a file of signed records. */
 export interface RecordsBill extends BillVerdict {
-  /** `null`: the records do not decide it. */
+  /** `null` if the records do not determine it. */
   readonly signedKWh: string | null
-  /** Why they do not, or what would decide the bill, as a sentence. */
+  /** A sentence that explains why they do not, or what is needed to decide the bill. */
   readonly problem: string | null
   /** OBIS codes of the compared registers. */
   readonly registers: readonly string[]

@@ -6,7 +6,7 @@ import { attributeOf, children, only, select, textOf } from './xml.js'
 /** The fields of a digital calibration certificate that the registry needs (PTB, DCC schema 2.1 to 3.4). */
 export interface Certificate {
   readonly identifier: string
-  /** SHA-256 of the file, hexadecimal. */
+  /** SHA-256 of the file, in hexadecimal. */
   readonly hash: string
   readonly schemaVersion: string
   readonly laboratory: string
@@ -17,7 +17,7 @@ export interface Certificate {
   readonly performed: { readonly begin: string; readonly end: string }
   /** Identifier of the certificate that this one amends or replaces, if it names one (schema 3). */
   readonly replaces: string | undefined
-  /** Units outside the D-SI, without duplicates. */
+  /** Distinct units that are not part of the D-SI. */
   readonly foreignUnits: readonly string[]
 }
 

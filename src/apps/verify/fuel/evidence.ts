@@ -10,7 +10,7 @@ import type { TimeMs } from '../../../protocol/types/index.js'
 
 export type StationWithResults = JudgedStation & { readonly results: readonly SurveyResult[] }
 
-/** The verdict in a proof of the state of the contract fuel, at the time of its block. */
+/** The verdict contained in a state proof of the `fuel` contract, as of the time of its block. */
 export type FuelEvidence = { readonly timeMs: TimeMs } & (
   | {
       readonly kind: 'station'
@@ -21,7 +21,7 @@ export type FuelEvidence = { readonly timeMs: TimeMs } & (
   | {
       readonly kind: 'dispensers'
       readonly region: string
-      /** The dispenser that was asked for, or `null` if the file does not mark one. */
+      /** The requested dispenser, or `null` if the file does not specify one. */
       readonly dispenser: string | null
       readonly findings: readonly DispenserFinding[]
     }

@@ -1,12 +1,12 @@
 import type { X509Certificate } from 'node:crypto'
 
-/** What was checked about the signature of a certificate. Each statement stands alone; none implies another. */
+/** The results of checking a certificate's signature. Each result is independent, and none implies another. */
 export type SignatureReport =
   | { readonly state: 'none' }
   | ValidSignature
   | { readonly state: 'invalid' | 'unsupported'; readonly why: string }
 
-/** The signature matches, and covers the whole certificate. Whether the signer can be trusted is a question of its own. */
+/** A valid signature over the whole certificate. Whether the signer is trusted is a separate question. */
 export interface ValidSignature {
   readonly state: 'valid'
   readonly signer: string
@@ -14,16 +14,16 @@ export interface ValidSignature {
   readonly validTo: string
   readonly algorithm: string
   /**
-   * Whether the signature covers the certificate of the signer, or its digest. If not, it proves only the key: `signer` and
-   * `trust` are those of a certificate that anyone can have put in place of another one for the same key.
+   * Whether the signature covers the signer's certificate or its digest. If not, it proves only the key: `signer` and
+   * `trust` describe a certificate that anyone could have swapped for another with the same key.
    */
   readonly certificateSigned: boolean
-  /** Time that the signer stated and signed. `null`: none. */
+  /** The signed time claimed by the signer, or `null` if there is none. */
   readonly signingTime: string | null
   readonly trust: TrustReport
 }
 
-/** Whether a chain leads from the signer to a trust anchor, and whether it is revoked. */
+/** Whether the signer's certificate chains to a trust anchor, and whether the chain is revoked. */
 export interface TrustReport {
   readonly state: 'trusted' | 'not-trusted' | 'not-checked'
   readonly why: string
@@ -31,9 +31,9 @@ export interface TrustReport {
   readonly anchor?: string
   /** Time at which the certificates had to be valid. */
   readonly at?: string
-  /** `not-checked`: it is unknown whether the chain is revoked. */
+  /** `not-checked` if the chain's revocation status is unknown. */
   readonly revocation: 'not-revoked' | 'revoked' | 'not-checked'
-  /** Reason for `revocation`, in words. */
+  /** Human-readable reason for `revocation`. */
   readonly revocationWhy: string
 }
 
