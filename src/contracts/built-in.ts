@@ -28,8 +28,8 @@ import { pki22 } from './pki/v2-2/contract.js'
 import { privacy } from './privacy/contract.js'
 
 /**
- * The contracts that every node has, with all their versions, oldest first. The first seven entries are those of release
- * 0.1.0. Networks that it founded have hashed them in this order, so later versions and contracts go at the end.
+ * The built-in contracts with all their versions, oldest first. The first seven entries are from release 0.1.0.
+ * Networks founded with that release hashed them in this order, so later versions and contracts are appended.
  */
 export const BUILT_IN_CONTRACTS: readonly Contract[] = [
   fuel,
@@ -108,7 +108,7 @@ function initialVersions(contracts: readonly Contract[], genesis: Genesis): Gene
 }
 
 /**
- * Returns the field `contracts` of a new genesis: the newest version of each contract, in the order of the names.
+ * Returns the `contracts` field for a new genesis: the newest version of each contract, sorted by name.
  * @example
  * const genesis = { ...founders, contracts: foundingVersions([...BUILT_IN_CONTRACTS, weights]) }
  */
@@ -122,8 +122,8 @@ export const foundingVersions = (
   )
 
 /**
- * Returns the hash that organizations name when they vote for a version of a contract. It is a constant for the built-in
- * versions of release 0.1.0. For all others it covers the version and the declaration.
+ * Returns the hash that organizations vote on to approve a contract version. For the built-in versions of release
+ * 0.1.0, it is a constant. For all others, it covers the version and the declaration.
  * @example
  * const change = { kind: 'contract', contract: 'weights', version: '1.1.0', code: codeHashOf(weights, nobleSuite), from: 120_000 }
  */

@@ -59,7 +59,7 @@ export const isShipped = evaluation.isShipped
 /** @deprecated A `ViewRecord` has the same facts. @internal */
 export const scheduledView = records.scheduledView
 
-/** A contract that may have `parameters` for `settings`, and a text for each refusal. */
+/** A contract in the older format, which may use `parameters` instead of `settings`, and a string for each refusal. */
 interface ContractWithParameters extends Omit<Contract, 'refusals'> {
   readonly refusals: Readonly<Record<string, string | Refusals[string]>>
   readonly parameters?: Contract['settings']
@@ -78,8 +78,8 @@ function inCurrentForm(contract: ContractWithParameters): Contract {
 }
 
 /**
- * Creates the runtime that executes a set of contracts. Nodes create one themselves, and so does `TestNetwork`.
- * @throws AssertionFailed if the definition of a contract breaks a rule of `Contract`
+ * Creates a runtime that executes a set of contracts. Nodes and `TestNetwork` create their own.
+ * @throws AssertionFailed if a contract definition violates a rule of `Contract`
  * @example
  * const runtime = createRuntime({ contracts: [...BUILT_IN_CONTRACTS, weights], suite, genesis })
  * const { receipts, changes } = runtime.execute({ height: 1, timeMs }, [transaction], state)

@@ -1,6 +1,6 @@
 /**
- * Everything that the author of a contract needs, and the types of the built-in contracts. `examples/own-contract` is a
- * complete contract.
+ * The API for writing contracts, and the types of the built-in contracts. See `examples/own-contract` for a complete
+ * example.
  * @module
  */
 export type { CryptoSuite } from '../base/crypto/suite.js'

@@ -36,24 +36,33 @@ import { assertNotAsync } from './engine/promises.js'
 import type { QueryReader } from './engine/query-context.js'
 import { SandboxFault } from './sandbox/faults.js'
 
-/** Options of {@link TestNetwork}. */
+/** Options for {@link TestNetwork}. */
 export interface TestNetworkOptions extends DebugOptions {
-  /** By default those of `etalon up`: `nmi`, `notified`, `maker` and `utility`. Each one has a replica, and so a vote. */
+  /**
+   * The network's organizations, each with a replica and therefore a vote. Defaults to those of `etalon up`: `nmi`,
+   * `notified`, `maker` and `utility`.
+   */
   readonly organizations?: readonly { readonly id: string; readonly roles: readonly Role[] }[]
-  /** Time at the start. By default the beginning of 2026 in UTC. */
+  /** The initial time. Defaults to the start of 2026 (UTC). */
   readonly timeMs?: TimeMs
-  /** Versions with which contracts start, by name. By default the newest ones. With `null`, votes must add a contract that has `byVotes`. */
+  /**
+   * The initial version of each contract, keyed by name. Defaults to the newest. With `null`, a contract that has
+   * `byVotes` must be added by vote.
+   */
   readonly versions?: Readonly<Record<string, string | null>>
   /**
-   * Runs each call several times, and makes it a `runtime/contract-fault` if its outcome depends on a clock, on random
-   * numbers or on state outside the ledger. Default: `true`.
+   * Runs each call several times, and fails it with `runtime/contract-fault` if its outcome depends on a clock, random
+   * numbers or state outside the ledger. Default: `true`.
    */
   readonly checkContracts?: boolean
-  /** Receives the likely mistakes of a contract. By default they go to the console. */
+  /** Called for likely mistakes in a contract. By default, they are logged to the console. */
   readonly onWarning?: (warning: Warning) => void
 }
 
-/** The id of an organization, whose admin signs; its member of a kind, who signs; or a client that its replica vouches for. */
+/**
+ * Who makes a test call: an organization id (its admin signs), an organization's member of a given kind (who signs), or
+ * a client that the organization's replica vouches for.
+ */
 export type TestCaller =
   | string
   | { readonly organization: string; readonly kind: Member['kind'] }
@@ -66,9 +75,12 @@ export interface TestReceipt extends Pick<Receipt, 'transaction' | 'status' | 'c
   /** `null` if the call was refused. */
   readonly result: Json
   readonly events: readonly { readonly name: string; readonly data: Json }[]
-  /** The reason for a `runtime/contract-fault`. Its `cause` is what the handler threw, and for deployed code its `stack` is that of the code. */
+  /**
+   * The reason for a `runtime/contract-fault`. Its `cause` is what the handler threw. For deployed code, its `stack` is
+   * the sandboxed code's stack trace.
+   */
   readonly fault?: Error
-  /** The fuel that code in the sandbox has used. Each unit of the cost of a method buys 10,000. */
+  /** The fuel used by sandboxed code. Each unit of a method's cost buys 10,000. */
   readonly fuel?: number
 }
 
@@ -77,8 +89,8 @@ const KINDS: readonly Member['kind'][] = ['admin', 'operator', 'client']
 const { sha256 } = nobleSuite
 
 /**
- * Executes contracts with the runtime of a replica, in memory, for tests. Each call gets a block of its own. The same calls
- * always give the same receipts. Nothing is signed, and there is no consensus.
+ * An in-memory network for testing contracts, which uses the same runtime as a replica. Each call gets its own block,
+ * and the same calls always produce the same receipts. There are no signatures and no consensus.
  * @example
  * const network = new TestNetwork([weights])
  * const { status, result, events } = network.submit('maker', 'weights', 'register', { id: 'kg-7' })
@@ -97,9 +109,9 @@ export class TestNetwork {
   #fuel: number | undefined
 
   /**
-   * @param contracts those besides the built-in ones, as a module exports them. A text is a file of `etalon code build`,
-   *   which is deployed
-   * @throws AssertionFailed if the definition of a contract breaks a rule of `Contract`
+   * @param contracts custom contracts to run in addition to the built-in ones, as exported by a module. A string is
+   *   treated as the contents of a file from `etalon code build`, and is deployed.
+   * @throws AssertionFailed if a contract definition violates a rule of `Contract`
    */
   constructor(contracts: readonly (Contract | string)[], options: TestNetworkOptions = {}) {
     const modules = contracts.filter((contract) => typeof contract !== 'string')
@@ -131,9 +143,9 @@ export class TestNetwork {
   }
 
   /**
-   * Uploads a file of `etalon code build`, and lets the organizations vote for it. It then runs in the sandbox, as on a
-   * replica. A file with a higher version replaces the one before.
-   * @throws EtalonError `code/invalid`, or with the code of a refusal by `governance`
+   * Uploads a file from `etalon code build`, and has the organizations approve it. It then runs in the sandbox, as it
+   * would on a replica. A file with a higher version replaces the previous one.
+   * @throws EtalonError `code/invalid`, or a `governance` refusal code
    */
   deploy(file: string): void {
     const declaration = readCodeFile(file)
@@ -177,15 +189,17 @@ export class TestNetwork {
     return this.#timeMs
   }
 
-  /** Lets time pass. As in a real network, queries see the new time only after the next call. */
+  /** Advances the clock. As in a real network, queries see the new time only after the next call. */
   advance(ms: number): void {
     assert(Number.isSafeInteger(ms) && ms >= 0, `expected a whole number of ms that is not negative, got ${ms}`)
     this.#timeMs += ms
   }
 
   /**
-   * Executes a call. As with `EtalonClient.submit`, a refusal by the contract is a receipt with the status `refused`.
-   * @throws EtalonError if a replica would reject the transaction, for example for its arguments or the roles of its caller
+   * Executes a call. As with `EtalonClient.submit`, a call that the contract refuses returns a receipt with status
+   * `refused`.
+   * @throws EtalonError if a replica would reject the transaction, for example because of its arguments or the caller's
+   *   roles
    */
   submit(caller: TestCaller, contract: string, method: string, args: unknown): TestReceipt {
     const block = { height: this.#height + 1, timeMs: this.#timeMs }
@@ -208,8 +222,8 @@ export class TestNetwork {
   }
 
   /**
-   * Returns the answer to a query. `T` is the type that the caller expects.
-   * @throws EtalonError with the code of the refusal. That of a `runtime/contract-fault` has the reason as its `cause`.
+   * Runs a query and returns its answer. `T` is the expected result type.
+   * @throws EtalonError with the refusal's code. For `runtime/contract-fault`, `cause` holds the reason.
    */
   async query<T = Json>(contract: string, query: string, args: unknown = {}): Promise<T> {
     const answer = await this.#runtime.query(contract, query, transmitted(args), this.#state, this.#height)

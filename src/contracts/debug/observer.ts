@@ -5,26 +5,26 @@ import type { Code } from '../sandbox/sandbox.js'
 import { debugRun, loadFuelOf, loadLogsOf, type Replay } from './debug-run.js'
 import { parseSourceMap, type SourceMap, stackText } from './stack-trace.js'
 
-/** What a code file did in one run in the sandbox. */
+/** A report on one sandboxed run of a code file. */
 export interface CodeRun {
-  /** The name of the contract or the algorithm. */
+  /** Name of the contract or algorithm. */
   readonly code: string
   readonly kind: 'load' | 'genesis' | 'method' | 'query' | 'algorithm'
-  /** The name of the method or the query. Empty for the other kinds. */
+  /** Name of the method or query. Empty for other kinds of run. */
   readonly name: string
-  /** The fuel that a replica would use. That of an algorithm includes its loading. */
+  /** The fuel that a replica would use. For an algorithm, this includes loading it. */
   readonly fuel: number
-  /** What it wrote to `console`. */
+  /** The code's `console` output. */
   readonly logs: readonly string[]
-  /** Set if it failed: the message, and then a line for each frame that is known. */
+  /** Set if the run failed: the error message, followed by one line per known stack frame. */
   readonly stack?: string
 }
 
 /** Options for debugging a code file in a test. */
 export interface DebugOptions {
-  /** The texts of the `.map` files of `etalon code build`. With them, a stack trace names the source files and lines. */
+  /** Contents of the `.map` files from `etalon code build`. They let stack traces show source files and lines. */
   readonly sourceMaps?: readonly string[]
-  /** Receives each run. By default, its logs go to the console. */
+  /** Called after each run. By default, the run's logs go to the console. */
   readonly onRun?: (run: CodeRun) => void
 }
 

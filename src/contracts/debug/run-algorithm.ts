@@ -10,9 +10,10 @@ import { loadFuelOf, type Replay } from './debug-run.js'
 import { type DebugOptions, Observer } from './observer.js'
 
 /**
- * Runs a file of `etalon code build` as a replica would, for tests. It needs no network. What the code logs goes to the
- * console, or to `onRun`.
- * @throws Error if the code throws, exceeds a limit or returns a malformed result. Its `stack` is that of the code.
+ * Runs a file from `etalon code build` as a replica would, for tests. No network is needed. The code's logs go to
+ * `onRun` if it is given, and otherwise to the console.
+ * @throws Error if the code throws, exceeds a limit or returns a malformed result. Its `stack` is the sandboxed code's
+ *   stack trace.
  * @example
  * const run = runAlgorithm(readFileSync('taximeter.js', 'utf8'), trip, tariff)
  */

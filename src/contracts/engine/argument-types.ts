@@ -3,12 +3,12 @@ import { Type } from './type.js'
 
 /** Argument types that several contracts use. */
 
-/** Id of an organization or name of a member, as in the genesis document. */
+/** An organization id or member name, in the same format as in the genesis document. */
 export const Name = Type.String({ minLength: 1, maxLength: LIMITS.nameLengthMax, pattern: '^[a-z0-9][a-z0-9._-]*$' })
 
-/** A whole number that is not negative. */
+/** A non-negative integer. */
 export const Count = Type.Integer({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER })
-/** UTC milliseconds since 1970. */
+/** Milliseconds since the Unix epoch (UTC). */
 export const Time = Type.Integer({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER })
 /** Height of a block. */
 export const HeightArgument = Type.Integer({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER })
@@ -26,5 +26,5 @@ export const PublicKey = {
  * @limit entries: Request the next page.
  */
 export const PAGE_MAX = 100
-/** Number of entries on one page of a list. */
+/** Page size for a list. */
 export const Limit = Type.Integer({ minimum: 1, maximum: PAGE_MAX })

@@ -22,8 +22,8 @@ export const STATE_VALUE_LENGTH_MAX = 65_536
 export const STATE_CHANGES_MAX = 256
 
 /**
- * The state could not be read, because of a failing disk for example. This concerns one replica only, so it must not
- * become a receipt, on which all replicas agree. It leaves `execute` and must stop the node.
+ * Thrown when the state cannot be read, for example because of a failing disk. The failure is local to one replica, so
+ * it must not end up in a receipt, which all replicas agree on. It propagates out of `execute` and must stop the node.
  * @example
  * if (error instanceof StateUnreadable) process.exit(1)
  */

@@ -4,7 +4,7 @@ import type { RuntimeRefusalCode } from './describe.js'
 import { shown } from './schema.js'
 import { type IdentityTables, type OrganizationEntry, type ReadText, stateOf } from './system-contracts.js'
 
-/** Code and detail of a refusal. */
+/** A refusal's code and detail. */
 export interface RefusalInfo {
   readonly code: string
   readonly detail: string

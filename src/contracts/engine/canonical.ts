@@ -43,7 +43,7 @@ export function encodeCanonical(value: Json): string {
 }
 
 /**
- * Returns the UTF-8 bytes of the canonical encoding.
+ * Encodes a value as canonical JSON and returns its UTF-8 bytes.
  * @example
  * const hash = ctx.crypto.sha256(canonicalBytes({ id, gram: 500 }))
  */

@@ -7,13 +7,13 @@ import type { Schema } from './type.js'
  * on its arguments, its context and the state, and on nothing else. Numbers are integers in named units.
  */
 
-/** Type of state, results and events. Numbers are safe integers; canonical.ts has the rules. */
+/** The type of state, results and events. Numbers must be safe integers; see canonical.ts for the rules. */
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json }
 
-/** Height and time of a block. Records keep it to say when something happened. */
+/** A block's height and time. Records use it to say when something happened. */
 export type Moment = {
   readonly height: Height
-  /** UTC milliseconds since 1970. */
+  /** Milliseconds since the Unix epoch (UTC). */
   readonly timeMs: TimeMs
 }
 
@@ -21,20 +21,23 @@ export type Moment = {
 export interface Caller {
   readonly organization: string
   readonly roles: readonly Role[]
-  /** Name within the organization. The name of a vouched caller is what the replica of its organization reports. */
+  /**
+   * The caller's name within its organization. For a vouched caller, this is whatever the organization's replica
+   * reports.
+   */
   readonly member: string
   readonly kind: Member['kind']
-  /** `signed`: by the member's own key. `vouched`: authenticated by the replica of the organization. */
+  /** `signed` if the member signed with its own key, or `vouched` if its organization's replica authenticated it. */
   readonly mode: 'signed' | 'vouched'
 }
 
-/** Read-only state of a contract, by key without `<contract>/`. */
+/** A read-only view of a contract's state. Keys omit the `<contract>/` prefix. */
 export interface StateView {
-  /** Returns a copy of the value of a key, or `undefined` if there is none. */
+  /** Returns a copy of a key's value, or `undefined` if the key is not set. */
   get<T extends Json = Json>(key: string): T | undefined
 }
 
-/** State of a contract for reading and writing. */
+/** A read-write view of a contract's state. */
 export interface MutableStateView extends StateView {
   /**
    * Sets the value of a key.
@@ -42,11 +45,13 @@ export interface MutableStateView extends StateView {
    * @param value at most 65,536 characters of canonical JSON
    */
   set(key: string, value: Json): void
-  /** Removes a key. Does nothing if it has no value. */
+  /** Deletes a key. Does nothing if it is not set. */
   delete(key: string): void
 }
 
-/** Origin of a finding: SHA-256 of the code of the contract and of its current settings, in hexadecimal. */
+/**
+ * Identifies what produced a finding: the SHA-256 hashes of the contract's code and current settings, in hexadecimal.
+ */
 export type Producer = {
   readonly code: Digest
   readonly parameters: Digest
@@ -54,90 +59,98 @@ export type Producer = {
 
 interface BaseContext<R extends string> {
   readonly crypto: CryptoSuite
-  /** Id of the network, in hexadecimal: the hash of its genesis document. */
+  /** The network id, which is the hash of the genesis document in hexadecimal. */
   readonly network: Digest
   readonly parameters: NetworkParameters
   /**
-   * Returns the current settings of the contract: those that organizations voted for, else the defaults.
+   * Returns the contract's current settings: the ones approved by vote, or else the defaults.
    * @throws RangeError if the contract has no settings
    */
   settings<T extends Json = Json>(): T
   /** Returns the hashes that identify the code and the settings behind a result. */
   producer(): Producer
-  /** Returns the state of another contract, read-only. `reads` must list its name. */
+  /** Returns a read-only view of another contract's state. That contract must be listed in `reads`. */
   other(contract: string): StateView
   /**
-   * Ends the call with a refusal. It throws, and all changes and events of the transaction are dropped. The method must
-   * list the code. With `return ctx.refuse(…)` the compiler knows that the code below is not reached.
-   * @param detail for people, with the values that matter
+   * Refuses the call by throwing, which discards all of the transaction's changes and events. The method must declare
+   * the code. Write `return ctx.refuse(…)` so that the compiler knows the code after it is unreachable.
+   * @param detail a human-readable explanation that includes the relevant values
    */
   refuse(code: R, detail: string): never
 }
 
 /**
- * The costly part of a method, such as parsing and verifying a signed record. It is a pure function of the arguments of the
- * call and of a small input from the state, such as a key. Input and output pass through `JSON.stringify`.
+ * The expensive part of a method, such as parsing and verifying a signed record. It must be a pure function of the
+ * call's arguments and a small input from the state, such as a key. The input and output pass through `JSON.stringify`.
  */
 export type Task<A = never, I = never, O = unknown> = (args: A, input: I, crypto: CryptoSuite) => O
 
-/** What a method knows of a transaction before it is ordered. The state may change until then. */
+/** What a method knows about a transaction before it is ordered. The state may change before it executes. */
 export interface AheadContext {
-  /** Organization of the caller. */
+  /** The caller's organization. */
   readonly organization: string
   readonly state: StateView
   /** Returns the state of another contract. */
   other(contract: string): StateView
 }
 
-/** Lets a replica run the task of a method in a worker thread, before the transaction is ordered. It changes no result. */
+/**
+ * Lets a replica run a method's task in a worker thread before the transaction is ordered. This never affects results.
+ */
 export interface Ahead<A = never> {
   readonly task: Task<A>
-  /** Returns state keys that the call will read, each with its `<contract>/`. A replica reads those of many calls together. */
+  /**
+   * Returns the state keys that the call will read, including their `<contract>/` prefix, so that a replica can batch
+   * the reads of many calls.
+   */
   keys?(args: A): readonly string[]
-  /** Returns the input that the handler will probably pass to `ctx.run`, or `undefined` if it will not get there. */
+  /**
+   * Returns the input that the handler is expected to pass to `ctx.run`, or `undefined` if it will not call `ctx.run`.
+   */
   input(ctx: AheadContext, args: A): unknown
 }
 
-/** The context of a method. `R` are the refusals that it lists, and `E` its events. */
+/** The context passed to a method. `R` is the union of its declared refusals, and `E` of its events. */
 export interface MethodContext<R extends string = string, E extends string = string> extends BaseContext<R> {
   readonly height: Height
-  /** Time of the block, in UTC milliseconds since 1970. Contracts have no other clock. */
+  /** The block time, in milliseconds since the Unix epoch (UTC). This is a contract's only clock. */
   readonly timeMs: TimeMs
-  /** Id of the transaction. Its receipt is found and proved by this id. */
+  /** The transaction id, which is used to look up and prove its receipt. */
   readonly transaction: Digest
   readonly caller: Caller
   /** State of this contract. */
   readonly state: MutableStateView
   /** Adds an event to the receipt. */
   emit(name: E, data: Json): void
-  /** Returns the state of another contract for writing. `writes` must list its name. */
+  /** Returns a writable view of another contract's state. That contract must be listed in `writes`. */
   writable(contract: string): MutableStateView
-  /** Describes why a document is invalid as settings of a contract. Returns `undefined` if it is valid. */
+  /** Validates a settings document for a contract. Returns the problem, or `undefined` if it is valid. */
   parameterProblem(contract: string, values: Json): string | undefined
 }
 
-/** The context that {@link defineMethod} gives a handler: that of a method, which can also run tasks. */
+/** The context that {@link defineMethod} passes to a handler: a method context that can also run tasks. */
 export interface TaskContext<R extends string = string, E extends string = string> extends MethodContext<R, E> {
   /**
-   * Returns the output of a task for the arguments of this call. If it ran ahead with an equal input, it does not run again.
+   * Runs a task on this call's arguments and returns its output. If the task already ran ahead of time with the same
+   * input, that output is reused.
    * @example
    * const isSigned = ctx.run(checkSignature, weight.key)
    */
   run<I, O>(task: Task<never, I, O>, input: I): O
 }
 
-/** A key of the state with its value. */
+/** A state key and its value. */
 export interface ListedEntry<T extends Json> {
   readonly key: string
   readonly value: T
 }
 
-/** The context of a query. `R` are the refusals that it lists. */
+/** The context passed to a query. `R` is the union of its declared refusals. */
 export interface QueryContext<R extends string = string> extends BaseContext<R> {
   readonly state: StateView
   /**
-   * Returns entries of this contract whose keys start with the prefix, in ascending order. `Table.list` is simpler.
-   * @param limit number of entries
+   * Returns this contract's entries whose keys start with `prefix`, in ascending order. `Table.list` is easier to use.
+   * @param limit maximum number of entries
    * @param after last key of the previous page
    */
   list<T extends Json>(prefix: string, limit: number, after?: string): Promise<readonly ListedEntry<T>[]>
@@ -147,67 +160,74 @@ export interface QueryContext<R extends string = string> extends BaseContext<R> 
 export interface BlockQueryContext<R extends string = string> extends QueryContext<R> {
   /** Height of the block whose state the query reads. To follow later changes, start at the next block. */
   readonly height: Height
-  /** Time of that block, in UTC milliseconds since 1970. It stands still while the network is idle. */
+  /** That block's time, in milliseconds since the Unix epoch (UTC). It does not advance while the network is idle. */
   readonly timeMs: TimeMs
 }
 
-/** Settings that organizations change by votes, as one document. */
+/** A contract's settings: a single document that organizations can change by vote. */
 export interface ContractSettings {
-  /** Must be closed and bounded, as for arguments. */
+  /** Must be closed and bounded, like an argument schema. */
   readonly schema: Schema
   /** Must match the schema. */
   readonly defaults: Json
 }
 
-/** Meaning of a refusal, and its remedy. Clients show both. */
+/** A refusal's meaning and remedy. Clients display both. */
 export interface RefusalEntry {
   /** What is wrong, as a sentence without a full stop. */
   readonly title: string
-  /** What the caller can do: imperative sentences. */
+  /** What the caller can do about it, as imperative sentences. */
   readonly remedy: string
 }
 
 /** Refusals by code. */
 export type Refusals = Readonly<Record<string, RefusalEntry>>
 
-/** A method with arguments `A`, result `J` and refusals `R`. Write it with {@link defineMethod}. */
+/** A method with arguments `A`, result `J` and refusals `R`. Create one with {@link defineMethod}. */
 export interface Method<A = unknown, J extends Json = Json, R extends string = string> {
-  /** One sentence. */
+  /** A one-sentence description. */
   readonly summary: string
-  /** Closed (`additionalProperties: false`), with a bound on every string, number and list. */
+  /**
+   * The argument schema. It must be closed (`additionalProperties: false`), and bound every string, number and array.
+   */
   readonly args: Schema<A>
-  /** The organization of the caller must have one of these roles. */
+  /** The caller's organization must have one of these roles. */
   readonly roles: readonly Role[] | 'any'
-  /** Kinds of members that may call. All if absent. Vouched callers have the kind `client`. */
+  /** The member kinds that may call the method. Defaults to all. Vouched callers are of kind `client`. */
   readonly kinds?: readonly Member['kind'][]
-  /** Requires a signature by the member's own key. */
+  /** Whether the call must be signed with the member's own key. */
   readonly signed?: boolean
-  /** Cost units, about the time of a simple method each. Default 1. The cost of a block is limited (rule N1). */
+  /**
+   * Cost in units, where one unit is roughly the time of a simple method. Default: 1. A block's total cost is limited
+   * (rule N1).
+   */
   readonly cost?: number
   /** It runs code from the ledger in the sandbox, so replicas limit how many of its calls wait. @internal */
   readonly runsCode?: true
-  /** Its task, if it may run ahead. Adding one needs no new version. */
+  /** The method's task, if it can run ahead of time. Adding one does not require a new version. */
   readonly ahead?: Ahead
-  /** Events that it may emit. The contract must describe them. */
+  /** Events that the method may emit. The contract must describe them. */
   readonly events: readonly string[]
-  /** Codes with which it may refuse. The contract must describe them. */
+  /** Refusal codes that the method may use. The contract must describe them. */
   readonly refusals: readonly string[]
-  /** It may also use refusals and events of the form `<contract>/…` that it does not list. {@link defineContract} sets it. */
+  /** Also allows undeclared refusals and events of the form `<contract>/…`. Set by {@link defineContract}. */
   readonly unlisted?: true
-  /** Never set. It carries the codes of `refusals` for the compiler. */
+  /** Never set at run time. It only carries the type of the `refusals` codes. */
   readonly refusalCode?: R
-  /** Executes a call. The result becomes part of the receipt. It must not be `async`. */
+  /** Executes a call. The result becomes part of the receipt. Must not be `async`. */
   handler(ctx: MethodContext, args: never): J
 }
 
-/** A read of the final state at one height. It does not go through consensus. Write it with {@link defineQuery}. */
+/**
+ * A read of the final state at one height. Queries do not go through consensus. Create one with {@link defineQuery}.
+ */
 export interface Query<A = unknown, J extends Json = Json, R extends string = string> {
   readonly summary: string
   readonly args: Schema<A>
   readonly refusals: readonly string[]
-  /** It may also use refusals of the form `<contract>/…` that it does not list. {@link defineContract} sets it. */
+  /** Also allows undeclared refusals of the form `<contract>/…`. Set by {@link defineContract}. */
   readonly unlisted?: true
-  /** Never set. It carries the codes of `refusals` for the compiler. */
+  /** Never set at run time. It only carries the type of the `refusals` codes. */
   readonly refusalCode?: R
   /** Answers the query. */
   handler(ctx: QueryContext, args: never): Promise<J> | J
@@ -263,35 +283,36 @@ export function defineQuery<A, const R extends string, const J extends Json>(
 }
 
 /**
- * Definition of a contract: its methods, queries, events, refusals and settings. {@link defineContract} is the short way to
- * write one. With `satisfies Contract<keyof typeof refusals>`, the compiler rejects a method or query that lists another code.
+ * A contract definition: its methods, queries, events, refusals and settings. {@link defineContract} is the easiest way
+ * to write one. With `satisfies Contract<keyof typeof refusals>`, the compiler rejects any method or query that lists
+ * an unknown code.
  */
 export interface Contract<R extends string = string> {
-  /** Lower-case letters, digits and hyphens. Also the prefix of its keys in the state. */
+  /** Lower-case letters, digits and hyphens. Also used as the prefix of the contract's state keys. */
   readonly name: string
-  /** Form 1.0.0. Must change whenever the behaviour changes. */
+  /** A version such as 1.0.0. It must change whenever the behaviour does. */
   readonly version: string
-  /** The version that this one changes. {@link nextVersion} sets it. */
+  /** The version that this one is based on. Set by {@link nextVersion}. */
   readonly follows?: string
   readonly summary: string
-  /** The contract takes effect at the height that organizations vote for, unless the genesis names it. */
+  /** If set, the contract takes effect only at a height approved by vote, unless the genesis lists it. */
   readonly byVotes?: true
   /** Contracts whose state it may read. */
   readonly reads: readonly string[]
   /** Contracts whose state it may write. Only `governance` uses it, to admit and expel organizations. */
   readonly writes?: readonly string[]
-  /** Meaning of every event by its name, `<contract>/<what-happened>`. */
+  /** A description of each event, keyed by name (`<contract>/<what-happened>`). */
   readonly events: Readonly<Record<string, string>>
-  /** Every refusal by its code, `<contract>/<what-is-wrong>`. */
+  /** All refusals, keyed by code (`<contract>/<what-is-wrong>`). */
   readonly refusals: Refusals
   readonly methods: Readonly<Record<string, Method<unknown, Json, R>>>
   readonly queries: Readonly<Record<string, Query<unknown, Json, R>>>
   readonly settings?: ContractSettings
-  /** Returns its initial state, computed from the genesis document. */
+  /** Returns the contract's initial state, computed from the genesis document. */
   genesis?(genesis: Genesis): readonly { readonly key: string; readonly value: Json }[]
   /**
-   * The contract also starts with the state of `genesis` if votes add it. That state then has the limits of one
-   * transaction. Without this field, such a contract starts empty. {@link defineContract} sets it.
+   * Also initializes the state from `genesis` when the contract is added by vote. That state must then fit the limits
+   * of one transaction. Without this field, a contract added by vote starts empty. Set by {@link defineContract}.
    */
   readonly genesisWhenAdded?: true
 }

@@ -15,16 +15,16 @@ import { type ObjectOf, object, type Properties, type Schema } from './type.js'
 
 /** The short way to write a contract. It gives an ordinary `Contract`, which keeps the types of its calls. */
 
-/** The type of the arguments that `args` describes: as schemas by name, as the schema of an object, or not at all. */
+/** The argument type that `args` describes. `args` can be a map of schemas, an object schema, or omitted. */
 export type ArgsOf<A> = A extends Properties ? ObjectOf<A> : A extends Schema<infer T> ? T : Record<string, never>
 
-/** A method for {@link defineContract}. Only `handler` is required. `N` is the name of the contract. */
+/** A method for {@link defineContract}. Only `handler` is required. `N` is the contract's name. */
 export interface MethodOutline<N extends string = string, A = unknown>
   extends Partial<Pick<Method, 'summary' | 'roles' | 'kinds' | 'signed' | 'cost' | 'events' | 'refusals'>> {
-  /** The schema of each argument by its name. */
+  /** The schema of each argument, keyed by name. */
   readonly args?: A & (Properties | Schema)
   readonly ahead?: Omit<Ahead<ArgsOf<A>>, 'task'> & Pick<Ahead, 'task'>
-  /** Executes a call. It must not be `async`. If it returns nothing, the result is `null`. */
+  /** Executes a call. Must not be `async`. If it returns nothing, the result is `null`. */
   // biome-ignore lint/suspicious/noConfusingVoidType: a function without `return` has this type
   handler(ctx: TaskContext<`${N}/${string}`, `${N}/${string}`>, args: ArgsOf<A>): Json | undefined | void
 }
@@ -32,32 +32,32 @@ export interface MethodOutline<N extends string = string, A = unknown>
 /** A query for {@link defineContract}. Only `handler` is required. */
 export interface QueryOutline<N extends string = string, A = unknown>
   extends Partial<Pick<Query, 'summary' | 'refusals'>> {
-  /** The schema of each argument by its name. */
+  /** The schema of each argument, keyed by name. */
   readonly args?: A & (Properties | Schema)
   /** Answers the query. If it returns `undefined`, the answer is `null`. */
   handler(ctx: BlockQueryContext<`${N}/${string}`>, args: ArgsOf<A>): Promise<Json | undefined> | Json | undefined
 }
 
-/** The fields of a contract besides its calls. Only `name` is required. */
+/** A contract's fields other than its methods and queries. Only `name` is required. */
 export interface ContractOutline<N extends string = string>
   extends Partial<Omit<Contract, 'name' | 'methods' | 'queries' | 'writes' | 'genesis' | 'genesisWhenAdded'>> {
   /** Lower-case letters, digits and hyphens. */
   readonly name: N
-  /** Returns its initial state, computed from the genesis document. */
+  /** Returns the contract's initial state, computed from the genesis document. */
   readonly genesis?: NonNullable<Contract['genesis']>
 }
 
-/** The result of a handler as its caller gets it. */
+/** A handler's result, as seen by the caller. */
 export type ResultOf<D> = D extends { readonly handler: (...args: never) => infer R }
   ? Extract<Awaited<R>, Json> | (undefined extends Awaited<R> ? null : never)
   : never
 
-/** A method of {@link defineContract}. A later version can call its handler. */
+/** A method created by {@link defineContract}. A later version can call its handler. */
 export interface DefinedMethod<A, J extends Json> extends Method<A, J> {
   handler(ctx: MethodContext, args: A): J
 }
 
-/** What {@link defineContract} returns. `MA` and `QA` are the `args` of the methods `M` and the queries `Q`. */
+/** The return type of {@link defineContract}. `MA` and `QA` are the `args` of the methods `M` and the queries `Q`. */
 export interface DefinedContract<N extends string, MA, M, QA, Q> extends Contract {
   readonly name: N
   readonly methods: { readonly [K in keyof MA & keyof M]: DefinedMethod<ArgsOf<MA[K]>, ResultOf<M[K]>> }
@@ -72,10 +72,10 @@ type OnlyFieldsOf<D, C> = {
 /**
  * Defines a contract, and infers the types of its arguments and results.
  *
- * By default the version is 1.0.0, and any member may call each method. A handler may use every refusal and event of the
- * form `<name>/…`. Describe those in `refusals` and `events` that clients should get an explanation for. The contract
- * starts with the state of its `genesis`, also if votes add it.
- * @throws AssertionFailed for an unknown field, or if a method is `async` or has the name of a query
+ * By default, the version is 1.0.0 and any member can call any method. Handlers can use any refusal or event of the
+ * form `<name>/…`. List them in `refusals` and `events` to give clients an explanation. The contract starts with the
+ * state that its `genesis` returns, even if it is added later by vote.
+ * @throws AssertionFailed for an unknown field, or if a method is `async` or has the same name as a query
  * @example
  * const count = cell('count', 0)
  * const counter = defineContract({

@@ -31,22 +31,22 @@ export interface QueryDescription {
   readonly refusals: readonly RefusalMeaning[]
 }
 
-/** Description of a method, with the conditions on its callers. */
+/** Description of a method, including who may call it. */
 export interface MethodDescription extends QueryDescription {
-  /** Empty: any organization. */
+  /** Roles that may call the method. Empty means any organization. */
   readonly roles: readonly Role[]
-  /** Empty: any member. */
+  /** Member kinds that may call the method. Empty means any member. */
   readonly kinds: readonly Member['kind'][]
-  /** Whether a call needs the signature of a member's own key. */
+  /** Whether a call must be signed with the member's own key. */
   readonly signed: boolean
-  /** Cost units of a call. Each one buys deployed code 10,000 fuel. */
+  /** A call's cost in units. For deployed code, each unit buys 10,000 fuel. */
   readonly cost?: number
   readonly events: readonly Meaning[]
 }
 
 /** Description of a contract. */
 export interface ContractDescription extends Pick<ContractVersion, 'name' | 'version'> {
-  /** Only code that is deployed from the ledger has it. */
+  /** Present only for code deployed from the ledger. */
   readonly deployed?: Pick<Required<ContractVersion>, 'engine'> & {
     /** SHA-256 of the file. */
     readonly code: string

@@ -27,20 +27,20 @@ export interface Block {
 export interface Execution {
   /** One receipt per transaction, in the same order. */
   readonly receipts: Receipt[]
-  /** Ascending by the UTF-8 bytes of the key, without duplicates. */
+  /** Sorted by the key's UTF-8 bytes, without duplicates. */
   readonly changes: StateChange[]
-  /** Hash of the contract set that executed the block. The header contains it. */
+  /** Hash of the contract set that executed the block, as recorded in the header. */
   readonly contractSet: Digest
   /** Bytes by which each transaction has grown the state. @internal */
   readonly stateGrowth?: { settle(added: ReadonlySet<string>): readonly (number | undefined)[] }
 }
 
-/** Answer to a query: a value, or the refusal. A `remedy` is more specific than that of the code. */
+/** A query's answer: a value or a refusal. If present, `remedy` is more specific than the code's default remedy. */
 export type Answer =
   | { readonly ok: true; readonly value: Json }
   | { readonly ok: false; readonly code: string; readonly detail: string; readonly remedy?: string }
 
-/** A handler that threw an error that is not a refusal, which is a bug of its contract. */
+/** An error other than a refusal that a handler threw. It indicates a bug in the contract. */
 export interface Fault {
   readonly contract: string
   readonly method: string
@@ -49,7 +49,7 @@ export interface Fault {
   readonly transaction?: Digest
 }
 
-/** A likely mistake in a method or query of a contract that is not built in. */
+/** A likely mistake in a custom contract's method or query. */
 export interface Warning {
   readonly contract: string
   readonly method: string
@@ -57,7 +57,7 @@ export interface Warning {
   readonly problem: string
 }
 
-/** Options of {@link createRuntime}. */
+/** Options for {@link createRuntime}. */
 export interface RuntimeOptions {
   readonly contracts: readonly Contract[]
   readonly suite: CryptoSuite
@@ -67,8 +67,8 @@ export interface RuntimeOptions {
   /** Called at most once for each method or query. Must not throw. */
   readonly onWarning?: (warning: Warning) => void
   /**
-   * Runs each call of a contract that is not built in several times. A call whose outcome depends on a clock, on random
-   * numbers or on state outside the ledger becomes a `runtime/contract-fault`.
+   * Runs each call to a custom contract several times to check that it is deterministic. A call whose outcome depends
+   * on a clock, random numbers or state outside the ledger fails with `runtime/contract-fault`.
    */
   readonly checkContracts?: boolean
   /** Called when a query of a contract that is not built in begins, with the promise of its end. @internal */
@@ -81,65 +81,71 @@ export interface RuntimeOptions {
   readonly watch?: ((contract: string, method: string) => (isRunning: boolean) => void) | undefined
 }
 
-/** Description of all contracts of a runtime. */
+/** Description of all the contracts in a runtime. */
 export interface Description {
   readonly contracts: readonly ContractDescription[]
-  /** Refusals by the runtime, possible for every method. */
+  /** The runtime's own refusals, which any method can produce. */
   readonly refusals: readonly RefusalMeaning[]
 }
 
-/** The contracts that execute the block of one height. */
+/** The contracts in force at a given height. */
 export interface ContractsInForce {
-  /** Hash of the set. The header of the block contains it. */
+  /** Hash of the contract set, as recorded in the block header. */
   readonly hash: Digest
   readonly versions: readonly ContractVersion[]
-  /** Returns the cost units that a transaction takes of the block. */
+  /** Returns how many of the block's cost units a transaction uses. */
   costOf(transaction: Transaction): number
 }
 
-/** Executes contracts. Deterministic: equal transactions on an equal state produce equal receipts and changes. */
+/**
+ * Executes contracts deterministically: the same transactions on the same state produce the same receipts and changes.
+ */
 export interface Runtime {
-  /** Hash of the initial contract set of a network. */
+  /** Hash of the network's initial contract set. */
   readonly contractSetHash: Digest
-  /** Every version of every contract that it can execute. */
+  /** Every contract version that this runtime can execute. */
   readonly versions: readonly ContractVersion[]
-  /** Those of `versions` that have a `genesis`, but would start without its state if votes added them. */
+  /** The `versions` that have a `genesis`, but would start without its state if they were added by vote. */
   readonly withoutInitialState?: readonly ContractVersion[]
   /**
-   * Returns the contracts of a height.
-   * @param state the one before that height, or the one after it
+   * Returns the contracts in force at a height.
+   * @param state the state just before or just after that height
    * @throws EtalonError `runtime/contract-missing`
    */
   inForce(height: Height, state: StateReader): ContractsInForce
   /**
-   * Executes the transactions of a block in order. Each one sees the changes of the previous ones.
+   * Executes a block's transactions in order. Each one sees the changes made by earlier ones.
    * @throws StateUnreadable if the reader fails, EtalonError `runtime/contract-missing` if this release is too old. The
    *   replica must stop in both cases
    */
   execute(block: Block, transactions: readonly Transaction[], state: StateReader): Execution
   /**
-   * Like `execute`, but yields after every transaction. The caller may run other work in between, but no other
-   * execution.
+   * Like `execute`, but yields after every transaction. The caller may do other work in between, but must not run
+   * another execution.
    */
   execution(block: Block, transactions: readonly Transaction[], state: StateReader): Generator<void, Execution>
   /**
-   * Returns the first stage of those transactions whose methods have one. Execution gives the same results without it.
-   * @param height of the block that may contain them
+   * Returns the work that can be done ahead of time, for transactions whose methods support it. Skipping it does not
+   * change the results of execution.
+   * @param height height of the block that may contain them
    */
   ahead(transactions: readonly Transaction[], state: StateReader, height: Height): readonly TransactionAhead[]
   /**
-   * Returns the cost units of a transaction in the initial versions, whether it succeeds or not. They bound a proposal,
-   * because they are the same on all replicas at any time.
+   * Returns a transaction's cost under the initial contract versions, whether or not it succeeds. Proposals are bounded
+   * by this cost, because it is the same on all replicas at all times.
    */
   costOf(transaction: Transaction): number
-  /** Returns the highest cost of a transaction in any version that this runtime has. */
+  /** Returns a transaction's highest cost under any version that this runtime has. */
   highestCostOf(transaction: Transaction): number
-  /** Returns the cost of a transaction that runs code from the ledger, by the newest decisions in a state. Otherwise 0. */
+  /**
+   * Returns the cost of a transaction that runs deployed code, based on the latest decisions in `state`. Returns 0 for
+   * other transactions.
+   */
   codeCostOf?(transaction: Transaction, state: StateReader): number
   /**
    * Returns the refusal that execution would produce without calling the handler, or `undefined`. The answer is
    * advisory, because the state may change before execution.
-   * @param height of the block that may contain the transaction
+   * @param height height of the block that may contain the transaction
    */
   admit(transaction: Transaction, state: StateReader, height: Height): RefusalInfo | undefined
   /** Returns who calls with a transaction, or `undefined` if the state does not identify anyone. @internal */
@@ -147,15 +153,16 @@ export interface Runtime {
   /** Returns the settings of a contract, or `undefined` if its version at that height has none. @internal */
   settingsOf?(contract: string, state: StateReader, height: Height): Json | undefined
   /**
-   * Answers a query from the state of one height, if the reader can pin it. Rejects only if the reader fails or this release lacks the contract.
+   * Answers a query from the state at a single height, provided that the reader can pin it. Rejects only if the reader
+   * fails or this release lacks the contract.
    * @param args parsed JSON
-   * @param height of the state that the reader returns
+   * @param height height of the state that the reader returns
    */
   query(contract: string, query: string, args: unknown, reader: QueryReader, height: Height): Promise<Answer>
-  /** Returns the state at height 0, in ascending order of keys. */
+  /** Returns the state at height 0, sorted by key. */
   genesisState(): StateChange[]
-  /** Describes every contract: the given version of it, else the newest. */
+  /** Describes every contract, using the given version if there is one, and otherwise the newest. */
   describe(versions?: readonly ContractVersion[]): Description
-  /** Returns the meaning and the remedy of a refusal, or `undefined` for an unknown code. */
+  /** Returns a refusal's meaning and remedy, or `undefined` for an unknown code. */
   explain(code: string): RefusalEntry | undefined
 }

@@ -1,16 +1,16 @@
 import { assert } from '../../base/assert.js'
 import type { Contract } from './contract.js'
 
-/** What a version changes. Everything else stays as it is. `R` are the codes of all its refusals. */
+/** The changes that a new version makes. Everything else is inherited. `R` is the union of all its refusal codes. */
 export type ContractChanges<R extends string = string> = Pick<Contract, 'version'> &
   Partial<Omit<Contract<R>, 'name' | 'version' | 'follows' | 'byVotes' | 'writes'>>
 
 /**
- * Returns a new version of a contract. Methods, queries, events and refusals are added to those of the previous version,
- * or replace those with the same name. Other fields replace the previous value.
+ * Derives a new version of a contract. Methods, queries, events and refusals are merged with the previous version's,
+ * replacing any of the same name. Other fields override their previous values.
  *
- * The new version finds the state as the previous one left it. Settings that organizations voted for stay in force, and
- * settings that the new version adds have their defaults.
+ * The new version inherits the previous one's state. Settings approved by vote stay in force, and new settings take
+ * their defaults.
  * @throws AssertionFailed if the version is not higher than the previous one
  * @example
  * const weights2 = nextVersion(weights, { version: '1.1.0', methods: { calibrate: stricterCalibrate } })

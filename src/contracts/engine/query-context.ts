@@ -8,9 +8,9 @@ import type { BlockQueryContext, Json, ListedEntry, Query } from './contract.js'
 import type { Entry } from './registry.js'
 import { type Settings, settingsOf } from './settings.js'
 
-/** Source of the state for queries: a ledger, or a snapshot of one. */
+/** The state source for queries: a ledger, or a snapshot of one. */
 export interface QueryReader extends StateReader {
-  /** Returns at most `limit` keys with a prefix, after `after`, in ascending order of their UTF-8 bytes. */
+  /** Returns up to `limit` keys with the given prefix, starting after `after`, sorted by their UTF-8 bytes. */
   list(
     prefix: string,
     limit: number,
@@ -18,9 +18,9 @@ export interface QueryReader extends StateReader {
   ): Promise<readonly { readonly key: string; readonly value: Uint8Array }[]>
   /** Returns the block whose state the reader shows. Without it, a query that reads `ctx.timeMs` fails. */
   tip?(): { readonly header: { readonly timeMs: TimeMs } }
-  /** Returns a reader that keeps showing the present state until it is released. A state that changes must have it. */
+  /** Returns a reader that stays fixed at the current state until it is released. Required if the state can change. */
   pin?(): QueryReader & {
-    /** Ends the pin. */
+    /** Releases the pinned state. */
     release(): void
   }
 }

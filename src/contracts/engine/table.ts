@@ -3,37 +3,37 @@ import { PAGE_MAX } from './argument-types.js'
 import type { Json, MutableStateView, QueryContext, StateView } from './contract.js'
 
 /**
- * Id of a record. The parts of a list are joined by slashes, so `['a/b', 'c']` and `['a', 'b/c']` are the same id. Only the
- * last part should contain slashes, and a replica warns if another one does.
+ * A record id. The parts of an array are joined with slashes, so `['a/b', 'c']` and `['a', 'b/c']` are the same id.
+ * Only the last part should contain slashes, and replicas warn if any other part does.
  */
 export type RecordId = string | number | readonly (string | number)[]
 
-/** The part of a context that a lookup needs. `R` are the refusals that the method lists. */
+/** The part of a context that a lookup needs. `R` is the union of the method's declared refusals. */
 export interface Refusing<R extends string> {
   readonly state: StateView
-  /** Ends the call with a refusal. */
+  /** Refuses the call. */
   refuse(code: R, detail: string): never
 }
 
-/** One page of a list. */
+/** Selects one page of a list. */
 export interface Page {
-  /** Number of records, at most 100. */
+  /** Maximum number of records, up to 100. */
   readonly limit?: number | undefined
-  /** Id of the last record of the previous page. Within a group it is the part of the id that follows the group. */
+  /** Id of the last record on the previous page. With `within`, pass only the part of the id after the group. */
   readonly after?: string | number | undefined
-  /** First part of the ids to list. All records if absent. */
+  /** Lists only the records whose id has this first part. Defaults to all records. */
   readonly within?: string | undefined
 }
 
 /**
- * Records of one type in the state of a contract. The record with the id `a` has the key `<name>/a`.
- * Create it with {@link table}.
+ * A collection of records of one type in a contract's state. The record with id `a` is stored under `<name>/a`. Create
+ * one with {@link table}.
  * @example
  * const weights: Table<Weight> = table('weights')
  */
 export class Table<T extends Json, Id extends RecordId = string> {
   readonly name: string
-  /** All keys of the table start with it. */
+  /** The prefix of all the table's keys. */
   readonly prefix: string
   readonly #format: (id: Id) => string
 
@@ -43,7 +43,7 @@ export class Table<T extends Json, Id extends RecordId = string> {
     this.#format = format
   }
 
-  /** Returns the key of a record in the state of the contract. */
+  /** Returns a record's key in the contract's state. */
   key(id: Id): string {
     return this.prefix + this.#format(id)
   }
@@ -68,8 +68,8 @@ export class Table<T extends Json, Id extends RecordId = string> {
   }
 
   /**
-   * Returns a record whose existence follows from another record.
-   * @throws AssertionFailed if it does not exist, which is a bug of the contract
+   * Returns a record that must exist, because another record implies it.
+   * @throws AssertionFailed if it does not exist, which is a bug in the contract
    */
   expect(state: StateView, id: Id): T {
     const record = this.get(state, id)
@@ -92,12 +92,12 @@ export class Table<T extends Json, Id extends RecordId = string> {
     state.set(this.#keyIn(state, id), record)
   }
 
-  /** Removes a record. Does nothing if there is none. */
+  /** Deletes a record. Does nothing if there is none. */
   delete(state: MutableStateView, id: Id): void {
     state.delete(this.#keyIn(state, id))
   }
 
-  /** Returns one page of records in ascending order of their keys. Only queries can list. */
+  /** Returns one page of records in ascending key order. Available only in queries. */
   async list(ctx: Pick<QueryContext, 'list'>, { limit = PAGE_MAX, after, within }: Page = {}): Promise<readonly T[]> {
     const prefix = within === undefined ? this.prefix : `${this.prefix}${within}/`
     const last = after === undefined ? undefined : prefix + this.#format(after as Id)
@@ -115,7 +115,7 @@ const isAmbiguous = (id: RecordId): boolean =>
 
 /**
  * Declares a table of records. Its name is part of every key, so it must never change.
- * @param format writes an id as the end of the key; for numbers that must sort, for example
+ * @param format converts an id to the key's suffix, for example so that numbers sort correctly
  * @example
  * type Weight = { readonly nominalGram: number; readonly owner: string }
  * const weights = table<Weight>('weights')
@@ -136,7 +136,7 @@ export function table<T extends Json, Id extends RecordId = string>(
 }
 
 /**
- * A single value in the state of a contract. Create it with {@link cell}.
+ * A single value in a contract's state. Create one with {@link cell}.
  * @example
  * const count: Cell<number> = cell('count', 0)
  */
@@ -149,7 +149,7 @@ export class Cell<T extends Json> {
     this.#initial = initial
   }
 
-  /** Returns a copy of the value, or of the initial one if none was set. */
+  /** Returns a copy of the value, or of the initial value if it has not been set. */
   get(state: StateView): T {
     return state.get<T>(this.key) ?? copyOf(this.#initial)
   }
@@ -163,13 +163,13 @@ export class Cell<T extends Json> {
 const copyOf = <T>(value: T): T => (typeof value === 'object' ? (JSON.parse(JSON.stringify(value)) as T) : value)
 
 /**
- * Declares a single value.
+ * Declares a single value in a contract's state.
  * @example
  * const count = cell('count', 0)
  * count.set(ctx.state, count.get(ctx.state) + 1)
  */
 export function cell<T>(key: [T] extends [Json] ? string : never, initial: T): Cell<Extract<T, Json>>
-/** The first form makes `0` a `number`. This one serves code that is generic itself. */
+/** Declares a single value in generic code. The first overload widens `0` to `number`. */
 export function cell<T extends Json>(key: string, initial: T): Cell<T>
 export function cell<T extends Json>(key: string, initial: T): Cell<T> {
   return new Cell(key, initial)

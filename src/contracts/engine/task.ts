@@ -32,14 +32,14 @@ function frozen(value: unknown): unknown {
 
 export const inputText = (input: unknown): string => JSON.stringify(input ?? null)
 
-/** The work for a transaction that can be done before it is ordered. */
+/** The work that can be done for a transaction before it is ordered. */
 export interface TransactionAhead {
   readonly transaction: Transaction
   /** State keys that it will read. */
   readonly keys: readonly string[]
-  /** Returns its task, with the input that follows from a state. */
+  /** Returns the transaction's task, with its input derived from `state`. */
   job(state: StateReader): TaskJob | undefined
-  /** Keeps the output of the job for the execution of this transaction. */
+  /** Stores the job's output for use when the transaction executes. */
   done(job: TaskJob, output: string): void
 }
 

@@ -7,10 +7,10 @@
 declare const VALUE: unique symbol
 const OPTIONAL = Symbol('optional')
 
-/** JSON Schema of values of type `T`, limited to the keywords that contracts may use. */
+/** A JSON Schema for values of type `T`, limited to the keywords that contracts may use. */
 export interface Schema<T = unknown> {
   readonly type?: string
-  /** For people. Does not affect what matches. */
+  /** Human-readable description. Does not affect validation. */
   readonly description?: string
   readonly properties?: Readonly<Record<string, Schema>>
   readonly required?: readonly string[]
@@ -18,7 +18,7 @@ export interface Schema<T = unknown> {
   readonly items?: Schema
   readonly minItems?: number
   readonly maxItems?: number
-  /** Number of code points. */
+  /** Measured in code points. */
   readonly minLength?: number
   readonly maxLength?: number
   readonly pattern?: string
@@ -29,17 +29,17 @@ export interface Schema<T = unknown> {
   readonly [VALUE]?: T
 }
 
-/** Schema of a property that may be absent. */
+/** Schema of an optional property. */
 export interface OptionalSchema<T = unknown> extends Schema<T> {
   readonly [OPTIONAL]: true
 }
 
-/** Schemas of the properties of an object, by name. */
+/** An object's property schemas, keyed by name. */
 export type Properties = Readonly<Record<string, Schema>>
 
 type Flat<T> = { readonly [K in keyof T]: T[K] }
 
-/** Type of the objects with these properties. */
+/** The object type that these properties describe. */
 export type ObjectOf<P extends Properties> = Flat<
   { [K in keyof P as P[K] extends OptionalSchema ? never : K]: Static<P[K]> } & {
     [K in keyof P as P[K] extends OptionalSchema ? K : never]?: Static<P[K]>
@@ -47,35 +47,35 @@ export type ObjectOf<P extends Properties> = Flat<
 >
 
 /**
- * Type of the values that match a schema.
+ * The type that a schema describes.
  * @example
  * const Mass = object({ gram: Type.Integer({ minimum: 1, maximum: 20_000 }) })
  * type Mass = Static<typeof Mass> // { readonly gram: number }
  */
 export type Static<S extends Schema> = S extends Schema<infer T> ? T : never
 
-/** Bounds of a text. Lengths count code points. */
+/** Constraints on a string. Lengths are measured in code points. */
 export interface StringRules {
   readonly minLength?: number
   readonly maxLength: number
-  /** Regular expression with the flag `u`. */
+  /** A regular expression, compiled with the `u` flag. */
   readonly pattern?: string
 }
 
-/** Bounds of an integer, both inclusive and at most 2^53 - 1 in magnitude. */
+/** Inclusive bounds on an integer, each at most 2^53 - 1 in magnitude. */
 export interface IntegerRules {
   readonly minimum: number
   readonly maximum: number
 }
 
-/** Bounds of the length of a list. */
+/** Bounds on an array's length. */
 export interface ArrayRules {
   readonly minItems?: number
   readonly maxItems: number
 }
 
 /**
- * Builders of schemas for {@link object}.
+ * Schema builders for use with {@link object}.
  * @example
  * object({
  *   id: Name,
@@ -87,7 +87,7 @@ export interface ArrayRules {
 export const Type = {
   /** `true` or `false`. */
   Boolean: (): Schema<boolean> => ({ type: 'boolean' }),
-  /** A text with a maximum length. */
+  /** A string with a maximum length. */
   String: (rules: StringRules): Schema<string> => ({ type: 'string', ...rules }),
   /** An integer between two bounds. */
   Integer: (rules: IntegerRules): Schema<number> => ({ type: 'integer', ...rules }),
@@ -95,7 +95,7 @@ export const Type = {
   Literal: <const T extends string | number>(value: T): Schema<T> => ({ type: typeof value, const: value }),
   /** A value that matches one of the options. */
   Union: <const S extends readonly Schema[]>(options: S): Schema<Static<S[number]>> => ({ anyOf: options }),
-  /** A list with a maximum length. */
+  /** An array with a maximum length. */
   Array: <S extends Schema>(items: S, rules: ArrayRules): Schema<readonly Static<S>[]> => ({
     type: 'array',
     items,
@@ -106,7 +106,7 @@ export const Type = {
 } as const
 
 /**
- * Returns the schema of an object without other properties. Arguments and settings must have this form.
+ * Returns the schema of a closed object, which allows no other properties. Arguments and settings must have this form.
  * @example
  * const args = object({ id: Name, limit: Type.Optional(Limit) })
  */

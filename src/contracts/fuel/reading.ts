@@ -15,7 +15,7 @@ import {
 } from './records.js'
 import type { Settings } from './settings.js'
 
-/** Outcome of a reading. All except `counted` name the reason why it does not count. */
+/** Outcome of a reading. Every value other than `counted` gives the reason why the reading does not count. */
 export type Counting =
   | 'counted'
   | 'not-stationary'

@@ -64,7 +64,7 @@ export type InspectionRecord = {
   readonly passed: boolean
   readonly organization: string
   readonly at: Moment
-  /** End of its use as an anchor. */
+  /** When the dispenser stops serving as a reference dispenser (anchor). */
   readonly untilMs: TimeMs
 }
 
@@ -85,7 +85,7 @@ export type DispenserRecord = {
 export type VehicleRecord = {
   readonly vehicle: string
   readonly number: number
-  /** Organization that enrolled it, and the number of that organization. */
+  /** The organization that enrolled it, and that organization's number. */
   readonly organization: string
   readonly enroller: number
   readonly tankMicrolitre: number
@@ -95,17 +95,17 @@ export type VehicleRecord = {
   readonly keyUntilMs: TimeMs
   /** Sequence number of the last refuel. */
   readonly sequence: number
-  /** Commitments of unsettled refuels with their expiry. */
+  /** Commitments of unsettled refuels, with their expiry times. */
   readonly open: readonly { readonly commitment: string; readonly staleMs: TimeMs }[]
-  /** Dispensers for which the vehicle has voted in the window. */
+  /** The voting window, and the dispensers that the vehicle has voted on in it. */
   readonly window: number
   readonly visits: readonly string[]
   readonly counted: number
-  /** Refuels that were committed and never revealed. */
+  /** Number of refuels that were committed but never revealed. */
   readonly withheld: number
 }
 
-/** A refuel that is not settled. */
+/** A refuel that has not been settled yet. */
 export type RefuelRecord = {
   readonly commitment: string
   readonly vehicle: string
@@ -135,7 +135,7 @@ export type HeadRecord = {
 /** Verdict on a dispenser. */
 export type DispenserVerdict = 'conforming' | 'inconclusive' | 'suspect'
 
-/** Reason why the readings of a dispenser do not support a verdict. */
+/** Why a dispenser's readings do not support a verdict. */
 export type InconclusiveReason =
   | 'no-readings'
   | 'few-vehicles'
@@ -144,25 +144,25 @@ export type InconclusiveReason =
   | 'one-organization'
   | 'weak-evidence'
 
-/** Method that found a dispenser suspect. */
+/** The method that flagged a dispenser as suspect. */
 export type SuspicionBasis = 'sequential' | 'posterior' | 'cusum'
 
-/** What an analysis found on one dispenser. */
+/** An analysis's findings for one dispenser. */
 export type DispenserFinding = {
   readonly dispenser: string
   readonly epoch: number
   readonly verdict: DispenserVerdict
-  /** Reasons for the verdict `inconclusive`. */
+  /** Reasons for an `inconclusive` verdict. */
   readonly reasons: readonly InconclusiveReason[]
-  /** Methods behind the verdict `suspect`. */
+  /** Methods behind a `suspect` verdict. */
   readonly bases: readonly SuspicionBasis[]
   readonly readings: number
   readonly vehicles: number
   readonly organizations: number
-  /** ln(delivered / declared) with its standard deviation. `null` without an anchor. */
+  /** ln(delivered / declared) with its standard deviation. `null` without a reference dispenser (anchor). */
   readonly errorPpm: number | null
   readonly deviationPpm: number | null
-  /** Smallest shortage that remains without the vehicles of any one organization. */
+  /** Smallest shortage that remains when any one organization's vehicles are left out. */
   readonly withoutOnePpm: number | null
   /** Log of the e-process against "within the MPE", in thousandths. */
   readonly eValueMilli: number
@@ -176,7 +176,7 @@ export type DispenserFinding = {
 
 export type FindingsRecord = { readonly findings: readonly (DispenserFinding | null)[] }
 
-/** Last analysis of a region. */
+/** A region's latest analysis. */
 export type AnalysisRecord = {
   readonly region: string
   readonly at: Moment

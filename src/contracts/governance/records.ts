@@ -26,7 +26,7 @@ export type ReplicaRecord = {
   readonly addresses: readonly string[]
 }
 
-/** An admin whom votes give to an organization. */
+/** An admin appointed to an organization by vote. */
 export type NewAdmin = Pick<Member, 'name' | 'keyType' | 'publicKey'>
 
 /** A change that organizations vote on. */
@@ -42,7 +42,7 @@ export type Change =
       readonly name: string
       readonly roles: readonly Role[]
       readonly admin: NewAdmin
-      /** Signature by which the admin claims its key for this organization. */
+      /** The admin's signature, claiming its key for this organization. */
       readonly possession?: string
     }
   /** Nobody can act for the organization after this change. */
@@ -67,7 +67,7 @@ export type Change =
       readonly kind: 'replace-admin'
       readonly organization: string
       readonly admin: NewAdmin
-      /** Signature by which the admin proves that it holds its key. */
+      /** The admin's signature, proving possession of its key. */
       readonly possession: string
       readonly delayMs: number
     }
@@ -91,30 +91,30 @@ export type ProposalRecord = {
   readonly status: ProposalStatus
 }
 
-/** Counters of ids, and the open proposals. */
+/** The id counters and the open proposals. */
 export type RegisterRecord = {
   readonly proposals: number
   readonly replicas: number
   /** Id of the newest view. */
   readonly view: number
-  /** Open proposals with their expiry, ascending by id. */
+  /** Open proposals with their expiry times, sorted by id. */
   readonly open: readonly { readonly id: number; readonly organization: string; readonly expiresMs: number }[]
 }
 
-/** Settings of a contract that organizations voted for. */
+/** Contract settings approved by vote. */
 export type ParametersRecord = {
   readonly values: Json
   readonly proposal: number
   readonly set: { readonly height: number; readonly timeMs: number }
 }
 
-/** Approved versions of a contract, ascending by their first height. */
+/** A contract's approved versions, sorted by first height. */
 export type VersionsRecord = readonly ApprovedVersion[]
 
-/** A version of a contract that organizations voted for. */
+/** A contract version approved by vote. */
 export type ApprovedVersion = {
   readonly version: string
-  /** SHA-256 of its code. A replica does not execute other code under this version. */
+  /** SHA-256 of its code. Replicas refuse to execute any other code as this version. */
   readonly code: string
   readonly from: number
   readonly proposal: number
@@ -127,7 +127,7 @@ export type ApprovedVersion = {
 export type CandidateRecord = {
   readonly proposal: number
   readonly replica: ReplicaRecord
-  /** Newest block that it has reached, by its own statement. */
+  /** The newest block that the candidate reports having reached. */
   readonly ready?: { readonly height: number; readonly timeMs: number }
 }
 
@@ -175,15 +175,15 @@ const replicaRecord = ({ id, organization, consensusKey, peerId, addresses }: Re
 /** Casts records whose types TypeScript does not accept as JSON. */
 export const asJson = (value: object): Json => value as Json
 
-/** Keys in the whole state for replicas and clients. */
+/** Full state keys, for replicas and clients. */
 export const governanceKeys = {
   views: `${GOVERNANCE}/${views.prefix}`,
-  /** Returns the key of a view. */
+  /** Returns the state key of a view. */
   view: (id: number): string => `${GOVERNANCE}/${views.key(id)}`,
-  /** Returns the key of a proposal. */
+  /** Returns the state key of a proposal. */
   proposal: (id: number): string => `${GOVERNANCE}/${proposals.key(id)}`,
   candidates: `${GOVERNANCE}/${candidateList.key}`,
   register: `${GOVERNANCE}/${register.key}`,
-  /** Returns the key of the next consensus key of a replica. */
+  /** Returns the state key of a replica's next consensus key. */
   nextKey: (replica: ReplicaId): string => `${GOVERNANCE}/${nextKeys.key(replica)}`,
 } as const

@@ -6,9 +6,9 @@ import { ENGINE } from '../sandbox/engine.js'
 import { type Change, contractVersions, GOVERNANCE, proposals, register } from './records.js'
 import { deployedNow, inForceAt } from './v2-4/records.js'
 
-/** A version that replicas need, or will need if a proposal is approved. */
+/** A contract version that replicas need, or will need if a proposal is approved. */
 export interface WantedVersion extends ContractVersion {
-  /** First height that it executes. Approval may still move that of an open proposal. */
+  /** First height at which it executes. For an open proposal, this may still change on approval. */
   readonly from: Height
   /** Number of the proposal. */
   readonly proposal: number

@@ -12,9 +12,12 @@ export type OrganizationRecord = {
   readonly roles: readonly Role[]
   /** Number of admins that are not retired. */
   readonly admins: number
-  /** Block in which it was expelled. Since then, nobody can act for it. */
+  /** The block in which it was expelled. Nobody can act for it after that. */
   readonly ended?: { readonly height: number; readonly timeMs: number }
-  /** Votes have given it a new admin, who takes over at `untilMs`. Until then, it cannot enroll or rotate keys. */
+  /**
+   * Set while a takeover is pending. The new admin takes over at `untilMs`, and until then the organization cannot
+   * enroll or rotate keys.
+   */
   readonly frozen?: { readonly proposal: number; readonly untilMs: number }
 }
 
@@ -34,7 +37,7 @@ export type MemberRecord = {
   readonly kind: Member['kind']
   readonly keyType: KeyType
   readonly publicKey: string
-  /** Block of its enrollment. Height 0 for initial members. */
+  /** The block in which the member was enrolled. Height 0 for founding members. */
   readonly enrolled: { readonly height: number; readonly timeMs: number }
   readonly retired: { readonly height: number; readonly timeMs: number } | null
 }

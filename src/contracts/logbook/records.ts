@@ -13,7 +13,7 @@ export type ChainRecord = Moment & { readonly counter: number; readonly last: st
 /** A calibrated item with its identifications. */
 export type DccItem = {
   readonly name: string
-  /** Serial number of the manufacturer, for example. */
+  /** For example, the manufacturer's serial number. */
   readonly identifications: readonly { readonly issuer: string; readonly value: string }[]
 }
 
@@ -22,10 +22,10 @@ export type DccItem = {
  * file.
  */
 export const DCC_SIGNATURE_STATES = ['valid', 'none', 'not-checked', 'invalid'] as const
-/** State of the XML signature, as the organization found it. */
+/** Status of the XML signature, as checked by the registering organization. */
 export type DccSignatureState = (typeof DCC_SIGNATURE_STATES)[number]
 
-/** A digital calibration certificate. Its identifier is unique for the organization that registered it. */
+/** A digital calibration certificate. Its identifier is unique within the organization that registered it. */
 export type DccRecord = {
   readonly identifier: string
   /** SHA-256 of the file. */
@@ -34,7 +34,7 @@ export type DccRecord = {
   readonly schemaVersion: string
   /** Organization that registered it. */
   readonly organization: string
-  /** Calibration laboratory according to the certificate. */
+  /** The calibration laboratory named in the certificate. */
   readonly laboratory: string
   readonly items: readonly DccItem[]
   /** Dates of the calibration, `YYYY-MM-DD`. */
@@ -42,20 +42,20 @@ export type DccRecord = {
   readonly signature: DccSignatureState
   readonly supersedes: string | null
   readonly registered: Moment
-  /** Earlier files of this identifier, with the time of their revocation. */
+  /** Earlier files with this identifier, and when they were revoked. */
   readonly replaced: readonly (Moment & { readonly hash: string })[]
   readonly supersededBy: (Moment & { readonly identifier: string }) | null
   readonly revoked: (Moment & { readonly organization: string; readonly reason: string }) | null
 }
 
-/** Status of a certificate. It is `altered` if the file at hand differs from the registered one. */
+/** A certificate's status. It is `altered` if the given file differs from the registered one. */
 export type DccStatus = 'valid' | 'superseded' | 'revoked' | 'altered' | 'unknown'
 
 /**
  * Returns the status of a certificate.
- * @param hash SHA-256 of the file at hand. Without it the file is not compared
+ * @param hash SHA-256 of the file to check. If `undefined`, the file is not compared.
  * @example
- * const { value } = await client.state(logbookKeys.dcc('DCC-2026-17'))
+ * const { value } = await client.state(logbookKeys.dcc('nmi', 'DCC-2026-17'))
  * const status = dccStatus(value as DccRecord | undefined, hash)
  */
 export function dccStatus(record: DccRecord | undefined, hash: string | undefined): DccStatus {
@@ -74,9 +74,9 @@ export const certificateHashes = table<string, [hash: string, organization: stri
 /** Organizations that registered a certificate, by the SHA-256 of its identifier. */
 export const certificateIssuers = table<string, [identifierHash: string, organization: string]>('dcc-issuers')
 
-/** Keys in the whole state for clients that read with proof. */
+/** Full state keys, for proven reads by clients. */
 export const logbookKeys = {
-  /** Returns the key of a certificate. */
+  /** Returns the state key of a certificate. */
   dcc(organization: string, identifier: string): string {
     // A key without the organization would give a valid proof that the certificate is absent.
     assert(identifier !== undefined, `expected an organization and an identifier, got only ${organization}`)

@@ -7,7 +7,7 @@ import { ALGORITHMS, type Computed } from './algorithms.js'
 import type { SoftwareRecord } from './records.js'
 import type { InputsOf } from './schemas.js'
 
-/** Result of a version of software for raw data. Equal inputs produce equal findings, bit for bit. */
+/** The result of running a software version on raw data. The same inputs produce the same finding, bit for bit. */
 export type Finding = Computed & {
   readonly software: string
   readonly version: string
@@ -15,7 +15,7 @@ export type Finding = Computed & {
   readonly codeHash: Digest
   readonly parametersHash: Digest
   readonly inputHash: Digest
-  /** `none` if the algorithm checks no rule. */
+  /** `none` if the algorithm does not check any rules. */
   readonly verdict: 'conforming' | 'not-conforming' | 'none'
 }
 

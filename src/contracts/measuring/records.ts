@@ -11,25 +11,25 @@ export type Approval = Moment & { readonly organization: string }
 export type SoftwareRecord = {
   readonly software: string
   readonly version: string
-  /** Name of an algorithm, such as `brake-2`. That of code on the ledger begins with `code:`. */
+  /** The algorithm's name, such as `brake-2`. Names of deployed algorithms start with `code:`. */
   readonly algorithm: string
   /** Hash of the algorithm that was proposed and approved. */
   readonly codeHash: string
-  /** Code on the ledger has parameters of its own shape. */
+  /** The algorithm's parameters. Deployed algorithms define their own shape. */
   readonly parameters: ParametersOf
   readonly parametersHash: string
-  /** Reference of the certificate of approval, and the SHA-256 of the document if known. */
+  /** The approval certificate's reference, and the document's SHA-256 if known. */
   readonly certificate: string
   readonly certificateHash: string | null
   readonly organization: string
   /** First height at which it may be used. */
   readonly allowedFrom: Height
-  /** Version that this one replaces when it is approved and allowed. */
+  /** The version that this one supersedes once it is approved and allowed. */
   readonly supersedes: string | null
   readonly proposed: Moment
   readonly approvals: readonly Approval[]
   readonly approved: Moment | null
-  /** Set when a replacing version was approved. */
+  /** Set once a superseding version has been approved. */
   readonly supersededBy: { readonly version: string; readonly fromHeight: Height } | null
   readonly withdrawn: (Approval & { readonly reason: string }) | null
 }
@@ -43,21 +43,21 @@ export const isCode = ({ algorithm }: Pick<SoftwareRecord, 'algorithm'>): boolea
 /** A measuring system. */
 export type SystemRecord = {
   readonly system: string
-  /** Software of the system. Each measurement names the version. */
+  /** The system's software. Each measurement specifies the version. */
   readonly software: string
   /** Organization that registered it. */
   readonly organization: string
   /** Organization that submits its raw data. */
   readonly operator: string
-  /** Instrument of `pki` that must sign its raw data. */
+  /** The `pki` instrument that must sign the system's raw data. */
   readonly instrument?: string
   readonly registered: Moment
   readonly retired: (Approval & { readonly reason: string }) | null
 }
 
 /**
- * End of the event log of a system. Each event has the next counter and the transaction of the previous event. The log
- * can be read backwards with proofs, without gaps.
+ * The end of a system's event log. Each event has the next counter value and references the previous event's
+ * transaction, so the log can be read backwards with proofs and without gaps.
  */
 export type LogRecord = Moment & { readonly counter: number; readonly last: string }
 
@@ -74,10 +74,10 @@ export const systems = table<SystemRecord>('systems')
 /** Ends of the event logs, by system. */
 export const logs = table<LogRecord>('logs')
 
-/** Keys in the whole state for clients that read with proof. */
+/** Full state keys, for proven reads by clients. */
 export const measuringKeys = {
-  /** Returns the key of a version of a software. */
+  /** Returns the state key of a software version. */
   software: (software: string, version: string): string => `measuring/${softwareVersions.key([software, version])}`,
-  /** Returns the key of a measuring system. */
+  /** Returns the state key of a measuring system. */
   system: (system: string): string => `measuring/${systems.key(system)}`,
 }

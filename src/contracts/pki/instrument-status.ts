@@ -4,21 +4,26 @@ import type { TimeMs } from '../../protocol/types/index.js'
 import type { QueryContext } from '../engine/contract.js'
 import { instruments } from './records.js'
 
-/** What {@link instrumentStatus} is asked. These are also arguments of the `statusAt` query of `pki`. */
+/** Arguments for {@link instrumentStatus}. The `statusAt` query of `pki` takes them too. */
 export interface InstrumentQuestion {
   readonly instrument: string
-  /** UTC milliseconds since 1970. A method passes `ctx.timeMs`. A query has no clock, so it takes the time as an argument. */
+  /**
+   * Milliseconds since the Unix epoch (UTC). In a method, pass `ctx.timeMs`. In a query, take the time as an argument.
+   */
   readonly timeMs: TimeMs
-  /** Number of a key. By default the newest measuring key that is not revoked or retired, even if it still awaits endorsement. */
+  /**
+   * The key number. Defaults to the newest measuring key that is not revoked or retired, even if it is still awaiting
+   * endorsement.
+   */
   readonly key?: number | undefined
 }
 
-/** The answer of {@link instrumentStatus}. A handler can return or store it as it is. */
+/** The result of {@link instrumentStatus}. A handler can return or store it as is. */
 export type InstrumentStatus = {
-  /** Whether the key may sign at that time, which is so only if its status is `active`. */
+  /** Whether the key may sign at that time. True only if its status is `active`. */
   readonly entitled: boolean
   readonly status: KeyStatus
-  /** Number of the key that was judged, or `null` if `pki` has no such instrument or key. */
+  /** Number of the key that was checked, or `null` if `pki` has no such instrument or key. */
   readonly key: number | null
   readonly usages: readonly KeyUsage[]
   /** Whether a verification period was set and has ended. As in `pki`, that does not affect `entitled`. */
@@ -26,8 +31,9 @@ export type InstrumentStatus = {
 }
 
 /**
- * Returns whether an instrument is valid at a time, with the verdict of the `statusAt` query of `pki`. Where that query
- * refuses an unknown instrument or key, the status is `unknown`. The contract must list `pki` in `reads`.
+ * Returns whether an instrument is valid at a given time, with the same verdict as the `statusAt` query of `pki`. For
+ * an unknown instrument or key, which that query refuses, the status is `unknown`. The contract must list `pki` in
+ * `reads`.
  * @throws TypeError if the time is missing or is not an integer
  * @example
  * const { entitled, status } = instrumentStatus(ctx, { instrument, timeMs: ctx.timeMs })

@@ -12,17 +12,17 @@ import { table } from '../engine/table.js'
 
 export type LastRecord = Moment & {
   readonly counter: number
-  /** Signed time of the last record whose clock was set. `null`: none. */
+  /** Signed time of the last record whose clock was set, or `null` if there is none. */
   readonly recordTimeMs: TimeMs | null
-  /** Latest trusted time of all records. `null`: none. */
+  /** Latest trusted time across all records, or `null` if there is none. */
   readonly trustedTimeMs: TimeMs | null
-  /** Last values of registers that only count up. */
+  /** Latest values of the cumulative registers. */
   readonly registers: readonly RegisterValue[]
-  /** Whether a transaction had begun and not ended. */
+  /** Whether a transaction had started but not ended. */
   readonly isOpen: boolean
 }
 
-/** Last anchored record of a key for each of its counters. */
+/** A key's last anchored record for each of its counters. */
 export type CountersRecord = {
   readonly record?: LastRecord
   readonly 'ocmf-T'?: LastRecord
@@ -30,8 +30,8 @@ export type CountersRecord = {
 }
 
 /**
- * End of the chain of anchored records of an instrument. Each one names the transaction of the previous one, so all
- * records can be listed backwards without gaps.
+ * The end of an instrument's chain of anchored records. Each record references the previous one's transaction, so they
+ * can all be listed backwards without gaps.
  */
 export type RecordChain = { readonly counter: number; readonly last: Digest }
 

@@ -12,14 +12,14 @@ export type PaillierKeyRecord = {
   readonly registered: Moment
 }
 
-/** A group of meters whose sum is published and whose single values are not. */
+/** A group of meters whose sum is published while the individual values stay private. */
 export type CohortRecord = {
   readonly cohort: string
   readonly key: string
-  /** Owner of the key. Only it can close and open the cohort. */
+  /** The key's owner, which alone can close and open the cohort. */
   readonly organization: string
   readonly minimum: number
-  /** Largest value of one contribution, in the unit of the cohort. */
+  /** Maximum value of one contribution, in the cohort's unit. */
   readonly valueMax: number
   /** D-SI unit. */
   readonly unit: string
@@ -31,13 +31,13 @@ export type CohortRecord = {
   readonly opened: (Moment & { readonly sum: string; readonly randomness: string }) | null
 }
 
-/** Contribution of a meter to a cohort. */
+/** A meter's contribution to a cohort. */
 export type ContributionRecord = Moment & { readonly ciphertextHash: string }
 
 /** Number of expensive checks in the last block that had any. */
 export type WorkRecord = { readonly height: Height; readonly used: number }
 
-/** X25519 key that encrypts the keys of documents. */
+/** An X25519 key used to encrypt document keys. */
 export type RecipientRecord = {
   readonly organization: string
   readonly member: string
@@ -47,7 +47,7 @@ export type RecipientRecord = {
   readonly registered: Moment
 }
 
-/** A member with a key of a document. */
+/** A member that holds a key to a document. */
 export type Holder = { readonly organization: string; readonly member: string }
 
 /** Public data of a confidential document. */
@@ -57,12 +57,12 @@ export type DocumentRecord = {
   readonly member: string
   /** SHA-256 of the ciphertext. */
   readonly ciphertextHash: string
-  /** Root of the Merkle tree (RFC 6962) over the salted fields, and number of fields. */
+  /** Root of the Merkle tree (RFC 6962) over the salted fields, and the number of fields. */
   readonly root: string
   readonly fields: number
   readonly recipients: readonly (Holder & { readonly version: number })[]
   readonly published: Moment
-  /** Holders that stated that they destroyed their keys. */
+  /** Holders that have declared their keys destroyed. */
   readonly destroyed: readonly (Holder & Moment)[]
 }
 
@@ -92,14 +92,14 @@ export function isErased(record: DocumentRecord): boolean {
   return record.destroyed.length >= holdersOf(record).length
 }
 
-/** Keys in the whole state for clients that read with proof. */
+/** Full state keys, for proven reads by clients. */
 export const privacyKeys = {
-  /** Returns the key of a Paillier key. */
+  /** Returns the state key of a Paillier key. */
   key: (key: string): string => `privacy/${paillierKeys.key(key)}`,
-  /** Returns the key of a cohort. */
+  /** Returns the state key of a cohort. */
   cohort: (cohort: string): string => `privacy/${cohorts.key(cohort)}`,
-  /** Returns the key of the encryption key of a member. */
+  /** Returns the state key of a member's encryption key. */
   recipient: (organization: string, member: string): string => `privacy/${recipientKeys.key([organization, member])}`,
-  /** Returns the key of a document. */
+  /** Returns the state key of a document. */
   document: (document: string): string => `privacy/${documents.key(document)}`,
 }

@@ -17,7 +17,7 @@ export const SALT_BYTES = 32
  * Returns the hash under which a program's raw data appears on the ledger. Without the salt, nobody can test guesses
  * against it.
  * @param salt 32 random bytes. Keep them with the raw data, or the result cannot be recomputed
- * @throws RangeError if the salt has another length
+ * @throws RangeError if the salt is not 32 bytes long
  * @example
  * const salt = crypto.getRandomValues(new Uint8Array(32))
  * const inputHash = saltedInputHash(nobleSuite, salt, rawData)
@@ -34,7 +34,7 @@ export interface SignedInputHash extends Omit<SignedRawData, 'inputs'> {
 }
 
 /**
- * Returns the text whose UTF-8 bytes an instrument signs if a program evaluates its raw data.
+ * Returns the statement that an instrument signs, as UTF-8, when a measuring program evaluates its raw data.
  * @example
  * const signature = sign(inputHashStatement({ network, instrument: 'hm-7', system: 'flat-7', counter: 42, inputHash }))
  */

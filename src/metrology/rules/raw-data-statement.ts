@@ -1,12 +1,12 @@
 /** What an instrument signs for one measurement. */
 export interface SignedRawData {
-  /** Id of the network, in hexadecimal. */
+  /** The network id, in hexadecimal. */
   readonly network: string
   readonly instrument: string
   readonly system: string
-  /** It grows with each measurement of the instrument, whatever its system and its key. */
+  /** Increases with each of the instrument's measurements, across all its systems and keys. */
   readonly counter: number
-  /** The raw data. Their numbers are integers. */
+  /** The raw data. All numbers in it must be integers. */
   readonly inputs: object
 }
 
@@ -20,7 +20,8 @@ export function canonical(value: unknown): string {
 }
 
 /**
- * Returns the text whose UTF-8 bytes an instrument signs for `measuring`. Its last line is the canonical JSON of the raw data.
+ * Returns the statement that an instrument signs, as UTF-8, for `measuring`. Its last line is the raw data as canonical
+ * JSON.
  * @example
  * const signature = sign(rawDataStatement({ network, instrument: 'tx-7', system: 'taxi-7', counter: 42, inputs }))
  */

@@ -30,13 +30,13 @@ import {
 /** A station with its verdict. */
 export type JudgedStation = StationListing & {
   readonly stationVerdict: StationVerdict
-  /** `null` if no result counts. */
+  /** `null` if there are no results that count. */
   readonly finding: StationFinding | null
   readonly inspection: StationInspection | null
   readonly earlier: EarlierFinding | null
-  /** From 1.2.0 on: whether it has failed its last inspection. */
+  /** Whether the station failed its last inspection. Since 1.2.0. */
   readonly failedInspection?: boolean
-  /** From 1.2.0 on: who ran it before a change of its owner. */
+  /** Who ran the station before it changed hands. Since 1.2.0. */
   readonly former?: FormerOwner
 }
 

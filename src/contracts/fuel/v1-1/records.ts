@@ -4,23 +4,23 @@ import { table } from '../../engine/table.js'
 
 /** State of the surveys. A listed station has the id `REGION/ID`, where ID is the one of the authority's register. */
 
-/** What a fleet compares the billed volume with: the rise of the tank's level, the fuel used, or the distance. */
+/** What a fleet compares the billed volume with: the rise in tank level, the fuel consumed, or the distance driven. */
 export type SurveyMethod = 'level' | 'counter' | 'odometer'
-/** Kind of fuel. Grades of one kind, such as regular and premium, are not told apart. */
+/** Fuel type. Grades of the same type, such as regular and premium, are not distinguished. */
 export type FuelProduct = 'diesel' | 'gasoline' | 'ethanol'
 
-/** The list of a region's stations. */
+/** A region's station register. */
 export type StationRegister = {
   readonly region: string
-  /** Authority that keeps the list. */
+  /** The authority that maintains the register. */
   readonly organization: string
   /** Number of listed stations, including closed ones. */
   readonly stations: number
-  /** Number of stations that were ever surveyed or inspected. */
+  /** Number of stations that have ever been surveyed or inspected. */
   readonly surveyed: number
 }
 
-/** A station as an authority has listed it. */
+/** A station as listed by an authority. */
 export type StationListing = {
   /** `REGION/ID` */
   readonly station: string
@@ -29,9 +29,9 @@ export type StationListing = {
   readonly city: string
   /** State or province. */
   readonly area: string
-  /** Tax number of the station, such as a CNPJ, or empty. */
+  /** The station's tax number, such as a CNPJ. May be empty. */
   readonly taxId: string
-  /** The register no longer has the station. Its evidence stays. */
+  /** Whether the station has been removed from the register. Its evidence is kept. */
   readonly closed: boolean
 }
 
@@ -40,20 +40,20 @@ export type ReportedResult = {
   readonly station: string
   readonly product: FuelProduct
   readonly method: SurveyMethod
-  /** ln(delivered / billed) against the fleet's other stations. A shortage is negative. */
+  /** ln(delivered / billed) relative to the fleet's other stations. Negative for a shortage. */
   readonly deviationPpm: number
-  /** One standard deviation, including the scatter of honest stations. */
+  /** One standard deviation, including the spread between honest stations. */
   readonly uncertaintyPpm: number
   readonly refuels: number
   readonly vehicles: number
-  /** From 1.2.0 on: its first and last month, if it covers only a part of the report's period. */
+  /** The result's first and last month, if it covers only part of the report's period. Since 1.2.0. */
   readonly from?: string
   readonly to?: string
-  /** From 1.2.0 on: the estimate for its last three months. */
+  /** The estimate for the result's last three months. Since 1.2.0. */
   readonly recent?: { readonly deviationPpm: number; readonly uncertaintyPpm: number }
 }
 
-/** The current result of one organization at a station, for one product. */
+/** One organization's current result for a station and product. */
 export type SurveyResult = Omit<ReportedResult, 'station'> & {
   readonly organization: string
   /** Id of the report. */
@@ -61,15 +61,18 @@ export type SurveyResult = Omit<ReportedResult, 'station'> & {
   /** First and last month of the period. */
   readonly from: string
   readonly to: string
-  /** Natural logarithm of the odds for a shortage, in thousandths. */
+  /** Natural log of the odds of a shortage, in thousandths. */
   readonly evidenceMilli: number
-  /** From this time on, the result no longer counts. */
+  /** When the result stops counting. */
   readonly untilMs: TimeMs
-  /** From 1.2.0 on: set if another organization has the same figures. It is the evidence, and `evidenceMilli` is then 0. */
+  /**
+   * Set if another organization reported the same figures. It then holds the evidence, and `evidenceMilli` is 0. Since
+   * 1.2.0.
+   */
   readonly copyMilli?: number
 }
 
-/** `suspect`: levels or counters of several organizations show a shortage. `lead`: weaker evidence shows one. */
+/** `suspect` if several organizations' levels or counters show a shortage, or `lead` if only weaker evidence does. */
 export type StationVerdict = 'suspect' | 'lead' | 'inconclusive'
 
 /** What the results for one product say about a station. */
@@ -79,72 +82,72 @@ export type StationFinding = {
   /** Deviation and uncertainty of the median result. */
   readonly deviationPpm: number
   readonly uncertaintyPpm: number
-  /** Natural logarithm of the odds for a shortage without the strongest accusers, in thousandths. */
+  /** Natural log of the odds of a shortage, excluding the strongest accusers, in thousandths. */
   readonly evidenceMilli: number
-  /** The same from levels and counters alone. */
+  /** The same figure, based only on levels and counters. */
   readonly measuredMilli: number
   /** The result with the strongest evidence. */
   readonly strongest: { readonly organization: string; readonly deviationPpm: number; readonly evidenceMilli: number }
-  /** Set if a lead rests on the word of this organization alone. */
+  /** Set if a lead relies on this organization alone. */
   readonly loneAccuser: string | null
   readonly organizations: number
   readonly vehicles: number
   readonly refuels: number
-  /** Time at which the first of its results expires. */
+  /** When the first of its results expires. */
   readonly untilMs: TimeMs
-  /** From 1.2.0 on: the first and the last month of its results. */
+  /** The first and last month that its results cover. Since 1.2.0. */
   readonly from?: string
   readonly to?: string
-  /** From 1.2.0 on: the median deviation in the last three months, of the results that state one. */
+  /** The median deviation over the last three months, among the results that report one. Since 1.2.0. */
   readonly recentPpm?: number
 }
 
-/** An inspection of a station on site. */
+/** An on-site inspection of a station. */
 export type StationInspection = {
   readonly organization: string
-  /** Member who entered it. */
+  /** The member who recorded it. */
   readonly inspector: string
-  /** The block that entered it. From 1.2.0 on, `timeMs` is its own date if the inspector has given one. */
+  /** The block that recorded it. Since 1.2.0, `timeMs` is the inspection date if the inspector gave one. */
   readonly at: Moment
   readonly passed: boolean
   readonly note: string
 }
 
-/** A lead or a suspicion from periods that began before an inspection. */
+/** A lead or suspect finding from periods that began before an inspection. */
 export type EarlierFinding = { readonly finding: StationFinding; readonly inspection: StationInspection }
 
-/** Who ran a station before a change of its owner. */
+/** A station's previous owner. */
 export type FormerOwner = Pick<StationListing, 'name' | 'address' | 'taxId'> & {
-  /** When the register named this owner, or 0 for the first one, and when it named the next. */
+  /** When the register listed this owner (0 for the first owner), and when it listed the next. */
   readonly fromMs: TimeMs
   readonly untilMs: TimeMs
-  /** A lead or a suspicion from that time. */
+  /** A lead or suspect finding from this owner's time. */
   readonly finding: StationFinding | null
 }
 
-/** Everything that a station's verdict depends on, so that the proof of one key shows it. */
+/** Everything that a station's verdict depends on, so that a proof of a single key establishes it. */
 export type StationEvidence = {
   readonly listing: StationListing
   readonly results: readonly SurveyResult[]
   /** Last inspection. */
   readonly inspection: StationInspection | null
   readonly earlier: EarlierFinding | null
-  /** Settings at the last change. */
+  /** The settings in force at the last change. */
   readonly rules: { readonly leftOut: number; readonly odds: number }
   readonly changed: Moment
-  /** Its place in `station-ranks`, or `null` if it has nothing to rank. */
+  /** The station's position in `station-ranks`, or `null` if there is nothing to rank. */
   readonly rank: string | null
-  /** From 1.2.0 on: when the register last named a new owner. */
+  /** When the register last listed a new owner. Since 1.2.0. */
   readonly soldMs?: TimeMs
-  /** From 1.2.0 on: the last former owner, or an earlier one who is accused more strongly. */
+  /** The most recent former owner, or an earlier one with stronger evidence against them. Since 1.2.0. */
   readonly former?: FormerOwner
-  /** From 1.2.0 on: it has only changed its owner, and was never surveyed or inspected. */
+  /** Set if the station has changed hands but has never been surveyed or inspected. Since 1.2.0. */
   readonly isUnsurveyed?: true
 }
 
-/** A report of a fleet. It may take several transactions. */
+/** A fleet's report, which may span several transactions. */
 export type SurveyRecord = {
-  /** Salted hash of the statement and of all that is needed to repeat the calculation. */
+  /** Salted hash of the statement and everything else needed to repeat the calculation. */
   readonly survey: Digest
   readonly organization: string
   readonly region: string
@@ -152,10 +155,12 @@ export type SurveyRecord = {
   readonly to: string
   /** Version of the calculation. */
   readonly calculation: number
-  /** Results that the report announces, and those received so far. */
+  /** Number of results that the report announces, and number received so far. */
   readonly total: number
   readonly received: number
-  /** Hash chain over the received results. It outlasts them, so the report can be repeated at any time. */
+  /**
+   * Hash chain over the received results. It is kept after they are gone, so the report can be reproduced at any time.
+   */
   readonly digest: Digest
   readonly begun: Moment
 }

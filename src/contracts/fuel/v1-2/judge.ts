@@ -63,7 +63,7 @@ function findingOf(results: readonly SurveyResult[], rules: Rules): StationFindi
 }
 
 /**
- * Judges a station by the results that count at a time.
+ * Determines a station's verdict from the results that count at a given time.
  * @param evidence the value of the state key `fuel/station-evidence/REGION/ID`
  * @returns `null` if no result counts, which leaves the station inconclusive
  * @example

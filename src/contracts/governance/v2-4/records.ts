@@ -26,7 +26,7 @@ export function inForceAt(list: readonly Deployment[], height: Height): readonly
   return [...newest.values()].filter(({ code }) => code !== null).sort((a, b) => (a.contract < b.contract ? -1 : 1))
 }
 
-/** A new admin that votes have given to an organization, and that has not taken over yet. */
+/** A pending takeover: a new admin who has been approved by vote, but has not taken over the organization yet. */
 export type Takeover = {
   /** Id of the organization. */
   readonly organization: string
@@ -35,7 +35,7 @@ export type Takeover = {
   readonly proposal: number
   /** Block time from which the old keys are retired. */
   readonly dueMs: TimeMs
-  /** Organizations whose replicas have found no further old key. */
+  /** Organizations whose replicas have confirmed that no old keys remain. */
   readonly confirmations: readonly string[]
 }
 

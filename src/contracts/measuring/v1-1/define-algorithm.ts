@@ -1,19 +1,21 @@
 import type { Computed } from '../../../sealed/contracts/measuring/algorithms/algorithm.js'
 import type { Schema } from '../../engine/type.js'
 
-/** A manufacturer's own measuring algorithm, for raw data `I` and parameters `P`. Write it with {@link defineAlgorithm}. */
+/** A custom measuring algorithm with raw data `I` and parameters `P`. Create one with {@link defineAlgorithm}. */
 export interface AlgorithmDefinition<I = unknown, P = unknown> {
   /** Lower-case letters, digits and hyphens. */
   readonly name: string
-  /** One sentence. */
+  /** A one-sentence description. */
   readonly summary: string
-  /** Raw data that do not match are refused with `measuring/bad-input`. */
+  /** Schema of the raw data. Data that does not match is refused with `measuring/bad-input`. */
   readonly inputs?: Schema<I>
-  /** `etalon measure propose` and `approve` check the parameters against it, and so does each measurement. */
+  /** Schema of the parameters, checked by `etalon measure propose` and `approve`, and on every measurement. */
   readonly parameters?: Schema<P>
-  /** Describes why raw data that match the schema have no result. Returns `undefined` if they have one. */
+  /** Explains why raw data that matches the schema still has no result. Returns `undefined` if it has one. */
   inputsProblem?(inputs: I, parameters: P): string | undefined
-  /** It has no clock, no random numbers and no state. Values and amounts are decimal numbers as text. */
+  /**
+   * Computes the result, with no access to a clock, random numbers or state. Values and amounts are decimal strings.
+   */
   compute(inputs: I, parameters: P): Computed
 }
 

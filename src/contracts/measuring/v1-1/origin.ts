@@ -1,7 +1,13 @@
-/** Who answers for the raw data of a result. Results of `measuring` 1.0.0 lack these members, and come from the operator. */
+/**
+ * Who is responsible for a result's raw data. Results from `measuring` 1.0.0 lack these fields, and come from the
+ * operator.
+ */
 export type Origin = {
   readonly origin: 'instrument' | 'operator'
-  /** `null` if nothing was signed. `gap` counts the counters that the instrument's results skip before this one. */
+  /**
+   * `null` if nothing was signed. `gap` is the number of counter values that the instrument's results skip before this
+   * one.
+   */
   readonly signed: {
     readonly instrument: string
     readonly key: number

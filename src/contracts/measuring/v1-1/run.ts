@@ -118,7 +118,7 @@ export function evaluateCode(
   return { finding, hash: findingHash(crypto, finding) }
 }
 
-/** The output of an algorithm, or why it refuses the raw data, and the fuel that it has used. */
+/** An algorithm's output or its reason for refusing the raw data, along with the fuel it used. */
 export type AlgorithmRun = (Computed | { readonly problem: string }) & { readonly fuel: number }
 
 /** Runs a code file outside a block. @throws SandboxFault, SandboxFailed */

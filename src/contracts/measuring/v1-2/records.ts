@@ -53,9 +53,11 @@ export function programKind({ algorithm }: Pick<SoftwareRecord, 'algorithm'>): P
 
 export const isProgram = (record: SoftwareRecord): record is ProgramRecord => programKind(record) !== undefined
 
-/** The voters who vouch for a result. A result without it was computed by all replicas, in its block. */
+/**
+ * The voters that attested a result. A result without an attestation was computed by all replicas as part of its block.
+ */
 export type Attestation = {
   readonly view: ViewId
-  /** Ascending by replica. */
+  /** Sorted by replica id. */
   readonly attesters: readonly { readonly replica: ReplicaId; readonly organization: string }[]
 }

@@ -1,4 +1,4 @@
-/** The result of every parser in this folder when the input is invalid: a description for people. No parser throws. */
+/** What a parser returns for invalid input, instead of throwing: a human-readable description. */
 export interface Problem {
   /** One sentence without a full stop. */
   readonly problem: string

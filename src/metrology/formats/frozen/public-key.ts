@@ -17,15 +17,15 @@ import { isProblem, type Problem } from './problem.js'
  */
 
 export const KEY_CURVES = [...ECDSA_CURVES, 'ed25519'] as const
-/** Curve of a public key. Ed25519 counts as one. */
+/** A public key's curve, including Ed25519. */
 export type KeyCurve = (typeof KEY_CURVES)[number]
 
-/** A key that the contract pki registers. */
+/** A key that the `pki` contract can register. */
 export type CurveKey =
   | { readonly algorithm: 'ecdsa'; readonly curve: EcdsaCurve; readonly key: string; readonly compressed: string }
   | { readonly algorithm: 'ed25519'; readonly curve: 'ed25519'; readonly key: string; readonly compressed: string }
 
-/** `key` and `compressed` are the modulus. */
+/** An RSA key. Both `key` and `compressed` hold the modulus. */
 export type RsaKey = {
   readonly algorithm: 'rsa'
   readonly curve: 'rsa'

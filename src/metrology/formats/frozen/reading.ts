@@ -6,27 +6,33 @@ export type ClockState = (typeof CLOCK_STATES)[number]
 
 /** One value in a signed record. */
 export interface Reading {
-  /** `undefined`: the time cannot be read. Clocks that were never set state times around 1970. */
+  /** `undefined` if the time cannot be read. Clocks that were never set report times around 1970. */
   readonly timeMs: number | undefined
   /**
-   * The local time as signed, in ms as if it were UTC. Present if the signature does not cover its difference to UTC, so
-   * anyone can have changed `timeMs`.
+   * The signed local time, in ms as if it were UTC. Present if the signature does not cover the UTC offset, in which
+   * case anyone could have changed `timeMs`.
    */
   readonly localMs?: number
   readonly clock: ClockState
-  /** Reason of the reading: B begin, E end, and others; absent outside transactions. */
+  /** Why the reading was taken: B for begin, E for end, and so on. Absent outside transactions. */
   readonly reason: string | undefined
-  /** The value as signed, without surrounding white space. Trailing zeros state its resolution. Absent for mere events. */
+  /**
+   * The value as signed, without surrounding white space. Trailing zeros indicate its resolution. Absent for events
+   * without a value.
+   */
   readonly value: string | undefined
-  /** OBIS code with all groups. */
+  /** The full OBIS code. */
   readonly obis: string | undefined
-  /** Whether the register only counts up. */
+  /** Whether the register is cumulative. */
   readonly accumulating: boolean
   /** D-SI notation, such as `\kilo\watt\hour`; absent if the unit is unknown to the format. */
   readonly unit: string | undefined
-  /** State of the meter; G is good (OCMF, table 10). `unread`: its meaning in the format is not public. */
+  /**
+   * The meter's status, where G means good (OCMF, table 10). `unread` if the format does not publicly document its
+   * meaning.
+   */
   readonly meter: string
-  /** Quantities that an error has invalidated: `E` energy, `t` time. */
+  /** Quantities invalidated by an error: `E` for energy, `t` for time. */
   readonly errors: string
 }
 

@@ -3,7 +3,7 @@
  * different meanings never have the same text.
  */
 
-/** The measurement of one refuel by a vehicle. */
+/** A vehicle's measurement of one refuel. */
 export interface FuelReading {
   readonly vehicle: string
   readonly dispenser: string
@@ -13,7 +13,7 @@ export interface FuelReading {
   /** Number of level samples behind a median: the smaller of the numbers before and after the refuel. */
   readonly samples: number
   readonly stationary: boolean
-  /** Level of the tank after the refuel, ppm. Many sensors read "full" from about 900,000 on. */
+  /** Tank level after the refuel, in ppm. Many sensors read "full" above about 900,000. */
   readonly levelAfterPpm?: number
 }
 
@@ -43,7 +43,7 @@ export function commitStatement(vehicle: string, dispenser: string, sequence: nu
 }
 
 /**
- * Returns the text that the pulser of a dispenser signs: the declared volume of one refuel.
+ * Returns the statement that a dispenser's pulser signs to declare the volume of one refuel.
  * @example
  * const signature = sign(declarationStatement(dispenser, commitment, 31_400_000))
  */

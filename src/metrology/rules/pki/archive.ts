@@ -5,15 +5,15 @@ import type { Digest, Height, TimeMs } from '../../../protocol/types/index.js'
 
 /** What the ledger knows of the archives in which gateways keep records. docs/explanation/series.md explains them. */
 
-/** An archive of an organization. Only one is current at any time. */
+/** An organization's archive. Only one is current at a time. */
 export type ArchiveRecord = {
   readonly organization: string
   /** Numbers start at 1. */
   readonly archive: number
-  /** Chosen by the gateway, which recognizes its archive by it. */
+  /** Chosen by the gateway, which uses it to recognize its archive. */
   readonly id: Digest
   readonly opened: { readonly height: Height; readonly timeMs: TimeMs }
-  /** `null`: it is the current one. */
+  /** `null` for the current archive. */
   readonly ended: ArchiveRecord['opened'] | null
   /** Its newest closing. */
   readonly last: Pick<ClosingRecord, 'closing' | 'root' | 'digest' | 'height' | 'timeMs'> | null
@@ -30,7 +30,7 @@ export type ClosingRecord = {
   readonly root: Digest
   /** Covers the roots and times of this closing and all earlier ones of its archive. */
   readonly digest: Digest
-  /** Its block. */
+  /** The block that recorded the closing. */
   readonly height: Height
   readonly timeMs: TimeMs
 }

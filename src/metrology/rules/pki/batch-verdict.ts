@@ -5,14 +5,17 @@ import { judgeKey, type LegalVerdict, type RecordJudgement } from './record-verd
 
 /** The legal verdict on a record that may sign the local time without its zone. */
 
-/** A legal verdict with the reason why it is undecided. */
+/** A legal verdict, with the reason if it is undecided. */
 export interface BatchLegalVerdict extends LegalVerdict {
   /**
    * Why it is undecided. `proof-too-old`: the state of the instrument was read before the batch was anchored.
    * `zone-not-signed`: the key was entitled only at some of the possible times.
    */
   readonly undecided?: 'proof-too-old' | 'zone-not-signed'
-  /** First and last time at which the record can have been made, if its zone is not signed. `timeMs` is `null` then. */
+  /**
+   * The earliest and latest times at which the record could have been made, if its time zone is not signed. In that
+   * case, `timeMs` is `null`.
+   */
   readonly possibleMs?: readonly [TimeMs, TimeMs]
 }
 

@@ -34,37 +34,37 @@ export const PKI_EVENTS = [
   'installed',
   'corrected',
 ] as const
-/** Event in the life of an instrument or of one of its keys. */
+/** A lifecycle event of an instrument or one of its keys. */
 export type PkiEvent = (typeof PKI_EVENTS)[number]
 
-/** An event in the life of an instrument or of one of its keys. */
+/** An entry in the history of an instrument or one of its keys. */
 export type HistoryEntry = {
   readonly event: PkiEvent
-  /** Number of the key. `null`: the instrument with all its keys. */
+  /** The key number, or `null` if the event applies to the instrument and all its keys. */
   readonly key: number | null
   /** Organization that caused the event. */
   readonly by: string
   readonly height: Height
   readonly timeMs: TimeMs
-  /** Time at which it takes effect, at or before `timeMs`. Only the retirement by an exchange can be 1 ms later. */
+  /** When the event takes effect, at or before `timeMs`. Only a retirement caused by an exchange can be 1 ms later. */
   readonly sinceMs: TimeMs
-  /** Reason for people. May be empty. */
+  /** Human-readable reason. May be empty. */
   readonly reason: string
-  /** `verified`: the end of the period of verification that begins at `sinceMs`. */
+  /** For `verified`, the end of the verification period that starts at `sinceMs`. */
   readonly untilMs?: TimeMs
-  /** `transferred`: the operator before and after. `sinceMs` is the time of the block. */
+  /** For `transferred`, the previous and the new operator. `sinceMs` is the block time. */
   readonly from?: string
   readonly to?: string
-  /** `exchanged`: the instrument that took the place of this one at `sinceMs`. */
+  /** For `exchanged`, the instrument that replaced this one at `sinceMs`. */
   readonly successor?: string
-  /** `installed`: the instrument whose place this one took at `sinceMs`. */
+  /** For `installed`, the instrument that this one replaced at `sinceMs`. */
   readonly predecessor?: string
-  /** `corrected`, without a key: the serial number after and before. */
+  /** For `corrected` without a key, the new and the previous serial number. */
   readonly serial?: string
   readonly previousSerial?: string | null
-  /** `corrected`, with a key: the time in the endorsement of `by` before. `sinceMs` is the new one. */
+  /** For `corrected` with a key, the previous time in the endorsement from `by`. `sinceMs` is the new one. */
   readonly previousSinceMs?: TimeMs
-  /** `corrected`, with a key that was active: since when it was, before the correction. */
+  /** For `corrected` with an active key, the time from which it was active before the correction. */
   readonly previousActiveMs?: TimeMs
 }
 
@@ -74,19 +74,19 @@ export type HistoryEntry = {
  * public register. `none`: not known yet, so the key cannot become active.
  */
 export const KEY_POSSESSIONS = ['none', 'proof', 'record', 'instrument', 'register'] as const
-/** How it is known that the instrument has the private key. */
+/** How the instrument's possession of the private key was established. */
 export type KeyPossession = (typeof KEY_POSSESSIONS)[number]
 
-/** A key of an instrument. */
+/** An instrument's key. */
 export type InstrumentKey = {
-  /** Numbers start at 1 in the order of the proposals and are never reused. */
+  /** Keys are numbered from 1 in the order they were proposed. Numbers are never reused. */
   readonly number: number
   readonly algorithm: 'ecdsa' | 'ed25519'
   readonly curve: KeyCurve
   /** Uncompressed point, or the 32 bytes of an Ed25519 key, in hexadecimal. */
   readonly key: string
   readonly usages: readonly KeyUsage[]
-  /** Time at which it expires. `null`: never. */
+  /** When the key expires, or `null` if it never does. */
   readonly validUntilMs: TimeMs | null
   /** Number of the key that it replaced. `null` if it was proposed. */
   readonly replaces: number | null
@@ -97,25 +97,26 @@ export type InstrumentKey = {
 export type InstrumentRecord = {
   readonly instrument: string
   readonly type: string
-  /** Id of the type approval under which it was proposed. `null`: none. */
+  /** Id of the type approval under which it was proposed, or `null` if there is none. */
   readonly approval: string | null
-  /** Serial number that its records contain. `null`: none. */
+  /** The serial number in its records, or `null` if there is none. */
   readonly serial: string | null
   /** Organization that proposed it. */
   readonly organization: string
   /** Organization that operates it. It may anchor records whose counter is not signed. */
   readonly operator: string
-  /** Numbers of its current seals. */
+  /** Its current seal numbers. */
   readonly seals: readonly string[]
   readonly keys: readonly InstrumentKey[]
-  /** Events in the order of their blocks. */
+  /** Events in block order. */
   readonly history: readonly HistoryEntry[]
 }
 
 /**
- * `unknown`: not proposed yet. `proposed`: too few endorsements. `active`: entitled to sign. `suspended` and
- * `seal-broken`: temporarily not entitled. `expired`, `retired`, `revoked`: no longer entitled. If several apply, the
- * first in the order revoked, retired, proposed, expired, suspended, seal-broken wins.
+ * A key's status. `unknown`: not proposed yet. `proposed`: too few endorsements. `active`: entitled to sign.
+ * `suspended` and `seal-broken`: temporarily not entitled. `expired`, `retired` and `revoked`: no longer entitled.
+ *
+ * If several apply, the order of precedence is revoked, retired, proposed, expired, suspended, seal-broken.
  */
 export type KeyStatus =
   | 'unknown'

@@ -4,12 +4,12 @@ import { isProblem, type Problem } from '../../formats/frozen/problem.js'
 import { parseQuantity, type QuantityText } from '../../formats/frozen/quantity.js'
 
 /**
- * Quantity in a message of the formats `etalon-1`, `etalon-2`, `fabpki` and `jws`. The message must be a JSON object
- * with `value` and `unit` (D-SI). Value and uncertainty are as written, as a number or a text. Other messages contain
- * no quantity.
+ * The quantity in an `etalon-1`, `etalon-2`, `fabpki` or `jws` message. The message must be a JSON object with `value`
+ * and `unit` (D-SI); any other message has no quantity. The value and uncertainty are kept as written, whether as
+ * numbers or strings.
  */
 export interface StatedQuantity extends QuantityText {
-  /** OBIS code with all its groups. */
+  /** The full OBIS code. */
   readonly obis?: string | undefined
 }
 

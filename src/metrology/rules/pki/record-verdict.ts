@@ -28,13 +28,13 @@ import {
  */
 
 export interface LegalVerdict {
-  /** `undecided`: the evidence shows neither, such as for a local time whose zone is not signed. */
+  /** `undecided` if the evidence is inconclusive, for example for a local time whose zone is not signed. */
   readonly verdict: 'entitled' | 'not-entitled' | 'undecided'
   readonly status: KeyStatus
   readonly usages: readonly KeyUsage[]
-  /** Time at which the key is judged. `null`: judged by the current status. */
+  /** The time at which the key is evaluated, or `null` if its current status is used. */
   readonly timeMs: TimeMs | null
-  /** `null`: according to current knowledge. */
+  /** `null` if the verdict is based on current knowledge. */
   readonly knownAtHeight: Height | null
   readonly invalidSinceMs: TimeMs | null
 }

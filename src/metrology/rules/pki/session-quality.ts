@@ -5,7 +5,7 @@ import { type Reading, reportsError } from '../../formats/frozen/reading.js'
 
 /** Rules of pki 2.0.0 for the readings of a record and the one before it. findings/ has those of later versions. */
 
-/** Value of a register, for the comparison with later records. */
+/** A register's value, kept for comparison with later records. */
 export type RegisterValue = {
   readonly obis: string
   readonly value: string

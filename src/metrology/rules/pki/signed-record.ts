@@ -37,21 +37,21 @@ export type RecordFormat =
 
 /** A record as it is submitted. */
 export interface RecordInput {
-  /** Id of the instrument. Empty if only its key is known, for formats that do not sign it. */
+  /** The instrument id. May be empty if only the key is known and the format does not sign the id. */
   readonly instrument: string
   readonly format: RecordFormat
-  /** The whole record, for formats that contain their signature. */
+  /** The message. For formats with an embedded signature, this is the whole record. */
   readonly message: string
-  /** Base64, DER for ECDSA. Absent if the record contains it. */
+  /** The signature in base64 (DER for ECDSA). Omitted if it is embedded in the record. */
   readonly signature?: string | undefined
   /** Optional if the record contains it. If both are present, they must be equal. */
   readonly counter?: number | undefined
-  /** For `etalon-2` only, which signs it. */
+  /** Only for `etalon-2`, which signs the time. */
   readonly timeMs?: number | undefined
   readonly clock?: ClockState | undefined
 }
 
-/** A record without its instrument, as in files of records. */
+/** A record without its instrument id, as stored in record files. */
 export type BareRecord = Omit<RecordInput, 'instrument'>
 
 export interface SignedRecord extends MeterRecord {

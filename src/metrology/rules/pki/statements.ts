@@ -6,7 +6,7 @@
 /**
  * Returns the text that proves possession of a private key. It names the organization, so nobody else can reuse the
  * signature.
- * @param organization that registers the key
+ * @param organization the organization that registers the key
  * @param key uncompressed point or Ed25519 key, in hexadecimal, as in the record
  * @example
  * const possession = sign(possessionStatement('acme', 'meter-7', publicKey))
@@ -16,17 +16,18 @@ export function possessionStatement(organization: string, instrument: string, ke
 }
 
 /**
- * Returns the text by which the old key authorizes the new one. @param key the new key as in the record
+ * Returns the statement that the old key signs to authorize the new one.
  * @example
  * const coSignature = signWithOldKey(rotationStatement('meter-7', newPublicKey))
+ * @param key the new key, as it appears in the record
  */
 export function rotationStatement(instrument: string, key: string): string {
   return `etalon pki rotation 1\n${instrument}\n${key}`
 }
 
 /**
- * Returns the signed text of a record of the format `etalon-1`. It names the instrument and its counter, so the record
- * counts only once.
+ * Returns the statement that is signed for an `etalon-1` record. It includes the instrument and its counter, so the
+ * record counts only once.
  * @example
  * const signature = sign(recordStatement('meter-7', 42, '17.3 kWh'))
  */
@@ -35,8 +36,8 @@ export function recordStatement(instrument: string, counter: number, message: st
 }
 
 /**
- * Returns the signed text of a record of the format `etalon-2`, which also covers the time and the state of the clock.
- * @param timeMs time of the measurement, UTC milliseconds since 1970
+ * Returns the statement that is signed for an `etalon-2` record, which also covers the time and the clock status.
+ * @param timeMs time of the measurement, in milliseconds since the Unix epoch (UTC)
  * @example
  * const signature = sign(timedRecordStatement('meter-7', 42, Date.now(), 'synchronized', '17.3 kWh'))
  */
@@ -51,20 +52,20 @@ export function timedRecordStatement(
 }
 
 /**
- * Content of the signed text of a batch. The root is that of the RFC 6962 tree over the leaves of its records in the
- * order of their counters.
+ * The fields of a batch's signed statement. `root` is the root of the RFC 6962 tree over its records' leaves, in
+ * counter order.
  */
 export interface BatchStatement {
   readonly instrument: string
   readonly firstCounter: number
   readonly lastCounter: number
   readonly count: number
-  /** Hexadecimal. */
+  /** The Merkle root, in hexadecimal. */
   readonly root: string
 }
 
 /**
- * Returns the signed text of a batch.
+ * Returns the statement that is signed for a batch.
  * @example
  * const signature = sign(batchStatement(batch.statement))
  */
@@ -83,8 +84,8 @@ export interface LeafRecord {
 }
 
 /**
- * Returns the content of a leaf in the tree of a batch. It is hashed according to RFC 6962. Fields that the record does
- * not have are empty.
+ * Returns the content of a leaf in a batch's Merkle tree, to be hashed according to RFC 6962. Fields that the record
+ * lacks are left empty.
  * @example
  * const leaf = leafStatement({ format: 'etalon-1', message: '17.3 kWh', signature, counter: 42 })
  */

@@ -1,7 +1,8 @@
 /** Texts that meters sign for the contract `privacy` (docs/explanation/contracts/privacy.md). Each field has its own line. */
 
 /**
- * Returns the text of a contribution to a cohort. It names cohort and meter, so it counts only once.
+ * Returns the statement that a meter signs to contribute to a cohort. It includes the cohort and the meter, so the
+ * contribution counts only once.
  * @param ciphertext lower-case hexadecimal
  * @example
  * const signature = sign(contributionStatement('street-5', 'meter-7', ciphertext))

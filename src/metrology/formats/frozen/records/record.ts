@@ -19,9 +19,9 @@ export type MeterFormatName = 'ocmf' | 'alfen' | 'pcdf' | 'sml' | 'mennekes' | '
 /** A signature with the exact bytes that it covers. */
 export interface Seal {
   readonly bytes: Uint8Array
-  /** `undefined`: it cannot be decoded. */
+  /** `undefined` if the signature cannot be decoded. */
   readonly signature: Uint8Array | undefined
-  /** `undefined`: Ed25519. */
+  /** `undefined` means Ed25519. */
   readonly scheme: EcdsaScheme | RsaScheme | undefined
 }
 
@@ -29,24 +29,24 @@ export interface Seal {
 export type CounterStream = 'record' | 'ocmf-T' | 'ocmf-F'
 
 export interface MeterRecord {
-  /** All signatures of the record. Formats with a signature for begin and end have two, and both must be good. */
+  /** All of the record's signatures. Formats that sign the start and end separately have two, and both must be good. */
   readonly seals: readonly Seal[]
   /** Why no signature can be checked. Absent if `seals` contains one. */
   readonly unchecked?: string | undefined
-  /** Public key in the record, in a form that `parsePublicKey` reads. Anyone can have written it. */
+  /** The public key embedded in the record, in a format that `parsePublicKey` reads. Anyone could have put it there. */
   readonly publicKey: string | undefined
   readonly stream: CounterStream
   readonly counter: number | undefined
-  /** Counter of the first reading, if each reading has its own. `counter` is that of the last one. */
+  /** Counter of the first reading, if each reading has its own. `counter` is the last reading's. */
   readonly firstCounter?: number
-  /** Whether the counter counts transactions. A record then holds a whole one, or its state so far. */
+  /** Whether the counter counts transactions. If so, a record holds a whole transaction or its progress so far. */
   readonly countsTransactions?: boolean
-  /** Serial numbers in the record. `undefined`: the format has none. */
+  /** Serial numbers in the record, or `undefined` if the format has none. */
   readonly serials: readonly string[] | undefined
   readonly readings: readonly Reading[]
-  /** The parts that cannot be interpreted, one sentence each without a full stop. */
+  /** Parts of the record that could not be interpreted, each as a sentence without a full stop. */
   readonly notes: readonly string[]
-  /** Whether the major version of the format is known. */
+  /** Whether the format's major version is known. */
   readonly isVersionKnown: boolean
   /** Whether the signature has the encoding that the format requires. */
   readonly isStrict: boolean
