@@ -1,6 +1,6 @@
 /**
- * Runs a replica inside another program. `etalon/client` contains the client, and `etalon/contracts` the interface for
- * authors of contracts.
+ * Embeds a replica in your own program. See `etalon/client` for the client, and `etalon/contracts` for writing
+ * contracts.
  * @module
  */
 import './base/polyfill.js'

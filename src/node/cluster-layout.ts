@@ -12,38 +12,42 @@ import { type LinkRelay, startLinkRelay } from './link-relay.js'
 import { type ClusterObserver, checkObserverCount, earlierObservers, prepareObservers } from './local-observers.js'
 import { freePorts, releasePorts } from './local-ports.js'
 
-/** Options of `LocalCluster.prepare`. */
+/** Options for `LocalCluster.prepare`. */
 export interface ClusterOptions {
   readonly folder: string
   readonly replicas: number
-  /** By default, as many as there are replicas. Further organizations may start replicas that join. */
+  /**
+   * Number of organizations. Defaults to the number of replicas. Extra organizations can start replicas that join
+   * later.
+   */
   readonly organizations?: number
   /**
    * Keeps the further organizations out of `peers` until their replicas have run, because `doctor` warns of unknown ones.
    * @internal
    */
   readonly listsOnlyStarted?: boolean
-  /** For `startObservers`. By default, as many as have run in the folder before. */
+  /** Number of observers for `startObservers`. Defaults to the number that previously ran in the folder. */
   readonly observers?: number
-  /** First API port; free ports by default. */
+  /** The first API port. By default, free ports are chosen. */
   readonly apiPort?: number
   readonly members?: DevelopmentOptions['members']
   readonly parameters?: DevelopmentOptions['parameters']
-  /** Paths of JavaScript modules with further contracts. Without them, an earlier network keeps its modules. */
+  /** Paths of JavaScript modules with custom contracts. If omitted, an existing network keeps its modules. */
   readonly modules?: readonly string[]
   /** All contracts of replicas that run in this process, instead of `modules`. @internal */
   readonly contracts?: DevelopmentOptions['contracts']
   readonly config?: Partial<Omit<NodeConfigFile, 'replica' | 'listen' | 'peers' | 'api'>>
   /**
-   * One-way delay of every link between replicas, ms. If it is given, even as 0, their traffic passes through relays in
-   * this process, and `isolate` can interrupt it.
+   * One-way delay on every link between replicas, in ms. If set, even to 0, their traffic passes through relays in this
+   * process, and `isolate` can interrupt it.
    */
   readonly linkDelayMs?: number
   /**
-   * Command that runs a replica instead of `etalon start`, for benchmarks. Its last argument is the path of the config.
+   * Runs a replica with a different command than `etalon start`, for benchmarks. The config path is passed as the last
+   * argument.
    */
   readonly program?: (id: number) => { readonly path: URL; readonly args: readonly string[] } | undefined
-  /** File descriptor for the logs of the replicas. */
+  /** File descriptor for the replicas' logs. */
   readonly logTo?: number
 }
 

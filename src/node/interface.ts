@@ -8,47 +8,63 @@ import type { ReplicaInterface } from '../replica/interface.js'
 import type { NodeStatus } from './api/responses.js'
 import type { CallOptions, FinalCallOf, NodeBlock, NodeBlocksOptions, QueryOptions } from './embedded/types.js'
 
-/** The replica of a node. */
+/** A node's replica. */
 export interface NodeReplica extends ReplicaInterface {
-  /** Returns what `GET /v1/status` returns. `health` describes only this replica, so check `quorum` and `stale` too. */
+  /**
+   * Returns the same status as `GET /v1/status`. `health` describes only this replica, so also check `quorum` and
+   * `stale`.
+   */
   status(): NodeStatus
 }
 
-/** A replica that runs inside this program. */
+/** A replica that runs in this process. */
 export interface Node {
   readonly replica: NodeReplica
-  /** Address of its API, `http://host:port`. */
+  /** The URL of its API, `http://host:port`. */
   readonly url: string
   /**
-   * Returns the methods and queries of a contract as functions with the types of its definition. They need no HTTP.
+   * Returns a typed handle with a function for each of the contract's methods and queries. They run without HTTP.
    *
-   * On a voter, one caller's calls execute in the order in which they were made. A call waits for its turn while the replica
-   * is busy, and throws what `EtalonClient.submit` throws. A query sees all calls that are final here, or with `fresh`,
-   * anywhere.
-   * @param defaults the options of every call and query that does not set its own. By default, the replica vouches for the caller
+   * On a voter, each caller's calls execute in the order they were made. A call is queued while the replica is busy,
+   * and throws the same errors as `EtalonClient.submit`. A query sees every call that is final on this node or, with
+   * `fresh`, on any node.
+   * @param defaults default options for every call and query. Unless they say otherwise, the replica vouches for the
+   *   caller.
    * @example
-   * const receipt = await node.contract(counter).add({ by: 1 }, { timeoutMs: 5_000 })
-   * const total = await node.contract(counter).total({}, { fresh: true })
-   * const signed = await node.contract(weights).calibrate(args, { key: readMemberKey(text) })
+   * const { add, value } = node.contract(counter)
+   * const receipt = await add({ by: 1 }, { timeoutMs: 5_000 })
+   * const count = await value({}, { fresh: true })
    */
   contract<C extends ContractCalls>(
     definition: C,
     defaults?: CallOptions & QueryOptions,
   ): ContractHandle<C, CallOptions, QueryOptions>
   /**
-   * Yields each final block once and in order, with the arguments and receipts of its calls. It reads old blocks from the
-   * ledger, and then waits for new ones. A slow reader does not hold up the replica. A block is yielded once it is on the
-   * disk, at most about 200 ms after its receipts. When the node stops, it ends for a reader that has all blocks.
-   * @throws EtalonError if it cannot give a height: `block/pruned`, `replica/halted`, `replica/stopping`, `ledger/corrupt`
+   * Yields each final block exactly once and in order, with its calls' arguments and receipts. It reads past blocks
+   * from the ledger, and then waits for new ones. A slow consumer does not hold up the replica.
+   *
+   * A block is yielded once it is on disk, at most about 200 ms after its receipts. When the node stops, the iteration
+   * ends normally if the consumer has read every block.
+   * @throws EtalonError if a block cannot be delivered: `block/pruned`, `replica/halted`, `replica/stopping`,
+   *   `ledger/corrupt`
    * @example
-   * for await (const { height, calls } of node.blocks({ from: 1 })) apply(height, calls)
+   * for await (const { height, calls } of node.blocks({ from: 1 })) console.log(height, calls.length)
    */
   blocks(options?: NodeBlocksOptions & { readonly contract?: undefined }): AsyncGenerator<NodeBlock, void>
-  /** Yields every block with only the calls of one contract, which have the types of its definition. */
+  /**
+   * Yields every block, but includes only the calls to one contract, typed according to its definition.
+   * @example
+   * for await (const { calls } of node.blocks({ from: 1, contract: counter })) {
+   *   for (const { args, receipt } of calls) if (receipt.status === 'done') console.log(args.by)
+   * }
+   */
   blocks<C extends ContractCalls>(
     options: NodeBlocksOptions & { readonly contract: C },
   ): AsyncGenerator<NodeBlock<FinalCallOf<C>>, void>
-  /** Stops in order. Without it, the replica counts as crashed and abstains for a while after the next start. */
+  /**
+   * Shuts down the node gracefully. If the process exits without this, the replica is treated as having crashed, and
+   * abstains for a while after its next start.
+   */
   stop(): Promise<void>
   /** @deprecated Use `genesisDocument` of the config, and `replica.status()`. @internal */
   readonly context: {
@@ -73,19 +89,19 @@ export interface Node {
   }
 }
 
-/** Options of {@link createNode} that are not in the config file. */
+/** Options for {@link createNode} that are not in the config file. */
 export interface NodeOptions {
-  /** Default: warnings and errors go to standard error. */
+  /** The node's logger. By default, warnings and errors go to standard error. */
   readonly logger?: Logger
   /**
-   * Contracts that the replica executes. Default: the built-in ones, and those of the modules that the config names.
-   * `identity` and `governance` are always needed. All replicas of a network need the same contracts: one that differs
-   * halts with `replica/other-contracts`.
+   * The contracts that the replica executes, which must include `identity` and `governance`. Defaults to the built-in
+   * contracts plus those from the config's modules. All replicas in a network need the same contracts, and one that
+   * differs halts with `replica/other-contracts`.
    */
   readonly contracts?: readonly Contract[]
-  /** Called once if the replica halts by itself. */
+  /** Called once if the replica halts on its own. */
   readonly onHalt?: (error: unknown) => void
-  /** Hash of a header that this replica accepted and that its operator abandons (rule D3). */
+  /** Hash of a header that this replica accepted, but that its operator has chosen to abandon (rule D3). */
   readonly abandonedHeader?: Digest
   /** @deprecated For tests of the protocol. `forwardMs` and `stopMs` have no effect. @internal */
   readonly timings?: {

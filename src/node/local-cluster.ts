@@ -21,7 +21,7 @@ export interface ClusterReplica {
   readonly organization: string
   readonly url: string
   readonly pid: number
-  /** Final height at the start of the process. */
+  /** The final height when the process started. */
   readonly finalizedAtStart: number
 }
 
@@ -34,7 +34,7 @@ interface Slot extends Place {
 }
 
 /**
- * A network of replica processes on this machine, for trials, tests and benchmarks.
+ * A network of replica processes on this machine, for experiments, tests and benchmarks.
  * @example
  * const cluster = await LocalCluster.prepare({ folder: '/tmp/trial', replicas: 4 })
  * const [first] = await cluster.start()
@@ -44,7 +44,7 @@ interface Slot extends Place {
 export class LocalCluster {
   readonly folder: string
   readonly genesis: Genesis
-  /** Their ids work wherever a method takes the id of a replica. */
+  /** The cluster's observers. Their ids can be passed to any method that takes a replica id. */
   readonly observers: readonly ClusterObserver[]
   readonly #slots: readonly Slot[]
   readonly #voterUrls: readonly string[]
@@ -69,8 +69,7 @@ export class LocalCluster {
   }
 
   /**
-   * Creates the files of the network, or reuses those of an earlier run with their data, and assigns ports to every
-   * replica.
+   * Creates the network's files, or reuses the files and data from an earlier run, and assigns ports to every replica.
    */
   static async prepare(options: ClusterOptions): Promise<LocalCluster> {
     return new LocalCluster(options, await prepareCluster(options))
@@ -82,8 +81,8 @@ export class LocalCluster {
   }
 
   /**
-   * Admits the observers by votes unless they are admitted, and starts them. The founding replicas must be running.
-   * Resolves when their APIs answer, which may be before they have caught up.
+   * Admits the observers by vote if necessary, and starts them. The founding replicas must be running. Resolves once
+   * the observers' APIs respond, which may be before they have caught up.
    * @throws EtalonError `cluster/start-failed`, or `org/needs-governance` if `governance` is older than 2.5.0
    */
   async startObservers(): Promise<readonly ClusterReplica[]> {
@@ -100,7 +99,7 @@ export class LocalCluster {
   }
 
   /**
-   * Starts one replica, and resolves when its API answers.
+   * Starts one replica, and resolves once its API responds.
    * @throws EtalonError `cluster/start-failed`
    */
   startReplica(id: number): Promise<ClusterReplica> {
@@ -132,12 +131,12 @@ export class LocalCluster {
     })
   }
 
-  /** The running replicas, apart from observers. */
+  /** Returns the running replicas, excluding observers. */
   running(): readonly ClusterReplica[] {
     return this.#running().filter(({ id }) => !this.#isObserver(id))
   }
 
-  /** The running observers. */
+  /** Returns the running observers. */
   runningObservers(): readonly ClusterReplica[] {
     return this.#running().filter(({ id }) => this.#isObserver(id))
   }
@@ -146,7 +145,7 @@ export class LocalCluster {
     return this.#slots.flatMap(({ child, started }) => (child === undefined || started === undefined ? [] : [started]))
   }
 
-  /** Stops the process of a replica, with SIGKILL if requested. Resolves when it has exited. */
+  /** Stops a replica's process, with SIGKILL if requested. Resolves once it has exited. */
   stopReplica(id: number, signal: 'SIGTERM' | 'SIGKILL' = 'SIGTERM'): Promise<void> {
     const { child } = this.#slot(id)
     if (child === undefined) return Promise.resolve()
@@ -167,7 +166,7 @@ export class LocalCluster {
   }
 
   /**
-   * Interrupts all links of a replica, or mends them. Needs `linkDelayMs`, because only relays can be interrupted.
+   * Cuts or restores all of a replica's links. Requires `linkDelayMs`, because only relayed links can be cut.
    * @throws EtalonError `cluster/no-relays`
    */
   isolate(id: number, isolated: boolean): void {
@@ -193,7 +192,7 @@ export class LocalCluster {
     this.#lease.isStopped = true
   }
 
-  /** The replica data for a proposal to add an organization's replica. */
+  /** Returns the details needed for a proposal to add an organization's replica. */
   async publicInfo(id: number): Promise<Omit<ReplicaInfo, 'id'>> {
     const { organization, configPath } = this.#slot(id)
     const keys = readReplicaKeys(join(dirname(configPath), 'keys.json'))
@@ -206,18 +205,18 @@ export class LocalCluster {
     }
   }
 
-  /** Port on which a replica listens for other replicas. */
+  /** Returns the port on which a replica listens for peers. */
   peerPort(id: number): number {
     const { listen } = JSON.parse(readFileSync(this.#slot(id).configPath, 'utf8')) as NodeConfigFile
     return Number(listen[0]?.split('/').at(-1))
   }
 
-  /** Bearer token of the organization's development client. */
+  /** Returns the bearer token of an organization's development client. */
   token(organization: string): string {
     return readFileSync(join(this.folder, organization, 'client.token'), 'utf8').trim()
   }
 
-  /** Returns the path of the key file of an organization's admin. */
+  /** Returns the path of an organization's admin key file. */
   adminKeyFile(organization: string): string {
     return join(this.folder, organization, 'admin.key.json')
   }

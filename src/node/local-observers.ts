@@ -15,9 +15,9 @@ import { adminOf, approveByVotes } from './deploy-by-votes.js'
 
 /** The observers of a development network, where one program holds the keys of all admins. */
 
-/** An observer of a `LocalCluster`. */
+/** An observer in a `LocalCluster`. */
 export interface ClusterObserver {
-  /** Its number as a replica, which follows from its transport key. */
+  /** Its replica id, derived from its transport key. */
   readonly id: number
   readonly organization: string
   readonly peerId: string

@@ -77,9 +77,9 @@ export interface SignatureVerifier {
   close(): Promise<void>
 }
 
-/** The task of one transaction, with its arguments and its input as JSON. */
+/** A transaction's task, with its arguments and input as JSON. */
 export interface TaskJob {
-  /** A `Task` of a contract. */
+  /** A contract's `Task`. */
   readonly task: (args: never, input: never, crypto: never) => unknown
   readonly args: string
   readonly input: string
@@ -157,7 +157,7 @@ export interface Disk {
   freeBytes(): Promise<number>
 }
 
-/** One key of the contract state; `undefined` removes it. */
+/** A change to one key of the contract state. A value of `undefined` deletes the key. */
 export interface StateChange {
   /** `<contract>/<key>`, 1 to 512 bytes of UTF-8. */
   readonly key: string
@@ -350,10 +350,10 @@ export interface Ledger extends StateReader {
   close(): Promise<void>
 }
 
-/** Values of a log line by name. */
+/** A log line's fields, keyed by name. */
 export type LogFields = Readonly<Record<string, string | number | boolean | undefined>>
 
-/** Receives structured log lines. Loggers of pino match it. */
+/** A structured logger. pino loggers satisfy this interface. */
 export interface Logger {
   /** Logs details for developers. */
   debug(fields: LogFields, message: string): void

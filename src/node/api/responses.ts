@@ -12,7 +12,7 @@ export type { ProvenBlockDocument } from '../../protocol/codec/proven-block.js'
 export type { ReceiptDocument } from '../../protocol/codec/proven-receipt.js'
 export type { Genesis } from '../../protocol/types/index.js'
 
-/** The status of a node, as `GET /v1/status` and `node.replica.status()` return it. */
+/** A node's status, as returned by `GET /v1/status` and `node.replica.status()`. */
 export interface NodeStatus extends ReplicaStatus, status.Releases, Omit<status.NetworkView, 'needed' | 'silent'> {
   /** Name of the network. */
   readonly network: string
@@ -22,7 +22,7 @@ export interface NodeStatus extends ReplicaStatus, status.Releases, Omit<status.
   readonly peers: readonly status.PeerSummary[]
   /** Size of a quorum. */
   readonly votesNeeded: number
-  /** Members that are absent or abstain. */
+  /** Members that are absent or abstaining. */
   readonly silentMembers: readonly status.AbstainingMember[]
   /** Number of final blocks that f + 1 peers report and this replica lacks. */
   readonly behind: number
@@ -32,11 +32,11 @@ export interface NodeStatus extends ReplicaStatus, status.Releases, Omit<status.
   readonly attestation: {
     /** Whether this replica attests results. */
     readonly enabled: boolean
-    /** Number of requests that wait for their turn. */
+    /** Number of queued requests. */
     readonly waiting: number
   }
   readonly added?: status.AddedBytes
-  /** Use of the daily budget. Absent if the network has none. */
+  /** Daily budget usage. Absent if the network has no budget. */
   readonly budget?: status.BudgetStatus
 }
 

@@ -31,50 +31,53 @@ export const FORWARD_URLS_MAX = 100
 /** The address of a replica's API, perhaps below a path. */
 export const API_ADDRESS = '^https?://[^/\\s?#@]+(/[^\\s?#]*)?$'
 
-/** Content of a config file. Its relative paths start at its folder. */
+/** The contents of a config file. Relative paths are resolved against the file's folder. */
 export interface NodeConfigFile {
   readonly format: 'etalon-config-1'
   /** Id of this replica, as assigned by the genesis, by the proposal that added it, or by `etalon init observer`. */
   readonly replica: number
-  /** Organization of a replica that joins later and so is not in the genesis. */
+  /** The replica's organization, if it joined later and so is not in the genesis. */
   readonly organization?: string
   /** Path of the genesis document. */
   readonly genesis: string
-  /** Public admin key that the organization created for the genesis, hexadecimal. A genesis without it is refused. */
+  /**
+   * The public admin key that the organization created for the genesis, in hexadecimal. A genesis without this key is
+   * rejected.
+   */
   readonly foundingAdminKey?: string
   /** Path of the key file. */
   readonly keys: string
   /**
-   * Folder for what changes beside the key file: its next keys, and the count of its starts. Needed if the key file is in
-   * a read-only folder. Default: the folder of the key file.
+   * Folder for the key file's mutable state: its next keys and its start count. Required if the key file is in a
+   * read-only folder. Defaults to the key file's folder.
    */
   readonly stateDir?: string
   /**
-   * Time (ISO 8601 with zone) from which the key counts as one that has voted. It protects a key file that cannot record
-   * its first start, if `stateDir` is lost together with `data`.
+   * Time (ISO 8601 with zone) after which the key is assumed to have voted. This protects a key file that cannot record
+   * its first start, in case `stateDir` is lost along with `data`.
    */
   readonly firstStartBefore?: string
-  /** Path of the folder for ledger and log. */
+  /** Path of the folder for the ledger and the write-ahead log. */
   readonly data: string
-  /** Paths of JavaScript modules that export contracts of the network besides the built-in ones. None by default. */
+  /** Paths of JavaScript modules that export the network's custom contracts. None by default. */
   readonly contracts?: readonly string[]
   /**
-   * Runs each call of such a contract several times, and fails it if its outcome depends on a clock, on random numbers or
-   * on state outside the ledger. For development: all replicas need the same value. Default: `false`.
+   * Runs each call to a custom contract several times, and fails it if its outcome depends on a clock, random numbers
+   * or state outside the ledger. For development only, and must be the same on all replicas. Default: `false`.
    */
   readonly checkContracts?: boolean
-  /** Settings of an observer. They have no effect while the replica votes. */
+  /** Observer options. They have no effect while the replica is a voter. */
   readonly observer?: {
-    /** API addresses of voters, to which it forwards signed transactions. Without any, it only serves reads. */
+    /** API URLs of the voters to forward signed transactions to. Without any, the observer only serves reads. */
     readonly forwardTo?: readonly string[]
-    /** Lets it skip blocks by a snapshot instead of executing them. Default: `false`. */
+    /** Lets the observer skip blocks by adopting a snapshot instead of executing them. Default: `false`. */
     readonly allowSnapshots?: boolean
   }
   /** Multiaddrs on which to listen for peers. An observer needs none. */
   readonly listen: readonly string[]
-  /** Addresses of peers by replica id, if they differ from the genesis. */
+  /** Peer addresses by replica id, if they differ from those in the genesis. */
   readonly peers?: Readonly<Record<string, readonly string[]>>
-  /** Encryption of the links to peers. Default: `both`. */
+  /** Encryption protocol for peer connections. Default: `both`. */
   readonly security?: 'tls' | 'noise' | 'both'
   /** Address on which to serve the API. Port 0 selects a free one. */
   readonly api: {
@@ -82,49 +85,55 @@ export interface NodeConfigFile {
     readonly port: number
     /** Paths of the certificate chain and its private key (PEM). Without them the API is plain HTTP. */
     readonly tls?: { readonly certificate: string; readonly key: string }
-    /** Origins whose web pages may call the API. None by default. */
+    /** Origins allowed to call the API from a browser (CORS). None by default. */
     readonly origins?: readonly string[]
-    /** Limit for each address without a token. */
+    /** Per-address rate limit for requests without a token. */
     readonly requestsPerSecond?: number
-    /** Addresses or ranges of reverse proxies whose header `X-Forwarded-For` names the client. None by default. */
+    /**
+     * Addresses or ranges of reverse proxies whose `X-Forwarded-For` header is trusted to identify the client. None by
+     * default.
+     */
     readonly trustedProxies?: readonly string[]
-    /** Who reads receipts, state, blocks and events: everyone (default), or only members and token holders. */
+    /** Who may read receipts, state, blocks and events: everyone (default), or only members and token holders. */
     readonly reads?: 'open' | 'members'
   }
-  /** Clients of the organization for which this replica vouches, with the SHA-256 of their bearer tokens. */
+  /** The organization's clients that this replica vouches for, with the SHA-256 hashes of their bearer tokens. */
   readonly clients?: readonly {
     readonly name: string
     readonly tokenHash: string
     readonly requestsPerSecond?: number
   }[]
-  /** Threads that verify client signatures and run the tasks of contracts; 0 leaves both to the event loop. */
+  /** Number of threads that verify client signatures and run contract tasks. With 0, both run on the event loop. */
   readonly verifyWorkers?: number
   /** The service that runs measuring programs in child processes, and signs their results. */
   readonly attestation?: {
     /** Default: `true`. */
     readonly enabled?: boolean
-    /** Programs that may run at once, each for a different organization. Default: 2. */
+    /** Maximum number of programs running at once, each for a different organization. Default: 2. */
     readonly processes?: number
-    /** Time to compile and run one program, ms. Default: 10 s. */
+    /** Time limit for compiling and running one program, in ms. Default: 10 s. */
     readonly timeMsMax?: number
-    /** Resident memory of each process, bytes. Default: 512 MiB, or less if all of them would exceed half of the memory. */
+    /**
+     * Resident memory limit per process, in bytes. Default: 512 MiB, or less if the processes together would exceed
+     * half of the memory.
+     */
     readonly memoryBytesMax?: number
   }
-  /** `false` disables durability, for measurements only: a crash of the machine may lose final transactions. */
+  /** `false` disables durability, so a machine crash may lose final transactions. For benchmarks only. */
   readonly sync?: boolean
   /**
-   * Number of newest blocks to keep; all by default. Blocks needed for exactly-once execution and for snapshots are
-   * always kept.
+   * Number of recent blocks to keep. By default, all are kept. Blocks needed for exactly-once execution and for
+   * snapshots are never pruned.
    */
   readonly retainBlocks?: number
-  /** How long pruning keeps blocks that a replica without `retainBlocks` lacks, ms. 0 does not wait. */
+  /** How long pruning keeps blocks that a replica without `retainBlocks` still lacks, in ms. 0 disables the wait. */
   readonly pruneWaitMs?: number
-  /** A snapshot is kept at every multiple of this height. */
+  /** Snapshot interval in blocks. A snapshot is kept at every height that is a multiple of it. */
   readonly snapshotEveryBlocks?: number
-  /** Clients are refused while the disk of the data folder has less free space than this, bytes. */
+  /** Minimum free space on the data folder's disk, in bytes. Below it, clients are refused. */
   readonly diskFreeBytesMin?: number
   readonly logLevel?: 'debug' | 'info' | 'warn' | 'error' | 'silent'
-  /** Writes OpenTelemetry spans of a share of all transactions, 0 to 1. None by default. */
+  /** Writes OpenTelemetry spans for a fraction (0 to 1) of all transactions. Off by default. */
   readonly tracing?: { readonly share: number }
 }
 
@@ -225,7 +234,7 @@ const ConfigSchema = Type.Object(
  */
 export const CONFIG_FIELDS: readonly string[] = Object.keys(ConfigSchema.properties)
 
-/** A config with absolute paths, and the genesis that it names. */
+/** A loaded config, with absolute paths and its genesis document. */
 export interface NodeConfig extends NodeConfigFile {
   readonly genesisDocument: Genesis
 }

@@ -16,9 +16,10 @@ const unusable = (path: string, detail: string, cause?: unknown): EtalonError =>
   new EtalonError('config/contract-module', `${path} ${detail}`, cause === undefined ? {} : { cause })
 
 /**
- * Returns the built-in contracts, followed by those that the modules export. A module's default export is a contract or a
- * list of them. Without one, all exported contracts count, ordered by name and version.
- * @param modules paths of JavaScript files. They run with all rights of this process
+ * Loads contract modules, and returns the built-in contracts followed by theirs. A module's default export can be a
+ * contract or an array of contracts. Without a default export, all exported contracts are used, sorted by name and
+ * version.
+ * @param modules paths of JavaScript files. They run with this process's full privileges.
  * @throws EtalonError `config/contract-module`
  * @example
  * const contracts = await loadContracts(readConfig('config.json').contracts)

@@ -46,15 +46,18 @@ export interface DevelopmentReplica {
 export interface DevelopmentOptions {
   readonly folder: string
   readonly replicas: number
-  /** By default, as many as there are replicas. Further ones get files for a replica that may join later. */
+  /**
+   * Number of organizations. Defaults to the number of replicas. Extra ones get files for a replica that can join
+   * later.
+   */
   readonly organizations?: number
   /** First port; each replica uses two, for peers and for the API. 0 picks free ports, known after the start. */
   readonly ports: readonly { readonly p2p: number; readonly api: number }[]
   readonly parameters?: Partial<NetworkParameters>
-  /** Further member keys by organization id, registered in the genesis. */
+  /** Additional member keys to register in the genesis, by organization id. */
   readonly members?: Readonly<Record<string, readonly Member[]>>
   readonly createdMs: number
-  /** The genesis names their newest versions. By default the built-in ones. */
+  /** The contracts whose newest versions the genesis lists. Defaults to the built-in ones. */
   readonly contracts?: readonly Contract[]
 }
 

@@ -20,33 +20,45 @@ import { checkObserverCount } from '../local-observers.js'
 import { createLogger } from '../monitoring/logger.js'
 import { contractFileOf, deployOnNodes, reached } from './built-contracts.js'
 
-/** Options of {@link startNetwork}. */
+/** Options for {@link startNetwork}. */
 export interface NetworkOptions extends Pick<ClusterOptions, 'config' | 'parameters'> {
-  /** Default: 4. Their organizations are those of `etalon up`: `nmi`, `notified`, `maker`, `utility`, `nmi-2` and so on. */
+  /**
+   * Number of replicas. Default: 4. Their organizations are the same as in `etalon up`: `nmi`, `notified`, `maker`,
+   * `utility`, `nmi-2` and so on.
+   */
   readonly replicas?: number
-  /** Replicas that verify the ledger and never vote. By default none, or as many as have run in `folder` before. */
+  /**
+   * Number of observers, which verify the ledger but never vote. Defaults to the number that previously ran in
+   * `folder`, or 0.
+   */
   readonly observers?: number
-  /** Those besides the built-in ones. A string is the text of a file from `etalon code build`, which is deployed. */
+  /**
+   * Custom contracts to run in addition to the built-in ones. A string is treated as the contents of a file from
+   * `etalon code build`, and is deployed.
+   */
   readonly contracts?: readonly (Contract | string)[]
-  /** Keeps keys and ledgers here, and continues from them. By default, a temporary folder that `stop` removes. */
+  /**
+   * Folder for keys and ledgers. If it already holds a network, that network resumes. Defaults to a temporary folder,
+   * which `stop` deletes.
+   */
   readonly folder?: string
-  /** For all replicas. Default: errors, and warnings about contracts, go to standard error. */
+  /** Logger for all replicas. By default, errors and contract warnings go to standard error. */
   readonly logger?: Logger
 }
 
 /** A network whose replicas run in this process. */
 export interface Network {
-  /** In the order of their ids. */
+  /** The voting replicas, ordered by id. */
   readonly nodes: readonly [Node, ...Node[]]
-  /** They are admitted and have caught up. */
+  /** The observers, already admitted and caught up. */
   readonly observers: readonly Node[]
-  /** With it and the `url` of a node, an `EtalonClient` reaches the network. */
+  /** The network's genesis. Pass it to `EtalonClient` along with a node's `url`. */
   readonly genesis: Genesis
-  /** Has `genesis.json`, and a folder with the config and the keys of each organization. */
+  /** The folder that contains `genesis.json`, and a subfolder with each organization's config and keys. */
   readonly folder: string
-  /** Returns the key of an organization's admin, for methods that demand a signature. */
+  /** Returns an organization's admin key, for methods that require a signature. */
   readonly adminKey: (organization: string) => Identity
-  /** Stops all replicas in order. */
+  /** Shuts down all replicas gracefully. */
   readonly stop: () => Promise<void>
 }
 
@@ -60,11 +72,12 @@ const CONNECT_MS_MAX = 120_000
 const POLL_MS = 20
 
 /**
- * Starts a network in this process, for tests and trials. Its replicas are real ones, with libp2p on the loopback address
- * and with LevelDB. Resolves when they are connected and all built files are deployed. As `etalon up` does, it checks that
- * calls are deterministic, unless `config.checkContracts` is `false`.
- * @throws EtalonError as `createNode`, or `cluster/other-size` if the folder has a network with another number of replicas.
- *   For a built file, `code/invalid` or the code of a refusal by `governance`
+ * Starts a network in this process, for tests and experiments. It runs real replicas, with libp2p over loopback and
+ * LevelDB storage. Resolves once they are connected and all code files are deployed.
+ *
+ * Like `etalon up`, it checks that calls are deterministic, unless `config.checkContracts` is `false`.
+ * @throws EtalonError in the same cases as `createNode`, or `cluster/other-size` if the folder holds a network with a
+ *   different number of replicas. For a code file, `code/invalid` or a `governance` refusal code.
  * @example
  * const { nodes: [node], stop } = await startNetwork({ replicas: 4, contracts: [counter] })
  * const receipt = await node.contract(counter).add({ by: 1 })

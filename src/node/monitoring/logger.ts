@@ -4,10 +4,10 @@ import type { Counters, LogFields, Logger } from '../../protocol/ports.js'
 import { sinkOf } from './standard-streams.js'
 
 /**
- * Structured logs on standard error, so that standard output contains only the output of the command. The logger never
- * waits for a reader and never throws: it drops the lines that it cannot write, and later logs their number.
+ * Creates a logger that writes structured logs to standard error, leaving standard output for the command's own output.
+ * It never blocks and never throws. Lines that cannot be written are dropped, and their count is logged later.
  * @param level `debug`, `info`, `warn`, `error` or `silent`
- * @param fields values that every line contains
+ * @param fields values to include in every line
  * @example
  * const logger = createLogger('info', { replica: 2 })
  */

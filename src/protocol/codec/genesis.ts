@@ -103,8 +103,8 @@ const fail = (detail: string): EtalonError =>
   new EtalonError('genesis/invalid', detail, unknownFieldOptions('genesis/invalid', detail))
 
 /**
- * Parses a genesis document. One of the format-2 release has no bounds of proposals: it verifies receipts and proofs,
- * but no replica starts with it.
+ * Parses a genesis document. A genesis from the format-2 release has no proposal bounds, so it can verify receipts and
+ * proofs, but cannot start a replica.
  * @throws EtalonError `genesis/invalid`, `release/newer`
  * @example
  * const genesis = parseGenesis(await readFile('genesis.json', 'utf8'))

@@ -22,7 +22,7 @@ export interface ProvenBlockDocument extends Pick<ReceiptDocument, 'network' | '
   readonly format: typeof FORMAT
   /** Hash of the header, in hexadecimal. */
   readonly hash: string
-  /** The receipts, in the order of execution. */
+  /** The receipts, in execution order. */
   readonly transactions: readonly (Pick<ReceiptDocument, 'result' | 'events'> & {
     readonly [Name in keyof Pick<Receipt, 'status' | 'code' | 'detail'>]: Receipt[Name] | undefined
   } & {

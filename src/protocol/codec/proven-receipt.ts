@@ -15,7 +15,7 @@ import {
   viewLinkDocument,
 } from './view-links.js'
 
-/** A receipt with everything needed to verify it against the genesis document alone. */
+/** A receipt with everything needed to verify it using only the genesis document. */
 export interface ProvenReceipt {
   readonly receipt: Receipt
   /** The encoded receipt: the leaf of the block's receipt tree. */
@@ -26,9 +26,9 @@ export interface ProvenReceipt {
   readonly sealed: SealedHeader
   /** Proof that this header is final. */
   readonly finality: Finality
-  /** @deprecated Use `finality`. Receipts that the client returns repeat its certificate here. */
+  /** @deprecated Use `finality`. Receipts returned by the client also have its certificate here. */
   readonly certificate?: FinalityCertificate
-  /** Links from the genesis to the view of the certificate; empty for the first view. */
+  /** View links from the genesis to the certificate's view. Empty in the first view. */
   readonly views?: readonly ViewLink[]
 }
 
@@ -40,7 +40,7 @@ const FORMAT = 'etalon-receipt-1'
 
 /** An event that a contract emitted. */
 export interface EventDocument {
-  /** Starts with the name of the contract. */
+  /** The event name, prefixed with the contract's name. */
   readonly name: string
   /** The JSON that the contract attached. */
   readonly data: unknown
@@ -67,14 +67,14 @@ export interface ReceiptDocument extends Omit<Receipt, 'result' | 'events'> {
     readonly path: readonly Digest[]
     /** The encoded header, in base64. */
     readonly header: string
-    /** Links from the genesis to the view of the certificate. Absent in the first view. */
+    /** View links from the genesis to the certificate's view. Absent in the first view. */
     readonly views?: readonly ViewLinkDocument[]
   }
 }
 
 /**
- * Formats the receipt as a file, in its canonical form. The readable fields (status, time, result) repeat the encoded
- * parts. A reader formats them again and compares the texts, so every part of the file is proven.
+ * Formats a receipt as a file, in canonical form. The readable fields (status, time, result) duplicate the encoded
+ * parts. A verifier formats them again and compares the text, so every part of the file is proven.
  * @example
  * await writeFile('receipt.json', formatProvenReceipt(light.networkId, receipt.proven))
  */
@@ -114,10 +114,10 @@ export function readable(json: Uint8Array): unknown {
   }
 }
 
-/** A receipt file whose form was checked. Its proof is not verified yet. */
+/** A well-formed receipt file whose proof has not been verified yet. */
 export interface ReceiptFile {
   readonly proven: ProvenReceipt
-  /** Whether white space or the order of members differs from what `formatProvenReceipt` writes. */
+  /** Whether white space or key order differs from what `formatProvenReceipt` writes. */
   readonly isReformatted: boolean
 }
 

@@ -21,7 +21,7 @@ export const RECEIPT_CODE_MESSAGE_BYTES_MAX = 64 * 1024
 const VERSION = '01'
 
 /**
- * Formats a receipt as digits for a QR code, so that paper can carry the proof. `parseReceiptCode` reads them back.
+ * Encodes a receipt as digits for a QR code, so that its proof can be printed. `parseReceiptCode` decodes them.
  * @param networkId 32 bytes
  * @returns digits, or `undefined` if no QR code is large enough for the receipt
  * @example
@@ -51,9 +51,9 @@ export async function formatReceiptCode(networkId: Uint8Array, proven: ProvenRec
 }
 
 /**
- * Reads the digits of a QR code that `formatReceiptCode` wrote. Nothing is verified yet: pass the result to
+ * Decodes QR code digits produced by `formatReceiptCode`. This does not verify the receipt, so pass the result to
  * `LightClient.readReceipt`.
- * @returns the text of the receipt file, or `undefined` if the digits are anything else
+ * @returns the contents of the receipt file, or `undefined` if the digits are not a receipt code
  * @example
  * const text = await parseReceiptCode(nobleSuite.sha256, scanned)
  * const read = text === undefined ? { problem: 'no receipt' } : light.readReceipt(text)

@@ -63,7 +63,7 @@ export const certificateOf = (
 /** Proof that a header is final, as a document. `headers` is present when the certificate is for a higher height. */
 export interface FinalityDocument {
   readonly certificate: CertificateDocument
-  /** Encoded headers in base64, ascending, up to the one that the certificate names. */
+  /** Encoded headers in base64, in ascending order, up to the certified one. */
   readonly headers?: readonly string[]
 }
 

@@ -2,16 +2,16 @@ import type { FinalityCertificate } from './consensus.js'
 import type { KeyType } from './transaction.js'
 import type { Digest, Height, TimeMs, View } from './view.js'
 
-/** Header of a block. Its hash identifies the block and everything before it. */
+/** A block header. Its hash identifies the block and everything before it. */
 export interface BlockHeader {
   readonly height: Height
   /** Hash of the previous header. */
   readonly previous: Digest
   /** Digest of the decided value. */
   readonly value: Digest
-  /** Root of the Merkle tree of the block's transactions. */
+  /** Merkle root of the block's transactions. */
   readonly transactionRoot: Digest
-  /** Root of the Merkle tree of their receipts. */
+  /** Merkle root of the block's receipts. */
   readonly receiptRoot: Digest
   /** Root of the sparse Merkle tree after this block. */
   readonly stateRoot: Digest
@@ -31,7 +31,7 @@ export interface SealedHeader {
   readonly bytes: Uint8Array
 }
 
-/** Event that a contract emitted. The receipt contains it. */
+/** An event emitted by a contract, as included in the receipt. */
 export interface ContractEvent {
   readonly name: string
   /** UTF-8 JSON. */
@@ -54,9 +54,8 @@ export interface Receipt {
 }
 
 /**
- * Links one view to the next: the header of the last height of a view, certified by its quorum, contains the hash of
- * the next view. With a chain of links (rule V5) from the genesis, anyone who has the genesis document can verify a
- * view.
+ * Links one view to the next. A view's last header, certified by its quorum, contains the hash of the next view, so
+ * anyone with the genesis document can verify a view by following the chain of links (rule V5).
  */
 export interface ViewLink {
   /** The next view. */
@@ -64,43 +63,39 @@ export interface ViewLink {
   readonly sealed: SealedHeader
   readonly certificate: FinalityCertificate
   /**
-   * Present when the view began by a recovery statement (rule T3). The link then contains the header of the base, which
-   * names the old view.
+   * Present if the view was started by a recovery statement (rule T3). The link then contains the base header, which
+   * refers to the old view.
    */
   readonly recovery?: Recovery
 }
 
 /**
- * States why a view was started after the loss of too many disks, and who signed for it (rule T3). The id of the view
- * is the id of the old one + 1.
+ * Records why a view was started after too many disks were lost, and who signed for it (rule T3). The new view's id is
+ * the old one's plus 1.
  */
 export interface Recovery {
-  /** Human-readable. */
+  /** Human-readable reason for the recovery. */
   readonly reason: string
   /** When the statement was drafted. */
   readonly timeMs: TimeMs
-  /**
-   * Signatures of administrators from a quorum of the old view's organizations, ascending by organization, one each.
-   */
+  /** Admin signatures from a quorum of the old view's organizations, one each, sorted by organization. */
   readonly signatures: readonly RecoverySignature[]
 }
 
-/**
- * Signature of an administrator, with proofs under the header of the base that the key may sign for its organization.
- */
+/** An admin's signature, with proofs under the base header that the key may sign for its organization. */
 export interface RecoverySignature {
   readonly organization: string
   readonly keyType: KeyType
   readonly publicKey: string
   /** 64 bytes. */
   readonly signature: Uint8Array
-  /** The key's record in the contract `identity`. */
+  /** The key's record in the `identity` contract. */
   readonly key: ProvenRecord
-  /** The organization's record in the contract `identity`. */
+  /** The organization's record in the `identity` contract. */
   readonly standing: ProvenRecord
 }
 
-/** A state value with its proof of presence: siblings from the root down, `undefined` for an empty subtree. */
+/** A state value with its inclusion proof: siblings from the root down, with `undefined` for an empty subtree. */
 export interface ProvenRecord {
   readonly value: Uint8Array
   readonly siblings: readonly (Uint8Array | undefined)[]
@@ -113,8 +108,8 @@ export interface ProvenRecord {
 export interface Finality {
   readonly certificate: FinalityCertificate
   /**
-   * Headers of the heights above, ascending, up to that of the certificate. Empty when the certificate is for the
-   * height itself.
+   * The headers above this one in ascending order, up to the certified one. Empty if the certificate is for this
+   * height.
    */
   readonly headers: readonly SealedHeader[]
 }

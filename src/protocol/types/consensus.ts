@@ -11,12 +11,12 @@ export interface ReplicaSignature {
 
 interface SignedByQuorum {
   readonly view: ViewId
-  /** The height. Programs know it by this name, BFT-SMaRt's "consensus id". */
+  /** The height. The name comes from BFT-SMaRt's "consensus id", and is kept for compatibility. */
   readonly cid: Height
   readonly regency: Regency
   /** Digest of the value. */
   readonly digest: Digest
-  /** Ascending by replica, one per replica. */
+  /** One signature per replica, sorted by replica id. */
   readonly signatures: readonly ReplicaSignature[]
 }
 
@@ -26,7 +26,8 @@ export interface PreparedCertificate extends SignedByQuorum {
 }
 
 /**
- * A quorum of ACCEPTs: decision, proof of finality and checkpoint in one (rule N6). It also covers every height below.
+ * A quorum of ACCEPTs, which serves as decision, finality proof and checkpoint (rule N6). It also covers all lower
+ * heights.
  */
 export interface FinalityCertificate extends SignedByQuorum {
   readonly kind: 'accept'

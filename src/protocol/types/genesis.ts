@@ -13,7 +13,7 @@ export const ROLES = [
   'enroller',
 ] as const
 
-/** Role of an organization, as the network agreed on it. */
+/** An organization's role, as agreed by the network. */
 export type Role = (typeof ROLES)[number]
 
 /** A key that may sign transactions for an organization. */
@@ -23,11 +23,11 @@ export interface Member {
   readonly keyType: KeyType
   /** 64 hex characters (Ed25519) or 66 (P-256, compressed point). */
   readonly publicKey: string
-  /** An `admin` may register further keys of its organization. */
+  /** An `admin` may register more keys for its organization. */
   readonly kind: 'admin' | 'operator' | 'client'
 }
 
-/** A founding organization with its first members. */
+/** A founding organization with its initial members. */
 export interface GenesisOrganization {
   /** Short id, such as `nmi`. */
   readonly id: string
@@ -37,21 +37,25 @@ export interface GenesisOrganization {
   readonly members: readonly Member[]
 }
 
-/** Parameters shared by all replicas. They are part of the genesis, and so of the network id. */
+/** Parameters shared by all replicas. They are part of the genesis, and therefore affect the network id. */
 export interface NetworkParameters {
   /** Maximum number of open consensus instances. */
   readonly window: number
-  /** How far a transaction's expiry may lie ahead of block time, ms. Executed ids are remembered for the same time. */
+  /**
+   * How far ahead of block time a transaction's expiry may be, in ms. Executed ids are remembered for the same period.
+   */
   readonly dedupWindowMs: number
-  /** Maximum difference between the timestamp of a proposal and a voter's own clock, ms. */
+  /** Maximum difference between a proposal's timestamp and a voter's own clock, in ms. */
   readonly clockDriftMsMax: number
-  /** Endorsements by notified bodies or NMIs that a meter key needs to become active. */
+  /** Number of endorsements from notified bodies or NMIs that a meter key needs to become active. */
   readonly endorsements: number
-  /** Transactions per proposal in the first view (rule N1). Votes change this bound and the next two. */
+  /**
+   * Maximum transactions per proposal in the first view (rule N1). This limit and the next two can be changed by vote.
+   */
   readonly proposalTransactionsMax: number
-  /** Encoded bytes of a proposal's batches. */
+  /** Maximum encoded size of a proposal's batches, in bytes. */
   readonly proposalBytesMax: number
-  /** Cost units of a proposal's transactions. */
+  /** Maximum total cost of a proposal's transactions, in cost units. */
   readonly proposalCostMax: number
 }
 
@@ -66,21 +70,21 @@ export interface Genesis {
   readonly replicas: readonly ReplicaInfo[]
   readonly parameters: NetworkParameters
   /**
-   * Version with which each contract starts, by name. A contract that is not named starts with the first version that a
-   * replica has. For built-in contracts, that is the version of release 0.1.0.
+   * The initial version of each contract, keyed by name. An unlisted contract starts with the first version that a
+   * replica has, which for built-in contracts is the one from release 0.1.0.
    */
   readonly contracts?: Readonly<Record<string, string>>
 }
 
-/** Identity of a version of a contract. */
+/** Identifies a contract version. */
 export interface ContractVersion {
   /** Name of the contract. */
   readonly name: string
   /** Its version, such as `2.1.0`. */
   readonly version: string
-  /** The hash that votes and receipts name. */
+  /** The hash that votes and receipts refer to. */
   readonly code: Digest
-  /** Only code that is deployed from the ledger has it: the number of the engine of its sandbox. */
+  /** The sandbox engine number. Present only for code deployed from the ledger. */
   readonly engine?: number
 }
 

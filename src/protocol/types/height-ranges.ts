@@ -1,6 +1,6 @@
 import type { Height } from './view.js'
 
-/** Consecutive heights, including both ends. */
+/** A range of consecutive heights, inclusive at both ends. */
 export interface HeightRange {
   readonly from: Height
   readonly to: Height

@@ -4,8 +4,8 @@ import type { Digest, ReplicaId, TimeMs } from './view.js'
 export type KeyType = 'ed25519' | 'p256'
 
 /**
- * How a transaction is authenticated: `signed` with the client's own key, or `vouched` for by the replica of the
- * client's organization, whose signature on the batch covers it.
+ * How a transaction is authenticated: `signed` with the client's own key, or `vouched` for by its organization's
+ * replica, whose batch signature covers it.
  */
 export type Authentication =
   | { readonly mode: 'signed'; readonly keyType: KeyType; readonly publicKey: string }

@@ -1,19 +1,19 @@
 /** SHA-256 as 64 lower-case hexadecimal characters: comparable with `===`, usable as a key, readable in logs. */
 export type Digest = string & { readonly __digest?: never }
 
-/** Number of a replica, assigned when it is admitted and never reused. */
+/** A replica's id, assigned when it is admitted and never reused. */
 export type ReplicaId = number
 
-/** Counts the configurations of the network, from 0. */
+/** The sequence number of a network configuration, starting at 0. */
 export type ViewId = number
 
-/** Position in the ledger. One consensus instance decides each. The genesis has height 0. */
+/** A position in the ledger, decided by one consensus instance. The genesis has height 0. */
 export type Height = number
 
-/** Counts leaders within a view, from 1. */
+/** The sequence number of a leader's term within a view, starting at 1. */
 export type Regency = number
 
-/** Milliseconds since 1970, UTC. */
+/** Milliseconds since the Unix epoch (UTC). */
 export type TimeMs = number
 
 /** A replica as a member of a view. */
@@ -35,13 +35,13 @@ export interface View {
   readonly replicas: readonly ReplicaInfo[]
 }
 
-/** Bounds of a proposal, which voters enforce (rule N1). */
+/** Limits on a proposal, enforced by the voters (rule N1). */
 export type ProposalBounds = {
-  /** Number of its transactions. */
+  /** Maximum number of transactions. */
   readonly transactionsMax: number
-  /** Encoded bytes of its batches. */
+  /** Maximum encoded size of its batches, in bytes. */
   readonly bytesMax: number
-  /** Cost units of its transactions. */
+  /** Maximum total cost of its transactions, in cost units. */
   readonly costMax: number
 }
 
