@@ -246,17 +246,17 @@ export interface FuelQueries {
     readonly dispenser: string
     readonly epoch: number
     readonly verdict: DispenserVerdict
-    /** Reasons for the verdict `inconclusive`. */
+    /** Reasons for an `inconclusive` verdict. */
     readonly reasons: readonly InconclusiveReason[]
-    /** Methods behind the verdict `suspect`. */
+    /** Methods behind a `suspect` verdict. */
     readonly bases: readonly SuspicionBasis[]
     readonly readings: number
     readonly vehicles: number
     readonly organizations: number
-    /** ln(delivered / declared) with its standard deviation. `null` without an anchor. */
+    /** ln(delivered / declared) with its standard deviation. `null` without a reference dispenser (anchor). */
     readonly errorPpm: number | null
     readonly deviationPpm: number | null
-    /** Smallest shortage that remains without the vehicles of any one organization. */
+    /** Smallest shortage that remains when any one organization's vehicles are left out. */
     readonly withoutOnePpm: number | null
     /** Log of the e-process against "within the MPE", in thousandths. */
     readonly eValueMilli: number
@@ -397,13 +397,13 @@ export interface FuelQueries {
   /** The verdict on a listed station, with the result of each organization, the last inspection and a former owner. */
   stationVerdict(args: { readonly station: string; readonly timeMs: number }): StationListing & {
     readonly stationVerdict: StationVerdict
-    /** `null` if no result counts. */
+    /** `null` if there are no results that count. */
     readonly finding: StationFinding | null
     readonly inspection: StationInspection | null
     readonly earlier: EarlierFinding | null
-    /** From 1.2.0 on: whether it has failed its last inspection. */
+    /** Whether the station failed its last inspection. Since 1.2.0. */
     readonly failedInspection?: boolean
-    /** From 1.2.0 on: who ran it before a change of its owner. */
+    /** Who ran the station before it changed hands. Since 1.2.0. */
     readonly former?: FormerOwner
   } & {
     readonly results: readonly SurveyResult[]
@@ -761,7 +761,7 @@ export interface LogbookQueries {
   /** Subjects of listed entries in ascending order, each with its entry count and latest entry. */
   subjects(args: { readonly limit?: number; readonly after?: string }): readonly {
     readonly height: number
-    /** UTC milliseconds since 1970. */
+    /** Milliseconds since the Unix epoch (UTC). */
     readonly timeMs: number
     readonly counter: number
     readonly last: string
@@ -771,7 +771,7 @@ export interface LogbookQueries {
   /** Categories of listed entries in ascending order, each with its entry count and latest entry. */
   categories(args: { readonly limit?: number; readonly after?: string }): readonly {
     readonly height: number
-    /** UTC milliseconds since 1970. */
+    /** Milliseconds since the Unix epoch (UTC). */
     readonly timeMs: number
     readonly counter: number
     readonly last: string
@@ -808,7 +808,7 @@ export interface LogbookQueries {
     readonly schemaVersion: string
     /** Organization that registered it. */
     readonly organization: string
-    /** Calibration laboratory according to the certificate. */
+    /** The calibration laboratory named in the certificate. */
     readonly laboratory: string
     readonly items: readonly DccItem[]
     /** Dates of the calibration, `YYYY-MM-DD`. */
@@ -819,7 +819,7 @@ export interface LogbookQueries {
     readonly signature: 'invalid' | 'none' | 'not-checked' | 'valid'
     readonly supersedes: string | null
     readonly registered: Moment
-    /** Earlier files of this identifier, with the time of their revocation. */
+    /** Earlier files with this identifier, and when they were revoked. */
     readonly replaced: readonly (Moment & {
       readonly hash: string
     })[]
@@ -931,7 +931,7 @@ export interface MeasuringMethods {
     readonly software: string
     readonly operator: string
     readonly counter: number
-    /** Instrument of `pki` that must sign its raw data. */
+    /** The `pki` instrument that must sign the system's raw data. */
     readonly instrument?: string
   }
 
@@ -999,7 +999,7 @@ export interface MeasuringMethods {
         readonly entry: Digest
         readonly system: string
         readonly origin: 'instrument' | 'operator'
-        /** `null` if nothing was signed. `gap` counts the counters that the instrument's results skip before this one. */
+        /** `null` if nothing was signed. `gap` is the number of counter values that the instrument's results skip before this one. */
         readonly signed: {
           readonly instrument: string
           readonly key: number
@@ -1093,7 +1093,7 @@ export interface MeasuringMethods {
         readonly entry: Digest
         readonly system: string
         readonly origin: 'instrument' | 'operator'
-        /** `null` if nothing was signed. `gap` counts the counters that the instrument's results skip before this one. */
+        /** `null` if nothing was signed. `gap` is the number of counter values that the instrument's results skip before this one. */
         readonly signed: {
           readonly instrument: string
           readonly key: number
@@ -1135,7 +1135,7 @@ export interface MeasuringMethods {
         readonly entry: Digest
         readonly system: string
         readonly origin: 'instrument' | 'operator'
-        /** `null` if nothing was signed. `gap` counts the counters that the instrument's results skip before this one. */
+        /** `null` if nothing was signed. `gap` is the number of counter values that the instrument's results skip before this one. */
         readonly signed: {
           readonly instrument: string
           readonly key: number
@@ -1221,7 +1221,7 @@ export interface MeasuringMethods {
         readonly system: string
         readonly attestation: Attestation | null
         readonly origin: 'instrument' | 'operator'
-        /** `null` if nothing was signed. `gap` counts the counters that the instrument's results skip before this one. */
+        /** `null` if nothing was signed. `gap` is the number of counter values that the instrument's results skip before this one. */
         readonly signed: {
           readonly instrument: string
           readonly key: number
@@ -1255,13 +1255,13 @@ export interface MeasuringQueries {
   system(args: { readonly system: string }): {
     readonly log: LogRecord | null
     readonly system: string
-    /** Software of the system. Each measurement names the version. */
+    /** The system's software. Each measurement specifies the version. */
     readonly software: string
     /** Organization that registered it. */
     readonly organization: string
     /** Organization that submits its raw data. */
     readonly operator: string
-    /** Instrument of `pki` that must sign its raw data. */
+    /** The `pki` instrument that must sign the system's raw data. */
     readonly instrument?: string
     readonly registered: Moment
     readonly retired:
@@ -1801,7 +1801,7 @@ export interface PkiQueries {
     readonly keys: readonly {
       readonly status: KeyStatus
       readonly counters: CountersRecord
-      /** Numbers start at 1 in the order of the proposals and are never reused. */
+      /** Keys are numbered from 1 in the order they were proposed. Numbers are never reused. */
       readonly number: number
       readonly algorithm: 'ecdsa' | 'ed25519'
       readonly curve:
@@ -1818,7 +1818,7 @@ export interface PkiQueries {
       /** Uncompressed point, or the 32 bytes of an Ed25519 key, in hexadecimal. */
       readonly key: string
       readonly usages: readonly ('config' | 'measure' | 'software' | 'tls')[]
-      /** Time at which it expires. `null`: never. */
+      /** When the key expires, or `null` if it never does. */
       readonly validUntilMs: number | null
       /** Number of the key that it replaced. `null` if it was proposed. */
       readonly replaces: number | null
@@ -1829,17 +1829,17 @@ export interface PkiQueries {
     readonly lastCounter: number | null
     readonly instrument: string
     readonly type: string
-    /** Id of the type approval under which it was proposed. `null`: none. */
+    /** Id of the type approval under which it was proposed, or `null` if there is none. */
     readonly approval: string | null
-    /** Serial number that its records contain. `null`: none. */
+    /** The serial number in its records, or `null` if there is none. */
     readonly serial: string | null
     /** Organization that proposed it. */
     readonly organization: string
     /** Organization that operates it. It may anchor records whose counter is not signed. */
     readonly operator: string
-    /** Numbers of its current seals. */
+    /** Its current seal numbers. */
     readonly seals: readonly string[]
-    /** Events in the order of their blocks. */
+    /** Events in block order. */
     readonly history: readonly HistoryEntry[]
   }
 
@@ -1931,13 +1931,13 @@ export interface PkiQueries {
       readonly verdict: CryptographicVerdict
     }
     readonly legal: {
-      /** `undecided`: the evidence shows neither, such as for a local time whose zone is not signed. */
+      /** `undecided` if the evidence is inconclusive, for example for a local time whose zone is not signed. */
       readonly verdict: 'entitled' | 'not-entitled' | 'undecided'
       readonly status: KeyStatus
       readonly usages: readonly ('config' | 'measure' | 'software' | 'tls')[]
-      /** Time at which the key is judged. `null`: judged by the current status. */
+      /** The time at which the key is evaluated, or `null` if its current status is used. */
       readonly timeMs: number | null
-      /** `null`: according to current knowledge. */
+      /** `null` if the verdict is based on current knowledge. */
       readonly knownAtHeight: number | null
       readonly invalidSinceMs: number | null
     }
@@ -2146,14 +2146,14 @@ export interface PrivacyQueries {
     readonly member: string
     /** SHA-256 of the ciphertext. */
     readonly ciphertextHash: string
-    /** Root of the Merkle tree (RFC 6962) over the salted fields, and number of fields. */
+    /** Root of the Merkle tree (RFC 6962) over the salted fields, and the number of fields. */
     readonly root: string
     readonly fields: number
     readonly recipients: readonly (Holder & {
       readonly version: number
     })[]
     readonly published: Moment
-    /** Holders that stated that they destroyed their keys. */
+    /** Holders that have declared their keys destroyed. */
     readonly destroyed: readonly (Holder & Moment)[]
   }
 
@@ -2165,14 +2165,14 @@ export interface PrivacyQueries {
     readonly member: string
     /** SHA-256 of the ciphertext. */
     readonly ciphertextHash: string
-    /** Root of the Merkle tree (RFC 6962) over the salted fields, and number of fields. */
+    /** Root of the Merkle tree (RFC 6962) over the salted fields, and the number of fields. */
     readonly root: string
     readonly fields: number
     readonly recipients: readonly (Holder & {
       readonly version: number
     })[]
     readonly published: Moment
-    /** Holders that stated that they destroyed their keys. */
+    /** Holders that have declared their keys destroyed. */
     readonly destroyed: readonly (Holder & Moment)[]
   }[]
 }
