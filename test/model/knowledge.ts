@@ -36,7 +36,6 @@ export function isPrepared(s: State, c: Model, view: number, k: number, regency:
 
 /** R2: STOP(r) counts for every regency up to r. In the model, STOPs never expire. */
 export function stopsFor(s: State, c: Model, view: number, regency: number): number {
-  if (c.freeStops) return c.columns
   let mask = at(s.stops, view * c.columns + regency)
   if (c.plant !== 'stops-counted-exactly') {
     for (let r = regency + 1; r < c.columns; r++) mask |= at(s.stops, view * c.columns + r)

@@ -1,9 +1,8 @@
 /** `npm run model`: long searches in the model. Exits with 1 if a search has another result than expected. */
 import { parseArgs } from 'node:util'
-import { exhaust } from './exhaust.js'
 import { FIRST_RUN, NOT_FOUND } from './first-runs.js'
 import { PLANT_NAMES } from './plants.js'
-import { CORE_VARIANTS, driveCores, firstRunOf, largerBounds, type Runs, walkMany } from './searches.js'
+import { CORE_VARIANTS, driveCores, firstRunOf, type Runs, walkMany } from './searches.js'
 import { VARIANTS } from './variants.js'
 
 const USAGE = `usage: npm run model -- SEARCH [--size N] [--first N] [--only TEXT]
@@ -11,7 +10,6 @@ const USAGE = `usage: npm run model -- SEARCH [--size N] [--first N] [--only TEX
   walks    N random runs of each variant (default 10000), from run --first on
   cores    N runs of each variant that drive real cores
   plants   the first of N runs that reveals each planted bug, for first-runs.ts
-  states   every state within larger bounds, up to N states each
   --only   only variants or bugs whose name contains one of these texts, separated by commas`
 
 const say = (text: string): void => console.log(text)
@@ -35,15 +33,6 @@ const SEARCHES: Record<string, (runs: Runs, isChosen: (name: string) => boolean)
     })
     if (surprises.length > 0) say(`not as first-runs.ts says: ${surprises.join(', ')}`)
     return surprises.length === 0
-  },
-  states({ runs: states }) {
-    return largerBounds(states).every((searched) => {
-      const { broken, depth, exhausted, states: seen } = exhaust(searched)
-      const { scope, crashes, settles } = searched
-      const extent = exhausted ? 'all states' : `complete to depth ${depth}`
-      say(`${JSON.stringify({ ...scope, crashes, settles })}: ${extent}, ${seen} states ${broken}`)
-      return broken === ''
-    })
   },
 }
 

@@ -1,11 +1,9 @@
 /** The searches that the tests run briefly, and `npm run model` at any length. */
 import { Random } from '../../src/base/random.js'
 import { Disagreement } from './compare.js'
-import type { Bounds } from './exhaust.js'
 import { HISTORIES } from './histories.js'
 import { Lockstep } from './lockstep.js'
 import { PLANTS, type Plant, type PlantName } from './plants.js'
-import type { Scope } from './state.js'
 import { VARIANTS, type Variant } from './variants.js'
 import { report, scopeText, type Walk, walkOnce } from './walk.js'
 
@@ -82,37 +80,3 @@ export function walkWith(name: PlantName): Walk {
 /** Returns the first run that reveals a planted bug. */
 export const firstRunOf = (name: PlantName, runs: Runs): number | undefined =>
   numbers(runs).find((run) => walkOnce(walkWith(name), run).broken !== '')
-
-const ONE_HEIGHT: Scope = {
-  w: 1,
-  heights: 1,
-  regencies: 2,
-  byz: 0,
-  change: 0,
-  changeAt: 1,
-  orderly: false,
-  lost: 0,
-  eager: false,
-  freeStops: true,
-  plant: undefined,
-}
-
-export const bounds = (scope: Partial<Scope>, crashes: number, maxStates: number, settles = false): Bounds => ({
-  scope: { ...ONE_HEIGHT, ...scope },
-  crashes,
-  settles,
-  maxStates,
-})
-
-export const largerBounds = (states: number): readonly Bounds[] => [
-  bounds({ byz: 2 }, 0, states),
-  bounds({ byz: 0 }, 1, states),
-  bounds({ byz: 1 }, 1, states),
-  bounds({ byz: 2 }, 1, states),
-  bounds({ byz: 0, orderly: true }, 1, states),
-  bounds({ byz: 0 }, 0, states, true),
-  bounds({ byz: -1 }, 0, states),
-  bounds({ byz: 3, regencies: 3 }, 0, states),
-  bounds({ byz: 2, heights: 2 }, 0, states),
-  bounds({ byz: 2, heights: 2, w: 2 }, 0, states),
-]

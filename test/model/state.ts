@@ -47,8 +47,6 @@ export interface Scope {
   readonly lost: number
   /** Replicas can execute values that they wrote before these are prepared. */
   readonly eager: boolean
-  /** STOPs are always available. This allows more behaviour with fewer states, for the exhaustive search. */
-  readonly freeStops?: boolean
   readonly plant: PlantName | undefined
 }
 
