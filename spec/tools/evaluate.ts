@@ -5,71 +5,84 @@ import type { Assignment, Expression, FunctionSymbol, Operator, Quantifier, Vari
 
 export type Element = number | boolean | string
 export type Meaning = (...operands: never[]) => Element
+type Arguments = Readonly<Record<string, Element>>
 
 export interface Structure {
   /** The elements of each sort, by its name. */
   readonly domains: Readonly<Record<string, readonly Element[]>>
   /** The meaning of each function, by its name. One without a meaning returns the first element of its sort, if that has a domain. */
   readonly meanings: Readonly<Record<string, Meaning>>
+  /** Meanings that take precedence. The simulator gives them for each step, without copying the others. */
+  readonly overrides?: Readonly<Record<string, Meaning>>
 }
 
+/** The values of variables, and of the parameters of an action, by their names. */
 type Bindings = Map<string, Element>
+/** An expression as a closure. The simulator evaluates each guard millions of times. */
+type Compiled = (structure: Structure, bindings: Bindings) => Element
 
 const isAscending = (numbers: readonly number[], step: number): boolean =>
   numbers.every((it, i) => i === 0 || (numbers[i - 1] as number) + step <= it)
 
-const ARITHMETIC: Readonly<Partial<Record<Operator, (operands: [number, number, ...number[]]) => Element>>> = {
-  '<': (operands) => isAscending(operands, 1),
-  '<=': (operands) => isAscending(operands, 0),
-  '+': (operands) => operands.reduce((sum, it) => sum + it),
-  '-': ([left, right]) => left - right,
-  div: ([left, right]) => Math.floor(left / right),
+function compileOperator(operator: Operator, operands: readonly Compiled[]): Compiled {
+  const [first, second, third] = operands as [Compiled, Compiled, Compiled]
+  const numbers = (s: Structure, b: Bindings): number[] => operands.map((it) => it(s, b) as number)
+  const byOperator: Readonly<Record<Operator, Compiled>> = {
+    and: (s, b) => operands.every((it) => it(s, b)),
+    or: (s, b) => operands.some((it) => it(s, b)),
+    not: (s, b) => !first(s, b),
+    '=>': (s, b) => !first(s, b) || second(s, b),
+    ite: (s, b) => (first(s, b) ? second(s, b) : third(s, b)),
+    '=': (s, b) => first(s, b) === second(s, b),
+    '<': (s, b) => isAscending(numbers(s, b), 1),
+    '<=': (s, b) => isAscending(numbers(s, b), 0),
+    '+': (s, b) => numbers(s, b).reduce((sum, it) => sum + it),
+    '-': (s, b) => (first(s, b) as number) - (second(s, b) as number),
+    div: (s, b) => Math.floor((first(s, b) as number) / (second(s, b) as number)),
+  }
+  return byOperator[operator]
 }
 
-export function evaluate(structure: Structure, expression: Expression, bindings: Bindings = new Map()): Element {
-  if (typeof expression !== 'object') return expression
-  const resultOf = (it: Expression | undefined): Element => evaluate(structure, it as Expression, bindings)
-  switch (expression.kind) {
-    case 'variable':
-      return bindings.get(expression.name) as Element
-    case 'forall':
-      return holdsForAll(structure, expression, expression.variables, bindings)
-    case 'apply':
-      return meaningOf(structure, expression.symbol)(...(expression.operands.map(resultOf) as never[]))
-    case 'operator': {
-      const { operator, operands } = expression
-      const [first, second, third] = operands
-      if (operator === 'and') return operands.every(resultOf)
-      if (operator === 'or') return operands.some(resultOf)
-      if (operator === 'not') return !resultOf(first)
-      if (operator === '=>') return !resultOf(first) || resultOf(second)
-      if (operator === 'ite') return resultOf(resultOf(first) ? second : third)
-      if (operator === '=') return resultOf(first) === resultOf(second)
-      return ARITHMETIC[operator]?.(operands.map(resultOf) as [number, number]) as Element
-    }
+function compileApplication({ name, result }: FunctionSymbol, operands: readonly Compiled[]): Compiled {
+  return (s, b) => {
+    const parameter = operands.length === 0 ? b.get(name) : undefined
+    if (parameter !== undefined) return parameter
+    const meaning = s.overrides?.[name] ?? s.meanings[name]
+    return meaning === undefined ? domainOf(s, result.name)[0] : meaning(...(operands.map((it) => it(s, b)) as never[]))
   }
 }
 
-function holdsForAll(
-  structure: Structure,
-  quantifier: Quantifier,
-  [variable, ...rest]: readonly Variable[],
-  bindings: Bindings,
-): boolean {
-  if (variable === undefined) return evaluate(structure, quantifier.body, bindings) === true
-  return domainOf(structure, variable.sort.name).every((it) =>
-    holdsForAll(structure, quantifier, rest, bindings.set(variable.name, it)),
-  )
+function compileQuantifier({ variables, body }: Quantifier): Compiled {
+  const forAll =
+    (inner: Compiled, { name, sort }: Variable): Compiled =>
+    (s, b) =>
+      domainOf(s, sort.name).every((it) => inner(s, b.set(name, it)) === true)
+  return variables.reduceRight(forAll, compile(body))
 }
+
+const compiled = new WeakMap<object, Compiled>()
+
+function compile(expression: Expression): Compiled {
+  if (typeof expression !== 'object') return () => expression
+  if (expression.kind === 'variable') return (_, b) => b.get(expression.name) as Element
+  let closure = compiled.get(expression)
+  if (closure !== undefined) return closure
+  if (expression.kind === 'forall') closure = compileQuantifier(expression)
+  else if (expression.kind === 'apply')
+    closure = compileApplication(expression.symbol, expression.operands.map(compile))
+  else closure = compileOperator(expression.operator, expression.operands.map(compile))
+  compiled.set(expression, closure)
+  return closure
+}
+
+export const evaluate = (structure: Structure, expression: Expression, bindings: Bindings = new Map()): Element =>
+  compile(expression)(structure, bindings)
 
 function domainOf({ domains }: Structure, sort: string): readonly [Element, ...Element[]] {
   const domain = domains[sort]
   if (domain === undefined || domain.length === 0) throw new Error(`the sort ${sort} has no elements`)
   return domain as [Element, ...Element[]]
 }
-
-const meaningOf = (structure: Structure, { name, result }: FunctionSymbol): Meaning =>
-  structure.meanings[name] ?? (() => domainOf(structure, result.name)[0])
 
 /** Returns the state after simultaneous assignments. Values are computed when they are first read. */
 export function assigned(structure: Structure, assignments: readonly Assignment[]): Structure {
@@ -89,8 +102,6 @@ export function assigned(structure: Structure, assignments: readonly Assignment[
   return { ...structure, meanings }
 }
 
-type Arguments = Readonly<Record<string, Element>>
-
 function withArguments(structure: Structure, action: Action, given: Arguments): Structure {
   const meanings = { ...structure.meanings }
   for (const [key, { name, result }] of Object.entries(action.parameters))
@@ -100,10 +111,25 @@ function withArguments(structure: Structure, action: Action, given: Arguments): 
 
 /** Returns the names of the guards, including spare ones, that forbid an action with these parameters. */
 export function brokenGuards(structure: Structure, action: Action, parameters: Arguments): readonly string[] {
-  const state = withArguments(structure, action, parameters)
+  const bindings: Bindings = new Map()
+  for (const key in parameters) {
+    const symbol = action.parameters[key]
+    if (symbol !== undefined) bindings.set(symbol.name, parameters[key] as Element)
+  }
+  const broken: string[] = []
+  for (const [rule, guard] of guardsOf(action)) if (guard(structure, bindings) !== true) broken.push(rule)
+  return broken
+}
+
+const guards = new WeakMap<Action, readonly (readonly [string, Compiled])[]>()
+
+function guardsOf(action: Action): readonly (readonly [rule: string, guard: Compiled])[] {
+  const known = guards.get(action)
+  if (known !== undefined) return known
   const spare = Object.entries(action.spare).map(([rule, { formula }]) => [rule, formula] as const)
-  const broken = [...Object.entries(action.guards), ...spare].filter(([, guard]) => evaluate(state, guard) !== true)
-  return broken.map(([rule]) => rule)
+  const all = [...Object.entries(action.guards), ...spare].map(([rule, guard]) => [rule, compile(guard)] as const)
+  guards.set(action, all)
+  return all
 }
 
 /** Returns the state after an action, whether or not its guards hold. */

@@ -113,6 +113,8 @@ export const SCENARIO_SEEDS: Readonly<Record<'plain' | 'dense', Readonly<Record<
   },
 }
 const SCENARIO_PERIOD = 20
+/** Duration of the faults in a round of `amnesia` or `botched-syncs`, ms. */
+const STEERED_MS = 14_000
 /** Changes of the view that fit into a history, if each followed its pause at once. */
 const CHANGES = 30
 /** Time between two changes of a network with a given number of voters, ms. */
@@ -288,6 +290,11 @@ function withAdversary({ organizations, ...plan }: Plan, random: Random, strateg
   return { ...plan, ...snapshots, rounds, adversaries: [{ target: random.below(n), strategy: chosen }] }
 }
 
+/** Steered faults cost many blocks, and ordinary traffic after them adds nothing. So the rest of the round is quiet. */
+function steered({ lastsMs, restMs, faults }: Round): Round {
+  return { lastsMs: STEERED_MS, restMs: Math.max(restMs, lastsMs + restMs - STEERED_MS), faults }
+}
+
 function withScenario({ organizations: _, ...plan }: Plan, random: Random, scenario: Scenario, endMs: number): Plan {
   const { n } = plan
   const byzantine = scenario === 'collusion' ? 2 : 1
@@ -320,11 +327,12 @@ function withScenario({ organizations: _, ...plan }: Plan, random: Random, scena
     case 'amnesia': {
       const planner = new Planner(random, n, REST_MS_DENSE)
       const parameters = { ...plan.parameters, window: random.pick([1, 2, 2, 4]) }
-      return { ...plan, parameters, rounds: rounds.map((round) => ({ ...round, faults: planner.amnesia(second) })) }
+      const struck = rounds.map((round) => ({ ...steered(round), faults: planner.amnesia(second) }))
+      return { ...plan, parameters, rounds: struck }
     }
     case 'botched-syncs': {
       const planner = new Planner(random, n, REST_MS_DENSE)
-      const ambushed = rounds.map((round) => ({ ...round, faults: planner.ambushes(round.lastsMs) }))
+      const ambushed = rounds.map((round) => ({ ...steered(round), faults: planner.ambushes(STEERED_MS) }))
       return { ...plan, rounds: ambushed, adversaries: [{ target: first, strategy: 'botch-sync' }] }
     }
     case 'embedded': {

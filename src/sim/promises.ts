@@ -25,7 +25,8 @@ interface Said {
  * STOPDATA it sends nothing for a lower regency. Its STOPDATA names a lock for every height above its base that its
  * ACCEPTs cover, of their regency or a higher one. A STOP does not bind it.
  *
- * A replica that lost its votes is held to them all the same, because it may vote only where none of them matters.
+ * Unlike conformance/, this check needs only the messages, so it also runs on real processes. It holds a replica to the votes
+ * that it has lost, which the specification forgets: the replica may vote only where none of them matters.
  */
 export class Promises {
   readonly #sha256: Sha256
@@ -70,14 +71,13 @@ export class Promises {
 }
 
 /**
- * A replica votes and proposes only in the view that orders the height. @param orders the view of a height, as the
- * replica knows it
+ * A replica proposes only in the view that orders the height. The specification has no PROPOSE, and says the same of votes.
+ * @param orders the view of a height, as the replica knows it
  */
 export function viewProblem({ view, message }: Signed, orders: (height: Height) => ViewId): Problem {
-  const { kind } = message
-  if (kind !== 'write' && kind !== 'accept' && kind !== 'propose') return undefined
+  if (message.kind !== 'propose') return undefined
   const right = orders(message.height)
-  return right === view ? undefined : `${kind} ${message.height} in view ${view}, where view ${right} orders it`
+  return right === view ? undefined : `propose ${message.height} in view ${view}, where view ${right} orders it`
 }
 
 /** Allows one message per key, and none below a promised regency. */

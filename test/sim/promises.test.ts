@@ -90,13 +90,12 @@ describe('a correct replica', () => {
     expect(tell(...messages)).toBeDefined()
   })
 
-  it('may vote and propose only in the view that orders the height', () => {
+  it('may propose only in the view that orders the height', () => {
     const orders = (height: number) => (height < 5 ? 0 : 1)
-    for (const message of [write(5, 1), accept(5, 1), { ...proposal(1), height: 5 }]) {
-      expect(viewProblem(signedBy(0, message), orders)).toBeDefined()
-      expect(viewProblem({ ...signedBy(0, message), view: 1 }, orders)).toBeUndefined()
-    }
-    expect(viewProblem(signedBy(0, write(4, 1)), orders)).toBeUndefined()
+    const message = { ...proposal(1), height: 5 }
+    expect(viewProblem(signedBy(0, message), orders)).toBeDefined()
+    expect(viewProblem({ ...signedBy(0, message), view: 1 }, orders)).toBeUndefined()
+    expect(viewProblem(signedBy(0, { ...message, height: 4 }), orders)).toBeUndefined()
     expect(viewProblem(signedBy(0, stopData(2)), orders)).toBeUndefined()
   })
 

@@ -1,9 +1,10 @@
 import { makeValue } from '../../protocol/codec/block.js'
 import { decodeEnvelope, encodeEnvelope, encodeMessageBody } from '../../protocol/codec/consensus.js'
-import type { Frame } from '../../protocol/codec/frame.js'
+import { decodeFrame, type Frame } from '../../protocol/codec/frame.js'
 import {
   type Certificate,
   LIMITS,
+  type Lock,
   type Message,
   type PreparedCertificate,
   type Regency,
@@ -163,24 +164,62 @@ export const forgeSync: MakeActor = (tools) =>
     return { ...withoutLockProofs(sync), stopData }
   })
 
-/** Each regency gets the next defect. The real SYNC is among them, so that only the proposals defy the locks. */
+/** A defect returns nothing if the SYNC gives it no opportunity. */
+type Defect = (sync: Sync, earlier: Sync | undefined, tools: Tools) => Sync | undefined
+
+const withLockProofs = (sync: Sync, change: (proof: PreparedCertificate) => PreparedCertificate): Sync | undefined =>
+  sync.proofs.some(({ kind }) => kind === 'write')
+    ? { ...sync, proofs: sync.proofs.map((it) => (it.kind === 'write' ? change(it) : it)) }
+    : undefined
+
+/** The leader claims a lock for the lowest open height that outranks all others, but has only the real proofs to show. */
+function withOwnLock(sync: Sync, tools: Tools, change: (real: PreparedCertificate) => Partial<Lock>): Sync | undefined {
+  const real = sync.proofs.find((it) => it.kind === 'write')
+  const own = sync.stopData.find(({ sender }) => sender === tools.self)
+  if (real === undefined || own === undefined) return undefined
+  const lock = { height: real.cid, regency: real.regency, digest: real.digest, ...change(real) }
+  const isReal = sync.proofs.some(
+    ({ cid, regency, digest }) => cid === lock.height && regency === lock.regency && digest === lock.digest,
+  )
+  if (isReal || lock.regency >= sync.regency) return undefined
+  const locks = [...own.message.locks.filter(({ height }) => height < lock.height), lock]
+  const frame = decodeFrame(tools.codec.sha256, tools.sign({ ...own.message, locks }, own.view))
+  const signed = frame?.kind === 'envelope' ? decodeEnvelope(tools.codec, frame.bytes)?.signed : undefined
+  return signed && { ...sync, stopData: sync.stopData.map((it) => (it === own ? (signed as Signed<StopData>) : it)) }
+}
+
+const DEFECTS: readonly Defect[] = [
+  (sync) => ({ ...sync, stopData: sync.stopData.slice(1) }),
+  (sync) => ({ ...sync, stopData: [...sync.stopData.slice(0, 1), ...sync.stopData.slice(0, -1)] }),
+  (sync, earlier) => earlier && { ...earlier, regency: sync.regency },
+  // Only the proposals defy the locks.
+  (sync) => withLockProofs(sync, (proof) => proof),
+  (sync) => withLockProofs(sync, (proof) => proof) && withoutLockProofs(sync),
+  (sync) => withLockProofs(sync, (proof) => ({ ...proof, signatures: proof.signatures.slice(1) })),
+  (sync, _, tools) => withOwnLock(sync, tools, () => ({ regency: sync.regency - 1 })),
+  (sync, _, tools) =>
+    withOwnLock(sync, tools, () => ({ regency: sync.regency - 1, digest: randomDigest(tools.random) })),
+  (sync, _, tools) => withOwnLock(sync, tools, ({ cid }) => ({ height: cid + 1 })),
+]
+
+/** Each SYNC gets the defect that has been used least, among those that it allows. */
 export const botchSync: MakeActor = (tools) => {
   const forged = new Map<Regency, Sync>()
+  const uses = DEFECTS.map((defect) => ({ defect, count: 0 }))
   let earlier: Sync | undefined
-  const defects: readonly ((sync: Sync) => Sync)[] = [
-    (sync) => ({ ...sync, stopData: sync.stopData.slice(1) }),
-    (sync) => ({ ...sync, stopData: [...sync.stopData.slice(0, 1), ...sync.stopData.slice(0, -1)] }),
-    (sync) => ({ ...(earlier ?? sync), regency: sync.regency }),
-    (sync) => sync,
-    withoutLockProofs,
-    (sync) => ({
-      ...sync,
-      proofs: sync.proofs.map((it) => (it.kind === 'write' ? { ...it, signatures: it.signatures.slice(1) } : it)),
-    }),
-  ]
+  const forge = (sync: Sync): Sync => {
+    // The defects that need locks come last in the list, and first among equals.
+    for (const use of uses.toReversed().sort((a, b) => a.count - b.count)) {
+      const result = use.defect(sync, earlier, tools)
+      if (result === undefined) continue
+      use.count += 1
+      return result
+    }
+    return sync
+  }
   return usurp(tools, (sync) => {
     if (!forged.has(sync.regency)) {
-      forged.set(sync.regency, defects[forged.size % defects.length]?.(sync) ?? sync)
+      forged.set(sync.regency, forge(sync))
       earlier = sync
     }
     return forged.get(sync.regency)

@@ -1,11 +1,13 @@
 import type { Genesis, Signed } from '../../protocol/types/index.js'
 import { isByzantine, type Machine } from '../machine.js'
+import type { MessageTap } from '../message-tap.js'
 import type { Address } from '../network.js'
 import { Monitor } from './monitor.js'
 import { Sent } from './sent.js'
 
 export interface ConformanceWorld {
   readonly genesis: Genesis
+  readonly tap: MessageTap
   readonly machines: readonly Machine[]
   violate(kind: 'nonconforming', replica: Address, detail: string): void
   count(name: string): void
@@ -34,6 +36,7 @@ export class Conformance {
         self: machine.id,
         window: world.genesis.parameters.window,
         sent: this.#sent,
+        codec: world.tap.codec,
         running: () => machine.running,
         isFaulty: () => machine.faulty,
         count: (name) => world.count(name),

@@ -1,6 +1,25 @@
+import { decodeValue } from '../../protocol/codec/block.js'
+import { type CodecContext, decodeBatch, isRefused } from '../../protocol/codec/transaction.js'
+import { decodeLogRecord } from '../../protocol/codec/wal.js'
 import type { Digest, Height, LostBounds, Regency, ViewId, WalRecord } from '../../protocol/types/index.js'
 
-type AcceptRecord = Extract<WalRecord, { kind: 'accept' }>
+type AcceptRecord = Extract<WalRecord, { kind: 'accept' }> & { readonly batches: readonly Digest[] }
+
+/** A record of the log, in which batches are reduced to their digests. */
+export type LoggedRecord =
+  | Exclude<WalRecord, { kind: 'accept' }>
+  | AcceptRecord
+  | { readonly kind: 'batch'; readonly digest: Digest }
+
+export function recordsIn(codec: CodecContext, encoded: Iterable<Uint8Array>): LoggedRecord[] {
+  return [...encoded].flatMap((bytes): LoggedRecord | [] => {
+    const record = decodeLogRecord(bytes)
+    if (record?.kind === 'accept') return { ...record, batches: decodeValue(codec.sha256, record.value)?.batches ?? [] }
+    if (record?.kind !== 'batch') return record ?? []
+    const carried = decodeBatch(codec, record.bytes)
+    return isRefused(carried) ? [] : { kind: 'batch', digest: carried.batch.digest }
+  })
+}
 
 /** What a prefix of the write-ahead log says about one view. It shares no code with the core's own reader. */
 export class LogState {
@@ -12,14 +31,15 @@ export class LogState {
   lost: { readonly bounds?: LostBounds } | undefined
   /** The ACCEPT records of each height, oldest first. */
   readonly accepts = new Map<Height, AcceptRecord[]>()
+  readonly #batches = new Set<Digest>()
 
-  static of(records: readonly WalRecord[]): LogState {
+  static of(records: readonly LoggedRecord[]): LogState {
     const state = new LogState()
     for (const record of records) state.apply(record)
     return state
   }
 
-  apply(record: WalRecord): void {
+  apply(record: LoggedRecord): void {
     this.mark = record.kind === 'mark' ? record : undefined
     if (record.kind === 'view' && record.view !== this.view) {
       this.forget()
@@ -29,6 +49,7 @@ export class LogState {
     if (record.kind === 'regency') this.regency = Math.max(this.regency, record.regency)
     if (record.kind === 'stop') this.stop = Math.max(this.stop, record.regency)
     if (record.kind === 'lost') this.lost = record
+    if (record.kind === 'batch') this.#batches.add(record.digest)
     if (record.kind === 'accept')
       this.accepts.set(record.prepared.cid, [...(this.accepts.get(record.prepared.cid) ?? []), record])
   }
@@ -50,6 +71,10 @@ export class LogState {
     )
   }
 
+  hasBatchesOf({ batches }: AcceptRecord): boolean {
+    return batches.every((digest) => this.#batches.has(digest))
+  }
+
   recordOf(height: Height, header: Digest | undefined): AcceptRecord | undefined {
     return this.accepts.get(height)?.findLast((record) => record.header === header)
   }
@@ -60,7 +85,13 @@ export class LogState {
     if (this.regency < earlier.regency) return `regency ${earlier.regency}`
     if (this.stop < earlier.stop) return `the request for regency ${earlier.stop}`
     if (this.lost === undefined && earlier.lost !== undefined) return 'the loss of a disk'
-    const height = [...earlier.accepts.keys()].find((it) => it > tip && this.acceptedIn(it) < earlier.acceptedIn(it))
-    return height === undefined ? undefined : `the ACCEPT of height ${height}`
+    for (const [height, records] of earlier.accepts) {
+      const record = records.at(-1) as AcceptRecord
+      if (height <= tip) continue
+      if (this.acceptedIn(height) < record.prepared.regency) return `the ACCEPT of height ${height}`
+      if (this.acceptedIn(height) === record.prepared.regency && !this.hasBatchesOf(record))
+        return `a batch of height ${height}`
+    }
+    return undefined
   }
 }

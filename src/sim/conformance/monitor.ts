@@ -1,11 +1,11 @@
 import type { Effect, Input, ReplicaCore } from '../../consensus/index.js'
-import { decodeLogRecord } from '../../protocol/codec/wal.js'
+import type { CodecContext } from '../../protocol/codec/transaction.js'
 import type { WriteAheadLog } from '../../protocol/ports.js'
-import type { Abstention, Height, Message, ReplicaId, WalRecord } from '../../protocol/types/index.js'
+import type { Abstention, Height, Message, ReplicaId } from '../../protocol/types/index.js'
 import type { ReplicaEvent } from '../../replica/index.js'
 import type { Problem } from '../checkers.js'
 import type { Running } from '../machine.js'
-import { LogState } from './log.js'
+import { type LoggedRecord, LogState, recordsIn } from './log.js'
 import { SpecNode } from './node.js'
 import type { Sent } from './sent.js'
 import { Steps } from './steps.js'
@@ -17,18 +17,13 @@ export interface MonitorModules {
   readonly self: ReplicaId
   readonly window: number
   readonly sent: Sent
+  readonly codec: CodecContext
   readonly running: () => Running | undefined
   /** Its disk may have lost what it had synced. */
   readonly isFaulty: () => boolean
   readonly report: (problem: Problem) => void
   readonly count: (name: string) => void
 }
-
-const recordsIn = (encoded: Iterable<Uint8Array>): WalRecord[] =>
-  [...encoded].flatMap((bytes) => {
-    const record = decodeLogRecord(bytes)
-    return record === undefined || record.kind === 'batch' ? [] : record
-  })
 
 /** Holds one machine to the specification in spec/: every step of its replica must be an action whose guards hold. */
 export class Monitor {
@@ -51,7 +46,8 @@ export class Monitor {
 
   /** Starts a new process. @returns its log, which reports to this monitor */
   start(log: WriteAheadLog, votesLost: boolean): WriteAheadLog {
-    const records = recordsIn(log.records())
+    const { codec } = this.#modules
+    const records = recordsIn(codec, log.records())
     const isIntact = !votesLost && !this.#modules.isFaulty()
     this.#before = isIntact ? (this.#before ?? this.#logs.synced) : undefined
     if (!isIntact) this.#markWrites = undefined
@@ -66,12 +62,12 @@ export class Monitor {
       size: () => log.size(),
       close: () => log.close(),
       append: (bytes) => {
-        for (const record of recordsIn([bytes])) this.#append(record)
+        for (const record of recordsIn(codec, [bytes])) this.#append(record)
         log.append(bytes)
       },
       sync: () => this.#whileSyncing(log.sync()),
       rewrite: (encoded) => {
-        this.#rewrite(recordsIn(encoded))
+        this.#rewrite(recordsIn(codec, encoded))
         return this.#whileSyncing(log.rewrite(encoded))
       },
     }
@@ -95,7 +91,7 @@ export class Monitor {
     this.#unsynced.push(change)
   }
 
-  #append(record: WalRecord): void {
+  #append(record: LoggedRecord): void {
     this.#modules.report(this.#steps?.append(record))
     if (record.kind === 'mark') this.#markWrites = this.#steps?.node.writes
     if (record.kind === 'lost' && record.bounds === undefined) this.#change((state) => state.forget())
@@ -103,7 +99,7 @@ export class Monitor {
   }
 
   /** A compaction is invisible to the specification, so it must keep whatever a guard reads (rule D5). */
-  #rewrite(records: readonly WalRecord[]): void {
+  #rewrite(records: readonly LoggedRecord[]): void {
     const next = LogState.of(records)
     if (next.view === this.#logs.logged.view) this.#mustKeep(next, this.#logs.logged, 'D5: a compaction')
     for (const record of records) this.#change((state) => state.apply(record))
@@ -133,7 +129,8 @@ export class Monitor {
     this.#core = core
     if (view.id !== this.#steps?.node.view.id) {
       const viewAt = (height: Height): number => context.views.at(height).view.id
-      this.#steps = new Steps(this.#restoredNode(view), { ...this.#modules, logs: this.#logs, viewAt })
+      const modules = { ...this.#modules, logs: this.#logs, viewAt }
+      this.#steps = new Steps(this.#restored(new SpecNode(view, modules)), modules)
     }
     const { node } = this.#steps
     node.tip = header.height
@@ -145,11 +142,9 @@ export class Monitor {
   }
 
   /** The actions `crash` and `restart from the mark`. */
-  #restoredNode(view: SpecNode['view']): SpecNode {
-    const { self, sent, window } = this.#modules
-    const node = new SpecNode(self, view, window, this.#logs, sent)
+  #restored(node: SpecNode): SpecNode {
     const { logged } = this.#logs
-    if (logged.view !== view.id) return node
+    if (logged.view !== node.view.id) return node
     const { mark } = logged
     node.regency = Math.max(1, logged.regency, mark?.regency ?? 0)
     node.barredIn = mark === undefined ? logged.regency : 0
@@ -165,6 +160,7 @@ export class Monitor {
     if (input.kind === 'written') node.tip = Math.max(node.tip, input.certificate.cid)
     if (input.kind === 'executed' && input.block.height > node.final)
       node.headers.set(input.block.height, input.block.header)
+    if (input.kind === 'executed') this.#steps?.consider('accept', input.block.height, input.block.digest)
     if (input.kind === 'adopted') {
       for (const { height, header } of input.blocks) node.headers.set(height, header)
       node.final = Math.max(node.final, input.blocks.at(-1)?.height ?? 0)
@@ -174,6 +170,8 @@ export class Monitor {
     const { message, sender, view } = input.message
     // A message to itself need not pass the network.
     if (sender === this.#modules.self && this.#own.has(message)) this.sent(view, message)
+    if (message.kind === 'propose' && view === node.view.id && message.regency === node.regency)
+      this.#steps?.consider('write', message.height, message.value.digest)
     if (message.kind === 'sync' && view === node.view.id)
       node.syncs.set(message.regency, [...(node.syncs.get(message.regency) ?? []).slice(-3), message])
   }

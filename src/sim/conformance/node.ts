@@ -1,6 +1,6 @@
-import type { Meaning } from '../../../spec/tools/evaluate.js'
-import { quorumOf } from '../../consensus/index.js'
-import type { Digest, Height, Regency, ReplicaId, Sync, View } from '../../protocol/types/index.js'
+import { sizesOf } from '../../../spec/quorums.js'
+import { evaluate, type Meaning } from '../../../spec/tools/evaluate.js'
+import type { Digest, Height, Regency, ReplicaId, Sync, View, ViewId } from '../../protocol/types/index.js'
 import type { LogState } from './log.js'
 import type { Sent } from './sent.js'
 
@@ -8,6 +8,15 @@ import type { Sent } from './sent.js'
 export interface Logs {
   readonly logged: LogState
   readonly synced: LogState
+}
+
+export interface NodeModules {
+  readonly self: ReplicaId
+  readonly window: number
+  readonly logs: Logs
+  readonly sent: Sent
+  /** Returns the view that orders a height, according to the replica's final blocks. */
+  readonly viewAt: (height: Height) => ViewId
 }
 
 /** A quorum is written as its members' numbers, such as ` 0 1 3 `. */
@@ -36,10 +45,10 @@ export class SpecNode {
   /** The specification's functions, as far as the guards of this node read them. */
   readonly meanings: Readonly<Record<string, Meaning>>
 
-  constructor(self: ReplicaId, view: View, window: number, logs: Logs, sent: Sent) {
+  constructor(view: View, { self, window, logs, sent, viewAt }: NodeModules) {
     this.view = view
     this.members = view.replicas.map(({ id }) => id)
-    this.votes = quorumOf(view.replicas.length).votes
+    this.votes = evaluate({ domains: {}, meanings: {} }, sizesOf(view.replicas.length).votes) as number
     const bounds = () => (logs.logged.lost?.bounds?.view === view.id ? logs.logged.lost.bounds : undefined)
     const isMember = (replica: ReplicaId, quorum: string): boolean => quorum.includes(` ${replica} `)
     this.meanings = {
@@ -47,6 +56,8 @@ export class SpecNode {
       // A replica cannot tell who is correct, so it must check every member's message.
       correct: () => true,
       viewOf: () => view.id,
+      head: () => 'head',
+      viewAt: (_: string, height: Height) => viewAt(height),
       member: isMember,
       quorumView: (quorum: string) =>
         this.members.filter((id) => isMember(id, quorum)).length >= this.votes ? view.id : -1,

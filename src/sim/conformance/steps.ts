@@ -13,24 +13,17 @@ import type {
   ReplicaId,
   StopData,
   Sync,
-  ViewId,
   WalRecord,
   Write,
 } from '../../protocol/types/index.js'
 import type { Problem } from '../checkers.js'
-import { type Logs, quorumText, type SpecNode } from './node.js'
-import type { Sent } from './sent.js'
+import type { LoggedRecord } from './log.js'
+import { type NodeModules, quorumText, type SpecNode } from './node.js'
 
 const heightsFrom = (low: Height, high: Height): Height[] =>
   Array.from({ length: Math.max(1, high - low + 1) }, (_, i) => low + i)
 
-export interface StepModules {
-  readonly self: ReplicaId
-  readonly window: number
-  readonly logs: Logs
-  readonly sent: Sent
-  /** Returns the view that orders a height, according to the replica's final blocks. */
-  readonly viewAt: (height: Height) => ViewId
+export interface StepModules extends NodeModules {
   readonly count: (name: string) => void
 }
 
@@ -41,6 +34,11 @@ export class Steps {
   /** For each ACCEPT that the core has decided to send: its final height and header at that time. */
   readonly #floors = new Map<string, readonly [Height, Digest | undefined]>()
   readonly #queued = new Set<string>()
+  readonly #sentAccepts = new Set<string>()
+  /** The last status that was checked. An idle replica repeats it. */
+  #answered = ''
+  /** Set while a step is evaluated that the replica has not taken. */
+  #isHypothetical = false
 
   constructor(node: SpecNode, modules: StepModules) {
     this.node = node
@@ -55,6 +53,20 @@ export class Steps {
     const floor = Math.min(this.node.final, message.height - 1)
     this.#floors.set(keyOf(message), [floor, this.node.headers.get(floor)])
     return undefined
+  }
+
+  /**
+   * Evaluates the vote that a message from the leader invites, or the ACCEPT that may follow an executed block. If a single
+   * guard forbids it, `spec.blocked.GUARD` counts that: only in such a situation would a bug in that guard show.
+   */
+  consider(kind: 'write' | 'accept', h: Height, v: Digest): void {
+    const { node } = this
+    const last = node.writes.get(h)
+    if (kind === 'write' && last?.regency === node.regency && last.digest === v) return
+    this.#isHypothetical = true
+    if (kind === 'write') this.#writeWith(h, v, node.syncs.get(node.regency)?.at(-1) ?? NO_SYNC)
+    else this.#check(logAccept, { h, v }, {}, heightsFrom(node.tip, Math.min(h, node.tip + this.#modules.window)))
+    this.#isHypothetical = false
   }
 
   /** A message leaves the replica. */
@@ -78,7 +90,7 @@ export class Steps {
   }
 
   /** The replica is about to append a record. */
-  append(record: WalRecord): Problem {
+  append(record: LoggedRecord): Problem {
     const { node } = this
     if (record.kind === 'stop') {
       const other = node.members.find((id) => this.#modules.sent.stop(id, node.view.id) >= record.regency)
@@ -91,6 +103,7 @@ export class Steps {
     }
     if (record.kind !== 'accept') return undefined
     const { cid: h, digest: v, regency } = record.prepared
+    if (!this.#modules.logs.logged.hasBatchesOf(record)) return `N5: the log lacks a batch of height ${h}`
     return this.#inRegency(regency) ?? this.#check(logAccept, { h, v }, {}, heightsFrom(node.tip, h))
   }
 
@@ -104,7 +117,13 @@ export class Steps {
 
   /** The replica sends a status that others may take as an answer. */
   answer({ final: h, regency, requested }: PeerStatus): Problem {
-    return this.#check(answer, { h, g: Math.max(regency, requested) })
+    const g = Math.max(regency, requested)
+    const { final, regency: installed } = this.node
+    const { stop, lost } = this.#modules.logs.logged
+    const state = `${h} ${g} ${final} ${installed} ${stop} ${lost?.bounds?.height ?? typeof lost}`
+    if (state === this.#answered) return undefined
+    this.#answered = state
+    return this.#check(answer, { h, g })
   }
 
   /** The action saves the regency and the WRITEs, so the record must have them. */
@@ -131,7 +150,8 @@ export class Steps {
   }
 
   #writeWith(h: Height, v: Digest, sync: Sync): Problem {
-    const all = new Map(sync.stopData.map(({ sender, message }) => [sender, message]))
+    const ofView = sync.stopData.filter(({ view }) => view === this.node.view.id)
+    const all = new Map(ofView.map(({ sender, message }) => [sender, message]))
     const messages = [...all.values()]
     const base = Math.max(0, ...messages.map((it) => it.base.height))
     const highestAt = (height: Height): Regency => Math.max(0, ...messages.map((it) => lockAt(it, height)))
@@ -171,8 +191,12 @@ export class Steps {
   /** Follows the header down through the log. At the floor, a header hash stands for all the values up to it. */
   #sendAccept(message: Accept): Problem {
     const { height: k, regency: r } = message
-    const [floor, finalHeader] = this.#floors.get(keyOf(message)) ?? []
+    const key = keyOf(message)
+    // It goes to every peer, and may be resent. The specification lets a sent message arrive any number of times.
+    if (this.#sentAccepts.has(key)) return undefined
+    const [floor, finalHeader] = this.#floors.get(key) ?? []
     if (floor === undefined) return 'send ACCEPT: the core has not decided to'
+    this.#sentAccepts.add(key)
     const values = new Map<Height, Digest | undefined>()
     let header: Digest | undefined = message.header
     for (let height = k; height > floor; height--) {
@@ -202,16 +226,12 @@ export class Steps {
     more: Readonly<Record<string, Meaning>> = {},
     heights: readonly Height[] = [0],
   ): Problem {
-    const { self, viewAt, count } = this.#modules
-    const meanings = {
-      ...this.node.meanings,
-      head: () => 'head',
-      viewAt: (_: string, height: Height) => viewAt(height),
-      ...more,
-    }
-    const structure = { domains: { Node: this.node.members, Int: heights }, meanings }
+    const { self, count } = this.#modules
+    const { members, meanings } = this.node
+    const structure = { domains: { Node: members, Int: heights }, meanings, overrides: more }
     const broken = brokenGuards(structure, action, { n: self, d: self, sync: 'sync', ...parameters })
-    count(`spec.${action.name}`)
+    if (!this.#isHypothetical) count(`spec.${action.name}`)
+    else if (broken.length === 1) count(`spec.blocked.${broken[0]}`)
     return broken.length === 0 ? undefined : `${action.name} ${JSON.stringify(parameters)} breaks ${broken.join('; ')}`
   }
 }
