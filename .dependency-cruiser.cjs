@@ -8,6 +8,7 @@ const LAYERS = [
   ['metrology/rules'],
   ['consensus', 'contracts', 'ledger', 'p2p'],
   ['replica'],
+  ['adversary'],
   ['client', 'node/api', 'node', 'sim'],
   ['apps/ledger-format-2', 'apps/postgres', 'apps/readers/unwrap', 'apps/progress.ts'],
   [
@@ -83,6 +84,12 @@ module.exports = {
       severity: 'error',
       from: { path: '^src/', pathNot: '^src/(apps|cli)/' },
       to: { path: '^src/apps/' },
+    },
+    {
+      name: 'no-ordinary-replica-contains-an-attack',
+      severity: 'error',
+      from: { path: '^src/', pathNot: '^src/(adversary|sim|apps/benchmark/attacker)/' },
+      to: { path: '^src/(adversary|apps/benchmark/attacker)/' },
     },
     {
       name: 'pure-folders-know-no-platform',

@@ -1,54 +1,42 @@
 import '../src/base/polyfill.js'
-import { readConfig } from '../src/node/config/config.js'
-import { startNode } from '../src/node/create-node.js'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { Adversary } from '../src/adversary/adversary.js'
+import { Flooder } from '../src/adversary/floods.js'
+import { type Attack, type Insider, runAttacker } from '../src/apps/benchmark/attacker/run.js'
 import { systemClock } from '../src/node/machine/system-clock.js'
-import { createLogger } from '../src/node/monitoring/logger.js'
-import { Adversary } from '../src/sim/adversary/adversary.js'
+import { LIMITS } from '../src/protocol/types/index.js'
+import { ACTORS } from '../src/sim/adversary/actors.js'
+import { Coalition } from '../src/sim/adversary/coalition.js'
 import { STRATEGIES, type Strategy } from '../src/sim/adversary/strategies.js'
 import { FLOODS, type Flood, isFlood } from './flood-names.js'
-import { Flooder } from './floods.js'
 
-/**
- * A Byzantine replica process. It floods its peers, or its outgoing messages pass through a strategy of the simulator.
- * Both have the key of the replica.
- */
-async function run(strategy: Strategy | Flood, configPath: string): Promise<void> {
-  const config = readConfig(configPath)
-  const logger = createLogger(config.logLevel ?? 'warn', { replica: config.replica })
-  const node = await startNode(config, {
-    logger,
-    wrapTransport: (transport, context, keys) => {
-      const { genesis, self } = context
-      const info = genesis.replicas.find(({ id }) => id === self)
-      const signer = info && keys.signer(info.consensusKey)
-      if (signer === undefined) throw new Error(`replica ${self} has no consensus key of the genesis`)
-      if (isFlood(strategy)) {
-        void new Flooder(transport, context, signer).run(strategy)
-        return transport
-      }
-      const members = genesis.replicas.map(({ id }) => id)
-      const adversary = new Adversary({
-        strategy,
-        seed: 1,
-        self,
-        members,
-        signer,
-        codec: context,
-        count: () => undefined,
-      })
-      return adversary.wrap(transport, systemClock)
-    },
+/** A replica that is Byzantine from its start, with any flood or any strategy of the simulator. */
+
+/** Time in which the benchmark measures the undisturbed replicas, ms. */
+const QUIET_MS = 1_000
+
+async function flood(name: Flood, { transport, context, signer, members }: Insider): Promise<void> {
+  const others = members.filter((id) => id !== context.self)
+  const flooder = new Flooder(transport, context, signer, others)
+  await flooder.connected()
+  await sleep(QUIET_MS)
+  if (name === 'costly-input') flooder.costlyInput()()
+  else if (name === 'pin-batches') flooder.pin(LIMITS.valueBatchesMax - 1)
+  else flooder.pin(Math.floor(context.genesis.parameters.proposalBytesMax / LIMITS.batchBytesMax))
+}
+
+function attackOf(strategy: Strategy | Flood, insider: Insider): Attack {
+  const { transport, context, signer, members } = insider
+  if (isFlood(strategy)) return { transport, started: () => void flood(strategy, insider) }
+  const adversary = new Adversary({
+    ...{ strategy, seed: 1, self: context.self, members, signer, codec: context },
+    makeActor: (tools) => ACTORS[strategy](tools, new Coalition()),
+    count: () => undefined,
   })
-  process.send?.({ kind: 'started', url: node.url, finalized: node.replica.status().finalized })
-  await new Promise<void>((resolve) => {
-    process.once('SIGTERM', () => resolve())
-    process.once('disconnect', () => resolve())
-  })
-  await node.stop()
-  process.disconnect?.()
+  return { transport: adversary.wrap(transport, systemClock) }
 }
 
 const [strategy, configPath] = process.argv.slice(2)
 const known = [...STRATEGIES, ...FLOODS].find((name) => name === strategy)
 if (known === undefined || configPath === undefined) process.exit(2)
-await run(known, configPath)
+await runAttacker(configPath, (insider) => attackOf(known, insider))

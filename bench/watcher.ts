@@ -1,7 +1,7 @@
 import type { RunningReplica } from '../src/apps/benchmark/network.js'
 import { processUsage } from '../src/apps/benchmark/process-usage.js'
 import { round } from '../src/apps/benchmark/results.js'
-import type { Variation } from '../src/apps/benchmark/run.js'
+import type { Variation } from '../src/apps/benchmark/running.js'
 import { VerifyProbe } from '../src/apps/benchmark/verify-probe.js'
 import { floodCost } from './flood-cost.js'
 import { isFlood } from './flood-names.js'

@@ -4,7 +4,12 @@ import { basename, dirname, join, resolve } from 'node:path'
 import { portablePath } from '../dist/src/platform/files.js'
 
 /** What the bundle of the command line loads by its path. */
-const LOADED_BY_THE_COMMAND = ['sealed/', 'contracts/sandbox/guest/', 'apps/benchmark/ordering-contract.js']
+const LOADED_BY_THE_COMMAND = [
+  'sealed/',
+  'contracts/sandbox/guest/',
+  'apps/benchmark/ordering-contract.js',
+  'apps/benchmark/attacker/main.js',
+]
 /** A relative path in an import, an export or the URL of a worker. */
 const RELATIVE_PATH = /(?:from |import |import\(|new URL\()['"](\.\.?\/[^'"]+)\.js['"]/g
 

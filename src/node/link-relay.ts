@@ -1,6 +1,6 @@
 import { connect, createServer, type Socket } from 'node:net'
 
-/** A TCP relay between two replicas, on the machine of the one that dials. It simulates distance and interruptions. */
+/** A TCP relay between two replicas, on the machine of the one that dials. It simulates distance, limited bandwidth and interruptions. */
 export interface LinkRelay {
   readonly port: number
   /** Stops the delivery of all data, also of new connections, as a broken cable does. */
@@ -13,13 +13,39 @@ export interface LinkRelay {
 
 /** Bytes in flight per direction after which the relay stops reading. */
 const IN_FLIGHT_BYTES_MAX = 64 * 1024 * 1024
+/** Resolution of timers, ms. Data that is due sooner is delivered at once. */
+const TIMER_MS = 0.5
+/** A connection stops reading while its data must wait longer than this for the uplink, ms. So connections take turns. */
+const UPLINK_QUEUE_MS = 20
+
+/** The limited bandwidth that several relays share, in the direction away from the side that dials. */
+export class Uplink {
+  readonly #bytesPerMs: number
+  #busyUntilMs = 0
+
+  constructor(megabitsPerSecond: number) {
+    this.#bytesPerMs = (megabitsPerSecond * 1_000) / 8
+  }
+
+  /** Queues bytes behind all earlier ones. Returns the time until they have been sent, ms. */
+  reserve(bytes: number): number {
+    const nowMs = performance.now()
+    this.#busyUntilMs = Math.max(nowMs, this.#busyUntilMs) + bytes / this.#bytesPerMs
+    return this.#busyUntilMs - nowMs
+  }
+}
 
 /**
  * Relays until this process ends, and does not keep it running. So a replica can stop and start again behind its relay.
  * @param delayMs time after which data is delivered, in both directions
  */
-export async function startLinkRelay(toPort: number, delayMs: number, toHost = '127.0.0.1'): Promise<LinkRelay> {
-  const sockets = new Set<Socket>()
+export async function startLinkRelay(
+  toPort: number,
+  delayMs: number,
+  toHost = '127.0.0.1',
+  uplink?: Uplink,
+): Promise<LinkRelay> {
+  const sockets = new Map<Socket, () => void>()
   let isCut = false
   const server = createServer((near) => {
     const far = connect(toPort, toHost)
@@ -27,15 +53,16 @@ export async function startLinkRelay(toPort: number, delayMs: number, toHost = '
       [near, far],
       [far, near],
     ] as const) {
-      sockets.add(from)
       from.setNoDelay(true)
-      pipeLater(from, to, delayMs, () => isCut)
+      sockets.set(
+        from,
+        pipeLater(from, to, delayMs, () => isCut, from === near ? uplink : undefined),
+      )
       from.on('close', () => {
         sockets.delete(from)
         to.destroy()
       })
       from.on('error', () => from.destroy())
-      if (isCut) from.pause()
     }
   })
   await new Promise<void>((resolve, reject) => {
@@ -48,27 +75,51 @@ export async function startLinkRelay(toPort: number, delayMs: number, toHost = '
     port,
     cut() {
       isCut = true
-      for (const socket of sockets) socket.pause()
+      for (const adjust of sockets.values()) adjust()
     },
     mend() {
       isCut = false
-      for (const socket of sockets) socket.resume()
+      for (const adjust of sockets.values()) adjust()
     },
     reset() {
-      for (const socket of sockets) socket.destroy()
+      for (const socket of sockets.keys()) socket.destroy()
     },
   }
 }
 
-function pipeLater(from: Socket, to: Socket, delayMs: number, isCut: () => boolean): void {
-  let inFlight = 0
-  from.on('data', (chunk) => {
-    inFlight += chunk.length
-    if (inFlight > IN_FLIGHT_BYTES_MAX) from.pause()
-    setTimeout(() => {
-      inFlight -= chunk.length
-      if (from.isPaused() && !isCut() && inFlight < IN_FLIGHT_BYTES_MAX / 2) from.resume()
-      if (!to.destroyed) to.write(chunk)
-    }, delayMs)
+/** Copies one direction of a connection. @returns a function that pauses or resumes it, after `isCut` has changed */
+function pipeLater(from: Socket, to: Socket, delayMs: number, isCut: () => boolean, uplink?: Uplink): () => void {
+  const inFlight: { readonly chunk: Buffer; readonly dueMs: number }[] = []
+  let inFlightBytes = 0
+  let awaitsUplink = false
+  const adjust = (): void => {
+    if (isCut() || awaitsUplink || inFlightBytes > IN_FLIGHT_BYTES_MAX) from.pause()
+    else from.resume()
+  }
+  const deliver = (): void => {
+    const nowMs = performance.now()
+    for (let next = inFlight[0]; next !== undefined && next.dueMs < nowMs + TIMER_MS; next = inFlight[0]) {
+      inFlight.shift()
+      inFlightBytes -= next.chunk.length
+      if (!to.destroyed) to.write(next.chunk)
+    }
+    if (inFlight[0] !== undefined) setTimeout(deliver, inFlight[0].dueMs - nowMs)
+    adjust()
+  }
+  from.on('data', (chunk: Buffer) => {
+    const sendingMs = uplink?.reserve(chunk.length) ?? 0
+    inFlight.push({ chunk, dueMs: performance.now() + sendingMs + delayMs })
+    inFlightBytes += chunk.length
+    if (sendingMs > UPLINK_QUEUE_MS && !awaitsUplink) {
+      awaitsUplink = true
+      setTimeout(() => {
+        awaitsUplink = false
+        adjust()
+      }, sendingMs - UPLINK_QUEUE_MS)
+    }
+    if (inFlight.length === 1) deliver()
+    else adjust()
   })
+  adjust()
+  return adjust
 }

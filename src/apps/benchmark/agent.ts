@@ -1,11 +1,12 @@
 import type { ChildProcess } from 'node:child_process'
 import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
-import { mkdirSync, mkdtempSync, openSync, readFileSync, rmSync, statfsSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { isIPv6 } from 'node:net'
 import { cpus, release, tmpdir, totalmem, type } from 'node:os'
-import { dirname, join, resolve } from 'node:path'
+import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
+import { compiledFile } from '../../base/compiled-file.js'
 import { nativeSuite } from '../../base/crypto/native.js'
 import { EtalonError } from '../../base/errors.js'
 import { RELEASE } from '../../base/release.js'
@@ -15,16 +16,16 @@ import type { NodeStatus } from '../../node/api/responses.js'
 import type { NodeConfigFile } from '../../node/config/config.js'
 import { verifyWorkersDefault } from '../../node/config/config-defaults.js'
 import { forkReplica } from '../../node/fork-replica.js'
-import { type LinkRelay, startLinkRelay } from '../../node/link-relay.js'
 import { type Admission, admitObservers } from '../../node/local-observers.js'
 import { freePorts } from '../../node/local-ports.js'
 import { usableCores } from '../../node/machine/cgroup.js'
-import { IS_LINUX } from '../../platform/system.js'
 import { type Comparison, compare } from '../operations/compare-replicas.js'
-import { Load, type Step, type Workload } from './load.js'
+import { type Behaviour, CONTROL } from './behaviours.js'
+import { Links, type LinksOrder } from './links.js'
+import { Load, type MixedWorkload, type Step } from './load.js'
 import type { LoadResult } from './measurement.js'
 import { ownWorkload, readWorkload } from './own-workload.js'
-import { processUsage } from './process-usage.js'
+import { ReplicaProcess, START_TIMEOUT_MS } from './replica-process.js'
 import { VerifyProbe } from './verify-probe.js'
 import {
   fleetWorkload,
@@ -44,18 +45,14 @@ export interface Machine {
   readonly memoryGiB: number
 }
 
-export interface Endpoint {
-  readonly address: string
-  readonly port: number
-}
-
-export interface ReplicasOrder {
+export interface ReplicasOrder extends LinksOrder {
   readonly genesis: string
-  readonly replicas: readonly { readonly config: NodeConfigFile; readonly keys: string }[]
-  /** Where each replica of the network listens for the others. */
-  readonly peers: readonly Endpoint[]
-  /** One-way delays between sites, ms. Replica i is at site i, modulo their number. */
-  readonly delays: readonly (readonly number[])[]
+  readonly replicas: readonly {
+    readonly config: NodeConfigFile
+    readonly keys: string
+    /** Present for the replicas that `--byzantine` chooses. */
+    readonly behaviour?: Behaviour | typeof CONTROL | undefined
+  }[]
   readonly modulePath: string | undefined
 }
 
@@ -77,49 +74,61 @@ export interface LoadOrder {
 export type Demand = { readonly clients: number } | Readonly<Record<'rate' | 'turn' | 'turns', number>>
 
 export interface Usage {
-  /** CPU time of the replicas of one machine, and of an Ed25519 verification on it. */
+  /** CPU time of the correct replicas of one machine, and of an Ed25519 verification on it. */
   readonly cpuMicros: number
   readonly verifyMicros: number
+  /** CPU time of its faulty replicas, and how often they misbehaved. */
+  readonly faultyMicros: number
+  readonly faultActions: number
   /** Peak memory of the largest replica. */
   readonly rssMiB: number
   /** The ledgers were on a file system in memory, where a sync costs nothing. */
   readonly inMemory: boolean
 }
 
-type Progress = Pick<NodeStatus, 'leader' | 'regency' | 'finalized'>
+type Progress = Pick<NodeStatus, 'leader' | 'regency' | 'finalized'> & { readonly votes: boolean }
 
-const START_TIMEOUT_MS = 180_000
-const LOG_TAIL_CHARACTERS = 1_000
-/** Types of tmpfs and ramfs, as `statfs` reports them. */
-const IN_MEMORY = [0x01021994, 0x858458f6]
+/** Counters of a replica since its process started. */
+export type Counters = Readonly<Record<'bytesSent' | 'transactions', number>>
+
+const ATTACKER = compiledFile('src/apps/benchmark/attacker/main.js')
 /** Time for which a slow replica runs between two pauses, ms. */
 const AWAKE_MS = 50
+
+export function describeMachine(): Machine {
+  return {
+    etalon: RELEASE,
+    node: process.versions.node,
+    system: `${type()} ${release()}`,
+    processor: cpus()[0]?.model ?? 'unknown',
+    cores: usableCores(),
+    memoryGiB: Math.round(totalmem() / 2 ** 30),
+  }
+}
+
+const cpuMicrosOf = (replicas: readonly ReplicaProcess[]): number =>
+  replicas.reduce((sum, it) => sum + it.cpuMicros(), 0)
 
 /** Runs the replicas or a load generator of one run on one machine. The command calls its methods through `Host`. */
 export class Agent {
   readonly #folder = mkdtempSync(join(tmpdir(), 'etalon-bench-'))
-  readonly #replicas = new Map<number, ChildProcess>()
-  /** Their CPU time and memory do not count as that of the replicas. */
-  readonly #observers: ChildProcess[] = []
-  #ledgers = this.#folder
+  readonly #links = new Links()
+  readonly #processes = new Map<number, ReplicaProcess>()
+  /** The voters whose CPU time and memory the results describe, and those that `--byzantine` has chosen. */
+  readonly #correct: ReplicaProcess[] = []
+  readonly #faulty: ReplicaProcess[] = []
+  /** The faulty ones, except in the control run. */
+  readonly #attackers: ReplicaProcess[] = []
   #load: Load | undefined
   #steps: readonly Step[] = []
-  /** CPU time of the replicas that were killed, and of all replicas before the measured time. */
-  #killedMicros = 0
-  #beganMicros = 0
+  /** CPU time before the measured time. */
+  #began = { correct: 0, faulty: 0 }
   #probe: VerifyProbe | undefined
+  #isStopped = false
 
   /** Describes this machine. The address is the one at which ssh reached it. */
   hello(): { readonly machine: Machine; readonly address: string | undefined; readonly nowMs: number } {
-    const machine = {
-      etalon: RELEASE,
-      node: process.versions.node,
-      system: `${type()} ${release()}`,
-      processor: cpus()[0]?.model ?? 'unknown',
-      cores: usableCores(),
-      memoryGiB: Math.round(totalmem() / 2 ** 30),
-    }
-    return { machine, address: process.env.SSH_CONNECTION?.split(' ')[2], nowMs: Date.now() }
+    return { machine: describeMachine(), address: process.env.SSH_CONNECTION?.split(' ')[2], nowMs: Date.now() }
   }
 
   /** Returns the address from which this machine would reach another. Connecting a UDP socket sends nothing. */
@@ -144,33 +153,32 @@ export class Agent {
   }
 
   /** Returns the process id of each replica, by its number. */
-  async startReplicas({
-    genesis,
-    replicas,
-    peers,
-    delays,
-    modulePath,
-  }: ReplicasOrder): Promise<Record<number, number>> {
+  async startReplicas(order: ReplicasOrder): Promise<Record<number, number>> {
+    const { genesis, replicas, modulePath } = order
     writeFileSync(join(this.#folder, 'genesis.json'), genesis)
-    const relays = new Map<string, Promise<LinkRelay>>()
-    // A replica sends on the connections that it dials, so the two directions of a link may have different delays.
-    const addressOf = async (from: number, peer: Endpoint, to: number): Promise<readonly [number, string[]]> => {
-      const delayMs = delays[from % delays.length]?.[to % delays.length] ?? 0
-      if (delayMs === 0) return [to, [multiaddrOf(peer)]]
-      const relay = relays.get(`${to} ${delayMs}`) ?? startLinkRelay(peer.port, delayMs, peer.address)
-      relays.set(`${to} ${delayMs}`, relay)
-      return [to, [multiaddrOf({ address: '127.0.0.1', port: (await relay).port })]]
-    }
     const local = {
       contracts: modulePath === undefined ? [ORDERING_CONTRACT] : [ORDERING_CONTRACT, modulePath],
       verifyWorkers: verifyWorkersDefault(replicas.length),
     }
-    const start = async ({ config, keys }: ReplicasOrder['replicas'][number]): Promise<void> => {
-      const addresses = await Promise.all(peers.map((peer, to) => addressOf(config.replica, peer, to)))
-      await this.#start(this.configOf({ ...config, ...local, peers: Object.fromEntries(addresses) }), keys)
+    const start = async ({ config, keys, behaviour }: ReplicasOrder['replicas'][number]): Promise<[number, number]> => {
+      const { replica: id, observer } = config
+      const peers = await this.#links.addressesOf(id, order)
+      const attacks = behaviour !== undefined && behaviour !== CONTROL
+      const replica = new ReplicaProcess(
+        this.#folder,
+        this.configOf({ ...config, ...local, peers }),
+        keys,
+        (path, log) =>
+          attacks ? forkReplica(path, log, { path: ATTACKER, args: [behaviour] }) : this.fork(id, path, log),
+      )
+      this.#processes.set(id, replica)
+      if (behaviour !== undefined) this.#faulty.push(replica)
+      else if (observer === undefined) this.#correct.push(replica)
+      if (attacks) this.#attackers.push(replica)
+      await replica.start()
+      return [id, replica.child?.pid as number]
     }
-    await Promise.all(replicas.map(start))
-    return Object.fromEntries([...this.#replicas].map(([id, { pid }]) => [id, pid as number]))
+    return Object.fromEntries(await Promise.all(replicas.map(start)))
   }
 
   async admitObservers(admission: Admission): Promise<void> {
@@ -185,80 +193,75 @@ export class Agent {
     return forkReplica(configPath, log)
   }
 
-  async #start(config: NodeConfigFile, keys: string): Promise<void> {
-    if (!IS_LINUX) {
-      const remedy = 'Run the benchmark on Linux, or list Linux machines in `--hosts`.'
-      throw new EtalonError('cluster/start-failed', 'the benchmark reads the CPU time of replicas from /proc', {
-        remedy,
-      })
-    }
-    const path = join(this.#folder, `${config.replica}`, 'config.json')
-    mkdirSync(dirname(path))
-    writeFileSync(join(dirname(path), config.keys), keys, { mode: 0o600 })
-    writeFileSync(path, JSON.stringify(config))
-    const log = openSync(join(dirname(path), 'log'), 'a')
-    this.#ledgers = resolve(dirname(path), config.data)
-    const child = this.fork(config.replica, path, log)
-    if (config.observer === undefined) this.#replicas.set(config.replica, child)
-    else this.#observers.push(child)
-    const hasStarted = await Promise.race([
-      once(child, 'message').then(() => true),
-      once(child, 'exit').then(() => false),
-      pause(START_TIMEOUT_MS, false, { ref: false }),
-    ])
-    if (!hasStarted) throw this.#failure(config.replica, 'did not start')
-  }
-
-  #failure(id: number, what: string): EtalonError {
-    const log = readFileSync(join(this.#folder, `${id}`, 'log'), 'utf8').slice(-LOG_TAIL_CHARACTERS)
-    return new EtalonError('cluster/start-failed', `replica ${id} ${what}; its last words: ${log.trim()}`)
-  }
-
-  #usageOf(id: number): ReturnType<typeof processUsage> {
-    const { pid, exitCode, signalCode } = this.#replicas.get(id) as ChildProcess
-    if (exitCode !== null || signalCode !== null) throw this.#failure(id, `ended with ${signalCode ?? exitCode}`)
-    return processUsage(pid as number)
-  }
-
-  /** Returns the CPU time of all replicas so far. */
+  /** Returns the CPU time of all correct replicas so far. */
   cpuMicros(): number {
-    return [...this.#replicas.keys()].reduce((sum, id) => sum + this.#usageOf(id).cpuMicros, this.#killedMicros)
+    return cpuMicrosOf(this.#correct)
   }
 
+  /** Also begins the attack. */
   beginUsage(): void {
-    this.#beganMicros = this.cpuMicros()
+    this.#began = { correct: this.cpuMicros(), faulty: cpuMicrosOf(this.#faulty) }
     this.#probe = new VerifyProbe()
+    for (const { child } of this.#attackers) child?.send('begin')
   }
 
-  endUsage(): Usage {
+  async endUsage(): Promise<Usage> {
     const probe = this.#probe as VerifyProbe
     probe.stop()
-    const rssMiB = Math.max(0, ...[...this.#replicas.keys()].map((id) => this.#usageOf(id).rssPeakMiB))
-    const inMemory = IN_MEMORY.includes(statfsSync(this.#ledgers).type)
-    return { cpuMicros: this.cpuMicros() - this.#beganMicros, verifyMicros: probe.microsPerVerify, rssMiB, inMemory }
+    const usage = {
+      cpuMicros: this.cpuMicros() - this.#began.correct,
+      faultyMicros: cpuMicrosOf(this.#faulty) - this.#began.faulty,
+      verifyMicros: probe.microsPerVerify,
+      rssMiB: Math.max(0, ...this.#correct.map((it) => it.rssPeakMiB())),
+      inMemory: this.#correct.some((it) => it.isInMemory()),
+    }
+    const actions = await Promise.all(this.#attackers.map((it) => it.ask('actions')))
+    return { ...usage, faultActions: actions.reduce((sum: number, it) => sum + Number(it), 0) }
   }
 
-  kill(id: number): void {
-    this.#killedMicros += this.#usageOf(id).cpuMicros
-    this.#replicas.get(id)?.kill('SIGKILL')
-    this.#replicas.delete(id)
+  async kill(id: number): Promise<void> {
+    await this.#processes.get(id)?.end('SIGKILL')
+  }
+
+  /** Starts a replica again. One that still runs is shut down gracefully first. */
+  async restart(id: number): Promise<void> {
+    const replica = this.#processes.get(id)
+    await replica?.end('SIGTERM')
+    if (!this.#isStopped) await replica?.start()
+  }
+
+  /** Cuts each group off from the other replicas, and heals all earlier partitions. */
+  partition(groups: readonly (readonly number[])[]): void {
+    this.#links.partition(groups)
+  }
+
+  /** Returns the log of each replica and observer, by its number. */
+  logs(): Record<number, string> {
+    return Object.fromEntries([...this.#processes].map(([id, replica]) => [id, replica.log()]))
   }
 
   /** Stops a replica's process again and again, as an overloaded machine would. It runs again at the end. */
   async slow({ id, pauseMs, forMs }: Readonly<Record<'id' | 'pauseMs' | 'forMs', number>>): Promise<void> {
     const endMs = performance.now() + forMs
     while (performance.now() < endMs) {
-      this.#replicas.get(id)?.kill('SIGSTOP')
+      this.#processes.get(id)?.child?.kill('SIGSTOP')
       await pause(Math.min(pauseMs, endMs - performance.now()))
-      this.#replicas.get(id)?.kill('SIGCONT')
+      this.#processes.get(id)?.child?.kill('SIGCONT')
       await pause(AWAKE_MS)
     }
   }
 
   async status(url: string): Promise<Progress> {
     const status = await askReplica(url, '/v1/status', { signal: AbortSignal.timeout(START_TIMEOUT_MS) })
-    const { leader, regency, finalized } = status as Progress
-    return { leader, regency, finalized }
+    const { leader, regency, finalized, silent, phase } = status as NodeStatus
+    return { leader, regency, finalized, votes: silent === undefined && phase === 'normal' }
+  }
+
+  async counters(url: string): Promise<Counters> {
+    const response = await fetch(`${url}/metrics`, { signal: AbortSignal.timeout(START_TIMEOUT_MS) })
+    const lines = (await response.text()).split('\n')
+    const counter = (name: string): number => Number(lines.find((it) => it.startsWith(`${name} `))?.split(' ')[1] ?? 0)
+    return { bytesSent: counter('etalon_bytes_total{kind="sent"}'), transactions: counter('etalon_transactions_total') }
   }
 
   /** Returns the lag of an observer in ms, or `null` while it hears too few voters. */
@@ -287,7 +290,7 @@ export class Agent {
   }
 
   /** The first step shows that the network makes transactions final. */
-  protected async workloadOf(senders: Senders, order: LoadOrder): Promise<Workload> {
+  protected async workloadOf(senders: Senders, order: LoadOrder): Promise<MixedWorkload> {
     const workload = await namedWorkload(senders, order)
     const first = { count: order.replicas.length, at: textWorkload(senders, 'order', () => '').next }
     return { ...workload, preparation: [first, ...(workload.preparation ?? [])] }
@@ -320,22 +323,15 @@ export class Agent {
 
   /** Kills the replicas, and deletes their files. */
   async stop(): Promise<void> {
-    const exits: Promise<unknown>[] = []
-    for (const child of [...this.#replicas.values(), ...this.#observers]) {
-      const wasRunning = child.kill('SIGKILL')
-      if (wasRunning) exits.push(once(child, 'exit'))
-    }
-    await Promise.all(exits)
+    this.#isStopped = true
+    await Promise.all([...this.#processes.values()].map((it) => it.end('SIGKILL')))
     rmSync(this.#folder, { recursive: true, force: true })
   }
 }
 
-async function namedWorkload(senders: Senders, order: LoadOrder): Promise<Workload> {
+async function namedWorkload(senders: Senders, order: LoadOrder): Promise<MixedWorkload> {
   const { workload: name, modulePath = '', generator, meters, payloadBytes } = order
   if (name === 'module') return ownWorkload(senders, await readWorkload(modulePath), generator)
   if (name !== 'readings') return textWorkload(senders, name, () => randomText(payloadBytes))
   return fleetWorkload(senders, { first: meters.first, meters: meters.count, curve: 'p256', format: 'ocmf' })
 }
-
-export const multiaddrOf = ({ address, port }: Endpoint): string =>
-  `/${address.includes(':') ? 'ip6' : 'ip4'}/${address}/tcp/${port}`

@@ -11,6 +11,14 @@ export interface Next {
   readonly transaction: EncodedTransaction
 }
 
+/** A query of a contract, and the position of the replica that it goes to. */
+export interface NextQuery {
+  readonly home: number
+  readonly contract: string
+  readonly query: string
+  readonly args: unknown
+}
+
 /** Transactions that must be final before the load, in any order. */
 export interface Step {
   /** A step with a name is measured. */
@@ -20,14 +28,17 @@ export interface Step {
 }
 
 /** What the clients of a benchmark send. */
-export interface Workload {
+export interface Workload<Sent = Next> {
   readonly preparation?: readonly Step[]
-  next(client: number): Next | Promise<Next>
+  next(client: number): Sent | Promise<Sent>
   /** A transaction was refused for good, or its connection closed. In the second case, the load sends it again. */
   failed?(client: number, submitted: Submitted): void
   /** The load is over. */
   end?(): void
 }
+
+/** A workload that may also send queries. */
+export type MixedWorkload = Workload<Next | NextQuery>
 
 /** Clients of a warm-up and of an open loop. One client alone would need half an hour until V8 has compiled the replica. */
 export const USUAL_CLIENTS = 100
@@ -53,6 +64,7 @@ interface Pending {
   readonly client: number
   readonly dueMs: number
   readonly isOfClosedLoop: boolean
+  isQuery?: true
 }
 
 /**
@@ -61,7 +73,7 @@ interface Pending {
  */
 export class Load {
   readonly #replicas: readonly EtalonClient[]
-  readonly #workload: Workload
+  readonly #workload: MixedWorkload
   readonly #channels = new Map<number, Channel>()
   readonly #pending = new Set<Pending>()
   /** Number of this generator's first client in a closed loop. It decides at which replica the clients begin. */
@@ -74,19 +86,19 @@ export class Load {
   #isClosed = false
   /** All transactions that were answered so far. */
   answered = 0
-  /** Those of them that were done. */
+  /** Those of them that got a receipt, and the queries that got a result. */
   finalized = 0
   /** The first error of the workload. */
   #failure: Error | undefined
 
-  private constructor(replicas: readonly EtalonClient[], workload: Workload, firstClient: number) {
+  private constructor(replicas: readonly EtalonClient[], workload: MixedWorkload, firstClient: number) {
     this.#firstClient = firstClient
     this.#replicas = replicas
     this.#workload = workload
   }
 
   /** @param replicas a client for each replica that takes load @throws EtalonError `client/unreachable` */
-  static async connect(replicas: readonly EtalonClient[], workload: Workload, firstClient = 0): Promise<Load> {
+  static async connect(replicas: readonly EtalonClient[], workload: MixedWorkload, firstClient = 0): Promise<Load> {
     const load = new Load(replicas, workload, firstClient)
     await Promise.all(replicas.map((_, replica) => load.#connect(replica)))
     return load
@@ -153,7 +165,10 @@ export class Load {
     const open = this.#open
     const isBehind = (): boolean => open !== undefined && open.dueMs < this.#endMs
     while ((this.#pending.size > 0 || isBehind()) && performance.now() < this.#endMs + DRAIN_MS) await pause(10)
-    for (const { dueMs } of this.#pending) measurement.count('unanswered', dueMs)
+    for (const { dueMs, isQuery } of this.#pending) {
+      if (isQuery) measurement.queryFailed(dueMs, 'it got no answer')
+      else measurement.count('unanswered', dueMs)
+    }
     for (; open !== undefined && isBehind(); open.dueMs += open.stepMs) {
       measurement.sent(open.dueMs)
       measurement.count('unanswered', open.dueMs)
@@ -225,12 +240,26 @@ export class Load {
     try {
       const next = await this.#workload.next(client)
       this.#measurement?.sent(dueMs)
-      this.#submit(pending, next, 0)
+      if ('query' in next) await this.#query(pending, next)
+      else this.#submit(pending, next, 0)
     } catch (error) {
       this.#pending.delete(pending)
       this.#failure ??=
         error instanceof EtalonError ? error : new EtalonError('cluster/load-failed', `the workload failed: ${error}`)
     }
+  }
+
+  async #query(pending: Pending, { home, contract, query, args }: NextQuery): Promise<void> {
+    pending.isQuery = true
+    try {
+      await (this.#replicas[home] as EtalonClient).query(contract, query, args as never)
+      this.finalized += 1
+      this.#measurement?.queried(pending.dueMs)
+    } catch (error) {
+      if (!(error instanceof EtalonError)) throw error
+      this.#measurement?.queryFailed(pending.dueMs, `${error.code}: ${error.message}`)
+    }
+    this.#finish(pending)
   }
 
   #submit(pending: Pending, next: Next, tries: number): void {
@@ -255,13 +284,17 @@ export class Load {
   }
 
   #settle(pending: Pending, submitted: Submitted, sentMs: number): void {
-    const { client, dueMs, isOfClosedLoop } = pending
+    if (submitted.kind === 'final') {
+      this.finalized += 1
+      this.#measurement?.done(pending.dueMs, sentMs, isDone(submitted) ? undefined : failureOf(submitted))
+    } else this.#measurement?.refused(pending.dueMs, failureOf(submitted))
+    this.#finish(pending)
+  }
+
+  #finish(pending: Pending): void {
+    const { client, isOfClosedLoop } = pending
     this.#pending.delete(pending)
     this.answered += 1
-    if (isDone(submitted)) {
-      this.finalized += 1
-      this.#measurement?.done(dueMs, sentMs)
-    } else this.#measurement?.refused(dueMs, failureOf(submitted))
     if (isOfClosedLoop && client < this.#firstClient + this.#clients) void this.#send(client, performance.now(), true)
   }
 }

@@ -12,12 +12,20 @@ export interface LoadResult {
   readonly timeline: readonly number[]
   /** Longest time without a receipt, ms. */
   readonly gapMs: number
-  /** Each transaction that was due within the measured time is done, refused or unanswered. */
+  /** Each transaction that was due within the measured time is done (it has a receipt), refused by a replica, or unanswered. */
   readonly done: number
   readonly refused: number
   readonly unanswered: number
   /** Why the first of the refused transactions was refused. */
   readonly refusal?: string | undefined
+  /** Those of the done ones whose receipt says that the contract refused the call, and why it refused the first. */
+  readonly refusedByContract: number
+  readonly contractRefusal?: string | undefined
+  /** Queries that were due within the measured time, and got a result or failed. */
+  readonly queries: number
+  readonly queriesFailed: number
+  readonly queryFailure?: string | undefined
+  readonly queryLatencies: string
   /** By how many transactions the number of those that are due and unanswered grew in the measured time. */
   readonly backlogGrowth: number
   /** Number of times that a busy replica asked a client of a closed loop to try again. */
@@ -37,10 +45,21 @@ export interface LoadResult {
 export class Measurement {
   readonly #beginMs = performance.now()
   #endMs = Number.POSITIVE_INFINITY
-  readonly #counts = { finalized: 0, done: 0, refused: 0, unanswered: 0, retries: 0 }
+  readonly #counts = {
+    finalized: 0,
+    done: 0,
+    refused: 0,
+    unanswered: 0,
+    retries: 0,
+    refusedByContract: 0,
+    queries: 0,
+    queriesFailed: 0,
+  }
+  readonly #reasons: { refusal?: string; contractRefusal?: string; queryFailure?: string } = {}
   readonly #timeline: number[] = []
   readonly #latencies = new Latencies()
   readonly #accepted = new Latencies()
+  readonly #queryLatencies = new Latencies()
   readonly #lags = new Latencies()
   #lastReceiptMs = this.#beginMs
   #gapMs = 0
@@ -48,7 +67,6 @@ export class Measurement {
   #loop = hooks.eventLoopUtilization()
 
   #backlogGrowth: number
-  #refusal: string | undefined
 
   /** @param backlog transactions that are due and unanswered */
   constructor(backlog: number) {
@@ -64,7 +82,8 @@ export class Measurement {
     if (this.covers(dueMs)) this.#lags.record(performance.now() - dueMs)
   }
 
-  done(dueMs: number, acceptedMs: number): void {
+  /** Counts a verified receipt. @param contractRefusal why the contract refused the call, if it did */
+  done(dueMs: number, acceptedMs: number, contractRefusal?: string): void {
     const nowMs = performance.now()
     if (this.covers(nowMs)) {
       const interval = Math.floor((nowMs - this.#beginMs) / INTERVAL_MS)
@@ -77,12 +96,27 @@ export class Measurement {
     this.#counts.done += 1
     this.#latencies.record(nowMs - dueMs)
     this.#accepted.record(nowMs - acceptedMs)
+    if (contractRefusal === undefined) return
+    this.#counts.refusedByContract += 1
+    this.#reasons.contractRefusal ??= contractRefusal
+  }
+
+  queried(dueMs: number): void {
+    if (!this.covers(dueMs)) return
+    this.#counts.queries += 1
+    this.#queryLatencies.record(performance.now() - dueMs)
+  }
+
+  queryFailed(dueMs: number, why: string): void {
+    if (!this.covers(dueMs)) return
+    this.#counts.queriesFailed += 1
+    this.#reasons.queryFailure ??= why
   }
 
   refused(dueMs: number, why: string): void {
     if (!this.covers(dueMs)) return
     this.#counts.refused += 1
-    this.#refusal ??= why
+    this.#reasons.refusal ??= why
   }
 
   count(what: 'unanswered' | 'retries', dueMs: number): void {
@@ -107,7 +141,8 @@ export class Measurement {
       ...this.#counts,
       timeline: Array.from({ length: Math.floor(lengthMs / INTERVAL_MS) }, (_, i) => this.#timeline[i] ?? 0),
       gapMs: this.#gapMs,
-      refusal: this.#refusal,
+      ...this.#reasons,
+      queryLatencies: this.#queryLatencies.encode(),
       backlogGrowth: this.#backlogGrowth,
       latencies: this.#latencies.encode(),
       accepted: this.#accepted.encode(),

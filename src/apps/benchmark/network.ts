@@ -11,8 +11,11 @@ import {
 import { prepareObservers } from '../../node/local-observers.js'
 import { parseGenesis } from '../../protocol/codec/genesis.js'
 import { LIMITS, type NetworkParameters } from '../../protocol/types/index.js'
-import { multiaddrOf, type ReplicasOrder } from './agent.js'
+import type { ReplicasOrder } from './agent.js'
+import { faultyOf } from './behaviours.js'
+import { scheduleOf } from './fault-schedule.js'
 import type { Host } from './host.js'
+import { multiaddrOf } from './links.js'
 import { USUAL_CLIENTS } from './load.js'
 import { delaysOf, type Settings } from './results.js'
 import type { Site } from './sites.js'
@@ -37,12 +40,20 @@ export interface Network {
 export interface Founding {
   /** A replica that gets no load, and is not compared with the others. */
   readonly attacker?: number | undefined
+  /** `warn` by default. */
+  readonly logLevel?: 'info' | undefined
   /** Writes the files of the network, and returns their folder. */
   found?(options: DevelopmentOptions): Promise<string>
 }
 
 /** The manufacturer of the meters is among the first four organizations. */
 const ORGANIZATIONS_MIN = 4
+
+/** Returns the replicas that get no load, and are not compared with the others. */
+export function unloadedOf({ byzantine, replicas }: Settings, { attacker }: Founding): readonly number[] {
+  if (attacker !== undefined) return [attacker]
+  return byzantine === undefined ? [] : faultyOf(replicas)
+}
 
 const urlOf = (address: string, port: number): string =>
   `http://${address.includes(':') ? `[${address}]` : address}:${port}`
@@ -61,24 +72,29 @@ export async function startNetwork(
     placed.push({ id, ...site, p2p, api })
   }
   const { genesis, files, observerFiles, adminKeys } = await found(settings, placed, founding)
+  const { logLevel = 'warn' } = founding
+  const { byzantine, bandwidthMbit, faults } = settings
+  const cuttable = scheduleOf(faults).flatMap(({ kind, replicas }) => (kind === 'partition' ? replicas : []))
   const peers = placed.map(({ address, p2p }) => ({ address, port: p2p }))
   const living = placed.slice(0, settings.replicas - settings.dead).map(({ id, host, address, p2p, api }) => {
     const { config: usual, keys, organization, token } = files[id] as (typeof files)[number]
     const listen = [multiaddrOf({ address, port: p2p })]
-    const config: NodeConfigFile = { ...usual, listen, api: { host: address, port: api }, logLevel: 'warn' }
-    return { id, host, organization, url: urlOf(address, api), token, order: { config, keys } }
+    const config: NodeConfigFile = { ...usual, listen, api: { host: address, port: api }, logLevel }
+    const behaviour = unloadedOf(settings, founding).includes(id) ? byzantine : undefined
+    return { id, host, organization, url: urlOf(address, api), token, order: { config, keys, behaviour } }
   })
+  const links = { peers, delays: delaysOf(settings), bandwidthMbit, cuttable }
   const start = (all: readonly { readonly host: Host; readonly order: ReplicasOrder['replicas'][number] }[]) =>
     sites.map(({ host }) => {
       const replicas = all.filter((it) => it.host === host).map(({ order }) => order)
-      return host.call('startReplicas', { genesis, replicas, peers, delays: delaysOf(settings), modulePath })
+      return host.call('startReplicas', { genesis, replicas, modulePath, ...links })
     })
   const pids: Record<number, number> = Object.assign({}, ...(await Promise.all(start(living))))
   const observers = []
   for (const [index, { config: usual, keys }] of observerFiles.entries()) {
     const { host, address } = sites[index % sites.length] as Site
     const [port = 0] = await host.call('ports', 1)
-    const config: NodeConfigFile = { ...usual, api: { host: address, port }, logLevel: 'warn' }
+    const config: NodeConfigFile = { ...usual, api: { host: address, port }, logLevel }
     observers.push({ host, url: urlOf(address, port), order: { config, keys } })
   }
   if (observers.length > 0) {
@@ -97,7 +113,8 @@ async function found(
 ) {
   const { replicas, dead, auth, clients } = settings
   const signing = auth === 'signed' ? (clients ?? 0) + USUAL_CLIENTS : 0
-  const used = Array.from({ length: replicas - dead }, (_, id) => id).filter((id) => id !== founding.attacker)
+  const unloaded = unloadedOf(settings, founding)
+  const used = Array.from({ length: replicas - dead }, (_, id) => id).filter((id) => !unloaded.includes(id))
   const keys = Array.from(
     { length: signing },
     (_, i) => [developmentOrganization(used[i % used.length] ?? 0).id, i] as const,

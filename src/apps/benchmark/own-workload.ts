@@ -1,14 +1,16 @@
 import { EtalonError } from '../../base/errors.js'
 import { importModule } from '../../node/config/contract-modules.js'
-import type { Workload } from './load.js'
+import type { MixedWorkload, NextQuery } from './load.js'
 import { type Call, type Senders, transactionOf } from './workloads.js'
+
+type Query = Omit<NextQuery, 'home'>
 
 /** The export `workload` of the module of `etalon bench run --module`. docs/how-to/benchmark.md has an example. */
 interface OwnWorkload {
   /** Returns the calls of an organization that must be final before the load, in any order. */
   prepare?(sender: { readonly organization: string }): readonly Call[]
-  /** Returns the next call. No two calls of a run have the same `id`. */
-  next(sender: { readonly organization: string; readonly client: number; readonly id: string }): Call
+  /** Returns the next call or query. No two calls of a run have the same `id`. */
+  next(sender: { readonly organization: string; readonly client: number; readonly id: string }): Call | Query
 }
 
 /** @throws EtalonError `config/contract-module` */
@@ -20,13 +22,19 @@ export async function readWorkload(path: string): Promise<OwnWorkload> {
   })
 }
 
+const isQuery = (it: Call | Query): it is Query =>
+  typeof it?.contract === 'string' && 'query' in it && typeof it.query === 'string'
+
 function checked(call: Call): Call {
   if (typeof call?.contract === 'string' && typeof call.method === 'string') return { ...call, args: call.args ?? {} }
-  throw new EtalonError('cluster/load-failed', 'the workload must return { contract, method, args }, not a promise')
+  throw new EtalonError(
+    'cluster/load-failed',
+    'the workload must return { contract, method, args }, or for a query { contract, query, args }, and no promise',
+  )
 }
 
 /** @param generator its number. Only the first one prepares. */
-export function ownWorkload(senders: Senders, own: OwnWorkload, generator: number): Workload {
+export function ownWorkload(senders: Senders, own: OwnWorkload, generator: number): MixedWorkload {
   const { organizations } = senders
   const callsOf = (organization: string, client: number) =>
     (own.prepare?.({ organization }) ?? []).map(
@@ -39,12 +47,9 @@ export function ownWorkload(senders: Senders, own: OwnWorkload, generator: numbe
     next(client) {
       const organization = organizations[client % organizations.length] as string
       sent += 1
-      return transactionOf(
-        senders,
-        organization,
-        client,
-        checked(own.next({ organization, client, id: `${generator}-${sent}` })),
-      )
+      const next = own.next({ organization, client, id: `${generator}-${sent}` })
+      if (isQuery(next)) return { ...next, args: next.args ?? {}, home: client % organizations.length }
+      return transactionOf(senders, organization, client, checked(next))
     },
   }
 }

@@ -7,6 +7,8 @@ export interface Line {
   readonly points: readonly Point[]
   /** A second line in the same colour. */
   readonly dashed?: readonly Point[]
+  /** Further pieces in the same colour. */
+  readonly dotted?: readonly (readonly Point[])[]
   /** The lowest and highest values behind each point, which are drawn as bars. */
   readonly ranges?: readonly { readonly x: Range; readonly y: Range }[]
   /** Letters beside each point, which the notes explain. A point with letters is drawn as a ring. */
@@ -22,6 +24,8 @@ export interface Plot {
   readonly lines: readonly Line[]
   /** Values of x that get a vertical line. */
   readonly marks?: readonly number[]
+  /** Vertical lines with a label. */
+  readonly events?: readonly { readonly x: number; readonly text: string }[]
   /** Paragraphs below the plot. */
   readonly notes?: readonly string[]
 }
@@ -31,8 +35,8 @@ const [LEFT, RIGHT, TOP, BOTTOM] = [64, 480, 40, 312]
 const LEGEND_X = RIGHT + 24
 const LEGEND_ROW = 18
 /** Width of a character of the legend, at most. */
-const CHARACTER_WIDTH = 7.5
-const COLOURS = [
+export const CHARACTER_WIDTH = 7.5
+export const COLOURS = [
   '#1f6f8b',
   '#d1495b',
   '#edae49',
@@ -45,11 +49,13 @@ const COLOURS = [
   '#a0a800',
 ]
 const TICKS = 6
-const NOTE_ROW = 14
+export const NOTE_ROW = 14
 /** Splits a note into rows that fit below the plot, after a comma if it can. */
-const NOTE_ROWS = /\S.{0,84}(?:,(?=\s)|$)|\S.{0,84}(?=\s)|\S{85}/g
+export const NOTE_ROWS = /\S.{0,84}(?:,(?=\s)|$)|\S.{0,84}(?=\s)|\S{85}/g
 /** A line with more points has no dots. */
 const DOTS_MAX = 24
+/** The labels of successive events take turns in so many rows. */
+const EVENT_ROWS = 4
 
 const escaped = (text: string): string =>
   text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;').replaceAll('"', '&quot;')
@@ -76,12 +82,17 @@ function scale(ticks: readonly number[], from: number, to: number, isLog = false
   return (value) => Number((from + ((at(value) - first) / (last - first)) * (to - from)).toFixed(1))
 }
 
-const text = (x: number, y: number, content: string, rest = ''): string =>
+export const text = (x: number, y: number, content: string, rest = ''): string =>
   `<text x="${x}" y="${y}" ${rest}>${escaped(content)}</text>`
 
 /** Draws lines with points as an SVG image that needs nothing else. */
-export function drawPlot({ title, x, y, logY = false, lines, marks = [], notes = [] }: Plot): string {
-  const points = lines.flatMap((line) => [...line.points, ...(line.dashed ?? []), ...barsOf(line).flat()])
+export function drawPlot({ title, x, y, logY = false, lines, marks = [], events = [], notes = [] }: Plot): string {
+  const points = lines.flatMap((line) => [
+    ...line.points,
+    ...(line.dashed ?? []),
+    ...(line.dotted ?? []).flat(),
+    ...barsOf(line).flat(),
+  ])
   const rows = notes.flatMap((note) => note.match(NOTE_ROWS) ?? [])
   const highest = (axis: 0 | 1): number => points.reduce((max, point) => Math.max(max, point[axis]), 0) || 1
   const xTicks = linearTicks(highest(0))
@@ -96,7 +107,10 @@ export function drawPlot({ title, x, y, logY = false, lines, marks = [], notes =
       text(LEFT - 8, atY(value) + 4, label(value), 'text-anchor="end"'),
     ]),
     ...xTicks.map((value) => text(atX(value), BOTTOM + 18, label(value), 'text-anchor="middle"')),
-    ...marks.map((value) => `<path d="M${atX(value)} ${TOP}V${BOTTOM}" stroke="#222" stroke-dasharray="2 3"/>`),
+    ...[...marks, ...events.map((it) => it.x)].map(
+      (value) => `<path d="M${atX(value)} ${TOP}V${BOTTOM}" stroke="#222" stroke-dasharray="2 3"/>`,
+    ),
+    ...events.map((it, i) => text(atX(it.x) + 3, TOP + 10 + (i % EVENT_ROWS) * NOTE_ROW, it.text, 'font-size="11"')),
     text((LEFT + RIGHT) / 2, BOTTOM + 38, x, 'text-anchor="middle"'),
     text(0, 0, y, `text-anchor="middle" transform="translate(14 ${(TOP + BOTTOM) / 2}) rotate(-90)"`),
     ...rows.map((row, i) => text(LEFT, BOTTOM + 60 + i * NOTE_ROW, row, 'font-size="11" fill="#555"')),
@@ -107,6 +121,10 @@ export function drawPlot({ title, x, y, logY = false, lines, marks = [], notes =
     BOTTOM + 48 + (rows.length === 0 ? 0 : 8 + rows.length * NOTE_ROW),
     TOP + LEGEND_ROW * lines.length,
   )
+  return svgOf(width, height, parts)
+}
+
+export function svgOf(width: number, height: number, parts: readonly string[]): string {
   const size = `width="${width}" height="${height}" viewBox="0 0 ${width} ${height}"`
   const style = 'font-family="sans-serif" font-size="12" fill="#222"'
   const background = `<rect width="${width}" height="${height}" fill="#fff"/>`
@@ -124,7 +142,7 @@ function barsOf({ points, ranges = [] }: Line): readonly (readonly Point[])[] {
 }
 
 function drawLine(line: Line, index: number, place: (point: Point) => Point): readonly string[] {
-  const { name, points, dashed, letters = [] } = line
+  const { name, points, dashed, dotted = [], letters = [] } = line
   const colour = COLOURS[index % COLOURS.length] as string
   const stroke = `stroke="${colour}" stroke-width="2"`
   const through = (all: readonly Point[], style: string): string =>
@@ -134,6 +152,7 @@ function drawLine(line: Line, index: number, place: (point: Point) => Point): re
   return [
     through(points, stroke),
     ...(dashed === undefined ? [] : [through(dashed, `stroke="${colour}" stroke-dasharray="4 3"`)]),
+    ...dotted.map((piece) => through(piece, `${stroke} stroke-dasharray="1 3" stroke-linecap="round"`)),
     ...barsOf(line).map((ends) => through(ends, `stroke="${colour}"`)),
     ...points
       .map(place)

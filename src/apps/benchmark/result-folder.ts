@@ -1,10 +1,12 @@
-import { existsSync, mkdirSync, readFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { usage } from '../../base/errors.js'
 import { newerText, refuseNewer } from '../../base/file-formats.js'
 import { RELEASE } from '../../base/release.js'
 import { replaceFile } from '../../node/files/replace-file.js'
+import { attackChartOf } from './attack-chart.js'
+import { drawBars } from './bars.js'
 import { drawPlot } from './plot.js'
 import type { Run, Settings } from './results.js'
 import type { Placement } from './run.js'
@@ -54,6 +56,14 @@ export class ResultFolder {
     this.write()
   }
 
+  /** Saves the logs of the run that would become the next row of results.csv, in place of those of a failed attempt. */
+  keepLogs(logs: Readonly<Record<number, string>>): void {
+    const folder = join(this.#path, 'logs', `run-${this.#runs.length + 1}`)
+    rmSync(folder, { recursive: true, force: true })
+    mkdirSync(folder, { recursive: true })
+    for (const [id, log] of Object.entries(logs)) replaceFile(join(folder, `replica-${Number(id)}.log`), log, READABLE)
+  }
+
   /** Writes the files again from all runs. @returns their paths */
   write(): readonly string[] {
     const runs = this.#runs
@@ -62,6 +72,7 @@ export class ResultFolder {
       ['results.json', `${JSON.stringify({ format: FORMAT, setup: this.#setup, runs })}\n`],
       ['results.csv', csvOf(runs)],
       ...plotsOf(runs).map(([name, plot]) => [name, drawPlot(plot)] as const),
+      ...attackChartOf(runs).map((chart) => ['byzantine.svg', drawBars(chart)] as const),
     ]
     for (const [name, text] of files) replaceFile(join(this.#path, name), text, READABLE)
     return files.map(([name]) => join(this.#path, name))
@@ -82,7 +93,9 @@ const COLUMNS =
   repetition tps p50Ms p90Ms p99Ms maxMs done refused unanswered retries gapMs txPerBlock cpuMicrosPerTxReplica verifyMicros
   rssMiBMax generatorBusy generatorLagP99Ms generatorLimited divergent
   leaderChanges backlog costFalling inMemory warmedUpMs untilSteady delays slowLeaderAtMs pauseMs module cold
-  observers observerLagP99Ms`.split(/\s+/)
+  observers observerLagP99Ms
+  refusedByContract bytesPerTxLeader bytesPerTxFollower bandwidthMbit byzantine faultActions faultyCorePercent tpsAfter10s
+  faults catchUpMs queriesPerSecond queryP50Ms queryP99Ms queriesFailed`.split(/\s+/)
 
 /** No cell has a comma, a quote or a formula, so none needs quotes. */
 function csvOf(runs: readonly Run[]): string {

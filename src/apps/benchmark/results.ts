@@ -1,7 +1,9 @@
 import type { Machine, Usage } from './agent.js'
+import { type Behaviour, type CONTROL, faultyOf } from './behaviours.js'
 import { type CostSample, costFall, isCold } from './cost.js'
+import type { FaultReport } from './fault-runner.js'
 import { Latencies } from './latencies.js'
-import type { LoadResult } from './measurement.js'
+import { INTERVAL_MS, type LoadResult } from './measurement.js'
 import type { Senders, WorkloadName } from './workloads.js'
 
 /** What one run measures. docs/how-to/benchmark.md explains the fields, which are columns of results.csv. */
@@ -34,7 +36,20 @@ export interface Settings {
   /** Name and hash of the file with the user's workload. */
   readonly module?: string | undefined
   readonly observers?: number | undefined
+  /** What the first f leaders do. They get no clients. */
+  readonly byzantine?: Behaviour | typeof CONTROL | undefined
+  /** See fault-schedule.ts. */
+  readonly faults?: string | undefined
+  readonly bandwidthMbit?: number | undefined
 }
+
+/** Returns the number of running replicas that `--byzantine` has not chosen. */
+export const correctCountOf = ({ replicas, dead, byzantine }: Settings): number =>
+  replicas - dead - (byzantine === undefined ? 0 : faultyOf(replicas).length)
+
+/** Returns whether something strikes during the measurement, or would if this were not the control run. */
+export const hasFaults = ({ killLeaderAtMs, slowLeaderAtMs, byzantine, faults }: Settings): boolean =>
+  (killLeaderAtMs ?? slowLeaderAtMs ?? byzantine ?? faults) !== undefined
 
 export const delaysOf = ({ delays, delayMs }: Pick<Settings, 'delays' | 'delayMs'>): readonly (readonly number[])[] =>
   delays?.split('/').map((row) => row.split(' ').map(Number)) ?? [[delayMs]]
@@ -69,9 +84,26 @@ export interface Figures {
   readonly warmedUpMs?: number
   /** Only with observers. `null` if they often heard too few voters to know their lag. */
   readonly observerLagP99Ms?: number | null
+  // Results of 0.6.0 lack the rest.
+  /** Share of the done transactions, from 0 to 1. */
+  readonly refusedByContract?: number
+  /** Of the correct replica that leads at the end, and the mean of the other correct ones. */
+  readonly bytesPerTxLeader?: number | null
+  readonly bytesPerTxFollower?: number | null
+  /** Only with `byzantine`. */
+  readonly faultActions?: number
+  readonly faultyCorePercent?: number
+  readonly tpsAfter10s?: number | null
+  /** Only if a replica came back: the longest time until one voted again. `null` if one never did. */
+  readonly catchUpMs?: number | null
+  /** Only with queries. */
+  readonly queriesPerSecond?: number
+  readonly queryP50Ms?: number | null
+  readonly queryP99Ms?: number | null
+  readonly queriesFailed?: number
 }
 
-export interface Run {
+export interface Run extends Partial<FaultReport> {
   readonly settings: Settings
   readonly figures: Figures
   /** Receipts in each interval of 250 ms. */
@@ -80,17 +112,21 @@ export interface Run {
   readonly histogram: string
   /** Why a transaction was refused, if any was. */
   readonly refusal?: string | undefined
+  readonly contractRefusal?: string | undefined
+  readonly queryFailure?: string | undefined
   readonly ended: string
   readonly machines: Readonly<Record<string, Machine>>
 }
 
 /** What the agents of a run have reported. */
-export interface Observed {
+export interface Observed extends Partial<FaultReport> {
   readonly loads: readonly LoadResult[]
   readonly usages: readonly Usage[]
   readonly blocks: number
   readonly divergent: number
   readonly leaderChanges: number
+  /** What each correct replica sent to its peers, unless it was killed or restarted. */
+  readonly bytesSent?: readonly { readonly leads: boolean; readonly bytes: number }[]
   /** Samples of the observers' lag, ms. `null`: it was unknown. */
   readonly observerLags?: readonly (number | null)[]
   readonly costs: readonly CostSample[]
@@ -103,11 +139,13 @@ const BUSY_MAX = 0.9
 const TIMER_LAG_MS = 10
 /** Fall of the cost within a warm-up or a measured time, above which a run is marked. */
 const COST_FALL_MAX = 0.1
+/** Time that a network gets to react to an attack, before `tpsAfter10s` counts, ms. */
+const REACTION_MS = 10_000
 /** A backlog is level within the larger of these: a count, and a share of all transactions. */
 const LEVEL = { count: 10, share: 0.03 }
 
 export const round = (value: number, digits = 1): number => Number(value.toFixed(digits))
-const sumOf = (values: readonly number[]): number => values.reduce((sum, it) => sum + it, 0)
+export const sumOf = (values: readonly number[]): number => values.reduce((sum, it) => sum + it, 0)
 const ratio = (a: number, b: number): number | null => (b === 0 ? null : round(a / b))
 
 function backlogOf({ rate, forMs }: Settings, growth: number): NonNullable<Figures['backlog']> {
@@ -118,9 +156,9 @@ function backlogOf({ rate, forMs }: Settings, growth: number): NonNullable<Figur
   return growth > 0 ? 'grew' : 'shrank'
 }
 
-/** A fault of the leader changes the cost too, so then only the warm-up is judged. */
-function isCostFalling({ killLeaderAtMs, slowLeaderAtMs }: Settings, { warmUp, costs }: Observed): boolean {
-  const judged = killLeaderAtMs === null && slowLeaderAtMs === undefined ? [warmUp.costs, costs] : [warmUp.costs]
+/** A fault changes the cost too, so then only the warm-up is judged. */
+function isCostFalling(settings: Settings, { warmUp, costs }: Observed): boolean {
+  const judged = hasFaults(settings) ? [warmUp.costs] : [warmUp.costs, costs]
   return judged.some((samples) => (costFall(samples) ?? 0) > COST_FALL_MAX)
 }
 
@@ -130,10 +168,48 @@ function observerLagOf({ observerLags = [] }: Observed): Pick<Figures, 'observer
   return { observerLagP99Ms: known[Math.ceil(0.99 * observerLags.length) - 1] ?? null }
 }
 
+function bytesOf({ bytesSent = [] }: Observed, transactions: number): Partial<Figures> {
+  const perTransaction = (leads: boolean): number | null => {
+    const sent = bytesSent.filter((it) => it.leads === leads).map(({ bytes }) => bytes)
+    return ratio(sumOf(sent), sent.length * transactions)
+  }
+  return { bytesPerTxLeader: perTransaction(true), bytesPerTxFollower: perTransaction(false) }
+}
+
+function attackOf({ byzantine, forMs }: Settings, { usages }: Observed, timeline: readonly number[]): Partial<Figures> {
+  if (byzantine === undefined) return {}
+  const late = timeline.slice(REACTION_MS / INTERVAL_MS)
+  return {
+    faultActions: sumOf(usages.map((it) => it.faultActions)),
+    faultyCorePercent: round(sumOf(usages.map((it) => it.faultyMicros)) / forMs / 10),
+    tpsAfter10s: ratio(1_000 * sumOf(late), late.length * INTERVAL_MS),
+  }
+}
+
+function catchUpOf({ catchUps = [] }: Observed): Partial<Figures> {
+  if (catchUps.length === 0) return {}
+  const times = catchUps.flatMap(({ ms }) => ms ?? [])
+  return { catchUpMs: times.length < catchUps.length ? null : Math.max(...times) }
+}
+
+function queriesOf({ loads }: Observed): Partial<Figures> {
+  const asking = loads.filter(({ queries, queriesFailed }) => queries + queriesFailed > 0)
+  if (asking.length === 0) return {}
+  const { p50, p99 } = Latencies.of(asking.map((it) => it.queryLatencies)).percentiles
+  const perSecond = sumOf(asking.map(({ queries, seconds }) => queries / seconds))
+  return {
+    queriesPerSecond: round(perSecond),
+    queryP50Ms: perSecond === 0 ? null : round(p50),
+    queryP99Ms: perSecond === 0 ? null : round(p99),
+    queriesFailed: sumOf(asking.map((it) => it.queriesFailed)),
+  }
+}
+
 export function runOf(settings: Settings, observed: Observed, machines: Run['machines']): Run {
   const { loads, usages, blocks, divergent } = observed
-  const total = (name: 'finalized' | 'done' | 'refused' | 'unanswered' | 'retries' | 'backlogGrowth'): number =>
-    sumOf(loads.map((it) => it[name]))
+  const total = (
+    name: 'finalized' | 'done' | 'refused' | 'unanswered' | 'retries' | 'backlogGrowth' | 'refusedByContract',
+  ): number => sumOf(loads.map((it) => it[name]))
   const latencies = Latencies.of(loads.map((it) => it.latencies))
   const { p50, p90, p99, max } = latencies.percentiles
   const hasLatencies = total('done') + total('unanswered') > 0
@@ -141,6 +217,8 @@ export function runOf(settings: Settings, observed: Observed, machines: Run['mac
   const lagMs = Latencies.of(loads.map(({ lags }) => lags)).percentiles.p99
   const busy = Math.max(...loads.map((it) => it.busy))
   const cpuMicros = sumOf(usages.map((it) => it.cpuMicros))
+  const intervals = Math.min(...loads.map(({ timeline }) => timeline.length))
+  const timeline = Array.from({ length: intervals }, (_, i) => sumOf(loads.map((it) => it.timeline[i] ?? 0)))
   const figures = {
     tps: round(sumOf(loads.map(({ finalized, seconds }) => finalized / seconds))),
     p50Ms: latency(p50),
@@ -153,7 +231,7 @@ export function runOf(settings: Settings, observed: Observed, machines: Run['mac
     retries: total('retries'),
     gapMs: round(Math.min(...loads.map(({ gapMs }) => gapMs))),
     txPerBlock: ratio(total('finalized'), blocks),
-    cpuMicrosPerTxReplica: ratio(cpuMicros, total('finalized') * (settings.replicas - settings.dead)),
+    cpuMicrosPerTxReplica: ratio(cpuMicros, total('finalized') * correctCountOf(settings)),
     verifyMicros: round(sumOf(usages.map((it) => it.verifyMicros)) / usages.length),
     rssMiBMax: round(Math.max(...usages.map(({ rssMiB }) => rssMiB))),
     generatorBusy: round(busy, 2),
@@ -163,20 +241,28 @@ export function runOf(settings: Settings, observed: Observed, machines: Run['mac
     leaderChanges: observed.leaderChanges,
     backlog: backlogOf(settings, total('backlogGrowth')),
     costFalling: isCostFalling(settings, observed),
-    cold: isCold(observed.costs[0], settings.replicas - settings.dead),
+    cold: isCold(observed.costs[0], correctCountOf(settings)),
     inMemory: usages.some(({ inMemory }) => inMemory),
     warmedUpMs: round(observed.warmUp.ms, 0),
+    refusedByContract: round(total('refusedByContract') / Math.max(1, total('done')), 4),
     ...observerLagOf(observed),
+    ...bytesOf(observed, total('finalized')),
+    ...attackOf(settings, observed, timeline),
+    ...catchUpOf(observed),
+    ...queriesOf(observed),
   }
-  const intervals = Math.min(...loads.map(({ timeline }) => timeline.length))
-  const timeline = Array.from({ length: intervals }, (_, i) => sumOf(loads.map((it) => it.timeline[i] ?? 0)))
-  const refusal = loads.find((it) => it.refusal !== undefined)?.refusal
+  const reason = (name: 'refusal' | 'contractRefusal' | 'queryFailure'): string | undefined =>
+    loads.find((it) => it[name] !== undefined)?.[name]
+  const { events = [], catchUps = [] } = observed
   return {
     settings,
     figures,
     timeline,
     histogram: latencies.encode(),
-    refusal,
+    refusal: reason('refusal'),
+    contractRefusal: reason('contractRefusal'),
+    queryFailure: reason('queryFailure'),
+    ...(events.length > 0 && { events, catchUps }),
     ended: new Date().toISOString(),
     machines,
   }

@@ -1,10 +1,11 @@
-import { setTimeout as pause } from 'node:timers/promises'
 import type { Demand } from './agent.js'
 import { type CostSample, costFall, isCold } from './cost.js'
 import { Host, type Place, type SshOptions } from './host.js'
-import { type Step, USUAL_CLIENTS } from './load.js'
-import { type Founding, type Network, type RunningReplica, startNetwork } from './network.js'
-import { type Observed, type Run, runOf, type Settings } from './results.js'
+import { USUAL_CLIENTS } from './load.js'
+import { measure } from './measure.js'
+import { startNetwork } from './network.js'
+import { correctCountOf, type Observed, type Run, runOf, type Settings } from './results.js'
+import { correctOf, type Running, sampleCost, type Variation, wait } from './running.js'
 import { sitesAt } from './sites.js'
 
 /** Where the processes of a benchmark run. */
@@ -16,51 +17,28 @@ export interface Placement extends SshOptions {
   readonly modulePath?: string | undefined
 }
 
-/** What the benchmarks of a clone change in a run, and how they take further figures. */
-export interface Variation extends Founding {
-  readonly warmUpClients?: number
-  /** Runs a step of the preparation by calling `run`. */
-  prepare?(step: Omit<Step, 'at'>, run: () => Promise<void>): Promise<void>
-  /**
-   * The run waits for this call when the replicas have started, before it kills the leader, and at the beginning, the middle
-   * and the end of the measured time.
-   * @param living returns the correct replicas that still run
-   */
-  watch?(moment: 'started' | 'begin' | 'half' | 'kill' | 'end', living: () => readonly RunningReplica[]): Promise<void>
-}
-
 /** The last part of a warm-up already has the measured load, ms. */
 const SETTLE_MS = 2_000
 /** The same for a warm-up that has time left, ms. The backlog from the change of load can then drain. */
 const LONG_SETTLE_MS = 10_000
-/** Interval at which the cost of a transaction is sampled, ms. */
-const SAMPLE_MS = 500
-/** Interval at which each observer is asked for its lag, ms. */
-const LAG_SAMPLE_MS = 500
 /** Shortest warm-up after which the cost can count as steady, ms. */
 const STEADY_MS_MIN = 20_000
 /** Fall of the cost below which it counts as steady. */
 const STEADY_FALL_MAX = 0.03
 
-/** The network of a run, with its load generators. */
-interface Running extends Network {
-  readonly settings: Settings
-  readonly generators: readonly Host[]
-  readonly variation: Variation
-}
-
-const sumOf = (values: readonly number[]): number => values.reduce((sum, it) => sum + it, 0)
-const hostsOf = ({ replicas }: Network): readonly Host[] => [...new Set(replicas.map(({ host }) => host))]
-const correctOf = ({ replicas, variation }: Running): readonly RunningReplica[] =>
-  replicas.filter(({ id }) => id !== variation.attacker)
-const wait = (ms: number): Promise<void> => pause(ms, undefined, { ref: false })
-
 /**
  * Measures one combination of settings on a network of its own. Leaves no process and no file behind.
+ * @param keep gets the log of each replica, by its number, even if the run fails
  * @throws EtalonError `cluster/host-failed`, `cluster/start-failed`, `cluster/load-failed`; the reason of the signal
  */
-export async function runOnce(settings: Settings, placement: Placement, signal: AbortSignal): Promise<Run> {
-  const { machines, ...observed } = await observe(settings, placement, signal)
+export async function runOnce(
+  settings: Settings,
+  placement: Placement,
+  signal: AbortSignal,
+  keep?: Variation['keep'],
+): Promise<Run> {
+  const variation = keep && { keep, logLevel: 'info' as const }
+  const { machines, ...observed } = await observe(settings, placement, signal, variation)
   return runOf(settings, observed, machines)
 }
 
@@ -103,7 +81,11 @@ export async function observe(
     return await Promise.race([run(), failed])
   } finally {
     done.abort()
+    // A machine that is lost has no logs to give.
+    const logsOf = (host: Host): Promise<object> => host.call('logs').catch(() => ({}))
+    const logs = variation.keep === undefined ? [] : await Promise.all(hosts.map(logsOf))
     await Promise.all(hosts.map((host) => host.close()))
+    variation.keep?.(Object.assign({}, ...logs))
   }
 }
 
@@ -139,26 +121,6 @@ async function prepare(running: Running, modulePath: string | undefined): Promis
   await Promise.all(generators.map(prepareOne))
 }
 
-/** Samples the cost of a transaction for a time, or until the samples are enough. */
-async function sampleCost(
-  running: Running,
-  forMs: number,
-  isEnough: (samples: readonly CostSample[], passedMs: number) => boolean = () => false,
-): Promise<readonly CostSample[]> {
-  const beganMs = performance.now()
-  const samples: CostSample[] = []
-  for (;;) {
-    const [cpu, finalized] = await Promise.all([
-      Promise.all(hostsOf(running).map((host) => host.call('cpuMicros'))),
-      Promise.all(running.generators.map((host) => host.call('finalized'))),
-    ])
-    samples.push({ cpuMicros: sumOf(cpu), finalized: sumOf(finalized) })
-    const passedMs = performance.now() - beganMs
-    if (passedMs >= forMs || isEnough(samples, passedMs)) return samples
-    await wait(Math.min(SAMPLE_MS, forMs - passedMs))
-  }
-}
-
 /** Returns how long the target load runs before it is measured, given how much of the warm-up has passed. */
 export function settleMs(warmUpMs: number, passedMs: number): number {
   return Math.min(warmUpMs, LONG_SETTLE_MS, Math.max(SETTLE_MS, warmUpMs - passedMs))
@@ -174,7 +136,7 @@ async function warmUp(running: Running): Promise<Observed['warmUp']> {
   const beganMs = performance.now()
   let isSteady = false
   const isEnough = (samples: readonly CostSample[], passedMs: number): boolean => {
-    const isWarm = passedMs >= STEADY_MS_MIN && !isCold(samples.at(-1), settings.replicas - settings.dead)
+    const isWarm = passedMs >= STEADY_MS_MIN && !isCold(samples.at(-1), correctCountOf(settings))
     isSteady = isWarm && (costFall(samples) ?? 1) < STEADY_FALL_MAX
     return untilSteady === true && isSteady
   }
@@ -193,61 +155,4 @@ async function warmUp(running: Running): Promise<Observed['warmUp']> {
   await Promise.all(generators.map((host, i) => host.call('demand', demandOf(i))))
   await wait(settleMs(warmUpMs, performance.now() - beganMs))
   return { ms: performance.now() - beganMs, costs, isSteady }
-}
-
-async function sampleLags({ observers, settings }: Running): Promise<readonly (number | null)[]> {
-  const endMs = performance.now() + settings.forMs
-  const lags = []
-  while (observers.length > 0 && performance.now() < endMs) {
-    lags.push(...(await Promise.all(observers.map(({ host, url }) => host.call('observerLag', url)))))
-    await wait(LAG_SAMPLE_MS)
-  }
-  return lags
-}
-
-async function measure(running: Running): Promise<Omit<Observed, 'warmUp'>> {
-  const { generators, settings, variation } = running
-  const { forMs, killLeaderAtMs, slowLeaderAtMs, pauseMs = 0 } = settings
-  const hosts = hostsOf(running)
-  let living = correctOf(running)
-  const status = () => {
-    const { host, url } = living[0] as RunningReplica
-    return host.call('status', url)
-  }
-  const leaderAt = async (atMs: number): Promise<RunningReplica | undefined> => {
-    await wait(atMs)
-    const { leader } = await status()
-    return running.replicas.find(({ id }) => id === leader)
-  }
-  const killLeader = async (atMs: number): Promise<void> => {
-    const leader = await leaderAt(atMs)
-    await variation.watch?.('kill', () => living)
-    living = living.filter((it) => it !== leader)
-    await leader?.host.call('kill', leader.id)
-  }
-  const slowLeader = async (atMs: number): Promise<void> => {
-    const leader = await leaderAt(atMs)
-    await leader?.host.call('slow', { id: leader.id, pauseMs, forMs: forMs - atMs })
-  }
-  const atTheEnd = async () => {
-    const costs = await sampleCost(running, forMs)
-    await variation.watch?.('end', () => living)
-    const usages = await Promise.all(hosts.map((host) => host.call('endUsage')))
-    return { costs, usages, after: await status() }
-  }
-  const before = await status()
-  await Promise.all(hosts.map((host) => host.call('beginUsage')))
-  await variation.watch?.('begin', () => living)
-  const [loads, { costs, usages, after }, observerLags] = await Promise.all([
-    Promise.all(generators.map((host) => host.call('measure', forMs))),
-    atTheEnd(),
-    sampleLags(running),
-    wait(forMs / 2).then(() => variation.watch?.('half', () => living)),
-    killLeaderAtMs === null ? undefined : killLeader(killLeaderAtMs),
-    slowLeaderAtMs === undefined ? undefined : slowLeader(slowLeaderAtMs),
-  ])
-  const urls = [...living, ...running.observers].map(({ url }) => url)
-  const { divergent } = await (generators[0] as Host).call('compare', urls)
-  const blocks = after.finalized - before.finalized
-  return { loads, usages, costs, blocks, divergent, observerLags, leaderChanges: after.regency - before.regency }
 }

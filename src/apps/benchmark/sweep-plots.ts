@@ -1,8 +1,9 @@
 import { median } from '../../base/median.js'
+import { CONTROL } from './behaviours.js'
 import { marksOf } from './marks.js'
 import { INTERVAL_MS } from './measurement.js'
 import type { Line, Plot } from './plot.js'
-import type { Figures, Run, Settings } from './results.js'
+import { type Figures, hasFaults, type Run, type Settings } from './results.js'
 
 /** The plots of a sweep. Each has a line for every combination of the settings that are not on its axes. */
 
@@ -28,6 +29,9 @@ const LABELS: { readonly [Name in keyof Settings]-?: (value: NonNullable<Setting
   pauseMs: (it) => `pauses of ${it} ms`,
   module: (it) => it,
   observers: (it) => (it === 1 ? '1 observer' : `${it} observers`),
+  byzantine: (it) => (it === CONTROL ? 'no attack' : it),
+  faults: (it) => it,
+  bandwidthMbit: (it) => `${it} Mbit/s`,
 }
 
 type Name = keyof Settings
@@ -46,7 +50,10 @@ function isStated(settings: Settings, name: Name): boolean {
 export const labelOf = (settings: Settings, names: readonly Name[]): string =>
   names.flatMap((name) => (isStated(settings, name) ? LABELS[name](settings[name] as never) : [])).join(', ')
 
-function groupsOf(runs: readonly Run[], keyOf: (settings: Settings) => string): readonly (readonly [string, Run[]])[] {
+export function groupsOf(
+  runs: readonly Run[],
+  keyOf: (settings: Settings) => string,
+): readonly (readonly [string, Run[]])[] {
   const groups = new Map<string, Run[]>()
   for (const run of runs) groups.set(keyOf(run.settings), [...(groups.get(keyOf(run.settings)) ?? []), run])
   return [...groups]
@@ -117,18 +124,24 @@ function replicaLines(runs: readonly Run[]): readonly Line[] {
   })
 }
 
+/** Describes the settings that some runs share. */
+export function commonLabelOf(runs: readonly Run[]): string {
+  const varying = varyingIn(runs.map(({ settings }) => settings))
+  const common = (Object.keys(LABELS) as Name[]).filter((name) => name !== 'repetition' && !varying.includes(name))
+  return labelOf((runs[0] as Run).settings, common)
+}
+
 /** Says what the runs of a plot have in common, and what its bars and letters mean. */
 function notesOn(runs: readonly Run[], lines: readonly Line[]): readonly string[] {
-  const all = runs.map(({ settings }) => settings)
-  const varying = varyingIn(all)
-  const common = (Object.keys(LABELS) as Name[]).filter((name) => name !== 'repetition' && !varying.includes(name))
+  if (runs.length === 0) return []
   const shown = lines.flatMap(({ letters = [] }) => letters).join('')
   const marks = marksOf(runs.map(({ figures }) => figures)).filter(({ letter }) => shown.includes(letter))
-  const repetitions = Math.max(...all.map(({ repetition }) => repetition))
-  const [settings] = all
-  if (settings === undefined) return []
+  const repetitions = Math.max(...runs.map(({ settings }) => settings.repetition))
   return [
-    `All runs: ${labelOf(settings, common)}.`,
+    `All runs: ${commonLabelOf(runs)}.`,
+    ...(lines.some(({ dotted = [] }) => dotted.length > 0)
+      ? ['Dotted: what a returning replica finalizes while it catches up.']
+      : []),
     ...(repetitions > 1 ? [`A point is the median of up to ${repetitions} runs, and its bars span all of them.`] : []),
     ...marks.map(({ letter, text }) => `${letter}: ${text}`),
   ]
@@ -137,25 +150,42 @@ function notesOn(runs: readonly Run[], lines: readonly Line[]): readonly string[
 function timelines(runs: readonly Run[]): readonly Line[] {
   const perSecond = 1_000 / INTERVAL_MS
   return linesOf(runs, []).map(([name, [run]]) => {
-    const { timeline, figures } = run as Run
+    const { timeline, figures, catchUps = [] } = run as Run
     const points = timeline.map((receipts, i) => [(i + 0.5) / perSecond, receipts * perSecond] as const)
-    return { name, points, letters: points.map((_, i) => (i === points.length - 1 ? lettersOf([figures]) : '')) }
+    const dotted = catchUps.map(({ rates }) => rates.map(([atMs, rate]) => [atMs / 1_000, rate] as const))
+    return {
+      name,
+      points,
+      dotted,
+      letters: points.map((_, i) => (i === points.length - 1 ? lettersOf([figures]) : '')),
+    }
   })
 }
 
 const faultAtMs = ({ killLeaderAtMs, slowLeaderAtMs }: Settings): number | undefined => killLeaderAtMs ?? slowLeaderAtMs
 
+function timelineTitleOf(runs: readonly Run[]): string {
+  if (runs.some(({ settings }) => faultAtMs(settings) === undefined)) return 'Throughput under faults'
+  const faults = new Set(runs.map(({ settings }) => (settings.killLeaderAtMs === null ? 'slow' : 'killed')))
+  return `Throughput while the leader is ${[...faults].join(' or ')}`
+}
+
+/** Runs with the same schedule share their marks, to the second. */
+function eventsOf(runs: readonly Run[]): NonNullable<Plot['events']> {
+  const all = runs.flatMap(({ events = [] }) => events).map(({ atMs, text }) => ({ x: atMs / 1_000, text }))
+  return [...new Map(all.map((it) => [`${Math.round(it.x)} ${it.text}`, it])).values()].sort((a, b) => a.x - b.x)
+}
+
 /** Returns the plots that have a point, with the names of their files. */
 export function plotsOf(runs: readonly Run[]): readonly (readonly [file: string, plot: Plot])[] {
-  const faulty = runs.filter(({ settings }) => faultAtMs(settings) !== undefined && settings.repetition === 1)
-  const calm = runs.filter(({ settings }) => faultAtMs(settings) === undefined)
+  const faulty = runs.filter(({ settings }) => hasFaults(settings) && settings.repetition === 1)
+  const calm = runs.filter(({ settings }) => !hasFaults(settings))
   const answered = calm.filter(({ figures }) => figures.p50Ms !== null && figures.p50Ms > 0)
   const throughput = 'transactions per second'
   const drawn = (own: readonly Run[], draw: (runs: readonly Run[]) => readonly Line[]) => {
     const lines = draw(own)
     return { lines, notes: notesOn(own, lines) }
   }
-  const faults = new Set(faulty.map(({ settings }) => (settings.killLeaderAtMs === null ? 'slow' : 'killed')))
   const plots: Readonly<Record<string, Plot>> = {
     'latency.svg': {
       title: 'Latency against throughput',
@@ -171,11 +201,12 @@ export function plotsOf(runs: readonly Run[]): readonly (readonly [file: string,
       ...drawn(calm, replicaLines),
     },
     'timeline.svg': {
-      title: `Throughput while the leader is ${[...faults].join(' or ')}`,
+      title: timelineTitleOf(faulty),
       x: 'seconds',
       y: throughput,
       ...drawn(faulty, timelines),
-      marks: [...new Set(faulty.map(({ settings }) => (faultAtMs(settings) ?? 0) / 1_000))],
+      marks: [...new Set(faulty.flatMap(({ settings }) => faultAtMs(settings) ?? []))].map((ms) => ms / 1_000),
+      events: eventsOf(faulty),
     },
   }
   return Object.entries(plots).filter(([, { lines }]) => lines.some(({ points }) => points.length > 0))

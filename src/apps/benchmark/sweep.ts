@@ -27,17 +27,24 @@ export function combinationsOf(sweep: Sweep): readonly Settings[] {
   return (all as readonly Settings[]).toSorted((a, b) => a.repetition - b.repetition)
 }
 
-/** Returns whether a quorum stays alive. */
-export const canFinish = ({ replicas, dead, killLeaderAtMs }: Settings): boolean =>
-  dead + (killLeaderAtMs === null ? 0 : 1) <= quorumOf(replicas).f
+/** Returns whether at most f replicas are dead, Byzantine or killed as leader, and there is one to be Byzantine. */
+export function canFinish({ replicas, dead, killLeaderAtMs, byzantine }: Settings): boolean {
+  const { f } = quorumOf(replicas)
+  return dead + (killLeaderAtMs === null ? 0 : 1) + (byzantine === undefined ? 0 : Math.max(1, f)) <= f
+}
 
-/** Runs the combinations that the folder lacks. @throws what `runOnce` throws */
+/**
+ * Runs the combinations that the folder lacks.
+ * @param keepsLogs saves the replicas' logs in the folder
+ * @throws what `runOnce` throws
+ */
 export async function runSweep(
   combinations: readonly Settings[],
   placement: Placement,
   folder: ResultFolder,
   progress: Progress,
   signal: AbortSignal,
+  keepsLogs = false,
 ): Promise<void> {
   const missing = combinations.filter((settings) => folder.find(settings) === undefined)
   const beganMs = performance.now()
@@ -48,7 +55,7 @@ export async function runSweep(
         : (performance.now() - beganMs) / index
     const left = missing.length - index
     progress.begins(settings, combinations.length - left + 1, left * eachMs)
-    const run = await runOnce(settings, placement, signal)
+    const run = await runOnce(settings, placement, signal, keepsLogs ? (logs) => folder.keepLogs(logs) : undefined)
     folder.add(run)
     progress.ended(run)
   }

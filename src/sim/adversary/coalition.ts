@@ -1,3 +1,4 @@
+import type { Actor, Tools } from '../../adversary/actor.js'
 import { neededProofs } from '../../consensus/regency-choice.js'
 import { makeValue } from '../../protocol/codec/block.js'
 import { decodeEnvelope } from '../../protocol/codec/consensus.js'
@@ -14,7 +15,6 @@ import type {
   TimeMs,
 } from '../../protocol/types/index.js'
 import { quorumOf } from '../../protocol/types/quorum.js'
-import type { Actor, Tools } from './actor.js'
 
 /** Above the start counter of any machine, so that the STOPs of the coalition are the ones that count (rule R2). */
 const START = 1_000_000

@@ -1,10 +1,11 @@
+import { Adversary } from '../../adversary/adversary.js'
 import { Random } from '../../base/random.js'
 import { networkIdOf } from '../../protocol/codec/genesis.js'
 import { replicaKeyName } from '../genesis.js'
 import type { Machine } from '../machine.js'
 import type { Address } from '../network.js'
 import type { World } from '../world.js'
-import { Adversary } from './adversary.js'
+import { ACTORS } from './actors.js'
 import type { Coalition } from './coalition.js'
 import type { Strategy } from './strategies.js'
 
@@ -20,13 +21,13 @@ export function corrupt(world: World, target: Address, strategy: Strategy, seed:
   machine.faulty = true
   machine.adversary = new Adversary({
     strategy,
+    makeActor: (tools) => ACTORS[strategy](tools, coalition),
     seed: seed ^ (target + 1),
     self: machine.id,
     members: genesis.replicas.map(({ id }) => id),
     signer: crypto.ed25519(replicaKeyName(machine.id)),
     views: () => machine.running?.context.views,
     keys: machine.keys,
-    coalition,
     codec: { networkId: networkIdOf(sha256, genesis), sha256 },
     count: (name) => world.count(name),
   })

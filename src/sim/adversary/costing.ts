@@ -1,9 +1,9 @@
+import type { Actor, MakeActor, Tools } from '../../adversary/actor.js'
 import { concatBytes } from '../../base/bytes.js'
 import { decodeEnvelope, encodeEnvelope, encodeMessageBody, messageStatement } from '../../protocol/codec/consensus.js'
 import { encodeFrame, type Frame } from '../../protocol/codec/frame.js'
 import { encodeWire, wire } from '../../protocol/codec/wire.js'
 import { LIMITS, type Message, type ReplicaId, type Signed } from '../../protocol/types/index.js'
-import type { Actor, MakeActor, Tools } from './actor.js'
 import { randomDigest } from './mutate.js'
 
 const NO_DIGEST = '00'.repeat(32)

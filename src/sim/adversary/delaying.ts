@@ -1,23 +1,15 @@
+import type { MakeActor } from '../../adversary/actor.js'
+import { delayedProposals } from '../../adversary/strategies.js'
 import { DEFAULT_TIMINGS } from '../../consensus/index.js'
-import type { MakeActor } from './actor.js'
 import { randomDigest } from './mutate.js'
 
 /** Just below the timeout after which peers replace a leader, ms. */
 const SLOW_MS = 0.9 * DEFAULT_TIMINGS.turnMs
-/** Just below the time after which a proposal counts as late, ms. */
-const PACED_MS = 0.9 * DEFAULT_TIMINGS.paceTurnMs
 /** Just below the time after which a chunk is requested from another peer, ms. */
 const DRIP_MS = 4_700
 const REPLAY_CHANCE = 0.2
 /** Envelopes that a replaying adversary remembers. */
 const REMEMBERED_MAX = 200
-
-export const silent: MakeActor = ({ acted }) => ({
-  own: () => {
-    acted()
-    return []
-  },
-})
 
 export const slow: MakeActor = ({ acted }) => ({
   delayMs: () => {
@@ -26,18 +18,7 @@ export const slow: MakeActor = ({ acted }) => ({
   },
 })
 
-const delayedProposals =
-  (ms: number): MakeActor =>
-  ({ acted }) => ({
-    delayMs: (_, own) => {
-      if (own?.message.kind !== 'propose') return 0
-      acted()
-      return ms
-    },
-  })
-
 export const slowLeader = delayedProposals(SLOW_MS)
-export const pacedLeader = delayedProposals(PACED_MS)
 
 export const dripSnapshot: MakeActor = ({ acted }) => ({
   delayMs: (frame) => {

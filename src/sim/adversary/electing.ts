@@ -1,3 +1,4 @@
+import type { Actor, MakeActor, Tools } from '../../adversary/actor.js'
 import { makeValue } from '../../protocol/codec/block.js'
 import { decodeEnvelope, encodeEnvelope, encodeMessageBody } from '../../protocol/codec/consensus.js'
 import { decodeFrame, type Frame } from '../../protocol/codec/frame.js'
@@ -14,7 +15,6 @@ import {
   type TimeMs,
   type Value,
 } from '../../protocol/types/index.js'
-import type { Actor, MakeActor, Tools } from './actor.js'
 import { randomDigest } from './mutate.js'
 
 /** Instances for which a forged SYNC is followed by another value. */

@@ -1,7 +1,7 @@
+import type { MakeActor, Tools } from '../../adversary/actor.js'
 import { decodeEnvelope, encodeEnvelope, encodeMessageBody } from '../../protocol/codec/consensus.js'
 import { encodeFrame } from '../../protocol/codec/frame.js'
 import type { MessageKind, Signed } from '../../protocol/types/index.js'
-import type { MakeActor, Tools } from './actor.js'
 import { BODY_FIELDS, ENVELOPE_FIELDS, type EnvelopeField, Mutator } from './mutate.js'
 
 const MUTATE_CHANCE = 0.3

@@ -1,8 +1,8 @@
+import type { MakeActor, Tools } from '../../adversary/actor.js'
 import { makeValue } from '../../protocol/codec/block.js'
 import { decodeEnvelope, encodeEnvelope, encodeMessageBody, messageStatement } from '../../protocol/codec/consensus.js'
 import { encodeFrame } from '../../protocol/codec/frame.js'
 import type { Message, ScheduledView, TimeMs } from '../../protocol/types/index.js'
-import type { MakeActor, Tools } from './actor.js'
 import { randomDigest } from './mutate.js'
 
 /** Attacks the border between two views from both sides (rules V1 and V3). */

@@ -2,46 +2,12 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { Latencies } from '../../../src/apps/benchmark/latencies.js'
 import { marksOf } from '../../../src/apps/benchmark/marks.js'
 import { ResultFolder } from '../../../src/apps/benchmark/result-folder.js'
-import { runOf, type Settings } from '../../../src/apps/benchmark/results.js'
+import { runOf } from '../../../src/apps/benchmark/results.js'
 import { canFinish, combinationsOf } from '../../../src/apps/benchmark/sweep.js'
 import { plotsOf } from '../../../src/apps/benchmark/sweep-plots.js'
-
-const SETTINGS: Settings = {
-  replicas: 4,
-  rate: 100,
-  clients: null,
-  workload: 'order',
-  auth: 'vouched',
-  payloadBytes: 256,
-  meters: null,
-  batch: null,
-  window: 8,
-  delayMs: 0,
-  dead: 0,
-  killLeaderAtMs: null,
-  forMs: 1_000,
-  warmUpMs: 0,
-  repetition: 1,
-}
-
-function histogram(ms: number, count: number): string {
-  const latencies = new Latencies()
-  for (let i = 0; i < count; i++) latencies.record(ms)
-  return latencies.encode()
-}
-
-/** One second of a generator whose transactions all took the same time. */
-function load(count: number, ms: number, more = {}) {
-  const latencies = histogram(ms, count)
-  const counts = { finalized: count, done: count, refused: 0, unanswered: 0, retries: 0, backlogGrowth: 0 }
-  const rest = { seconds: 1, timeline: [count, 0], gapMs: 7, busy: 0.1, cpuMicros: 0 }
-  return { ...counts, ...rest, latencies, accepted: latencies, lags: histogram(1, count), ...more }
-}
-
-const CALM = { leaderChanges: 0, costs: [], warmUp: { ms: 0, costs: [] } }
+import { CALM, histogram, load, SETTINGS } from './observed.js'
 
 function run(settings, ...loads) {
   const usages = [{ cpuMicros: 40_000, verifyMicros: 50, rssMiB: 100 }]

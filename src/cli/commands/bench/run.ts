@@ -1,13 +1,14 @@
 import { createHash } from 'node:crypto'
 import { isIP } from 'node:net'
 import { basename, resolve } from 'node:path'
+import { createInterface } from 'node:readline/promises'
 import { Option } from '@commander-js/extra-typings'
+import { overloadWarnings } from '../../../apps/benchmark/capacity.js'
 import type { Place } from '../../../apps/benchmark/host.js'
 import { USUAL_CLIENTS } from '../../../apps/benchmark/load.js'
-import { marksOf } from '../../../apps/benchmark/marks.js'
 import { readWorkload } from '../../../apps/benchmark/own-workload.js'
 import { ResultFolder } from '../../../apps/benchmark/result-folder.js'
-import type { Figures, Run, Settings } from '../../../apps/benchmark/results.js'
+import type { Run, Settings } from '../../../apps/benchmark/results.js'
 import type { Placement } from '../../../apps/benchmark/run.js'
 import { canFinish, combinationsOf, type Progress, runSweep, type Sweep } from '../../../apps/benchmark/sweep.js'
 import { labelOf, varyingIn } from '../../../apps/benchmark/sweep-plots.js'
@@ -22,6 +23,8 @@ import { command, type OptionsOf } from '../../command.js'
 import { CheckFailed, failUnless, printResult, readDuration, readInteger, say, usage } from '../../output.js'
 import { onceStopped } from '../../signals.js'
 import { columns } from '../../table.js'
+import { BYZANTINE_CHOICES, checkFaults, readBehaviours, readFaults } from './faults.js'
+import { hasPassed, remarksOn, summaryOf } from './remarks.js'
 
 /**
  * Runs per `etalon bench run`.
@@ -55,6 +58,13 @@ const declared = command('run')
   .option('--delay <ms>', 'added one-way delay between replicas', '0')
   .option('--dead <n>', 'replicas that never start', '0')
   .option('--pause <ms>', 'length of each pause of a slow leader (default: 200)')
+  .option('--bandwidth <mbit>', "each replica's uplink in Mbit/s, for all its links together (default: unlimited)")
+  .addOption(
+    new Option('--byzantine <behaviour>', `what the first f leaders do: ${BYZANTINE_CHOICES.join(', ')}`).conflicts([
+      'killLeaderAt',
+      'slowLeaderAt',
+    ]),
+  )
   .optionsGroup('Settings of all runs:')
   .addOption(
     new Option('--workload <name>', 'a no-op contract, logbook entries, or signed readings')
@@ -85,6 +95,15 @@ const declared = command('run')
       'pause the leader repeatedly from this point, and plot a timeline',
     ).conflicts('killLeaderAt'),
   )
+  .addOption(
+    new Option('--fault <fault>', 'kill:2@4s, restart:2@10s, partition:0+1@4s-9s or heal@9s; can be repeated')
+      .argParser((fault: string, earlier: readonly string[] | undefined): readonly string[] => [
+        ...(earlier ?? []),
+        fault,
+      ])
+      .conflicts(['killLeaderAt', 'slowLeaderAt']),
+  )
+  .option('--keep', "save the replicas' logs in the results folder")
   .option('--out <dir>', 'results folder; an interrupted sweep resumes there', 'bench-results')
   .optionsGroup('Machines:')
   .option('--hosts <list>', 'replica machines, as ssh destinations or DESTINATION=IP (default: this one)')
@@ -108,6 +127,7 @@ export const run = declared.action(async (options) => {
   const placement = placementOf(options)
   const combinations = runnable(sweepOf(options, placement.load.length))
   if (placement.modulePath !== undefined) await checkModule(placement.modulePath)
+  await confirmOverload(await overloadWarnings(combinations, placement))
   const folder = new ResultFolder(options.out, placement)
   const names = [...new Set(['replicas', 'rate', 'clients', ...varyingIn(combinations)] as const)]
   const progress: Progress = {
@@ -120,7 +140,7 @@ export const run = declared.action(async (options) => {
     say('stopping; run the same command to resume the sweep')
     interrupt.abort(new CheckFailed(INTERRUPTED))
   })
-  await runSweep(combinations, placement, folder, progress, interrupt.signal).finally(stopListening)
+  await runSweep(combinations, placement, folder, progress, interrupt.signal, options.keep).finally(stopListening)
   const runs = combinations.map((settings) => folder.find(settings) as Run)
   const files = folder.write()
   const rows = runs.map((it) => [
@@ -131,29 +151,21 @@ export const run = declared.action(async (options) => {
   const table = columns([['run', 'per second', 'median, ms', '99 %, ms', ''], ...rows])
   const result = { runs: runs.map(({ settings, figures }) => ({ ...settings, ...figures })), files }
   printResult(options.json, result, `${table}\n\n${files.join('\n')}`)
-  failUnless(runs.every(({ figures }) => figures.divergent === 0 && !isIdle(figures)))
+  failUnless(runs.every(hasPassed))
 })
 
 const timeLeft = (ms: number): string =>
   ms < 90_000 ? `about ${Math.ceil(ms / 5_000) * 5} s` : `about ${Math.round(ms / 60_000)} min`
 
-const summaryOf = ({ tps, p50Ms, p99Ms }: Figures): string =>
-  p50Ms === null ? `${tps} per second` : `${tps} per second, median ${p50Ms} ms, 99 % within ${p99Ms} ms`
-
-const isIdle = ({ tps, done }: Figures): boolean => tps === 0 && done === 0
-
-function remarksOn({ figures, refusal }: Run): readonly string[] {
-  const { refused, unanswered, leaderChanges = 0, divergent } = figures
-  const remarks = [
-    [divergent > 0, `the ledgers of ${divergent} replicas DIFFER or could not be read`],
-    [isIdle(figures), 'nothing was finalized'],
-    [refused > 0, `${refused} refused (${refusal})`],
-    [unanswered > 0, `${unanswered} unanswered`],
-    [leaderChanges > 0, leaderChanges === 1 ? '1 leader change' : `${leaderChanges} leader changes`],
-  ] as const
-  // The counts already say what the mark of refusals would.
-  const marks = marksOf([figures]).filter(({ letter }) => letter !== 'r')
-  return [...remarks.filter(([applies]) => applies).map(([, text]) => text), ...marks.map(({ text }) => text)]
+/** A script gets only the warning, because overload may be the point of its experiment. */
+async function confirmOverload(warnings: readonly string[]): Promise<void> {
+  for (const warning of warnings) say(`warning: ${warning}`)
+  if (warnings.length === 0 || !process.stdin.isTTY || !process.stderr.isTTY) return
+  const terminal = createInterface({ input: process.stdin, output: process.stderr })
+  const ended = new Promise<string>((resolve) => terminal.once('close', () => resolve('')))
+  const answer = await Promise.race([terminal.question('Start them anyway? [y/N] ').catch(() => ''), ended])
+  terminal.close()
+  if (!/^y(es)?$/i.test(answer.trim())) throw new CheckFailed(INTERRUPTED)
 }
 
 /** A mistake in the module must show before a network starts. */
@@ -207,7 +219,7 @@ function sweepOf(options: Options, generators: number): Sweep {
     payloadBytes:
       workload === 'readings' || workload === 'module'
         ? [null]
-        : list('--payload', options.payload, 1, PAYLOAD_BYTES_MAX[workload]),
+        : list('--payload', options.payload, 0, PAYLOAD_BYTES_MAX[workload]),
     meters: [workload === 'readings' ? readInteger('--meters', options.meters, metersMin, 10_000_000) : null],
     batch: batch === undefined ? [null] : list('--batch', batch, 1, 32_768),
     window: list('--window', options.window, 1, LIMITS.windowMax),
@@ -224,6 +236,10 @@ function sweepOf(options: Options, generators: number): Sweep {
     pauseMs: slowLeaderAt === undefined ? undefined : list('--pause', options.pause ?? '200', 1, 5_000),
     module: module === undefined ? undefined : [moduleName(module)],
     observers: options.observers === undefined ? undefined : list('--observers', options.observers, 0, OBSERVERS_MAX),
+    bandwidthMbit: options.bandwidth === undefined ? undefined : list('--bandwidth', options.bandwidth, 1, 100_000),
+    faults: options.fault === undefined ? undefined : [readFaults(options.fault, forMs)],
+    // Last, so that the runs that are compared with each other follow each other.
+    byzantine: options.byzantine === undefined ? undefined : readBehaviours(options.byzantine),
   }
 }
 
@@ -240,8 +256,9 @@ function runnable(sweep: Sweep): readonly Settings[] {
   const all = combinationsOf(sweep)
   const kept = all.filter(canFinish)
   const rule = 'A network needs 3f + 1 replicas to survive the loss of f.'
-  if (kept.length === 0) throw usage('too many replicas would be dead or killed', rule)
+  if (kept.length === 0) throw usage('too many replicas would be dead, killed or Byzantine', rule)
   if (kept.length < all.length) say(`Skipping combinations with too many dead replicas. ${rule}`)
+  for (const settings of kept) checkFaults(settings)
   return kept
 }
 

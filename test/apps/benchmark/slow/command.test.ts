@@ -70,15 +70,54 @@ it('applies a delay, a dead replica and a size of batches, with signing clients 
   expect(Number(row.txPerBlock)).toBeLessThan(5)
 })
 
-it('anchors the readings of a fleet that two generators share, with an observer', async () => {
-  const settings = ['--workload', 'readings', '--meters', '400', '--replicas', '1', '--rate', '30', '--generators', '2']
-  const { exit, stderr } = await bench(...settings, '--observers', '1', ...SHORT).ended
+// Too slow for CI.
+if (isLong)
+  it('anchors the readings of a fleet that two generators share, with an observer', async () => {
+    const settings = [
+      '--workload',
+      'readings',
+      '--meters',
+      '400',
+      '--replicas',
+      '1',
+      '--rate',
+      '30',
+      '--generators',
+      '2',
+    ]
+    const { exit, stderr } = await bench(...settings, '--observers', '1', ...SHORT).ended
+    expect(exit, stderr).toBe(0)
+    expect(rowsOf(out)).toMatchObject([{ observers: '1', observerLagP99Ms: expect.stringMatching(/^\d+$/) }])
+    expect([processesIn(folder), filesIn(folder)]).toEqual([[], []])
+    expect(rowsOf(out)).toMatchObject([{ meters: '400', payloadBytes: '', refused: '0' }])
+  })
+
+it('replaces a silent leader, counts its actions, and keeps the logs', async () => {
+  const settings = [
+    '--byzantine',
+    'silent',
+    '--payload',
+    '0',
+    '--rate',
+    '20',
+    '--keep',
+    '--for',
+    '4s',
+    '--warm-up',
+    '0s',
+  ]
+  const { exit, stderr } = await bench(...settings).ended
   expect(exit, stderr).toBe(0)
-  expect(rowsOf(out)).toMatchObject([{ observers: '1', observerLagP99Ms: expect.stringMatching(/^\d+$/) }])
+  const [row] = rowsOf(out)
+  expect(row).toMatchObject({ byzantine: 'silent', payloadBytes: '0', refused: '0', divergent: '0' })
+  expect(Number(row.faultActions)).toBeGreaterThan(0)
+  expect(Number(row.gapMs)).toBeGreaterThan(900)
+  expect(readdirSync(join(out, 'logs/run-1'))).toEqual([0, 1, 2, 3].map((id) => `replica-${id}.log`))
+  expect(readFileSync(join(out, 'byzantine.svg'), 'utf8')).toContain('>silent<')
   expect([processesIn(folder), filesIn(folder)]).toEqual([[], []])
-  expect(rowsOf(out)).toMatchObject([{ meters: '400', payloadBytes: '', refused: '0' }])
 })
 
+// The campaigns have the other behaviours and the scheduled faults.
 it('draws a timeline across a killed leader', async () => {
   const { exit, stderr } = await bench(
     '--rate',
@@ -114,11 +153,24 @@ it("runs the manual's own workload, with a matrix of delays, over a shell that g
   writeFileSync(module, /```js\n(.*?)```/s.exec(readFileSync('docs/how-to/benchmark.md', 'utf8'))[1])
   writeFileSync(ssh, '#!/bin/sh\nfor command; do :; done\nprintf Welcome\nexec sh -c "$command"\n', { mode: 0o755 })
   const hosts = ['--hosts', 'here', '--ssh', ssh, '--remote-etalon', ETALON.join(' '), '--generators', '2']
-  const settings = ['--module', module, '--delays', '0, 100;\r\n150, 0\r\n', '--clients', '4', '--signed']
+  const settings = [
+    '--module',
+    module,
+    '--delays',
+    '0, 100;\r\n150, 0\r\n',
+    '--clients',
+    '4',
+    '--signed',
+    '--bandwidth',
+    '10',
+  ]
   const { exit, stderr } = await bench(...hosts, ...settings, ...SHORT).ended
   expect(exit, stderr).toBe(0)
   const [row] = rowsOf(out)
   expect(row).toMatchObject({ workload: 'module', delays: '0 100/150 0', refused: '0', divergent: '0' })
+  expect(row).toMatchObject({ bandwidthMbit: '10', queriesFailed: '0', refusedByContract: '0' })
+  for (const name of ['queriesPerSecond', 'bytesPerTxLeader', 'bytesPerTxFollower'])
+    expect(Number(row[name]), name).toBeGreaterThan(0)
   expect(row.module).toMatch(/^_my__bench\.mjs#[0-9a-f]{8}$/)
   // Every quorum has replicas at both sites, and needs their WRITEs and then their ACCEPTs.
   expect(Number(row.p50Ms)).toBeGreaterThan(250)
@@ -144,9 +196,11 @@ it.each([
   [['--observers', '0,65'], 'from 0 to 64'],
   [['--dead', '2'], '3f + 1'],
   [['--kill-leader-at', '1m'], '--kill-leader-at cannot be 1m'],
-  [['--workload', 'log', '--payload', '5000'], 'from 1 to 4096'],
+  [['--workload', 'log', '--payload', '5000'], 'from 0 to 4096'],
   [['--delays', '0,5;5'], 'not a square matrix'],
   [['--delays', '0,5;5,0.5'], 'cannot be 0.5'],
+  [['--byzantine', 'silent', '--replicas', '3'], '3f + 1'],
+  [['--fault', 'kill:4@1s'], 'names no correct replica'],
   [['--pause', '100'], 'needs --slow-leader-at'],
   [['--hosts=-oProxyCommand=x'], 'is not a valid host'],
   [['--load-hosts', 'a'], 'needs --hosts'],

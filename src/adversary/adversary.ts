@@ -1,50 +1,16 @@
-import { Random } from '../../base/random.js'
-import { decodeEnvelope, encodeEnvelope, encodeMessageBody, messageStatement } from '../../protocol/codec/consensus.js'
-import { decodeFrame, encodeFrame, type Frame } from '../../protocol/codec/frame.js'
-import type { CodecContext } from '../../protocol/codec/transaction.js'
-import type { Clock, FrameHandler, KeyRing, Signer, TrafficClass, Transport } from '../../protocol/ports.js'
-import type { Certificate, Message, ReplicaId, Signed, ViewId } from '../../protocol/types/index.js'
-import type { ViewSchedule } from '../../replica/index.js'
-import type { Actor, Tools } from './actor.js'
-import { Coalition } from './coalition.js'
-import { flood, laneToLeaderAlone, padStopData } from './costing.js'
-import { dripSnapshot, pacedLeader, replay, silent, slow, slowLeader, voteTwice, withhold } from './delaying.js'
-import { botchSync, forgeSync, lieInStopData, staleCertificates } from './electing.js'
-import { censorLane, emptyLeader, equivocate, equivocateToOne, oversizeProposal } from './leading.js'
-import { mutate } from './mutating.js'
-import { straddleViews } from './straddling.js'
-import type { Strategy } from './strategies.js'
-
-const ACTORS: Readonly<Record<Strategy, (tools: Tools, coalition: Coalition) => Actor>> = {
-  collude: (tools, coalition) => coalition.join(tools),
-  'straddle-views': straddleViews,
-  mutate,
-  equivocate,
-  'equivocate-to-one': equivocateToOne,
-  'vote-twice': voteTwice,
-  silent,
-  slow,
-  'slow-leader': slowLeader,
-  'empty-leader': emptyLeader,
-  'censor-lane': censorLane,
-  'oversize-proposal': oversizeProposal,
-  'lie-in-stop-data': lieInStopData,
-  'forge-sync': forgeSync,
-  'stale-certificates': staleCertificates,
-  withhold,
-  'drip-snapshot': dripSnapshot,
-  replay,
-  'paced-leader': pacedLeader,
-  // The strategy acts on the machine itself (corrupt.ts).
-  amnesia: () => ({}),
-  'lane-to-leader-alone': laneToLeaderAlone,
-  flood,
-  'pad-stop-data': padStopData,
-  'botch-sync': botchSync,
-}
+import { Random } from '../base/random.js'
+import { decodeEnvelope, encodeEnvelope, encodeMessageBody, messageStatement } from '../protocol/codec/consensus.js'
+import { decodeFrame, encodeFrame, type Frame } from '../protocol/codec/frame.js'
+import type { CodecContext } from '../protocol/codec/transaction.js'
+import type { Clock, FrameHandler, KeyRing, Signer, TrafficClass, Transport } from '../protocol/ports.js'
+import type { Certificate, Message, ReplicaId, Signed, ViewId } from '../protocol/types/index.js'
+import type { ViewSchedule } from '../replica/index.js'
+import type { Actor, MakeActor, Tools } from './actor.js'
 
 export interface AdversaryOptions {
-  readonly strategy: Strategy
+  /** Names the count of its actions, `adversary.STRATEGY`. */
+  readonly strategy: string
+  readonly makeActor: MakeActor
   readonly seed: number
   readonly self: ReplicaId
   /** Keys of all replicas. */
@@ -54,10 +20,18 @@ export interface AdversaryOptions {
   /** Needed if the view changes. */
   readonly views?: () => ViewSchedule | undefined
   readonly keys?: Pick<KeyRing, 'signer'>
-  /** Those with which it colludes; nobody by default. */
-  readonly coalition?: Coalition
+  /** The replica that it targets; a random one by default. */
+  readonly victim?: ReplicaId
+  /** While this returns false, the replica behaves correctly. */
+  readonly isActive?: () => boolean
   readonly codec: CodecContext
   readonly count: (name: string) => void
+}
+
+interface Decoded {
+  readonly bytes: Uint8Array
+  readonly frame: Frame | undefined
+  readonly own: Signed | undefined
 }
 
 /**
@@ -66,24 +40,16 @@ export interface AdversaryOptions {
  * of its machine.
  */
 export class Adversary {
-  readonly strategy: Strategy
+  readonly strategy: string
   readonly #options: AdversaryOptions
   readonly #actor: Actor
   /** Its keys by view, also those that its replica has erased. */
   readonly #signers = new Map<ViewId, Signer>()
+  #last: Decoded | undefined
   #life: { readonly transport: Transport; readonly clock: Pick<Clock, 'after'> } | undefined
 
   constructor(options: AdversaryOptions) {
-    const {
-      strategy,
-      seed,
-      self,
-      members,
-      codec,
-      count,
-      views = () => undefined,
-      coalition = new Coalition(),
-    } = options
+    const { strategy, makeActor, seed, self, members, victim, codec, count, views = () => undefined } = options
     this.#options = options
     this.strategy = strategy
     const random = new Random(seed)
@@ -92,7 +58,7 @@ export class Adversary {
       random,
       self,
       members,
-      victim: others.length === 0 ? self : random.pick(others),
+      victim: victim ?? (others.length === 0 ? self : random.pick(others)),
       codec,
       sign: (message, view, proofs) => this.#sign(message, view, proofs),
       signWith: (statement) => this.#signer(views()?.current.view.id ?? 0).sign(statement),
@@ -102,7 +68,7 @@ export class Adversary {
       acted: () => count(`adversary.${strategy}`),
       count,
     }
-    this.#actor = ACTORS[strategy](tools, coalition)
+    this.#actor = makeActor(tools)
   }
 
   /** Returns the transport for one life of the machine's process. */
@@ -124,6 +90,7 @@ export class Adversary {
   #listen(transport: Transport, handler: FrameHandler): FrameHandler {
     const { heard } = this.#actor
     return (from, traffic, bytes) => {
+      if (this.#options.isActive?.() === false) return handler(from, traffic, bytes)
       const frame = decodeFrame(this.#options.codec.sha256, bytes)
       if (frame?.kind === 'read-question') return this.#lieToReader(transport, from, frame)
       const said = frame === undefined || heard === undefined ? [] : heard(frame, bytes)
@@ -156,8 +123,8 @@ export class Adversary {
     traffic: TrafficClass,
     bytes: Uint8Array,
   ): boolean {
-    const frame = decodeFrame(this.#options.codec.sha256, bytes)
-    const own = this.#own(frame)
+    if (this.#options.isActive?.() === false) return transport.send(to, traffic, bytes)
+    const { frame, own } = this.#decoded(bytes)
     const delayMs = this.#actor.delayMs?.(frame, own) ?? 0
     if (delayMs > 0) {
       clock.after(delayMs, () => transport.send(to, traffic, bytes))
@@ -167,6 +134,14 @@ export class Adversary {
       own === undefined ? this.#actor.other?.(frame, to, bytes) : this.#actor.own?.(own, to, bytes, clock.nowMs())
     const sent = (frames ?? [bytes]).map((instead) => transport.send(to, traffic, instead))
     return sent.length === 0 || sent.some(Boolean)
+  }
+
+  /** A replica sends the same frame to each peer in turn. */
+  #decoded(bytes: Uint8Array): Decoded {
+    if (this.#last?.bytes === bytes) return this.#last
+    const frame = decodeFrame(this.#options.codec.sha256, bytes)
+    this.#last = { bytes, frame, own: this.#own(frame) }
+    return this.#last
   }
 
   /** Relayed messages carry the signature of another replica. */

@@ -1,8 +1,8 @@
-import type { Random } from '../../base/random.js'
-import type { Frame } from '../../protocol/codec/frame.js'
-import type { CodecContext } from '../../protocol/codec/transaction.js'
-import type { Certificate, Message, ReplicaId, Signed, TimeMs, ViewId } from '../../protocol/types/index.js'
-import type { ViewSchedule } from '../../replica/index.js'
+import type { Random } from '../base/random.js'
+import type { Frame } from '../protocol/codec/frame.js'
+import type { CodecContext } from '../protocol/codec/transaction.js'
+import type { Certificate, Message, ReplicaId, Signed, TimeMs, ViewId } from '../protocol/types/index.js'
+import type { ViewSchedule } from '../replica/index.js'
 
 /** The data available to a Byzantine replica. */
 export interface Tools {

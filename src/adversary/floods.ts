@@ -1,24 +1,21 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { p256 } from '@noble/curves/nist.js'
-import { toHex } from '../src/base/bytes.js'
-import { batchStatement } from '../src/protocol/chain/index.js'
-import { makeValue } from '../src/protocol/codec/block.js'
-import { encodeEnvelope, encodeMessageBody, messageStatement } from '../src/protocol/codec/consensus.js'
-import { encodeFrame } from '../src/protocol/codec/frame.js'
-import { batchDigest, transactionId, transactionStatement } from '../src/protocol/codec/statements.js'
+import { toHex } from '../base/bytes.js'
+import { batchStatement } from '../protocol/chain/index.js'
+import { makeValue } from '../protocol/codec/block.js'
+import { encodeEnvelope, encodeMessageBody, messageStatement } from '../protocol/codec/consensus.js'
+import { encodeFrame } from '../protocol/codec/frame.js'
+import { batchDigest, transactionId, transactionStatement } from '../protocol/codec/statements.js'
 import {
   encodeBatch,
   encodeBatchBody,
   encodeTransaction,
   encodeTransactionBody,
-} from '../src/protocol/codec/transaction.js'
-import type { Signer, TrafficClass, Transport } from '../src/protocol/ports.js'
-import { type Digest, LIMITS, type Message } from '../src/protocol/types/index.js'
-import type { ReplicaContext } from '../src/replica/context.js'
-import type { Flood } from './flood-names.js'
+} from '../protocol/codec/transaction.js'
+import type { Signer, TrafficClass, Transport } from '../protocol/ports.js'
+import { type Digest, LIMITS, type Message, type ReplicaId } from '../protocol/types/index.js'
+import type { ReplicaContext } from '../replica/context.js'
 
-/** Time in which the benchmark measures the undisturbed replicas, ms. */
-const QUIET_MS = 1_000
 /** Wait for room in an outbox, ms. */
 const RETRY_MS = 50
 /** Arguments with which a full batch has almost the largest size, bytes. */
@@ -32,43 +29,46 @@ const range = (length: number): number[] => Array.from({ length }, (_, i) => i)
 
 /** A member that sends valid but useless input as fast as the other replicas read it, beside its normal work. */
 export class Flooder {
+  /** Number of frames sent so far. */
+  sent = 0
   readonly #transport: Transport
   readonly #context: ReplicaContext
   readonly #signer: Signer
+  readonly #victims: readonly ReplicaId[]
 
-  constructor(transport: Transport, context: ReplicaContext, signer: Signer) {
+  constructor(transport: Transport, context: ReplicaContext, signer: Signer, victims: readonly ReplicaId[]) {
+    this.#victims = victims
     this.#transport = transport
     this.#context = context
     this.#signer = signer
   }
 
-  async run(flood: Flood): Promise<void> {
-    const { genesis } = this.#context
-    while (this.#transport.connected().length < genesis.replicas.length - 1) await this.#wait(RETRY_MS)
-    await this.#wait(QUIET_MS)
-    if (flood === 'costly-input') this.#costlyInput()
-    else if (flood === 'pin-batches') this.#pin(LIMITS.valueBatchesMax - 1)
-    else this.#pin(Math.floor(genesis.parameters.proposalBytesMax / LIMITS.batchBytesMax))
+  /** Resolves once all other replicas are connected. */
+  async connected(): Promise<void> {
+    while (this.#transport.connected().length < this.#context.genesis.replicas.length - 1) await this.#wait(RETRY_MS)
   }
 
-  /** Fills all three streams: with batches of P-256 signatures, with such batches as answers, and with signed messages. */
-  #costlyInput(): void {
+  /**
+   * Prepares to fill all three streams: with batches of P-256 signatures, with such batches as answers, and with signed messages.
+   * @returns a function that begins the flood. Signing takes seconds, which a benchmark must not measure.
+   */
+  costlyInput(): () => void {
     const signed = range(LIMITS.batchTransactionsMax).map(() => this.#transaction(2, p256.utils.randomSecretKey()))
-    this.#pour('batch', (i) => encodeFrame({ kind: 'batch', bytes: this.#batch(2 * i, signed).bytes }))
-    this.#pour('transfer', (i) =>
-      encodeFrame({
-        kind: 'reply',
-        reply: { batches: [this.#batch(2 * i + 1, signed).bytes], values: [], blocks: [] },
-      }),
-    )
     const stop = this.#sign({ kind: 'stop', regency: 0, reason: 'unserved', start: 1, number: 1 })
     const vote = encodeFrame({ kind: 'envelope', bytes: stop })
     const proof = encodeFrame({ kind: 'installation', stops: [stop] })
-    this.#pour('consensus', (i) => (i % 4 === 0 ? proof : vote))
+    return () => {
+      this.#pour('batch', (i) => encodeFrame({ kind: 'batch', bytes: this.#batch(2 * i, signed).bytes }))
+      this.#pour('transfer', (i) => {
+        const batches = [this.#batch(2 * i + 1, signed).bytes]
+        return encodeFrame({ kind: 'reply', reply: { batches, values: [], blocks: [] } })
+      })
+      this.#pour('consensus', (i) => (i % 4 === 0 ? proof : vote))
+    }
   }
 
   /** Fills its lane, and proposes further batches for all heights in reach. One batch of each value never arrives. */
-  #pin(perValue: number): void {
+  pin(perValue: number): void {
     const { genesis, sha256 } = this.#context
     const large = Array<Uint8Array>(LIMITS.batchTransactionsMax).fill(this.#transaction(LARGE_ARGS_BYTES))
     const proposals = range(2 * genesis.parameters.window).map((below) => {
@@ -88,9 +88,10 @@ export class Flooder {
     const pour = async (to: number): Promise<void> => {
       for (let i = 0, frame = frameAt(0); frame !== undefined; frame = frameAt(++i)) {
         while (!this.#transport.send(to, traffic, frame)) await this.#wait(RETRY_MS)
+        this.sent += 1
       }
     }
-    for (const to of this.#transport.connected()) void pour(to)
+    for (const to of this.#victims) void pour(to)
   }
 
   #wait(ms: number): Promise<void> {

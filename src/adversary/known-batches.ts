@@ -1,0 +1,41 @@
+import type { Frame } from '../protocol/codec/frame.js'
+import { decodeBatch, isRefused } from '../protocol/codec/transaction.js'
+import type { Digest, ReplicaId } from '../protocol/types/index.js'
+import type { Tools } from './actor.js'
+
+/** Number of remembered batches. */
+const REMEMBERED_MAX = 500
+
+/** Tracks which batches exist, and their lanes. */
+export class KnownBatches {
+  readonly #tools: Tools
+  readonly #lanes = new Map<Digest, ReplicaId>()
+
+  constructor(tools: Tools) {
+    this.#tools = tools
+  }
+
+  note(frame: Frame | undefined): void {
+    const carried = frame?.kind === 'batch' ? [frame.bytes] : frame?.kind === 'reply' ? frame.reply.batches : []
+    for (const bytes of carried) {
+      const decoded = decodeBatch(this.#tools.codec, bytes)
+      if (!isRefused(decoded)) this.#lanes.set(decoded.batch.digest, decoded.batch.lane)
+    }
+    for (const digest of this.#lanes.keys()) {
+      if (this.#lanes.size <= REMEMBERED_MAX) return
+      this.#lanes.delete(digest)
+    }
+  }
+
+  laneOf(digest: Digest): ReplicaId | undefined {
+    return this.#lanes.get(digest)
+  }
+
+  oldestOf(lane: ReplicaId): Digest | undefined {
+    return [...this.#lanes.keys()].find((digest) => this.#lanes.get(digest) === lane)
+  }
+
+  newest(amount: number): readonly Digest[] {
+    return [...this.#lanes.keys()].slice(-amount)
+  }
+}

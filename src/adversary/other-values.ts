@@ -1,0 +1,67 @@
+import { makeValue } from '../protocol/codec/block.js'
+import { decodeEnvelope } from '../protocol/codec/consensus.js'
+import type { Frame } from '../protocol/codec/frame.js'
+import type { Digest, Propose, Signed, Value } from '../protocol/types/index.js'
+import type { Tools } from './actor.js'
+
+/**
+ * Proposes other values than its replica, and votes for them. Its replica never executes them, so it copies the header
+ * from the first replica that names one.
+ */
+export class OtherValues {
+  readonly #tools: Tools
+  /** By the digest of the value that its replica proposed. */
+  readonly #others = new Map<Digest, Value>()
+  readonly #otherDigests = new Set<Digest>()
+  readonly #echoed = new Set<string>()
+
+  constructor(tools: Tools) {
+    this.#tools = tools
+  }
+
+  /** @param batches of the other value; by default the same batches with another time */
+  instead(
+    { message, view }: Signed,
+    bytes: Uint8Array,
+    change: (propose: Propose) => readonly Digest[] | undefined,
+  ): readonly Uint8Array[] {
+    switch (message.kind) {
+      case 'propose': {
+        const value = this.#others.get(message.value.digest) ?? this.#make(message, change(message))
+        return value === undefined ? [bytes] : [this.#acted({ ...message, value }, view)]
+      }
+      case 'write': {
+        const value = this.#others.get(message.digest)
+        return value === undefined ? [bytes] : [this.#acted({ ...message, digest: value.digest }, view)]
+      }
+      default:
+        return [bytes]
+    }
+  }
+
+  #make({ value }: Propose, batches: readonly Digest[] | undefined): Value | undefined {
+    if (batches === undefined) return undefined
+    const isSame = batches.join() === value.batches.join()
+    const other = makeValue(this.#tools.codec.sha256, value.timestampMs + (isSame ? 1 : 0), batches)
+    this.#others.set(value.digest, other)
+    this.#otherDigests.add(other.digest)
+    return other
+  }
+
+  #acted(message: Signed['message'], view: number): Uint8Array {
+    this.#tools.acted()
+    return this.#tools.sign(message, view)
+  }
+
+  /** ACCEPTs what another replica has ACCEPTed, if it is one of the other values. */
+  echo(frame: Frame): readonly Uint8Array[] {
+    if (this.#others.size === 0 || frame.kind !== 'envelope') return []
+    const signed = decodeEnvelope(this.#tools.codec, frame.bytes)?.signed
+    if (signed?.message.kind !== 'accept') return []
+    const { height, regency, digest } = signed.message
+    const place = `${signed.view} ${height}@${regency} ${digest}`
+    if (!this.#otherDigests.has(digest) || this.#echoed.has(place)) return []
+    this.#echoed.add(place)
+    return [this.#tools.sign(signed.message, signed.view)]
+  }
+}

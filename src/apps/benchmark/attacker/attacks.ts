@@ -1,0 +1,86 @@
+import type { MakeActor } from '../../../adversary/actor.js'
+import { Adversary } from '../../../adversary/adversary.js'
+import { Flooder } from '../../../adversary/floods.js'
+import { censorLane, equivocate, pacedLeader, silent } from '../../../adversary/strategies.js'
+import type { NodeParts } from '../../../node/create-node.js'
+import { systemClock } from '../../../node/machine/system-clock.js'
+import type { ReplicaId } from '../../../protocol/types/index.js'
+import { type Behaviour, faultyOf } from '../behaviours.js'
+import { textWorkload } from '../workloads.js'
+import type { Attack, Insider } from './run.js'
+
+/** An attack whose replica behaves correctly until `begin`. */
+export interface TimedAttack extends Attack {
+  begin(): void
+  /** Returns the number of frames that it has changed, delayed, dropped or added. */
+  actions(): number
+}
+
+/** Correct in every network, and the first to get clients. */
+const VICTIM: ReplicaId = 0
+/** Interval between the transactions of an author that withholds them, ms. Nearly every block then names one. */
+const OWN_TRANSACTION_MS = 20
+
+function acting(makeActor: MakeActor, { transport, context, signer, members }: Insider): TimedAttack {
+  let isActive = false
+  let actions = 0
+  const adversary = new Adversary({
+    ...{ strategy: 'benchmark', makeActor, seed: 1, self: context.self, members, victim: VICTIM, signer },
+    codec: context,
+    isActive: () => isActive,
+    count: (name) => {
+      if (name === 'adversary.benchmark') actions += 1
+    },
+  })
+  const begin = (): void => {
+    isActive = true
+  }
+  return { transport: adversary.wrap(transport, systemClock), begin, actions: () => actions }
+}
+
+/** Sends its batches to one replica, so that all others must fetch them: to the leader, or as leader to the victim. */
+function withholding(insider: Insider): TimedAttack {
+  const { networkId, organization, self } = insider.context
+  const { next } = textWorkload({ networkId, organizations: [organization], auth: 'vouched' }, 'order', () => '')
+  let node: NodeParts | undefined
+  let receiver = VICTIM
+  const withhold: MakeActor = ({ acted }) => ({
+    other: (frame, to, bytes) => {
+      if (frame?.kind !== 'reply' && (frame?.kind !== 'batch' || to === receiver)) return [bytes]
+      acted()
+      return []
+    },
+  })
+  const submit = (): void => {
+    const leader = node?.replica.status().leader ?? self
+    receiver = leader === self ? VICTIM : leader
+    node?.replica.submit(next(0).transaction.bytes, { client: 'client' }, () => undefined)
+  }
+  const attack = acting(withhold, insider)
+  return {
+    ...attack,
+    started: (started) => {
+      node = started
+    },
+    begin: () => {
+      attack.begin()
+      setInterval(submit, OWN_TRANSACTION_MS)
+    },
+  }
+}
+
+function flooding({ transport, context, signer, members }: Insider): TimedAttack {
+  const faulty = faultyOf(members.length)
+  const correct = members.filter((id) => !faulty.includes(id))
+  const flooder = new Flooder(transport, context, signer, correct)
+  return { transport, begin: flooder.costlyInput(), actions: () => flooder.sent }
+}
+
+export const ATTACKS: Readonly<Record<Behaviour, (insider: Insider) => TimedAttack>> = {
+  silent: (insider) => acting(silent, insider),
+  equivocate: (insider) => acting(equivocate, insider),
+  'paced-leader': (insider) => acting(pacedLeader, insider),
+  'censor-lane': (insider) => acting(censorLane, insider),
+  withhold: withholding,
+  flood: flooding,
+}

@@ -1,0 +1,44 @@
+import { once } from 'node:events'
+import { readConfig } from '../../../node/config/config.js'
+import { type NodeParts, startNode } from '../../../node/create-node.js'
+import { createLogger } from '../../../node/monitoring/logger.js'
+import type { Signer, Transport } from '../../../protocol/ports.js'
+import type { ReplicaId } from '../../../protocol/types/index.js'
+import type { ReplicaContext } from '../../../replica/index.js'
+
+/** What an attack may use of its replica. */
+export interface Insider {
+  readonly transport: Transport
+  readonly context: ReplicaContext
+  readonly signer: Signer
+  readonly members: readonly ReplicaId[]
+}
+
+export interface Attack {
+  /** The transport that the replica gets instead of its own. */
+  readonly transport: Transport
+  /** Called once the replica runs. */
+  started?(node: NodeParts): void
+}
+
+/** Runs a Byzantine replica as a child process, until its parent stops it or ends. */
+export async function runAttacker(configPath: string, attackOf: (insider: Insider) => Attack): Promise<void> {
+  const config = readConfig(configPath)
+  let attack: Attack | undefined
+  const node = await startNode(config, {
+    logger: createLogger(config.logLevel ?? 'warn', { replica: config.replica }),
+    wrapTransport: (transport, context, keys) => {
+      const { replicas } = context.genesis
+      const info = replicas.find(({ id }) => id === context.self)
+      const signer = info && keys.signer(info.consensusKey)
+      if (signer === undefined) throw new Error(`replica ${context.self} has no consensus key of the genesis`)
+      attack = attackOf({ transport, context, signer, members: replicas.map(({ id }) => id) })
+      return attack.transport
+    },
+  })
+  attack?.started?.(node)
+  process.send?.({ kind: 'started', url: node.url, finalized: node.replica.status().finalized })
+  if (process.connected) await Promise.race([once(process, 'SIGTERM'), once(process, 'disconnect')])
+  await node.stop()
+  process.exit()
+}

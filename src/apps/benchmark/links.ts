@@ -1,0 +1,57 @@
+import { type LinkRelay, startLinkRelay, Uplink } from '../../node/link-relay.js'
+
+export interface Endpoint {
+  readonly address: string
+  readonly port: number
+}
+
+export const multiaddrOf = ({ address, port }: Endpoint): string =>
+  `/${address.includes(':') ? 'ip6' : 'ip4'}/${address}/tcp/${port}`
+
+export interface LinksOrder {
+  /** Where each replica of the network listens for the others. */
+  readonly peers: readonly Endpoint[]
+  /** One-way delays between sites, ms. Replica i is at site i, modulo their number. */
+  readonly delays: readonly (readonly number[])[]
+  /** The uplink of each voting replica. */
+  readonly bandwidthMbit?: number | undefined
+  /** The replicas that a partition will cut off. */
+  readonly cuttable?: readonly number[]
+}
+
+/**
+ * The relays of the replicas on one machine. A replica sends on the connections that it dials, so its own relays carry all
+ * that it sends to other voters, and the two directions of a link may have different delays.
+ */
+export class Links {
+  readonly #relays = new Map<string, Promise<LinkRelay>>()
+  readonly #cuttable: { readonly from: number; readonly to: number; readonly relay: LinkRelay }[] = []
+
+  /** Returns the address at which a replica reaches each peer. */
+  async addressesOf(from: number, order: LinksOrder): Promise<Record<number, string[]>> {
+    const { peers, delays, bandwidthMbit, cuttable = [] } = order
+    const uplink = bandwidthMbit === undefined || from >= peers.length ? undefined : new Uplink(bandwidthMbit)
+    const endpointOf = async (peer: Endpoint, to: number): Promise<Endpoint> => {
+      const delayMs = delays[from % delays.length]?.[to % delays.length] ?? 0
+      const isCuttable = cuttable.includes(from) || cuttable.includes(to)
+      const isShared = uplink === undefined && !isCuttable
+      if (from === to || (isShared && delayMs === 0)) return peer
+      const key = isShared ? `${to} ${delayMs}` : `${from} to ${to}`
+      const starting = this.#relays.get(key) ?? startLinkRelay(peer.port, delayMs, peer.address, uplink)
+      this.#relays.set(key, starting)
+      const relay = await starting
+      if (isCuttable) this.#cuttable.push({ from, to, relay })
+      return { address: '127.0.0.1', port: relay.port }
+    }
+    const endpoints = await Promise.all(peers.map(endpointOf))
+    return Object.fromEntries(endpoints.map((endpoint, to) => [to, [multiaddrOf(endpoint)]]))
+  }
+
+  /** Cuts each group off from all other replicas, and mends every other link. */
+  partition(groups: readonly (readonly number[])[]): void {
+    for (const { from, to, relay } of this.#cuttable) {
+      if (groups.some((group) => group.includes(from) !== group.includes(to))) relay.cut()
+      else relay.mend()
+    }
+  }
+}

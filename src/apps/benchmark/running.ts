@@ -1,0 +1,59 @@
+import { setTimeout as pause } from 'node:timers/promises'
+import type { CostSample } from './cost.js'
+import type { Host } from './host.js'
+import type { Step } from './load.js'
+import { type Founding, type Network, type RunningReplica, unloadedOf } from './network.js'
+import { type Settings, sumOf } from './results.js'
+
+/** What the benchmarks of a clone change in a run, and how they take further figures. */
+export interface Variation extends Founding {
+  readonly warmUpClients?: number
+  /** Gets the log of each replica at the end. */
+  keep?(logs: Readonly<Record<number, string>>): void
+  /** Runs a step of the preparation by calling `run`. */
+  prepare?(step: Omit<Step, 'at'>, run: () => Promise<void>): Promise<void>
+  /**
+   * The run waits for this call when the replicas have started, before it kills the leader, and at the beginning, the middle
+   * and the end of the measured time.
+   * @param living returns the correct replicas that still run
+   */
+  watch?(moment: 'started' | 'begin' | 'half' | 'kill' | 'end', living: () => readonly RunningReplica[]): Promise<void>
+}
+
+/** The network of a run, with its load generators. */
+export interface Running extends Network {
+  readonly settings: Settings
+  readonly generators: readonly Host[]
+  readonly variation: Variation
+}
+
+/** Interval at which the cost of a transaction is sampled, ms. */
+const SAMPLE_MS = 500
+
+export const hostsOf = ({ replicas }: Network): readonly Host[] => [...new Set(replicas.map(({ host }) => host))]
+export const wait = (ms: number): Promise<void> => pause(ms, undefined, { ref: false })
+
+export function correctOf({ replicas, settings, variation }: Running): readonly RunningReplica[] {
+  const unloaded = unloadedOf(settings, variation)
+  return replicas.filter(({ id }) => !unloaded.includes(id))
+}
+
+/** Samples the cost of a transaction for a time, or until the samples are enough. */
+export async function sampleCost(
+  running: Running,
+  forMs: number,
+  isEnough: (samples: readonly CostSample[], passedMs: number) => boolean = () => false,
+): Promise<readonly CostSample[]> {
+  const beganMs = performance.now()
+  const samples: CostSample[] = []
+  for (;;) {
+    const [cpu, finalized] = await Promise.all([
+      Promise.all(hostsOf(running).map((host) => host.call('cpuMicros'))),
+      Promise.all(running.generators.map((host) => host.call('finalized'))),
+    ])
+    samples.push({ cpuMicros: sumOf(cpu), finalized: sumOf(finalized) })
+    const passedMs = performance.now() - beganMs
+    if (passedMs >= forMs || isEnough(samples, passedMs)) return samples
+    await wait(Math.min(SAMPLE_MS, forMs - passedMs))
+  }
+}
