@@ -117,6 +117,8 @@ const SCENARIO_PERIOD = 20
 const STEERED_MS = 14_000
 /** Changes of the view that fit into a history, if each followed its pause at once. */
 const CHANGES = 30
+/** The same in a dense history that has drawn the scenario. Each change costs about a hundred blocks. */
+const DENSE_CHANGES = 8
 /** Time between two changes of a network with a given number of voters, ms. */
 const CHANGE_PAUSE_MS = 15_000
 
@@ -173,10 +175,11 @@ export function makePlan(seed: number, hours: number, options: PlanOptions = {})
     link,
     rounds,
   }
+  const changes = dense && options.scenario === undefined ? DENSE_CHANGES : CHANGES
   const attacked =
     scenario === undefined
       ? withAdversary(plan, new Random(seed ^ 0xb12a), strategy)
-      : withScenario(plan, new Random(seed ^ SCENARIO_SALT), scenario, endMs)
+      : withScenario(plan, new Random(seed ^ SCENARIO_SALT), scenario, Math.ceil(endMs / changes))
   const full = withFullDisks(
     withFullReplicas(attacked, new Random(seed ^ FULL_REPLICAS_SALT)),
     new Random(seed ^ FULL_DISKS_SALT),
@@ -295,7 +298,12 @@ function steered({ lastsMs, restMs, faults }: Round): Round {
   return { lastsMs: STEERED_MS, restMs: Math.max(restMs, lastsMs + restMs - STEERED_MS), faults }
 }
 
-function withScenario({ organizations: _, ...plan }: Plan, random: Random, scenario: Scenario, endMs: number): Plan {
+function withScenario(
+  { organizations: _, ...plan }: Plan,
+  random: Random,
+  scenario: Scenario,
+  changePauseMs: number,
+): Plan {
   const { n } = plan
   const byzantine = scenario === 'collusion' ? 2 : 1
   const rounds = plan.rounds.map((round) => ({ ...round, faults: besideAdversary(round.faults, n, byzantine) }))
@@ -309,7 +317,6 @@ function withScenario({ organizations: _, ...plan }: Plan, random: Random, scena
     }
     case 'byzantine-change': {
       const strategy = random.chance(0.4) ? 'straddle-views' : random.pick(DRAWN_STRATEGIES)
-      const changePauseMs = Math.ceil(endMs / CHANGES)
       const organizations = random.pick([5, 5, 7])
       return { ...plan, rounds, organizations, changePauseMs, adversaries: [{ target: first, strategy }] }
     }
@@ -339,7 +346,7 @@ function withScenario({ organizations: _, ...plan }: Plan, random: Random, scena
       const embedding = { ...plan, embeds: true, gatheredMax: random.pick([4, 8]) }
       const other = random.pick(['byzantine-change', 'byzantine-change', 'left-behind', 'fixed', 'lasting'] as const)
       if (other === 'fixed') return withAdversary(embedding, random, random.pick(DRAWN_STRATEGIES))
-      return other === 'lasting' ? embedding : withScenario(embedding, random, other, endMs)
+      return other === 'lasting' ? embedding : withScenario(embedding, random, other, changePauseMs)
     }
   }
 }
