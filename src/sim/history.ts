@@ -31,6 +31,7 @@ import { Programs } from './programs.js'
 import { Reconfiguration } from './reconfiguration.js'
 import { loseQuorum } from './recovery.js'
 import type { SimMs } from './scheduler.js'
+import { ViewEnds } from './view-ends.js'
 import type { Violation, ViolationKind } from './violation.js'
 import { type Submission, Workload } from './workload.js'
 import { type SeenBlock, World } from './world.js'
@@ -77,6 +78,7 @@ export class History {
   readonly #reconfiguration: Reconfiguration
   readonly #deployer: Deployer | undefined
   readonly #programs: Programs | undefined
+  readonly #viewEnds: ViewEnds | undefined
   readonly #agreement = new Agreement()
   readonly #ballots = new Ballots()
   readonly #once = new ExactlyOnce()
@@ -105,6 +107,7 @@ export class History {
     this.#reconfiguration = new Reconfiguration(this.world, this.#random, this.#workload, plan.changePauseMs)
     this.#deployer = plan.deploysCode === true ? new Deployer(this.world, this.#random, this.#workload) : undefined
     this.#programs = plan.embeds === true ? new Programs(this.world, this.#random, this.#agreement) : undefined
+    this.#viewEnds = plan.strikesViewEnds === true ? new ViewEnds(this.world, this.#workload) : undefined
     this.#chain = new ChainCheck(crypto.suite, genesis)
     this.#liveness = new LivenessCheck(this.world, this.#workload, this.#agreement, link, plan.transactionMs)
     const laneBatchesMax = 2 * DEFAULT_LANE.batchesInFlightMax
@@ -335,6 +338,7 @@ export class History {
     this.#report('agreement', machine, this.#agreement.check(height, hash))
     this.#report('executed-twice', machine, this.#once.check(height, transactions))
     this.#programs?.written(height, transactions)
+    this.#viewEnds?.written(machine)
   }
 
   #onFinal(machine: Machine, { sealed, finality }: FinalBlock): void {

@@ -16,6 +16,8 @@ export interface Plan {
   readonly organizations?: number
   /** Time between two changes of such a network, ms; some minutes by default. */
   readonly changePauseMs?: number
+  /** Views end under load, and across restarts (view-ends.ts). */
+  readonly strikesViewEnds?: boolean
   /** Snapshots and pruning, if replicas do not keep everything. */
   readonly snapshots?: SimSnapshots
   /** Network parameters that differ from the defaults. */
@@ -165,6 +167,7 @@ export function makePlan(seed: number, hours: number, options: PlanOptions = {})
     atMs += round.lastsMs + round.restMs
   }
   const other = new Random(seed ^ 0x71e3)
+  const strikesViewEnds = dense && options.scenario === undefined && scenario === 'byzantine-change'
   const plan: Plan = {
     n,
     ...(n === 4 && (other.chance(0.2) || grows) ? { organizations: 7 } : {}),
@@ -172,10 +175,11 @@ export function makePlan(seed: number, hours: number, options: PlanOptions = {})
     ...(other.chance(0.25) ? { snapshots: { everyBlocks: 20 + other.below(60), retainBlocks: 1 } } : {}),
     ...(other.chance(0.3) ? { logBytesMax: other.pick([4, 8, 64, 256]) * 1024 } : {}),
     ...(other.chance(0.2) ? { parameters: smallBounds(other) } : {}),
+    ...(strikesViewEnds ? { strikesViewEnds } : {}),
     link,
     rounds,
   }
-  const changes = dense && options.scenario === undefined ? DENSE_CHANGES : CHANGES
+  const changes = strikesViewEnds ? DENSE_CHANGES : CHANGES
   const attacked =
     scenario === undefined
       ? withAdversary(plan, new Random(seed ^ 0xb12a), strategy)

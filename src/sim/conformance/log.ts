@@ -60,6 +60,11 @@ export class LogState {
     this.accepts.clear()
   }
 
+  /** A compaction keeps only the batches that it writes again. */
+  dropBatches(): void {
+    this.#batches.clear()
+  }
+
   acceptedIn(height: Height): Regency {
     return this.accepts.get(height)?.at(-1)?.prepared.regency ?? 0
   }

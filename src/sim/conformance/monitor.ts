@@ -102,6 +102,7 @@ export class Monitor {
   #rewrite(records: readonly LoggedRecord[]): void {
     const next = LogState.of(records)
     if (next.view === this.#logs.logged.view) this.#mustKeep(next, this.#logs.logged, 'D5: a compaction')
+    this.#change((state) => state.dropBatches())
     for (const record of records) this.#change((state) => state.apply(record))
   }
 
