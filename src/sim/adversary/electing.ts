@@ -113,7 +113,8 @@ class Usurper {
     const forged = this.#forge(message)
     if (forged === undefined) return [bytes]
     acted()
-    const { regency, stopData } = forged
+    // The heights that are really open, even if the forged SYNC has an older base.
+    const { regency, stopData } = message
     const value = this.#values.get(regency) ?? makeValue(codec.sha256, nowMs, [])
     this.#values.set(regency, value)
     const base = Math.max(...stopData.map(({ message: { base } }) => base.height))
