@@ -1,7 +1,10 @@
-import '../../../base/polyfill.js'
-import { BEHAVIOURS } from '../behaviours.js'
-import { ATTACKS } from './attacks.js'
-import { runAttacker } from './run.js'
+import '../base/polyfill.js'
+import { setFlagsFromString } from 'node:v8'
+import { ATTACKS } from '../apps/benchmark/attacker/attacks.js'
+import { runAttacker } from '../apps/benchmark/attacker/run.js'
+import { BEHAVIOURS } from '../apps/benchmark/behaviours.js'
+import { V8_FLAGS } from './v8-flags.js'
+import { limitYoungGeneration } from './young-generation.js'
 
 /**
  * The faulty replica of `etalon bench run --byzantine`. It is a program of its own, so that `etalon start` contains no
@@ -13,6 +16,9 @@ if (behaviour === undefined || configPath === undefined || !process.connected) {
   process.stderr.write('only `etalon bench run --byzantine` starts this program\n')
   process.exit(2)
 }
+// As in `etalon start`, so that it takes no more from shared cores than its attack does.
+for (const flag of V8_FLAGS) setFlagsFromString(flag)
+limitYoungGeneration()
 await runAttacker(configPath, (insider) => {
   const attack = ATTACKS[behaviour](insider)
   process.on('message', (message) => {
