@@ -1,5 +1,15 @@
 import { isBehind } from '../protocol/chain/index.js'
-import type { Batch, Digest, FinalityCertificate, Height, Message, Signed, Value } from '../protocol/types/index.js'
+import type {
+  Batch,
+  Digest,
+  FinalityCertificate,
+  Height,
+  LanePlace,
+  Message,
+  ReplicaId,
+  Signed,
+  Value,
+} from '../protocol/types/index.js'
 import { abstainsUntil, abstentionOf } from './abstention.js'
 import { askOthers, isUnknownIn } from './asking.js'
 import { audit, auditCompaction } from './audit.js'
@@ -85,6 +95,11 @@ export class ReplicaCore {
   /** Returns whether the batch can still be ordered, or a proposal names it. Others are not verified. */
   wantsBatch(batch: Batch): boolean {
     return !isBehind(headOf(this.#state, batch.lane), batch) || isNamed(this.#state, batch.digest)
+  }
+
+  /** Returns the place up to which this replica holds a lane without a gap (rule L2). */
+  heldPlace(lane: ReplicaId): LanePlace {
+    return this.#state.pool.held(lane, headOf(this.#state, lane))
   }
 
   /** Returns whether a value of an open instance names the batch. */

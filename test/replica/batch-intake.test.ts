@@ -57,7 +57,8 @@ function intake() {
   const context = { views: { current: { view } } } as unknown as ReplicaContext
   const store = new BatchStore(context)
   const named = new Set<Digest>()
-  const core = { namesBatch: (digest: Digest) => named.has(digest) } as ReplicaCore
+  const held = { incarnation: 0, number: 0 }
+  const core = { namesBatch: (digest: Digest) => named.has(digest), heldPlace: () => held } as ReplicaCore
   const one = new BatchIntake(context, {
     budgets: { ban: () => undefined, charge: () => undefined },
     cores: { changing: undefined, core, wantsBatch: () => true },
@@ -84,7 +85,7 @@ function intake() {
     ends.get(batch.digest)?.(good)
     await new Promise((resolve) => setImmediate(resolve))
   }
-  return { one, paid, begun, taken, accused, named, view, give, end, opened: () => opened }
+  return { one, paid, begun, taken, accused, named, held, view, give, end, opened: () => opened }
 }
 
 /** Returns whether the reader of the batch must wait. */
@@ -195,5 +196,44 @@ describe('P2: batches of peers', () => {
     view.id = 1
     await end(batch)
     expect(taken).toEqual([])
+  })
+})
+
+describe('P2: batches with costly signatures', () => {
+  function signed(number: number): Batch {
+    const batch = full(FLOOD, number, 100, 1_000)
+    const authentication = { mode: 'signed', keyType: 'p256', publicKey: '' } as const
+    return { ...batch, transactions: batch.transactions.map((it) => ({ ...it, authentication })) }
+  }
+
+  it('are verified in an unbroken run from the start of a lane, before the core holds any, and despite a resend', () => {
+    const { begun, give } = intake()
+    for (const number of [1, 2, 1, 3, 5, 6]) void give(signed(number))
+    expect(begun.map(({ number }) => number)).toEqual([1, 2, 3])
+  })
+
+  it('are skipped behind a gap, unless a proposal names them, another peer forwards them, or they are cheap', () => {
+    const { begun, give, named } = intake()
+    named.add(signed(3).digest)
+    for (const number of [2, 3]) void give(signed(number))
+    void give(signed(4), VICTIM)
+    void give(full(FLOOD, 9, 100, 1_000))
+    expect(begun.map(({ number }) => number)).toEqual([3, 4, 9])
+  })
+
+  it('are verified again once the core has reached the start of the run, although it lacks the skipped ones', () => {
+    const { begun, give, held } = intake()
+    for (const number of [5, 6]) void give(signed(number))
+    Object.assign(held, { incarnation: signed(1).incarnation, number: 4 })
+    void give(signed(7))
+    expect(begun.map(({ number }) => number)).toEqual([7])
+  })
+
+  it('cost their author the signatures once, whether they are skipped or verified', () => {
+    const { begun, give, held, paid } = intake()
+    for (let i = 0; i < 3; i++) void give(signed(2))
+    Object.assign(held, { incarnation: signed(1).incarnation, number: 1 })
+    void give(signed(2))
+    expect([begun.length, Math.round(paid.get(FLOOD))]).toEqual([1, 30])
   })
 })

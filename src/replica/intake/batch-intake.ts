@@ -6,6 +6,7 @@ import type { CurrentCore } from '../ordering/current-core.js'
 import type { EvidenceLog } from '../ordering/evidence-log.js'
 import type { BatchStore } from './batch-store.js'
 import type { Ingress } from './ingress.js'
+import { LaneGaps } from './lane-gaps.js'
 import type { PeerBudgets } from './peer-budgets.js'
 import { type PeerTime, signaturesMs, transportMs } from './peer-time.js'
 
@@ -25,6 +26,11 @@ const LANE_AHEAD_BYTES_MAX = 4 * 1024 * 1024
 const FORWARDER_SHARE = 0.5
 /** Maximum number of batches whose verdict is remembered. */
 const VERDICTS_MAX = 4_096
+/**
+ * Price of a batch's client signatures from which it is skipped behind a gap, ms. A cheaper one is kept, because that saves
+ * a correct author a round trip after a lost frame.
+ */
+const COSTLY_MS = 10
 
 export interface BatchIntakeModules {
   readonly budgets: Pick<PeerBudgets, 'ban' | 'charge'>
@@ -67,6 +73,9 @@ export class BatchIntake {
   readonly #digests = new Set<Digest>()
   readonly #lanes = new Map<ReplicaId, IncomingLane>()
   readonly #verdicts = new Map<Digest, boolean>()
+  readonly #gaps = new LaneGaps()
+  /** The deposits of authors for batches that were skipped, ms. They are not taken again. */
+  readonly #skipped = new Map<Digest, number>()
   #verifying = 0
   /** The lane that was served last. */
   #turn: ReplicaId = -1
@@ -88,6 +97,7 @@ export class BatchIntake {
     let copy: Batch | undefined
     const batch = ingress.openBatch(bytes, {
       wants: (one) => {
+        if (one.lane === from) this.#gaps.note(one)
         if (!this.#isNew(one)) copy = one
         return copy === undefined
       },
@@ -98,11 +108,17 @@ export class BatchIntake {
     const openedMs = elapsedMs(bytes.length) + transportMs(bytes.length)
     if (copy?.lane === from) return time.chargeCopy(copy, of, openedMs)
     if (batch === undefined || !this.#hasRoom(from, batch)) return time.charge(from, of, openedMs)
-    const incoming = { batch, from, view: this.#context.views.current.view.id, pay: this.#payer(from, of, batch) }
+    const prepaidMs = from === batch.lane ? this.#skipped.get(batch.digest) : undefined
+    const pay = this.#payer(from, of, batch, prepaidMs)
+    const incoming = { batch, from, view: this.#context.views.current.view.id, pay }
     incoming.pay(openedMs)
     if (this.#verdicts.get(batch.digest) === true) return this.#judge(incoming, ingress.ownBatch(batch))
     const lane = this.#lane(batch.lane)
-    incoming.pay(signaturesMs(batch))
+    const priceMs = signaturesMs(batch)
+    if (prepaidMs === undefined) pay(priceMs)
+    if (priceMs >= COSTLY_MS && this.#isBehindGap(from, batch))
+      return remember(this.#skipped, batch.digest, (prepaidMs ?? priceMs) + openedMs)
+    this.#skipped.delete(batch.digest)
     budgets.charge(from, 'batches', { checks: ingress.signaturesOf(batch) })
     this.#digests.add(batch.digest)
     insert(lane.waiting, incoming)
@@ -125,10 +141,17 @@ export class BatchIntake {
     return forwarded < 2 * LANE_AHEAD_BYTES_MAX && this.#modules.cores.core.namesBatch(digest)
   }
 
-  #payer(from: ReplicaId, of: FrameClass, { lane, digest }: Batch): Incoming['pay'] {
+  /** Such a batch is sent again once the gap has closed, or fetched once a proposal names it. */
+  #isBehindGap(from: ReplicaId, batch: Batch): boolean {
+    const { changing, core } = this.#modules.cores
+    if (from !== batch.lane || changing !== undefined || core.namesBatch(batch.digest)) return false
+    return this.#gaps.isBehindGap(batch, core.heldPlace(batch.lane))
+  }
+
+  #payer(from: ReplicaId, of: FrameClass, { lane, digest }: Batch, prepaidMs = 0): Incoming['pay'] {
     const { time } = this.#modules
     const share = from === lane ? 1 : FORWARDER_SHARE
-    let paidMs = 0
+    let paidMs = prepaidMs
     return (ms) => {
       paidMs += share * ms
       time.charge(from, of, share * ms)
@@ -185,7 +208,7 @@ export class BatchIntake {
         this.#verifying -= length
         lane.verifying -= length
         this.#digests.delete(batch.digest)
-        this.#remember(batch.digest, verified !== undefined)
+        remember(this.#verdicts, batch.digest, verified !== undefined)
         this.#judge(incoming, verified)
         this.#pump()
       })
@@ -217,13 +240,12 @@ export class BatchIntake {
     lane.waitingBytes = 0
     for (const proceed of lane.readers.splice(0)) proceed()
   }
+}
 
-  #remember(digest: Digest, isGood: boolean): void {
-    this.#verdicts.set(digest, isGood)
-    if (this.#verdicts.size <= VERDICTS_MAX) return
-    const oldest = this.#verdicts.keys().next().value
-    if (oldest !== undefined) this.#verdicts.delete(oldest)
-  }
+function remember<T>(byBatch: Map<Digest, T>, digest: Digest, value: T): void {
+  byBatch.set(digest, value)
+  const [oldest] = byBatch.keys()
+  if (byBatch.size > VERDICTS_MAX && oldest !== undefined) byBatch.delete(oldest)
 }
 
 function insert(waiting: Incoming[], incoming: Incoming): void {
