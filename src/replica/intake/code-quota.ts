@@ -1,6 +1,6 @@
 /**
  * Share of a block's cost that one organization's code calls may take while queued at one replica.
- * @limit percent: `replica/busy`
+ * @limit percent: `replica/busy`. An embedded call waits for its turn first.
  */
 const WAITING_PERCENT_MAX = 25
 
