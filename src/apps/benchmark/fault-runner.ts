@@ -1,27 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises'
-import type { ScheduledFault } from './fault-schedule.js'
+import type { CatchUp, FaultReport, ScheduledFault, TimelineEvent } from './fault-schedule.js'
 import type { Host } from './host.js'
 import type { RunningReplica } from './network.js'
-
-/** Something that a timeline marks. */
-export interface TimelineEvent {
-  readonly atMs: number
-  readonly text: string
-}
-
-/** How a replica caught up after a restart or a partition. */
-export interface CatchUp {
-  readonly replica: number
-  /** Time until it had reached the others and voted again. `null` if the measurement ended first. */
-  readonly ms: number | null
-  /** The transactions per second that it finalized meanwhile, at each time in ms. */
-  readonly rates: readonly (readonly [atMs: number, perSecond: number])[]
-}
-
-export interface FaultReport {
-  readonly events: readonly TimelineEvent[]
-  readonly catchUps: readonly CatchUp[]
-}
 
 /** Interval at which a replica that catches up is sampled, ms. */
 const SAMPLE_MS = 500

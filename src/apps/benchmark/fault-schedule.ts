@@ -11,6 +11,26 @@ export interface ScheduledFault {
   readonly untilMs?: number | undefined
 }
 
+/** Something that a timeline marks. */
+export interface TimelineEvent {
+  readonly atMs: number
+  readonly text: string
+}
+
+/** How a replica caught up after a restart or a partition. */
+export interface CatchUp {
+  readonly replica: number
+  /** Time until it had reached the others and voted again. `null` if the measurement ended first. */
+  readonly ms: number | null
+  /** The transactions per second that it finalized meanwhile, at each time in ms. */
+  readonly rates: readonly (readonly [atMs: number, perSecond: number])[]
+}
+
+export interface FaultReport {
+  readonly events: readonly TimelineEvent[]
+  readonly catchUps: readonly CatchUp[]
+}
+
 /** Writes faults as one cell of results.csv, in the order of time, such as `kill:2@4s partition:0+1@5s-9s`. */
 export function scheduleText(faults: readonly ScheduledFault[]): string {
   const textOf = ({ kind, replicas, atMs, untilMs }: ScheduledFault): string => {

@@ -1,7 +1,7 @@
 import type { Machine, Usage } from './agent.js'
 import { type Behaviour, type CONTROL, faultyOf } from './behaviours.js'
 import { type CostSample, costFall, isCold } from './cost.js'
-import type { FaultReport } from './fault-runner.js'
+import type { FaultReport } from './fault-schedule.js'
 import { Latencies } from './latencies.js'
 import { INTERVAL_MS, type LoadResult } from './measurement.js'
 import type { Senders, WorkloadName } from './workloads.js'
