@@ -89,6 +89,8 @@ export const SCENARIOS = [
   'amnesia',
   /** Ambushes leave locks behind, and a Byzantine leader sends SYNCs with defects (rules R6 and R7). */
   'botched-syncs',
+  /** Like `byzantine-change`, with fewer views, which end under load and across restarts (view-ends.ts). */
+  'view-ends',
 ] as const
 export type Scenario = (typeof SCENARIOS)[number]
 /**
@@ -102,6 +104,7 @@ export const SCENARIO_SEEDS: Readonly<Record<'plain' | 'dense', Readonly<Record<
     12: 'left-behind',
     14: 'amnesia',
     15: 'embedded',
+    16: 'view-ends',
     17: 'botched-syncs',
   },
   dense: {
@@ -109,7 +112,7 @@ export const SCENARIO_SEEDS: Readonly<Record<'plain' | 'dense', Readonly<Record<
     5: 'botched-syncs',
     8: 'amnesia',
     14: 'amnesia',
-    16: 'byzantine-change',
+    16: 'view-ends',
     17: 'botched-syncs',
     18: 'collusion',
   },
@@ -119,8 +122,8 @@ const SCENARIO_PERIOD = 20
 const STEERED_MS = 14_000
 /** Changes of the view that fit into a history, if each followed its pause at once. */
 const CHANGES = 30
-/** The same in a dense history that has drawn the scenario. Each change costs about a hundred blocks. */
-const DENSE_CHANGES = 8
+/** The same for `view-ends`, which dense seeds draw. Each change costs about a hundred blocks. */
+const VIEW_ENDS = 8
 /** Time between two changes of a network with a given number of voters, ms. */
 const CHANGE_PAUSE_MS = 15_000
 
@@ -167,7 +170,6 @@ export function makePlan(seed: number, hours: number, options: PlanOptions = {})
     atMs += round.lastsMs + round.restMs
   }
   const other = new Random(seed ^ 0x71e3)
-  const strikesViewEnds = dense && options.scenario === undefined && scenario === 'byzantine-change'
   const plan: Plan = {
     n,
     ...(n === 4 && (other.chance(0.2) || grows) ? { organizations: 7 } : {}),
@@ -175,11 +177,10 @@ export function makePlan(seed: number, hours: number, options: PlanOptions = {})
     ...(other.chance(0.25) ? { snapshots: { everyBlocks: 20 + other.below(60), retainBlocks: 1 } } : {}),
     ...(other.chance(0.3) ? { logBytesMax: other.pick([4, 8, 64, 256]) * 1024 } : {}),
     ...(other.chance(0.2) ? { parameters: smallBounds(other) } : {}),
-    ...(strikesViewEnds ? { strikesViewEnds } : {}),
     link,
     rounds,
   }
-  const changes = strikesViewEnds ? DENSE_CHANGES : CHANGES
+  const changes = scenario === 'view-ends' ? VIEW_ENDS : CHANGES
   const attacked =
     scenario === undefined
       ? withAdversary(plan, new Random(seed ^ 0xb12a), strategy)
@@ -324,6 +325,8 @@ function withScenario(
       const organizations = random.pick([5, 5, 7])
       return { ...plan, rounds, organizations, changePauseMs, adversaries: [{ target: first, strategy }] }
     }
+    case 'view-ends':
+      return { ...withScenario(plan, random, 'byzantine-change', changePauseMs), strikesViewEnds: true }
     case 'left-behind': {
       const leftBehind = {
         survivor: first,
