@@ -229,11 +229,12 @@ describe('P2: batches with costly signatures', () => {
     expect(begun.map(({ number }) => number)).toEqual([7])
   })
 
-  it('cost their author the signatures once, whether they are skipped or verified', () => {
+  it('cost their author the signatures once while they are skipped, and again when they are verified', () => {
     const { begun, give, held, paid } = intake()
     for (let i = 0; i < 3; i++) void give(signed(2))
+    expect([begun.length, Math.round(paid.get(FLOOD))]).toEqual([0, 30])
     Object.assign(held, { incarnation: signed(1).incarnation, number: 1 })
     void give(signed(2))
-    expect([begun.length, Math.round(paid.get(FLOOD))]).toEqual([1, 30])
+    expect([begun.length, Math.round(paid.get(FLOOD))]).toEqual([1, 60])
   })
 })

@@ -74,7 +74,7 @@ export class BatchIntake {
   readonly #lanes = new Map<ReplicaId, IncomingLane>()
   readonly #verdicts = new Map<Digest, boolean>()
   readonly #gaps = new LaneGaps()
-  /** The deposits of authors for batches that were skipped, ms. They are not taken again. */
+  /** The deposits of authors for batches that were skipped, ms. A resend adds to them, and finality refunds all. */
   readonly #skipped = new Map<Digest, number>()
   #verifying = 0
   /** The lane that was served last. */
@@ -115,9 +115,10 @@ export class BatchIntake {
     if (this.#verdicts.get(batch.digest) === true) return this.#judge(incoming, ingress.ownBatch(batch))
     const lane = this.#lane(batch.lane)
     const priceMs = signaturesMs(batch)
-    if (prepaidMs === undefined) pay(priceMs)
-    if (priceMs >= COSTLY_MS && this.#isBehindGap(from, batch))
-      return remember(this.#skipped, batch.digest, (prepaidMs ?? priceMs) + openedMs)
+    const isSkipped = priceMs >= COSTLY_MS && this.#isBehindGap(from, batch)
+    // Verification is always paid when it happens, or an author could save up any amount of it in skipped batches.
+    if (!isSkipped || prepaidMs === undefined) pay(priceMs)
+    if (isSkipped) return remember(this.#skipped, batch.digest, (prepaidMs ?? priceMs) + openedMs)
     this.#skipped.delete(batch.digest)
     budgets.charge(from, 'batches', { checks: ingress.signaturesOf(batch) })
     this.#digests.add(batch.digest)

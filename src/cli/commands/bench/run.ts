@@ -96,7 +96,7 @@ const declared = command('run')
     ).conflicts('killLeaderAt'),
   )
   .addOption(
-    new Option('--fault <fault>', 'kill:2@4s, restart:2@10s, partition:0+1@4s-9s or heal@9s; can be repeated')
+    new Option('--fault <fault>', 'schedule kill:2@4s, restart:2@10s, partition:0+1@4s-9s or heal@9s; repeatable')
       .argParser((fault: string, earlier: readonly string[] | undefined): readonly string[] => [
         ...(earlier ?? []),
         fault,
