@@ -88,8 +88,8 @@ module.exports = {
     {
       name: 'no-ordinary-replica-contains-an-attack',
       severity: 'error',
-      from: { path: '^src/', pathNot: '^src/(adversary/|sim/|apps/benchmark/attacker/|cli/attacker)' },
-      to: { path: '^src/(adversary/|apps/benchmark/attacker/|cli/attacker)' },
+      from: { path: '^src/', pathNot: '^src/(adversary|sim|apps/benchmark/attacker)/' },
+      to: { path: '^src/(adversary|apps/benchmark/attacker)/' },
     },
     {
       name: 'pure-folders-know-no-platform',

@@ -8,7 +8,7 @@ const LOADED_BY_THE_COMMAND = [
   'sealed/',
   'contracts/sandbox/guest/',
   'apps/benchmark/ordering-contract.js',
-  'cli/attacker.js',
+  'apps/benchmark/attacker/main.js',
 ]
 /** A relative path in an import, an export or the URL of a worker. */
 const RELATIVE_PATH = /(?:from |import |import\(|new URL\()['"](\.\.?\/[^'"]+)\.js['"]/g

@@ -114,6 +114,7 @@ const EXAMPLES: Readonly<Record<string, { load(path: string): Promise<Example>; 
     steps: [
       { by: 'maker', method: 'open', args: { account: ID } },
       { by: 'maker', method: 'add', args: { account: ID, amount: 100 } },
+      { query: 'total', args: { account: ID } },
     ],
   },
   'docs/how-to/deploy-code.md': {

@@ -91,7 +91,7 @@ type Progress = Pick<NodeStatus, 'leader' | 'regency' | 'finalized'> & { readonl
 /** Counters of a replica since its process started. */
 export type Counters = Readonly<Record<'bytesSent' | 'transactions', number>>
 
-const ATTACKER = compiledFile('src/cli/attacker.js')
+const ATTACKER = compiledFile('src/apps/benchmark/attacker/main.js')
 /** Time for which a slow replica runs between two pauses, ms. */
 const AWAKE_MS = 50
 

@@ -1,10 +1,10 @@
-import '../base/polyfill.js'
+import '../../../base/polyfill.js'
 import { setFlagsFromString } from 'node:v8'
-import { ATTACKS } from '../apps/benchmark/attacker/attacks.js'
-import { runAttacker } from '../apps/benchmark/attacker/run.js'
-import { BEHAVIOURS } from '../apps/benchmark/behaviours.js'
-import { V8_FLAGS } from './v8-flags.js'
-import { limitYoungGeneration } from './young-generation.js'
+import { V8_FLAGS } from '../../../node/machine/v8-flags.js'
+import { limitYoungGeneration } from '../../../node/machine/young-generation.js'
+import { BEHAVIOURS } from '../behaviours.js'
+import { ATTACKS } from './attacks.js'
+import { runAttacker } from './run.js'
 
 /**
  * The faulty replica of `etalon bench run --byzantine`. It is a program of its own, so that `etalon start` contains no
