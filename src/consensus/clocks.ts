@@ -25,12 +25,14 @@ export const finishTimeoutMs = (state: CoreState): number =>
   scaled(state, Math.max(state.options.timings.finishMs, 8 * state.peers.roundTripMs + 4 * state.peers.proposalMs))
 
 /**
- * Time in which a new leader must send its SYNC, ms. More time would not help one that is offline, so a leader gets all
- * of T_finish only once it has been heard. However slow a correct leader is, that happens before a later turn of it.
+ * Time in which a new leader must send its SYNC, ms. A SYNC needs no execution, so the cost of a proposal does not count.
+ * More time would not help a leader that is offline, so the time doubles only for one that has been heard. However slow a
+ * correct leader is, that happens before one of its later turns.
  */
 function syncTimeoutMs(state: CoreState): number {
-  if (leads(state) || state.watch.heard.has(leader(state))) return finishTimeoutMs(state)
-  return Math.max(state.options.timings.finishMs, 8 * state.peers.roundTripMs)
+  if (leads(state)) return finishTimeoutMs(state)
+  const ms = Math.max(state.options.timings.finishMs, 8 * state.peers.roundTripMs)
+  return state.watch.heard.has(leader(state)) ? scaled(state, ms) : ms
 }
 
 /** Time without news after which messages are sent again, ms (rule L6). */

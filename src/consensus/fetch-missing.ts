@@ -36,7 +36,7 @@ export function fetchMissing(state: CoreState, out: Effect[]): void {
   state.fetches.setTimer()
   const againMs = Math.max(state.options.timings.fetchAfterMs, 2 * state.peers.roundTripMs)
   out.push({ kind: 'set-timer', timer: 'fetch', afterMs: againMs })
-  for (const [from, digests] of holdersOf(state, batches)) {
+  for (const [from, digests] of holdersOf(state, batches, againMs)) {
     out.push({ kind: 'fetch', what: { batches: digests, values: [] }, from: [from] })
   }
   if (values.length === 0) return
@@ -48,10 +48,14 @@ export function fetchMissing(state: CoreState, out: Effect[]): void {
 }
 
 /** Selects the next peer for each missing batch. */
-function holdersOf(state: CoreState, batches: readonly Digest[]): ReadonlyMap<ReplicaId, readonly Digest[]> {
+function holdersOf(
+  state: CoreState,
+  batches: readonly Digest[],
+  periodMs: number,
+): ReadonlyMap<ReplicaId, readonly Digest[]> {
   const byPeer = new Map<ReplicaId, Digest[]>()
   for (const digest of batches) {
-    const from = state.fetches.nextHolder(digest, likelyHolders(state, digest))
+    const from = state.fetches.nextHolder(digest, likelyHolders(state, digest), periodMs)
     if (from !== undefined) byPeer.set(from, [...(byPeer.get(from) ?? []), digest])
   }
   return byPeer

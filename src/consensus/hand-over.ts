@@ -11,32 +11,52 @@ import { type CoreState, leader, others } from './state/index.js'
 const BATCHES_MAX = 8
 /** Maximum number of times that the pause doubles, so that a peer does not wait long after an absence. */
 const DOUBLINGS_MAX = 1
+/** Speed of a slow uplink (2 Mbit/s), bytes per ms. A batch may still be queued for as long as this link would take. */
+const SLOW_UPLINK_BYTES_PER_MS = 250
 
 /**
  * Sends batches to peers whose held vector lacks them (rule L3). The author sends to all peers, and other replicas send
  * to the leader first. The status of a peer shows what it holds, so a high latency alone never causes a duplicate. A
- * leader immediately forwards the batches of a lane without standing (rule L5).
+ * proposed batch is not resent, because whoever lacks it fetches it. A leader immediately forwards the batches
+ * of a lane without standing (rule L5).
  */
 export function handOver(state: CoreState, out: Effect[]): void {
   const pauseMs = state.options.timings.statusMs + 2 * state.peers.roundTripMs
   const untrusted = withoutStanding(state)
   for (const lane of state.pool.lanes()) {
     let place: LanePlace = headOf(state, lane)
+    let queuedBytes = 0
     for (let handed = 0; handed < BATCHES_MAX; ) {
       const batch = state.pool.next(lane, place)
       if (batch === undefined) break
       place = batch
+      queuedBytes += batch.bytes
       const sinceMs = Math.max(batch.receivedMs, batch.handedMs)
       const isUrgent = batch.handed === 0 && untrusted.includes(lane)
-      if (!isUrgent && state.time.nowMs - sinceMs < pauseMs * 2 ** Math.min(batch.handed, DOUBLINGS_MAX)) continue
+      const waitMs = pauseMs * 2 ** Math.min(batch.handed, DOUBLINGS_MAX) + sendingMs(state, lane, queuedBytes)
+      if (!isUrgent && state.time.nowMs - sinceMs < waitMs) continue
       const to = lacking(state, batch, untrusted.includes(lane))
-      if (to.length === 0) continue
+      if (to.length === 0 || (!isUrgent && isProposed(state, batch))) continue
       handed += 1
       batch.handed += 1
       batch.handedMs = state.time.nowMs
       out.push({ kind: 'send-batch', to, digest: batch.digest })
     }
   }
+}
+
+/** Returns whether an open height of the current regency names the batch. A later leader may never have received it. */
+const isProposed = (state: CoreState, { digest, proposedIn }: PooledBatch): boolean =>
+  proposedIn === state.regency.number && isNamed(state, digest)
+
+/**
+ * Returns how long an author may need to send these bytes to all peers, ms. Other replicas allow less, because they must
+ * hand a batch to the leader before they blame it for not showing the batch.
+ */
+function sendingMs(state: CoreState, author: ReplicaId, bytes: number): number {
+  const { finishMs } = state.options.timings
+  const msMax = author === state.options.self ? finishMs : finishMs / 2
+  return Math.min(Math.floor((bytes * (state.quorum.n - 1)) / SLOW_UPLINK_BYTES_PER_MS), msMax)
 }
 
 /**

@@ -135,7 +135,15 @@ describe('L4: doubled timeouts', () => {
     // Replica 3 leads the regencies 3, 7 and 11, and replica 0 leads 4 and 12.
     expect([3, 4, 7].map(waitIn)).toEqual([2, 2, 2])
     one.hear(3, {})
-    expect([11, 12].map(waitIn)).toEqual([24, 2])
+    expect([11, 12].map(waitIn)).toEqual([16, 2])
+  })
+
+  it('leave the cost of a proposal out of the wait for a SYNC, so that a silent leader that sends statuses costs little', () => {
+    const one = new OneReplica(2)
+    one.step({ kind: 'measured', roundTripMs: 0, proposalMs: 2_000 })
+    one.stops(one.others, 3)
+    one.hear(3, {})
+    isAbout(one.waitFor('stop', 60_000), finishMs)
   })
 
   it('are halved with every final height', () => {

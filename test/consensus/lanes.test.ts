@@ -232,6 +232,30 @@ describe('L3: hand-over', () => {
     expect(all(author.wait(1_000), 'send-batch')).toHaveLength(1)
   })
 
+  it.each([
+    ['author', 0, 100_000, 1_700],
+    ['author', 0, 1_000_000, 2_500],
+    ['another replica', 2, 1_000_000, 1_500],
+  ])('gives a slow uplink time: the %s (%i) resends %i bytes after %i ms', (_, self, bytes, ms) => {
+    const one = new OneReplica(self)
+    one.take({ ...testBatch(0, 1), bytes: new Uint8Array(bytes) })
+    expect(all(one.wait(ms - 50), 'send-batch')).toEqual([])
+    expect(all(one.wait(50), 'send-batch')).toHaveLength(1)
+  })
+
+  it('leaves a proposed batch to be fetched, but hands it to the next leader', () => {
+    const author = new OneReplica(0)
+    author.giveBatch(1)
+    author.propose(1)
+    expect(all(author.wait(1_500), 'send-batch')).toEqual([])
+    author.changeTo(3, [
+      [1, {}],
+      [2, {}],
+      [3, {}],
+    ])
+    expect(all(author.wait(50), 'send-batch')).toHaveLength(1)
+  })
+
   it('replaces a leader that never reports a batch, after T_finish and a status', () => {
     const one = new OneReplica(2)
     one.giveBatch(1, 3)

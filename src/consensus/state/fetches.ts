@@ -7,6 +7,16 @@ export interface BlockFetch {
   readonly peer: ReplicaId
 }
 
+/** The search for one missing batch. */
+interface Search {
+  tries: number
+  /** Time until the next try, ms. */
+  waitMs: number
+}
+
+/** The pause between tries doubles after the third try, up to this limit, ms. */
+const BACKOFF_MS_MAX = 500
+
 /**
  * What this replica fetches from its peers, and from whom.
  *
@@ -20,7 +30,7 @@ export class Fetches {
   /** Number of fetches of values so far. */
   turn = 0
   #isTimerSet = false
-  readonly #tries = new Map<Digest, number>()
+  readonly #searches = new Map<Digest, Search>()
   readonly #avoidedUntilMs = new Map<ReplicaId, number>()
 
   /** Notes that a peer has not sent the blocks that it advertised. */
@@ -46,14 +56,22 @@ export class Fetches {
   /** Notes that the timer has fired, and which batches are still missing. */
   noteTimeout(missing: readonly Digest[]): void {
     this.#isTimerSet = false
-    for (const digest of this.#tries.keys()) if (!missing.includes(digest)) this.#tries.delete(digest)
+    for (const digest of this.#searches.keys()) if (!missing.includes(digest)) this.#searches.delete(digest)
   }
 
-  /** Returns the holder to ask for a batch: another one with each try. */
-  nextHolder(batch: Digest, holders: readonly ReplicaId[]): ReplicaId | undefined {
-    if (holders.length === 0) return undefined
-    const tries = this.#tries.get(batch) ?? 0
-    this.#tries.set(batch, tries + 1)
+  /**
+   * Returns the holder to ask for a batch: another one with each try. Returns nothing while it backs off, because on a
+   * congested link the earlier answers are still on their way.
+   * @param periodMs interval at which this is called
+   */
+  nextHolder(batch: Digest, holders: readonly ReplicaId[], periodMs: number): ReplicaId | undefined {
+    const search = this.#searches.get(batch) ?? { tries: 0, waitMs: 0 }
+    this.#searches.set(batch, search)
+    search.waitMs -= periodMs
+    if (search.waitMs > 0) return undefined
+    const { tries } = search
+    search.waitMs = Math.min(periodMs * 2 ** (tries - 1), BACKOFF_MS_MAX)
+    search.tries += 1
     return holders[tries % holders.length]
   }
 

@@ -95,13 +95,13 @@ describe('L5: standing', () => {
 })
 
 describe('L5: fetches', () => {
-  it('go first to the leader that named the batch, and then to its holders in turn', () => {
+  it('go first to the leader that named the batch, and then to its holders in turn, with growing pauses', () => {
     const one = new OneReplica(2)
     const value = one.valueOf([digest(1)])
     one.propose(1, value)
     one.writes(1, value, 1, [3])
-    const asked = Array.from({ length: 4 }, () => all(one.wait(50), 'fetch').map(({ from }) => from)).flat()
-    expect(asked).toEqual([[1], [3], [0], [1]])
+    const asked = Array.from({ length: 9 }, () => all(one.wait(50), 'fetch').flatMap(({ from }) => from))
+    expect(asked).toEqual([[1], [3], [0], [], [1], [], [], [], [3]])
   })
 })
 
