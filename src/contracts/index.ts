@@ -197,6 +197,7 @@ export { type AlgorithmDefinition, defineAlgorithm } from './measuring/v1-1/defi
 export type { Origin } from './measuring/v1-1/origin.js'
 export type { AlgorithmRun } from './measuring/v1-1/run.js'
 export type { Attestation } from './measuring/v1-2/records.js'
+export type { Calibration, CalibrationRecord, DeviceParameter, DeviceValues } from './measuring/v1-3/records.js'
 export { type InstrumentQuestion, type InstrumentStatus, instrumentStatus } from './pki/instrument-status.js'
 export type { ApprovalRecord, CountersRecord, LastRecord, RecordChain } from './pki/records.js'
 export {

@@ -12,6 +12,7 @@ import type { logbook } from '../../src/contracts/logbook/contract.js'
 import type { measuring } from '../../src/contracts/measuring/contract.js'
 import type { changes as measuring11 } from '../../src/contracts/measuring/v1-1/contract.js'
 import type { changes as measuring12 } from '../../src/contracts/measuring/v1-2/contract.js'
+import type { changes as measuring13 } from '../../src/contracts/measuring/v1-3/contract.js'
 import type { pki } from '../../src/contracts/pki/contract.js'
 import type { changes as pki21 } from '../../src/contracts/pki/v2-1/contract.js'
 import type { changes as pki22 } from '../../src/contracts/pki/v2-2/contract.js'
@@ -27,7 +28,10 @@ interface Contracts {
   readonly governance: Changed<Changed<typeof governance, typeof governance24>, typeof governance25>
   readonly identity: typeof identity
   readonly logbook: typeof logbook
-  readonly measuring: Changed<Changed<typeof measuring, typeof measuring11>, typeof measuring12>
+  readonly measuring: Changed<
+    Changed<Changed<typeof measuring, typeof measuring11>, typeof measuring12>,
+    typeof measuring13
+  >
   readonly pki: Changed<Changed<typeof pki, typeof pki21>, typeof pki22>
   readonly privacy: typeof privacy
 }

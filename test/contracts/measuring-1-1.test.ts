@@ -148,7 +148,7 @@ describe.each(['scale', 'brake'])('signed raw data of the system %s', (system) =
   })
 
   it('count once, also in another system, with another version and under another key', () => {
-    const bench = new Bench().withInstrument()
+    const bench = new Bench({ contracts: { ...foundingVersions(), measuring: '1.2.0' } }).withInstrument()
     expect(bench.signed(system, 5, { version: '9.0.0' }).value).toMatchObject({ outcome: 'refused-version' })
     expect(bench.signed(system, 5).value).toMatchObject({ outcome: 'measured' })
     const other = system === 'scale' ? 'brake' : 'scale'

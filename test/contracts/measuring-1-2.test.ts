@@ -7,6 +7,7 @@ import { uploadFileCalls } from '../../src/contracts/measuring/v1-2/files.js'
 import { attestationStatement, inputHashStatement } from '../../src/metrology/rules/attestation.js'
 import { resultWith, wasiProgram } from '../support/wasi-program.js'
 import { BRAKE, KEY, NET } from './measuring-bench.js'
+import { DeviceBench } from './measuring-devices.js'
 import { INPUT_HASH, PROGRAM, ProgramBench, RESULT, sha256, VECTOR, VOTERS, voter } from './measuring-programs.js'
 import { hashOf } from './support.js'
 
@@ -169,7 +170,7 @@ describe('the files of a program', () => {
   })
 
   it('are kept and counted once, from their approval on', async () => {
-    const bench = new ProgramBench()
+    const bench = new DeviceBench().switchTo('1.2.0')
     const proposed = bench.proposeProgram()
     bench.evictFiles()
     expect(bench.approve(proposed, 'inmetro').code).toBe('measuring/unknown-code')

@@ -62,6 +62,10 @@ export class ProgramBench extends Bench {
   /** Approves the program, and registers the system `flat` for it, and `metered`, whose instrument is `meter`. */
   withProgram(): this {
     this.approveProgram()
+    return this.withSystems()
+  }
+
+  withSystems(): this {
     this.chain.enliven('meter', KEY, { operator: 'grid' })
     const registered = [this.register('flat', 'heat'), this.register('metered', 'heat', { instrument: 'meter' })]
     expect(registered.map(({ code }) => code)).toEqual(['', ''])

@@ -15,6 +15,7 @@ import { FUEL_CASES } from './fuel/refusal-cases.js'
 import { SURVEY_CASES } from './fuel/survey-refusals.js'
 import { LOGBOOK_CASES } from './logbook-cases.js'
 import { CODE_AND_INSTRUMENT_CASES, MEASURING_CASES } from './measuring-cases.js'
+import { DEVICE_CASES } from './measuring-devices.js'
 import { PROGRAM_CASES } from './measuring-programs.js'
 import { type Case, PKI_CASES } from './pki-refusals.js'
 import { MeterChain } from './pki-support.js'
@@ -106,6 +107,7 @@ const CASES: Readonly<Record<string, Case>> = {
   ...MEASURING_CASES,
   ...CODE_AND_INSTRUMENT_CASES,
   ...PROGRAM_CASES,
+  ...DEVICE_CASES,
   ...PKI_CASES,
   ...PRIVACY_CASES,
 

@@ -1,14 +1,17 @@
 import { assert } from '../../base/assert.js'
 import { fromUtf8, toBase64, toHex } from '../../base/bytes.js'
+import { nativeSuite } from '../../base/crypto/native.js'
 import { EtalonError } from '../../base/errors.js'
 import { MIB } from '../../base/units.js'
 import { encodeCanonical } from '../../contracts/engine/canonical.js'
 import type { Json, StateView } from '../../contracts/engine/contract.js'
+import { parametersHash } from '../../contracts/engine/settings.js'
 import { versionProblem } from '../../contracts/measuring/evaluation.js'
 import { type SoftwareRecord, softwareVersions, systems } from '../../contracts/measuring/records.js'
 import { fileContent } from '../../contracts/measuring/v1-2/files.js'
 import { programKind } from '../../contracts/measuring/v1-2/records.js'
 import { canRun } from '../../contracts/measuring/v1-2/software.js'
+import { calibrationFor, mergedParameters } from '../../contracts/measuring/v1-3/device-values.js'
 import { attestationStatement } from '../../metrology/rules/attestation.js'
 import type { Signer } from '../../protocol/ports.js'
 import type { ViewId } from '../../protocol/types/index.js'
@@ -82,12 +85,11 @@ export class AttestationService implements Attester {
 
   async attest(request: AttestationRequest): Promise<AttestationAnswer> {
     const { system, version, counter, inputHash } = request
-    const record = this.#versionFor(request)
-    const result = await this.#compute(request, record)
+    const { record, parameters } = this.#versionFor(request)
+    const result = await this.#compute(request, record, parameters)
     // The view may have changed during the run.
     const { view, signer } = this.#voter()
-    const { codeHash, parametersHash } = record
-    const about = { view, codeHash, parametersHash, result }
+    const about = { view, codeHash: record.codeHash, parametersHash: parametersHash(nativeSuite, parameters), result }
     const network = toHex(this.#context.networkId)
     const signature = signer.sign(attestationStatement({ ...about, network, system, version, counter, inputHash }))
     this.#modules.counters.add('attestations.signed')
@@ -108,8 +110,8 @@ export class AttestationService implements Attester {
     throw new ProblemError('measure/not-attesting', `replica ${self} does not attest: ${why}`)
   }
 
-  /** Makes the checks of the contract that decide who may run which program. */
-  #versionFor({ organization, system, version }: AttestationRequest): SoftwareRecord {
+  /** Makes the checks of the contract that decide who may run which program, and adds the device values to its parameters. */
+  #versionFor({ organization, system, version }: AttestationRequest): { record: SoftwareRecord; parameters: Json } {
     const refusal = (code: string, detail: string): ProblemError => ProblemError.reported({ code, detail })
     const found = systems.get(this.#state, system)
     if (found === undefined) throw refusal('measuring/unknown-system', `there is no measuring system ${system}`)
@@ -121,13 +123,15 @@ export class AttestationService implements Attester {
     if (record === undefined || problem !== undefined)
       throw new ProblemError('measure/not-in-force', `${found.software} ${version} is not in force: ${problem}`)
     if (programKind(record) === undefined) throw refusal('measuring/other-method', `${version} is not a program`)
-    return record
+    const calibration = calibrationFor(this.#state, found, record)
+    if (calibration !== null && 'problem' in calibration) throw refusal('measuring/not-calibrated', calibration.problem)
+    return { record, parameters: mergedParameters(record.parameters, calibration?.values) as Json }
   }
 
-  async #compute(request: AttestationRequest, record: SoftwareRecord): Promise<Computed> {
+  async #compute(request: AttestationRequest, record: SoftwareRecord, parameters: Json): Promise<Computed> {
     const { organization, system, version, rawData, signal } = request
     const { counters, logger } = this.#modules
-    const input = { rawData, parameters: encodeCanonical(record.parameters as Json), surroundings: 'usual' } as const
+    const input = { rawData, parameters: encodeCanonical(parameters), surroundings: 'usual' } as const
     const run = await this.#turns
       .run(organization, signal, (process) => process.run(this.#programOf(record), input))
       .catch((error: unknown) => {

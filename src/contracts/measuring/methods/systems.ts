@@ -14,7 +14,7 @@ export const System = Type.String({ minLength: 1, maxLength: 96, pattern: '^[A-Z
  * Appends an event to the log of a system. The log is complete, ordered and permanent (WELMEC 7.2, extension L): the
  * counter grows by one, and each event names the transaction of the previous one.
  */
-function log<E extends string>(
+export function log<E extends string>(
   ctx: MethodContext<string, E>,
   system: string,
   name: E,

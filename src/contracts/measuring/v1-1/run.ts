@@ -43,26 +43,30 @@ const Text = Type.String({
   pattern: '^[^\\x00-\\x1f\\x7f-\\x9f\\u061c\\u200b-\\u200f\\u2028-\\u202e\\u2060-\\u2069\\ud800-\\udfff]*$',
 })
 const Decimal = Type.String({ maxLength: 40, pattern: '^-?(0|[1-9]\\d*)(\\.\\d+)?$' })
-const listOf = (entry: Schema): Schema => Type.Array(entry, { maxItems: ENTRIES_MAX })
 
 /** It is closed, so code cannot set the verdict or the hashes of its finding. */
-export const Result = object({
-  values: listOf(
-    object({
-      name: Name,
-      value: Decimal,
-      unit: Text,
-      uncertainty: Type.Optional(Decimal),
-      coverageFactor: Type.Optional(Decimal),
-      coverageProbability: Type.Optional(Decimal),
-      distribution: Type.Optional(Name),
-    }),
-  ),
-  checks: listOf(object({ rule: Name, demand: Text, holds: Type.Boolean() })),
-  amounts: listOf(
-    object({ name: Name, amount: Decimal, currency: Type.String({ maxLength: 3, pattern: '^[A-Z]{3}$' }) }),
-  ),
-})
+export function resultWithUpTo(maxItems: number): Schema {
+  const listOf = (entry: Schema): Schema => Type.Array(entry, { maxItems })
+  return object({
+    values: listOf(
+      object({
+        name: Name,
+        value: Decimal,
+        unit: Text,
+        uncertainty: Type.Optional(Decimal),
+        coverageFactor: Type.Optional(Decimal),
+        coverageProbability: Type.Optional(Decimal),
+        distribution: Type.Optional(Name),
+      }),
+    ),
+    checks: listOf(object({ rule: Name, demand: Text, holds: Type.Boolean() })),
+    amounts: listOf(
+      object({ name: Name, amount: Decimal, currency: Type.String({ maxLength: 3, pattern: '^[A-Z]{3}$' }) }),
+    ),
+  })
+}
+
+export const Result = resultWithUpTo(ENTRIES_MAX)
 const ANSWERS = { done: object({ result: Result }), problem: object({ problem: Text }) }
 
 const programs = new Programs(LOADED_ALGORITHMS_BYTES_MAX)

@@ -27,7 +27,24 @@ export const INPUTS_LENGTH_MAX = 40_000
 const CODE_COST = 1_000
 
 /** The last counter that gave a result, by instrument. So neither another system nor another key lets a counter count twice. */
-const lastCounters = table<number>('counters')
+export const lastCounters = table<number>('counters')
+
+/** Decides which of an instrument's counters may give a result. */
+export interface CounterRules {
+  /** Refuses a counter that may not, or returns how it relates to the earlier ones. */
+  place(ctx: MethodContext, instrument: string, counter: number): { readonly gap: number; readonly fillsGap?: boolean }
+  use(ctx: MethodContext, instrument: string, counter: number): void
+}
+
+const RISING_COUNTERS: CounterRules = {
+  place(ctx, instrument, counter) {
+    const last = lastCounters.get(ctx.state, instrument) ?? counter - 1
+    if (counter <= last)
+      return ctx.refuse('measuring/counter-used', `${instrument} has a result with the counter ${last}`)
+    return { gap: counter - last - 1 }
+  },
+  use: (ctx, instrument, counter) => lastCounters.set(ctx.state, instrument, counter),
+}
 
 export const register = defineMethod({
   summary:
@@ -70,12 +87,15 @@ interface Measurement {
   readonly signed?: Static<typeof Signed>
 }
 
+export type StatementOf = (about: Omit<SignedRawData, 'inputs'>) => string
+
 /** Refuses raw data that the instrument of the system has not signed, or whose counter has given a result. */
 export function originOf(
   ctx: MethodContext,
   { system, instrument }: SystemRecord,
   signed: Measurement['signed'],
-  statementOf: (about: Omit<SignedRawData, 'inputs'>) => string,
+  statementOf: StatementOf,
+  counters = RISING_COUNTERS,
 ): Origin {
   if (instrument === undefined) {
     if (signed !== undefined) return ctx.refuse('measuring/no-instrument', `${system} names no instrument`)
@@ -93,21 +113,24 @@ export function originOf(
   const statement = statementOf({ network: ctx.network, instrument, system, counter })
   if (checkText(ctx.crypto, found.key, statement, signature) !== 'good')
     return ctx.refuse('measuring/bad-signature', `key ${key} of ${instrument} did not sign these raw data`)
-  const last = lastCounters.get(ctx.state, instrument) ?? counter - 1
-  if (counter <= last)
-    return ctx.refuse('measuring/counter-used', `${instrument} has a result with the counter ${last}`)
-  return { origin: 'instrument', signed: { instrument, key, counter, gap: counter - last - 1 } }
+  return { origin: 'instrument', signed: { instrument, key, counter, ...counters.place(ctx, instrument, counter) } }
 }
 
 /** Call it only for a result. An attempt with a version that is not allowed has none, so its raw data can be submitted again. */
-export function useCounter(ctx: MethodContext, { signed }: Origin): void {
-  if (signed !== null) lastCounters.set(ctx.state, signed.instrument, signed.counter)
+export function useCounter(ctx: MethodContext, { signed }: Origin, counters = RISING_COUNTERS): void {
+  if (signed !== null) counters.use(ctx, signed.instrument, signed.counter)
 }
 
 /** Every method of this version that measures passes through here, so none gets round the instrument. */
-function measureWith(ctx: MethodContext, args: Measurement, compute: (used: SoftwareRecord) => Evaluated) {
+function measureWith(
+  ctx: MethodContext,
+  args: Measurement,
+  counters: CounterRules,
+  compute: (used: SoftwareRecord) => Evaluated,
+) {
   const record = before.operatedSystem(ctx, args.system)
-  const origin = originOf(ctx, record, args.signed, (about) => rawDataStatement({ ...about, inputs: args.inputs }))
+  const statementOf: StatementOf = (about) => rawDataStatement({ ...about, inputs: args.inputs })
+  const origin = originOf(ctx, record, args.signed, statementOf, counters)
   const result = before.logMeasurement(
     ctx,
     record,
@@ -115,14 +138,29 @@ function measureWith(ctx: MethodContext, args: Measurement, compute: (used: Soft
     { canRun: (used) => canRun(ctx.state, used), compute },
     origin,
   )
-  if (result.outcome === 'measured') useCounter(ctx, origin)
+  if (result.outcome === 'measured') useCounter(ctx, origin, counters)
   return { ...result }
 }
 
-function measureShipped(ctx: TaskContext, args: Measurement) {
-  return measureWith(ctx, args, (used) => {
+export function measureShipped(ctx: TaskContext, args: Measurement, counters = RISING_COUNTERS) {
+  return measureWith(ctx, args, counters, (used) => {
     if (isCode(used)) return ctx.refuse('measuring/other-method', `${used.version} is code, so it needs measureCode`)
     return ctx.run(evaluateMeasurement, evaluating(used))
+  })
+}
+
+export function measureWithCode(
+  ctx: MethodContext,
+  args: Omit<Measurement, 'inputs'> & { readonly inputs: string },
+  counters = RISING_COUNTERS,
+) {
+  const inputs = parseObject(args.inputs, 'the raw data')
+  if ('problem' in inputs) return ctx.refuse('measuring/bad-input', inputs.problem)
+  return measureWith(ctx, { ...args, inputs: inputs.value }, counters, (used) => {
+    if (!isCode(used))
+      return ctx.refuse('measuring/other-method', `${used.version} is no code, so it needs measure or measureSigned`)
+    const text = (): string => codeText(ctx.state, used.codeHash) as string
+    return evaluateCode(ctx.crypto, used, inputs.value, text, (fuel) => (ctx as unknown as Call).noteFuel(fuel))
   })
 }
 
@@ -159,14 +197,5 @@ export const measureCode = defineMethod({
   runsCode: true,
   events: EVENTS,
   refusals: [...REFUSALS, 'measuring/unsigned', ...SIGNATURE_REFUSALS],
-  handler(ctx, args) {
-    const inputs = parseObject(args.inputs, 'the raw data')
-    if ('problem' in inputs) return ctx.refuse('measuring/bad-input', inputs.problem)
-    return measureWith(ctx, { ...args, inputs: inputs.value }, (used) => {
-      if (!isCode(used))
-        return ctx.refuse('measuring/other-method', `${used.version} is no code, so it needs measure or measureSigned`)
-      const text = (): string => codeText(ctx.state, used.codeHash) as string
-      return evaluateCode(ctx.crypto, used, inputs.value, text, (fuel) => (ctx as unknown as Call).noteFuel(fuel))
-    })
-  },
+  handler: (ctx, args) => measureWithCode(ctx, args),
 })

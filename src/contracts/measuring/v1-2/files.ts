@@ -3,23 +3,31 @@ import { concatBytes, equalBytes, fromBase64, fromUtf8, toBase64, toHex } from '
 import type { Digest } from '../../../protocol/types/index.js'
 import { CODE_LENGTH_MAX, readCodeFile } from '../../code/code-file.js'
 import { Hash } from '../../engine/argument-types.js'
-import { defineMethod, type MutableStateView, type StateView } from '../../engine/contract.js'
+import { defineMethod, type MethodContext, type MutableStateView, type StateView } from '../../engine/contract.js'
 import { table } from '../../engine/table.js'
-import { object, Type } from '../../engine/type.js'
-import { fileParts, files, PART_BYTES, PROGRAM_BYTES_MAX, type ProgramKind, partCount } from './records.js'
+import { type ObjectOf, object, Type } from '../../engine/type.js'
+import {
+  fileParts,
+  files,
+  PART_BYTES,
+  PROGRAM_BYTES_MAX,
+  type ProgramKind,
+  type ProgramRecord,
+  partCount,
+} from './records.js'
 
 /** Uploads of programs and test vectors. Parts go straight to their final keys, in any order. */
 
 /**
  * Programs and test vectors that a manufacturer has uploaded, and that no approved version uses.
- * @limit files: The next upload removes the oldest one.
+ * @limit files: The next upload removes the oldest one. Since `measuring` 1.3.0, pending proposals keep theirs.
  */
-const DRAFTS_MAX = 10
+export const DRAFTS_MAX = 10
 /** The magic number and version 1. */
 const WASM_HEADER = Uint8Array.of(0, 0x61, 0x73, 0x6d, 1, 0, 0, 0)
 
 /** Each manufacturer's files that are not kept, oldest first. */
-const drafts = table<readonly Digest[]>('draft-files')
+export const drafts = table<readonly Digest[]>('draft-files')
 
 const partNumbers = (bytes: number): readonly number[] => Array.from({ length: partCount(bytes) }, (_, part) => part)
 
@@ -53,14 +61,14 @@ export function kindOfFile(content: Uint8Array): ProgramKind | null {
   return !('problem' in declaration) && declaration.kind === 'algorithm' ? 'js' : null
 }
 
-function deleteFile(state: MutableStateView, organization: string, hash: Digest): void {
+export function deleteFile(state: MutableStateView, organization: string, hash: Digest): void {
   const { bytes, status } = files.expect(state, [organization, hash])
   assert(status !== 'kept', 'the files of an approved version are never deleted')
   for (const part of partNumbers(bytes)) fileParts.delete(state, [organization, hash, part])
   files.delete(state, [organization, hash])
 }
 
-const otherDrafts = (state: StateView, organization: string, hash: Digest): readonly Digest[] =>
+export const otherDrafts = (state: StateView, organization: string, hash: Digest): readonly Digest[] =>
   (drafts.get(state, organization) ?? []).filter((other) => other !== hash)
 
 /** Makes a file the manufacturer's newest draft, and deletes the oldest one if there are too many. */
@@ -70,6 +78,11 @@ function touchDraft(state: MutableStateView, organization: string, hash: Digest)
   for (const oldest of held.slice(0, -DRAFTS_MAX)) deleteFile(state, organization, oldest)
 }
 
+export const filesOf = ({ codeHash, vectors }: ProgramRecord): readonly Digest[] => [
+  codeHash,
+  ...vectors.map(({ rawData }) => rawData),
+]
+
 /** Keeps a complete file forever. */
 export function keepFile(state: MutableStateView, organization: string, hash: Digest): void {
   const record = files.expect(state, [organization, hash])
@@ -78,34 +91,55 @@ export function keepFile(state: MutableStateView, organization: string, hash: Di
   drafts.set(state, organization, otherDrafts(state, organization, hash))
 }
 
+const PART = {
+  hash: Hash,
+  bytes: Type.Integer({ minimum: 0, maximum: PROGRAM_BYTES_MAX }),
+  part: Type.Integer({ minimum: 0, maximum: partCount(PROGRAM_BYTES_MAX) - 1 }),
+  data: Type.String({ maxLength: 4 * Math.trunc((PART_BYTES + 2) / 3) }),
+}
+
+/** Makes a file the manufacturer's newest draft. */
+type Touch = (state: MutableStateView, organization: string, hash: Digest) => unknown
+
+export function uploadPart(ctx: MethodContext, { hash, bytes, part, data }: ObjectOf<typeof PART>, touch: Touch) {
+  const { organization } = ctx.caller
+  const partBytes = Math.min(PART_BYTES, bytes - part * PART_BYTES)
+  if (part >= partCount(bytes) || fromBase64(data)?.length !== partBytes)
+    return ctx.refuse('measuring/bad-file', `the data is not part ${part} of a file of ${bytes} bytes, in base64`)
+  const begun = files.get(ctx.state, [organization, hash])
+  if (begun !== undefined && begun.status !== 'uploading') return { hash }
+  if (begun?.bytes !== bytes) {
+    if (begun !== undefined) deleteFile(ctx.state, organization, hash)
+    files.set(ctx.state, [organization, hash], { bytes, status: 'uploading', kind: null })
+    touch(ctx.state, organization, hash)
+  }
+  fileParts.set(ctx.state, [organization, hash, part], data)
+  return { hash }
+}
+
+export function complete(ctx: MethodContext, hash: Digest, touch: Touch) {
+  const { organization } = ctx.caller
+  const record = files.need(ctx, [organization, hash], 'measuring/unknown-code')
+  if (record.status !== 'kept') touch(ctx.state, organization, hash)
+  if (record.status !== 'uploading') return { hash, kind: record.kind }
+  const content = fileContent(ctx.state, organization, hash)
+  if (content === undefined) return ctx.refuse('measuring/bad-file', `a part of ${hash} is missing`)
+  const found = toHex(ctx.crypto.sha256(content))
+  if (found !== hash) return ctx.refuse('measuring/bad-file', `the parts have the hash ${found}`)
+  const kind = kindOfFile(content)
+  files.set(ctx.state, [organization, hash], { ...record, status: 'complete', kind })
+  return { hash, kind }
+}
+
 export const uploadFile = defineMethod({
   summary: 'Uploads one 32 KiB part of a program or a test vector, in base64. The file is named by its SHA-256.',
-  args: object({
-    hash: Hash,
-    bytes: Type.Integer({ minimum: 0, maximum: PROGRAM_BYTES_MAX }),
-    part: Type.Integer({ minimum: 0, maximum: partCount(PROGRAM_BYTES_MAX) - 1 }),
-    data: Type.String({ maxLength: 4 * Math.trunc((PART_BYTES + 2) / 3) }),
-  }),
+  args: object(PART),
   roles: ['manufacturer'],
   signed: true,
   cost: 100,
   events: [],
   refusals: ['measuring/bad-file'],
-  handler(ctx, { hash, bytes, part, data }) {
-    const { organization } = ctx.caller
-    const partBytes = Math.min(PART_BYTES, bytes - part * PART_BYTES)
-    if (part >= partCount(bytes) || fromBase64(data)?.length !== partBytes)
-      return ctx.refuse('measuring/bad-file', `the data is not part ${part} of a file of ${bytes} bytes, in base64`)
-    const begun = files.get(ctx.state, [organization, hash])
-    if (begun !== undefined && begun.status !== 'uploading') return { hash }
-    if (begun?.bytes !== bytes) {
-      if (begun !== undefined) deleteFile(ctx.state, organization, hash)
-      files.set(ctx.state, [organization, hash], { bytes, status: 'uploading', kind: null })
-      touchDraft(ctx.state, organization, hash)
-    }
-    fileParts.set(ctx.state, [organization, hash, part], data)
-    return { hash }
-  },
+  handler: (ctx, args) => uploadPart(ctx, args, touchDraft),
 })
 
 export const completeFile = defineMethod({
@@ -116,17 +150,5 @@ export const completeFile = defineMethod({
   cost: 1_000,
   events: [],
   refusals: ['measuring/unknown-code', 'measuring/bad-file'],
-  handler(ctx, { hash }) {
-    const { organization } = ctx.caller
-    const record = files.need(ctx, [organization, hash], 'measuring/unknown-code')
-    if (record.status !== 'kept') touchDraft(ctx.state, organization, hash)
-    if (record.status !== 'uploading') return { hash, kind: record.kind }
-    const content = fileContent(ctx.state, organization, hash)
-    if (content === undefined) return ctx.refuse('measuring/bad-file', `a part of ${hash} is missing`)
-    const found = toHex(ctx.crypto.sha256(content))
-    if (found !== hash) return ctx.refuse('measuring/bad-file', `the parts have the hash ${found}`)
-    const kind = kindOfFile(content)
-    files.set(ctx.state, [organization, hash], { ...record, status: 'complete', kind })
-    return { hash, kind }
-  },
+  handler: (ctx, { hash }) => complete(ctx, hash, touchDraft),
 })

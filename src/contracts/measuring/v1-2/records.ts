@@ -60,4 +60,6 @@ export type Attestation = {
   readonly view: ViewId
   /** Sorted by replica id. */
   readonly attesters: readonly { readonly replica: ReplicaId; readonly organization: string }[]
+  /** Whether one of them belongs to neither the operator nor the manufacturer. Absent before `measuring` 1.3.0. */
+  readonly independent?: boolean
 }

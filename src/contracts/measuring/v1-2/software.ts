@@ -8,7 +8,7 @@ import { addVersion, PROPOSAL_REFUSALS, TERMS, Version } from '../methods/softwa
 import { type SoftwareRecord, softwareVersions } from '../records.js'
 import { parseObject, Result } from '../v1-1/run.js'
 import * as before from '../v1-1/software.js'
-import { keepFile } from './files.js'
+import { filesOf, keepFile } from './files.js'
 import {
   type FileRecord,
   files,
@@ -52,8 +52,8 @@ function needComplete(ctx: Refusing<'measuring/unknown-code'>, organization: str
 
 /** Demands that the ledger has a version's files and room for them, and keeps them once the version is approved. */
 function keepProgram(ctx: MethodContext<(typeof FILE_REFUSALS)[number], never>, record: ProgramRecord): void {
-  const { organization, codeHash, vectors, approved } = record
-  const hashes = new Set([codeHash, ...vectors.map(({ rawData }) => rawData)])
+  const { organization, approved } = record
+  const hashes = new Set(filesOf(record))
   const added = [...hashes]
     .map((hash) => ({ hash, ...needComplete(ctx, organization, hash) }))
     .filter(({ status }) => status !== 'kept')
@@ -68,18 +68,20 @@ function keepProgram(ctx: MethodContext<(typeof FILE_REFUSALS)[number], never>, 
   for (const { hash } of added) keepFile(ctx.state, organization, hash)
 }
 
+export const PROGRAM_PROPOSAL = {
+  software: Name,
+  version: Version,
+  codeHash: Hash,
+  parameters: before.ParametersText,
+  sourceHash: Hash,
+  vectors: Type.Array(object({ rawData: Hash, result: ProgramResult }), { minItems: 1, maxItems: VECTORS_MAX }),
+  ...TERMS,
+}
+
 export const proposeProgram = defineMethod({
   summary:
     'Proposes a version whose algorithm is an uploaded program, with its test vectors and the hash of its source archive.',
-  args: object({
-    software: Name,
-    version: Version,
-    codeHash: Hash,
-    parameters: before.ParametersText,
-    sourceHash: Hash,
-    vectors: Type.Array(object({ rawData: Hash, result: ProgramResult }), { minItems: 1, maxItems: VECTORS_MAX }),
-    ...TERMS,
-  }),
+  args: object(PROGRAM_PROPOSAL),
   roles: ['manufacturer'],
   signed: true,
   cost: 10,

@@ -9,7 +9,7 @@ import { type Digest, LIMITS } from '../../../protocol/types/index.js'
 import type { Computed } from '../../../sealed/contracts/measuring/algorithms/algorithm.js'
 import { Count, Hash } from '../../engine/argument-types.js'
 import { defineMethod, type Json, type Method, type MethodContext } from '../../engine/contract.js'
-import { object, type Static, Type } from '../../engine/type.js'
+import { object, type Schema, type Static, Type } from '../../engine/type.js'
 import { GOVERNANCE, register, type ViewRecord, views } from '../../governance/records.js'
 import { SIGNATURE_COST } from '../../pki/measuring-key.js'
 import { type Evaluated, findingHash, findingWith, versionProblem } from '../evaluation.js'
@@ -29,14 +29,16 @@ export const Settings = object({
   attestersMin: Type.Integer({ minimum: 1, maximum: LIMITS.replicasMax }),
 })
 
-const SignedResult = object({
-  view: Count,
-  result: ProgramResult,
-  signatures: Type.Array(
-    object({ replica: Count, signature: Type.String({ minLength: SIGNATURE_LENGTH, maxLength: SIGNATURE_LENGTH }) }),
-    { maxItems: LIMITS.replicasMax },
-  ),
-})
+export const signedResultOf = (result: Schema<Computed>) =>
+  object({
+    view: Count,
+    result,
+    signatures: Type.Array(
+      object({ replica: Count, signature: Type.String({ minLength: SIGNATURE_LENGTH, maxLength: SIGNATURE_LENGTH }) }),
+      { maxItems: LIMITS.replicasMax },
+    ),
+  })
+const SignedResult = signedResultOf(ProgramResult)
 
 /** Returns the view that orders this block. The newest one may begin only later. */
 function viewInForce(ctx: MethodContext): ViewRecord {
@@ -47,7 +49,7 @@ function viewInForce(ctx: MethodContext): ViewRecord {
 }
 
 /** Refuses a result unless enough voters signed it. Every signature must be valid, because the result names them all. */
-function verifyAttestation(
+export function verifyAttestation(
   ctx: MethodContext,
   measurement: Omit<Attested, 'network' | 'view' | 'result'>,
   { view: signedView, result, signatures }: Static<typeof SignedResult>,
@@ -73,7 +75,12 @@ function verifyAttestation(
   return { view: view.id, attesters: attesters.sort((a, b) => a.replica - b.replica) }
 }
 
-function attestedFinding(ctx: MethodContext, used: SoftwareRecord, inputHash: Digest, result: Computed): Evaluated {
+export function attestedFinding(
+  ctx: MethodContext,
+  used: SoftwareRecord,
+  inputHash: Digest,
+  result: Computed,
+): Evaluated {
   const finding = findingWith(used, inputHash, result)
   return { finding, hash: findingHash(ctx.crypto, finding) }
 }

@@ -1,0 +1,55 @@
+import { type ContractChanges, nextVersion } from '../../engine/next-version.js'
+import { measuring12 } from '../v1-2/contract.js'
+import { calibrate, system } from './calibration.js'
+import { completeFile, uploadFile } from './files.js'
+import { approve, proposeProgram, withdraw } from './software.js'
+import { measureAttested, measureCode, measureSigned, Settings } from './systems.js'
+
+const refusals = {
+  'measuring/counter-used': {
+    title: "The instrument's counter is used, or too far below its highest one",
+    remedy:
+      "Submit an instrument's raw data only once, and oldest first. Before measuring 1.3.0, the order must be exact.",
+  },
+  'measuring/too-much-code': {
+    title: 'The manufacturer has reached its limit on approved code or on pending proposals',
+    remedy:
+      'Withdraw a pending proposal with `etalon measure withdraw`, or propose an approved file with other parameters.',
+  },
+  'measuring/sealed': {
+    title:
+      "Only the software's manufacturer sets the first device values, and only a notified body or an authority changes them",
+    remedy: 'Have the organization named in the detail run `etalon measure calibrate`.',
+  },
+  'measuring/not-calibrated': {
+    title: 'A device value is missing, or outside the range that this version permits',
+    remedy: 'Set it with `etalon measure calibrate`.',
+  },
+}
+
+/** @internal The types of calls are generated from this export. */
+export const changes = {
+  version: '1.3.0',
+  refusals,
+  settings: { schema: Settings, defaults: { attestersMin: 1, independentAttester: false } },
+  events: {
+    'measuring/measured':
+      'A result: software, version, hashes of the raw data and finding, verdict, origin of the raw data, attesters and device values of a program, and log counter.',
+    'measuring/calibrated': 'Device values were set: the old and new values, who set them and why, and log counter.',
+  },
+  methods: {
+    uploadFile,
+    completeFile,
+    proposeProgram,
+    approve,
+    withdraw,
+    calibrate,
+    measureSigned,
+    measureCode,
+    measureAttested,
+  },
+  queries: { system },
+} satisfies ContractChanges
+
+/** Adds profiles and device parameters for programs, independent attesters, and counters in any order. */
+export const measuring13 = nextVersion(measuring12, changes)

@@ -1,0 +1,75 @@
+import { assert } from '../../../base/assert.js'
+import type { StateView } from '../../engine/contract.js'
+import { table } from '../../engine/table.js'
+import { type CounterRules, lastCounters } from '../v1-1/systems.js'
+
+/**
+ * How far a counter may lie below the highest one of its instrument.
+ * @limit counters: `measuring/counter-used`
+ */
+const COUNTER_WINDOW = 4_096
+
+const WINDOW_MASK = (1n << BigInt(COUNTER_WINDOW)) - 1n
+
+/** The unused counters below an instrument's highest one. */
+type Window = {
+  readonly highest: number
+  /** The lowest counter with a result, or 0 if the first result came before this version. */
+  readonly lowest: number
+  /** A bitmap in hexadecimal. Bit i is set while `highest - 1 - i` is unused. */
+  readonly unused: string
+}
+
+const windows = table<Window>('counter-windows')
+
+/** Moves a bitmap up by a number of counters. */
+const shifted = (bits: bigint, steps: number): bigint =>
+  steps > COUNTER_WINDOW ? 0n : (bits << BigInt(steps)) & WINDOW_MASK
+
+const lowBits = (count: number): bigint => (1n << BigInt(Math.min(count, COUNTER_WINDOW))) - 1n
+
+/**
+ * Earlier versions store only the highest counter, and this one keeps that up to date for a vote back. Whatever they
+ * passed over counts as used, because nobody knows which of those counters had a result.
+ */
+function windowOf(
+  state: StateView,
+  instrument: string,
+): { highest: number; lowest: number; unused: bigint } | undefined {
+  const highest = lastCounters.get(state, instrument)
+  if (highest === undefined) return undefined
+  const stored = windows.get(state, instrument)
+  if (stored === undefined) return { highest, lowest: 0, unused: 0n }
+  assert(stored.highest <= highest, 'the highest counter never falls')
+  return { highest, lowest: stored.lowest, unused: shifted(BigInt(`0x${stored.unused}`), highest - stored.highest) }
+}
+
+/** Each counter gives one result, in any order within the window. The gaps minus the results that fill one are the missing results. */
+export const COUNTERS_IN_WINDOW: CounterRules = {
+  place(ctx, instrument, counter) {
+    const window = windowOf(ctx.state, instrument)
+    if (window === undefined) return { gap: 0, fillsGap: false }
+    const { highest, lowest, unused } = window
+    if (counter > highest) return { gap: counter - highest - 1, fillsGap: false }
+    if (highest - counter > COUNTER_WINDOW)
+      return ctx.refuse(
+        'measuring/counter-used',
+        `${counter} is more than ${COUNTER_WINDOW} below ${highest}, the highest counter of ${instrument}`,
+      )
+    if (counter === highest || ((unused >> BigInt(highest - 1 - counter)) & 1n) === 0n)
+      return ctx.refuse('measuring/counter-used', `${instrument} has used the counter ${counter}`)
+    return counter < lowest ? { gap: lowest - counter - 1, fillsGap: false } : { gap: 0, fillsGap: true }
+  },
+
+  use(ctx, instrument, counter) {
+    const first = { highest: counter, lowest: counter, unused: lowBits(counter) }
+    const { highest, lowest, unused } = windowOf(ctx.state, instrument) ?? first
+    const steps = counter - highest
+    let left = unused
+    if (steps > 0) left = shifted(unused, steps) | lowBits(steps - 1)
+    if (steps < 0) left = unused & ~(1n << BigInt(-steps - 1))
+    const window = { highest: Math.max(highest, counter), lowest: Math.min(lowest, counter), unused: left.toString(16) }
+    lastCounters.set(ctx.state, instrument, window.highest)
+    windows.set(ctx.state, instrument, window)
+  },
+}

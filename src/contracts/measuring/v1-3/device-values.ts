@@ -1,0 +1,58 @@
+import type { StateView } from '../../engine/contract.js'
+import type { SoftwareRecord, SystemRecord } from '../records.js'
+import {
+  type Calibration,
+  calibrationId,
+  calibrations,
+  type DeviceParameter,
+  type DeviceValues,
+  deviceParametersOf,
+} from './records.js'
+
+/** The rules for device values, which the contract, the attesting replicas and every recomputation share. */
+
+type Problem = { readonly problem: string }
+
+/** Returns why these are not permitted values of the declared parameters. Some parameters may be absent. */
+export function valuesProblem(declared: readonly DeviceParameter[], values: object): string | undefined {
+  for (const name of Object.keys(values).sort()) {
+    const value: unknown = (values as DeviceValues)[name]
+    const range = declared.find((parameter) => parameter.name === name)
+    if (range === undefined) return `the version declares no device parameter ${JSON.stringify(name.slice(0, 64))}`
+    if (typeof value !== 'number') return `${name} must be an integer`
+    if (value < range.minimum || value > range.maximum)
+      return `${name} is ${value}, but the version permits ${range.minimum} to ${range.maximum}`
+  }
+  return undefined
+}
+
+/** Returns why a program cannot run with exactly these values. */
+export function completeValuesProblem(declared: readonly DeviceParameter[], values: object): string | undefined {
+  const missing = declared.find(({ name }) => !Object.hasOwn(values, name))
+  return missing === undefined ? valuesProblem(declared, values) : `${missing.name} has no value`
+}
+
+/** Returns the parameters that a program receives: those of its version, and the device values beside them. */
+export const mergedParameters = (parameters: object, values: DeviceValues | undefined): object => ({
+  ...parameters,
+  ...values,
+})
+
+/** Returns the values with which a version runs in a system, or `null` if it declares no device parameters. */
+export function calibrationFor(
+  state: StateView,
+  system: SystemRecord,
+  used: SoftwareRecord,
+): Calibration | null | Problem {
+  const declared = deviceParametersOf(used)
+  if (declared.length === 0) return null
+  const owner = system.instrument ?? system.system
+  const record = calibrations.get(state, calibrationId(system))
+  if (record === undefined) return { problem: `${owner} has no device values yet` }
+  // Another version may have declared further parameters.
+  const isDeclared = ([name]: [string, number]): boolean => declared.some((parameter) => parameter.name === name)
+  const values = Object.fromEntries(Object.entries(record.values).filter(isDeclared))
+  const problem = completeValuesProblem(declared, values)
+  if (problem !== undefined) return { problem: `${owner} cannot run ${used.version}: ${problem}` }
+  return { values, revision: record.revision, entry: record.entry }
+}

@@ -1,0 +1,91 @@
+import type { Digest } from '../../../protocol/types/index.js'
+import type { MethodContext, MutableStateView, StateView } from '../../engine/contract.js'
+import { table } from '../../engine/table.js'
+import { softwareVersions } from '../records.js'
+import * as before from '../v1-2/files.js'
+import { files, type ProgramRecord } from '../v1-2/records.js'
+
+/** Keeps the files of pending proposals, which 1.2.0 deletes like any other old draft. */
+
+/**
+ * A manufacturer's files that only pending proposals keep, on top of its ten newest uploads.
+ * @limit files: `measuring/too-much-code`
+ */
+const HELD_FILES_MAX = 10
+/**
+ * Pending proposals of programs, per manufacturer.
+ * @limit proposals: `measuring/too-much-code`
+ */
+const PENDING_MAX = 32
+
+type VersionId = [software: string, version: string]
+
+/** Each manufacturer's proposals. Decided ones are dropped when the next is added, whichever contract version decided them. */
+const proposals = table<readonly VersionId[]>('pending-programs')
+/** Files that have left the drafts, oldest first. They are listed apart, so that 1.2.0 never has to delete many at once. */
+const heldFiles = table<readonly Digest[]>('held-files')
+
+const pendingOf = (state: StateView, organization: string): readonly ProgramRecord[] =>
+  (proposals.get(state, organization) ?? [])
+    .map((id) => softwareVersions.expect(state, id) as ProgramRecord)
+    .filter(({ approved, withdrawn }) => approved === null && withdrawn === null)
+
+const idOf = ({ software, version }: ProgramRecord): VersionId => [software, version]
+
+function refuseAtLimit(ctx: Refusing, pending: readonly ProgramRecord[], limit: string): never {
+  const oldest = pending.slice(0, 1).flatMap(idOf).join(' ')
+  return ctx.refuse(
+    'measuring/too-much-code',
+    `${limit}. Have one approved, or withdraw one: etalon measure withdraw ${oldest}`,
+  )
+}
+
+type Refusing = MethodContext<'measuring/too-much-code', never>
+
+/** Keeps the files of a new proposal until it is approved or withdrawn. */
+export function holdFiles(ctx: Refusing, record: ProgramRecord): void {
+  if (record.approved !== null) return
+  const { organization } = record
+  const pending = pendingOf(ctx.state, organization)
+  if (pending.length >= PENDING_MAX) refuseAtLimit(ctx, pending, `${organization} has ${PENDING_MAX} pending proposals`)
+  proposals.set(ctx.state, organization, [...pending, record].map(idOf))
+}
+
+/**
+ * Makes a file the newest draft. Deletes at most one older file that no pending proposal needs.
+ * @returns the number of files that are held
+ */
+function touchDraft(state: MutableStateView, organization: string, hash: Digest): number {
+  const all = [...before.otherDrafts(state, organization, hash), hash]
+  before.drafts.set(state, organization, all.slice(-before.DRAFTS_MAX))
+  const isHeld = (file: Digest): boolean =>
+    !all.includes(file) && (files.get(state, [organization, file])?.status ?? 'kept') !== 'kept'
+  const earlier = heldFiles.get(state, organization) ?? []
+  const held = [...earlier.filter(isHeld), ...all.slice(0, -before.DRAFTS_MAX)]
+  if (earlier.length + held.length === 0) return 0
+  const needed = new Set(pendingOf(state, organization).flatMap(before.filesOf))
+  const spare = held.find((file) => !needed.has(file))
+  if (spare !== undefined) before.deleteFile(state, organization, spare)
+  const left = held.filter((file) => file !== spare)
+  heldFiles.set(state, organization, left)
+  return left.length
+}
+
+export const uploadFile: typeof before.uploadFile = {
+  ...before.uploadFile,
+  refusals: [...before.uploadFile.refusals, 'measuring/too-much-code'],
+  handler: (ctx, args) =>
+    before.uploadPart(ctx, args, (state, organization, hash) => {
+      if (touchDraft(state, organization, hash) <= HELD_FILES_MAX) return
+      refuseAtLimit(
+        ctx,
+        pendingOf(state, organization),
+        `the pending proposals of ${organization} leave no room for another file`,
+      )
+    }),
+}
+
+export const completeFile: typeof before.completeFile = {
+  ...before.completeFile,
+  handler: (ctx, { hash }) => before.complete(ctx, hash, touchDraft),
+}

@@ -1,0 +1,58 @@
+import type { Digest } from '../../../protocol/types/index.js'
+import type { Moment } from '../../engine/contract.js'
+import { table } from '../../engine/table.js'
+import type { SoftwareRecord, SystemRecord } from '../records.js'
+import type { ProgramRecord, TestVector } from '../v1-2/records.js'
+
+/** State that 1.3.0 adds: a program's profile, and each instrument's device parameters. */
+
+/** The rules under which a program runs. A version without a profile keeps the host of release 0.6.0. */
+export type Profile = 1
+
+/** The profile of new proposals. */
+export const NEWEST_PROFILE: Profile = 1
+
+/** A parameter whose value differs between instruments of one type, and its permitted range, including both ends. */
+export type DeviceParameter = { readonly name: string; readonly minimum: number; readonly maximum: number }
+
+/** Values of device parameters, by name. */
+export type DeviceValues = { readonly [name: string]: number }
+
+/** A test vector. It has `deviceValues` if its version declares device parameters. */
+export type DeviceTestVector = TestVector & { readonly deviceValues?: DeviceValues }
+
+/** A version whose algorithm is a program, with the optional fields of 1.3.0. */
+export type ProfiledRecord = Omit<ProgramRecord, 'vectors'> & {
+  readonly vectors: readonly DeviceTestVector[]
+  readonly profile?: Profile
+  readonly deviceParameters?: readonly DeviceParameter[]
+}
+
+export const profileOf = (record: SoftwareRecord): Profile | undefined => (record as ProfiledRecord).profile
+
+export const deviceParametersOf = (record: SoftwareRecord): readonly DeviceParameter[] =>
+  (record as ProfiledRecord).deviceParameters ?? []
+
+/** The device values behind a result. */
+export type Calibration = {
+  readonly values: DeviceValues
+  /** Counts the changes, starting at 1 for the first values. */
+  readonly revision: number
+  /** The transaction that made the latest change. */
+  readonly entry: Digest
+}
+
+/** The current values of one instrument or system for one software, and the organization that last changed them. */
+export type CalibrationRecord = Calibration & Moment & { readonly organization: string }
+
+type CalibrationId = [software: string, owner: 'instrument' | 'system', id: string]
+
+/** Each software has its own values, so a manufacturer cannot set or block those of another's software. */
+export const calibrations = table<CalibrationRecord, CalibrationId>('device-values')
+
+/** The values belong to a system's instrument if it has one, so registering another system does not reset them. */
+export const calibrationId = ({ software, system, instrument }: SystemRecord): CalibrationId =>
+  instrument === undefined ? [software, 'system', system] : [software, 'instrument', instrument]
+
+/** Returns the full state key of a system's device values, for proven reads. */
+export const deviceValuesKey = (system: SystemRecord): string => `measuring/${calibrations.key(calibrationId(system))}`

@@ -1,0 +1,116 @@
+import { inputHashStatement } from '../../../metrology/rules/attestation.js'
+import { LIMITS } from '../../../protocol/types/index.js'
+import { Hash } from '../../engine/argument-types.js'
+import { defineMethod, type Json, type MethodContext, type TaskContext } from '../../engine/contract.js'
+import { parametersHash } from '../../engine/settings.js'
+import { object, type Static, Type } from '../../engine/type.js'
+import { SIGNATURE_COST } from '../../pki/measuring-key.js'
+import type { Computed } from '../algorithms.js'
+import { versionProblem } from '../evaluation.js'
+import { Version } from '../methods/software.js'
+import { logMeasurement, operatedSystem, System } from '../methods/systems.js'
+import { type SoftwareRecord, type SystemRecord, softwareVersions } from '../records.js'
+import * as signing from '../v1-1/systems.js'
+import { type Attestation, isProgram } from '../v1-2/records.js'
+import { canRun } from '../v1-2/software.js'
+import * as before from '../v1-2/systems.js'
+import { COUNTERS_IN_WINDOW } from './counters.js'
+import { calibrationFor, mergedParameters } from './device-values.js'
+import type { Calibration } from './records.js'
+import { ProgramResult } from './software.js'
+
+/** Settings that organizations change by vote. */
+export const Settings = object({
+  attestersMin: Type.Integer({ minimum: 1, maximum: LIMITS.replicasMax }),
+  /** Whether a voter of neither the operator nor the manufacturer must be among the attesters. */
+  independentAttester: Type.Optional(Type.Boolean()),
+})
+
+export const measureSigned: typeof signing.measureSigned = before.refusingPrograms({
+  ...signing.measureSigned,
+  handler: (ctx, args) => signing.measureShipped(ctx as TaskContext, args, COUNTERS_IN_WINDOW),
+})
+
+export const measureCode: typeof signing.measureCode = before.refusingPrograms({
+  ...signing.measureCode,
+  handler: (ctx, args) => signing.measureWithCode(ctx, args, COUNTERS_IN_WINDOW),
+})
+
+const Measurement = object({
+  system: System,
+  version: Version,
+  inputHash: Hash,
+  signed: Type.Optional(signing.Signed),
+  attested: Type.Optional(before.signedResultOf(ProgramResult)),
+})
+
+interface Verified {
+  /** The version, with the hash of the parameters that the program received. */
+  readonly run: SoftwareRecord
+  readonly attestation: Attestation
+  readonly calibration: Calibration | null
+}
+
+/** The voters sign the hash of the merged parameters, so their signatures cover the device values now in force. */
+function verifyRun(
+  ctx: MethodContext,
+  record: SystemRecord,
+  used: SoftwareRecord,
+  args: Static<typeof Measurement>,
+): Verified {
+  const { system, version, inputHash, signed, attested } = args
+  if (!isProgram(used)) return ctx.refuse('measuring/other-method', `${version} is not a program`)
+  const calibration = calibrationFor(ctx.state, record, used)
+  if (calibration !== null && 'problem' in calibration)
+    return ctx.refuse('measuring/not-calibrated', calibration.problem)
+  if (attested === undefined) return ctx.refuse('measuring/not-attested', 'no voter signed')
+  const hash = parametersHash(ctx.crypto, mergedParameters(used.parameters, calibration?.values) as Json)
+  const measurement = {
+    system,
+    version,
+    counter: signed?.counter,
+    codeHash: used.codeHash,
+    parametersHash: hash,
+    inputHash,
+  }
+  const attestation = before.verifyAttestation(ctx, measurement, attested)
+  const parties = [record.operator, used.organization]
+  const independent = attestation.attesters.some(({ organization }) => !parties.includes(organization))
+  if (!independent && ctx.settings<Static<typeof Settings>>().independentAttester === true)
+    return ctx.refuse(
+      'measuring/not-attested',
+      'the network demands a voter of neither the operator nor the manufacturer',
+    )
+  return { run: { ...used, parametersHash: hash }, attestation: { ...attestation, independent }, calibration }
+}
+
+export const measureAttested = defineMethod({
+  summary: before.measureAttested.summary,
+  args: Measurement,
+  roles: 'any',
+  cost: SIGNATURE_COST + LIMITS.replicasMax,
+  events: ['measuring/measured', 'measuring/version-refused'],
+  refusals: [...before.measureAttested.refusals, 'measuring/not-calibrated'],
+  handler(ctx, args) {
+    const { system, version, inputHash, signed, attested } = args
+    const record = operatedSystem(ctx, system)
+    const statementOf: signing.StatementOf = (about) => inputHashStatement({ ...about, inputHash })
+    const origin = signing.originOf(ctx, record, signed, statementOf, COUNTERS_IN_WINDOW)
+    const isRunnable = (used: SoftwareRecord): boolean => canRun(ctx.state, used)
+    const used = softwareVersions.get(ctx.state, [record.software, version])
+    const isInForce = used !== undefined && versionProblem(used, ctx.height, isRunnable) === undefined
+    const verified = isInForce ? verifyRun(ctx, record, used, args) : undefined
+    const compute = () =>
+      before.attestedFinding(ctx, (verified as Verified).run, inputHash, attested?.result as Computed)
+    const facts = { ...origin, attestation: verified?.attestation ?? null, calibration: verified?.calibration ?? null }
+    const result = logMeasurement(
+      ctx,
+      record,
+      { version, inputs: {} },
+      { canRun: isRunnable, compute, inputHash },
+      facts,
+    )
+    if (result.outcome === 'measured') signing.useCounter(ctx, origin, COUNTERS_IN_WINDOW)
+    return { ...result }
+  },
+})
