@@ -45,6 +45,7 @@ import type { DccItem, DccRecord, DccStatus } from '../logbook/records.js'
 import type { Finding, VersionProblem } from '../measuring/evaluation.js'
 import type { LogRecord, SoftwareRecord, SystemRecord } from '../measuring/records.js'
 import type { Attestation } from '../measuring/v1-2/records.js'
+import type { Calibration, CalibrationRecord } from '../measuring/v1-3/records.js'
 import type { ApprovalRecord, CountersRecord } from '../pki/records.js'
 import type {
   CohortRecord,
@@ -899,12 +900,17 @@ export interface MeasuringMethods {
     readonly approvalsNeeded: number
   }
 
-  /** Approves a version on behalf of the caller's organization, citing the hashes it examined. */
+  /** Approves a version on behalf of the caller's organization, citing the hashes and device parameters it examined. */
   approve(args: {
     readonly software: string
     readonly version: string
     readonly codeHash: string
     readonly parametersHash: string
+    readonly deviceParameters?: readonly {
+      readonly name: string
+      readonly minimum: number
+      readonly maximum: number
+    }[]
   }): {
     readonly software: string
     readonly version: string
@@ -1005,6 +1011,8 @@ export interface MeasuringMethods {
           readonly key: number
           readonly counter: number
           readonly gap: number
+          /** Whether an earlier result counted this counter in its `gap`. Absent before `measuring` 1.3.0. */
+          readonly fillsGap?: boolean
         } | null
       }
 
@@ -1099,6 +1107,8 @@ export interface MeasuringMethods {
           readonly key: number
           readonly counter: number
           readonly gap: number
+          /** Whether an earlier result counted this counter in its `gap`. Absent before `measuring` 1.3.0. */
+          readonly fillsGap?: boolean
         } | null
       }
 
@@ -1141,6 +1151,8 @@ export interface MeasuringMethods {
           readonly key: number
           readonly counter: number
           readonly gap: number
+          /** Whether an earlier result counted this counter in its `gap`. Absent before `measuring` 1.3.0. */
+          readonly fillsGap?: boolean
         } | null
       }
 
@@ -1151,21 +1163,28 @@ export interface MeasuringMethods {
 
   /** Checks that the uploaded parts of a file match its hash. After that, they cannot change. */
   completeFile(args: { readonly hash: string }): {
-    readonly hash: string
+    readonly hash: Digest
     readonly kind: 'js' | 'wasi' | null
   }
 
-  /** Proposes a version whose algorithm is an uploaded program, with its test vectors and the hash of its source archive. */
+  /** Proposes a version whose algorithm is an uploaded program, with its profile, device parameters, test vectors and the hash of its source archive. */
   proposeProgram(args: {
+    readonly vectors: readonly {
+      readonly rawData: string
+      readonly result: Computed
+      readonly deviceValues?: string
+    }[]
     readonly certificate: string
     readonly software: string
     readonly version: string
     readonly codeHash: string
     readonly parameters: string
     readonly sourceHash: string
-    readonly vectors: readonly {
-      readonly rawData: string
-      readonly result: Computed
+    readonly profile?: 1
+    readonly deviceParameters?: readonly {
+      readonly name: string
+      readonly minimum: number
+      readonly maximum: number
     }[]
     readonly certificateHash?: string
     readonly allowedFrom?: number
@@ -1220,6 +1239,7 @@ export interface MeasuringMethods {
         readonly entry: Digest
         readonly system: string
         readonly attestation: Attestation | null
+        readonly calibration: Calibration | null
         readonly origin: 'instrument' | 'operator'
         /** `null` if nothing was signed. `gap` is the number of counter values that the instrument's results skip before this one. */
         readonly signed: {
@@ -1227,8 +1247,28 @@ export interface MeasuringMethods {
           readonly key: number
           readonly counter: number
           readonly gap: number
+          /** Whether an earlier result counted this counter in its `gap`. Absent before `measuring` 1.3.0. */
+          readonly fillsGap?: boolean
         } | null
       }
+
+  /** Sets device values of a system's instrument, within the ranges of an approved version. The values are a JSON object, encoded as a string. */
+  calibrate(args: {
+    readonly system: string
+    readonly version: string
+    readonly values: string
+    readonly reason: string
+  }): {
+    readonly system: string
+    readonly entry: Digest
+    readonly counter: number
+    readonly revision: number
+    readonly changes: readonly {
+      readonly name: string
+      readonly from: number | null
+      readonly to: number
+    }[]
+  }
 }
 
 /** Queries of the contract `measuring`. */
@@ -1251,9 +1291,10 @@ export interface MeasuringQueries {
     readonly after?: string
   }): readonly SoftwareRecord[]
 
-  /** A measuring system and the end of its event log. */
+  /** A measuring system, its device values, and the end of its event log. */
   system(args: { readonly system: string }): {
     readonly log: LogRecord | null
+    readonly calibration: CalibrationRecord | null
     readonly system: string
     /** The system's software. Each measurement specifies the version. */
     readonly software: string
