@@ -6,6 +6,7 @@ import { compiledFile } from '../../base/compiled-file.js'
 import { EtalonError } from '../../base/errors.js'
 import { MIB } from '../../base/units.js'
 import type { ProgramKind } from '../../contracts/measuring/v1-2/records.js'
+import type { Profile } from '../../contracts/measuring/v1-3/records.js'
 import { makeExpendable } from '../../platform/processes.js'
 import type { Digest } from '../../protocol/types/index.js'
 import type { ProgramInput, ProgramOutcome } from './program.js'
@@ -27,6 +28,7 @@ export interface ProgramLimits {
 export interface Program {
   readonly hash: Digest
   readonly kind: ProgramKind
+  readonly profile?: Profile | undefined
   file(): Uint8Array
 }
 

@@ -4,6 +4,7 @@ import { ContractMistake } from '../../contracts/engine/mistakes.js'
 import { explain } from '../../contracts/engine/schema.js'
 import { parseObject, Result } from '../../contracts/measuring/v1-1/run.js'
 import type { ProgramKind } from '../../contracts/measuring/v1-2/records.js'
+import type { Profile } from '../../contracts/measuring/v1-3/records.js'
 import { SandboxFault } from '../../contracts/sandbox/faults.js'
 import { machineOfCalls, Programs, parseMessage, sandboxed } from '../../contracts/sandbox/sandbox.js'
 import type { Computed } from '../../sealed/contracts/measuring/algorithms/algorithm.js'
@@ -30,6 +31,8 @@ export interface ProgramInput {
   /** Canonical JSON. */
   readonly parameters: string
   readonly surroundings: keyof typeof SURROUNDINGS
+  /** Collects what helps to find a bug, which may take a second run. Only local tools set it. */
+  readonly diagnose?: boolean
 }
 
 /** `rejected` is the program's own verdict on the input. `failed` depends on the machine, so it proves nothing. */
@@ -40,12 +43,18 @@ export type ProgramOutcome = (
 ) & {
   /** The start of what the program wrote to standard error. It may quote the raw data. */
   readonly stderr?: string
+  /** With `diagnose`: the stack of a trap or of a JavaScript error. */
+  readonly backtrace?: string
+  /** With `diagnose`: the start of output that is not a valid result. */
+  readonly stdout?: string
+  /** With `diagnose`, for a WASI program without a profile: whether its arithmetic produced a NaN. */
+  readonly sawNaN?: boolean
 }
 
 export type LoadedProgram = (input: ProgramInput) => ProgramOutcome
 
 /** Compiles a program. If that fails, each run reports why. */
-export function loadProgram(kind: ProgramKind, file: Uint8Array): LoadedProgram {
+export function loadProgram(kind: ProgramKind, file: Uint8Array, _profile?: Profile): LoadedProgram {
   try {
     return kind === 'wasi' ? loadCommand(file) : loadAlgorithm(file)
   } catch (error) {

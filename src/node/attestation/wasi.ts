@@ -28,11 +28,16 @@ export interface Surroundings {
   readonly stepNs: bigint
   /** Not 0. */
   readonly seed: number
+  /** Whether a read may return fewer bytes than are available, as from a pipe. */
+  readonly hasShortReads?: boolean
 }
 
-/** Measurements use `usual`. Test vectors run with both, because other runtimes supply real time and randomness. */
+const USUAL = { startNs: 1_000_000_000_000_000_000n, stepNs: 1_000n, seed: 0x2545f491 }
+
+/** Measurements use `usual`. Test vectors run with all, because other runtimes have real time, randomness and pipes. */
 export const SURROUNDINGS = {
-  usual: { startNs: 1_000_000_000_000_000_000n, stepNs: 1_000n, seed: 0x2545f491 },
+  usual: USUAL,
+  'short-reads': { ...USUAL, hasShortReads: true },
   other: { startNs: 1_893_456_789_012_345_678n, stepNs: 1_234_567n, seed: 0x6d2b79f5 },
 } as const satisfies Record<string, Surroundings>
 
