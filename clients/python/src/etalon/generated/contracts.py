@@ -49,6 +49,7 @@ MeasuringProposeParametersEnergyBands = TypedDict("MeasuringProposeParametersEne
 MeasuringProposeParametersEnergyOffsets = TypedDict("MeasuringProposeParametersEnergyOffsets", {"fromMs": int, "minutes": int})
 MeasuringProposeParametersEnergy = TypedDict("MeasuringProposeParametersEnergy", {"currency": str, "tariffs": Sequence[MeasuringProposeParametersEnergyTariffs], "bands": Sequence[MeasuringProposeParametersEnergyBands], "offsets": Sequence[MeasuringProposeParametersEnergyOffsets], "energyUncertaintyPpm": int})
 MeasuringProposeParameters = TypedDict("MeasuringProposeParameters", {"speed": MeasuringProposeParametersSpeed, "brake": MeasuringProposeParametersBrake, "energy": MeasuringProposeParametersEnergy}, total=False)
+MeasuringApproveDeviceParameters = TypedDict("MeasuringApproveDeviceParameters", {"name": str, "minimum": int, "maximum": int})
 MeasuringMeasureInputsSpeedPassages = TypedDict("MeasuringMeasureInputsSpeedPassages", {"firstNanosecond": int, "secondNanosecond": int})
 MeasuringMeasureInputsSpeedReference = TypedDict("MeasuringMeasureInputsSpeedReference", {"centiKilometrePerHour": int})
 _MeasuringMeasureInputsSpeedRequired = TypedDict("_MeasuringMeasureInputsSpeedRequired", {"passages": Sequence[MeasuringMeasureInputsSpeedPassages]})
@@ -77,7 +78,10 @@ class MeasuringProposeProgramVectorsResultValues(_MeasuringProposeProgramVectors
 MeasuringProposeProgramVectorsResultChecks = TypedDict("MeasuringProposeProgramVectorsResultChecks", {"rule": str, "demand": str, "holds": bool})
 MeasuringProposeProgramVectorsResultAmounts = TypedDict("MeasuringProposeProgramVectorsResultAmounts", {"name": str, "amount": str, "currency": str})
 MeasuringProposeProgramVectorsResult = TypedDict("MeasuringProposeProgramVectorsResult", {"values": Sequence[MeasuringProposeProgramVectorsResultValues], "checks": Sequence[MeasuringProposeProgramVectorsResultChecks], "amounts": Sequence[MeasuringProposeProgramVectorsResultAmounts]})
-MeasuringProposeProgramVectors = TypedDict("MeasuringProposeProgramVectors", {"rawData": str, "result": MeasuringProposeProgramVectorsResult})
+_MeasuringProposeProgramVectorsRequired = TypedDict("_MeasuringProposeProgramVectorsRequired", {"rawData": str, "result": MeasuringProposeProgramVectorsResult})
+_MeasuringProposeProgramVectorsOptional = TypedDict("_MeasuringProposeProgramVectorsOptional", {"deviceValues": str}, total=False)
+class MeasuringProposeProgramVectors(_MeasuringProposeProgramVectorsRequired, _MeasuringProposeProgramVectorsOptional): ...
+MeasuringProposeProgramDeviceParameters = TypedDict("MeasuringProposeProgramDeviceParameters", {"name": str, "minimum": int, "maximum": int})
 MeasuringMeasureAttestedSigned = TypedDict("MeasuringMeasureAttestedSigned", {"counter": int, "signature": str})
 _MeasuringMeasureAttestedAttestedResultValuesRequired = TypedDict("_MeasuringMeasureAttestedAttestedResultValuesRequired", {"name": str, "value": Decimal | str, "unit": str})
 _MeasuringMeasureAttestedAttestedResultValuesOptional = TypedDict("_MeasuringMeasureAttestedAttestedResultValuesOptional", {"uncertainty": Decimal | str, "coverageFactor": Decimal | str, "coverageProbability": Decimal | str, "distribution": str}, total=False)
@@ -405,12 +409,12 @@ class Measuring(_Calls[Submitted, Answered]):
         """Proposes a version of legally relevant software: a built-in algorithm and its parameters."""
         return self._submit("measuring", "propose", _given({"software": software, "version": version, "algorithm": algorithm, "codeHash": code_hash, "parameters": parameters, "certificate": certificate, "certificateHash": certificate_hash, "allowedFrom": allowed_from, "supersedes": supersedes}))
 
-    def approve(self, *, software: str, version: str, code_hash: str, parameters_hash: str) -> Submitted:
-        """Approves a version on behalf of the caller's organization, citing the hashes it examined."""
-        return self._submit("measuring", "approve", _given({"software": software, "version": version, "codeHash": code_hash, "parametersHash": parameters_hash}))
+    def approve(self, *, software: str, version: str, code_hash: str, parameters_hash: str, device_parameters: Sequence[MeasuringApproveDeviceParameters] | None = None) -> Submitted:
+        """Approves a version on behalf of the caller's organization, citing the hashes and device parameters it examined."""
+        return self._submit("measuring", "approve", _given({"software": software, "version": version, "codeHash": code_hash, "parametersHash": parameters_hash, "deviceParameters": device_parameters}))
 
     def withdraw(self, *, software: str, version: str, reason: str) -> Submitted:
-        """Withdraws a version. It cannot be used for new measurements, but its results stay reproducible."""
+        """Withdraws a version. It cannot be used for new measurements, but its results stay reproducible. A manufacturer can withdraw its own pending proposal."""
         return self._submit("measuring", "withdraw", _given({"software": software, "version": version, "reason": reason}))
 
     def register(self, *, system: str, software: str, operator: str | None = None, instrument: str | None = None) -> Submitted:
@@ -449,13 +453,17 @@ class Measuring(_Calls[Submitted, Answered]):
         """Checks that the uploaded parts of a file match its hash. After that, they cannot change."""
         return self._submit("measuring", "completeFile", _given({"hash": hash}))
 
-    def propose_program(self, *, software: str, version: str, code_hash: str, parameters: str, source_hash: str, vectors: Sequence[MeasuringProposeProgramVectors], certificate: str, certificate_hash: str | None = None, allowed_from: int | None = None, supersedes: str | None = None) -> Submitted:
-        """Proposes a version whose algorithm is an uploaded program, with its test vectors and the hash of its source archive."""
-        return self._submit("measuring", "proposeProgram", _given({"software": software, "version": version, "codeHash": code_hash, "parameters": parameters, "sourceHash": source_hash, "vectors": vectors, "certificate": certificate, "certificateHash": certificate_hash, "allowedFrom": allowed_from, "supersedes": supersedes}))
+    def propose_program(self, *, software: str, version: str, code_hash: str, parameters: str, source_hash: str, vectors: Sequence[MeasuringProposeProgramVectors], certificate: str, certificate_hash: str | None = None, allowed_from: int | None = None, supersedes: str | None = None, profile: Literal[1] | None = None, device_parameters: Sequence[MeasuringProposeProgramDeviceParameters] | None = None) -> Submitted:
+        """Proposes a version whose algorithm is an uploaded program, with its profile, device parameters, test vectors and the hash of its source archive."""
+        return self._submit("measuring", "proposeProgram", _given({"software": software, "version": version, "codeHash": code_hash, "parameters": parameters, "sourceHash": source_hash, "vectors": vectors, "certificate": certificate, "certificateHash": certificate_hash, "allowedFrom": allowed_from, "supersedes": supersedes, "profile": profile, "deviceParameters": device_parameters}))
 
     def measure_attested(self, *, system: str, version: str, input_hash: str, signed: MeasuringMeasureAttestedSigned | None = None, attested: MeasuringMeasureAttestedAttested | None = None) -> Submitted:
         """Records a program's result that voters have attested, or an attempt with a version that is not in force."""
         return self._submit("measuring", "measureAttested", _given({"system": system, "version": version, "inputHash": input_hash, "signed": signed, "attested": attested}))
+
+    def calibrate(self, *, system: str, version: str, values: str, reason: str) -> Submitted:
+        """Sets device values of a system's instrument, within the ranges of an approved version. The values are a JSON object, encoded as a string."""
+        return self._submit("measuring", "calibrate", _given({"system": system, "version": version, "values": values, "reason": reason}))
 
     def algorithms(self, *, confirmed: bool = False, fresh: bool = False) -> Answered:
         """This release's algorithms and their code hashes."""
@@ -470,7 +478,7 @@ class Measuring(_Calls[Submitted, Answered]):
         return self._read("measuring", "versions", _given({"software": software, "limit": limit, "after": after}), confirmed, fresh)
 
     def system(self, *, system: str, confirmed: bool = False, fresh: bool = False) -> Answered:
-        """A measuring system and the end of its event log."""
+        """A measuring system, its device values, and the end of its event log."""
         return self._read("measuring", "system", _given({"system": system}), confirmed, fresh)
 
     def systems(self, *, limit: int | None = None, after: str | None = None, confirmed: bool = False, fresh: bool = False) -> Answered:
