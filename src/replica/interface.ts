@@ -19,16 +19,16 @@ import type { ScrubStatus } from './status/status-types.js'
 
 /** A replica as the API and other programs use it. */
 
-/** Reason why a transaction was not executed. */
+/** Why a transaction was not executed. */
 export interface Refusal {
   readonly kind: 'refused'
   /** Stable code; listed in docs/reference/errors.md. */
   readonly code: string
-  /** For people, with the values that matter. */
+  /** A human-readable explanation, including the relevant values. */
   readonly detail: string
-  /** Time after which to retry, ms. Absent if the same bytes can never succeed. */
+  /** How long to wait before retrying, in ms. Absent if a retry can never succeed. */
   readonly retryAfterMs?: number
-  /** An observer passes on what voters answered. */
+  /** Set if an observer is relaying the voters' answer. */
   readonly forwarded?: boolean
   /** Fewer than f + 1 voters gave this forwarded refusal. */
   readonly unconfirmed?: boolean
@@ -46,7 +46,7 @@ export interface Forwarder {
 /** Outcome of a submitted transaction: its place in a final block, or a refusal. */
 export type Outcome = { readonly kind: 'final'; readonly block: FinalBlock; readonly index: number } | Refusal
 
-/** The client that submits. Its organization's replica may vouch for clients that it knows by name. */
+/** The client that submits a transaction. A replica can vouch for its own organization's clients if it knows them by name. */
 export interface Submitter {
   readonly client?: string
   /**
@@ -79,13 +79,13 @@ export interface ReplicaStatus extends CoreStatus, OperatedReplica {
   /** @deprecated Use `executed`, which has the same value. */
   readonly delivered: Height
   readonly health: HealthState
-  /** The reason why the replica halted or refuses its clients. */
+  /** Why the replica has halted or is refusing clients. */
   readonly problem?: string
-  /** Why the replica cannot run deployed code. It works until a block calls some. */
+  /** Why the replica cannot run deployed code. It keeps working until a block calls such code. */
   readonly sandboxProblem?: string
-  /** Time of the network: that of most clocks, or of the newest block if it is later. Transactions expire by it. */
+  /** The network's time, which decides when transactions expire: the time on most replicas' clocks, or the newest block's if that is later. */
   readonly timeMs: TimeMs
-  /** How far the clock of this replica is ahead of those of most peers, ms. */
+  /** How far this replica's clock is ahead of most peers' clocks, in ms. */
   readonly clockAheadMs: number
   /** Connected peers, apart from observers. */
   readonly connected: readonly ReplicaId[]
@@ -95,18 +95,17 @@ export interface ReplicaStatus extends CoreStatus, OperatedReplica {
   readonly observer?: ObserverStatus
   /** The observers that may connect to this replica. */
   readonly observers?: readonly ObserverSummary[]
-  /** Replicas whose key two processes use, as this one sees it (rule T5). */
+  /** Replicas whose key appears to be in use by two processes (rule T5). */
   readonly twins: readonly ReplicaId[]
-  /** Number of transactions whose outcome clients await here. */
+  /** Number of transactions for which this replica's clients are waiting. */
   readonly waiting: number
-  /** Further transactions that wait for their turn. Absent unless the replica is overloaded. */
+  /** Number of transactions queued behind those. Absent unless the replica is overloaded. */
   readonly queued?: number
   /**
-   * How long clients waited here for their latest receipts, at most one minute ago, ms: median and 99th percentile.
-   * Absent without such receipts.
+   * Median and 99th percentile latency of recent receipts, in ms. Absent if there were none in the last minute.
    */
   readonly latencyMs?: Latency
-  /** The latest changes of the leader since the start of this replica, newest first. */
+  /** The most recent leader changes since this replica started, newest first. */
   readonly leaderChanges: readonly LeaderChange[]
   /** Batches in memory, including those that are ordered but not final. */
   readonly heldBatches: number
@@ -122,7 +121,7 @@ export interface ReplicaStatus extends CoreStatus, OperatedReplica {
   readonly pulling?: Height
   readonly scrub: ScrubStatus
   /**
-   * Time of the last block before the view got the consensus key of this replica. Absent if the replica is no member,
+   * Time of the last block before this replica's consensus key came into use. Absent if the replica is not a member,
    * or if the ledger lacks the block.
    */
   readonly keySinceMs?: TimeMs
@@ -132,11 +131,11 @@ export interface ReplicaStatus extends CoreStatus, OperatedReplica {
   readonly diskFreeBytes?: number
 }
 
-/** The part of a replica that other programs use. */
+/** The interface that a replica offers to embedding programs. */
 export interface ReplicaInterface {
   /**
-   * Submits a client's encoded transaction. Calls back exactly once, with the final block or a refusal, also if the
-   * replica halts or stops. It may call back before it returns. An error of the callback is logged and counted.
+   * Submits a client's encoded transaction. Calls back exactly once, with the final block or a refusal, even if the
+   * replica halts or stops. It may call back before it returns. Errors from the callback are logged and counted.
    */
   submit(bytes: Uint8Array, submitter: Submitter, onOutcome: OnOutcome): void
   /**
@@ -150,7 +149,7 @@ export interface ReplicaInterface {
   onFinal(listener: (block: FinalBlock) => void): () => void
   /** Returns the current status. */
   status(): ReplicaStatus
-  /** Returns the contradicting messages that replicas signed. @internal */
+  /** Returns evidence of replicas that signed conflicting messages. @internal */
   evidence(): readonly Evidence[]
   /** @deprecated Use `Node.stop`, which also closes the API. */
   stop(): Promise<void>

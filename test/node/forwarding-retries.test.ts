@@ -1,6 +1,8 @@
 import { once } from 'node:events'
-import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
+import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest'
 import { WebSocketServer } from 'ws'
+import { FORWARD_WAIT_MS_MAX } from '../../src/node/forwarder.js'
+import { systemClock } from '../../src/node/machine/system-clock.js'
 import { decodeChannelRequest, encodeChannelAnswer } from '../../src/protocol/codec/channel.js'
 import { RealObserver } from '../support/real-observer.js'
 
@@ -31,10 +33,19 @@ async function refusingVoter(firstCode: string): Promise<string> {
   return `http://127.0.0.1:${server.address().port}`
 }
 
+/** The stand-ins share this process, so on a busy machine they could count as silent, which makes any outcome unknown. */
+function waitForSlowVoters(): void {
+  const { after } = systemClock
+  const patient = vi.spyOn(systemClock, 'after')
+  patient.mockImplementation((ms, callback) => after(ms === FORWARD_WAIT_MS_MAX ? 120_000 : ms, callback))
+  onTestFinished(() => patient.mockRestore())
+}
+
 it.each([
   ['reports the refusal if both voters were only busy before', 'replica/busy', 'identity/revoked'],
   ['reports an unknown outcome if a voter may have taken it before', 'replica/stopping', 'transaction/outcome-unknown'],
 ])('after f + 1 voters refuse a retry, it %s', async (_, firstCode, code) => {
+  waitForSlowVoters()
   await observer.launch([await refusingVoter(firstCode), await refusingVoter('replica/busy')])
   const entry = { category: 'c', subject: 's', payload: 'p' }
   const { bytes } = await observer.client(observer.voters).encode('logbook', 'append', entry)

@@ -23,7 +23,7 @@ export const STATIONS = {
     'Levantados ou inspecionados: {surveyed} de {stations} postos.',
   ],
   flaggedStations: [
-    'Attention is needed at {count} of the stations in this ranking.',
+    'Stations in this ranking that need attention: {count}.',
     'Auffällige Tankstellen in dieser Rangfolge: {count}.',
     'Postos desta lista que exigem atenção: {count}.',
   ],

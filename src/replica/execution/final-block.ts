@@ -3,7 +3,7 @@ import { decodeReceipt } from '../../protocol/codec/block.js'
 import type { Ledger } from '../../protocol/ports.js'
 import type { Digest, Finality, FinalityCertificate, Height, SealedHeader } from '../../protocol/types/index.js'
 
-/** A block with a proof of finality, and all that receipts and their proofs need. */
+/** A final block with its proof of finality, and everything needed to prove its receipts. */
 export interface FinalBlock {
   readonly sealed: SealedHeader
   readonly finality: Finality

@@ -1,4 +1,4 @@
-/** Whether a replica runs. It is `halted` after an error that only an operator can resolve. */
+/** Whether a replica is running. It is `halted` after an error that only an operator can resolve. */
 export type HealthState = 'running' | 'halted' | 'stopped'
 
 /** Whether this replica runs, and the reason if it halted. */

@@ -5,7 +5,7 @@ const SAMPLES_MAX = 1_024
 /** Time for which a receipt counts, ms. */
 const SAMPLES_MS = 60_000
 
-/** Time from the submission of a transaction to its receipt, ms. */
+/** Latency from submitting a transaction to its receipt, in ms. */
 export interface Latency {
   /** Median. */
   readonly p50: number

@@ -5,11 +5,11 @@ import type { Regency, ReplicaId, TimeMs } from '../../protocol/types/index.js'
 /** Number of changes that are remembered. */
 const CHANGES_MAX = 16
 
-/** The beginning of a regency under a new leader. */
+/** A leader change, which starts a new regency. */
 export interface LeaderChange {
   readonly regency: Regency
   readonly leader: ReplicaId
-  /** By the clock of this replica. */
+  /** When it happened, by this replica's clock. */
   readonly timeMs: TimeMs
   /** Why this replica requested the change. Absent if it only learned of it. */
   readonly cause?: RequestCause

@@ -2,7 +2,7 @@ import type { Height, OperatedReplica } from '../../protocol/types/index.js'
 
 /** The status of a replica that is an observer. */
 export interface ObserverStatus {
-  /** How old its ledger is, ms, or 0 if it has every block that the voters report. Absent while it hears too few of them. */
+  /** How far its ledger lags, in ms, or 0 if it has every block that the voters report. Absent while it hears from too few of them. */
   readonly lagMs?: number
   /** First height since which it has executed every block itself. Absent if the ledger of an older release cannot tell. */
   readonly executedFrom?: Height
@@ -22,7 +22,7 @@ export interface ForwardingTarget {
 
 /** An observer, as another replica sees it. */
 export interface ObserverSummary extends OperatedReplica {
-  /** Whether a link to it is open. */
+  /** Whether this replica is connected to it. */
   readonly connected: boolean
   /** The height that its last status claims. Absent without a recent one. */
   readonly finalized?: Height

@@ -14,7 +14,7 @@ import type {
 
 /** The parts of a replica's status. Programs and the dashboard import them, so this file imports no replica code. */
 
-/** A member that abstains now, as far as this replica knows. */
+/** A member that is currently not voting, as far as this replica knows. */
 export interface AbstainingMember extends OperatedReplica {
   readonly why: Abstention | 'away' | 'other-network'
   /** The member votes again once a height above this one is final. Absent if unknown. */
@@ -23,7 +23,7 @@ export interface AbstainingMember extends OperatedReplica {
 
 /** Whether blocks can become final, as one replica sees it (rule T4). */
 export interface NetworkView {
-  /** Number of members that vote now. */
+  /** Number of members that are currently voting. */
   readonly voting: number
   /** Q, the size of a quorum. */
   readonly needed: number
@@ -33,25 +33,25 @@ export interface NetworkView {
    * return, and barred ones vote again in the next regency. `lost`: too many disks are lost, so it needs a recovery.
    */
   readonly quorum: 'present' | 'forming' | 'lost'
-  /** Since when too few members vote, by the clock of this replica. Absent while a quorum votes or it cannot tell. */
+  /** When the quorum was lost, by this replica's clock. Absent while there is a quorum, or if the replica cannot tell. */
   readonly noQuorumSinceMs?: TimeMs
-  /** Description for people of the missing replicas and of what to do. Absent if nothing is missing. */
+  /** A human-readable description of the missing replicas and what to do. Absent if none is missing. */
   readonly advice?: string
 }
 
 /** Another member of the view, as this replica sees it. */
 export interface PeerSummary extends OperatedReplica {
-  /** Whether a link to it is open. */
+  /** Whether this replica is connected to it. */
   readonly connected: boolean
-  /** Time since its last status, ms. Absent if none has arrived. */
+  /** Time since its last status, in ms. Absent if none has arrived. */
   readonly silentForMs?: Fractional
   /** The release that its last status claims. */
   readonly release?: string
   readonly finalized?: Height
   readonly regency?: Regency
-  /** Highest height for which its ACCEPT arrived since this replica started; 0 if none has. */
+  /** The highest height that it has accepted since this replica started, or 0. */
   readonly accepted: Height
-  /** Median round trip, ms. Absent if the peer has not answered lately. */
+  /** Median round-trip time, in ms. Absent if the peer has not answered recently. */
   readonly roundTripMs?: Fractional
   /** Round trips to the members of the view, as its last status claims. They are as old as `silentForMs`. */
   readonly roundTrips?: readonly RoundTrip[]
@@ -71,7 +71,7 @@ export interface MissingVersion extends WantedVersion {
   readonly lacking: readonly LackingMember[]
 }
 
-/** The contracts of a replica, and whether the members of its view are ready for the next ones. */
+/** A replica's contract versions, and whether the other members are ready for upcoming ones. */
 export interface Releases {
   /** The release of etalon that this replica runs. */
   readonly release: string
@@ -86,29 +86,29 @@ export interface Releases {
   readonly withoutSandbox: readonly LackingMember[]
   /** Approved versions whose first height is not final yet. */
   readonly pendingSwitches: readonly WantedVersion[]
-  /** Organizations that wait for a new admin. */
+  /** Organizations that are waiting for a new admin. */
   readonly takeovers: readonly Takeover[]
 }
 
-/** The daily budget, by the count of one replica. */
+/** Usage of the daily budget, as counted by one replica. */
 export interface BudgetStatus {
   /** Bytes that each organization may add per day. */
   readonly dailyBytesMax: number
-  /** When the counts start again: the next midnight in UTC. */
+  /** When the counts reset: the next midnight in UTC. */
   readonly resetMs: TimeMs
   /** What each organization has added today. */
   readonly bytes: Readonly<Record<string, number>>
-  /** By organization, for those that have used most or all of their budget. */
+  /** A warning for each organization that has used most or all of its budget. */
   readonly warnings: Readonly<Record<string, string>>
 }
 
-/** Progress of the background check of the ledger. */
+/** Progress of the ledger's background integrity check. */
 export interface ScrubStatus {
-  /** Rows checked since the start. */
+  /** Rows checked since the replica started. */
   readonly rows: number
   /** Number of complete passes over the ledger. */
   readonly rounds: number
-  /** Damaged places found. */
+  /** Number of damaged entries found. */
   readonly damaged: number
   /** Blocks repaired by peers. */
   readonly repaired: number
@@ -118,12 +118,12 @@ export interface ScrubStatus {
 export interface AddedBytes {
   /** Height of the last block that was counted. */
   readonly height: number
-  /** Blocks that were counted. Those of a snapshot or of an earlier release are not among them. */
+  /** Blocks that were counted. Excludes blocks that came with a snapshot or were written by an earlier release. */
   readonly blocks: number
   /** By organization. */
   readonly bytes: Readonly<Record<string, number>>
 }
-/** A snapshot that a replica holds for others. */
+/** A snapshot that a replica offers to its peers. */
 export interface SnapshotSummary {
   readonly height: Height
   /** Hash of the header at this height. */

@@ -45,7 +45,7 @@ describe.skipIf(!isInstalled)('the dashboard of a network with listed stations',
     expect(await first.locator('svg.interval').count()).toBe(2)
     expect(await page.getByRole('heading', { level: 2 }).first().textContent()).toBe('Which stations to inspect first')
     const rows = rankingOf(page).locator('tbody tr')
-    await page.getByText('Attention is needed at 3 of the stations in this ranking.').waitFor()
+    await page.getByText('Stations in this ranking that need attention: 3.').waitFor()
     expect(await rows.count()).toBe(3)
     await page.getByRole('button', { name: 'Show more (2 remaining)' }).click()
     await rows.nth(4).waitFor()
