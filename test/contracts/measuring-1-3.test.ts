@@ -271,7 +271,7 @@ describe('device values', () => {
     [{ gainPpm: -501 }, 'permits -500 to 500'],
     [{ gainPpm: '1' }, 'must be an integer'],
     [{ base: 1 }, 'declares no device parameter "base"'],
-    [{ toString: 1 }, 'declares no device parameter'],
+    [{ toString: 1 }, 'contain the key toString'],
     [[1], 'no JSON object'],
   ])('cannot be %j', (values, detail) => {
     expect(outcomeOf(new DeviceBench().withDevice().calibrate(values))).toContain(detail)

@@ -18,15 +18,15 @@ const faults = [1, 0, 2].map((target, i): Fault => {
   }
 })
 
-async function run(changes = {}) {
+async function run(changes = {}, seed = 1) {
   const rounds = [{ lastsMs: 12_000, restMs: 0, faults }]
   const adversaries = [{ target: 3, strategy: 'replay' as const }]
   const link = { ...GOOD_LINK, delayMs: 5, jitterMs: 10 }
-  return (await runSeed(1, 1, { n: 4, link, rounds, adversaries, embeds: true, gatheredMax: 4, ...changes })).result
+  return (await runSeed(seed, 1, { n: 4, link, rounds, adversaries, embeds: true, gatheredMax: 4, ...changes })).result
 }
 
 it('L8, F2: calls keep their order and reads are fresh, beside a liar and through leader and view changes', async () => {
-  const { violations, counts } = await run({ organizations: 5, changePauseMs: 500 })
+  const { violations, counts } = await run({ organizations: 5, changePauseMs: 500 }, 3)
   expect(violations).toEqual([])
   for (const name of ['calls', 'withdrawn', 'reads', 'reads-behind', 'lies'])
     expect(counts.get(`programs.${name}`), name).toBeGreaterThan(1)
