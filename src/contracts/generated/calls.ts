@@ -1190,6 +1190,12 @@ export interface MeasuringMethods {
     readonly allowedFrom?: number
     readonly supersedes?: string
   }): {
+    readonly profile: 1 | null
+    readonly deviceParameters: readonly {
+      readonly name: string
+      readonly minimum: number
+      readonly maximum: number
+    }[]
     readonly sourceHash: string
     readonly software: string
     readonly version: string

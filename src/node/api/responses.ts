@@ -34,6 +34,8 @@ export interface NodeStatus extends ReplicaStatus, status.Releases, Omit<status.
     readonly enabled: boolean
     /** Number of queued requests. */
     readonly waiting: number
+    /** Time limit for one run of a program, in ms. Absent before 0.7.0. */
+    readonly timeMsMax?: number
   }
   readonly added?: status.AddedBytes
   /** Daily budget usage. Absent if the network has no budget. */

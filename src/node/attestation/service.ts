@@ -50,6 +50,7 @@ export class AttestationService implements Attester {
   readonly #context: ReplicaContext
   readonly #modules: Modules
   readonly #turns: Turns
+  readonly #timeMsMax: number
   readonly #whyOff: string | undefined
   /** The final state of `measuring`. */
   readonly #state: StateView
@@ -59,6 +60,7 @@ export class AttestationService implements Attester {
     this.#context = context
     this.#modules = modules
     this.#turns = new Turns(processes, limits)
+    this.#timeMsMax = limits.timeMsMax
     if (!enabled) this.#whyOff = 'its operator has turned attestation off'
     else if (!canRunPrograms()) this.#whyOff = 'it runs inside a bundled application, which cannot run programs'
     this.#state = {
@@ -70,7 +72,7 @@ export class AttestationService implements Attester {
   }
 
   status(): ReturnType<Attester['status']> {
-    return { enabled: this.#whyOff === undefined, waiting: this.#turns.waiting }
+    return { enabled: this.#whyOff === undefined, waiting: this.#turns.waiting, timeMsMax: this.#timeMsMax }
   }
 
   admit(organization: string, bytes: number): () => void {

@@ -106,7 +106,8 @@ export const proposeProgram = defineMethod({
     }
     softwareVersions.set(ctx.state, id, record)
     holdFiles(ctx, record)
-    return result
+    // The SQL tables are built from receipts, and never see the state.
+    return { ...result, profile: profile ?? null, deviceParameters: declared }
   },
 })
 
