@@ -16,6 +16,7 @@ import { governanceTakeoverScenario } from './scenarios/governance-takeover.js'
 import { logbookScenario } from './scenarios/logbook.js'
 import { measuringScenario } from './scenarios/measuring.js'
 import { measuringCodeScenario } from './scenarios/measuring-code.js'
+import { measuringDevicesScenario } from './scenarios/measuring-devices.js'
 import { measuringProgramsScenario } from './scenarios/measuring-programs.js'
 import { pkiScenario } from './scenarios/pki.js'
 import { privacyScenario } from './scenarios/privacy.js'
@@ -85,6 +86,8 @@ export async function record({ build, release, name, folder, captured }: Recordi
   if (plan.codeScenario && storesCode(driver, subject)) await plan.codeScenario(await start('code', genesisWith(1)))
   if (subject === 'measuring' && hasPrograms(driver))
     await measuringProgramsScenario(await start('programs', genesisWith(1)))
+  if (subject === 'measuring' && contract?.methods.calibrate !== undefined)
+    await measuringDevicesScenario(await start('devices', genesisWith(1)))
   if (subject === 'governance' && guardsTakeovers(driver))
     await governanceTakeoverScenario(await start('takeover', genesisWith(1)))
   for (const seed of plan.calls === 0 ? [] : [100, 101, 102]) {

@@ -9,6 +9,7 @@ import { PROGRAMS, runPrograms } from '../generate/programs.js'
 import { World } from '../generate/world.js'
 import { declaredBy } from '../reach.js'
 import { replay } from '../replay.js'
+import { measuringDevicesScenario } from '../scenarios/measuring-devices.js'
 import { measuringProgramsScenario } from '../scenarios/measuring-programs.js'
 import type { Entry } from '../steps.js'
 
@@ -16,8 +17,8 @@ import type { Entry } from '../steps.js'
 
 const METHODS = Object.keys(PROGRAMS).map((name) => `method measuring.${name}`)
 
-async function start(endorsements: number, entries: Entry[], tally: Tally): Promise<Driver> {
-  const genesis = { ...genesisWith(endorsements), contracts: { ...foundingVersions(), measuring: '1.2.0' } }
+async function start(endorsements: number, entries: Entry[], tally: Tally, measuring = '1.2.0'): Promise<Driver> {
+  const genesis = { ...genesisWith(endorsements), contracts: { ...foundingVersions(), measuring } }
   return Driver.start(THIS_BUILD, { name: 'programs', genesis, probe: false }, (entry) => {
     entries.push(entry)
     tally.add(entry)
@@ -36,6 +37,18 @@ it('reaches every event and refusal of the methods for programs', async () => {
   expect(declared.length).toBeGreaterThan(25)
   expect(declared.filter((fact) => !tally.reached.has(fact))).toEqual([])
   expect(tally.faults).toBe(0)
+})
+
+it('reaches every event and refusal that 1.3.0 adds, and a replay repeats them', async () => {
+  const [entries, tally] = [[] as Entry[], new Tally()]
+  const driver = await start(1, entries, tally, '1.3.0')
+  await measuringDevicesScenario(driver)
+  const earlier = declaredBy(contractOf(await start(1, [], new Tally()), 'measuring'))
+  const added = declaredBy(contractOf(driver, 'measuring')).filter((fact) => !earlier.includes(fact))
+  expect(added.length).toBeGreaterThan(8)
+  expect(added.filter((fact) => !tally.reached.has(fact))).toEqual([])
+  expect(tally.faults).toBe(0)
+  expect(await replay(THIS_BUILD, entries)).toBeUndefined()
 })
 
 it('generates results that are attested in several views, and that a replay repeats', async () => {
