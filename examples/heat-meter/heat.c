@@ -20,10 +20,10 @@ static _Noreturn void reject(long line, const char *reason) {
 }
 
 int main(int argc, char **argv) {
-  /* The parameters are canonical JSON, with sorted keys and no spaces. */
-  int difference_min, price_micro;
-  const char *format = "{\"differenceMinKelvin\":%d,\"priceMicro\":%d}";
-  if (argc != 2 || sscanf(argv[1], format, &difference_min, &price_micro) != 2) {
+  /* The parameters are canonical JSON, with sorted keys and no spaces. volumePpm is optional: each meter has its own. */
+  int difference_min, price_micro, volume_ppm = 0;
+  const char *format = "{\"differenceMinKelvin\":%d,\"priceMicro\":%d,\"volumePpm\":%d}";
+  if (argc != 2 || sscanf(argv[1], format, &difference_min, &price_micro, &volume_ppm) < 2) {
     fputs("expected the parameters differenceMinKelvin and priceMicro\n", stderr);
     return 1;
   }
@@ -43,6 +43,7 @@ int main(int argc, char **argv) {
     if (!(litres >= 0 && litres <= LITRES_MAX)) reject(line, "the volume is out of range");
     if (!(back >= 0 && back <= flow && flow <= CELSIUS_MAX)) reject(line, "expected 0 <= return <= flow <= 180");
 
+    litres *= 1 + volume_ppm / 1e6;
     const Water hot = water_at(flow, MEGAPASCAL), cold = water_at(back, MEGAPASCAL);
     kilojoules += litres / 1000 / cold.volume * (hot.enthalpy - cold.enthalpy);
     total_litres += litres;

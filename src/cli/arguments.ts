@@ -16,6 +16,10 @@ export function readArguments(text: string): Readonly<Record<string, unknown>> {
   return parseArguments(json, source)
 }
 
+/** Like `readArguments`, but a file may also be named without the `@`. */
+export const readJsonOrFile = (text: string): Readonly<Record<string, unknown>> =>
+  readArguments(/^(\s*[{[@]|-$)/.test(text) ? text : `@${text}`)
+
 /** @throws EtalonError `cli/bad-arguments` */
 export function parseArguments(json: string, source: string): Readonly<Record<string, unknown>> {
   let value: unknown

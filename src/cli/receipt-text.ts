@@ -3,11 +3,12 @@ import type { ReceiptSummary } from '../apps/verify/receipt-summary.js'
 import { refusalText } from '../base/time-text.js'
 import { quorumOf } from '../consensus/index.js'
 import type { Origin } from '../contracts/index.js'
+import type { Calibration } from '../contracts/measuring/v1-3/records.js'
 import type { QuantityText } from '../metrology/formats/frozen/quantity.js'
 import { quantityText } from '../metrology/formats/quantity-text.js'
 import type { Genesis } from '../protocol/types/index.js'
 import { card } from './table.js'
-import { valueRows } from './value-text.js'
+import { fieldsText, valueRows } from './value-text.js'
 import { findingRows } from './verdict-text.js'
 
 /** Returns the reading of an anchored record, which would be hard to find in the result. */
@@ -18,22 +19,47 @@ function quantityRows(result: unknown): readonly (readonly [string, string])[] {
   return quantity && texts.every((text) => typeof text === 'string') ? [['quantity', quantityText(quantity)]] : []
 }
 
+type Row = readonly [string, string]
+
 /** Says who answers for the raw data of a measurement. */
-export function originRow({ signed = null }: Partial<Origin>): readonly [string, string] {
+function originRow({ signed = null }: Partial<Origin>): Row {
   if (signed === null) return ['raw data', 'supplied by the operator, not signed by an instrument']
   const gap = signed.gap === 0 ? '' : `; counters without a result before it: ${signed.gap}`
+  const late = signed.fillsGap === true ? '; a late result that fills a gap' : ''
   return [
     'raw data',
-    `signed by the instrument ${signed.instrument} with key ${signed.key}, counter ${signed.counter}${gap}`,
+    `signed by the instrument ${signed.instrument} with key ${signed.key}, counter ${signed.counter}${gap}${late}`,
   ]
 }
 
-/** Says who answers for the computation of a measurement. The finality certificate does not, if it was attested. */
-export function computedByRow({ attestation }: Pick<Measured, 'attestation'>): readonly [string, string] {
-  if (attestation === undefined || attestation === null) return ['computed by', 'all replicas']
-  const attesters = attestation.attesters.map(({ replica, organization }) => `replica ${replica} of ${organization}`)
-  return ['attested by', `${attesters.join(', ')}; the other replicas checked only their signatures`]
+export function deviceValuesRows(calibration?: (Pick<Calibration, 'values'> & Partial<Calibration>) | null): Row[] {
+  if (calibration === undefined || calibration === null) return []
+  const { values, revision } = calibration
+  return [['device values', `${fieldsText(values)}${revision === undefined ? '' : ` (revision ${revision})`}`]]
 }
+
+/** Says who answers for the computation of a measurement. The finality certificate does not, if it was attested. */
+function computedByRows({ attestation }: Pick<Measured, 'attestation'>): readonly Row[] {
+  if (attestation === undefined || attestation === null) return [['computed by', 'all replicas']]
+  const { attesters, independent } = attestation
+  const names = attesters.map(({ replica, organization }) => `replica ${replica} of ${organization}`)
+  const attestedBy: Row = ['attested by', `${names.join(', ')}; the other replicas checked only their signatures`]
+  if (independent === undefined) return [attestedBy]
+  return [attestedBy, ['independent voter', independent ? 'yes' : 'no, only the operator or the manufacturer signed']]
+}
+
+/**
+ * Says where a measurement came from. Each label has a space, so no name from an algorithm can pass for one.
+ * @param isLocal whether this machine computed the result instead of the replicas
+ */
+export const provenanceRows = (
+  measured: Omit<Measured, 'finding' | 'findingHash'>,
+  isLocal = false,
+): readonly Row[] => [
+  ...deviceValuesRows(measured.calibration),
+  originRow(measured),
+  ...(isLocal ? [['computed by', 'this machine'] as const] : computedByRows(measured)),
+]
 
 /** A message whose quantity programs can read. */
 export const READABLE_MESSAGE = String.raw`{"value":"1012.30","unit":"\\kilo\\watt\\hour"}`
@@ -69,7 +95,7 @@ export function receiptText(
     ['outcome', status === 'done' ? 'done' : `refused with ${code}: ${refusalText(detail)}`],
     ...quantityRows(result),
     ...(events.some(({ name, data }) => name === 'measuring/measured' && data !== null)
-      ? [originRow(result as Measured), computedByRow(result as Measured)]
+      ? provenanceRows(result as Measured)
       : []),
     ...(result === null ? [] : valueRows('result', result)),
     ...events.flatMap(({ name, data }) => [['event', name] as const, ...(data === null ? [] : valueRows('', data))]),

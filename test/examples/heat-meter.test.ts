@@ -27,6 +27,11 @@ describe.skipIf(!hasClang)('the heat meter in C', () => {
     expect([checks[0].holds, amounts[0].amount]).toEqual([true, '4624.59'])
   })
 
+  it("corrects the volume by the meter's own value", () => {
+    const corrected = run(`${HEADER}1000,70,30`, '{"differenceMinKelvin":3,"priceMicro":100000,"volumePpm":-2000}')
+    expect(corrected).toEqual(run(`${HEADER}998,70,30`))
+  })
+
   it('flags a small temperature difference only while water flows', () => {
     expect(['5,40,38', '0,40,38'].map((row) => run(HEADER + row).result.checks[0].holds)).toEqual([false, true])
   })

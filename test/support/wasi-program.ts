@@ -99,6 +99,9 @@ const growAndFill = [
   0,
 ]
 
+/** An f32 with a payload, computed at run time so that no compiler folds it. */
+const NAN = [...add(int(0x7fc00001), valueAt(AT.index)), 0xbe]
+
 const BEHAVIOURS = {
   /** Rejects the input, and quotes it on standard error. */
   '!': [echoTo(2), invoke('proc_exit', int(1))],
@@ -120,6 +123,8 @@ const BEHAVIOURS = {
   C: [run('clock_time_get', int(0), ZERO_64, int(AT.scratch)), printDigit(valueAt(AT.scratch))],
   /** Its result depends on random bytes. */
   R: [run('random_get', int(AT.scratch), int(4)), printDigit(valueAt(AT.scratch))],
+  /** Its result is the payload of a NaN that is added to itself: 5, or 4 if the sum is canonical. */
+  '~': [printDigit([...NAN, ...NAN, 0x92, 0xbc])],
   /** Its result is the error number from opening a file. */
   F: [
     printDigit(

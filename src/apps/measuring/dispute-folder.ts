@@ -12,8 +12,15 @@ import { createPrivateFolder, OWNER_ONLY } from '../../platform/private-files.js
 export interface DisputeFiles {
   readonly rawData: Uint8Array
   readonly salt: Uint8Array
-  /** Absent for an attempt with a version that does not exist. `parameters` is canonical JSON. */
-  readonly program?: { readonly kind: ProgramKind; readonly content: Uint8Array; readonly parameters: string }
+  /** Absent for an attempt with a version that is not approved. */
+  readonly program?: {
+    readonly kind: ProgramKind
+    readonly content: Uint8Array
+    /** Canonical JSON. */
+    readonly parameters: string
+    /** A state file with the version's record. */
+    readonly approval: string
+  }
 }
 
 /** The folder beside a receipt. The receipt alone reveals no raw data, so it can be shared without it. */
@@ -22,12 +29,15 @@ export class DisputeFolder {
   readonly rawData: string
   readonly salt: string
   readonly parameters: string
+  /** Release 0.6.0 did not save it. */
+  readonly approval: string
 
   constructor(receipt: string) {
     this.path = `${receipt}.data`
     this.rawData = join(this.path, 'raw-data')
     this.salt = join(this.path, 'salt.txt')
     this.parameters = join(this.path, 'parameters.json')
+    this.approval = join(this.path, 'approval.json')
   }
 
   program(kind: ProgramKind): string {
@@ -54,10 +64,18 @@ export class DisputeFolder {
     }
     save(this.rawData, rawData)
     save(this.salt, `${toHex(salt)}\n`)
-    for (const path of [this.program('wasi'), this.program('js'), this.parameters]) rmSync(path, { force: true })
+    for (const path of [this.program('wasi'), this.program('js'), this.parameters, this.approval])
+      rmSync(path, { force: true })
     if (program === undefined) return
     save(this.program(program.kind), program.content)
     save(this.parameters, program.parameters)
+    save(this.approval, program.approval)
+  }
+
+  /** Only the receipt tells which device values were in force, so they are added once it has arrived. */
+  replaceParameters(parameters: string): void {
+    rmSync(this.parameters, { force: true })
+    createFile(this.parameters, parameters, OWNER_ONLY)
   }
 }
 

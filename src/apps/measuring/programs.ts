@@ -8,7 +8,9 @@ import type { Json } from '../../contracts/engine/contract.js'
 import { parseObject } from '../../contracts/measuring/v1-1/run.js'
 import { kindOfFile } from '../../contracts/measuring/v1-2/files.js'
 import { PROGRAM_BYTES_MAX, type ProgramKind } from '../../contracts/measuring/v1-2/records.js'
+import type { Profile } from '../../contracts/measuring/v1-3/records.js'
 import { remedyOf } from '../../contracts/remedies.js'
+import { profileProblem, stackWarning } from '../../node/attestation/profile.js'
 import type { ProgramInput } from '../../node/attestation/program.js'
 import { ProgramProcess, type ProgramRun } from '../../node/attestation/program-process.js'
 import { ATTESTATION_DEFAULTS } from '../../node/attestation/service.js'
@@ -27,6 +29,8 @@ export interface ProgramFile {
   readonly content: Uint8Array
   readonly hash: Digest
   readonly kind: ProgramKind
+  /** Without one, the program runs as in release 0.6.0. */
+  readonly profile?: Profile | undefined
 }
 
 export const sha256Of = (content: Uint8Array): Digest => toHex(nativeSuite.sha256(content))
@@ -103,28 +107,24 @@ export function warnOfLimits({ timeMs, memoryBytes = 0 }: ProgramRun, say: Say):
   }
 }
 
-/**
- * Runs a test vector with two different clocks and random streams, and returns its result.
- * @param expected the result that was proposed
- * @throws EtalonError `measure/vector-differs`, and as `resultOf`
- */
-export async function runVector(
-  program: ProgramFile,
-  parameters: object,
-  { name, rawData, expected }: { readonly name: string; readonly rawData: Uint8Array; readonly expected?: Computed },
-  say: Say,
-): Promise<Computed> {
-  const input = { rawData, parameters: parametersArgument(parameters) }
-  const inputs = (['usual', 'other'] as const).map((surroundings) => ({ ...input, surroundings }))
-  const [usual, other] = (await runProgram(program, inputs)) as [ProgramRun, ProgramRun]
-  warnOfLimits(usual, say)
-  const result = resultOf(usual, name)
-  const equalsResult = (it: Computed): boolean => encodeCanonical(it) === encodeCanonical(result)
-  if (!('result' in other && equalsResult(other.result)))
-    throw new EtalonError('measure/vector-differs', `the result for ${name} depends on the clock or on random bytes`)
-  if (expected !== undefined && !equalsResult(expected)) {
-    const detail = `${name} gives ${encodeCanonical(result)}, but the proposal states ${encodeCanonical(expected)}`
-    throw new EtalonError('measure/vector-differs', detail, { remedy: 'Do not approve this version.' })
+/** Throws if a program is outside its profile, and warns of a risky stack layout. @throws EtalonError `code/invalid` */
+export function checkProgram({ kind, content, profile }: ProgramFile, say: Say): void {
+  if (kind !== 'wasi') return
+  const problem = profile === undefined ? undefined : profileProblem(content)
+  if (problem !== undefined) {
+    const remedy = 'Rebuild it with the features that docs/reference/program-profile.md lists.'
+    throw new EtalonError('code/invalid', `the program is outside profile ${profile}: ${problem}`, { remedy })
   }
-  return result
+  const warning = stackWarning(content)
+  if (warning !== undefined) say(`warning: ${warning}`)
+}
+
+/** Shows a run's logs, its invalid output and its backtrace. The indent sets the program's text apart from ours. */
+export function sayDiagnostics({ stderr, stdout, backtrace }: ProgramRun, say: Say): void {
+  const sections = { "the program's log": stderr, "the program's output": stdout, backtrace }
+  for (const [title, text = ''] of Object.entries(sections)) {
+    const lines = text.split(/\r?\n/).filter((line) => line !== '')
+    if (lines.length > 0) say(`${title}:`)
+    for (const line of lines) say(`  | ${line}`)
+  }
 }

@@ -14,6 +14,7 @@ import { isCode, measuringKeys, type SoftwareRecord } from '../../contracts/meas
 import type { Origin } from '../../contracts/measuring/v1-1/origin.js'
 import { evaluateCode } from '../../contracts/measuring/v1-1/run.js'
 import type { Attestation } from '../../contracts/measuring/v1-2/records.js'
+import type { Calibration } from '../../contracts/measuring/v1-3/records.js'
 import { readTextFile } from '../../node/files/whole-file.js'
 import type { Seal } from '../../sealed/seals.js'
 import { provenCode } from '../code/proven-code.js'
@@ -24,6 +25,8 @@ export interface Measured extends Partial<Origin> {
   readonly findingHash: string
   /** Only a program's result has it. */
   readonly attestation?: Attestation | null
+  /** Only a program's result has it, since `measuring` 1.3.0. */
+  readonly calibration?: Calibration | null
 }
 
 export function measuredOf(light: LightClient, path: string): Measured {

@@ -1,8 +1,10 @@
 import { group } from '../../command.js'
 import { algorithms } from './algorithms.js'
+import { calibrate } from './calibration.js'
+import { identify, showLog } from './inspection.js'
 import { read } from './raw-data.js'
 import { reevaluate } from './reevaluate.js'
-import { approve, identify, propose, show, showLog } from './software.js'
+import { approve, propose, show, withdraw } from './software.js'
 import { register, run } from './systems.js'
 
 export const measure = group('measure')
@@ -10,7 +12,9 @@ export const measure = group('measure')
   .addCommand(propose)
   .addCommand(show)
   .addCommand(approve)
+  .addCommand(withdraw)
   .addCommand(register)
+  .addCommand(calibrate)
   .addCommand(read)
   .addCommand(run)
   .addCommand(identify)

@@ -1,39 +1,27 @@
 import { randomBytes } from 'node:crypto'
-import { existsSync, rmSync } from 'node:fs'
+import { rmSync } from 'node:fs'
 import { type DisputeFiles, DisputeFolder, parseSalt } from '../../../apps/measuring/dispute-folder.js'
-import {
-  type ProgramFile,
-  parametersArgument,
-  readProgramFile,
-  resultOf,
-  runProgram,
-  sha256Of,
-} from '../../../apps/measuring/programs.js'
+import { parametersArgument, sha256Of } from '../../../apps/measuring/programs.js'
 import { provenFile } from '../../../apps/measuring/proven-file.js'
-import { demandHash, type Measured, readVersion } from '../../../apps/measuring/results.js'
+import type { Measured } from '../../../apps/measuring/results.js'
 import { equalBytes, toHex } from '../../../base/bytes.js'
 import { nativeSuite } from '../../../base/crypto/native.js'
 import { defined } from '../../../base/defined.js'
 import { EtalonError } from '../../../base/errors.js'
 import { shownAddress } from '../../../client/connections.js'
 import type { EtalonClient, VerifiedReceipt } from '../../../client/index.js'
-import type { Json } from '../../../contracts/engine/contract.js'
-import { parametersHash } from '../../../contracts/engine/settings.js'
-import { type Evaluated, findingHash, findingWith, versionProblem } from '../../../contracts/measuring/evaluation.js'
-import type { SoftwareRecord } from '../../../contracts/measuring/records.js'
-import { type ProgramKind, programKind } from '../../../contracts/measuring/v1-2/records.js'
+import { versionProblem } from '../../../contracts/measuring/evaluation.js'
+import { measuringKeys, type SoftwareRecord } from '../../../contracts/measuring/records.js'
+import { programKind } from '../../../contracts/measuring/v1-2/records.js'
+import { mergedParameters } from '../../../contracts/measuring/v1-3/device-values.js'
 import { SALT_BYTES, saltedInputHash } from '../../../metrology/rules/attestation.js'
-import type { ProgramRun } from '../../../node/attestation/program-process.js'
 import { refuseExisting } from '../../../node/files/new-file.js'
-import { readTextFile } from '../../../node/files/whole-file.js'
 import type { Digest, Height } from '../../../protocol/types/index.js'
-import { parseArguments } from '../../arguments.js'
-import type { NetworkOptions, SubmitOptions } from '../../command.js'
+import type { SubmitOptions } from '../../command.js'
 import { say, usage } from '../../output.js'
-import { journallingSubmitter, printReceipt, readerOf } from '../../submit-call.js'
-import { readRawBytes } from './raw-data.js'
+import { journallingSubmitter, printReceipt } from '../../submit-call.js'
 
-/** What `measure run` and `measure reevaluate` do for a program. */
+/** What `measure run` does for a program. */
 
 interface Measurement {
   readonly system: string
@@ -63,7 +51,7 @@ export async function measureWithProgram(
   const inputHash = saltedInputHash(nativeSuite, salt, rawData)
   const signed = sign(inputHash)
   const { client, submit } = journallingSubmitter(options)
-  const program = folder && used && (await programOf(client, used))
+  const program = folder && used && (await programOf(client, used, minHeight))
   // The signatures and the salt differ from run to run, so they cannot identify a command that is repeated.
   const intent = [system, version, sha256Of(rawData), signed?.counter]
   const saveAndSubmit = (args: unknown): Promise<VerifiedReceipt> => {
@@ -83,6 +71,9 @@ export async function measureWithProgram(
   for (const { url, error } of failures) say(`${shownAddress(url)} did not attest: ${error.message}`)
   for (const { replica, result } of dissent)
     say(`warning: replica ${replica} signed a different result: ${JSON.stringify(result)}`)
+  const { calibration } = (receipt.result ?? {}) as Partial<Measured>
+  if (used && program && calibration)
+    folder?.replaceParameters(parametersArgument(mergedParameters(used.parameters, calibration.values)))
   const isEarlier = receipt.status === 'done' && !JSON.stringify(receipt.result).includes(inputHash)
   if (isEarlier) {
     if (folder !== undefined) rmSync(folder.salt, { force: true })
@@ -101,62 +92,15 @@ function saltOf({ salt, signature, out }: RunOptions, earlier: Uint8Array | unde
   return given ?? earlier ?? randomBytes(SALT_BYTES)
 }
 
-async function programOf(client: EtalonClient, record: SoftwareRecord): Promise<DisputeFiles['program']> {
+async function programOf(
+  client: EtalonClient,
+  record: SoftwareRecord,
+  minHeight: Height,
+): Promise<DisputeFiles['program']> {
   const kind = programKind(record)
   // A version without approval has no results, and its file may be gone.
   if (kind === undefined || record.approved === null) return undefined
   const content = await provenFile(client, record.organization, record.codeHash)
-  return { kind, content, parameters: parametersArgument(record.parameters) }
-}
-
-interface RecomputeOptions extends NetworkOptions {
-  readonly salt?: string
-  readonly code?: string
-  readonly parameters?: string
-}
-
-/** Each part comes from its option, or else from the folder beside the receipt, or else from the ledger. */
-export async function recomputeProgram(
-  { finding }: Measured,
-  kind: ProgramKind,
-  given: { readonly receipt: string; readonly rawData: string | undefined },
-  options: RecomputeOptions,
-): Promise<Evaluated> {
-  const folder = new DisputeFolder(given.receipt)
-  const saved = (path: string): string | undefined => (existsSync(path) ? path : undefined)
-  const rawDataArgument = given.rawData ?? (saved(folder.rawData) && `@${folder.rawData}`)
-  const saltText = options.salt ?? (saved(folder.salt) && readTextFile(folder.salt))
-  if (rawDataArgument === undefined || saltText === undefined) {
-    const remedy = `Pass the raw data and --salt, or put the folder ${folder.path} beside the receipt.`
-    throw usage("a program's result can only be recomputed from its raw data and its salt", remedy)
-  }
-  const rawData = readRawBytes(rawDataArgument, options)
-  const salt = parseSalt(saltText, options.salt === undefined ? folder.salt : '--salt')
-  demandHash('raw data and salt', saltedInputHash(nativeSuite, salt, rawData), finding.inputHash)
-
-  const version = () => readVersion(readerOf(options), finding.software, finding.version)
-  const parametersPath = options.parameters ?? saved(folder.parameters)
-  const parameters =
-    parametersPath === undefined
-      ? (await version()).parameters
-      : parseArguments(readTextFile(parametersPath), parametersPath)
-  const argument = parametersArgument(parameters)
-  demandHash('parameters', parametersHash(nativeSuite, parameters as Json), finding.parametersHash)
-
-  const { codeHash: hash } = finding
-  const codePath = options.code ?? saved(folder.program(kind))
-  const program: ProgramFile =
-    codePath === undefined
-      ? { kind, hash, content: await provenFile(readerOf(options), (await version()).organization, hash) }
-      : readProgramFile(codePath, hash)
-  if (program.hash !== hash) {
-    const remedy = 'Save the program with `etalon measure show SOFTWARE VERSION --code FILE`.'
-    throw new EtalonError('measure/other-code', `${codePath} does not have the hash ${hash}`, { remedy })
-  }
-
-  const [run] = (await runProgram(program, [{ rawData, parameters: argument, surroundings: 'usual' }])) as [ProgramRun]
-  if ('rejected' in run) return { problem: run.rejected }
-  // A trap or a limit on this machine does not show that the result is wrong, so it is an error and not a verdict.
-  const again = findingWith(finding, finding.inputHash, resultOf(run))
-  return { finding: again, hash: findingHash(nativeSuite, again) }
+  const approval = await client.stateFile(measuringKeys.software(record.software, record.version), { minHeight })
+  return { kind, content, parameters: parametersArgument(record.parameters), approval }
 }

@@ -1,33 +1,37 @@
-import { readProgramFile, runVector, sha256Of } from '../../../apps/measuring/programs.js'
+import { demandExpected, type ExpectedResult } from '../../../apps/measuring/expected-result.js'
+import { checkProgram, type ProgramFile, readProgramFile, sha256Of } from '../../../apps/measuring/programs.js'
 import { PARTS_AT_ONCE, provenFile } from '../../../apps/measuring/proven-file.js'
+import { runVector, type Vector } from '../../../apps/measuring/vectors.js'
 import { runsVersion } from '../../../apps/operations/governance.js'
+import { defined } from '../../../base/defined.js'
 import { EtalonError } from '../../../base/errors.js'
 import type { EtalonClient, MethodArgs, VerifiedReceipt } from '../../../client/index.js'
 import { uploadFileCalls } from '../../../contracts/measuring/v1-2/files.js'
-import {
-  type FileRecord,
-  files,
-  PROGRAM_BYTES_MAX,
-  type ProgramRecord,
-  type TestVector,
-} from '../../../contracts/measuring/v1-2/records.js'
+import { type FileRecord, files, PROGRAM_BYTES_MAX } from '../../../contracts/measuring/v1-2/records.js'
 import { VECTORS_MAX } from '../../../contracts/measuring/v1-2/software.js'
+import { mergedParameters } from '../../../contracts/measuring/v1-3/device-values.js'
+import { type DeviceValues, NEWEST_PROFILE, type ProfiledRecord } from '../../../contracts/measuring/v1-3/records.js'
 import { refuseExisting } from '../../../node/files/new-file.js'
 import { hashOfFile, readBinaryFile } from '../../../node/files/whole-file.js'
 import type { Computed } from '../../../sealed/contracts/measuring/algorithms/algorithm.js'
+import { readJsonOrFile } from '../../arguments.js'
 import { resultRows } from '../../code-text.js'
 import type { SubmitOptions } from '../../command.js'
 import { say, usage } from '../../output.js'
+import { deviceValuesRows } from '../../receipt-text.js'
 import { printReceipt, readerOf, submitCall, submittingClient } from '../../submit-call.js'
 import { card } from '../../table.js'
+import { type DeviceOptions, demandMeasuring, readDeviceOptions } from './calibration.js'
 
 /** What `measure propose` and `measure approve` do for a program. */
 
 type Terms = Omit<MethodArgs<'measuring', 'proposeProgram'>, 'codeHash' | 'parameters' | 'sourceHash' | 'vectors'>
 
-interface ProgramOptions extends SubmitOptions {
+interface ProgramOptions extends SubmitOptions, DeviceOptions {
   readonly vector?: readonly string[]
+  readonly expect?: readonly string[]
   readonly source?: string
+  readonly profile: boolean
 }
 
 export async function proposeProgram(
@@ -43,29 +47,67 @@ export async function proposeProgram(
   }
   if (paths.length > VECTORS_MAX) throw usage(`${paths.length} test vectors are too many`, `Give up to ${VECTORS_MAX}.`)
   refuseExisting(options.out)
-  const program = readProgramFile(code)
+  const file = readProgramFile(code)
   const sourceHash = hashOfFile(source)
+  const expected = readExpected(options.expect, paths.length)
+  const { deviceParameters, valuesOfVectors } = readDeviceOptions(options, parameters, paths.length)
+
+  const client = readerOf(options)
+  if (deviceParameters === undefined) await demandMeasuring(client, '1.2.0', 'programs')
+  else await demandMeasuring(client, '1.3.0', 'device parameters')
+  const profile = options.profile && (await runsVersion(client, 'measuring', '1.3.0')) ? NEWEST_PROFILE : undefined
+  if (options.profile && profile === undefined) say('warning: profiles need measuring 1.3.0, which is not in force')
+  const program = { ...file, profile }
+  checkVersion(program)
+
   const contents = [program.content]
-  const vectors: TestVector[] = []
-  for (const name of paths.map((path) => path.replace(/^@/, ''))) {
+  const vectors = []
+  for (const [i, path] of paths.entries()) {
+    const name = path.replace(/^@/, '')
     const rawData = readBinaryFile(name, PROGRAM_BYTES_MAX)
-    const result = await runVector(program, parameters, { name, rawData }, say)
-    sayResult(`test vector ${name}`, result)
+    const values = valuesOfVectors[i]
+    const result = await tryVector(program, `test vector ${name}`, { name, rawData, parameters }, values, expected[i])
     contents.push(rawData)
-    vectors.push({ rawData: sha256Of(rawData), result })
-  }
-  if (!(await runsVersion(readerOf(options), 'measuring', '1.2.0'))) {
-    const remedy = 'Upgrade all replicas, run `etalon org propose contract measuring 1.2.0`, and vote for it.'
-    throw EtalonError.reported('runtime/unknown-method', 'programs need measuring 1.2.0', remedy)
+    const deviceValues = values && JSON.stringify(values)
+    vectors.push({ rawData: sha256Of(rawData), result, ...defined({ deviceValues }) })
   }
   say(`uploading the program ${program.hash} and its test vectors, which every organization can read`)
   for (const content of contents) await uploadFile(content, options)
   const args = { ...terms, codeHash: program.hash, parameters: JSON.stringify(parameters), sourceHash, vectors }
-  await submitCall('measuring', 'proposeProgram', args, options)
+  await submitCall('measuring', 'proposeProgram', { ...args, ...defined({ profile, deviceParameters }) }, options)
 }
 
-function sayResult(title: string, result: Computed): void {
-  for (const line of card(title, resultRows(result)).split('\n')) say(line)
+function checkVersion(program: ProgramFile): void {
+  checkProgram(program, say)
+  if (program.kind === 'wasi' && program.profile === undefined)
+    say('warning: this version has no profile, so the same raw data may give different results on different replicas')
+}
+
+function readExpected(texts: readonly string[] | undefined, vectors: number): readonly ExpectedResult[] {
+  if (texts !== undefined && texts.length > vectors)
+    throw usage('there are more expected results than test vectors', 'Give --expect at most once for each vector.')
+  return (texts ?? []).map((text) => ({
+    source: /^\s*\{/.test(text) ? 'the expected result' : text.replace(/^@/, ''),
+    document: readJsonOrFile(text),
+  }))
+}
+
+/** Runs a vector with its device values, compares it with the expected result, and shows the outcome. */
+async function tryVector(
+  program: ProgramFile,
+  title: string,
+  vector: Vector,
+  values: DeviceValues | undefined,
+  expected: ExpectedResult | undefined,
+): Promise<Computed> {
+  const result = await runVector(program, { ...vector, parameters: mergedParameters(vector.parameters, values) }, say)
+  const rows = [...resultRows(result), ...deviceValuesRows(values && { values })]
+  if (expected !== undefined) {
+    const compared = demandExpected(vector.name, result, expected)
+    rows.push(['as expected', `${compared} of ${resultRows(result).length} entries, compared with ${expected.source}`])
+  }
+  for (const line of card(title, rows).split('\n')) say(line)
+  return result
 }
 
 async function uploadFile(content: Uint8Array, options: SubmitOptions): Promise<void> {
@@ -88,10 +130,11 @@ async function uploadFile(content: Uint8Array, options: SubmitOptions): Promise<
 /** Checks that the approver has the proposed program and sources, and that the program reproduces its test vectors. */
 export async function examineProgram(
   client: EtalonClient,
-  { codeHash, sourceHash, organization, parameters, vectors }: ProgramRecord,
-  { code, source }: { readonly code?: string; readonly source?: string },
+  { codeHash, sourceHash, organization, parameters, vectors, profile }: ProfiledRecord,
+  { code, source, expect }: { readonly code?: string } & Pick<ProgramOptions, 'source' | 'expect'>,
 ): Promise<void> {
-  const program = code === undefined ? undefined : readProgramFile(code, codeHash)
+  const expected = readExpected(expect, vectors.length)
+  const program = code === undefined ? undefined : { ...readProgramFile(code, codeHash), profile }
   if (program?.hash !== codeHash) {
     const found = program === undefined ? 'no file was given' : `${code} has ${program.hash}`
     const remedy = "Rebuild it from the manufacturer's source archive, and pass the result with --code."
@@ -102,9 +145,10 @@ export async function examineProgram(
     const remedy = 'Ask the manufacturer for the archive that it proposed.'
     throw new EtalonError('measure/other-code', `${source} does not have the hash ${sourceHash}`, { remedy })
   }
-  for (const [i, { rawData: hash, result: expected }] of vectors.entries()) {
+  checkVersion(program)
+  for (const [i, { rawData: hash, result: proposed, deviceValues }] of vectors.entries()) {
     const name = `test vector ${i + 1}`
     const rawData = await provenFile(client, organization, hash)
-    sayResult(`${name}: reproduced`, await runVector(program, parameters, { name, rawData, expected }, say))
+    await tryVector(program, `${name}: reproduced`, { name, rawData, parameters, proposed }, deviceValues, expected[i])
   }
 }

@@ -1,4 +1,7 @@
+import { existsSync } from 'node:fs'
 import { readSavedCode } from '../../../apps/code/built-file.js'
+import { fetchApproval, type ProvenApproval, readApproval } from '../../../apps/measuring/approval.js'
+import { DisputeFolder } from '../../../apps/measuring/dispute-folder.js'
 import {
   evaluateAgain,
   type Measured,
@@ -6,17 +9,25 @@ import {
   readAlgorithm,
   readVersion,
 } from '../../../apps/measuring/results.js'
-import type { Evaluated } from '../../../contracts/measuring/evaluation.js'
+import { defined } from '../../../base/defined.js'
+import { EtalonError } from '../../../base/errors.js'
+import { timeText } from '../../../base/time-text.js'
+import type { Evaluated, Finding } from '../../../contracts/measuring/evaluation.js'
 import { programKind } from '../../../contracts/measuring/v1-2/records.js'
+import { profileOf } from '../../../contracts/measuring/v1-3/records.js'
 import { readTextFile } from '../../../node/files/whole-file.js'
 import { parseArguments } from '../../arguments.js'
 import { lightOf } from '../../check.js'
-import { reading } from '../../command.js'
+import { type NetworkOptions, reading } from '../../command.js'
 import { failUnless, printResult, say, usage } from '../../output.js'
 import { readerOf } from '../../submit-call.js'
-import { recomputeProgram } from './program-results.js'
+import { optionalReader } from '../../submitter.js'
 import { RAW_DATA, readRawData, withTableOptions } from './raw-data.js'
+import { type Recomputed, recomputeProgram } from './recompute-program.js'
 import { measuredText } from './systems.js'
+
+/** How long each replica gets to say whether a version was withdrawn. The command also works without an answer. */
+const WITHDRAWAL_TIMEOUT_MS = 10_000
 
 /**
  * Computes a disputed result again without trusting anyone. The receipt is verified against the genesis. It has the
@@ -30,25 +41,61 @@ export const reevaluate = withTableOptions(reading('reevaluate'))
   .option('--code <file>', 'code saved by `etalon measure show`, for a custom algorithm')
   .option('--salt <hex>', "salt of a program's raw data")
   .action(async (receipt, rawData, options) => {
-    const measured = measuredOf(lightOf(options), receipt)
-    const { finding, origin = 'operator', signed = null, attestation = null } = measured
+    const light = lightOf(options)
+    const measured = measuredOf(light, receipt)
+    const { finding, origin = 'operator', signed = null, attestation = null, calibration = null } = measured
     const { software, version } = finding
     const kind = programKind(finding)
-    const evaluated = await (kind === undefined
+    const { approval: path } = new DisputeFolder(receipt)
+    const saved = existsSync(path) ? readApproval(light, path, finding) : undefined
+    const online = await onlineApproval(finding, options)
+    const approval = online !== undefined && online.height >= (saved?.height ?? 0) ? online : saved
+    const evaluated: Recomputed = await (kind === undefined
       ? recomputeAlgorithm(measured, rawData, options)
-      : recomputeProgram(measured, kind, { receipt, rawData }, options))
+      : recomputeProgram(measured, kind, { receipt, rawData, record: approval?.record }, options))
     const again = 'finding' in evaluated ? evaluated.finding : null
     const same = 'hash' in evaluated && evaluated.hash === measured.findingHash
-    // The replicas answer only for the result in the receipt.
-    const computedBy = same ? undefined : (['computed by', 'this machine'] as const)
+    const { sawNaN } = evaluated
+    const about = { origin, signed, attestation, calibration, approval: approvalDocument(approval) }
     printResult(
       options.json,
-      { same, software, version, recorded: finding, again, origin, signed, attestation },
-      again === null ? 'the raw data produces no result' : measuredText({ ...measured, finding: again }, computedBy),
+      { same, software, version, recorded: finding, again, ...about, ...defined({ sawNaN }) },
+      // The replicas answer only for the result in the receipt.
+      again === null ? 'the raw data produces no result' : measuredText({ ...measured, finding: again }, !same),
     )
+    if (kind !== undefined || approval?.record.withdrawn) say(approvalText(approval))
+    if (!same && sawNaN === true)
+      say('a NaN arose, and without a profile its sign can differ between runs; this may explain the difference')
     say(same ? 'identical to the receipt' : 'DIFFERENT from the receipt')
     failUnless(same)
   })
+
+async function onlineApproval(finding: Finding, options: NetworkOptions): Promise<ProvenApproval | undefined> {
+  const reader = { ...optionalReader(options), timeoutMs: WITHDRAWAL_TIMEOUT_MS }
+  try {
+    return await fetchApproval(readerOf(options, reader), finding)
+  } catch (error) {
+    if (!(error instanceof EtalonError)) throw error
+    const isOffline = error.code === 'cli/usage' && options.url === undefined
+    if (!isOffline) say(`warning: cannot ask whether the version was withdrawn: ${error.message}`)
+    return undefined
+  }
+}
+
+function approvalDocument(approval: ProvenApproval | undefined): object | null {
+  if (approval === undefined) return null
+  const { approvals, approved, withdrawn } = approval.record
+  return { approvals, approved, withdrawn, profile: profileOf(approval.record) ?? null, knownAtHeight: approval.height }
+}
+
+function approvalText(approval: ProvenApproval | undefined): string {
+  if (approval === undefined) return 'the approval and any withdrawal were not checked; that needs a replica'
+  const { approvals, withdrawn } = approval.record
+  if (withdrawn !== null)
+    return `warning: ${withdrawn.organization} withdrew this version on ${timeText(withdrawn.timeMs)}: ${withdrawn.reason}`
+  const by = approvals.length === 0 ? '' : ` by ${approvals.map(({ organization }) => organization).join(', ')}`
+  return `the version was approved${by}, and not withdrawn as of height ${approval.height}`
+}
 
 type AlgorithmOptions = Parameters<typeof readRawData>[1] & {
   readonly code?: string

@@ -6,21 +6,26 @@ import { provenFile } from '../../../apps/measuring/proven-file.js'
 import { demandCode, readAlgorithm, readVersion } from '../../../apps/measuring/results.js'
 import { warnOfMissingSandbox } from '../../../apps/operations/versions.js'
 import { defined } from '../../../base/defined.js'
-import { eventsOfChain, measuringLog } from '../../../client/index.js'
 import { uploadCalls } from '../../../contracts/code/store.js'
 import { ALGORITHMS } from '../../../contracts/measuring/algorithms.js'
 import type { SoftwareRecord } from '../../../contracts/measuring/records.js'
-import { isProgram, type ProgramRecord } from '../../../contracts/measuring/v1-2/records.js'
+import { isProgram } from '../../../contracts/measuring/v1-2/records.js'
+import type { ProfiledRecord } from '../../../contracts/measuring/v1-3/records.js'
 import { refuseExisting, writeNewFile } from '../../../node/files/new-file.js'
 import { hashOfFile, readTextFile } from '../../../node/files/whole-file.js'
 import { readArguments } from '../../arguments.js'
 import { collect, reading, type SubmitOptions, submitting } from '../../command.js'
 import { urlsOf } from '../../network.js'
-import { LISTED_MAX, printResult, readInteger, say, usage, wholeNumber } from '../../output.js'
-import { computedByRow } from '../../receipt-text.js'
+import { printResult, say, usage, wholeNumber } from '../../output.js'
 import { printReceipt, readerOf, submitCall, submittingClient } from '../../submit-call.js'
-import { card, columns } from '../../table.js'
+import { card } from '../../table.js'
+import { rangeRows } from './calibration.js'
 import { examineProgram, proposeProgram } from './program-versions.js'
+
+const EXPECT = [
+  '--expect <file>',
+  "a test vector's result from a native build or a reference table, as JSON; repeat it in the order of the vectors",
+] as const
 
 export const propose = submitting('propose')
   .description('propose a version of measuring software: an algorithm and its parameters')
@@ -34,6 +39,10 @@ export const propose = submitting('propose')
     'raw data to test it with, which makes it a program that voters attest; may be repeated',
     collect,
   )
+  .option(...EXPECT, collect)
+  .option('--device-parameters <file>', "a program's parameters per instrument, as JSON: {NAME: {minimum, maximum}}")
+  .option('--device-values <file>', 'their values as JSON, once for all test vectors or once for each', collect)
+  .option('--no-profile', 'propose a program without a profile, which runs as in release 0.6.0')
   .option('--source <archive>', "a program's sources and build instructions; their SHA-256 is recorded")
   .requiredOption('--certificate <reference>', 'reference of the approval certificate')
   .option('--certificate-file <file>', 'certificate file; its SHA-256 is recorded')
@@ -49,8 +58,10 @@ export const propose = submitting('propose')
       certificate,
       ...defined({ certificateHash, supersedes, allowedFrom: wholeNumber('--allowed-from', allowedFrom) }),
     }
-    const hasProgramOptions = options.vector !== undefined || options.source !== undefined
-    if (hasProgramOptions && code === undefined) throw usage('--vector and --source need a program', 'Add --code.')
+    const { vector, source, expect, deviceParameters, deviceValues, profile } = options
+    const hasProgramOptions = !profile || [vector, source, expect, deviceParameters, deviceValues].some(Boolean)
+    if (hasProgramOptions && code === undefined)
+      throw usage('test vectors, sources, device parameters and profiles need a program', 'Add --code.')
     if (algorithm !== undefined && code === undefined)
       return submitCall('measuring', 'propose', { ...terms, ...shippedAlgorithm(algorithm), parameters }, options)
     if (algorithm !== undefined || code === undefined)
@@ -121,9 +132,11 @@ export const show = reading('show')
     printResult(options.json, record, text)
   })
 
-const programRows = ({ sourceHash, vectors }: ProgramRecord): readonly (readonly [string, string])[] => [
-  ['sources', sourceHash],
-  ...vectors.map(({ rawData }) => ['test vector', rawData] as const),
+const programRows = (record: ProfiledRecord): readonly (readonly [string, string])[] => [
+  ['profile', `${record.profile ?? 'none'}`],
+  ...rangeRows(record),
+  ['sources', record.sourceHash],
+  ...record.vectors.map(({ rawData }) => ['test vector', rawData] as const),
 ]
 
 /** Approves a version only if the approver has its code: in this installation, or in the file that was examined. */
@@ -133,6 +146,7 @@ export const approve = submitting('approve')
   .argument('<version>', 'version')
   .option('--code <file>', 'the file that you examined or rebuilt, if the algorithm is code on the ledger')
   .option('--source <archive>', 'the source archive that you examined, if the algorithm is a program')
+  .option(...EXPECT, collect)
   .action(async (software, version, options) => {
     const client = readerOf(options)
     const record = await readVersion(client, software, version)
@@ -140,14 +154,18 @@ export const approve = submitting('approve')
     await (isProgram(record) ? examineProgram(client, record, options) : examineAlgorithm(record, options))
     say(`approving ${algorithm}, code ${codeHash}`)
     say(`  with parameters ${parametersHash}: ${JSON.stringify(parameters)}`)
-    await submitCall('measuring', 'approve', { software, version, codeHash, parametersHash }, options)
+    for (const row of rangeRows(record)) say(`  and ${row.join(' ')}`)
+    const { deviceParameters } = record as ProfiledRecord
+    const args = { software, version, codeHash, parametersHash, ...defined({ deviceParameters }) }
+    await submitCall('measuring', 'approve', args, options)
   })
 
 async function examineAlgorithm(
   record: SoftwareRecord,
-  options: SubmitOptions & { readonly code?: string; readonly source?: string },
+  options: SubmitOptions & { readonly code?: string; readonly source?: string; readonly expect?: readonly string[] },
 ): Promise<void> {
   if (options.source !== undefined) throw usage('only a program has a source archive', 'Leave out --source.')
+  if (options.expect !== undefined) throw usage('only a program has test vectors', 'Leave out --expect.')
   const code = options.code === undefined ? undefined : readTextFile(options.code)
   demandCode(record, code)
   if (code === undefined) return
@@ -155,53 +173,11 @@ async function examineAlgorithm(
   await warnOfMissingSandbox(urlsOf(options), say)
 }
 
-export const identify = reading('identify')
-  .description("show a system's software: versions, hashes, approvals and status")
-  .argument('<system>', 'name of the measuring system')
-  .action(async (system, options) => {
-    const client = readerOf(options)
-    const answer = await client.query('measuring', 'identify', { system, height: await client.height() })
-    const { software, contract, versions } = answer
-    const rows = versions.map(({ version, status, algorithm, codeHash, parametersHash, certificate, approvedBy }) => [
-      version,
-      status,
-      algorithm,
-      codeHash.slice(0, 16),
-      parametersHash.slice(0, 16),
-      certificate,
-      approvedBy.join(' '),
-    ])
-    const head = ['version', 'status', 'algorithm', 'code', 'parameters', 'certificate', 'approved by']
-    printResult(
-      options.json,
-      answer,
-      `${system} runs ${software}, contract ${contract.code}\n${columns([head, ...rows])}`,
-    )
-  })
-
-export const showLog = reading('log')
-  .description("list a system's events, newest first, with proofs")
-  .argument('<system>', 'name of the measuring system')
-  .option('--limit <n>', 'maximum number of events', '20')
-  .action(async (system, options) => {
-    const limit = readInteger('--limit', options.limit, 1, LISTED_MAX)
-    const client = readerOf(options)
-    const events = []
-    for await (const { counter, name, data, receipt } of eventsOfChain(client, measuringLog(system))) {
-      const time = new Date(receipt.timeMs).toISOString()
-      events.push({ counter, time, height: receipt.height, name, transaction: receipt.transaction, data })
-      if (events.length >= limit) break
-    }
-    const rows = events.map(({ counter, time, name, data }) => [
-      String(counter),
-      time,
-      name,
-      [data.version, data.verdict ?? data.reason ?? data.software].filter((it) => it !== undefined).join(' '),
-      name === 'measuring/measured' ? computedByRow(data).join(' ') : '',
-    ])
-    printResult(options.json, { system, events }, events.length === 0 ? 'no events' : columns(rows))
-    const first = events.at(-1)?.counter ?? 1
-    say(
-      `${events.length} events, proven and complete${first > 1 ? `; a larger --limit shows ${first - 1} earlier events` : ''}`,
-    )
-  })
+export const withdraw = submitting('withdraw')
+  .description('withdraw a version for good; a manufacturer can withdraw only its own pending proposal')
+  .argument('<software>', 'name of the software')
+  .argument('<version>', 'version')
+  .option('--reason <text>', 'reason to record', 'no reason given')
+  .action((software, version, options) =>
+    submitCall('measuring', 'withdraw', { software, version, reason: options.reason }, options),
+  )

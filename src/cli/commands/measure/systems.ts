@@ -18,7 +18,7 @@ import { isProgram, programKind } from '../../../contracts/measuring/v1-2/record
 import { resultRows } from '../../code-text.js'
 import { submitting } from '../../command.js'
 import { say, usage, wholeNumber } from '../../output.js'
-import { computedByRow, originRow } from '../../receipt-text.js'
+import { provenanceRows } from '../../receipt-text.js'
 import { readerOf, submitCall } from '../../submit-call.js'
 import { card } from '../../table.js'
 import { measureWithProgram } from './program-results.js'
@@ -113,8 +113,9 @@ function resultText({ result }: VerifiedReceipt): string {
   return `${outcome}: the version is ${reason}; the attempt is recorded in the system's log`
 }
 
-/** Formats a result for people. No name from an algorithm has a space, so none can pass for the row of the origin. */
-export function measuredText(measured: Measured, computedBy = computedByRow(measured)): string {
+/** Formats a result for people. @param isLocal as in `provenanceRows` */
+export function measuredText(measured: Measured, isLocal = false): string {
   const { verdict, software, version } = measured.finding
-  return card(`${software} ${version}: ${verdict}`, [...resultRows(measured.finding), originRow(measured), computedBy])
+  const rows = [...resultRows(measured.finding), ...provenanceRows(measured, isLocal)]
+  return card(`${software} ${version}: ${verdict}`, rows)
 }

@@ -388,7 +388,13 @@ describe('a result', () => {
     await done('utility', 'measure', 'run', 'flat', '1.0.0', raw, '--out', at('net.json'))
     rmSync(at('net.json'))
     const { result } = await done('utility', 'measure', 'run', 'flat', '2.0.0', raw, '--out', at('net.json'))
-    expect(readdirSync(at('net.json.data')).sort()).toEqual(['parameters.json', 'program.js', 'raw-data', 'salt.txt'])
+    expect(readdirSync(at('net.json.data')).sort()).toEqual([
+      'approval.json',
+      'parameters.json',
+      'program.js',
+      'raw-data',
+      'salt.txt',
+    ])
     expect(result.finding).toMatchObject({ algorithm: 'program:js', values: [{ value: '500' }] })
     expect(await inProcess('measure', 'reevaluate', at('net.json'), ...genesis)).toMatchObject({ exit: 0 })
   })

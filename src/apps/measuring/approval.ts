@@ -1,0 +1,37 @@
+import { nativeSuite } from '../../base/crypto/native.js'
+import { EtalonError } from '../../base/errors.js'
+import { type EtalonClient, type LightClient, readStateFile, type VerifiedState } from '../../client/index.js'
+import type { Finding } from '../../contracts/measuring/evaluation.js'
+import { measuringKeys, type SoftwareRecord } from '../../contracts/measuring/records.js'
+import { readTextFile } from '../../node/files/whole-file.js'
+import type { Height } from '../../protocol/types/index.js'
+
+/**
+ * The proven record of an approved version. A version's code, parameters and profile never change, so a proof from any
+ * height gives them. Only a withdrawal can be missing from an old one.
+ */
+export interface ProvenApproval {
+  readonly record: SoftwareRecord
+  readonly height: Height
+}
+
+function approvalIn({ value, height }: VerifiedState, { codeHash }: Finding): ProvenApproval | undefined {
+  const record = value as SoftwareRecord | undefined
+  return record?.codeHash === codeHash && record.approved !== null ? { record, height } : undefined
+}
+
+/** Reads the proof in a dispute folder. @throws EtalonError `proof/not-proven`, and those of `readStateFile` */
+export function readApproval(light: LightClient, path: string, finding: Finding): ProvenApproval {
+  const { software, version } = finding
+  const state = readStateFile(light, nativeSuite.sha256, readTextFile(path))
+  const approval = state.key === measuringKeys.software(software, version) ? approvalIn(state, finding) : undefined
+  if (approval !== undefined) return approval
+  throw new EtalonError('proof/not-proven', `${path} does not prove the approval of ${software} ${version}`, {
+    remedy: 'Remove the file, and pass the address of a replica with --url.',
+  })
+}
+
+/** Returns `undefined` if the replica has not reached the approval yet. */
+export async function fetchApproval(client: EtalonClient, finding: Finding): Promise<ProvenApproval | undefined> {
+  return approvalIn(await client.state(measuringKeys.software(finding.software, finding.version)), finding)
+}

@@ -1,0 +1,91 @@
+import { runsVersion } from '../../../apps/operations/governance.js'
+import { EtalonError } from '../../../base/errors.js'
+import type { EtalonClient, VerifiedReceipt } from '../../../client/index.js'
+import { explain } from '../../../contracts/engine/schema.js'
+import type { SoftwareRecord } from '../../../contracts/measuring/records.js'
+import { completeValuesProblem } from '../../../contracts/measuring/v1-3/device-values.js'
+import {
+  type DeviceParameter,
+  type DeviceValues,
+  deviceParametersOf,
+} from '../../../contracts/measuring/v1-3/records.js'
+import { DeviceParameters, declarationProblem } from '../../../contracts/measuring/v1-3/software.js'
+import { readJsonOrFile } from '../../arguments.js'
+import { submitting } from '../../command.js'
+import { usage } from '../../output.js'
+import { readerOf, submitCall } from '../../submit-call.js'
+
+/** Device parameters, whose values differ between the instruments of one type. */
+
+export const calibrate = submitting('calibrate')
+  .description("set an instrument's device values, within the ranges of an approved version")
+  .argument('<system>', 'name of the measuring system')
+  .argument('<version>', 'version whose ranges apply')
+  .argument('<values>', 'the values to set, as JSON; @FILE reads a file, - standard input')
+  .requiredOption('--reason <text>', "reason for the system's log, such as a calibration certificate's number")
+  .action(async (system, version, text, options) => {
+    const args = { system, version, values: JSON.stringify(readValues(text)), reason: options.reason }
+    await demandMeasuring(readerOf(options), '1.3.0', 'device parameters')
+    const summary = ({ result }: VerifiedReceipt): string => `${system}: ${changesText(result as Calibrated)}`
+    await submitCall('measuring', 'calibrate', args, options, summary)
+  })
+
+/** @param feature a plural noun @throws EtalonError `runtime/unknown-method` */
+export async function demandMeasuring(client: EtalonClient, version: string, feature: string): Promise<void> {
+  if (await runsVersion(client, 'measuring', version)) return
+  const remedy = `Upgrade all replicas, run \`etalon org propose contract measuring ${version}\`, and vote for it.`
+  throw EtalonError.reported('runtime/unknown-method', `${feature} need measuring ${version}`, remedy)
+}
+
+/** A calibration's result or event. */
+export type Calibrated = {
+  readonly changes: readonly { readonly name: string; readonly from: number | null; readonly to: number }[]
+}
+
+export const changesText = ({ changes }: Calibrated): string =>
+  changes.map(({ name, from, to }) => `${name} ${from ?? 'unset'} -> ${to}`).join(', ')
+
+export const rangeRows = (record: SoftwareRecord): readonly (readonly [string, string])[] =>
+  deviceParametersOf(record).map(({ name, minimum, maximum }) => [
+    'device parameter',
+    `${name} from ${minimum} to ${maximum}`,
+  ])
+
+function readValues(text: string): DeviceValues {
+  const values = readJsonOrFile(text)
+  const [name] = Object.entries(values).find(([, value]) => !Number.isSafeInteger(value)) ?? []
+  if (name === undefined) return values as DeviceValues
+  throw usage(`the device value ${name} is not an integer`, 'Use integers without quotes, in a small unit such as ppm.')
+}
+
+export interface DeviceOptions {
+  readonly deviceParameters?: string
+  readonly deviceValues?: readonly string[]
+}
+
+const DECLARATION = '{"gainPpm": {"minimum": -5000, "maximum": 5000}}'
+
+/** Reads a proposal's device parameters and each vector's values, and makes the contract's checks before any upload. */
+export function readDeviceOptions(
+  { deviceParameters: text, deviceValues = [] }: DeviceOptions,
+  parameters: object,
+  vectors: number,
+): { readonly deviceParameters?: readonly DeviceParameter[]; readonly valuesOfVectors: readonly DeviceValues[] } {
+  if (text === undefined && deviceValues.length === 0) return { valuesOfVectors: [] }
+  if (text === undefined) throw usage('--device-values needs device parameters', 'Add --device-parameters.')
+  const ranges = Object.entries(readJsonOrFile(text))
+  const declared = ranges.map(([name, range]) => ({ ...(range as object), name }) as DeviceParameter)
+  const problem = explain(DeviceParameters, declared) ?? declarationProblem(declared, parameters)
+  if (problem !== undefined)
+    throw usage(`--device-parameters: ${problem}`, `Give integer ranges, as in ${DECLARATION}.`)
+  const remedy = 'Give --device-values once for all test vectors, or once for each, with a value for every parameter.'
+  if (deviceValues.length !== 1 && deviceValues.length !== vectors)
+    throw usage(`--device-values is given ${deviceValues.length} times`, remedy)
+  const given = deviceValues.map(readValues)
+  for (const values of given) {
+    const mismatch = completeValuesProblem(declared, values)
+    if (mismatch !== undefined) throw usage(`--device-values: ${mismatch}`, remedy)
+  }
+  const valuesOfVectors = Array.from({ length: vectors }, (_, i) => (given[i] ?? given[0]) as DeviceValues)
+  return { deviceParameters: declared, valuesOfVectors }
+}

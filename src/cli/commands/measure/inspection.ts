@@ -1,0 +1,70 @@
+import { eventsOfChain, measuringLog } from '../../../client/index.js'
+import { measuringKeys, type SystemRecord } from '../../../contracts/measuring/records.js'
+import { type CalibrationRecord, deviceValuesKey } from '../../../contracts/measuring/v1-3/records.js'
+import { reading } from '../../command.js'
+import { LISTED_MAX, printResult, readInteger, say } from '../../output.js'
+import { deviceValuesRows, provenanceRows } from '../../receipt-text.js'
+import { readerOf } from '../../submit-call.js'
+import { columns } from '../../table.js'
+import { type Calibrated, changesText } from './calibration.js'
+
+/** The commands with which an inspector examines a system. */
+
+export const identify = reading('identify')
+  .description("show a system's software: versions, hashes, approvals and status")
+  .argument('<system>', 'name of the measuring system')
+  .action(async (system, options) => {
+    const client = readerOf(options)
+    const height = await client.height()
+    const answer = await client.query('measuring', 'identify', { system, height })
+    const proven = async (key: string): Promise<unknown> => (await client.state(key, { minHeight: height })).value
+    const record = (await proven(measuringKeys.system(system))) as SystemRecord | undefined
+    const calibration = ((record && (await proven(deviceValuesKey(record)))) ?? null) as CalibrationRecord | null
+    const { software, contract, versions } = answer
+    const rows = versions.map(({ version, status, algorithm, codeHash, parametersHash, certificate, approvedBy }) => [
+      version,
+      status,
+      algorithm,
+      codeHash.slice(0, 16),
+      parametersHash.slice(0, 16),
+      certificate,
+      approvedBy.join(' '),
+    ])
+    const head = ['version', 'status', 'algorithm', 'code', 'parameters', 'certificate', 'approved by']
+    const values = deviceValuesRows(calibration).map((row) => `${row.join(' ')}, set by ${calibration?.organization}`)
+    const lines = [`${system} runs ${software}, contract ${contract.code}`, columns([head, ...rows]), ...values]
+    printResult(options.json, { ...answer, calibration }, lines.join('\n'))
+  })
+
+export const showLog = reading('log')
+  .description("list a system's events, newest first, with proofs")
+  .argument('<system>', 'name of the measuring system')
+  .option('--limit <n>', 'maximum number of events', '20')
+  .action(async (system, options) => {
+    const limit = readInteger('--limit', options.limit, 1, LISTED_MAX)
+    const client = readerOf(options)
+    const events = []
+    for await (const { counter, name, data, receipt } of eventsOfChain(client, measuringLog(system))) {
+      const time = new Date(receipt.timeMs).toISOString()
+      events.push({ counter, time, height: receipt.height, name, transaction: receipt.transaction, data })
+      if (events.length >= limit) break
+    }
+    const rows = events.map(({ counter, time, name, data }) => [String(counter), time, name, ...eventCells(name, data)])
+    printResult(options.json, { system, events }, events.length === 0 ? 'no events' : columns(rows))
+    const first = events.at(-1)?.counter ?? 1
+    say(
+      `${events.length} events, proven and complete${first > 1 ? `; a larger --limit shows ${first - 1} earlier events` : ''}`,
+    )
+  })
+
+/** Returns the last two columns of the log: what happened, and who answers for it. */
+function eventCells(name: string, data: Readonly<Record<string, unknown>>): readonly string[] {
+  if (name === 'measuring/calibrated')
+    return [`${data.version} ${changesText(data as Calibrated)}`, `by ${data.organization}: ${data.reason}`]
+  const summary = [data.version, data.verdict ?? data.reason ?? data.software]
+    .filter((it) => it !== undefined)
+    .join(' ')
+  if (name !== 'measuring/measured') return [summary]
+  const rows = provenanceRows(data).filter(([label]) => label !== 'raw data' || Boolean(data.signed))
+  return [summary, rows.map((row) => row.join(' ')).join('; ')]
+}

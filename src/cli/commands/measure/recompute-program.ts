@@ -1,0 +1,128 @@
+import { existsSync } from 'node:fs'
+import { DisputeFolder, parseSalt } from '../../../apps/measuring/dispute-folder.js'
+import {
+  type ProgramFile,
+  parametersArgument,
+  readProgramFile,
+  resultOf,
+  runProgram,
+  sayDiagnostics,
+} from '../../../apps/measuring/programs.js'
+import { provenFile } from '../../../apps/measuring/proven-file.js'
+import { demandHash, type Measured, readVersion } from '../../../apps/measuring/results.js'
+import { nativeSuite } from '../../../base/crypto/native.js'
+import { EtalonError } from '../../../base/errors.js'
+import { encodeCanonical } from '../../../contracts/engine/canonical.js'
+import type { Json } from '../../../contracts/engine/contract.js'
+import { parametersHash } from '../../../contracts/engine/settings.js'
+import { type Evaluated, findingHash, findingWith } from '../../../contracts/measuring/evaluation.js'
+import type { SoftwareRecord } from '../../../contracts/measuring/records.js'
+import type { ProgramKind } from '../../../contracts/measuring/v1-2/records.js'
+import { NEWEST_PROFILE, type Profile, profileOf } from '../../../contracts/measuring/v1-3/records.js'
+import { saltedInputHash } from '../../../metrology/rules/attestation.js'
+import { profileProblem } from '../../../node/attestation/profile.js'
+import type { ProgramRun } from '../../../node/attestation/program-process.js'
+import { readTextFile } from '../../../node/files/whole-file.js'
+import { parseArguments } from '../../arguments.js'
+import type { NetworkOptions } from '../../command.js'
+import { say, usage } from '../../output.js'
+import { readerOf } from '../../submit-call.js'
+import { readRawBytes } from './raw-data.js'
+
+/** What `measure reevaluate` does for a program. */
+
+interface RecomputeOptions extends NetworkOptions {
+  readonly salt?: string
+  readonly code?: string
+  readonly parameters?: string
+}
+
+interface Given {
+  readonly receipt: string
+  readonly rawData: string | undefined
+  /** The version's proven record, if the folder or a replica had it. */
+  readonly record: SoftwareRecord | undefined
+}
+
+/** `sawNaN` is set only for a run without a profile. */
+export type Recomputed = Evaluated & { readonly sawNaN?: boolean | undefined }
+
+/** Each part comes from its option, or else from the folder beside the receipt, or else from the ledger. */
+export async function recomputeProgram(
+  measured: Measured,
+  kind: ProgramKind,
+  given: Given,
+  options: RecomputeOptions,
+): Promise<Recomputed> {
+  const { finding, calibration } = measured
+  const folder = new DisputeFolder(given.receipt)
+  const saved = (path: string): string | undefined => (existsSync(path) ? path : undefined)
+  const rawDataArgument = given.rawData ?? (saved(folder.rawData) && `@${folder.rawData}`)
+  const saltText = options.salt ?? (saved(folder.salt) && readTextFile(folder.salt))
+  if (rawDataArgument === undefined || saltText === undefined) {
+    const remedy = `Pass the raw data and --salt, or put the folder ${folder.path} beside the receipt.`
+    throw usage("a program's result can only be recomputed from its raw data and its salt", remedy)
+  }
+  const rawData = readRawBytes(rawDataArgument, options)
+  const salt = parseSalt(saltText, options.salt === undefined ? folder.salt : '--salt')
+  demandHash('raw data and salt', saltedInputHash(nativeSuite, salt, rawData), finding.inputHash)
+
+  let { record } = given
+  const version = async (): Promise<SoftwareRecord> => {
+    record ??= await readVersion(readerOf(options), finding.software, finding.version)
+    return record
+  }
+  const parametersPath = options.parameters ?? saved(folder.parameters)
+  const stated =
+    parametersPath === undefined
+      ? (await version()).parameters
+      : parseArguments(readTextFile(parametersPath), parametersPath)
+  // A file may lack the device values. If it has them, they must be the receipt's, because other runtimes will use them.
+  const merged = { ...calibration?.values, ...stated }
+  const parameters = parametersArgument(merged)
+  demandHash('parameters', parametersHash(nativeSuite, merged as Json), finding.parametersHash)
+
+  const { codeHash: hash } = finding
+  const codePath = options.code ?? saved(folder.program(kind))
+  const program: ProgramFile =
+    codePath === undefined
+      ? { kind, hash, content: await provenFile(readerOf(options), (await version()).organization, hash) }
+      : readProgramFile(codePath, hash)
+  if (program.hash !== hash) {
+    const remedy = 'Save the program with `etalon measure show SOFTWARE VERSION --code FILE`.'
+    throw new EtalonError('measure/other-code', `${codePath} does not have the hash ${hash}`, { remedy })
+  }
+
+  const runs: ProgramRun[] = []
+  const input = { rawData, parameters, surroundings: 'usual', diagnose: true } as const
+  for (const profile of possibleProfiles(measured, program, record))
+    runs.push(...(await runProgram({ ...program, profile }, [input])))
+  const run = agreedRun(runs)
+  if (!('result' in run)) sayDiagnostics(run, say)
+  const { sawNaN } = run
+  if ('rejected' in run) return { problem: run.rejected, sawNaN }
+  // A trap or a limit on this machine does not show that the result is wrong, so it is an error and not a verdict.
+  const again = findingWith(finding, finding.inputHash, resultOf(run))
+  return { finding: again, hash: findingHash(nativeSuite, again), sawNaN }
+}
+
+/** Only the version's record names its profile. Without it, a result of `measuring` 1.3.0 or later may have had one or not. */
+function possibleProfiles(
+  { calibration }: Measured,
+  { kind, content }: ProgramFile,
+  record: SoftwareRecord | undefined,
+): readonly (Profile | undefined)[] {
+  if (record !== undefined) return [profileOf(record)]
+  const mayHaveProfile = calibration !== undefined && (kind === 'js' || profileProblem(content) === undefined)
+  return mayHaveProfile ? [NEWEST_PROFILE, undefined] : [undefined]
+}
+
+/** Nobody may choose the profile, and with it the verdict, by withholding the proof of the approval. */
+function agreedRun(runs: readonly ProgramRun[]): ProgramRun {
+  const outcomes = runs.map((run) => ('result' in run ? encodeCanonical(run.result) : 'rejected' in run))
+  if (new Set(outcomes).size === 1) return runs[0] as ProgramRun
+  throw usage(
+    "the result depends on the version's profile, which only the proof of its approval gives",
+    'Pass the address of a replica with --url, or get approval.json from whoever saved the folder.',
+  )
+}

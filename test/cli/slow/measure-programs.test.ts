@@ -1,0 +1,208 @@
+import { generateKeyPairSync, sign } from 'node:crypto'
+import { readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { runsVersion } from '../../../src/apps/operations/governance.js'
+import { toBase64, toHex, utf8 } from '../../../src/base/bytes.js'
+import { EtalonClient, readMemberKey } from '../../../src/client/index.js'
+import { attestationStatement } from '../../../src/metrology/rules/attestation.js'
+import { readReplicaKeys } from '../../../src/node/keys/keystore.js'
+import { createSigner } from '../../../src/node/keys/signer.js'
+import { NET } from '../../contracts/measuring-bench.js'
+import { NodeCluster } from '../../support/node-cluster.js'
+import { eventually } from '../../support/processes.js'
+import { resultWith, wasiProgram } from '../../support/wasi-program.js'
+import { inProcess, lastJson, temporaryFolder } from '../support.js'
+
+/** Profiles, device parameters and dispute folders on the command line. The tests build on each other. */
+
+const at = temporaryFolder()
+const up = at('up')
+const RANGE = ['--device-parameters', '{"tare":{"minimum":0,"maximum":500}}']
+let cluster: NodeCluster
+
+const fileWith = (name: string, content: string | Uint8Array): string => {
+  writeFileSync(at(name), content)
+  return at(name)
+}
+const as = (organization: string, ...args: readonly string[]) =>
+  inProcess(...args, '--up', up, '--key', cluster.adminKeyFile(organization))
+const done = async (organization: string, ...args: readonly string[]) => {
+  const outcome = await as(organization, ...args)
+  expect(outcome.exit, outcome.stderr).toBe(0)
+  return outcome
+}
+const proposal = (software: string, version: string, code: string, vector: string) => [
+  ...['measure', 'propose', software, version, '{}', '--certificate', 'X', '--source', at(code)],
+  ...['--code', at(code), '--vector', fileWith('vector', vector)],
+]
+const offline = (receipt: string) =>
+  inProcess('measure', 'reevaluate', at(receipt), '--genesis', join(up, 'genesis.json'), '--json')
+
+function clientOf(fetch = globalThis.fetch): EtalonClient {
+  const identity = readMemberKey(readFileSync(cluster.adminKeyFile('maker'), 'utf8'))
+  return new EtalonClient({ genesis: cluster.genesis, urls: cluster.running().map(({ url }) => url), identity, fetch })
+}
+
+beforeAll(async () => {
+  cluster = await NodeCluster.prepare({ folder: up, replicas: 3, config: { attestation: { timeMsMax: 300_000 } } })
+  await cluster.start()
+  fileWith('net.js', NET)
+  fileWith('sum.wasm', wasiProgram())
+})
+afterAll(() => cluster?.stop())
+
+describe('device parameters', () => {
+  const scale = (...more: readonly string[]) => [...proposal('scale', '1.0.0', 'net.js', '{"gram":300}'), ...more]
+  const net = (value: string) => ['--expect', JSON.stringify({ values: [{ name: 'net', value }] })]
+
+  it.each([
+    [RANGE, '--device-values is given 0 times'],
+    [['--device-values', '{"tare":1}'], 'needs device parameters'],
+    [[...RANGE, '--device-values', '{"tare":501}'], 'permits 0 to 500'],
+    [[...RANGE, '--device-values', '{"tare":1.5}'], 'tare is not an integer'],
+    [['--device-parameters', '{"tare":[0,500]}', '--device-values', '{"tare":1}'], 'Give integer ranges'],
+    [[...net('1'), ...net('2')], 'more expected results than test vectors'],
+  ])('are checked before anything is uploaded: %j', async (options, message) => {
+    expect(await as('maker', ...scale(...options))).toMatchObject({ exit: 2, stderr: expect.stringContaining(message) })
+  })
+
+  it("are proposed, shown and approved with each vector's values", async () => {
+    const values = ['--device-values', '{"tare":200}', '--device-values', '{"tare":50}']
+    const options = [...RANGE, '--vector', at('vector'), ...values, ...net('100')]
+    expect((await as('maker', ...scale(...options, ...net('100')))).stderr).toContain('"250" instead of "100"')
+    await done('maker', ...scale(...options, ...net('250')))
+    const shown = await done('nmi', 'measure', 'show', 'scale', '1.0.0')
+    expect(shown.stdout).toMatch(/profile +1\n +device parameter +tare from 0 to 500\n/)
+    const approval = ['measure', 'approve', 'scale', '1.0.0', '--code', at('net.js')]
+    expect((await as('notified', ...approval, ...net('99'))).stderr).toContain('measure/vector-differs')
+    expect((await done('notified', ...approval)).stderr).toMatch(/tare=200.*tare=50.*tare from 0 to 500/s)
+  })
+
+  it('are those of the time in results, logs and recomputations', async () => {
+    const { privateKey, publicKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' })
+    const pem = fileWith('s.pem', privateKey.export({ type: 'pkcs8', format: 'pem' }))
+    const key = ['--public-key', fileWith('s.pub', publicKey.export({ type: 'spki', format: 'pem' }))]
+    const statement = await inProcess('meter', 'statement', 'possession', 's-1', key[1], '--organization', 'maker')
+    const possession = sign('sha256', utf8(statement.stdout), privateKey).toString('base64')
+    await done('maker', 'meter', 'propose', 's-1', '--type', 'scale', ...key, '--possession', possession)
+    await done('notified', 'meter', 'endorse', 's-1')
+    await done('maker', 'measure', 'register', 'shop', 'scale', '--instrument', 's-1')
+    const calibrate = (tare: number) => ['measure', 'calibrate', 'shop', '1.0.0', `{"tare":${tare}}`, '--reason', 'K-1']
+    const run = (counter: string) => [
+      ...['measure', 'run', 'shop', '1.0.0', '{"gram":700}', '--counter', counter, '--instrument-key', pem],
+      ...['--out', at(`net-${counter}.json`)],
+    ]
+    await done('maker', ...calibrate(200))
+    expect((await done('maker', ...run('3'))).stdout).toMatch(/net +500 g\n +device values +tare=200 \(revision 1\)/)
+    expect((await done('notified', ...calibrate(210))).stdout).toContain('tare 200 -> 210')
+    await done('maker', ...run('2'))
+
+    const late = /tare=210 \(revision 2\).*a late result that fills a gap.*independent voter +(yes|no)/s
+    expect((await inProcess('verify', at('net-2.json'), '--up', up)).stdout).toMatch(late)
+    const log = (await done('nmi', 'measure', 'log', 'shop')).stdout.split('\n')
+    expect(log[0]).toMatch(late)
+    expect(log[1]).toMatch(/tare 200 -> 210 +by notified: K-1$/)
+    expect((await done('nmi', 'measure', 'identify', 'shop')).stdout).toContain(
+      'tare=210 (revision 2), set by notified',
+    )
+
+    const parameters = at('net-3.json.data', 'parameters.json')
+    expect(readFileSync(parameters, 'utf8')).toBe('{"tare":200}')
+    writeFileSync(parameters, '{"tare":210}')
+    expect(lastJson(await offline('net-3.json'))).toMatchObject({ error: { code: 'measure/input-differs' } })
+    rmSync(parameters)
+    expect(lastJson(await offline('net-3.json'))).toMatchObject({ same: true, calibration: { values: { tare: 200 } } })
+  })
+})
+
+describe('a profile', () => {
+  it('decides how a result is computed and recomputed', async () => {
+    await done('maker', 'measure', 'register', 'lab', 'scale')
+    for (const [version, options, digit] of [
+      ['2.0.0', [], 4],
+      ['3.0.0', ['--no-profile'], 5],
+    ] as const) {
+      const proposed = await done('maker', ...proposal('scale', version, 'sum.wasm', '123'), ...options)
+      const approved = await done('notified', 'measure', 'approve', 'scale', version, '--code', at('sum.wasm'))
+      for (const { stderr } of [proposed, approved]) {
+        expect(stderr).toContain('changes with short reads')
+        expect(stderr.includes('has no profile')).toBe(options.length > 0)
+      }
+      await done('maker', 'measure', 'run', 'lab', version, fileWith('nan', '~'), '--out', at(`${version}.json`))
+      expect(lastJson(await offline(`${version}.json`))).toMatchObject({ same: true, again: resultWith(digit) })
+    }
+  })
+
+  it('is missing from a result that differs, so a NaN may explain that', async () => {
+    const measurement = { system: 'lab', version: '3.0.0', rawData: utf8('~') }
+    const client = clientOf(async (url, init) => {
+      const response = await fetch(url, init)
+      if (!`${url}`.includes('/v1/attestations/')) return response
+      const answer = { ...(await response.json()), result: resultWith(4) }
+      const { organization } = cluster.genesis.replicas[answer.replica]
+      const [seed] = readReplicaKeys(join(up, organization, 'keys.json')).consensusSeeds
+      const about = { network: toHex(client.light.networkId), inputHash: new URL(url).searchParams.get('inputHash') }
+      const signature = createSigner(seed).sign(attestationStatement({ ...measurement, ...answer, ...about }))
+      return Response.json({ ...answer, signature: toBase64(signature) })
+    })
+    const { receipt, salt } = await client.measure(measurement, { timeoutMs: 300_000 })
+    const given = [fileWith('other.json', receipt.file), at('nan'), '--salt', toHex(salt)]
+    const { exit, stderr } = await as('nmi', 'measure', 'reevaluate', ...given)
+    expect([exit, stderr]).toEqual([1, expect.stringMatching(/a NaN arose.*may explain.*\nDIFFERENT/)])
+  })
+
+  it('cannot be swapped by changing or withholding the approval', async () => {
+    const path = at('2.0.0.json.data', 'approval.json')
+    const own = readFileSync(path, 'utf8')
+    const other = readFileSync(at('3.0.0.json.data', 'approval.json'), 'utf8')
+    for (const forged of [other, JSON.stringify({ ...JSON.parse(other), key: JSON.parse(own).key })]) {
+      writeFileSync(path, forged)
+      expect(lastJson(await offline('2.0.0.json'))).toMatchObject({ error: { code: 'proof/not-proven' } })
+    }
+    rmSync(path)
+    expect((await offline('2.0.0.json')).stderr).toContain("depends on the version's profile")
+    rmSync(at('net-2.json.data', 'approval.json'))
+    expect(lastJson(await offline('net-2.json'))).toMatchObject({ same: true, approval: null })
+  })
+
+  it("comes with the program's diagnostics if a vector fails", async () => {
+    const stderrOf = async (vector: string) => (await as('maker', ...proposal('x', '1.0.0', 'sum.wasm', vector))).stderr
+    expect(await stderrOf('Tcold\x1b[2J')).toMatch(/log:\n {2}\| cold\\.*\nbacktrace:\n {2}\| +at /)
+    expect(await stderrOf('E{"value":nan}')).toContain('output:\n  | {"value":nan}')
+  })
+})
+
+describe('a withdrawal', () => {
+  it('is reported online, although the saved approval predates it', async () => {
+    await done('notified', 'measure', 'withdraw', 'scale', '3.0.0', '--reason', 'drifts')
+    const { stderr } = await done('nmi', 'measure', 'reevaluate', at('3.0.0.json'))
+    expect(stderr).toMatch(/notified withdrew this version on .*: drifts\nidentical/)
+    expect((await offline('3.0.0.json')).stderr).toMatch(
+      /^the version was approved by notified, and not withdrawn as of/,
+    )
+  })
+
+  it('is open to the manufacturer of a pending proposal', async () => {
+    await done('maker', ...proposal('scale', '4.0.0', 'sum.wasm', '1'))
+    await done('maker', 'measure', 'withdraw', 'scale', '4.0.0')
+  })
+})
+
+describe('on measuring 1.2.0', () => {
+  it('a program is proposed without a profile, and device parameters are refused', async () => {
+    const { result } = lastJson(await done('nmi', 'org', 'propose', 'contract', 'measuring', '1.2.0', '--json'))
+    for (const voter of ['nmi', 'notified', 'maker']) await as(voter, 'org', 'vote', `${result.proposal}`, '--approve')
+    const client = clientOf()
+    await eventually(async () => !(await runsVersion(client, 'measuring', '1.3.0')), 'the vote back')
+    const old = proposal('scale', '5.0.0', 'sum.wasm', '1')
+    expect((await as('maker', ...old, ...RANGE, '--device-values', '{"tare":1}')).stderr).toContain(
+      'need measuring 1.3.0',
+    )
+    expect((await done('maker', ...old)).stderr).toContain('warning: profiles need measuring 1.3.0')
+    await done('notified', 'measure', 'approve', 'scale', '5.0.0', '--code', at('sum.wasm'))
+    const { stdout } = await done('maker', 'measure', 'run', 'lab', '5.0.0', at('nan'), '--out', at('old.json'))
+    expect(stdout).not.toContain('independent voter')
+    expect(lastJson(await offline('old.json'))).toMatchObject({ same: true, approval: { profile: null } })
+  })
+})
