@@ -249,6 +249,15 @@ program
   })
 
 program
+  .command('nans')
+  .description('time of a Monte Carlo program with canonical NaNs, against the same program without a profile')
+  .option('--rounds <n>', 'pairs of runs', number(1, 100), 15)
+  .action(async (flags: { readonly rounds: number }) => {
+    const { benchNaNs } = await import('./programs/nans.js')
+    printJson(benchNaNs(flags))
+  })
+
+program
   .command('observers')
   .description('lag of an observer, and what honest and greedy observers cost the voters')
   .option('--seconds <s>', 'measured time of each part', number(1, 600), 20)

@@ -43,6 +43,7 @@ const spread = (timesMs: readonly number[]) => ({
 
 /** Finds raw data on which a warm process spends about `PROGRAM_MS`. */
 async function calibrate(content: Uint8Array) {
+  const program = { content, hash: sha256Of(content), kind: 'wasi', profile: 1 } as const
   const trial = async (rows: number) => {
     const rawData = utf8(`litres,flow,return\n${'104.2,65.81,41.86\n'.repeat(rows)}`)
     const inputs = Array.from({ length: 200 }, () => ({
@@ -50,7 +51,7 @@ async function calibrate(content: Uint8Array) {
       parameters: PARAMETERS,
       surroundings: 'usual' as const,
     }))
-    const runs = await runProgram({ content, hash: sha256Of(content), kind: 'wasi' }, inputs)
+    const runs = await runProgram(program, inputs)
     return { rows, rawData, programMs: median(runs.map(({ timeMs }) => timeMs)) }
   }
   let found = await trial(500)

@@ -29,7 +29,7 @@ export async function install(
   done(await maker.submit('measuring', 'completeFile', { hash }))
   const vectors = [{ rawData: hash, result: { values: [], checks: [], amounts: [] } }]
   const version = { software: name, version: VERSION, codeHash: hash }
-  const proposal = { ...version, parameters, sourceHash: hash, vectors, certificate: 'none' }
+  const proposal = { ...version, parameters, sourceHash: hash, vectors, certificate: 'none', profile: 1 as const }
   const { result } = done(await maker.submit('measuring', 'proposeProgram', proposal))
   const parametersHash = result?.parametersHash ?? ''
   done(await as('notified').submit('measuring', 'approve', { ...version, parametersHash }))

@@ -1,18 +1,22 @@
 import type { ProgramKind } from '../../src/contracts/measuring/v1-2/records.js'
+import type { Profile } from '../../src/contracts/measuring/v1-3/records.js'
 import { provideEngine } from '../../src/contracts/sandbox/engine.js'
-import { loadProgram, type ProgramInput } from '../../src/node/attestation/program.js'
+import { findNaN, loadProgram, type ProgramInput } from '../../src/node/attestation/program.js'
 
 /** The web worker that compiles and runs a measuring program. It answers with a `ProgramOutcome`. */
 
 export interface ProgramTask {
   readonly kind: ProgramKind
   readonly file: Uint8Array
+  readonly profile?: Profile | undefined
   readonly input: ProgramInput
   /** The sandbox's engine, for a JavaScript program. */
   readonly engine: Uint8Array | undefined
 }
 
-addEventListener('message', ({ data: { kind, file, input, engine } }: MessageEvent<ProgramTask>) => {
+addEventListener('message', ({ data: { kind, file, profile, input, engine } }: MessageEvent<ProgramTask>) => {
   if (engine !== undefined) provideEngine(engine)
-  postMessage(loadProgram(kind, file)(input))
+  const outcome = loadProgram(kind, file, profile)(input)
+  const mayVary = kind === 'wasi' && profile === undefined
+  postMessage({ ...outcome, ...(mayVary && input.diagnose === true ? findNaN(file, input, outcome) : {}) })
 })

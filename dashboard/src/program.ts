@@ -6,6 +6,7 @@ import type { Json } from '../../src/contracts/engine/contract.js'
 import { type Evaluated, findingHash, findingWith } from '../../src/contracts/measuring/evaluation.js'
 import type { SoftwareRecord } from '../../src/contracts/measuring/records.js'
 import type { ProgramKind } from '../../src/contracts/measuring/v1-2/records.js'
+import { profileOf } from '../../src/contracts/measuring/v1-3/records.js'
 import type { ProgramOutcome } from '../../src/node/attestation/program.js'
 import type { Digest } from '../../src/protocol/types/index.js'
 import type { ProgramTask } from './program-worker.js'
@@ -34,7 +35,7 @@ export async function evaluateProgram(
   const file = await provenFile(client, record.organization, record.codeHash)
   const engine = kind === 'js' ? await fetchEngine() : undefined
   const input = { rawData, parameters: encodeCanonical(record.parameters as Json), surroundings: 'usual' } as const
-  const outcome = await runInWorker({ kind, file, input, engine }, signal)
+  const outcome = await runInWorker({ kind, file, profile: profileOf(record), input, engine }, signal)
   if ('failed' in outcome) throw new Error(t('programFailed', { reason: outcome.failed }))
   if ('rejected' in outcome) return { problem: outcome.rejected }
   const finding = findingWith(record, inputHash, outcome.result)

@@ -1,9 +1,9 @@
 import { once } from 'node:events'
 import { Worker } from 'node:worker_threads'
 import { assert } from '../../base/assert.js'
-import type { Digest } from '../../protocol/types/index.js'
-import { type LoadedProgram, loadProgram } from './program.js'
-import type { HostAnswer, HostOptions, HostRequest } from './program-process.js'
+import { debugAlgorithm } from './debug-algorithm.js'
+import { findNaN, type LoadedProgram, loadProgram, type ProgramOutcome } from './program.js'
+import type { HostAnswer, HostOptions, HostRequest, Source } from './program-process.js'
 
 /** The main module of the child in program-process.ts. */
 
@@ -29,19 +29,30 @@ for (;;) {
   Atomics.wait(deadline, 0, deadlineMs, deadlineMs > 0n ? RUNNING_POLL_MS : IDLE_POLL_MS)
 }`
 const ORPHAN_GRACE_MS = 5_000
+// V8 keeps only ten frames of a backtrace by default.
+Error.stackTraceLimit = 40
 
 const options = JSON.parse(process.argv[2] ?? '') as HostOptions
 /** The end of the current run in ms since 1970, or 0. */
 const deadline = new BigInt64Array(new SharedArrayBuffer(8))
-const programs = new Map<Digest, LoadedProgram>()
+const programs = new Map<string, Source & { readonly run: LoadedProgram }>()
 
-function answer({ hash, load, ...input }: HostRequest): HostAnswer {
+function outcomeOf({ key, load, diagnosed, ...input }: HostRequest): ProgramOutcome {
+  if (load !== undefined) programs.set(key, { ...load, run: loadProgram(load.kind, load.file, load.profile) })
+  const program = programs.get(key)
+  assert(program !== undefined, 'the parent sends the file of a program before its first run')
+  if (diagnosed === undefined) return program.run(input)
+  const { kind, file } = program
+  return {
+    ...diagnosed,
+    ...(kind === 'js' ? debugAlgorithm(key, file, input, diagnosed) : findNaN(file, input, diagnosed)),
+  }
+}
+
+function answer(request: HostRequest): HostAnswer {
   Atomics.store(deadline, 0, BigInt(Date.now() + options.timeMsMax + ORPHAN_GRACE_MS))
   Atomics.notify(deadline, 0)
-  if (load !== undefined) programs.set(hash, loadProgram(load.kind, load.file))
-  const program = programs.get(hash)
-  assert(program !== undefined, 'the parent sends the file of a program before its first run')
-  const outcome = program(input)
+  const outcome = outcomeOf(request)
   Atomics.store(deadline, 0, 0n)
   return { outcome, memoryBytes: process.memoryUsage.rss() }
 }

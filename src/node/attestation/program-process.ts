@@ -36,9 +36,14 @@ export interface Program {
 export interface HostOptions extends ProgramLimits {
   readonly outOfMemory: string
 }
+export interface Source extends Pick<Program, 'kind' | 'profile'> {
+  readonly file: Uint8Array
+}
 export interface HostRequest extends ProgramInput {
-  readonly hash: Digest
-  readonly load?: { readonly kind: ProgramKind; readonly file: Uint8Array }
+  readonly key: string
+  readonly load?: Source
+  /** Asks for a second run, which adds diagnostics to this outcome of the first. */
+  readonly diagnosed?: ProgramOutcome
 }
 export interface HostAnswer {
   readonly outcome: ProgramOutcome
@@ -51,6 +56,9 @@ export type ProgramRun = ProgramOutcome & {
   /** Absent if the process was killed. */
   readonly memoryBytes?: number
 }
+
+/** Two versions may run the same file under different profiles. */
+const keyOf = ({ hash, profile }: Program): string => `${hash} ${profile}`
 
 /** False in an application that has bundled etalon. */
 export const canRunPrograms = (): boolean => existsSync(MAIN)
@@ -77,9 +85,14 @@ export class ProgramProcess {
       await child.started
       const startMs = performance.now()
       const { outcome, memoryBytes } = await child.ask(program, input)
+      const timeMs = performance.now() - startMs
+      if (memoryBytes === undefined) return { ...outcome, timeMs }
+      const needsSecondRun = input.diagnose === true && (program.kind === 'js' || program.profile === undefined)
+      // It has its own time limit, and the first outcome stands if it is killed.
+      const second = needsSecondRun ? await child.ask(program, { ...input, diagnosed: outcome }) : undefined
       // What this run has left behind must not count against the next one.
-      if (memoryBytes !== undefined && memoryBytes > this.#limits.memoryBytesMax / 2) this.stop()
-      return { ...outcome, timeMs: performance.now() - startMs, ...(memoryBytes === undefined ? {} : { memoryBytes }) }
+      if ((second?.memoryBytes ?? memoryBytes) > this.#limits.memoryBytesMax / 2) this.stop()
+      return { ...(second?.memoryBytes === undefined ? outcome : second.outcome), timeMs, memoryBytes }
     } finally {
       this.#isRunning = false
     }
@@ -91,9 +104,9 @@ export class ProgramProcess {
     this.#child = undefined
   }
 
-  #childFor({ hash }: Program): Child {
+  #childFor(program: Program): Child {
     const child = this.#child
-    if (child?.isAlive === true && (child.loaded.has(hash) || child.loaded.size < LOADED_MAX)) return child
+    if (child?.isAlive === true && (child.loaded.has(keyOf(program)) || child.loaded.size < LOADED_MAX)) return child
     this.stop()
     this.#child = new Child(this.#limits)
     return this.#child
@@ -103,7 +116,7 @@ export class ProgramProcess {
 type Reply = Pick<HostAnswer, 'outcome'> & Partial<HostAnswer>
 
 class Child {
-  readonly loaded = new Set<Digest>()
+  readonly loaded = new Set<string>()
   readonly started: Promise<void>
   isAlive = true
   readonly #process: ChildProcess
@@ -140,10 +153,13 @@ class Child {
     })
   }
 
-  async ask({ hash, kind, file }: Program, input: ProgramInput): Promise<Reply> {
+  async ask(program: Program, input: Omit<HostRequest, 'key' | 'load'>): Promise<Reply> {
     if (!this.isAlive) return { outcome: { failed: this.#causeOfDeath ?? 'its process ended' } }
-    const request: HostRequest = { ...input, hash, ...(this.loaded.has(hash) ? {} : { load: { kind, file: file() } }) }
-    this.loaded.add(hash)
+    const { kind, profile, file } = program
+    const key = keyOf(program)
+    const load = this.loaded.has(key) ? {} : { load: { kind, profile, file: file() } }
+    const request: HostRequest = { ...input, key, ...load }
+    this.loaded.add(key)
     const { timeMsMax } = this.#limits
     const timer = setTimeout(() => this.kill(`it ran for more than ${timeMsMax} ms`), timeMsMax)
     try {

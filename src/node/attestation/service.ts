@@ -12,6 +12,7 @@ import { fileContent } from '../../contracts/measuring/v1-2/files.js'
 import { programKind } from '../../contracts/measuring/v1-2/records.js'
 import { canRun } from '../../contracts/measuring/v1-2/software.js'
 import { calibrationFor, mergedParameters } from '../../contracts/measuring/v1-3/device-values.js'
+import { profileOf } from '../../contracts/measuring/v1-3/records.js'
 import { attestationStatement } from '../../metrology/rules/attestation.js'
 import type { Signer } from '../../protocol/ports.js'
 import type { ViewId } from '../../protocol/types/index.js'
@@ -163,6 +164,6 @@ export class AttestationService implements Attester {
       assert(content !== undefined && toHex(this.#context.sha256(content)) === hash, 'a kept file matches its hash')
       return content
     }
-    return { hash, kind, file }
+    return { hash, kind, profile: profileOf(record), file }
   }
 }

@@ -14,9 +14,15 @@ const STDOUT_BYTES_MAX = 48 * KIB
 /** Only the start of standard error is kept. */
 const STDERR_BYTES_MAX = 4 * KIB
 
+/** Short reads cycle through all sizes up to this prime, so that they end anywhere in a record. */
+const SHORT_READ_BYTES_MAX = 251
+/** Go's runtime exits with this status after a panic, whose report it starts with a write of its own. */
+const GO_PANIC = { status: 2, start: /^(panic|fatal error): /, startBytesMax: 13 }
+
 const MODULE = 'wasi_snapshot_preview1'
-const ERRNO = { success: 0, badDescriptor: 8, invalid: 28, notSupported: 52, notSeekable: 70 } as const
+const ERRNO = { success: 0, badDescriptor: 8, invalid: 28, notSupported: 52, notSocket: 57, notSeekable: 70 } as const
 const [STDIN, STDOUT, STDERR] = [0, 1, 2]
+const EVENT = { clock: 0, read: 1, write: 2 } as const
 const RIGHT_TO = { read: 1n << 1n, write: 1n << 6n } as const
 const BYTES_OF = { vector: 8, fdstat: 24, filestat: 64, subscription: 48, event: 32 } as const
 
@@ -45,12 +51,14 @@ export interface Command {
   readonly args: readonly string[]
   readonly stdin: Uint8Array
   readonly surroundings: Surroundings
+  /** Without a profile, the host keeps the deviations from WASI that approved programs may rely on. */
+  readonly hasProfile: boolean
 }
 
-/** How a command ended: with an exit status, or with a trap or a limit. */
+/** How a command ended: with an exit status, or with a trap, a panic or a limit. */
 export type Ended = { readonly stdout: Uint8Array; readonly stderr: Uint8Array } & (
   | { readonly status: number }
-  | { readonly fault: string }
+  | { readonly fault: string; readonly error?: unknown }
 )
 
 class Exit extends Error {
@@ -103,24 +111,40 @@ export function runCommand(module: WebAssembly.Module, command: Command): Ended 
     start()
     return { status: 0, ...streams() }
   } catch (error) {
-    if (error instanceof Exit) return { status: error.status, ...streams() }
-    return { fault: error instanceof Error ? error.message : 'it threw an exception', ...streams() }
+    if (!(error instanceof Exit))
+      return { fault: error instanceof Error ? error.message : 'it threw an exception', error, ...streams() }
+    const hasPanicked = command.hasProfile && error.status === GO_PANIC.status && host.hasReportedPanic
+    return { ...(hasPanicked ? { fault: 'it panicked' } : { status: error.status }), ...streams() }
   }
 }
 
 type Call = (...args: never[]) => number
 
+interface Subscription {
+  readonly userData: bigint
+  readonly type: number
+  readonly fd: number
+  readonly readyNs: bigint
+}
+
 class Host {
   readonly stdout = new Output(STDOUT_BYTES_MAX)
   readonly stderr = new Output(STDERR_BYTES_MAX)
   memory: WebAssembly.Memory | undefined
+  hasReportedPanic = false
   readonly #args: readonly Uint8Array[]
   readonly #stepNs: bigint
+  readonly #hasProfile: boolean
+  readonly #hasShortReads: boolean
+  readonly #open = new Set([STDIN, STDOUT, STDERR])
+  #reads = 0
   #unread: Uint8Array
   #nowNs: bigint
   #random: number
 
-  constructor({ args, stdin, surroundings }: Command) {
+  constructor({ args, stdin, surroundings, hasProfile }: Command) {
+    this.#hasProfile = hasProfile
+    this.#hasShortReads = surroundings.hasShortReads === true
     this.#args = args.map((arg) => utf8(`${arg}\0`))
     this.#unread = stdin
     this.#nowNs = surroundings.startNs
@@ -131,13 +155,17 @@ class Host {
   /** Standard libraries import calls that a program never makes, so the missing ones return an error. */
   importsOf(module: WebAssembly.Module): WebAssembly.ModuleImports {
     const calls = new Map(Object.entries(this.#calls()))
-    const missing = (name: string) => () => (/^(fd|path|sock)_/.test(name) ? ERRNO.badDescriptor : ERRNO.notSupported)
+    const missing = (name: string) => (fd: number) => {
+      if (this.#hasProfile && name.startsWith('sock_') && this.#open.has(fd)) return ERRNO.notSocket
+      return /^(fd|path|sock)_/.test(name) ? ERRNO.badDescriptor : ERRNO.notSupported
+    }
     const names = WebAssembly.Module.imports(module).map(({ name }) => name)
     return Object.fromEntries(names.map((name) => [name, calls.get(name) ?? missing(name)]))
   }
 
   #calls(): Readonly<Record<string, Call>> {
-    const standard = (fd: number, call: () => number): number => (fd >>> 0 <= STDERR ? call() : ERRNO.badDescriptor)
+    const standard = (fd: number, call: () => number): number =>
+      this.#open.has(fd >>> 0) ? call() : ERRNO.badDescriptor
     return {
       args_sizes_get: (countAt: number, bytesAt: number) => {
         this.#put32(countAt, this.#args.length)
@@ -156,9 +184,9 @@ class Host {
       },
       random_get: (at: number, length: number) => this.#fillRandom(this.#bytes(at, length)),
       fd_read: (fd: number, at: number, count: number, doneAt: number) =>
-        fd === STDIN ? this.#transfer(at, count, doneAt, (target) => this.#read(target)) : ERRNO.badDescriptor,
+        this.#allows(EVENT.read, fd) ? this.#transfer(at, count, doneAt, this.#reader()) : ERRNO.badDescriptor,
       fd_write: (fd: number, at: number, count: number, doneAt: number) =>
-        fd === STDOUT || fd === STDERR
+        this.#allows(EVENT.write, fd)
           ? this.#transfer(at, count, doneAt, (bytes) => this.#write(fd, bytes))
           : ERRNO.badDescriptor,
       // The streams look like pipes: they have no type, no size and no position.
@@ -174,9 +202,16 @@ class Host {
         }),
       fd_seek: (fd: number) => standard(fd, () => ERRNO.notSeekable),
       fd_tell: (fd: number) => standard(fd, () => ERRNO.notSeekable),
-      fd_close: (fd: number) => standard(fd, () => ERRNO.success),
-      poll_oneoff: (at: number, eventsAt: number, count: number, doneAt: number) =>
-        count === 0 ? ERRNO.invalid : this.#poll(at, eventsAt, count >>> 0, doneAt),
+      fd_close: (fd: number) =>
+        standard(fd, () => {
+          if (this.#hasProfile) this.#open.delete(fd)
+          return ERRNO.success
+        }),
+      poll_oneoff: (at: number, eventsAt: number, count: number, doneAt: number) => {
+        if (count === 0) return ERRNO.invalid
+        if (!this.#hasProfile) return this.#pollAll(at, eventsAt, count >>> 0, doneAt)
+        return this.#poll(at, eventsAt, count >>> 0, doneAt)
+      },
       sched_yield: () => ERRNO.success,
       proc_exit: (status: number) => {
         throw new Exit(status)
@@ -236,34 +271,68 @@ class Host {
     return this.#put32(doneAt, total)
   }
 
-  #read(target: Uint8Array): number {
-    const chunk = this.#unread.subarray(0, target.length)
-    target.set(chunk)
-    this.#unread = this.#unread.subarray(chunk.length)
-    return chunk.length
+  #allows(type: number, fd: number): boolean {
+    return this.#open.has(fd) && type === (fd === STDIN ? EVENT.read : EVENT.write)
+  }
+
+  /** Returns a function that fills the buffers of one read. */
+  #reader(): (target: Uint8Array) => number {
+    let room = this.#hasShortReads ? 1 + (this.#reads++ % SHORT_READ_BYTES_MAX) : this.#unread.length
+    return (target) => {
+      const chunk = this.#unread.subarray(0, Math.min(target.length, room))
+      target.set(chunk)
+      this.#unread = this.#unread.subarray(chunk.length)
+      room -= chunk.length
+      return chunk.length
+    }
   }
 
   #write(fd: number, bytes: Uint8Array): number {
-    if (fd === STDERR) this.stderr.write(bytes)
-    else if (!this.stdout.write(bytes)) throw new RangeError(`it printed more than ${STDOUT_BYTES_MAX} bytes`)
+    if (fd === STDERR) {
+      this.stderr.write(bytes)
+      this.hasReportedPanic ||= GO_PANIC.start.test(String.fromCharCode(...bytes.subarray(0, GO_PANIC.startBytesMax)))
+    } else if (!this.stdout.write(bytes)) throw new RangeError(`it printed more than ${STDOUT_BYTES_MAX} bytes`)
     return bytes.length
   }
 
   /** Streams are always ready, and sleeping only advances the clock. */
+  #subscription(listAt: number, index: number): Subscription {
+    const view = this.#view(listAt + index * BYTES_OF.subscription, BYTES_OF.subscription)
+    const type = view.getUint8(8)
+    const isAbsolute = (view.getUint16(40, true) & 1) === 1
+    const timeoutNs = view.getBigUint64(24, true) + (isAbsolute ? 0n : this.#nowNs)
+    const readyNs = type === EVENT.clock && timeoutNs > this.#nowNs ? timeoutNs : this.#nowNs
+    return { userData: view.getBigUint64(0, true), type, fd: view.getUint32(16, true), readyNs }
+  }
+
+  #putEvent(listAt: number, index: number, { userData, type }: Subscription): DataView {
+    const at = listAt + index * BYTES_OF.event
+    this.#bytes(at, BYTES_OF.event).fill(0)
+    this.#put64(at, userData)
+    const event = this.#view(at, BYTES_OF.event)
+    event.setUint8(10, type)
+    return event
+  }
+
+  /** Waits for the first subscription, and reports those that are ready by then. */
   #poll(listAt: number, eventsAt: number, count: number, doneAt: number): number {
+    const all: Subscription[] = []
+    for (let i = 0; i < count; i++) all.push(this.#subscription(listAt, i))
+    if (all.some(({ type }) => type > EVENT.write)) return ERRNO.invalid
+    if (all.some(({ type, fd }) => type !== EVENT.clock && !this.#allows(type, fd))) return ERRNO.badDescriptor
+    this.#nowNs = all.reduce((first, it) => (it.readyNs < first.readyNs ? it : first)).readyNs
+    const ready = all.filter(({ readyNs }) => readyNs === this.#nowNs)
+    // Like wasmtime, promise only one byte of a stream.
+    for (const [i, it] of ready.entries()) this.#putEvent(eventsAt, i, it).setUint8(16, it.type === EVENT.clock ? 0 : 1)
+    return this.#put32(doneAt, ready.length)
+  }
+
+  /** Without a profile, a poll waits for every subscription in turn. */
+  #pollAll(listAt: number, eventsAt: number, count: number, doneAt: number): number {
     for (let i = 0; i < count; i++) {
-      const subscription = this.#view(listAt + i * BYTES_OF.subscription, BYTES_OF.subscription)
-      const [userData, type] = [subscription.getBigUint64(0, true), subscription.getUint8(8)]
-      const isClock = type === 0
-      if (isClock) {
-        const isAbsolute = (subscription.getUint16(40, true) & 1) === 1
-        const wakeNs = subscription.getBigUint64(24, true) + (isAbsolute ? 0n : this.#nowNs)
-        if (wakeNs > this.#nowNs) this.#nowNs = wakeNs
-      }
-      const eventAt = eventsAt + i * BYTES_OF.event
-      this.#bytes(eventAt, BYTES_OF.event).fill(0)
-      this.#put64(eventAt, userData)
-      this.#view(eventAt, BYTES_OF.event).setUint8(10, type)
+      const subscription = this.#subscription(listAt, i)
+      this.#nowNs = subscription.readyNs
+      this.#putEvent(eventsAt, i, subscription)
     }
     return this.#put32(doneAt, count)
   }

@@ -1,11 +1,10 @@
 import { Hash, Name } from '../../engine/argument-types.js'
 import { encodeCanonical } from '../../engine/canonical.js'
 import { defineMethod, type MethodContext } from '../../engine/contract.js'
-import { object, type Schema, Type } from '../../engine/type.js'
-import type { Computed } from '../algorithms.js'
+import { object, Type } from '../../engine/type.js'
 import { Version, withdraw as withdrawAny } from '../methods/software.js'
 import { softwareVersions } from '../records.js'
-import { parseObject, resultWithUpTo } from '../v1-1/run.js'
+import { parseObject } from '../v1-1/run.js'
 import { ParametersText } from '../v1-1/software.js'
 import * as before from '../v1-2/software.js'
 import { completeValuesProblem } from './device-values.js'
@@ -18,25 +17,13 @@ import {
   NEWEST_PROFILE,
   type ProfiledRecord,
 } from './records.js'
+import { ProgramResult } from './result.js'
 
-/**
- * Values, checks or amounts in the result of a program with a profile, of each kind.
- * @limit entries: `measure/program-failed`
- */
-const PROGRAM_ENTRIES_MAX = 256
-/**
- * The result of a program with a profile, as canonical JSON. It must fit into a transaction with its signatures.
- * @limit bytes: `measure/program-failed`
- */
-export const PROGRAM_RESULT_BYTES_MAX = 32 * 1024
 /**
  * Device parameters of a version.
  * @limit parameters: `runtime/invalid-arguments`
  */
 const DEVICE_PARAMETERS_MAX = 64
-
-/** What a program with a profile prints. */
-export const ProgramResult = resultWithUpTo(PROGRAM_ENTRIES_MAX) as Schema<Computed>
 
 const Value = Type.Integer({ minimum: -Number.MAX_SAFE_INTEGER, maximum: Number.MAX_SAFE_INTEGER })
 

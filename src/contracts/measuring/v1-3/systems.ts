@@ -17,7 +17,7 @@ import * as before from '../v1-2/systems.js'
 import { COUNTERS_IN_WINDOW } from './counters.js'
 import { calibrationFor, mergedParameters } from './device-values.js'
 import type { Calibration } from './records.js'
-import { ProgramResult } from './software.js'
+import { ProgramResult } from './result.js'
 
 /** Settings that organizations change by vote. */
 export const Settings = object({

@@ -1,0 +1,17 @@
+import type { Schema } from '../../engine/type.js'
+import type { Computed } from '../algorithms.js'
+import { resultWithUpTo } from '../v1-1/run.js'
+
+/**
+ * Values, checks or amounts in the result of a program with a profile, of each kind.
+ * @limit entries: `measure/program-failed`
+ */
+const PROGRAM_ENTRIES_MAX = 256
+/**
+ * The result of a program with a profile, as canonical JSON. It must fit into a transaction with its signatures.
+ * @limit bytes: `measure/program-failed`
+ */
+export const PROGRAM_RESULT_BYTES_MAX = 32 * 1024
+
+/** What a program with a profile prints. */
+export const ProgramResult = resultWithUpTo(PROGRAM_ENTRIES_MAX) as Schema<Computed>

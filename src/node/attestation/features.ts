@@ -1,0 +1,177 @@
+import { eachSection, type Reader, SECTION } from './wasm-reader.js'
+
+/**
+ * The features of profile 1: WebAssembly 2.0 without `table.grow`. Engines accept more with every release, so this decoder
+ * decides, and refuses whatever it does not know. The engine still validates the module.
+ */
+
+const EXCEPTIONS = 'exception handling'
+const THREADS = 'threads'
+const TYPED_REFERENCES = 'garbage collection or typed references'
+const MEMORIES = 'multiple memories'
+
+/** `readInstruction` returns a SIMD instruction as this plus its number. */
+export const SIMD = 0xfd00
+const END = 0x0b
+/** Numbers that no SIMD instruction has. */
+const SIMD_GAPS = [154, 162, 165, 166, 175, 176, 178, 179, 180, 187, 194, 197, 198, 207, 208, 210, 211, 212, 226, 238]
+/** The `const` instructions, `ref.null` and `ref.func`. */
+const CONSTANTS = [0x41, 0x42, 0x43, 0x44, SIMD + 12, 0xd0, 0xd2]
+
+export const isBetween = (value: number, low: number, high: number): boolean => value >= low && value <= high
+
+function refuse(feature: string): never {
+  throw new Error(`it uses ${feature}, which profile 1 does not allow`)
+}
+
+/** Accepts numbers, vectors, `funcref` and `externref`. */
+function readType(reader: Reader): void {
+  const type = reader.byte()
+  if (!isBetween(type, 0x7b, 0x7f) && type !== 0x70 && type !== 0x6f)
+    refuse(type === 0x69 ? EXCEPTIONS : TYPED_REFERENCES)
+}
+
+function readMemoryIndex(reader: Reader): void {
+  if (reader.byte() !== 0) refuse(MEMORIES)
+}
+
+/** Reads the alignment and the offset of a load or a store. */
+function readAddress(reader: Reader): void {
+  if (reader.number() >= 64) refuse(MEMORIES)
+  reader.number()
+}
+
+function readLimits(reader: Reader): void {
+  const flags = reader.byte()
+  if (flags > 1) refuse(flags & 2 ? THREADS : flags & 4 ? '64-bit addresses' : 'custom page sizes')
+  for (let bound = 0; bound <= flags; bound++) reader.number()
+}
+
+/** Reads what follows the prefix 0xfc: saturating conversions up to 7, and then bulk operations. */
+function readBulk(reader: Reader): void {
+  const op = reader.number()
+  // Each engine has its own limit, at which this instruction reports a failure and the program continues.
+  if (op === 15) refuse('table.grow')
+  if (op > 17) refuse('wide arithmetic')
+  if (op === 8 || op === 9 || op >= 12) reader.number()
+  if (op === 12 || op === 14) reader.number()
+  if (op === 8 || op === 10 || op === 11) readMemoryIndex(reader)
+  if (op === 10) readMemoryIndex(reader)
+}
+
+function readSimd(reader: Reader): number {
+  const op = reader.number()
+  if (isBetween(op, 256, 275)) refuse('relaxed SIMD')
+  if (op > 255 || SIMD_GAPS.includes(op)) refuse(`the SIMD instruction ${op}`)
+  if (op <= 11 || isBetween(op, 84, 93)) readAddress(reader)
+  if (op === 12 || op === 13) reader.skip(16)
+  const hasLane = isBetween(op, 21, 34) || isBetween(op, 84, 91)
+  if (hasLane) reader.skip(1)
+  return SIMD + op
+}
+
+function featureOf(op: number): string {
+  if (isBetween(op, 0x06, 0x0a) || op === 0x18 || op === 0x19 || op === 0x1f) return EXCEPTIONS
+  if (op === 0x12 || op === 0x13) return 'tail calls'
+  if (op === 0x14 || op === 0x15 || isBetween(op, 0xd3, 0xd6) || op === 0xfb) return TYPED_REFERENCES
+  return op === 0xfe ? THREADS : `the instruction 0x${op.toString(16)}`
+}
+
+/** Reads an instruction with its immediate operands, and returns its opcode. @throws Error outside the profile */
+export function readInstruction(reader: Reader): number {
+  const op = reader.byte()
+  if (isBetween(op, 0x45, 0xc4)) return op
+  if (isBetween(op, 0x20, 0x26) || [0x0c, 0x0d, 0x10, 0x41, 0x42, 0xd2].includes(op)) reader.number()
+  else if (isBetween(op, 0x28, 0x3e)) readAddress(reader)
+  else if (isBetween(op, 0x02, 0x04)) {
+    // A block has a value type, no type (0x40), or the index of a function type.
+    if (isBetween(reader.bytes[reader.at] ?? 0, 0x41, 0x7f)) readType(reader)
+    else reader.number()
+  } else if (op === 0x0e || op === 0x11) {
+    // `br_table` has its labels and a default, and `call_indirect` a type and a table.
+    if (op === 0x0e) reader.each(() => reader.number())
+    else reader.number()
+    reader.number()
+  } else if (op === 0x1c) reader.each(readType)
+  else if (op === 0x3f || op === 0x40) readMemoryIndex(reader)
+  else if (op === 0x43 || op === 0x44) reader.skip(op === 0x43 ? 4 : 8)
+  else if (op === 0xd0) readType(reader)
+  else if (op === 0xfc) readBulk(reader)
+  else if (op === 0xfd) return readSimd(reader)
+  else if (![0x00, 0x01, 0x05, END, 0x0f, 0x1a, 0x1b, 0xd1].includes(op)) refuse(featureOf(op))
+  return op
+}
+
+/** Reads a function type, and returns the number of its parameters. */
+export function readSignature(reader: Reader): number {
+  if (reader.byte() !== 0x60) refuse(TYPED_REFERENCES)
+  const parameters = reader.number()
+  for (let i = 0; i < parameters; i++) readType(reader)
+  reader.each(readType)
+  return parameters
+}
+
+/** Reads a group of locals, and returns its size. */
+export function readLocals(reader: Reader): number {
+  const count = reader.number()
+  readType(reader)
+  return count
+}
+
+function readConstant(reader: Reader): void {
+  if (!CONSTANTS.includes(readInstruction(reader)) || reader.byte() !== END) refuse('extended constant expressions')
+}
+
+function readElements(reader: Reader): void {
+  const flags = reader.number()
+  const [mode, hasExpressions] = [flags & 3, flags > 3]
+  if (mode === 2) reader.number()
+  if (mode === 0 || mode === 2) readConstant(reader)
+  if (mode !== 0 && hasExpressions) readType(reader)
+  else if (mode !== 0) reader.byte()
+  reader.each(hasExpressions ? readConstant : () => reader.number())
+}
+
+/** Reads one entry of each section that can hold a newer feature. */
+const ENTRY_READERS: Readonly<Record<number, (reader: Reader, index: number) => unknown>> = {
+  [SECTION.type]: readSignature,
+  [SECTION.import](reader) {
+    reader.sized()
+    reader.sized()
+    const kind = reader.byte()
+    if (kind === 2) readLimits(reader)
+    if (kind !== 0) refuse(kind === 4 ? EXCEPTIONS : 'an import that is not a function')
+    reader.number()
+  },
+  [SECTION.table](reader) {
+    readType(reader)
+    readLimits(reader)
+  },
+  [SECTION.memory]: (reader, index) => (index > 0 ? refuse(MEMORIES) : readLimits(reader)),
+  [SECTION.global](reader) {
+    readType(reader)
+    if (reader.byte() > 1) refuse(THREADS)
+    readConstant(reader)
+  },
+  [SECTION.element]: readElements,
+  [SECTION.code](reader) {
+    const body = reader.sized()
+    body.each(readLocals)
+    while (!body.isDone) readInstruction(body)
+  },
+  [SECTION.data](reader) {
+    const mode = reader.number()
+    if (mode === 2) readMemoryIndex(reader)
+    if (mode !== 1) readConstant(reader)
+    reader.sized()
+  },
+}
+
+/** @throws Error that names the first feature outside the profile */
+export function checkFeatures(file: Uint8Array): void {
+  eachSection(file, (id, section) => {
+    if (id >= SECTION.tag) refuse(id === SECTION.tag ? EXCEPTIONS : `the section ${id}`)
+    const read = ENTRY_READERS[id]
+    if (read !== undefined) section.each(read)
+  })
+}

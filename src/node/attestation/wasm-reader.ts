@@ -1,0 +1,68 @@
+/** Reads the binary format of WebAssembly. Every read advances or throws, so any input takes linear time. */
+
+export const SECTION = {
+  type: 1,
+  import: 2,
+  function: 3,
+  table: 4,
+  memory: 5,
+  global: 6,
+  element: 9,
+  code: 10,
+  data: 11,
+  tag: 13,
+} as const
+
+/** The magic number and the version. */
+export const HEADER_BYTES = 8
+
+export class Reader {
+  readonly bytes: Uint8Array
+  at = 0
+
+  constructor(bytes: Uint8Array) {
+    this.bytes = bytes
+  }
+
+  get isDone(): boolean {
+    return this.at >= this.bytes.length
+  }
+
+  byte(): number {
+    this.skip(1)
+    return this.bytes[this.at - 1] as number
+  }
+
+  /** Reads an unsigned LEB128, or skips a signed one. */
+  number(): number {
+    let value = 0
+    for (let scale = 1; ; scale *= 128) {
+      const byte = this.byte()
+      value += (byte & 127) * scale
+      if (byte < 128) return value
+    }
+  }
+
+  skip(length: number): void {
+    this.at += length
+    if (!(this.at <= this.bytes.length)) throw new Error('it is malformed or truncated')
+  }
+
+  /** Reads bytes that follow their length. */
+  sized(): Reader {
+    const length = this.number()
+    this.skip(length)
+    return new Reader(this.bytes.subarray(this.at - length, this.at))
+  }
+
+  /** Reads entries that follow their count. */
+  each(read: (reader: Reader, index: number) => unknown): void {
+    for (let index = 0, count = this.number(); index < count; index++) read(this, index)
+  }
+}
+
+export function eachSection(file: Uint8Array, read: (id: number, section: Reader) => void): void {
+  const reader = new Reader(file)
+  reader.skip(HEADER_BYTES)
+  while (!reader.isDone) read(reader.byte(), reader.sized())
+}
