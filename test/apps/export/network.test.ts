@@ -176,7 +176,7 @@ describe('the tables of a network', () => {
       WHERE outcome = 'measured' ORDER BY height`
     expect(await parquet.query(results)).toEqual([
       ['lane-3', null, null, null],
-      ['lane-4', null, null, null],
+      ...Array(3).fill(['lane-4', null, null, null]),
       ['flat-7', 0, 0, 'nmi'],
     ])
     expect(await parquet.query("SELECT name FROM measuring_values WHERE measuring_system = 'flat-7'")).toHaveLength(1)
@@ -184,19 +184,50 @@ describe('the tables of a network', () => {
     expect(JSON.stringify(await parquet.tables())).not.toContain('BwcHBwcH')
   })
 
-  it('gain the tables that 0.5.0 lacked, with the attesters of results that it had exported', async () => {
-    cpSync(at('stopped'), at('older'), { recursive: true })
-    const manifest = JSON.parse(readFileSync(at('older/tables.json'), 'utf8'))
-    expect(tablesAfter(4)).toEqual(['measuring_versions', 'measuring_attestations'])
-    for (const name of tablesAfter(4)) {
-      rmSync(at('older', name), { recursive: true })
-      delete manifest.tables[name]
-    }
-    writeFileSync(at('older/tables.json'), JSON.stringify({ ...manifest, schemaVersion: 4 }))
-    const config = join(network.cluster.folder, 'nmi/config.json')
-    const continued = await exported('older', '--format=csv', '--to', `${manifest.to}`, '--config', config)
-    expect(await continued.tables().finally(continued.close)).toEqual(await csv.tables())
+  it("hold a program's profile and ranges, each calibration, and the values behind each result", async () => {
+    expect(await parquet.query('SELECT software, version, profile FROM measuring_profiles')).toEqual([
+      ['heat', '1.0.0', 1],
+    ])
+    expect(await parquet.query('SELECT software, name, minimum, maximum FROM measuring_device_parameters')).toEqual([
+      ['heat', 'gain', -5, 5],
+    ])
+    const changes = `SELECT measuring_system, revision, name, old_value, new_value, organization, reason
+      FROM measuring_calibrations ORDER BY height`
+    expect(await parquet.query(changes)).toEqual([
+      ['flat-7', 1, 'gain', null, 2, 'maker', 'factory'],
+      ['flat-7', 2, 'gain', 2, -3, 'notified', 'drift'],
+    ])
+    const results = `SELECT device_values, c.reason, independent, fills_gap,
+        parameters_hash IN (SELECT parameters_hash FROM measuring_versions WHERE change = 'approved')
+      FROM measuring_result_details d LEFT JOIN measuring_calibrations c ON c.transaction_id = calibration_id
+      ORDER BY d.height`
+    expect(await parquet.query(results)).toEqual([
+      [null, null, null, null, true],
+      ...[false, false, true].map((fillsGap) => [null, null, null, fillsGap, true]),
+      ['{"gain":-3}', 'drift', true, null, false],
+    ])
   })
+
+  const DEVICE_TABLES = ['profiles', 'device_parameters', 'calibrations', 'result_details']
+  it.each([
+    ['0.5.0', 4, ['versions', 'attestations', ...DEVICE_TABLES]],
+    ['0.6.0', 5, DEVICE_TABLES],
+  ])(
+    'gain the tables that %s lacked, with the rows of blocks that it had exported',
+    async (older, schemaVersion, lacked) => {
+      cpSync(at('stopped'), at(older), { recursive: true })
+      const manifest = JSON.parse(readFileSync(at(older, 'tables.json'), 'utf8'))
+      expect(tablesAfter(schemaVersion)).toEqual(lacked.map((name) => `measuring_${name}`))
+      for (const name of tablesAfter(schemaVersion)) {
+        rmSync(at(older, name), { recursive: true })
+        delete manifest.tables[name]
+      }
+      writeFileSync(at(older, 'tables.json'), JSON.stringify({ ...manifest, schemaVersion }))
+      const config = join(network.cluster.folder, 'nmi/config.json')
+      const continued = await exported(older, '--format=csv', '--to', `${manifest.to}`, '--config', config)
+      expect(await continued.tables().finally(continued.close)).toEqual(await csv.tables())
+    },
+  )
 
   it('hold the histories of keys and certificates, attempts and refusals', async () => {
     const ordered = (sql: string) => parquet.query(`${sql} ORDER BY height, transaction_index, event_index`)
@@ -218,13 +249,17 @@ describe('the tables of a network', () => {
     expect(await ordered('SELECT outcome, verdict, reason FROM measuring_results')).toEqual([
       ['measured', 'not-conforming', null],
       ['refused-version', null, 'unknown'],
-      ['measured', 'not-conforming', null],
+      ...Array(3).fill(['measured', 'not-conforming', null]),
       ['refused-version', null, 'not-approved'],
       ['measured', 'none', null],
     ])
     expect(
       await ordered('SELECT measuring_system, instrument, key_number, counter, gap FROM measuring_signatures'),
-    ).toEqual([['lane-4', 'rollers', 1, 7, 0]])
+    ).toEqual([
+      ['lane-4', 'rollers', 1, 7, 0],
+      ['lane-4', 'rollers', 1, 10, 2],
+      ['lane-4', 'rollers', 1, 8, 0],
+    ])
     expect(await ordered("SELECT refers_to ->> 0 FROM logbook_entries WHERE category = '007'")).toEqual([[ODD_CELL]])
     expect(await parquet.query("SELECT code FROM transactions WHERE status = 'refused'")).toEqual([
       ['logbook/dcc-unknown'],

@@ -239,12 +239,19 @@ async function measuring(submit: Submit, client: EtalonClient): Promise<void> {
   await submit('maker', 'pki', 'propose', { ...proposal('maker', meter), operator: 'utility' })
   await submit('notified', 'pki', 'endorse', { instrument })
   await submit('utility', 'measuring', 'register', { system, software: release.software, instrument })
-  const statement = rawDataStatement({ network: toHex(client.light.networkId), instrument, system, counter: 7, inputs })
-  const signed = { counter: 7, signature: signText(meter, statement) }
-  await submit('utility', 'measuring', 'measureSigned', { system, version: '1.0.0', inputs, signed })
+  const network = toHex(client.light.networkId)
+  for (const counter of [7, 10, 8]) {
+    const signature = signText(meter, rawDataStatement({ network, instrument, system, counter, inputs }))
+    await submit('utility', 'measuring', 'measureSigned', {
+      system,
+      version: '1.0.0',
+      inputs,
+      signed: { counter, signature },
+    })
+  }
 }
 
-/** A program of two parts, with an attempt before its approval and a result before its withdrawal. */
+/** A program of two parts, with an attempt before its approval, and a recalibration and a result before its withdrawal. */
 async function program(submit: Submit, network: Nodes | Processes): Promise<void> {
   const [code, rawData] = [wasiProgram({ padding: 40_000 }), Buffer.from('1 2 3')]
   for (const file of [code, rawData]) {
@@ -253,17 +260,22 @@ async function program(submit: Submit, network: Nodes | Processes): Promise<void
     await submit('maker', 'measuring', 'completeFile', { hash })
   }
   const [software, version, system, codeHash] = ['heat', '1.0.0', 'flat-7', hashOf(code)]
-  const vectors = [{ rawData: hashOf(rawData), result: resultWith(4) }]
+  const vectors = [{ rawData: hashOf(rawData), result: resultWith(4), deviceValues: '{"gain":0}' }]
+  const deviceParameters = [{ name: 'gain', minimum: -5, maximum: 5 }]
   const terms = { parameters: '{}', sourceHash: hashOf('sources'), vectors, certificate: 'DE-26-M-2' }
   const { parametersHash } = await submit('maker', 'measuring', 'proposeProgram', {
     software,
     version,
     codeHash,
     ...terms,
+    profile: 1,
+    deviceParameters,
   })
   await submit('utility', 'measuring', 'register', { system, software })
   await submit('utility', 'measuring', 'measureAttested', { system, version, inputHash: hashOf('too early') })
-  await submit('notified', 'measuring', 'approve', { software, version, codeHash, parametersHash })
+  await submit('notified', 'measuring', 'approve', { software, version, codeHash, parametersHash, deviceParameters })
+  await submit('maker', 'measuring', 'calibrate', { system, version, values: '{"gain":2}', reason: 'factory' })
+  await submit('notified', 'measuring', 'calibrate', { system, version, values: '{"gain":-3}', reason: 'drift' })
   const { cluster } = network
   const urls = cluster.running().map(({ url }) => url)
   const operator = new EtalonClient({

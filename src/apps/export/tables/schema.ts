@@ -20,7 +20,7 @@ export type { Column, Table } from './columns.js'
 /** The tables of the ledger. docs/reference/tables.md is generated from this file. */
 
 /** Grows with every change of the rows that a block gives. Tables and columns are only added. */
-export const SCHEMA_VERSION: number = 5
+export const SCHEMA_VERSION: number = 6
 
 const INSTRUMENT = text('instrument', 'data.instrument', 'instrument id')
 const ORGANIZATION = text('organization', 'data.organization', "caller's organization")
@@ -31,6 +31,7 @@ const ROOT = text('root', 'data.root', 'Merkle root of the records')
 const RECORDS = integer('records', 'data.count', 'number of records')
 const DISPENSER = text('dispenser', 'data.dispenser', 'dispenser id')
 const SYSTEM = text('measuring_system', 'data.system', 'measuring system id')
+const DEVICE_PARAMETER = text('name', 'item.name', 'device parameter')
 const CATEGORY = text('category', 'data.category', 'entry category')
 const SUBJECT = text('subject', 'data.subject', 'entry subject')
 
@@ -334,7 +335,11 @@ const SIGNED_MEASURING = {
       text('instrument', 'data.signed.instrument', 'instrument id'),
       integer('key_number', 'data.signed.key', "instrument's key number"),
       integer('counter', 'data.signed.counter', 'counter that the instrument signed'),
-      integer('gap', 'data.signed.gap', 'counters skipped since its previous result'),
+      integer(
+        'gap',
+        'data.signed.gap',
+        'counters that this result skips. Late results may fill them; see `fills_gap` in `measuring_result_details`',
+      ),
     ],
   }),
 }
@@ -356,7 +361,7 @@ const PROGRAMS = {
         'proposed algorithm: a built-in name, `code:NAME`, `program:wasi` or `program:js`',
       ),
       text('code_hash', 'data.codeHash', 'hash of the proposed or approved code'),
-      text('parameters_hash', 'data.parametersHash', 'hash of its parameters'),
+      text('parameters_hash', 'data.parametersHash', 'hash of its parameters, without device values'),
       text('source_hash', 'result.sourceHash', "SHA-256 of a proposed program's source archive"),
       text('certificate', 'data.certificate', 'approval certificate that the proposal cites'),
       text('reason', 'data.reason', 'reason for a withdrawal'),
@@ -377,6 +382,76 @@ const PROGRAMS = {
   }),
 }
 
+const DEVICES = {
+  measuring_profiles: eventTable({
+    about:
+      'One row per proposed program with a profile. Other programs keep the host of release 0.6.0. Requires measuring 1.3.0.',
+    added: 6,
+    events: ['measuring/proposed'],
+    only: ['result.profile', 1],
+    columns: [...SOFTWARE_VERSION, integer('profile', 'result.profile', 'profile under which the program runs')],
+  }),
+  measuring_device_parameters: eventTable({
+    about: 'One row per device parameter that a proposed version declares.',
+    added: 6,
+    events: ['measuring/proposed'],
+    items: 'result.deviceParameters',
+    columns: [
+      ...SOFTWARE_VERSION,
+      DEVICE_PARAMETER,
+      integer('minimum', 'item.minimum', 'lowest permitted value'),
+      integer('maximum', 'item.maximum', 'highest permitted value'),
+    ],
+  }),
+  measuring_calibrations: eventTable({
+    about:
+      'One row per device value that was set. It applies to all systems with this software and instrument, or only to this system if there is no instrument.',
+    added: 6,
+    events: ['measuring/calibrated'],
+    items: 'data.changes',
+    columns: [
+      SYSTEM,
+      integer('counter', 'data.counter', "position in the system's log"),
+      ...SOFTWARE_VERSION,
+      INSTRUMENT,
+      integer('revision', 'data.revision', 'number of this calibration, from 1'),
+      DEVICE_PARAMETER,
+      integer('old_value', 'item.from', 'value before the change; null for the first one'),
+      integer('new_value', 'item.to', 'value after it'),
+      ORGANIZATION,
+      text('member', 'data.by', 'calling member'),
+      text('reason', 'data.reason', 'reason given by the caller'),
+    ],
+  }),
+  measuring_result_details: eventTable({
+    about:
+      "One row per measurement. An instrument's missing results are the sum of `gap` in `measuring_signatures`, minus its rows with `fills_gap`.",
+    added: 6,
+    events: ['measuring/measured'],
+    columns: [
+      SYSTEM,
+      text(
+        'parameters_hash',
+        'result.finding.parametersHash',
+        "hash of the parameters with the device values. It differs from the version's if there are any",
+      ),
+      json('device_values', 'data.calibration.values', 'device values in force for this result, by name'),
+      integer('revision', 'data.calibration.revision', 'number of the calibration that set them'),
+      text('calibration_id', 'data.calibration.entry', 'its `transaction_id` in `measuring_calibrations`'),
+      boolean(
+        'independent',
+        'data.attestation.independent',
+        'whether a voter of neither the operator nor the manufacturer attested it; null if all replicas computed it, and before measuring 1.3.0',
+      ),
+      boolean(
+        'fills_gap',
+        'data.signed.fillsGap',
+        'whether an earlier result skipped its counter; null for unsigned raw data, and before measuring 1.3.0',
+      ),
+    ],
+  }),
+}
+
 const ALL = {
   ...CHAIN,
   ...PKI,
@@ -387,6 +462,7 @@ const ALL = {
   ...STATIONS,
   ...SIGNED_MEASURING,
   ...PROGRAMS,
+  ...DEVICES,
 }
 
 export type TableName = keyof typeof ALL

@@ -36,8 +36,9 @@ describe('etalon export --format', () => {
       measuring_signatures: 0,
       measuring_versions: 3,
       measuring_attestations: 0,
+      measuring_result_details: 1,
     }
-    expect(whole).toMatchObject({ exit: 0, json: { from: 1, schemaVersion: 5, rows } })
+    expect(whole).toMatchObject({ exit: 0, json: { from: 1, schemaVersion: 6, rows } })
     expect(expected.blocks.map(([height]) => height)).toEqual(
       Array.from({ length: Number(whole.json.to) }, (_, i) => i + 1),
     )
