@@ -148,9 +148,10 @@ export class EtalonClient {
 
   /**
    * Asks voters to run a measuring program on raw data, and records the result they attest. The raw data stays off the
-   * ledger. It is sent to the first f + 1 of `urls`, and to another replica only if one of those fails or disagrees.
-   * @throws EtalonError `measuring/bad-input` if the program rejects the raw data, `measure/too-few-attesters`, and the
-   *   errors of `submit`
+   * ledger. It is sent to f + 1 voters in the order of `urls`, and to another only if one of those fails, disagrees or
+   * holds up the result. If possible, one of them belongs to neither the operator nor the software's manufacturer.
+   * @throws EtalonError `measuring/bad-input` if the program rejects the raw data, `measuring/not-calibrated`,
+   *   `measure/too-few-attesters`, and the errors of `submit`
    * @example
    * const { receipt, salt } = await client.measure({ system: 'flat-7', version: '1.0.0', rawData })
    */

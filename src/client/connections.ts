@@ -4,7 +4,7 @@ import { inForeground, names } from '../net/names.js'
 /** In Node, requests to a name use `names`, so that a silent name delays no other. Browsers look names up themselves. */
 
 interface Dispatcher {
-  readonly dispatch: unknown
+  dispatch(options: object, handler: unknown): unknown
   readonly constructor: new (options?: object) => Dispatcher
 }
 
@@ -20,12 +20,16 @@ function nameOf(url: string): string | undefined {
   return /^(localhost|[\d.]*|\[.*)$/.test(hostname) ? undefined : hostname
 }
 
-/** Returns nothing if the program has given `fetch` a dispatcher of its own, for example with a proxy or a certificate. */
-function dispatcher(): Dispatcher | undefined {
+function globalDispatcher(): Dispatcher | undefined {
   // Node creates the global dispatcher when it loads this class.
   void Response.name
   const version = Number.parseInt(nodeProcess?.versions.undici ?? '', 10) >= 8 ? 2 : 1
-  const global: Dispatcher | undefined = Reflect.get(globalThis, Symbol.for(`undici.globalDispatcher.${version}`))
+  return Reflect.get(globalThis, Symbol.for(`undici.globalDispatcher.${version}`))
+}
+
+/** Returns nothing if the program has given `fetch` a dispatcher of its own, for example with a proxy or a certificate. */
+function dispatcher(): Dispatcher | undefined {
+  const global = globalDispatcher()
   if (global?.constructor.name !== 'Agent') return undefined
   if (!replacements.has(global))
     replacements.set(global, isDefault(global) ? new global.constructor({ connect: socketOptions() }) : undefined)
@@ -46,10 +50,16 @@ function isDefault(agent: Dispatcher): boolean {
   return agent.dispatch === fresh.dispatch && ['options', 'factory'].every(isUnchanged)
 }
 
+/** Node's `fetch` waits five minutes for an answer, but a measuring program may run for ten. The caller's signal ends the wait. */
+const withoutTimeout = (inner: Dispatcher | undefined): Pick<Dispatcher, 'dispatch'> | undefined =>
+  inner && { dispatch: (options, handler) => inner.dispatch({ ...options, headersTimeout: 0 }, handler) }
+
 /** The global `fetch`, for the address of a replica. */
 export function fetchReplica(url: string, init: RequestInit): Promise<Response> {
   const own = nameOf(url) === undefined ? undefined : dispatcher()
-  return own === undefined ? fetch(url, init) : inForeground(fetch(url, { ...init, dispatcher: own } as object))
+  const chosen = url.includes('/v1/attestations/') ? withoutTimeout(own ?? globalDispatcher()) : own
+  const response = fetch(url, chosen === undefined ? init : ({ ...init, dispatcher: chosen } as object))
+  return own === undefined ? response : inForeground(response)
 }
 
 /** Returns the addresses in their order, but those last whose names do not resolve. It looks new names up all at once. */

@@ -73,7 +73,7 @@ export {
   judgeAnchored,
   judgedRecords,
 } from './anchored-key.js'
-export type { ReplicaAttestation } from './attestation.js'
+export type { ReplicaAttestation } from './attestation-answers.js'
 export {
   type BatchRecordFile,
   type BatchRecordVerdict,

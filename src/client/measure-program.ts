@@ -3,18 +3,15 @@ import { defined } from '../base/defined.js'
 import { EtalonError } from '../base/errors.js'
 import { attestersNeeded, RAW_DATA_BYTES_MAX, SALT_BYTES, saltedInputHash } from '../metrology/rules/attestation.js'
 import type { Height } from '../protocol/types/index.js'
-import type { Answers, Attesters, AttestersSetting, ReplicaAttestation } from './attestation.js'
+import type { Attesters, AttestersSetting } from './attestation.js'
+import type { Answers, ReplicaAttestation } from './attestation-answers.js'
+import type { Needs } from './attestation-round.js'
 import type { LightClient } from './light-client.js'
 import type { VerifiedState } from './state-answer.js'
 import type { MethodArgs, MethodResult } from './typed.js'
 import type { VerifiedReceipt } from './verified-receipt.js'
 
-/**
- * Default time the SDK waits for one replica's attestation, including its turn.
- * @limit ms: It asks the next replica.
- */
-const ATTESTATION_TIMEOUT_MS = 30_000
-/** Times that the signatures are collected, if the view or the version changes meanwhile. */
+/** Times that the signatures are collected, if the view, the version or the device values change meanwhile. */
 const ROUNDS_MAX = 4
 const SETTINGS_KEY = 'governance/parameters/measuring'
 
@@ -37,7 +34,10 @@ export interface ProgramMeasurement {
 export interface MeasureOptions {
   /** Replicas wait for this block, such as the one that approved the version. */
   readonly minHeight?: Height
-  /** How long to wait for each replica's attestation, in ms. Default: 30 s. */
+  /**
+   * How long to wait for each replica's attestation, in ms. By default, the client waits as long as the replica's time
+   * limit and queue call for, and also asks another voter if a single one holds up the result for 30 s.
+   */
   readonly timeoutMs?: number
   /** Overrides how `measureAttested` is submitted, for example to journal the transaction first. */
   readonly submit?: (args: MethodArgs<'measuring', 'measureAttested'>) => Promise<VerifiedReceipt>
@@ -67,7 +67,7 @@ export interface MeasureModules extends Required<Pick<MeasureOptions, 'submit'>>
 export async function measureProgram(
   { attesters, light, suite, ownHeight, state, submit }: MeasureModules,
   { system, version, rawData, salt = crypto.getRandomValues(new Uint8Array(SALT_BYTES)), signed }: ProgramMeasurement,
-  { minHeight = 0, timeoutMs = ATTESTATION_TIMEOUT_MS }: MeasureOptions,
+  { minHeight = 0, timeoutMs }: MeasureOptions,
 ): Promise<AttestedMeasurement> {
   checkBytes(rawData, salt)
   const inputHash = saltedInputHash(suite, salt, rawData)
@@ -76,14 +76,22 @@ export async function measureProgram(
   for (let round = 1; ; round++) {
     // A proof also brings the light client up to the current view.
     const setting = await attesters.setting(height, async () => settingIn(await state(SETTINGS_KEY, height)))
+    const least = Math.max(setting.height, ownHeight)
+    const parties = await attesters.parties(system, () => partiesOf(system, (key) => state(key, least)))
     const { view } = light
-    const needed = attestersNeeded(view.replicas.length, setting.attestersMin)
-    const answers = await attesters.collect({ ...question, minHeight: Math.max(setting.height, ownHeight) }, needed)
+    const needs: Needs = {
+      signatures: attestersNeeded(view.replicas.length, setting.attestersMin),
+      independent: view.replicas.filter(({ organization }) => !parties.includes(organization)).map(({ id }) => id),
+      demandsIndependent: setting.independentAttester,
+    }
+    // After a recalibration, the same voters are asked again. Only once, because a faulty one can feign it.
+    const isRecalibrated = (answers: Answers): boolean => round === 1 && answers.parametersDiffer
+    const answers = await attesters.collect({ ...question, minHeight: least }, needs, isRecalibrated)
     const mayRetry = round < ROUNDS_MAX
-    if (light.newestView !== view.id && mayRetry) continue
-    const attested = answers.agreeing.length >= needed ? attestedBy(answers) : undefined
+    if ((light.newestView !== view.id || isRecalibrated(answers)) && mayRetry) continue
+    const attested = suffice(answers, needs) ? attestedBy(answers) : undefined
     if (attested === undefined) {
-      const error = attesters.errorOf(answers, needed)
+      const error = attesters.errorOf(answers, needs)
       // The system's log must show an attempt with such a version, so it is submitted without a result.
       if (error.code !== 'measure/not-in-force') throw error
     }
@@ -98,9 +106,21 @@ export async function measureProgram(
 }
 
 function settingIn({ value, height }: VerifiedState): AttestersSetting {
-  const { values } = (value ?? {}) as { readonly values?: { readonly attestersMin?: number } }
-  return { attestersMin: values?.attestersMin ?? 1, height }
+  const { values } = (value ?? {}) as { readonly values?: Partial<AttestersSetting> }
+  return { attestersMin: values?.attestersMin ?? 1, independentAttester: values?.independentAttester === true, height }
 }
+
+/** Returns a system's operator and its software's manufacturer, or nobody if the system is unknown. */
+async function partiesOf(system: string, read: (key: string) => Promise<VerifiedState>): Promise<readonly string[]> {
+  const { value } = await read(`measuring/systems/${system}`)
+  if (value === undefined) return []
+  const { operator, software } = value as { readonly operator: string; readonly software: string }
+  const maker = (await read(`measuring/makers/${software}`)).value
+  return typeof maker === 'string' ? [operator, maker] : []
+}
+
+const suffice = ({ agreeing, isIndependent }: Answers, { signatures, demandsIndependent }: Needs): boolean =>
+  agreeing.length >= signatures && (!demandsIndependent || agreeing.some(isIndependent))
 
 function checkBytes(rawData: Uint8Array, salt: Uint8Array): void {
   const reject = (problem: string, remedy: string) => new EtalonError('client/bad-arguments', problem, { remedy })

@@ -2,7 +2,7 @@ import type { EventChain } from './event-chain.js'
 
 /**
  * Returns a measuring system's event log (docs/explanation/contracts/measuring.md), which covers its registration,
- * results, refused versions and retirement.
+ * calibrations, results, refused versions and retirement.
  * @example
  * for await (const event of eventsOfChain(client, measuringLog('brake-tester-3'))) console.log(event.name)
  */

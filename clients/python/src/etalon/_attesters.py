@@ -1,13 +1,14 @@
 """Collects the voters' signatures on a program's result. Each replica that is asked sees the raw data."""
 
 import time
-from collections import Counter
+from collections.abc import Callable
 from dataclasses import dataclass, field
 from functools import partial
 from urllib.parse import quote
 
+from ._attestation_round import PATIENCE_SECONDS, Answers, Failure, Needs, Round, Voter
 from ._replicas import Replicas
-from ._steps import Answer, Ask, Request, Sleep, Steps
+from ._steps import Answer, Ask, Request, Steps
 from .errors import EtalonError
 from .measurements import ReplicaAttestation
 from .statements import _lines
@@ -16,6 +17,13 @@ from .verify.faults import MissingView, reported_as, require
 from .verify.shape import as_base64, as_count, as_hash, as_object
 from .verify.signatures import verify_ed25519
 from .verify.text import file_text
+
+PROGRAM_SECONDS_MAX = 600
+"""The highest time limit that a replica can have for a program. Replicas of 0.6.0 do not report theirs."""
+ATTESTATION_SECONDS_MAX = 3_600
+"""The longest wait for one replica, whatever its time limit and its queue."""
+STATUS_SECONDS = 10
+"""How long a replica's status is reused."""
 
 # Another machine may have more time or memory. A refused signature may only mean that this one is behind.
 _LOCAL_CODES = {"measure/program-failed", "api/unauthorized"}
@@ -32,6 +40,7 @@ class Question:
     body: bytes = field(repr=False)
     """The salt, followed by the raw data."""
     timeout: float
+    """With `PATIENCE_SECONDS`, each replica gets the time that its status calls for."""
 
     def path(self, replica: int, min_height: int) -> str:
         counter = "" if self.counter is None else f"&counter={self.counter}"
@@ -47,143 +56,122 @@ class Question:
 
 
 @dataclass(frozen=True)
-class Failure:
-    error: EtalonError
-    is_refusal: bool = False
-    """Whether all correct replicas would answer alike, if this one is correct."""
-    retry_after: float = 0
+class _Status:
+    """What a replica says about itself. Its signature proves the id later."""
+
+    replica: int
+    seconds_max: float
+    waiting: int
+    until: float
 
 
 def _is_refusal(answer: Answer) -> bool:
     return 300 <= answer.status < 500 and answer.status not in (408, 410, 429) and answer.code not in _LOCAL_CODES
 
 
-class Answers:
-    """What the replicas have answered so far."""
-
-    def __init__(self) -> None:
-        self._by_statement: dict[bytes, list[ReplicaAttestation]] = {}
-        self.failures: dict[str, Failure] = {}
-        """By address."""
-
-    def add(self, statement: bytes, attestation: ReplicaAttestation) -> None:
-        self._by_statement.setdefault(statement, []).append(attestation)
-
-    @property
-    def agreeing(self) -> list[ReplicaAttestation]:
-        """The most signatures on one result."""
-        return max(self._by_statement.values(), key=len, default=[])
-
-    @property
-    def dissent(self) -> list[ReplicaAttestation]:
-        """The signatures on any other result."""
-        return [it for group in self._by_statement.values() if group is not self.agreeing for it in group]
-
-    @property
-    def refusals(self) -> list[EtalonError]:
-        """The most refusals with one code."""
-        errors = [it.error for it in self.failures.values() if it.is_refusal]
-        codes = [code for code, _ in Counter(it.code for it in errors).most_common(1)]
-        return [it for it in errors if it.code in codes]
+def _count_or(value: object, otherwise: int) -> int:
+    return value if type(value) is int and 0 <= value < 2**53 else otherwise
 
 
 class Attesters:
     def __init__(self, replicas: Replicas) -> None:
-        self._replicas = replicas
-        self._verifier = replicas.verifier
-        self._claimed_ids: dict[str, int] = {}
-        """The replica behind each address, by its own account. Its signature proves that later."""
+        self.replicas = replicas
+        self.statuses: dict[str, _Status] = {}
+        """By address."""
+        self.rounds: set[Round] = set()
+        """Those that are under way."""
 
-    def collect(self, question: Question, needed: int, min_height: int) -> Steps[Answers]:
-        """Asks only as many replicas at a time as could settle the outcome.
-
-        Returns when enough voters agree, when f + 1 refuse alike, when the view changes, or when no address is left.
-        """
-        view, end = self._verifier.newest_view, time.monotonic() + question.timeout
-        answers, unasked = Answers(), self._replicas.urls
-        while self._verifier.newest_view == view:
-            to_agree, to_refuse = needed - len(answers.agreeing), self._replicas.witnesses - len(answers.refusals)
-            missing = min(to_agree, to_refuse) if answers.refusals else to_agree
-            if missing <= 0:
-                break
-            voters = (yield from self._next_voters(unasked, missing, answers)) if len(unasked) >= missing else {}
-            unasked = [url for url in unasked if url not in answers.failures]
-            if len(voters) >= min(to_agree, to_refuse):
-                unasked = [url for url in unasked if url not in voters]
-                yield from self._ask(voters, question, min_height, answers)
-                continue
-            busy = {url: it.retry_after for url, it in answers.failures.items() if it.error.code == "replica/busy"}
-            if not busy or time.monotonic() + min(busy.values()) >= end:
-                break
-            yield Sleep(min(busy.values()))
-            answers.failures = {url: it for url, it in answers.failures.items() if url not in busy}
-            unasked = [*busy, *unasked]
-        if answers.agreeing:
+    def collect(
+        self, question: Question, needs: Needs, min_height: int, is_useless: Callable[[Answers], bool]
+    ) -> Steps[Answers]:
+        """`is_useless` ends the collection early, as a view change does."""
+        replicas, view = self.replicas, self.replicas.verifier.newest_view
+        patience = PATIENCE_SECONDS if question.timeout == PATIENCE_SECONDS else float("inf")
+        asking = Round(replicas.urls, needs, replicas.witnesses, patience, _Asker(self, question, min_height))
+        self.rounds.add(asking)
+        try:
+            answers = yield from asking.run(lambda it: replicas.verifier.newest_view != view or is_useless(it))
+        finally:
+            self.rounds.remove(asking)
+        if answers.agreeing and not is_useless(answers):
             # Asking these first again would show the raw data to more replicas than necessary.
             failed = [url for url, it in answers.failures.items() if it.error.code not in _PASSING_CODES]
             for url in failed + [it.url for it in answers.dissent]:
-                self._replicas.avoid(url)
+                replicas.avoid(url)
         return answers
 
-    def _next_voters(self, urls: list[str], count: int, answers: Answers) -> Steps[dict[str, int]]:
-        """Returns up to `count` addresses of distinct voters, with their ids. Notes those that cannot help."""
-        voters: dict[str, int] = {}
-        for url in urls:
-            try:
-                replica = yield from self._voter_at(url, answers)
-            except EtalonError as error:
-                self._fail(url, Failure(error), answers)
-                continue
-            # Either of two addresses that claim one id may be lying, so the second one stays in line.
-            if replica not in voters.values():
-                voters[url] = replica
-            if len(voters) == count:
-                break
-        return voters
+    def error_of(self, answers: Answers) -> EtalonError:
+        """Returns the refusal of f + 1 replicas, or else an error that tells what each address answered."""
+        if len(answers.refusals) >= self.replicas.witnesses:
+            return answers.refusals[0]
+        addresses, needed = len(self.replicas.urls), answers.needs.signatures
+        details = [
+            "the network demands a voter of neither the operator nor the manufacturer, but none signed"
+            if answers.lacks_demanded_voter
+            else f"{len(answers.agreeing)} of {needed} required voters signed the same result",
+            *([f"this needs at least {needed} addresses, not {addresses}"] if addresses < needed else []),
+            *(f"{it.url} signed a different result" for it in answers.dissent),
+            *(f"{url}: {it.error.message}" for url, it in answers.failures.items()),
+        ]
+        error = EtalonError("measure/too-few-attesters", "; ".join(details))
+        if answers.lacks_demanded_voter:
+            voters = self.replicas.verifier.replicas
+            names = ", ".join(it.organization for it in voters if it.id in answers.needs.independent)
+            error.remedy = (
+                f"Add the address of a working replica of one of these organizations: {names}."
+                if names
+                else "Add a voter of another organization, or vote to turn off the setting `independentAttester`."
+            )
+        return error
 
-    def _voter_at(self, url: str, answers: Answers) -> Steps[int]:
-        """Finds out without the raw data whether an address can help."""
-        replica = self._claimed_ids.get(url)
-        if replica is None:
-            [status] = yield Ask([self._replicas.request(url, "/v1/status")])
-            self._replicas.blame(url, status.code)
-            if status.error is not None:
-                raise status.error
-            service, replica = status.document.get("attestation"), status.count("replica")
-            if not isinstance(service, dict) or service.get("enabled") is not True or replica is None:
-                raise EtalonError("measure/not-attesting", "it has attestation turned off, or runs an older release")
-            self._claimed_ids[url] = replica
-        if all(it.id != replica for it in self._verifier.replicas):
-            raise EtalonError("measure/not-attesting", f"replica {replica} is not a voter")
-        if any(it.replica == replica for it in answers.agreeing + answers.dissent):
-            raise EtalonError("measure/not-attesting", f"replica {replica} has already signed")
-        return replica
 
-    def _ask(self, voters: dict[str, int], question: Question, min_height: int, answers: Answers) -> Steps[None]:
-        replicas, view, requests = self._replicas, self._verifier.newest_view, []
-        for url, replica in voters.items():
-            path = question.path(replica, min_height)
-            headers = {"content-type": "application/octet-stream", **(yield from replicas.signed_headers(path))}
-            requests.append(Request(url, path, question.timeout, headers, question.body))
+class _Asker:
+    """Builds the requests of one round, and verifies their answers."""
 
-        def is_refused(arrived: list[Answer]) -> bool:
-            codes = Counter(it.code for it in arrived if _is_refusal(it))
-            return any(count >= replicas.witnesses for count in codes.values())
+    def __init__(self, attesters: Attesters, question: Question, min_height: int) -> None:
+        self._attesters = attesters
+        self._replicas = attesters.replicas
+        self._verifier = attesters.replicas.verifier
+        self._question = question
+        self._min_height = min_height
 
-        for answer in (yield Ask(requests, is_refused)):
-            # The remaining answers may be correct ones from the view that has ended.
-            if self._verifier.newest_view != view:
-                return
-            replicas.blame(answer.url, answer.code)
-            try:
-                verify = partial(self._verify, answer, voters[answer.url], question)
-                answers.add(*(yield from replicas.proven(answer, verify)))
-            except EtalonError as error:
-                self._fail(answer.url, Failure(error, _is_refusal(answer), answer.retry_after), answers)
+    def voter_at(self, url: str) -> Steps[Voter]:
+        status = self._attesters.statuses.get(url)
+        if status is None or time.monotonic() >= status.until:
+            status = self._attesters.statuses[url] = yield from self._read_status(url)
+        if all(it.id != status.replica for it in self._verifier.replicas):
+            raise EtalonError("measure/not-attesting", f"replica {status.replica} is not a voter")
+        timeout = self._question.timeout
+        if timeout == PATIENCE_SECONDS:
+            # Its queue, this client's other measurements and a run that is under way may all come first.
+            runs = status.waiting + len(self._attesters.rounds) + 1
+            timeout = min(timeout + runs * status.seconds_max, ATTESTATION_SECONDS_MAX)
+        return Voter(url, status.replica, timeout)
 
-    def _fail(self, url: str, failure: Failure, answers: Answers) -> None:
-        self._claimed_ids.pop(url, None)
-        answers.failures[url] = failure
+    def _read_status(self, url: str) -> Steps[_Status]:
+        [status] = yield Ask([self._replicas.request(url, "/v1/status")])
+        self._replicas.blame(url, status.code)
+        if status.error is not None:
+            raise status.error
+        service, replica = status.document.get("attestation"), status.count("replica")
+        if not isinstance(service, dict) or service.get("enabled") is not True or replica is None:
+            raise EtalonError("measure/not-attesting", "it has attestation turned off, or runs an older release")
+        seconds_max = _count_or(service.get("timeMsMax"), PROGRAM_SECONDS_MAX * 1_000) / 1_000
+        return _Status(replica, seconds_max, _count_or(service.get("waiting"), 0), time.monotonic() + STATUS_SECONDS)
+
+    def request(self, voter: Voter) -> Steps[Request]:
+        path = self._question.path(voter.replica, self._min_height)
+        headers = {"content-type": "application/octet-stream", **(yield from self._replicas.signed_headers(path))}
+        return Request(voter.url, path, voter.timeout, headers, self._question.body)
+
+    def read(self, voter: Voter, answer: Answer) -> Steps[tuple[bytes, ReplicaAttestation] | Failure]:
+        self._replicas.blame(answer.url, answer.code)
+        try:
+            verify = partial(self._verify, answer, voter.replica, self._question)
+            return (yield from self._replicas.proven(answer, verify))
+        except EtalonError as error:
+            self._attesters.statuses.pop(answer.url, None)
+            return Failure(error, _is_refusal(answer), answer.retry_after)
 
     def _verify(self, answer: Answer, replica: int, question: Question) -> tuple[bytes, ReplicaAttestation]:
         with reported_as("client/unproven"):
@@ -206,16 +194,3 @@ class Attesters:
             key = next((bytes.fromhex(it.consensus_key) for it in self._verifier.replicas if it.id == replica), b"")
             require(verify_ed25519(key, statement, signature), f"replica {replica} did not sign its answer")
             return statement, attestation
-
-    def error_of(self, answers: Answers, needed: int) -> EtalonError:
-        """Returns the refusal of f + 1 replicas, or else an error that tells what each address answered."""
-        if len(answers.refusals) >= self._replicas.witnesses:
-            return answers.refusals[0]
-        addresses = len(self._replicas.urls)
-        details = [
-            f"{len(answers.agreeing)} of {needed} required voters signed the same result",
-            *([f"this needs at least {needed} addresses, not {addresses}"] if addresses < needed else []),
-            *(f"{it.url} signed a different result" for it in answers.dissent),
-            *(f"{url}: {it.error.message}" for url, it in answers.failures.items()),
-        ]
-        return EtalonError("measure/too-few-attesters", "; ".join(details))

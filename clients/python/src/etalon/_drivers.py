@@ -5,6 +5,7 @@ import queue
 import threading
 import time
 from collections.abc import Callable, Sequence
+from concurrent import futures
 from dataclasses import replace
 from functools import partial
 from typing import Any, cast
@@ -12,7 +13,7 @@ from typing import Any, cast
 import httpx
 
 from ._connections import Connections
-from ._steps import Answer, Ask, Request, Sleep, Steps, T, Wait, printable
+from ._steps import Answer, Ask, Request, Sleep, Start, Steps, T, Wait, WaitAny, printable
 
 ANSWER_BYTES_MAX = 256 * 2**20
 """Size of an answer. A larger one counts as none."""
@@ -135,12 +136,22 @@ class Driver:
                     time.sleep(step.seconds)
                 elif isinstance(step, Wait):
                     step.future.result()
+                elif isinstance(step, Start):
+                    threading.Thread(target=self._answer, args=(step,), daemon=True).start()
+                elif isinstance(step, WaitAny):
+                    futures.wait(step.answers, step.seconds, futures.FIRST_COMPLETED)
                 step = steps.send(self._ask(step) if isinstance(step, Ask) else [])
         except StopIteration as end:
             return cast(T, end.value)
         finally:
             # After an interruption, this releases the reads that wait for these steps.
             steps.close()
+
+    def _answer(self, step: Start) -> None:
+        try:
+            step.answer.set_result(self._ask(Ask([step.request]))[0])
+        except Exception as error:
+            step.answer.set_exception(error)
 
     def _ask(self, step: Ask) -> list[Answer]:
         arrived: queue.SimpleQueue[Answer | Exception] = queue.SimpleQueue()
@@ -171,7 +182,7 @@ class AsyncDriver:
 
     def __init__(self, urls: Sequence[str], http: httpx.AsyncClient | None, connections: int | None) -> None:
         self._connections = Connections(httpx.AsyncClient, urls, http, connections)
-        self._tasks: set[asyncio.Task[None]] = set()
+        self._tasks: set[asyncio.Task[Any]] = set()
 
     async def aclose(self) -> None:
         if self._tasks and not self._connections.owned:
@@ -190,11 +201,30 @@ class AsyncDriver:
                     await asyncio.sleep(step.seconds)
                 elif isinstance(step, Wait):
                     await asyncio.shield(asyncio.wrap_future(step.future))
+                elif isinstance(step, Start):
+                    self._start(step)
+                elif isinstance(step, WaitAny):
+                    answers = [asyncio.wrap_future(it) for it in step.answers]
+                    await asyncio.wait(answers, timeout=step.seconds, return_when=asyncio.FIRST_COMPLETED)
                 step = steps.send(await self._ask(step) if isinstance(step, Ask) else [])
         except StopIteration as end:
             return cast(T, end.value)
         finally:
             steps.close()
+
+    def _start(self, step: Start) -> None:
+        def end(task: asyncio.Task[list[Answer]]) -> None:
+            self._tasks.remove(task)
+            if task.cancelled():
+                step.answer.set_result(_late(step.request))
+            elif (error := task.exception()) is not None:
+                step.answer.set_exception(error)
+            else:
+                step.answer.set_result(task.result()[0])
+
+        task = asyncio.get_running_loop().create_task(self._ask(Ask([step.request])))
+        self._tasks.add(task)
+        task.add_done_callback(end)
 
     async def _ask(self, step: Ask) -> list[Answer]:
         arrived: asyncio.Queue[Answer | Exception | None] = asyncio.Queue()

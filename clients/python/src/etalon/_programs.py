@@ -3,6 +3,7 @@
 import secrets
 from collections.abc import Mapping
 
+from ._attestation_round import Answers, Needs
 from ._attesters import Attesters, Question
 from ._reads import Reads, encode_arguments
 from ._replicas import Replicas
@@ -15,7 +16,9 @@ from .statements import SALT_BYTES, salted_input_hash
 
 RAW_DATA_BYTES_MAX = 8 * 2**20
 ROUNDS_MAX = 4
-"""Times that the signatures are collected, if the view or the version changes meanwhile."""
+"""Times that the signatures are collected, if the view, the version or the device values change meanwhile."""
+SYSTEMS_MAX = 4_096
+"""Systems whose operator and manufacturer a client remembers."""
 
 _SETTINGS_KEY = "governance/parameters/measuring"
 _OUTDATED = {"measuring/other-view", "measuring/not-attested"}
@@ -51,12 +54,30 @@ def _attested_by(agreeing: list[ReplicaAttestation]) -> dict[str, object]:
     return {"view": agreeing[0].view, "result": agreeing[0].result, "signatures": signatures}
 
 
+def _is_recalibrated(answers: Answers) -> bool:
+    return answers.parameters_differ
+
+
 class Programs:
     def __init__(self, replicas: Replicas, reads: Reads, submissions: Submissions) -> None:
         self._replicas = replicas
         self._reads = reads
         self._submissions = submissions
         self._attesters = Attesters(replicas)
+        self._parties: dict[str, tuple[str, str]] = {}
+
+    def _parties_of(self, system: str, min_height: int) -> Steps[tuple[str, ...]]:
+        """Returns a system's operator and manufacturer, which never change, or nobody if the system is unknown."""
+        if (known := self._parties.get(system)) is not None:
+            return known
+        record = (yield from self._reads.state(f"measuring/systems/{system}", min_height)).value
+        maker = record and (yield from self._reads.state(f"measuring/makers/{record['software']}", min_height)).value
+        if not maker:
+            return ()
+        if len(self._parties) >= SYSTEMS_MAX:
+            self._parties.clear()
+        parties = self._parties[system] = (record["operator"], maker)
+        return parties
 
     def measure(
         self,
@@ -87,16 +108,23 @@ class Programs:
             rounds += 1
             # The proof also brings the verifier up to the current view.
             settings = yield from self._reads.state(_SETTINGS_KEY, min_height)
-            attesters_min = (settings.value or {}).get("values", {}).get("attestersMin", 1)
+            values = (settings.value or {}).get("values", {})
+            parties = yield from self._parties_of(system, settings.height)
             view = verifier.newest_view
-            needed = min(len(verifier.replicas), max(self._replicas.witnesses, attesters_min))
-            answers = yield from self._attesters.collect(question, needed, settings.height)
+            needs = Needs(
+                min(len(verifier.replicas), max(self._replicas.witnesses, values.get("attestersMin", 1))),
+                frozenset(it.id for it in verifier.replicas if it.organization not in parties),
+                values.get("independentAttester") is True,
+            )
+            # After a recalibration, the same voters are asked again. Only once, because a faulty one can feign it.
+            is_useless = _is_recalibrated if rounds == 1 else lambda _: False
+            answers = yield from self._attesters.collect(question, needs, settings.height, is_useless)
             may_retry = rounds < ROUNDS_MAX
-            if verifier.newest_view != view and may_retry:
+            if (verifier.newest_view != view or is_useless(answers)) and may_retry:
                 continue
-            attested = {"attested": _attested_by(answers.agreeing)} if len(answers.agreeing) >= needed else {}
+            attested = {"attested": _attested_by(answers.agreeing)} if answers.suffice else {}
             if not attested:
-                error = self._attesters.error_of(answers, needed)
+                error = self._attesters.error_of(answers)
                 # The system's log must show an attempt with such a version, so it is submitted without a result.
                 if error.code != "measure/not-in-force":
                     raise error

@@ -115,4 +115,20 @@ class Wait:
     future: Future[Any]
 
 
-Steps = Generator[Ask | Sleep | Wait, list[Answer], T]
+@dataclass(frozen=True)
+class Start:
+    """Sends a request without waiting for its answer."""
+
+    request: Request
+    answer: Future[Answer]
+
+
+@dataclass(frozen=True)
+class WaitAny:
+    """Waits until one of some started requests has its answer, or the time is over."""
+
+    answers: Sequence[Future[Answer]]
+    seconds: float | None
+
+
+Steps = Generator[Ask | Sleep | Wait | Start | WaitAny, list[Answer], T]

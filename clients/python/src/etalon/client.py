@@ -82,12 +82,15 @@ class Client(BuiltInContracts[Receipt, Any]):
     ) -> AttestedMeasurement:
         """Has voters run a measuring program on up to 8 MiB of raw data, and records the result that they attest.
 
-        The raw data stays off the ledger. It goes to the first f + 1 addresses, and to a further one only if one of
-        those fails or disagrees. `timeout` is the wait for each, in seconds. `salt` is 32 bytes, random by default.
+        The raw data stays off the ledger. It goes to f + 1 voters, and to another only if one of those fails, disagrees
+        or holds up the result. If possible, one belongs to neither the operator nor the software's manufacturer.
+
+        With the default `timeout`, a single slow voter holds up the result for 30 seconds, but each gets as long as its
+        time limit and queue call for. Any other value is a fixed limit for each. `salt` is 32 bytes, random by default.
         `signed` has the instrument's `counter`, and its `signature` on `statements.input_hash` in base64.
 
-        Raises `measuring/bad-input` if the program rejects the raw data, `measure/too-few-attesters`, and the errors
-        of `submit`.
+        Raises `measuring/bad-input` if the program rejects the raw data, `measuring/not-calibrated`,
+        `measure/too-few-attesters`, and the errors of `submit`.
         """
         height = self._core.floor(min_height)
         steps = self._core.programs.measure(system, version, raw_data, salt, signed, height, timeout)

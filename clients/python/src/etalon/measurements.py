@@ -16,6 +16,7 @@ class ReplicaAttestation:
     view: int
     code_hash: str
     parameters_hash: str
+    """Covers the version's parameters together with the device values."""
     result: dict[str, Any]
     """Exactly as it was signed, so measured values are strings."""
     signature: str

@@ -15,7 +15,7 @@ import pytest
 from client_support import forward, is_submission, problem, raises
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
 
-from etalon import AsyncClient, ReplicaAttestation, Verifier, result_of, statements
+from etalon import AsyncClient, ReplicaAttestation, Verifier, _attesters, result_of, statements
 from etalon._attesters import Question
 
 ROOT = Path(__file__).parents[4]
@@ -267,3 +267,107 @@ def test_has_as_many_attesters_as_the_organizations_voted_for(network, heat):
         assert attesters(operator.measure()) == sorted(operator.saw) == [0, 1, 2]
     finally:
         vote(1)
+
+
+def is_independent(measured):
+    return result_of(measured.receipt)["attestation"]["independent"]
+
+
+def test_asks_an_independent_voter_whatever_the_order_and_falls_back(network, heat):
+    urls = network.urls[::-1]
+    operator = Operator(network, heat, urls=urls)
+    measured = operator.measure()
+    assert (attesters(measured), sorted(operator.saw), is_independent(measured)) == ([1, 3], [1, 3], True)
+    measured = Operator(network, heat, {0: dead, 1: dead}, urls=urls).measure()
+    assert (attesters(measured), is_independent(measured), len(measured.failures)) == ([2, 3], False, 2)
+
+
+def test_sends_no_raw_data_without_the_independent_voter_that_the_network_demands(network, heat):
+    def vote(demands):
+        values = json.dumps({"attestersMin": 1, "independentAttester": demands})
+        return network.vote_for({"kind": "parameters", "contract": "measuring", "values": values})
+
+    height = vote(True)
+    try:
+        operator = Operator(network, height, urls=network.urls[2:])
+        with raises("measure/too-few-attesters", "demands a voter of neither") as raised:
+            operator.measure()
+        assert (operator.saw, raised.value.remedy[-14:]) == ([], "nmi, notified.")
+        assert is_independent(Operator(network, height, urls=network.urls[:0:-1]).measure())
+    finally:
+        vote(False)
+
+
+@pytest.mark.parametrize(("service", "seconds"), [({"timeMsMax": 36_000, "waiting": 3}, 210), ({}, 1_230)])
+def test_waits_as_long_as_a_replica_may_take(network, heat, service, seconds):
+    timeouts = []
+
+    def status(_replica, request):
+        return changed(attestation={"enabled": True, **service})(request) if request.url.path == "/v1/status" else None
+
+    def note(request):
+        timeouts.append(request.extensions["timeout"]["read"])
+        return forward(request)
+
+    Operator(network, heat, {0: note}, status).measure()
+    assert timeouts == [pytest.approx(seconds, abs=10)]
+
+
+def test_a_silent_voter_does_not_hold_up_the_result(network, heat, monkeypatch):
+    monkeypatch.setattr(_attesters, "PATIENCE_SECONDS", 0.05)
+    monkeypatch.setattr(_attesters, "_count_or", lambda _, otherwise: otherwise)
+    released = threading.Event()
+    operator = Operator(network, heat, {0: lambda request: released.wait(600) and dead(request)})
+    measured = operator.measure(timeout=0.05)
+    released.set()
+    assert (attesters(measured), sorted(operator.saw)) == ([1, 2], [0, 1, 2])
+    assert [(it.url, it.error.message) for it in measured.failures] == [(network.urls[0], "it took too long")]
+
+
+def test_records_a_result_with_the_device_values_of_a_recalibration_that_overtakes_it(network, heat):
+    maker, notified, utility = (network.client(identity=network.admin(it)) for it in ("maker", "notified", "utility"))
+    approved = maker.state("measuring/software/heat/1.0.0", min_height=heat).value
+    version = {"software": "heat", "version": "2.0.0", "code_hash": approved["codeHash"]}
+    version["device_parameters"] = [{"name": "gain", "minimum": 1, "maximum": 9}]
+    vectors = [{"rawData": hashlib.sha256(RAW).hexdigest(), "result": RESULT, "deviceValues": '{"gain":1}'}]
+    terms = {"parameters": "{}", "source_hash": "0" * 64, "vectors": vectors, "certificate": "X", "profile": 1}
+    proposed = result_of(maker.measuring.propose_program(**version, **terms))
+    result_of(notified.measuring.approve(**version, parameters_hash=proposed["parametersHash"]))
+    device = {"system": "device", "version": "2.0.0"}
+    height = utility.measuring.register(system="device", software="heat").height
+    with raises("measuring/not-calibrated", "no device values"):
+        Operator(network, height).measure(**device)
+
+    def calibrate(client, gain):
+        return client.measuring.calibrate(**device, values=json.dumps({"gain": gain}), reason="test").height
+
+    def overtake(_replica, request):
+        if is_submission(request) and not heights:
+            heights.append(calibrate(notified, 3))
+
+    heights = []
+    result = result_of(Operator(network, calibrate(maker, 2), other=overtake).measure(**device).receipt)
+    assert (result["calibration"]["values"], result["calibration"]["revision"]) == ({"gain": 3}, 2)
+    event = next(utility.events("measuring", start=heights[0], follow=False))
+    assert (event.name, event.data["changes"]) == ("measuring/calibrated", [{"name": "gain", "from": 2, "to": 3}])
+
+    # This one comes between the runs of two voters.
+    signed = threading.Event()
+
+    def first(request):
+        answer = forward(request)
+        if not signed.is_set():
+            heights.append(calibrate(notified, 4))
+            signed.set()
+        assert utility.state("measuring/logs/device", min_height=heights[-1])
+        return answer
+
+    def second(request):
+        assert signed.wait(60)
+        network.client(urls=network.urls[1:2]).state("measuring/logs/device", min_height=heights[-1])
+        return forward(request)
+
+    operator = Operator(network, heights[0], {0: first, 1: second})
+    measured = operator.measure(**device)
+    values = result_of(measured.receipt)["calibration"]["values"]
+    assert (values, measured.dissent, sorted(operator.saw)) == ({"gain": 4}, (), [0, 0, 1, 1])
