@@ -19,7 +19,7 @@ extern "C" void *__cxa_allocate_exception(std::size_t bytes) noexcept {
 }
 
 extern "C" void __cxa_throw(void *thrown, std::type_info *type, void *(*)(void *)) {
-  const char *message = is_std_exception(type) ? static_cast<std::exception *>(thrown)->what() : type->name();
-  std::fprintf(stderr, "C++ exception: %s\n", message);
+  if (is_std_exception(type)) std::fprintf(stderr, "C++ exception: %s\n", static_cast<std::exception *>(thrown)->what());
+  else std::fprintf(stderr, "C++ exception of the mangled type %s\n", type->name());
   std::abort();
 }

@@ -48,5 +48,5 @@ export function stackWarning(file: Uint8Array): string | undefined {
     return undefined
   }
   if (dataEnd === 0 || stackTop <= dataEnd || stackTop % STACK_ALIGNMENT_BYTES !== 0) return undefined
-  return "the program's stack lies above its data, so a stack overflow would silently change results. Link it with -Wl,--stack-first,-z,stack-size=1048576"
+  return "the program's stack lies above its data, so a stack overflow would silently change results. Link it with -Wl,--stack-first,-z,stack-size=8388608"
 }

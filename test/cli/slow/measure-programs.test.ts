@@ -22,7 +22,7 @@ const RANGE = ['--device-parameters', '{"tare":{"minimum":0,"maximum":500}}']
 let cluster: NodeCluster
 
 const fileWith = (name: string, content: string | Uint8Array): string => {
-  writeFileSync(at(name), content)
+  writeFileSync(at(name), content, { mode: 0o600 })
   return at(name)
 }
 const as = (organization: string, ...args: readonly string[]) =>
@@ -132,6 +132,27 @@ describe('a profile', () => {
       await done('maker', 'measure', 'run', 'lab', version, fileWith('nan', '~'), '--out', at(`${version}.json`))
       expect(lastJson(await offline(`${version}.json`))).toMatchObject({ same: true, again: resultWith(digit) })
     }
+  })
+
+  it('is checked by the proposer and the approver, who are also warned of the stack', async () => {
+    const plain = Buffer.from(wasiProgram())
+    const exports = plain.indexOf('memory') - 4
+    const exceptionTag = [13, 3, 1, 0, 8]
+    const stackPointer = [6, 8, 1, 0x7f, 1, 0x41, 0x80, 0x80, 4, 0x0b]
+    const sections = Buffer.from([...exceptionTag, ...stackPointer])
+    const code = fileWith('odd.wasm', Buffer.concat([plain.subarray(0, exports), sections, plain.subarray(exports)]))
+    const outside = { exit: 1, stderr: expect.stringContaining('code/invalid: the program is outside profile 1') }
+    const odd = proposal('odd', '1.0.0', 'odd.wasm', '1')
+    expect(await as('maker', ...odd)).toMatchObject(outside)
+    expect((await done('maker', ...odd, '--no-profile')).stderr).toContain('--stack-first')
+    const approval = (version: string) => ['measure', 'approve', 'odd', version, '--code', code]
+    expect((await done('notified', ...approval('1.0.0'))).stderr).toContain('--stack-first')
+
+    const { codeHash, sourceHash, vectors } = lastJson(await done('maker', 'measure', 'show', 'odd', '1.0.0', '--json'))
+    const terms = { software: 'odd', version: '2.0.0', parameters: '{}', certificate: 'X', profile: 1 }
+    const cheat = JSON.stringify({ ...terms, codeHash, sourceHash, vectors })
+    await done('maker', 'tx', 'submit', 'measuring', 'proposeProgram', cheat)
+    expect(await as('notified', ...approval('2.0.0'))).toMatchObject(outside)
   })
 
   it('is missing from a result that differs, so a NaN may explain that', async () => {
