@@ -94,6 +94,7 @@ describe('device parameters', () => {
       ...['--out', at(`net-${counter}.json`)],
     ]
     await done('maker', ...calibrate(200))
+    await done('maker', ...run('1'))
     expect((await done('maker', ...run('3'))).stdout).toMatch(/net +500 g\n +device values +tare=200 \(revision 1\)/)
     expect((await done('notified', ...calibrate(210))).stdout).toContain('tare 200 -> 210')
     await done('maker', ...run('2'))
