@@ -2,6 +2,8 @@ import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, relative } from 'node:path'
 import { beforeAll, describe, expect, it } from 'vitest'
 import { runAlgorithm, TestNetwork } from '../../src/contracts/index.js'
+import { wasiProgram } from '../support/wasi-program.js'
+import { assemble, commandPrinting, commandText } from '../support/wat.js'
 import { inProcess, lastJson, temporaryFolder } from './support.js'
 
 const at = temporaryFolder()
@@ -85,6 +87,41 @@ describe('etalon code run with an algorithm', () => {
     expect(await codeOf('{"gram":1.5}')).toMatchObject({ code: 'cli/bad-arguments' })
     expect(await codeOf(at('absent.json'))).toMatchObject({ code: 'cli/unreadable' })
     expect((await run(JSON.stringify({ gram: 200, note: 'x'.repeat(40_000) }))).stderr).toContain('at most 40000')
+  })
+})
+
+describe('etalon code run with a program', () => {
+  const runModule = (file: Uint8Array, rawData: string, ...flags: readonly string[]) =>
+    inProcess('code', 'run', write('program.wasm', file), write('raw', rawData), '--json', ...flags)
+
+  it('shows the logs and the source lines of JavaScript', async () => {
+    const ran = await run('{"gram":1}', '--attested', '--json')
+    expect(ran.stderr).toMatch(/the tare is 173.*at netOf \(.*parts\/index\.ts:4:/s)
+    expect(ran.stderr).not.toContain('\u001b')
+    expect(lastJson(ran)).toMatchObject({
+      error: { code: 'measure/program-failed' },
+      logs: ['the tare is 173 \u001b[2J'],
+      stack: expect.stringContaining('at netOf'),
+    })
+  })
+
+  it('shows a backtrace, and warns of the stack layout', async () => {
+    const layout = '(global (mut i32) (i32.const 4096)) (data (i32.const 1024) "a")'
+    const { stderr } = await runModule(assemble(commandText('unreachable', layout), { hasNames: true }), '1')
+    expect(stderr).toMatch(/warning: .*--stack-first.*at start \(function 6\).*measure\/program-failed/s)
+  })
+
+  it('shows output that is not a result', async () => {
+    const ran = await runModule(wasiProgram(), 'E{"value": nan}')
+    expect([ran.stderr, lastJson(ran)]).toMatchObject([expect.stringContaining(': nan}'), { stdout: '{"value": nan}' }])
+  })
+
+  it('applies profile 1 unless it is told not to', async () => {
+    const handler = commandPrinting([], '', 'try nop catch_all end')
+    expect(lastJson(await runModule(handler, '1'))).toMatchObject({ error: { code: 'code/invalid' } })
+    const nan = commandPrinting([], '', '(drop (f64.sqrt (f64.const -1)))')
+    expect((await runModule(nan, '1', '--no-profile')).stderr).toContain('computed a NaN')
+    expect(lastJson(await run('{}', '--no-profile', '--json'))).toMatchObject({ error: { code: 'cli/usage' } })
   })
 })
 

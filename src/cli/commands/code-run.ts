@@ -3,19 +3,23 @@ import type { CodeFile } from '../../apps/code/proven-code.js'
 import { readSourceMap } from '../../apps/code/source-map-file.js'
 import { callsIn, type TrialOutcome, tryAlgorithm, tryContract } from '../../apps/code/try-code.js'
 import {
+  checkProgram,
   isBinaryFile,
   type ProgramFile,
   parametersArgument,
   readProgramFile,
   resultOf,
   runProgram,
+  sayDiagnostics,
   warnOfLimits,
 } from '../../apps/measuring/programs.js'
 import { defined } from '../../base/defined.js'
 import { EtalonError } from '../../base/errors.js'
 import type { CodeRun, DebugOptions } from '../../contracts/debug/observer.js'
 import { INPUTS_LENGTH_MAX } from '../../contracts/measuring/v1-1/systems.js'
+import { NEWEST_PROFILE } from '../../contracts/measuring/v1-3/records.js'
 import type { ProgramRun } from '../../node/attestation/program-process.js'
+import type { Computed } from '../../sealed/contracts/measuring/algorithms/algorithm.js'
 import { readArguments } from '../arguments.js'
 import { resultRows } from '../code-text.js'
 import { command } from '../command.js'
@@ -29,9 +33,13 @@ export const run = command('run')
   .argument('<input>', 'JSON or a file: the raw data of an algorithm or a program, or {"calls": […]} for a contract')
   .option('--parameters <file>', 'JSON or a JSON file: the parameters of an algorithm (default: {})')
   .option('--attested', 'run a built algorithm as a program, with the larger budget that attesting voters give it')
-  .action(async (path, input, { parameters, attested, json }) => {
-    if (attested === true || isBinaryFile(path))
-      return runAsProgram(readProgramFile(path), readRawBytes(input), readJson(parameters ?? '{}'), json)
+  .option('--no-profile', 'run a program without a profile, as in release 0.6.0')
+  .action(async (path, input, { parameters, attested, profile, json }) => {
+    if (attested === true || isBinaryFile(path)) {
+      const program = { ...readProgramFile(path), profile: profile ? NEWEST_PROFILE : undefined }
+      return runAsProgram(path, program, readRawBytes(input), readJson(parameters ?? '{}'), json)
+    }
+    if (!profile) throw usage('only a program has a profile', 'Add --attested, or leave out --no-profile.')
     const file = readBuiltFile(path)
     const trial = new Trial(path, file)
     if (file.declaration.kind === 'algorithm')
@@ -43,6 +51,9 @@ export const run = command('run')
 /** A file may be named with or without the `@` of other commands. */
 const readJson = (text: string): Readonly<Record<string, unknown>> =>
   readArguments(/^(\s*[{[@]|-$)/.test(text) ? text : `@${text}`)
+
+const sayMapIsMissing = (path: string): void =>
+  say(`note: ${path}.map is missing or from another build, so line numbers refer to ${path}`)
 
 /** Prints the logs and the stack of each run as it ends, and keeps the runs. */
 class Trial {
@@ -56,8 +67,7 @@ class Trial {
       this.runs.push(run)
       const hasFrames = run.stack?.includes('\n    at ') === true
       for (const text of hasFrames ? [...run.logs, run.stack ?? ''] : run.logs) text.split('\n').forEach(say)
-      if (hasFrames && map === undefined)
-        say(`note: ${path}.map is missing or from another build, so line numbers refer to ${path}`)
+      if (hasFrames && map === undefined) sayMapIsMissing(path)
     }
     this.file = file
     this.options = { sourceMaps: map === undefined ? [] : [map], onRun }
@@ -68,6 +78,12 @@ class Trial {
   }
 }
 
+function fail(error: EtalonError, debugging: object, json: boolean | undefined): never {
+  sayError(error)
+  if (json === true) printJson({ error: errorDocument(error), ...debugging })
+  throw new CheckFailed()
+}
+
 function runAlgorithm(trial: Trial, inputs: object, parameters: object, json: boolean | undefined): void {
   const { length } = JSON.stringify(inputs)
   if (length > INPUTS_LENGTH_MAX)
@@ -76,27 +92,35 @@ function runAlgorithm(trial: Trial, inputs: object, parameters: object, json: bo
   const { loadFuel, runs } = trial
   const { fuel = 0, stack } = runs.at(-1) ?? {}
   const debugging = { fuel, loadFuel, logs: runs.flatMap(({ logs }) => logs), ...defined({ stack }) }
-  if (outcome instanceof EtalonError) {
-    sayError(outcome)
-    if (json === true) printJson({ error: errorDocument(outcome), ...debugging })
-    throw new CheckFailed()
-  }
+  if (outcome instanceof EtalonError) fail(outcome, debugging, json)
   const rows = [...resultRows(outcome), ['fuel used', `${fuel}, including ${loadFuel} for loading`] as const]
   printResult(json, { ...outcome, ...debugging }, card(trial.file.declaration.name, rows))
 }
 
 async function runAsProgram(
+  path: string,
   program: ProgramFile,
   rawData: Uint8Array,
   parameters: object,
   json: boolean | undefined,
 ): Promise<void> {
-  const input = { rawData, parameters: parametersArgument(parameters), surroundings: 'usual' } as const
-  const [run] = (await runProgram(program, [input])) as [ProgramRun]
-  const logs = (run.stderr ?? '').split(/\r?\n/).filter((line) => line !== '')
-  for (const line of logs) say(line)
+  checkProgram(program, say)
+  const sourceMap = readSourceMap(path, program.hash)
+  const input = { rawData, parameters: parametersArgument(parameters), surroundings: 'usual', sourceMap } as const
+  const [run] = (await runProgram(program, [{ ...input, diagnose: true }])) as [ProgramRun]
+  const { stderr = '', backtrace, stdout } = run
+  const logs = stderr.split(/\r?\n/).filter((line) => line !== '')
+  sayDiagnostics(run, say)
+  if (backtrace !== undefined && program.kind === 'js' && sourceMap === undefined) sayMapIsMissing(path)
+  if (run.sawNaN === true) say('warning: the program computed a NaN, so without a profile its result can vary')
   warnOfLimits(run, say)
-  const result = resultOf(run)
+  let result: Computed
+  try {
+    result = resultOf(run)
+  } catch (error) {
+    if (!(error instanceof EtalonError)) throw error
+    fail(error, { logs, ...defined({ stack: backtrace, stdout }) }, json)
+  }
   const timeMs = Math.round(run.timeMs)
   const rows = [...resultRows(result), ['time used', `${timeMs} ms, including compilation`] as const]
   printResult(json, { ...result, hash: program.hash, timeMs, logs }, card(`program ${program.hash}`, rows))

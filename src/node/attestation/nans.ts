@@ -82,6 +82,28 @@ function rewrite(file: Uint8Array, guard: Guard): Uint8Array {
   return sized(parts)[1]
 }
 
+/**
+ * Returns the results in a function's code that need a guard, by the position after them. A scalar that goes straight
+ * into more arithmetic needs none: if it is a NaN, so is the next result.
+ */
+function resultsIn(code: Reader): ReadonlyMap<number, Shape> {
+  const results = new Map<number, Shape>()
+  // The top of the operand stack, as far as it is known: the position after the instruction that pushed each value.
+  const operands: number[] = []
+  while (!code.isDone) {
+    const op = readInstruction(code)
+    const shape = shapeOf(op)
+    if (shape !== undefined) results.set(code.at, shape)
+    if (shape === F32 || shape === F64) {
+      const isBinary = isBetween(op, 0x92, 0x97) || isBetween(op, 0xa0, 0xa5)
+      for (const operand of operands.splice(isBinary ? -2 : -1)) results.delete(operand)
+    } else if (isBetween(op, 0x28, 0x35)) operands.pop()
+    else if (op !== LOCAL_GET && !isBetween(op, I32_CONST, 0x44)) operands.length = 0
+    operands.push(code.at)
+  }
+  return results
+}
+
 function rewriteFunction(body: Reader, parameters: number, guard: Guard): readonly ArrayLike<number>[] {
   const groups = body.number()
   const groupsAt = body.at
@@ -92,16 +114,14 @@ function rewriteFunction(body: Reader, parameters: number, guard: Guard): readon
   const guards = new Map<Shape, Bytes>()
   const code: ArrayLike<number>[] = []
   let copiedTo = body.at
-  while (!body.isDone) {
-    const shape = shapeOf(readInstruction(body))
-    if (shape === undefined) continue
+  for (const [at, shape] of resultsIn(body)) {
     if (!guards.has(shape)) {
       const local = unsigned(locals + guards.size)
       const isNumber = [LOCAL_GET, ...local, LOCAL_GET, ...local, ...shape.equals]
       guards.set(shape, [LOCAL_TEE, ...local, ...guard(shape, isNumber)])
     }
-    code.push(body.bytes.subarray(copiedTo, body.at), guards.get(shape) as Bytes)
-    copiedTo = body.at
+    code.push(body.bytes.subarray(copiedTo, at), guards.get(shape) as Bytes)
+    copiedTo = at
   }
   const added = [...guards.keys()].flatMap(({ type }) => [1, type])
   return [unsigned(groups + guards.size), declared, added, ...code, body.bytes.subarray(copiedTo)]
