@@ -139,6 +139,21 @@ describe('NaNs', () => {
     })
   })
 
+  it('are canonical wherever their bits stay visible beside later arithmetic', () => {
+    const nan = `(f64.sqrt ${load('f64')})`
+    const one = '(f64.const 1)'
+    const expressions = [
+      `(f64.copysign ${nan} (f64.sqrt ${one}))`,
+      `(f64.copysign ${nan} (f64.promote_f32 (f32.const 1)))`,
+      `(f64.copysign ${nan} (f64.add ${one} ${one}))`,
+      `(f64.copysign ${nan} (f64.add (f64.load (i32.const 64)) ${one}))`,
+      `(f64.copysign ${nan} (f64.add (global.get $kept) ${one}))`,
+      `(block (result f64) (global.set $kept ${nan}) (drop (f64.sqrt ${one})) (global.get $kept))`,
+    ].map((it) => `(i64.reinterpret_f64 ${it})`)
+    const file = commandPrinting(expressions, `${NANS} (global $kept (mut f64) ${one})`)
+    expect(valuesIn(withProfile(file))).toEqual(expressions.map(() => CANONICAL_64))
+  })
+
   it('are not blamed for a trap of the program', () => {
     const file = assemble(commandText(`(drop (f64.sqrt (f64.const 2))) (drop (i32.rem_u ${ZERO} ${ZERO}))`))
     expect(findNaN(file, INPUT, withoutProfile(file))).toEqual({ sawNaN: false })
