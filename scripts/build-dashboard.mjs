@@ -29,6 +29,12 @@ const withoutAttesting = {
     return id.endsWith('/client/measure-program.ts') ? 'export const measureProgram = undefined' : undefined
   },
 }
+/** Nor do they open channels, which only submit transactions. */
+const withoutChannels = {
+  name: 'without-channels',
+  load: (id) =>
+    id.endsWith('/client/failover.ts') ? 'export const dialersOf = undefined, inTurn = undefined' : undefined,
+}
 /** The charts draw only straight lines. uPlot attaches its other shapes to its class, so they would stay. */
 const linearCharts = {
   name: 'linear-charts',
@@ -95,6 +101,7 @@ const common = {
     withoutLookups,
     withoutDevices,
     withoutAttesting,
+    withoutChannels,
     linearCharts,
     pureTypebox,
     usedMessages(),

@@ -1,12 +1,15 @@
 import type { VerifiedReceipt } from '../../src/client/verified-receipt.js'
+import type { Origin } from '../../src/contracts/measuring/v1-1/origin.js'
 import type { Attestation } from '../../src/contracts/measuring/v1-2/records.js'
+import type { Calibration } from '../../src/contracts/measuring/v1-3/records.js'
 import { t } from './texts.js'
 
 /** Says who answers for the computation of a measurement, in the words of the CLI. */
 
 /** A measurement's result, or its event. */
-export interface Attestable {
+export interface Attestable extends Partial<Origin> {
   readonly attestation?: Attestation | null
+  readonly calibration?: Calibration | null
 }
 
 const attestersText = ({ attesters }: Attestation): string => attesters.map((it) => t('attester', it)).join(', ')
@@ -18,6 +21,14 @@ export const computationText = ({ attestation }: Attestable): string =>
 export const measurementOf = ({ events, result }: VerifiedReceipt): Attestable | undefined =>
   result !== null && events.some(({ name }) => name === 'measuring/measured') ? (result as Attestable) : undefined
 
-/** The same as a sentence. A finality certificate does not vouch for an attested result. */
+/** Says whether an independent voter signed. Results from before `measuring` 1.3.0 do not tell. */
+export const independenceText = ({ attestation }: Attestable): string =>
+  attestation?.independent === undefined ? '' : t(attestation.independent ? 'independentVoter' : 'noIndependentVoter')
+
+export const latenessText = ({ signed }: Attestable): string => (signed?.fillsGap === true ? t('fillsGap') : '')
+
+export const remarksText = (result: Attestable): string => `${independenceText(result)} ${latenessText(result)}`.trim()
+
+/** `computationText` as a sentence. A finality certificate does not vouch for an attested result. */
 export const computationSentence = ({ attestation }: Attestable): string =>
   attestation ? t('attestedResult', { attesters: attestersText(attestation) }) : t('resultOfAll')

@@ -21,6 +21,8 @@ interface ProgramRun {
   readonly rawData: Uint8Array
   readonly inputHash: Digest
   readonly signal: AbortSignal
+  /** Looks for a NaN, which takes a second run. */
+  readonly diagnose?: boolean
 }
 
 /**
@@ -30,16 +32,22 @@ interface ProgramRun {
 export async function evaluateProgram(
   client: EtalonClient,
   record: SoftwareRecord,
-  { kind, rawData, inputHash, signal }: ProgramRun,
-): Promise<Evaluated> {
+  { kind, rawData, inputHash, signal, diagnose = false }: ProgramRun,
+): Promise<Evaluated & { readonly sawNaN?: boolean | undefined }> {
   const file = await provenFile(client, record.organization, record.codeHash)
   const engine = kind === 'js' ? await fetchEngine() : undefined
-  const input = { rawData, parameters: encodeCanonical(record.parameters as Json), surroundings: 'usual' } as const
+  const input = {
+    rawData,
+    parameters: encodeCanonical(record.parameters as Json),
+    surroundings: 'usual',
+    diagnose,
+  } as const
   const outcome = await runInWorker({ kind, file, profile: profileOf(record), input, engine }, signal)
   if ('failed' in outcome) throw new Error(t('programFailed', { reason: outcome.failed }))
-  if ('rejected' in outcome) return { problem: outcome.rejected }
+  const { sawNaN } = outcome
+  if ('rejected' in outcome) return { problem: outcome.rejected, sawNaN }
   const finding = findingWith(record, inputHash, outcome.result)
-  return { finding, hash: findingHash(nobleSuite, finding) }
+  return { finding, hash: findingHash(nobleSuite, finding), sawNaN }
 }
 
 /** Each run has its own worker, because only terminating it stops a program that loops. */

@@ -2,6 +2,8 @@ import { fromHex } from '../../src/base/bytes.js'
 import { nobleSuite } from '../../src/base/crypto/index.js'
 import { fileText } from '../../src/base/file-text.js'
 import { KIB, MIB } from '../../src/base/units.js'
+import type { Json } from '../../src/contracts/engine/contract.js'
+import { parametersHash } from '../../src/contracts/engine/settings.js'
 import {
   type Evaluated,
   evaluateMeasurement,
@@ -11,8 +13,9 @@ import {
 } from '../../src/contracts/measuring/evaluation.js'
 import { isCode, measuringKeys, type SoftwareRecord } from '../../src/contracts/measuring/records.js'
 import type { InputsOf } from '../../src/contracts/measuring/schemas.js'
-import type { Origin } from '../../src/contracts/measuring/v1-1/origin.js'
 import { type ProgramKind, programKind } from '../../src/contracts/measuring/v1-2/records.js'
+import { mergedParameters } from '../../src/contracts/measuring/v1-3/device-values.js'
+import { profileOf } from '../../src/contracts/measuring/v1-3/records.js'
 import { RAW_DATA_BYTES_MAX, SALT_BYTES, saltedInputHash } from '../../src/metrology/rules/attestation.js'
 import { type Attestable, measurementOf } from './attestation.js'
 import { verifyingClient } from './proofs.js'
@@ -20,12 +23,18 @@ import { t } from './texts.js'
 
 /** Recomputes a result in the browser. The receipt and the version are proven, and the raw data is sent nowhere. */
 
-export interface Recorded extends Partial<Origin>, Attestable {
+export interface Recorded extends Attestable {
   readonly finding: Finding
   readonly findingHash: string
   /** Height of the receipt. */
   readonly height: number
 }
+
+/** `sawNaN` is set only if the result differs, and its program has no profile. */
+export type Recomputed = Evaluated & { readonly sawNaN?: boolean | undefined }
+
+export const isSameResult = (recorded: Recorded, again: Evaluated): boolean =>
+  'hash' in again && again.hash === recorded.findingHash
 
 /** What the user has chosen or typed. */
 export interface Given {
@@ -42,7 +51,7 @@ export async function recordedResult(transaction: string): Promise<Recorded> {
 }
 
 /** @throws Error with the reason if there is no verdict, such as raw data that belongs to another result */
-export function recompute(recorded: Recorded, given: Given, signal: AbortSignal): Promise<Evaluated> {
+export function recompute(recorded: Recorded, given: Given, signal: AbortSignal): Promise<Recomputed> {
   const kind = programKind(recorded.finding)
   return kind === undefined
     ? recomputeAlgorithm(recorded, given.rawData)
@@ -71,14 +80,22 @@ async function recomputeProgram(
   kind: ProgramKind,
   given: Given,
   signal: AbortSignal,
-): Promise<Evaluated> {
+): Promise<Recomputed> {
   const rawData = await bytesOf(given.rawData, RAW_DATA_BYTES_MAX)
   if (rawData === undefined) throw new Error(t('rawDataTooLarge', { mib: RAW_DATA_BYTES_MAX / MIB }))
   const hash = saltedInputHash(nobleSuite, await saltOf(given.salt), rawData)
   if (hash !== recorded.finding.inputHash) throw new Error(t('otherRawDataOrSalt'))
-  const record = await versionOf(recorded)
+  const approved = await versionOf(recorded)
+  // The receipt has the device values that were in force, whatever they are today.
+  const parameters = mergedParameters(approved.parameters, recorded.calibration?.values) as Json
+  const record = { ...approved, parameters, parametersHash: parametersHash(nobleSuite, parameters) } as SoftwareRecord
   const { evaluateProgram } = await import('./program.js')
-  return evaluateProgram(await verifyingClient(), record, { kind, rawData, inputHash: hash, signal })
+  const client = await verifyingClient()
+  const run = { kind, rawData, inputHash: hash, signal }
+  const again = await evaluateProgram(client, record, run)
+  if (isSameResult(recorded, again) || kind !== 'wasi' || profileOf(record) !== undefined) return again
+  const diagnosed = await evaluateProgram(client, record, { ...run, diagnose: true }).catch(() => undefined)
+  return { ...again, sawNaN: diagnosed?.sawNaN }
 }
 
 async function saltOf(given: File | string): Promise<Uint8Array> {

@@ -1,4 +1,4 @@
-import { randomBytes } from 'node:crypto'
+import { generateKeyPairSync, randomBytes, sign } from 'node:crypto'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect } from 'vitest'
@@ -16,7 +16,7 @@ export async function recordPrograms(processes: Processes) {
   const { cluster } = processes
   const at = (name: string) => join(cluster.folder, name)
   const fileWith = (name: string, content: string | Uint8Array): string => {
-    writeFileSync(at(name), content)
+    writeFileSync(at(name), content, { mode: 0o600 })
     return at(name)
   }
   const as = async (organization: string, ...args: readonly string[]) => {
@@ -45,23 +45,61 @@ export async function recordPrograms(processes: Processes) {
   const version = await as('maker', 'measure', 'show', 'volume', '1.0.0')
 
   /** Records a result that the replica's key signed without running the program. It has the salt of `wasi`. */
-  const falseResult = async (rawData: string): Promise<string> => {
+  const falseResult = async (rawData: string, system = 'tank', approved = version): Promise<string> => {
     const inputHash = saltedInputHash(nativeSuite, Buffer.from(wasi.salt, 'hex'), Buffer.from(rawData))
-    const measurement = { system: 'tank', version: '1.0.0', inputHash }
+    const measurement = { system, version: approved.version, inputHash }
     const network = Buffer.from(processes.client(0).light.networkId).toString('hex')
     const claim = { view: 0, result: resultWith(11) }
     const [seed] = readReplicaKeys(at('nmi/keys.json')).consensusSeeds
-    const signature = createSigner(seed).sign(attestationStatement({ ...version, ...measurement, ...claim, network }))
+    const signature = createSigner(seed).sign(attestationStatement({ ...approved, ...measurement, ...claim, network }))
     const attested = { ...claim, signatures: [{ replica: 0, signature: Buffer.from(signature).toString('base64') }] }
     const args = JSON.stringify({ ...measurement, attested })
     return (await as('utility', 'tx', 'submit', 'measuring', 'measureAttested', args)).transaction
   }
   const falseResults: Record<string, string> = {}
-  for (const rawData of ['123', '!too cold', 'T', 'L']) falseResults[rawData] = await falseResult(rawData)
+  for (const rawData of ['123', '!too cold', 'T', 'L', '~']) falseResults[rawData] = await falseResult(rawData)
 
   const withdrawal = JSON.stringify({ software: 'volume', version: '1.0.0', reason: 'replaced' })
   await as('notified', 'tx', 'submit', 'measuring', 'withdraw', withdrawal)
+
+  const approved = async (software: string, code: string, ...options: readonly string[]) => {
+    const terms = ['--certificate', 'X', '--source', at('source.tar'), '--code', at(code), '--vector', at('v')]
+    await as('maker', 'measure', 'propose', software, '1.0.0', '{}', ...terms, ...options)
+    await as('notified', 'measure', 'approve', software, '1.0.0', '--code', at(code))
+  }
+
+  /** The system `old-tank` runs a program without a profile. Returns false results, with a NaN and without. */
+  const withoutProfile = async () => {
+    await approved('old-volume', 'volume.wasm', '--no-profile')
+    await as('utility', 'measure', 'register', 'old-tank', 'old-volume')
+    const record = await as('maker', 'measure', 'show', 'old-volume', '1.0.0')
+    return { '~': await falseResult('~', 'old-tank', record), 123: await falseResult('123', 'old-tank', record) }
+  }
+
+  /** The system `shop` has results with a tare of 200, the last one late, and then a tare of 210. Returns the late one's folder. */
+  const withDeviceValues = async (): Promise<string> => {
+    const range = ['--device-parameters', '{"tare":{"minimum":0,"maximum":500}}', '--device-values', '{"tare":50}']
+    await approved('scale', 'net.js', ...range)
+    const { privateKey, publicKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' })
+    const pem = fileWith('s.pem', privateKey.export({ type: 'pkcs8', format: 'pem' }))
+    const key = fileWith('s.pub', publicKey.export({ type: 'spki', format: 'pem' }))
+    const { stdout } = await inProcess('meter', 'statement', 'possession', 's-1', key, '--organization', 'maker')
+    const possession = sign('sha256', Buffer.from(stdout), privateKey).toString('base64')
+    await as('maker', 'meter', 'propose', 's-1', '--type', 'scale', '--public-key', key, '--possession', possession)
+    await as('notified', 'meter', 'endorse', 's-1')
+    await as('maker', 'measure', 'register', 'shop', 'scale', '--instrument', 's-1')
+    await as('maker', 'measure', 'calibrate', 'shop', '1.0.0', '{"tare":200}', '--reason', 'factory')
+    for (const counter of ['1', '3', '2']) {
+      const options = ['--counter', counter, '--instrument-key', pem, '--out', at(`shop-${counter}.json`)]
+      await as('maker', 'measure', 'run', 'shop', '1.0.0', '{"gram":700}', ...options)
+    }
+    await as('notified', 'measure', 'calibrate', 'shop', '1.0.0', '{"tare":210}', '--reason', '<b>drift</b>')
+    return at('shop-2.json.data')
+  }
+
   return {
+    withoutProfile,
+    withDeviceValues,
     secret,
     wasi,
     js,

@@ -1,15 +1,15 @@
-import { eventsOfChain } from '../../../src/client/event-chain.js'
+import { type ChainedEvent, eventsOfChain } from '../../../src/client/event-chain.js'
 import { measuringLog } from '../../../src/client/measuring.js'
 import { measuringKeys, type SoftwareRecord, type SystemRecord } from '../../../src/contracts/measuring/records.js'
-import type { Origin } from '../../../src/contracts/measuring/v1-1/origin.js'
 import { isProgram } from '../../../src/contracts/measuring/v1-2/records.js'
 import { filtered, useAddress } from '../address.js'
-import { computationText } from '../attestation.js'
+import { type Attestable, computationText, independenceText, latenessText, remarksText } from '../attestation.js'
 import { short } from '../format.js'
 import { useCurrent } from '../live.js'
 import { Card } from '../parts/card.js'
 import { stateColumn, Time, transactionColumn } from '../parts/cells.js'
 import { Chained } from '../parts/chained.js'
+import { CurrentValues, UsedValues, valuesText } from '../parts/device-values.js'
 import { contains, TextFilter } from '../parts/filters.js'
 import { Moment } from '../parts/links.js'
 import { Loaded } from '../parts/loaded.js'
@@ -142,10 +142,44 @@ function Systems(properties: { readonly records: readonly SystemRecord[]; readon
   )
 }
 
+/** What an event of the log may have. Only a calibration has `changes`. */
+interface LogData extends Attestable {
+  readonly organization?: string
+  readonly changes?: readonly { readonly name: string; readonly from: number | null; readonly to: number }[]
+}
+
+const changesText = ({ changes = [] }: LogData): string =>
+  changes.map(({ name, from, to }) => `${name}:\u00a0${from ?? '–'}\u00a0→\u00a0${to}`).join(', ')
+
+function DeviceValuesCell({ data }: { readonly data: LogData }) {
+  if (data.calibration) return <UsedValues of={data.calibration} />
+  return <>{data.changes ? `${changesText(data)} (${data.organization})` : '–'}</>
+}
+
+/** A column that only results have. A file has their remarks in a column of its own. */
+const resultColumn = (
+  title: string,
+  textOf: (result: Attestable) => string,
+  remarkOf: (result: Attestable) => string,
+): Column<ChainedEvent> => ({
+  title,
+  cell: ({ name, data }) =>
+    name === 'measuring/measured' ? (
+      <>
+        {textOf(data)}
+        <small class="remark">{remarkOf(data)}</small>
+      </>
+    ) : (
+      '–'
+    ),
+  csv: ({ name, data }) => ({ [title]: name === 'measuring/measured' ? textOf(data) : '' }),
+})
+
 /** The event log of a system. */
 function Results({ system }: { readonly system: string }) {
   return (
     <Card title={t('resultsOf', { system })}>
+      <CurrentValues system={system} />
       <Chained
         label={t('resultsOf', { system })}
         source={(client) => eventsOfChain(client, measuringLog(system))}
@@ -156,14 +190,15 @@ function Results({ system }: { readonly system: string }) {
           { title: t('versionName'), cell: ({ data }) => String(data.version ?? '–') },
           { title: t('result'), cell: ({ data }) => <Outcome data={data} /> },
           transactionColumn(t('proof')),
+          resultColumn(t('rawData'), ({ signed }) => originText(signed ?? null), latenessText),
+          resultColumn(t('computation'), computationText, independenceText),
           {
-            title: t('rawData'),
-            cell: ({ name, data }) =>
-              name === 'measuring/measured' ? originText((data.signed ?? null) as Origin['signed']) : '–',
-          },
-          {
-            title: t('computation'),
-            cell: ({ name, data }) => (name === 'measuring/measured' ? computationText(data) : '–'),
+            title: t('deviceValues'),
+            cell: ({ data }) => <DeviceValuesCell data={data} />,
+            csv: ({ data }: { readonly data: LogData }) => ({
+              [t('deviceValues')]: data.calibration ? valuesText(data.calibration.values) : changesText(data),
+              [t('remarks')]: remarksText(data),
+            }),
           },
           {
             title: t('reevaluation'),

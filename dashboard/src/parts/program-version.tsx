@@ -1,12 +1,14 @@
 import { useEffect, useRef } from 'preact/hooks'
-import { type ProgramRecord, programKind } from '../../../src/contracts/measuring/v1-2/records.js'
+import { programKind } from '../../../src/contracts/measuring/v1-2/records.js'
+import type { ProfiledRecord } from '../../../src/contracts/measuring/v1-3/records.js'
 import { t } from '../texts.js'
 import { computedFields } from './computed.js'
+import { valuesText } from './device-values.js'
 import { Fields } from './fields.js'
 
-/** What a notified body approves of a program: its hashes in full, and its test vectors. */
-export function ProgramVersion({ record }: { readonly record: ProgramRecord }) {
-  const { software, version, codeHash, sourceHash, vectors } = record
+/** What a notified body approves of a program: its hashes in full, its profile, its device parameters and its test vectors. */
+export function ProgramVersion({ record }: { readonly record: ProfiledRecord }) {
+  const { software, version, codeHash, sourceHash, vectors, profile, deviceParameters = [] } = record
   const title = t('programOf', { software, version })
   // It opens below a table that may be long.
   const section = useRef<HTMLElement>(null)
@@ -19,12 +21,20 @@ export function ProgramVersion({ record }: { readonly record: ProgramRecord }) {
           [t('programKind'), programKind(record) === 'wasi' ? 'WebAssembly (WASI)' : 'JavaScript'],
           [t('codeHashHeading'), <code key="code">{codeHash}</code>],
           [t('sourceHash'), <code key="source">{sourceHash}</code>],
+          [t('profile'), profile ?? t('noProfile')],
+          ...deviceParameters.map((it) => [t('deviceParameter', it), t('permittedRange', it)] as const),
         ]}
       />
-      {vectors.map(({ rawData, result }, at) => (
+      {vectors.map(({ rawData, deviceValues, result }, at) => (
         <div key={at}>
           <h3>{t('testVector', { number: at + 1 })}</h3>
-          <Fields of={[[t('rawDataHash'), <code key="data">{rawData}</code>], ...computedFields(result)]} />
+          <Fields
+            of={[
+              [t('rawDataHash'), <code key="data">{rawData}</code>],
+              ...(deviceValues ? [[t('deviceValues'), valuesText(deviceValues)] as const] : []),
+              ...computedFields(result),
+            ]}
+          />
         </div>
       ))}
     </section>

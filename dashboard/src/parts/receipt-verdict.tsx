@@ -1,4 +1,4 @@
-import { computationSentence, measurementOf } from '../attestation.js'
+import { computationSentence, measurementOf, remarksText } from '../attestation.js'
 import { t } from '../texts.js'
 import { statusText } from './key-verdict.js'
 import { originText } from './origin.js'
@@ -11,7 +11,11 @@ export function receiptSentence({ receipt, origin, current }: CheckedReceipt): S
   if (receipt.status === 'refused') return { isGood: false, text: t('validRefusal'), note }
   const measurement = measurementOf(receipt)
   if (measurement !== undefined)
-    return { isGood: true, text: t('validReceipt'), note: `${note} ${computationSentence(measurement)}` }
+    return {
+      isGood: true,
+      text: t('validReceipt'),
+      note: `${note} ${computationSentence(measurement)} ${remarksText(measurement)}`.trim(),
+    }
   const has = (...names: readonly string[]) => receipt.events.some(({ name }) => names.includes(name))
   const legal = current?.legal
   if (legal?.verdict === 'not-entitled') {

@@ -1,21 +1,21 @@
 import type { JSX } from 'preact'
 import { useEffect, useRef, useState } from 'preact/hooks'
-import type { Evaluated } from '../../../src/contracts/measuring/evaluation.js'
 import type { Origin } from '../../../src/contracts/measuring/v1-1/origin.js'
 import { programKind } from '../../../src/contracts/measuring/v1-2/records.js'
 import { setFilters } from '../address.js'
-import { computationText } from '../attestation.js'
-import { type Recorded, recompute, recordedResult } from '../recompute.js'
+import { computationText, remarksText } from '../attestation.js'
+import { isSameResult, type Recomputed, type Recorded, recompute, recordedResult } from '../recompute.js'
 import { t } from '../texts.js'
 import { Card } from './card.js'
 import { computedFields } from './computed.js'
+import { UsedValues } from './device-values.js'
 import { Fields } from './fields.js'
 import { Loaded } from './loaded.js'
 import { Mark } from './mark.js'
 
 interface Outcome {
   readonly recorded: Recorded
-  readonly again: Evaluated
+  readonly again: Recomputed
 }
 
 /** Says who answers for the raw data of a result. */
@@ -131,15 +131,20 @@ const Salt = () => (
 )
 
 function Comparison({ recorded, again }: Outcome) {
-  const isSame = 'hash' in again && again.hash === recorded.findingHash
+  const isSame = isSameResult(recorded, again)
+  const { calibration } = recorded
+  const remarks = remarksText(recorded)
   return (
     <div role="status">
       <Mark isGood={isSame}>{t(isSame ? 'sameResult' : 'differentResult')}</Mark>
+      {again.sawNaN === true ? <p class="note">{t('nanMayExplain')}</p> : null}
       <Fields
         of={[
           ...('finding' in again ? computedFields(again.finding) : [[t('rawDataRejected'), again.problem] as const]),
+          ...(calibration ? [[t('deviceValues'), <UsedValues key="values" of={calibration} />] as const] : []),
           [t('rawData'), originText(recorded.signed ?? null)],
           [t('recordedResult'), computationText(recorded)],
+          ...(remarks === '' ? [] : [[t('remarks'), remarks] as const]),
         ]}
       />
     </div>

@@ -289,7 +289,10 @@ test.skipIf(!isInstalled)('the page about measuring runs code from the ledger in
   for (const [title, header] of [
     ['Software', /^\W*Software\W+Version\W+Status\W+Algorithm\W+Hash of the code\W+Hash of the parameters\W/],
     ['Measuring systems', /^\W*System\W+Software\W+Operator\W+Registered\W[^\n]*Instrument\W*$/],
-    ['Results of taxi-7', /^\W*Number\W+Time\W+Event\W+Version\W+Result\W+Transaction\W+Raw data\W+Computation\W*$/],
+    [
+      'Results of taxi-7',
+      /^\W*Number\W+Time\W+Event\W+Version\W+Result\W+Transaction\W+Raw data\W+Computation\W+Device values\W+Remarks\W*$/,
+    ],
   ] as const) {
     const download = page.waitForEvent('download')
     const card = page.locator('.card').filter({ has: page.getByRole('heading', { name: title }) })
@@ -321,13 +324,16 @@ test.skipIf(!isInstalled)('a program shows its hashes and test vectors, and its 
   const program = page.getByRole('region', { name: 'Program volume 1.0.0' })
   await program.waitFor()
   expect(await program.getByRole('definition').allTextContents()).toEqual([
-    ...['WebAssembly (WASI)', version.codeHash, version.sourceHash],
+    ...['WebAssembly (WASI)', version.codeHash, version.sourceHash, '1'],
     ...[version.vectors[0].rawData, expect.stringMatching(/^0/)],
   ])
   const row = page.getByRole('row').filter({ has: page.locator(`a[href$="transaction/${wasi.transaction}"]`) })
-  expect(await row.locator('[data-label=Computation]').textContent()).toBe('attested by replica 0 of nmi')
+  expect(await row.locator('[data-label=Computation]').textContent()).toBe(
+    'attested by replica 0 of nmiAn independent voter signed.',
+  )
 
-  const attested = 'The result was attested by replica 0 of nmi; the other replicas checked only their signatures.'
+  const attested =
+    'The result was attested by replica 0 of nmi; the other replicas checked only their signatures. An independent voter signed.'
   await row.getByRole('link', { name: 'Proof' }).click()
   await page.getByText(attested).waitFor()
   await page.goto(`${processes.url(0)}/verify.html`)
@@ -366,7 +372,7 @@ test.skipIf(!isInstalled)('the browser runs a program, also a withdrawn one, and
   await salt.fill(wasi.salt.toUpperCase())
   const { value } = checksumOf(wasi.rawData).values[0]
   expect(await computeAgain(page)).toMatch(
-    new RegExp(`^Your browser computed the same result.checksum${value}.*of nmi$`),
+    new RegExp(`^Your browser computed the same result.checksum${value}.*of nmiRemarksAn independent voter signed.$`),
   )
   expect(await violations(page)).toEqual([])
   await page.setViewportSize(PHONE)
@@ -406,6 +412,7 @@ test.skipIf(!isInstalled)('a false result is different, and a trap or a loop giv
   const failed = 'The program failed in your browser, which says nothing about the recorded result: '
   for (const [rawData, expected] of [
     ['123', 'Your browser computed a different result.checksum0'],
+    ['~', 'Your browser computed a different result.checksum4'],
     ['!too cold', 'Your browser computed a different result.Raw data rejectedtoo cold'],
     ['T', `${failed}it stopped: unreachable`],
   ]) {
@@ -429,6 +436,18 @@ test.skipIf(!isInstalled)('a false result is different, and a trap or a loop giv
   expect(await computeAgain(page)).toBe(`${failed}it ran for more than 10 minutes`)
   await noWorkers()
   await close(page)
+})
+
+test.skipIf(!isInstalled)('a NaN may explain a different result of a program without a profile', async () => {
+  const { wasi, withoutProfile } = await programs()
+  for (const [rawData, result] of Object.entries(await withoutProfile())) {
+    const page = await open(`measuring?result=${result}`)
+    await page.getByLabel('Raw data file').setInputFiles(upload(rawData))
+    await page.getByLabel('Salt file').setInputFiles(wasi.saltFile)
+    const remark = rawData === '~' ? 'A NaN arose' : 'checksum0'
+    expect(await computeAgain(page)).toContain(`Your browser computed a different result.${remark}`)
+    await close(page)
+  }
 })
 
 test.skipIf(!isInstalled)('the page about the logbook finds entries, and says how to read their text', async () => {
@@ -717,6 +736,36 @@ async function show(page: Page, address: string): Promise<void> {
   await page.locator('.card').first().waitFor()
   await page.locator('main').getByText(/ …$/).first().waitFor({ state: 'detached' })
 }
+
+test.skipIf(!isInstalled)(
+  'calibrations are shown, and a result is recomputed with the values of its time',
+  async () => {
+    const folder = await (await programs()).withDeviceValues()
+    const page = await open('measuring?system=shop&program=scale+1.0.0')
+    const program = page.getByRole('region', { name: 'Program scale 1.0.0' })
+    expect(await program.textContent()).toMatch(/Profile1Device parameter tare0 to 500.*Device valuestare\s=\s50/)
+    await page.getByRole('definition').filter({ hasText: 'tare = 210 (revision 2)' }).waitFor()
+    const log = page.getByRole('region', { name: 'Results of shop' })
+    await log.getByRole('cell', { name: 'registered' }).waitFor()
+    const cells = await log.locator('[data-label="Device values"]').allTextContents()
+    expect(cells.map((it) => it.replaceAll('\u00a0', ' '))).toEqual([
+      'tare: 200 → 210 (notified)',
+      ...Array(3).fill('tare = 200 (revision 1)'),
+      'tare: – → 200 (maker)',
+      '–',
+    ])
+
+    const late = log.getByRole('row').filter({ hasText: 'This late result fills a gap.' })
+    await late.getByRole('link', { name: 'Compute again' }).click()
+    await page.getByLabel('Salt file').setInputFiles(join(folder, 'salt.txt'))
+    await page.getByLabel('Raw data file').setInputFiles(join(folder, 'raw-data'))
+    expect(await computeAgain(page)).toMatch(/^Your browser computed the same result.net500.*tare\s=\s200.*fills a gap/)
+    expect(await violations(page)).toEqual([])
+    await page.setViewportSize(PHONE)
+    expect(await overflowing(page)).toEqual([])
+    await close(page)
+  },
+)
 
 test.skipIf(!isInstalled)(
   'no page is wider than a phone, no table hides a column there, and no name covers its value',
