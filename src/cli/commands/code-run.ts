@@ -20,7 +20,7 @@ import { INPUTS_LENGTH_MAX } from '../../contracts/measuring/v1-1/systems.js'
 import { NEWEST_PROFILE } from '../../contracts/measuring/v1-3/records.js'
 import type { ProgramRun } from '../../node/attestation/program-process.js'
 import type { Computed } from '../../sealed/contracts/measuring/algorithms/algorithm.js'
-import { readArguments } from '../arguments.js'
+import { readJsonOrFile } from '../arguments.js'
 import { resultRows } from '../code-text.js'
 import { command } from '../command.js'
 import { CheckFailed, errorDocument, failUnless, printJson, printResult, say, sayError, usage } from '../output.js'
@@ -37,20 +37,16 @@ export const run = command('run')
   .action(async (path, input, { parameters, attested, profile, json }) => {
     if (attested === true || isBinaryFile(path)) {
       const program = { ...readProgramFile(path), profile: profile ? NEWEST_PROFILE : undefined }
-      return runAsProgram(path, program, readRawBytes(input), readJson(parameters ?? '{}'), json)
+      return runAsProgram(path, program, readRawBytes(input), readJsonOrFile(parameters ?? '{}'), json)
     }
     if (!profile) throw usage('only a program has a profile', 'Add --attested, or leave out --no-profile.')
     const file = readBuiltFile(path)
     const trial = new Trial(path, file)
     if (file.declaration.kind === 'algorithm')
-      return runAlgorithm(trial, readJson(input), readJson(parameters ?? '{}'), json)
+      return runAlgorithm(trial, readJsonOrFile(input), readJsonOrFile(parameters ?? '{}'), json)
     if (parameters !== undefined) throw usage('a contract has no parameters', 'Leave out --parameters.')
-    await runContract(trial, readJson(input), json)
+    await runContract(trial, readJsonOrFile(input), json)
   })
-
-/** A file may be named with or without the `@` of other commands. */
-const readJson = (text: string): Readonly<Record<string, unknown>> =>
-  readArguments(/^(\s*[{[@]|-$)/.test(text) ? text : `@${text}`)
 
 const sayMapIsMissing = (path: string): void =>
   say(`note: ${path}.map is missing or from another build, so line numbers refer to ${path}`)
