@@ -30,7 +30,8 @@ function declaring(version: string, deviceParameters: readonly object[], deviceV
 }
 
 async function counters(driver: Driver): Promise<void> {
-  const measure = (...all: number[]) => driver.block(all.map((counter) => measureAttested(driver, { system: 'metered', counter })))
+  const measure = (...all: number[]) =>
+    driver.block(all.map((counter) => measureAttested(driver, { system: 'metered', counter })))
   await measure(5, 8, 6, 6, 8, 2, 0, 5_000, 903, 904, 904)
   await switchMeasuring(driver, '1.2.0')
   await measure(4_999, 5_002)
@@ -42,7 +43,13 @@ async function independence(driver: Driver): Promise<void> {
   const values = JSON.stringify({ attestersMin: 1, independentAttester: true })
   await enact(driver, { kind: 'parameters', contract: 'measuring', values })
   await driver.must(call('measuring.register', 'grid', { system: 'shared', software: 'heat', operator: 'ptb' }))
-  await driver.block([[0, 1], [1, 3], [2, 3]].map((signers) => measureAttested(driver, { system: 'shared', signers })))
+  await driver.block(
+    [
+      [0, 1],
+      [1, 3],
+      [2, 3],
+    ].map((signers) => measureAttested(driver, { system: 'shared', signers })),
+  )
 }
 
 async function pendingFiles(driver: Driver): Promise<void> {
@@ -67,9 +74,16 @@ async function deviceValues(driver: Driver): Promise<void> {
   const calibrate = (from: string, values: string, more: object = {}): Call =>
     call('measuring.calibrate', from, { system: 'flat', version: '2.0.0', values, reason: 'test', ...more })
   const measure = (gain: number): Call =>
-    measureAttested(driver, { version: '2.0.0', forged: { parametersHash: parametersHash(nativeSuite, { k: 4, gain }) } })
+    measureAttested(driver, {
+      version: '2.0.0',
+      forged: { parametersHash: parametersHash(nativeSuite, { k: 4, gain }) },
+    })
   const blind = approval(driver, 'heat', '2.0.0')
-  await driver.block([calibrate('maker', '{"gain":1}'), blind, { ...blind, args: { ...(blind.args as object), deviceParameters: [GAIN] } }])
+  await driver.block([
+    calibrate('maker', '{"gain":1}'),
+    blind,
+    { ...blind, args: { ...(blind.args as object), deviceParameters: [GAIN] } },
+  ])
   await driver.tryEach([
     measure(1),
     ...['{}', '[]', '{"gain":6}', '{"gain":"1"}', '{"other":1}'].map((it) => calibrate('maker', it)),
@@ -79,7 +93,10 @@ async function deviceValues(driver: Driver): Promise<void> {
   await driver.block([calibrate('watch', '{"gain":-5}'), measure(1), measure(-5)])
   await driver.must(calibrate('maker', '{"gain":2}', { system: 'metered' }))
   await driver.ask('measuring.system', { system: 'metered' })
-  await driver.block([call('measuring.retire', 'grid', { system: 'flat', reason: 'old' }), calibrate('body', '{"gain":0}')])
+  await driver.block([
+    call('measuring.retire', 'grid', { system: 'flat', reason: 'old' }),
+    calibrate('body', '{"gain":0}'),
+  ])
 }
 
 export async function measuringDevicesScenario(driver: Driver): Promise<void> {
