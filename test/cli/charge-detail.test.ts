@@ -123,11 +123,29 @@ describe('a charge detail record', () => {
     expect((await verdictOf(cdr('11.75', values))).chargeDetails[0].verdict).toBe(verdict)
   })
 
-  it('has the precision of its own operator in a list', async () => {
+  it.each([
+    [START_MS, { end_date_time: '2026-03-11T11:00:00Z' }, 'undecided'],
+    [START_MS, { start_date_time: undefined, end_date_time: '2026-03-11T11:00:00Z' }, 'undecided'],
+    [START_MS, { start_date_time: '2026-03-01T07:00:00Z' }, 'undecided'],
+    [START_MS, { end_date_time: 'in ten days' }, 'undecided'],
+    [Date.UTC(2000, 0), { total_time: 241 }, 'undecided'],
+    [START_MS, { end_date_time: '2026-03-03T11:00:00Z', total_time: 49, total_parking_time: 48 }, 'matches'],
+  ])('with an unknown clock that shows %i, and the longer times %j, is %s', async (dayMs, times, verdict) => {
+    const values = ['B', 'E'].map((TX, i) =>
+      record(1 + i, TX, 10, 100_000 + i * 11_750, { TM: ocmfTime(dayMs + i * HOUR_MS, 'U') }),
+    )
+    expect((await verdictOf(cdr('11.75', values, times))).chargeDetails[0].verdict).toBe(verdict)
+  })
+
+  it.each([
+    ['6.5', undefined, 'undecided', /it is 6\.50 kWh/],
+    ['6.5', 'XYZ', 'matches', /^null$/],
+    ['6.7', undefined, 'differs', /^null$/],
+    ['7', 'XYZ', 'undecided', /adds more than 1 %/],
+  ])('of %s kWh for a signed 6.512, from the operator %s in a list, is %s', async (energy, party_id, verdict, why) => {
     const other = [record(7, 'B', 10.01, 200_000), record(8, 'E', 11, 206_512)]
-    const second = async (party_id) =>
-      (await verdictOf(`[${cdr('11.75')},${cdr('7', other, { id: '2', party_id })}]`)).chargeDetails[1].verdict
-    expect([await second(undefined), await second('XYZ')]).toEqual(['differs', 'matches'])
+    const [, found] = (await verdictOf(`[${cdr('11.75')},${cdr(energy, other, { id: '2', party_id })}]`)).chargeDetails
+    expect([found.verdict, `${found.energy.problem}`]).toEqual([verdict, expect.stringMatching(why)])
   })
 
   it.each([

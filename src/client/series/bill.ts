@@ -17,8 +17,9 @@ export interface BillVerdict {
   readonly billedKWh: string
   /**
    * `matches` if the billed amount equals, at its own number of decimal places, the signed energy rounded half up, the
-   * sum of the charges rounded that way, or the difference of the truncated readings. `differs` if no energy in the
-   * range yields the billed amount, so neither a missing record nor rounding can explain it.
+   * sum of the charges rounded that way, or the difference of the truncated readings (for one charge, those in whole Wh).
+   * `differs` if no energy in the range yields the billed amount, so neither a missing record nor rounding can
+   * explain it.
    */
   readonly verdict: 'matches' | 'differs' | 'undecided'
   /**
@@ -78,6 +79,7 @@ export function compareBill(billed: Billed, energies: readonly (SeriesEnergy | n
       return [exact, ofParts].map((it) => compareDecimals(rounded(stated), rounded(it)))
     }
     if (signed !== undefined && compare(signed, 'kWh').includes(0)) return 'matches'
+    if (places === 3 && isInWholeWh(rounded(stated), energies)) return 'matches'
     const isBelow = least !== undefined && compare(least, 'leastKWh').every((it) => it < 0)
     const isAbove = most !== undefined && compare(most, 'mostKWh').every((it) => it > 0)
     return isBelow || isAbove ? 'differs' : 'undecided'
@@ -96,6 +98,18 @@ export function compareBill(billed: Billed, energies: readonly (SeriesEnergy | n
   }
 }
 
+/** OCPP carries the readings of a charge in whole Wh, truncated or rounded, and a backend bills their difference. */
+function isInWholeWh(amount: Decimal, [energy, ...others]: readonly (SeriesEnergy | null)[]): boolean {
+  if (others.length > 0 || energy?.basis !== 'transactions' || energy.steps.length !== 1) return false
+  return (['down', 'half-up'] as const).some((it) => compareDecimals(amount, betweenReadings(energy, 3, it)) === 0)
+}
+
+function betweenReadings({ first, last }: SeriesEnergy, places: number, rounding: 'down' | 'half-up'): Decimal {
+  const shown = (value: SeriesEnergy['first']): Decimal =>
+    roundDecimal(exactDecimal(value?.kWh ?? ''), places, rounding)
+  return subtractDecimals(shown(last), shown(first))
+}
+
 const ROUNDING = { kWh: 'half-up', leastKWh: 'down', mostKWh: 'up' } as const
 type Figure = keyof typeof ROUNDING
 
@@ -110,12 +124,9 @@ export const total = (energies: readonly (SeriesEnergy | null)[], figure: Figure
 
 /** A bill often rounds each charge, or subtracts the readings as the display shows them, without their last digits. */
 function fromRoundedParts(energy: SeriesEnergy, figure: Figure, places: number): Decimal {
-  const { basis, first, last, kWh, range, charges } = energy
+  const { basis, first, kWh, range, charges } = energy
   const isExact = figure === 'kWh' || (kWh === range?.leastKWh && kWh === range.mostKWh)
-  if (basis === 'register' && isExact && first !== null && last !== null) {
-    const truncate = (text: string): Decimal => roundDecimal(exactDecimal(text), places, 'down')
-    return subtractDecimals(truncate(last.kWh), truncate(first.kWh))
-  }
+  if (basis === 'register' && isExact && first !== null) return betweenReadings(energy, places, 'down')
   const round = (value: Decimal): Decimal => roundDecimal(value, places, ROUNDING[figure])
   const parts = charges.map((it) => exactDecimal(it[figure] ?? '0'))
   const rest = subtractDecimals(figureOf(energy, figure) as Decimal, sumOf(parts))

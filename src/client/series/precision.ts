@@ -2,7 +2,10 @@ import { type Decimal, roundDecimal } from '../../metrology/formats/frozen/decim
 import { withoutNoise } from './bill.js'
 import { exactDecimal, exactText } from './values.js'
 
-/** Spreadsheets and JSON drop trailing zeros, so every amount in a list counts at the finest precision that the list has. */
+/**
+ * Spreadsheets and JSON drop trailing zeros, so an amount in a list matches only at the finest precision of that list.
+ * But a list may also mix precisions, so an amount differs only if it is wrong as written.
+ */
 
 /** No bill states more than a tenth of a watt hour on purpose. */
 const STATED_PLACES_MAX = 4

@@ -80,10 +80,10 @@ it('takes the names of the help in --column, and the order of dates from an opti
 })
 
 it.each([
-  ['1,048', '', '0950.000 kWh'],
-  ['1.048', '', '0950 kWh'],
-  ['7', paddedNote('7.00'), '0950.00 kWh'],
-])('learns the precision of a German list from %s %s', async (other, note, billed) => {
+  ['1,048', '', '950.000'],
+  ['1.048', '', undefined],
+  ['7', paddedNote('7.00'), '950.00'],
+])('learns the precision of a German list from %s %s', async (other, note, padded) => {
   const rows = ['950;', `${other};${note}`].map((it) => `m;2026-01-01;2026-01-31;${it}`)
-  expect((await billsOf(['meter;from;to;billed;check explanation', ...rows].join('\n')))[0].billed).toBe(billed)
+  expect((await billsOf(['meter;from;to;billed;check explanation', ...rows].join('\n')))[0].padded).toBe(padded)
 })

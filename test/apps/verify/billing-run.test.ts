@@ -58,15 +58,18 @@ describe('a list with only dates', () => {
 })
 
 it.each([
-  ['18.436', '7', 'matches differs'],
+  ['18.436', '7', 'matches undecided'],
+  ['18.436', '6.51', 'matches undecided'],
+  ['18.436', '6.53', 'matches differs'],
+  ['18.436', '8', 'matches differs'],
   ['18', '7', 'matches matches'],
   ['18.440001', '6.51', 'matches matches'],
   ['18.439999999999998', '6.51', 'matches matches'],
-])('judges %s and %s at the finest precision of the two', async (first, second, expected) => {
+])('judges %s and %s as written, and at the finest precision of the two', async (first, second, expected) => {
   const rows = [timed('01:00', '02:00', first), timed('03:00', '04:00', second)]
   const checked = await billingRun(station([1, 2, 18_436], [3, 4, 6_512]), rows)
   expect(checked.map(({ result }) => result).join(' ')).toBe(expected)
-  expect(checked[1].sentence).toContain(` ${second} kWh`)
+  expect(checked[1].sentence).toMatch(new RegExp(` ${second}(\\.?0+)? kWh`))
   expect(checked[1].sentence).toContain('6.512 kWh')
 })
 

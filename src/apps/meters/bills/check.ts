@@ -63,10 +63,13 @@ export async function checkBill({ bill, line }: BillRow, checker: Checker): Prom
   const others = [...(checker.shared.get(bill.instrument) ?? [])].filter(([otherLine]) => otherLine !== line)
   try {
     const check = checker.isOfCharges && bill.isOfDays ? checkByDays : checkByTimes
-    const checked = await check(bill, others, checker)
-    return bill.padded === undefined || checked.result === 'matches'
-      ? checked
-      : withNote(checked, paddedNote(bill.padded))
+    if (bill.padded === undefined) return await check(bill, others, checker)
+    // The leading zero marks the point as a decimal mark.
+    const padded = await check({ ...bill, billed: `0${bill.padded} kWh` }, others, checker)
+    if (padded.result === 'matches') return padded
+    const written = await check(bill, others, checker)
+    const sentence = `The amount matches the signed ${written.signedKWh} kWh only if it is rounded more coarsely than other rows.`
+    return withNote(written.result === 'matches' ? undecided(written, { sentence }) : written, paddedNote(bill.padded))
   } catch (error) {
     if (error instanceof EtalonError && OF_ONE_BILL.test(error.code)) return unchecked(error.message)
     throw error

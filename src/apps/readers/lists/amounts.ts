@@ -55,12 +55,12 @@ export function amountBetween(start: Amount, stop: Amount): Amount | Problem {
   return kWh.unscaled < 0n ? { problem: 'the stop value is below the start value' } : exactly(kWh)
 }
 
-/** Returns an amount without noise, and with the decimal places of its list. `padded` is its text if it had fewer. */
+/** Returns an amount without noise. If it has fewer decimal places than its list, `padded` has it with those, in kWh. */
 export function atPlaces(amount: Amount, places: number): { readonly billed: string; readonly padded?: string } {
   if (amount.kWh === undefined || amount.doubtfulMark !== undefined) return { billed: amount.billed }
-  const kWh = withPlaces(cleanAmount(amount.kWh), places)
-  if (kWh === amount.kWh) return { billed: amount.billed }
-  return { billed: exactly(kWh).billed, ...(amount.kWh.places < places && { padded: formatDecimal(kWh) }) }
+  const kWh = cleanAmount(amount.kWh)
+  const { billed } = kWh === amount.kWh ? amount : exactly(kWh)
+  return kWh.places < places ? { billed, padded: formatDecimal(withPlaces(kWh, places)) } : { billed }
 }
 
 export const paddedNote = (padded: string): string => `At the precision of its list, the amount is ${padded} kWh.`

@@ -21,7 +21,7 @@ export interface Bill {
   readonly toMs: number
   /** With its unit, as `parseBilled` reads it. */
   readonly billed: string
-  /** The amount in kWh, if the cell has fewer decimal places than its list. */
+  /** The amount in kWh with the decimal places of its list, if the cell has fewer. */
   readonly padded?: string
   readonly register: string | undefined
   readonly serial: string | undefined

@@ -3,8 +3,16 @@ import type { BillVerdict } from '../../../client/series/bill.js'
 import { chargeKey } from '../../../client/series/energy.js'
 import { cleanAmount, withPlaces } from '../../../client/series/precision.js'
 import type { BillLine } from '../../../client/series/sources.js'
+import { exactDecimal } from '../../../client/series/values.js'
 import type { ChargeDetail } from '../../../metrology/formats/containers/charge-detail.js'
-import { type Decimal, decimalOf, parseDecimal } from '../../../metrology/formats/frozen/decimal.js'
+import {
+  compareDecimals,
+  type Decimal,
+  decimalOf,
+  formatDecimal,
+  multiplyDecimals,
+  parseDecimal,
+} from '../../../metrology/formats/frozen/decimal.js'
 import { isProblem } from '../../../metrology/formats/frozen/problem.js'
 import { isOfUser, outletOf } from '../../../metrology/formats/user.js'
 import type { Checked } from '../signatures.js'
@@ -66,7 +74,7 @@ export function compareChargeDetails(
   })
   return lines.map(({ detail, energy: own, keys, times, doubt }) => {
     const isSpoiled = own.verdict === 'matches' && keys.some((key) => claims.get(key) === null)
-    const energy = isSpoiled ? { ...own, ...BILLED_TWICE } : own
+    const energy = isSpoiled ? undecided(own, 'Another charge detail record bills the same signed charge.') : own
     const plain = times.some((it) => it.verdict === 'differs') ? 'differs' : energy.verdict
     const outcome =
       plain === 'matches' && doubt !== undefined
@@ -101,16 +109,33 @@ function amountOf({ energy, credits }: ChargeDetail): Decimal | undefined {
   return stated && cleanAmount(stated)
 }
 
-const BILLED_TWICE = {
+const undecided = (bill: RecordsBill, problem: string): RecordsBill => ({
+  ...bill,
   verdict: 'undecided',
   differenceKWh: null,
-  problem: 'Another charge detail record bills the same signed charge.',
-} as const
+  problem,
+})
 
+/** Rounding may add 1 % to the signed energy. Nobody reads these records, so a coarser amount must not pass silently. */
+const ROUNDED_FACTOR_MAX = decimalOf(101, 2)
+
+/** @param places the most decimal places among the records of its operator */
 function compareEnergy(detail: ChargeDetail, checked: readonly Checked[], places: number): RecordsBill {
   const stated = amountOf(detail)
   if (stated === undefined) return unread(detail.energy, `The member ${detail.names.energy} is not a number.`)
-  const billed = withPlaces(stated, places)
+  const padded = withPlaces(stated, places)
+  const bill = compareAmount(detail, checked, padded)
+  if (bill.verdict === 'matches') {
+    const most = multiplyDecimals(exactDecimal(bill.signedKWh ?? ''), ROUNDED_FACTOR_MAX)
+    return compareDecimals(stated, most) > 0 ? undecided(bill, 'Its rounding adds more than 1 %.') : bill
+  }
+  const written = padded === stated ? bill : compareAmount(detail, checked, stated)
+  if (written.verdict !== 'matches') return written
+  const meaning = `At the precision of its operator's other records, it is ${formatDecimal(padded)} kWh.`
+  return undecided(written, `The amount matches only as it is written. ${meaning}`)
+}
+
+function compareAmount(detail: ChargeDetail, checked: readonly Checked[], billed: Decimal): RecordsBill {
   const found = energiesIn(checked, lineOf(detail, checked), billed, 'detail')
   const hasOneKey = new Set(checked.map(({ record }) => record?.signer)).size === 1
   return billOf(billed, isProblem(found) || hasOneKey ? found : { problem: 'The signed values have different keys.' })

@@ -72,12 +72,11 @@ export function compareTimes(
     signed: null,
     verdict: 'undecided',
   })
-  if (readings.some(({ clock, localMs }) => clock === 'unknown' || localMs !== undefined)) {
-    // Many meters call their clock unsynchronized although it shows the right day.
-    const isFar = isPlausible(start, end) && Math.min(longer.start, longer.end) < ZONES.west - ZONES.east
-    return { times: names.map(uncompared), doubt: isFar ? DOUBTS.otherDay : undefined }
-  }
   const comparison = { detail, signed, longer, isRelative: readings.some(({ clock }) => clock === 'relative') }
+  const isLocal = readings.some(({ localMs }) => localMs !== undefined)
+  if (isLocal || readings.some(({ clock }) => clock === 'unknown')) {
+    return { times: names.map(uncompared), doubt: doubtWithoutClock(names, comparison, isLocal) }
+  }
   const times: StatedTime[] = []
   let doubt: string | undefined
   for (const name of names) {
@@ -101,13 +100,33 @@ interface Comparison {
   readonly isRelative: boolean
 }
 
+function toleranceMs(name: Name, { hours = '' }: ChargeDetail): number {
+  const roundingMs = HOUR_MS / 2 / 10 ** Math.max(1, parseDecimal(hours)?.places ?? 0)
+  return CHARGE_TIME_APART_MS_MAX + (name === 'hours' ? roundingMs : 0)
+}
+
+/** A clock that is not set, or has no zone, refutes nothing. But it still runs, and often shows the right day. */
+function doubtWithoutClock(
+  names: readonly Name[],
+  { detail, signed, longer }: Comparison,
+  isLocal: boolean,
+): string | undefined {
+  if (names.some((it) => Number.isNaN(longer[it]) && !Number.isNaN(signed[it]))) return DOUBTS.unreadable
+  const idleMs = detail.idleHours * HOUR_MS
+  const zonesMs = ZONES.east - ZONES.west
+  const isFar = [longer.start, longer.end].some((it) => it < -zonesMs || it > zonesMs + idleMs)
+  if (isFar && isPlausible(signed.start, signed.end)) return DOUBTS.otherDay
+  // A local clock loses an hour when summer time ends.
+  const explainedMs = idleMs + (isLocal ? HOUR_MS : 0) + CHARGE_TIME_APART_MS_MAX + toleranceMs('hours', detail)
+  return longer.hours > explainedMs || longer.start + longer.end > explainedMs ? DOUBTS.idle : undefined
+}
+
 function judge(
   name: Name,
   { detail, signed, longer, isRelative }: Comparison,
 ): Pick<StatedTime, 'verdict' | 'withinSession'> & Pick<ComparedTimes, 'doubt'> {
   if (Number.isNaN(longer[name])) return { verdict: 'undecided', doubt: DOUBTS.unreadable }
-  const roundingMs = HOUR_MS / 2 / 10 ** Math.max(1, parseDecimal(detail.hours ?? '')?.places ?? 0)
-  const apartMsMax = CHARGE_TIME_APART_MS_MAX + (name === 'hours' ? roundingMs : 0)
+  const apartMsMax = toleranceMs(name, detail)
   if (Math.abs(longer[name]) <= apartMsMax) return { verdict: 'matches' }
   const isLonger = longer[name] > 0
   // In OICP, charging may start late and stop at a full battery, while the meter signs the whole session.

@@ -89,6 +89,12 @@ const bounded = (leastKWh: string, mostKWh: string | null, options: Options = {}
   options,
   { energy: { range: { leastKWh, mostKWh } } },
 ]
+const inTenthsOfWh = (how: string, first: number, last: number, question: Question): Row => [
+  `a session whose readings are ${how} to whole Wh`,
+  series([ocmfRecord('T1', [reading(0.1, 0, { TX: 'B', RV: first }), reading(1, 0, { TX: 'E', RV: last })])]),
+  { valid: true },
+  [{ session: true, ...question[0] }, question[1]],
+]
 const revoked = new Meter().event('revoked', at(3), { key: 1 })
 const stateAt = (height: number, meter: Meter) => ({
   proof: stateFile(`pki/instruments/${meter.id}`, meter.state, height, at(5)),
@@ -421,6 +427,9 @@ const bills = (): Row[] => [
     incomplete('0.2', finding('counter-gap', 0.5, { counter: 3, count: 1 })),
     bounded('0.2', null),
   ],
+  inTenthsOfWh('truncated', 0.1009, 0.3502, bill('250 Wh', '0.25', 'matches', '0.0007')),
+  inTenthsOfWh('rounded', 0.1004, 0.3506, bill('251 Wh', '0.251', 'matches', '0.0008')),
+  inTenthsOfWh('raised', 0.1001, 0.3503, bill('251 Wh', '0.251', 'undecided', null)),
   [
     'a lost record within a session',
     series([earlier, T(2, [0.1, 100, 'B']), T(5, [1, 350, 'E']), later(6)]),

@@ -25,8 +25,10 @@ export async function writeList({ charges, traits, meter }, random, judge) {
   const isClear = isSound && (dating === 'minutes' || others.every(({ card }) => card !== charge.card))
   judge(`in a list of ${dating}`, await ask(kWhOf(charge)), isClear ? ['matches'] : HONEST)
   const raised = Math.ceil(charge.wh / 1_000 + 0.2)
+  // Rounding up to whole kWh explains the next integer, so only the other rows speak against it.
+  const expected = raised > Math.ceil(charge.wh / 1_000) ? 'differs' : 'undecided'
   if (others.some((it) => !Number.isInteger(kWhOf(it))))
-    judge(`raised in a list of ${dating}`, await ask(raised), isClear && dating === 'minutes' ? ['differs'] : WRONG)
+    judge(`raised in a list of ${dating}`, await ask(raised), isClear && dating === 'minutes' ? [expected] : WRONG)
 }
 
 export async function writeTimedRecords({ charges }, random, judge) {

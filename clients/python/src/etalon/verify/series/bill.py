@@ -26,8 +26,8 @@ class BillVerdict:
     billed_kwh: Decimal
     verdict: Literal["matches", "differs", "undecided"]
     """`matches`: the bill has the signed energy, rounded half up to the places that it states, the sum of the
-    charges so rounded, or the difference of the readings cut to those places. `differs`: no energy in the range
-    gives the bill."""
+    charges so rounded, or the difference of the readings cut to those places (for one charge, those in whole Wh).
+    `differs`: no energy in the range gives the bill."""
     difference_kwh: Decimal | None
     """Billed minus signed, or minus the nearer end of the range if no energy is signed. None if undecided."""
     least_kwh: Decimal | None = None
@@ -130,6 +130,8 @@ def compare_bill(billed: Billed, energies: Sequence[Energy | None], is_covered: 
 
         if signed is not None and amount in written(signed, "kwh"):
             return "matches"
+        if places == 3 and _is_in_whole_wh(amount, energies):
+            return "matches"
         is_below = least is not None and amount < min(written(least, "least_kwh"))
         is_above = most is not None and amount > max(written(most, "most_kwh"))
         return "differs" if is_below or is_above else "undecided"
@@ -142,6 +144,17 @@ def compare_bill(billed: Billed, energies: Sequence[Energy | None], is_covered: 
         nearest = least if least is not None and billed.kwh < least else most
     difference = None if verdict == "undecided" or nearest is None else EXACT.subtract(billed.kwh, nearest)
     return BillVerdict(billed.kwh, verdict, difference, least, most)
+
+
+def _is_in_whole_wh(amount: Decimal, energies: Sequence[Energy | None]) -> bool:
+    """OCPP carries the readings of a charge in whole Wh, truncated or rounded, and a backend bills their difference."""
+    energy = energies[0] if len(energies) == 1 else None
+    if not (energy and energy.basis == "transactions" and len(energy.steps) == 1 and energy.first and energy.last):
+        return False
+    first, last = energy.first[1], energy.last[1]
+    return any(
+        amount == EXACT.subtract(_rounded(last, 3, it), _rounded(first, 3, it)) for it in (ROUND_DOWN, ROUND_HALF_UP)
+    )
 
 
 def _from_rounded_parts(energy: Energy, figure: str, places: int) -> Decimal:
