@@ -1,10 +1,18 @@
 import { render } from 'preact'
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks'
 import { LOCALES } from '../../src/apps/verify/bill/languages.js'
+import {
+  isProfile,
+  isSmartMeterExport,
+  profileText,
+  ROOT_BYTES_MAX,
+  SMART_METER_BYTES_MAX,
+} from '../../src/apps/verify/smart-meter/container.js'
 import { fileText } from '../../src/base/file-text.js'
 import { SERIES_LENGTH_MAX } from '../../src/client/series/file.js'
 import { type Files, formatOf, type Judged, judgeFiles, type NamedFile, sumOfFiles } from './judge-files.js'
 import { hasRecords, recordsJudge } from './judge-records.js'
+import { smartMeterJudge } from './judge-smart-meter.js'
 import { BillForm, type BillQuestion, type SessionChoice } from './parts/bill-form.js'
 import { Camera, foreignCode } from './parts/camera.js'
 import { Card } from './parts/card.js'
@@ -37,14 +45,19 @@ const KINDS = new Map<string | undefined, keyof Files>([
   ['etalon-state', 'state'],
 ])
 
+/** A folder can be dropped, but not read. */
+const bytesOf = async (blob: Blob): Promise<Uint8Array> =>
+  new Uint8Array(await blob.arrayBuffer().catch(() => new ArrayBuffer(0)))
+
 async function readFile(file: File): Promise<ReadFile> {
   const { name } = file
   if (file.type.startsWith('image/')) return readPicture(file)
-  if (file.size > SERIES_LENGTH_MAX) {
-    return { name, kind: 'problem', text: t('fileTooLarge', { name, limit: SERIES_LENGTH_MAX / 2 ** 20 }) }
-  }
-  // A folder can be dropped, but not read.
-  const text = fileText(new Uint8Array(await file.arrayBuffer().catch(() => new ArrayBuffer(0))))
+  const isExport = isSmartMeterExport(await bytesOf(file.slice(0, ROOT_BYTES_MAX)))
+  const bytesMax = isExport ? SMART_METER_BYTES_MAX : SERIES_LENGTH_MAX
+  if (file.size > bytesMax)
+    return { name, kind: 'problem', text: t('fileTooLarge', { name, limit: bytesMax / 2 ** 20 }) }
+  if (isExport) return { name, kind: 'records', text: profileText(await bytesOf(file)) }
+  const text = fileText(await bytesOf(file))
   if (text.startsWith('%PDF-') || text.startsWith('PK\x03\x04'))
     return { name, kind: 'problem', text: t('packedFile', { name }) }
   const kind = KINDS.get(formatOf(text)) ?? (formatOf(text) === undefined && hasRecords(text) ? 'records' : undefined)
@@ -132,7 +145,8 @@ function Result({ files }: { readonly files: Chosen }) {
   const { judged, done, all } = useFinished(asked, question)
   const sessions = useRef<readonly SessionChoice[]>([])
   sessions.current = seriesCount === 1 ? (judged?.find((it) => it.sessions)?.sessions ?? sessions.current) : []
-  const formOf = seriesCount > 1 ? 'sum' : files.records.length > 0 ? 'records' : 'series'
+  const plainForm = hasExport(files) ? 'smart-meter' : 'records'
+  const formOf = seriesCount > 1 ? 'sum' : files.records.length > 0 ? plainForm : 'series'
   const [first] = judged ?? []
   const progress = all === undefined ? t('readingFiles') : t('checkingSignatures', { done, all })
   const sentence = judged === undefined ? { text: progress } : summaryOf(judged)
@@ -207,12 +221,17 @@ function EachFile({ judged }: { readonly judged: readonly Judged[] }) {
   )
 }
 
-function verdictsOn(files: Chosen): readonly Judged[] {
+const hasExport = ({ records }: Files): boolean => records.some(({ text }) => isProfile(text))
+
+function verdictsOn(chosen: Chosen): readonly Judged[] {
+  // Unless other evidence needs them, the proofs attest the keys of the exports, and get no verdicts of their own.
+  const attesting = hasExport(chosen) && chosen.evidence.length === 0 ? chosen.state : []
+  const files = attesting.length > 0 ? { ...chosen, state: [] } : chosen
   const problems = files.problem.map(({ name, text }) => ({ name, sentence: { isGood: false, text } }))
   const plain = files.records.map(({ name, text }) => ({
     name,
     sentence: { text: t('readingFiles') },
-    series: recordsJudge(text),
+    series: isProfile(text) ? smartMeterJudge(text, { genesis: files.genesis, state: attesting }) : recordsJudge(text),
   }))
   const others = [...plain, ...problems]
   const proofs = [...files.evidence, ...files.state]

@@ -69,7 +69,7 @@ function Field({
 
 /** Asks for what stands on the bill. A number without a unit is in kWh, as the label says. */
 export function BillForm(properties: {
-  readonly of: 'series' | 'sum' | 'records'
+  readonly of: 'series' | 'sum' | 'records' | 'smart-meter'
   readonly sessions: readonly SessionChoice[]
   readonly onAsk: (question: BillQuestion) => void
 }) {
@@ -115,7 +115,7 @@ export function BillForm(properties: {
           {t('billedEnergy')}
           <input name="billed" inputMode="decimal" autoComplete="off" />
         </label>
-        {of === 'records' && <Field name="publicKey" label={t('meterKey')} />}
+        {(of === 'records' || of === 'smart-meter') && <Field name="publicKey" label={t('meterKey')} />}
         {sessions.length > 0 && (
           <label class="wide">
             {t('billCovers')}

@@ -16,6 +16,7 @@ import { Journal } from './journal.js'
 import { logbookScene } from './logbook.js'
 import { measuringScene } from './measuring.js'
 import { privacyScene } from './privacy.js'
+import { downloadFromSmartMeter } from './smart-meter.js'
 import type { Scene, Stage, Submit } from './stage.js'
 import { chargeAtStation, saveSession } from './station.js'
 
@@ -66,6 +67,7 @@ export class DemoWorld {
   async #supply(gateway: string): Promise<void> {
     const all = await households(this.#stage('households'), this.#series)
     await deliver(gateway, all)
+    await downloadFromSmartMeter(this.#stage('smart-meter'), this.#series)
     const station = await chargeAtStation(this.#stage('station'), this.#series, gateway)
     if (!this.#running) return
     const { folder } = this.#cluster

@@ -15,6 +15,9 @@ import { checkOptions } from './options.js'
 import { verifyProven } from './proven.js'
 import { verifyRecords } from './record-file.js'
 import type { GivenKey } from './signatures.js'
+import { profileText } from './smart-meter/container.js'
+import { readProfile } from './smart-meter/profile.js'
+import { verifySmartMeter } from './smart-meter/verdict.js'
 import type { NamedBytes, TrustStore } from './x509/trust.js'
 
 /**
@@ -65,7 +68,14 @@ async function verifyKind(kind: EvidenceKind, bytes: Uint8Array, options: Eviden
     const { verifyCertificate } = await import('./dcc/verdict.js')
     return { kind, ...verifyCertificate(bytes, await trustOf('trust', options)) }
   }
-  const { genesis, timestamps, distrustAfterMs } = options
+  const { genesis, proof, timestamps, distrustAfterMs } = options
+  if (kind === 'smart-meter-export') {
+    if (proof !== undefined && genesis === undefined) throw badOption('the option proof needs the option genesis')
+    const proofs =
+      genesis && proof !== undefined ? { light: new LightClient(genesis, nativeSuite), texts: [proof] } : undefined
+    const columns = readProfile(profileText(bytes))
+    return { kind, ...verifySmartMeter(nativeSuite, columns, options, { given: givenKey(options), proofs }) }
+  }
   if (genesis === undefined) throw badOption(`${KINDS[kind].name} needs the option genesis`)
   if (!asksAge) return await verifyProven(new LightClient(genesis, nativeSuite), kind, fileText(bytes), options)
   if (distrustAfterMs !== undefined && !Number.isFinite(distrustAfterMs))

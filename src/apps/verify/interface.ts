@@ -15,6 +15,7 @@ import type { DivergenceVerdict } from './divergence-verdict.js'
 import type { FuelEvidence } from './fuel/evidence.js'
 import type { ReceiptVerdict } from './receipt.js'
 import type { RecordsVerdict } from './record-file.js'
+import type { SmartMeterVerdict } from './smart-meter/verdict.js'
 import type { SignatureReport } from './x509/report.js'
 
 /**
@@ -26,7 +27,7 @@ export interface EvidenceOptions {
   readonly genesis?: Genesis | undefined
   /**
    * Contents of a newer file from `etalon meter proof`, for an anchored record or a series. It reveals later key
-   * revocations.
+   * revocations. For a smart meter gateway export, it attests the gateway's key, and needs `genesis`.
    */
   readonly proof?: string | undefined
   /** The meter's public key, as PEM, hexadecimal or base64. Defaults to the key stated in the file. */
@@ -46,7 +47,7 @@ export interface EvidenceOptions {
    * stamp.
    */
   readonly distrustAfterMs?: number | undefined
-  /** The amount on the bill, such as `30 kWh`, for a series or for signed records. See `bill` in the verdict. */
+  /** The amount on the bill, such as `30 kWh`, for any file of readings. See `bill` in the verdict. */
   readonly billed?: string | undefined
   /** The billing period, from `fromMs` (inclusive) to `toMs` (exclusive). Defaults to the period of the series. */
   readonly fromMs?: number | undefined
@@ -93,5 +94,6 @@ export type EvidenceVerdict =
   | ({ readonly kind: 'certificate' } & CertificateVerdict)
   | ({ readonly kind: 'series' } & SeriesVerdict)
   | ({ readonly kind: 'divergence' } & DivergenceVerdict)
+  | ({ readonly kind: 'smart-meter-export' } & SmartMeterVerdict)
 
 export const badOption = (message: string): EtalonError => new EtalonError('verify/bad-option', message)

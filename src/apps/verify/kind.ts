@@ -1,7 +1,7 @@
-import { toHex } from '../../base/bytes.js'
 import { EtalonError } from '../../base/errors.js'
 import { newerFormat, refuseNewer } from '../../base/file-formats.js'
 import { fileText } from '../../base/file-text.js'
+import { isSignedData, isSmartMeterExport } from './smart-meter/container.js'
 
 /** Finds out from its content what a file is. Nothing is verified here, and the name of the file does not count. */
 
@@ -17,6 +17,7 @@ export type EvidenceKind =
   | 'certificate'
   | 'series'
   | 'divergence'
+  | 'smart-meter-export'
 
 type OptionName =
   | 'genesis'
@@ -56,6 +57,10 @@ export const KINDS: Readonly<Record<EvidenceKind, { readonly name: string; reado
     'log-export': { name: 'a logbook export', options: ['genesis', ...AGE] },
     'block-export': { name: 'a block export', options: ['genesis'] },
     divergence: { name: "an observer's evidence", options: ['genesis'] },
+    'smart-meter-export': {
+      name: 'a smart meter gateway export',
+      options: ['genesis', 'proof', 'publicKey', 'curve', 'billed', 'fromMs', 'toMs', 'register', 'serial'],
+    },
     records: { name: 'a file of signed meter records', options: ['publicKey', 'curve', ...LINE] },
     certificate: { name: 'a calibration certificate', options: ['trust', 'crl'] },
   }
@@ -100,9 +105,12 @@ export async function kindOf(bytes: Uint8Array, name: string): Promise<EvidenceK
 }
 
 /** Returns the kind of a file if its first bytes show it, so that a caller can choose how to read the rest. */
-export function kindOfHead(bytes: Uint8Array): 'block-export' | 'certificate' | 'series' | undefined {
+export function kindOfHead(
+  bytes: Uint8Array,
+): 'block-export' | 'certificate' | 'series' | 'smart-meter-export' | undefined {
   const head = bytes.subarray(0, HEAD_BYTES)
-  if (SIGNED_DATA.test(toHex(head.subarray(0, 20)))) return 'certificate'
+  if (isSmartMeterExport(head)) return 'smart-meter-export'
+  if (isSignedData(head)) return 'certificate'
   // XML may be in UTF-16 without a byte order mark.
   const text = fileText(head).replaceAll('\0', '')
   if (PEM_CONTAINER.test(text) || rootOf(text) === CERTIFICATE_ROOT) return 'certificate'
@@ -127,8 +135,6 @@ function beginsExport(text: string): boolean {
   return typeof format === 'string' && EXPORT_LINE.test(format)
 }
 
-/** A sequence that begins with the identifier of signed data (RFC 5652). */
-const SIGNED_DATA = /^30(?:..){1,5}06092a864886f70d010702/
 const PEM_CONTAINER = /^\s*-----BEGIN (?:PKCS7|CMS)-----/
 const CERTIFICATE_ROOT = 'digitalCalibrationCertificate'
 const OWN_FORMAT = /"format"\s*:\s*"(etalon-[a-z-]{1,32}-\d{1,9})"/

@@ -24,7 +24,8 @@ export function checkOptions(
   }
   const asksAge = written('timestamps', 'distrustAfterMs') !== undefined
   demand(written('curve'), 'publicKey')
-  if (file.options.includes('publicKey')) demand(written('register', 'serial', 'session', 'user', 'outlet'), 'billed')
+  const selectsOnlyForBills = file.options.includes('publicKey') && !file.options.includes('fromMs')
+  if (selectsOnlyForBills) demand(written('register', 'serial', 'session', 'user', 'outlet'), 'billed')
   if (!asksAge && file.options.includes('timestamps')) demand(written('crl', 'tsaTrust'), 'timestamps')
   if (written('timestamps')) demand(written('distrustAfterMs', 'crl'), 'tsaTrust')
   return asksAge

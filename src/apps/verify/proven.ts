@@ -28,6 +28,7 @@ export async function headersOf(
     kind === 'ledger' ||
     kind === 'records' ||
     kind === 'certificate' ||
+    kind === 'smart-meter-export' ||
     kind === 'divergence' ||
     kind === 'block-export'
   ) {
@@ -44,7 +45,7 @@ export async function headersOf(
 /** Verifies a file that a network has signed. */
 export async function verifyProven(
   light: LightClient,
-  kind: Exclude<EvidenceKind, 'records' | 'certificate'>,
+  kind: Exclude<EvidenceKind, 'records' | 'certificate' | 'smart-meter-export'>,
   text: string,
   options: EvidenceOptions,
 ): Promise<EvidenceVerdict> {

@@ -4,6 +4,7 @@ import { isBuiltFile, readBuiltFile } from '../../apps/code/built-file.js'
 import type { CodeFile } from '../../apps/code/proven-code.js'
 import { startDemoGateway } from '../../apps/demo/gateway.js'
 import { HOUSEHOLD_OPERATOR, SERIES_FILE } from '../../apps/demo/households.js'
+import { SMART_METER_FILE } from '../../apps/demo/smart-meter.js'
 import { SESSION_FILE } from '../../apps/demo/station.js'
 import { DemoWorld } from '../../apps/demo/world.js'
 import { compare, finalizedHeight, SETTLE_MS } from '../../apps/operations/compare-replicas.js'
@@ -190,6 +191,7 @@ function welcome(
     say(`  gateway    ${gateway}, run by ${HOUSEHOLD_OPERATOR}, with a charging station and three households`)
     say(`  session    ${join(options.data, SESSION_FILE)}, a driver's charging session, ready in a few seconds`)
     say(`  series     ${join(options.data, SERIES_FILE)}, a household's readings for the last week`)
+    say(`  export     ${join(options.data, SMART_METER_FILE)}, a day from another household's smart meter gateway`)
   }
 }
 

@@ -8,6 +8,7 @@ import { DAY_MS, GENESIS, START_MS, seriesText, stateFile } from '../../apps/ver
 import { firstDays, household, ofDriver, withForgery, withGap } from '../../cli/bill-support.js'
 import { inProcess, temporaryFolder } from '../../cli/support.js'
 import { isInstalled, launchBrowser, violations } from '../../support/browser.js'
+import { exportXml, IMPORT, inContainer, SmartMeterGateway } from '../../support/smart-meter.js'
 
 /** A customer checks a bill on a phone. */
 
@@ -51,6 +52,28 @@ describe.skipIf(!isInstalled)('a series in the browser', () => {
     browser = await launchBrowser()
   })
   afterAll(() => browser?.close())
+
+  it("checks a smart meter gateway's export, and shows success only once the network attests its key", async () => {
+    const gateway = new SmartMeterGateway()
+    const xml = exportXml({ [IMPORT]: [0, 24, 48].map((hour) => gateway.reading(hour)) })
+    writeFileSync(at('export.cms'), inContainer(xml, 1_000))
+    writeFileSync(at('proof.json'), gateway.proof())
+    await open(xml)
+    await says(/^The signed readings add up to 24 kWh/)
+    await choose('export.cms')
+    await page.getByText('More from the bill').click()
+    await page.locator('[name=from]').fill('2026-01-15')
+    await compare('12')
+    await says(/^The bill matches/)
+    expect(await page.locator('.headline:not(.good)').textContent()).toContain('came from the file and proves nothing')
+    await choose('proof.json')
+    expect(await page.locator('.headline.good').textContent()).toMatch(/^The bill matches.*network attests the key/)
+    expect([await isTooWide(), await violations(page)]).toEqual([false, []])
+    await page.screenshot({ path: '/tmp/hh-page.png', fullPage: true })
+    writeFileSync(at('other.json'), new SmartMeterGateway().proof())
+    await choose('other.json')
+    await says(/^The file is not valid: the key that signed it/)
+  })
 
   it('is compared with the bill, and has its signatures checked once, by WebCrypto', async () => {
     await open(

@@ -3,6 +3,7 @@ import { basename, dirname, join, resolve } from 'node:path'
 import { headOf, isWrapperFile } from '../../../apps/readers/unwrap/file.js'
 import type { Wrapper } from '../../../apps/readers/unwrap/unwrap.js'
 import { type EvidenceKind, HEAD_BYTES, kindOf, kindOfHead } from '../../../apps/verify/kind.js'
+import { exportTooLarge, SMART_METER_BYTES_MAX } from '../../../apps/verify/smart-meter/container.js'
 import { encodingOf, fileText } from '../../../base/file-text.js'
 import { FILE_BYTES_MAX, readBinaryFile } from '../../../node/files/whole-file.js'
 import { readCertificateBytes } from '../../certificate-files.js'
@@ -44,6 +45,7 @@ export async function openEvidence(path: string, part?: string): Promise<Evidenc
   const kind = kindOfHead(head)
   if (kind === 'block-export') return { kind }
   if (kind === 'certificate') return { kind, bytes: await readCertificateBytes(path) }
+  if (kind === 'smart-meter-export') return { kind, bytes: readBinaryFile(path, SMART_METER_BYTES_MAX, exportTooLarge) }
   if (kind === 'series') {
     const { SERIES_LENGTH_MAX, tooLarge } = await import('../../../client/series/file.js')
     const bytesMax = SERIES_LENGTH_MAX * (encodingOf(head) === 'utf-8' ? 1 : 2)

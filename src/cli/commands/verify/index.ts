@@ -68,6 +68,8 @@ async function print(evidence: Evidence, path: string, options: VerifyOptions, c
       return (await import('./certificate.js')).printCertificate(evidence, options)
     case 'records':
       return (await import('./records.js')).printRecords(evidence, options)
+    case 'smart-meter-export':
+      return (await import('./smart-meter.js')).printSmartMeter(evidence, options)
     case 'series':
       return await (await import('./series.js')).printSeries(fileText(evidence.bytes), options, check)
     case 'ledger': {

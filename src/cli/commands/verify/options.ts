@@ -3,20 +3,26 @@ import { checking, collect, type OptionsOf } from '../../command.js'
 import { PART } from '../../wrapped-file.js'
 
 export const declared = checking('verify')
-  .argument('<file>', 'receipt, proof, export, series, signed meter records, calibration certificate, or data folder')
+  .argument(
+    '<file>',
+    'receipt, proof, export, series, signed meter records, smart meter gateway export, calibration certificate, or data folder',
+  )
   .argument('[series...]', 'more series for the same bill; their energy is summed')
   .option(...PART)
-  .option('--proof <file>', 'newer file from `etalon meter proof`, to check for later revocations')
+  .option(
+    '--proof <file>',
+    "file from `etalon meter proof`, to check for later revocations or to attest a smart meter gateway's key",
+  )
   .option(
     '--page <file>',
-    'also write a web page that verifies the receipt (and any newer proof) offline in a browser; for a series or fuel evidence, the page shows the verdict',
+    'also write a web page that verifies the receipt (and any newer proof) offline in a browser; for a series, a smart meter or fuel evidence, the page shows the verdict',
   )
   .addOption(
-    new Option('--language <code>', 'language of the page for a series (default: en)').choices(['en', 'de', 'pt']),
+    new Option('--language <code>', 'language of the page for a bill (default: en)').choices(['en', 'de', 'pt']),
   )
   .option(
     '--billed <amount>',
-    "energy on the bill, such as '30 kWh', to compare with a series or with signed transactions",
+    "energy on the bill, such as '30 kWh', to compare with the signed readings or transactions",
   )
   .option('--from <time>', 'start of the billed period, or its first day with --zone (default: from the series)')
   .option('--to <time>', 'end of the billed period; a date includes the whole day (default: from the series)')

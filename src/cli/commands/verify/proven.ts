@@ -19,7 +19,10 @@ import type { VerifyOptions } from './options.js'
 
 /** Verifies a file that a network has signed against its genesis, and prints the verdict. */
 export async function printProven(
-  { kind, bytes }: Exclude<Evidence, { readonly kind: 'ledger' | 'records' | 'certificate' | 'series' }>,
+  {
+    kind,
+    bytes,
+  }: Exclude<Evidence, { readonly kind: 'ledger' | 'records' | 'certificate' | 'series' | 'smart-meter-export' }>,
   path: string,
   options: VerifyOptions,
   check: Check = plainCheck(options),

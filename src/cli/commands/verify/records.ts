@@ -28,7 +28,7 @@ export function printRecords(
   failUnless(valid && isAsBilled && !chargeDetails.some((it) => !it.cancelled && failing.includes(it.verdict)))
 }
 
-function givenKey({ publicKey, curve: name }: VerifyOptions): GivenKey | undefined {
+export function givenKey({ publicKey, curve: name }: VerifyOptions): GivenKey | undefined {
   const curve = KEY_CURVES.find((it) => it === name)
   if (curve !== name) throw usage(`--curve cannot be ${name}`, `Use ${KEY_CURVES.join(', ')}.`)
   return publicKey === undefined ? undefined : (pointCurve) => readInstrumentPublicKey(publicKey, curve, pointCurve)

@@ -52,11 +52,6 @@ const LABEL_WIDTH = 16
 
 type Titled = Pick<SeriesVerdict, 'valid' | 'complete' | 'bill'>
 
-function titleOf({ valid, complete, bill }: Titled): string {
-  const state = !valid ? 'NOT VALID' : complete ? 'valid and complete' : 'valid, but INCOMPLETE'
-  return bill === null ? state : `${state}; ${BILL[bill.verdict]}`
-}
-
 export function seriesText(
   verdict: SeriesVerdict,
   wording: Wording,
@@ -72,11 +67,27 @@ export function seriesText(
   ])
 }
 
-export function reportText(verdict: Titled, report: BillReport, more: BillReport['summary'] = []): string {
+export function reportText(
+  { valid, complete, bill }: Titled,
+  report: BillReport,
+  more: BillReport['summary'] = [],
+): string {
+  const state = !valid ? 'NOT VALID' : complete ? 'valid and complete' : 'valid, but INCOMPLETE'
+  return titledReport(state, bill, report, more)
+}
+
+/** @param state the verdict on the file, in a few words */
+export function titledReport(
+  state: string,
+  bill: Titled['bill'],
+  report: BillReport,
+  more: BillReport['summary'],
+): string {
+  const title = bill === null ? state : `${state}; ${BILL[bill.verdict]}`
   const rows = [...report.summary, ...report.advice.map((text) => ['what to do', text] as const), ...more]
   const lines = rows.map(([label, text]) => {
     const value = indent(wrap(text, 98 - LABEL_WIDTH), ' '.repeat(LABEL_WIDTH)).trimStart()
     return `${label.toLowerCase().padEnd(LABEL_WIDTH)}${value}`
   })
-  return `${titleOf(verdict)}\n${indent([wrap(`${report.sentence} ${report.note ?? ''}`.trim(), 98), '', ...lines].join('\n'))}`
+  return `${title}\n${indent([wrap(`${report.sentence} ${report.note ?? ''}`.trim(), 98), '', ...lines].join('\n'))}`
 }

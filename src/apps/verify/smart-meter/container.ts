@@ -1,0 +1,77 @@
+import { fromBase64, toHex } from '../../../base/bytes.js'
+import { EtalonError } from '../../../base/errors.js'
+import { fileText } from '../../../base/file-text.js'
+
+/**
+ * Finds the XML in a download from a German smart meter gateway (BSI TR-03109-1). Each reading has its own signature,
+ * so the CMS container is only unpacked. This also runs in browsers, unlike x509/cms.ts.
+ */
+
+/**
+ * Smart meter gateway export. A year of quarter hours takes about 20 MiB per register.
+ * @limit bytes: `receipt/not-a-receipt`
+ */
+export const SMART_METER_BYTES_MAX = 134_217_728
+
+/** Bytes at the start of a file in which its root element must begin. */
+export const ROOT_BYTES_MAX = 16_384
+
+export const exportTooLarge = (): EtalonError =>
+  new EtalonError('receipt/not-a-receipt', `the export has more than ${SMART_METER_BYTES_MAX} bytes`, {
+    remedy: 'Download a shorter period.',
+  })
+
+export const PROFILE_NAMESPACE = 'urn:k461-dke-de:profile_generic-1'
+
+/** The first element. A download may have text before it, but not JSON, which could merely quote an export. */
+const ROOT = new RegExp(`^[^<{]*(?:<[?!][^>]*>\\s*)*<(?:[\\w.-]+:)?object\\s[^<>]*["']${PROFILE_NAMESPACE}["']`)
+
+/** A sequence that begins with the identifier of signed data (RFC 5652). */
+const SIGNED_DATA = /^30(?:..){1,5}06092a864886f70d010702/
+const PEM = /^\s*-----BEGIN (?:PKCS7|CMS)-----([^-]*)/
+
+export const isSignedData = (file: Uint8Array): boolean => SIGNED_DATA.test(toHex(file.subarray(0, 20)))
+
+export const isProfile = (text: string): boolean => ROOT.test(text.slice(0, ROOT_BYTES_MAX))
+
+/** @param file the whole file, or its beginning */
+export const isSmartMeterExport = (file: Uint8Array): boolean =>
+  isProfile(profileText(file.subarray(0, ROOT_BYTES_MAX)))
+
+/**
+ * Returns the text in a container, DER, BER or PEM, or else that of the file itself.
+ * @throws EtalonError `receipt/not-a-receipt` beyond the limit
+ */
+export function profileText(file: Uint8Array): string {
+  if (file.length > SMART_METER_BYTES_MAX) throw exportTooLarge()
+  if (isSignedData(file)) return fileText(contentOf(file))
+  const text = fileText(file)
+  const encoded = PEM.exec(text)?.[1]?.replaceAll(/\s/g, '')
+  if (encoded === undefined) return text
+  const wholeGroups = encoded.slice(0, encoded.length - (encoded.length % 4))
+  return fileText(contentOf(fromBase64(wholeGroups) ?? new Uint8Array()))
+}
+
+const OCTET_STRING = 0x04
+const CONSTRUCTED = 0x20
+
+/** The content is the first octet string of signed data. A streaming encoder splits it into consecutive chunks. */
+function contentOf(ber: Uint8Array): Uint8Array {
+  const content = new Uint8Array(ber.length)
+  let size = 0
+  for (let at = 0; at < ber.length; ) {
+    const tag = ber[at] ?? 0
+    if (size > 0 && tag !== OCTET_STRING) break
+    const first = ber[at + 1] ?? 0
+    const digits = ber.subarray(at + 2, at + 2 + Math.max(0, first - 0x80))
+    const length = first < 0x80 ? first : digits.reduce((sum, digit) => sum * 256 + digit, 0)
+    at += 2 + digits.length
+    if (tag === OCTET_STRING) {
+      const chunk = ber.subarray(at, at + length)
+      content.set(chunk, size)
+      size += chunk.length
+    }
+    if ((tag & CONSTRUCTED) === 0) at += length
+  }
+  return content.subarray(0, size)
+}

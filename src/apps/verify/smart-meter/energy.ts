@@ -1,0 +1,75 @@
+import type { SeriesEnergy } from '../../../client/series/energy.js'
+import type { Period } from '../../../client/series/findings.js'
+import { exactText } from '../../../client/series/values.js'
+import { compareDecimals, subtractDecimals } from '../../../metrology/formats/frozen/decimal.js'
+import type { StatedReading } from './profile.js'
+
+/**
+ * The energy of a period. An export has no counter, so anyone can remove readings unnoticed. The result therefore rests
+ * on a few readings, and holds whatever lies between them.
+ */
+
+/**
+ * Distance between a smart meter gateway's reading and the period boundary that it stands for. Gateways capture a few
+ * seconds late, and at most once a minute.
+ * @limit ms: The neighbouring readings give only a range.
+ */
+const BOUNDARY_APART_MS_MAX = 30_000
+
+type Reading = StatedReading | undefined
+
+/** Returns the nearest readings before and after a boundary. A reading that stands for the boundary is both. */
+function around(readings: readonly StatedReading[], boundaryMs: number): readonly [Reading, Reading] {
+  const before = readings.findLast(({ timeMs }) => timeMs < boundaryMs)
+  const after = readings.find(({ timeMs }) => timeMs >= boundaryMs)
+  const apartMs = (it: Reading): number => Math.abs((it?.timeMs ?? Number.POSITIVE_INFINITY) - boundaryMs)
+  const nearest = apartMs(before) < apartMs(after) ? before : after
+  return apartMs(nearest) <= BOUNDARY_APART_MS_MAX ? [nearest, nearest] : [before, after]
+}
+
+/** Returns the first two neighbours that show a falling register, or two values for one time. */
+function contradictionIn(readings: readonly StatedReading[]): readonly StatedReading[] {
+  const index = readings.findIndex(({ timeMs, kWh }, at) => {
+    const next = readings[at + 1]
+    const order = next === undefined ? 0 : compareDecimals(kWh, next.kWh)
+    return order > 0 || (order < 0 && timeMs === next?.timeMs)
+  })
+  return index === -1 ? [] : readings.slice(index, index + 2)
+}
+
+const rise = (from: StatedReading, to: StatedReading): string => exactText(subtractDecimals(to.kWh, from.kWh))
+
+export const shown = ({ timeMs, kWh }: StatedReading): { timeMs: number; kWh: string } => ({
+  timeMs,
+  kWh: exactText(kWh),
+})
+
+/**
+ * Returns the energy, which holds only if the caller verifies the `used` readings.
+ * @param readings sorted by time
+ */
+export function energyBetween(
+  register: string,
+  readings: readonly StatedReading[],
+  { fromMs, toMs }: Period,
+): { readonly energy: SeriesEnergy; readonly used: readonly StatedReading[] } {
+  const [beforeBegin, afterBegin] = around(readings, fromMs)
+  const [beforeEnd, afterEnd] = around(readings, toMs)
+  const ends = [beforeBegin, afterBegin, beforeEnd, afterEnd].filter((it) => it !== undefined)
+  const timesMs = ends.map(({ timeMs }) => timeMs)
+  const [lowMs, highMs] = [Math.min(...timesMs), Math.max(...timesMs)]
+  const contradiction = contradictionIn(readings.filter(({ timeMs }) => timeMs >= lowMs && timeMs <= highMs))
+  const used = [...new Set([...ends, ...contradiction])].sort((a, b) => a.timeMs - b.timeMs)
+  const common = { register, basis: 'register', steps: [], charges: [], missingRecords: null } as const
+  const open = { ...common, kWh: null, first: null, last: null, range: null }
+  if (contradiction.length > 0) return { used, energy: { ...open, undecided: 'value-decreasing' } }
+  if (lowMs >= highMs || fromMs >= toMs) return { used, energy: { ...open, undecided: 'boundary-apart' } }
+  const range = {
+    leastKWh: afterBegin && beforeEnd && afterBegin.timeMs < beforeEnd.timeMs ? rise(afterBegin, beforeEnd) : '0',
+    mostKWh: beforeBegin && afterEnd ? rise(beforeBegin, afterEnd) : null,
+  }
+  if (!beforeBegin || !afterEnd || beforeBegin !== afterBegin || beforeEnd !== afterEnd)
+    return { used, energy: { ...open, range, undecided: 'boundary-apart' } }
+  const [first, last] = [shown(beforeBegin), shown(afterEnd)]
+  return { used, energy: { ...common, kWh: range.leastKWh, undecided: null, first, last, range } }
+}

@@ -1,0 +1,158 @@
+import { EtalonError } from '../../../base/errors.js'
+import { parseTime } from '../../../base/time-text.js'
+import { type Decimal, parseDecimal } from '../../../metrology/formats/frozen/decimal.js'
+import { formatObis, isAccumulating, parseObis } from '../../../metrology/formats/frozen/obis.js'
+import { isProblem } from '../../../metrology/formats/frozen/problem.js'
+import { XML_TEXT_DEPTH_MAX } from '../../../metrology/formats/frozen/xml-text.js'
+import { PROFILE_NAMESPACE } from './container.js'
+
+/**
+ * Reads the XML that PPC's smart meter gateways export. The format is known from little real data, so it stays out of
+ * the frozen formats that contracts read. A year has a million elements, so no tree is built.
+ */
+
+/** The texts in an element, by the name of its child. */
+type Fields = Map<string, string>
+
+/** The entries of one energy register of one meter. */
+export interface Column {
+  readonly logicalName: string
+  readonly meter: string
+  readonly register: string
+  readonly entries: readonly Fields[]
+}
+
+/** A reading that the file calls valid. Nothing in it is verified yet. */
+export interface StatedReading {
+  readonly timeMs: number
+  readonly kWh: Decimal
+  readonly signedText: string
+  /** r, s, and the x and y of the key, in hexadecimal. */
+  readonly seal: string
+}
+
+/**
+ * The gateway signs the logical name and these fields without separators. With these forms, a signed text splits in
+ * only one way: the name ends in `.sm`, the year has four digits, the time ends in its zone, and the scaler and the
+ * unit (30 is Wh) have one and two digits.
+ */
+const SIGNED_FIELDS = Object.entries({
+  status: /^0{1,16}$/,
+  capture_time: /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d{1,9})?(?:Z|[+-]\d\d:\d\d)$/,
+  value: /^\d{1,20}$/,
+  scaler: /^-?\d$/,
+  unit: /^30$/,
+})
+const LOGICAL_NAME = /^([\da-f]{12})\.([\w-]{1,64})\.sm$/i
+
+const unreadable = (cause: string): EtalonError =>
+  new EtalonError('receipt/not-a-receipt', `the smart meter gateway export cannot be read: ${cause}`, {
+    remedy: 'Download it from the gateway again, and do not edit it.',
+  })
+
+const quoted = (text: string): string => JSON.stringify(text.slice(0, 96))
+
+/** Returns the energy registers. Others, such as voltages, are ignored. @throws EtalonError `receipt/not-a-receipt` */
+export function readProfile(text: string): readonly Column[] {
+  const names = new Map<string, string>()
+  const columns: (readonly [id: string, entries: Fields[]])[] = []
+  let entries: Fields[] = []
+  let fields: Fields = new Map()
+  forEachElement(text, ({ name, attributes, content }, parents) => {
+    const id = (): string => /\sid\s*=\s*["']([^"']*)/.exec(attributes)?.[1] ?? ''
+    const parent = parents.at(-1)?.name
+    if (parent === 'entry_gateway_signed' || parent === 'capture_object') {
+      if (fields.has(name)) throw unreadable(`an element ${parent} has more than one ${quoted(name)}`)
+      fields.set(name, content.trim())
+    } else if (name === 'entry_gateway_signed') {
+      entries.push(fields)
+      fields = new Map()
+    } else if (name === 'capture_object') {
+      if (names.has(id())) throw unreadable(`two capture objects have the id ${quoted(id())}`)
+      names.set(id(), fields.get('logical_name') ?? '')
+      fields = new Map()
+    } else if (name === 'column') {
+      columns.push([id(), entries])
+      entries = []
+    }
+  })
+  return columns.flatMap(([id, own]) => {
+    const logicalName = names.get(id)
+    if (logicalName === undefined) throw unreadable(`the column ${quoted(id)} has no capture object`)
+    const obis = parseObis(logicalName.slice(0, 12))
+    if (isProblem(obis) || !isAccumulating(obis)) return []
+    const meter = LOGICAL_NAME.exec(logicalName)?.[2]?.toUpperCase()
+    if (meter === undefined) throw unreadable(`the logical name ${quoted(logicalName)} is not like OBIS.METER.sm`)
+    return { logicalName, meter, register: formatObis(obis), entries: own }
+  })
+}
+
+/**
+ * Returns the valid readings, and the times of all entries, both sorted. Status 3 repeats an old value and status 4
+ * marks an invalid one, so only status 0 counts.
+ * @throws EtalonError `receipt/not-a-receipt`
+ */
+export function readingsOf(columns: readonly Column[]): { readings: StatedReading[]; timesMs: number[] } {
+  const readings: StatedReading[] = []
+  const timesMs: number[] = []
+  for (const { logicalName, register, entries } of columns) {
+    for (const [index, fields] of entries.entries()) {
+      const text = (name: string): string => fields.get(name) ?? ''
+      const bad = (name: string): EtalonError =>
+        unreadable(`entry ${index + 1} of register ${register} cannot have the ${name} ${quoted(text(name))}`)
+      const timeMs = parseTime(text('capture_time').replace(/(?<=\.\d{3})\d+/, ''))
+      if (timeMs !== undefined) timesMs.push(timeMs)
+      if (/^0*[1-9a-f][\da-f]{0,15}$/i.test(text('status'))) continue
+      if (timeMs === undefined) throw bad('capture_time')
+      for (const [name, form] of SIGNED_FIELDS) if (!form.test(text(name))) throw bad(name)
+      const kWh = parseDecimal(`${BigInt(text('value'))}e${Number(text('scaler')) - 3}`)
+      if (kWh === undefined) throw bad('value')
+      const signedText = logicalName + SIGNED_FIELDS.map(([name]) => text(name)).join('')
+      readings.push({ timeMs, kWh, signedText, seal: text('smgw_signature') })
+    }
+  }
+  return { readings: readings.sort((a, b) => a.timeMs - b.timeMs), timesMs: timesMs.sort((a, b) => a - b) }
+}
+
+interface Element {
+  /** Without its prefix, because exports use different ones. */
+  readonly name: string
+  readonly attributes: string
+  /** Its text. A value or a status has it in one child, whose name is the data type. */
+  content: string
+  children: number
+}
+
+/** Text, followed by a comment, an instruction, a CDATA section or a tag. */
+const MARKUP =
+  /([^<]*)<(?:!--[\s\S]*?-->|\?[\s\S]*?\?>|!\[CDATA\[([\s\S]*?)\]\]>|(\/?)(?:[\w.-]+:)?([\w.-]+)(?=[\s/>])([^<>]*)>)/y
+
+/** Calls `onEnd` at the end of each element. Text around the root, such as the rest of a container, is ignored. */
+function forEachElement(text: string, onEnd: (element: Element, parents: readonly Element[]) => void): void {
+  const open: Element[] = []
+  for (let at = 0; ; ) {
+    MARKUP.lastIndex = at
+    const match = MARKUP.exec(text)
+    if (match === null) throw unreadable(`the XML is cut off or damaged after character ${at}`)
+    at = MARKUP.lastIndex
+    const [, before = '', literal = '', slash, name, attributes = ''] = match
+    const current = open.at(-1)
+    if (current !== undefined) current.content += before.trim() + literal
+    if (name === undefined) continue
+    if (slash === '') open.push({ name, attributes, content: '', children: 0 })
+    if (open.length > XML_TEXT_DEPTH_MAX) throw unreadable(`the XML has more than ${XML_TEXT_DEPTH_MAX} levels`)
+    if (slash === '' && !attributes.endsWith('/')) continue
+    const element = open.pop()
+    if (element?.name !== name) throw unreadable(`the end tag before character ${at} has no start`)
+    const parent = open.at(-1)
+    if (parent === undefined) {
+      if (text.includes(PROFILE_NAMESPACE, at)) throw unreadable('the file holds more than one export')
+      return
+    }
+    onEnd(element, open)
+    if (parent.name !== 'value' && parent.name !== 'status') continue
+    parent.children += 1
+    if (parent.children > 1) throw unreadable(`the ${parent.name} before character ${at} has several parts`)
+    parent.content += element.content
+  }
+}

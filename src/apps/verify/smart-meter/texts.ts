@@ -1,0 +1,87 @@
+/** The texts of a verdict on a smart meter gateway export, in the languages and the notation of bill/texts.ts. */
+export const TEXTS = {
+  'meter-unclear': [
+    'Nothing was checked. Name one of the meters in this file by its serial number: {meters}.',
+    'Nichts wurde geprüft. Nennen Sie die Seriennummer eines Zählers in dieser Datei: {meters}.',
+    'Nada foi verificado. Indique o número de série de um dos medidores deste arquivo: {meters}.',
+  ],
+  'register-unclear': [
+    "Nothing was checked. Name one of the meter's registers: {registers}.",
+    'Nichts wurde geprüft. Nennen Sie eines der Register des Zählers: {registers}.',
+    'Nada foi verificado. Indique um dos registradores do medidor: {registers}.',
+  ],
+  'no-reading': [
+    'Nothing was checked: the file has no valid energy reading.',
+    'Nichts wurde geprüft: Die Datei enthält keinen gültigen Zählerstand.',
+    'Nada foi verificado: o arquivo não tem nenhuma leitura de energia válida.',
+  ],
+  unsigned: [
+    'The file proves nothing: a reading that is needed has no signature.',
+    'Die Datei beweist nichts: Ein benötigter Messwert hat keine Signatur.',
+    'O arquivo não prova nada: uma leitura necessária não tem assinatura.',
+  ],
+  'bad-signature': [
+    "The file is not valid: a reading's signature is wrong. It was changed, or the gateway does not sign as those made by PPC do.",
+    'Die Datei ist ungültig: Die Signatur eines Messwerts stimmt nicht. Er wurde verändert, oder das Gateway signiert anders als die von PPC.',
+    'O arquivo não é válido: a assinatura de uma leitura não confere. Ela foi alterada, ou o gateway não assina como os da PPC.',
+  ],
+  'several-keys': [
+    "The file is not valid: different keys signed the readings. If the gateway's key was renewed, check the times before and after separately.",
+    'Die Datei ist ungültig: Die Messwerte sind mit verschiedenen Schlüsseln signiert. Wurde der Schlüssel des Gateways erneuert, prüfen Sie die Zeit davor und danach getrennt.',
+    'O arquivo não é válido: chaves diferentes assinaram as leituras. Se a chave do gateway foi renovada, verifique separadamente o período anterior e o posterior.',
+  ],
+  'other-key': [
+    'The file is not valid: the key that signed it is not the one that you supplied, or is not in the proof.',
+    'Die Datei ist ungültig: Der signierende Schlüssel ist nicht der angegebene oder steht nicht im Beweis.',
+    'O arquivo não é válido: a chave que o assinou não é a que você informou, ou não consta da prova.',
+  ],
+  'not-entitled': [
+    'The file is not valid: the key of {instrument} was not approved to sign these readings (status: {status}).',
+    'Die Datei ist ungültig: Der Schlüssel von {instrument} war für diese Messwerte nicht zugelassen (Status: {status}).',
+    'O arquivo não é válido: a chave de {instrument} não estava aprovada para assinar estas leituras (situação: {status}).',
+  ],
+  'boundary-apart': [
+    'The file has no valid reading for the start or end of the period.',
+    'Die Datei hat keinen gültigen Messwert für den Anfang oder das Ende des Zeitraums.',
+    'O arquivo não tem leitura válida para o início ou o fim do período.',
+  ],
+  'value-decreasing': [
+    'The signed readings contradict each other: the register falls, or has two values at one time.',
+    'Die signierten Messwerte widersprechen sich: Das Register fällt oder hat zwei Werte zur selben Zeit.',
+    'As leituras assinadas se contradizem: o registrador diminui ou tem dois valores no mesmo instante.',
+  ],
+  stated: [
+    "The key came from the file and proves nothing: anyone can sign with a key of their own. Add the gateway's proof from your metering operator.",
+    'Der Schlüssel stammt aus der Datei und beweist nichts: Jeder kann mit einem eigenen Schlüssel signieren. Fügen Sie den Beweis zum Gateway hinzu, den Ihr Messstellenbetreiber hat.',
+    'A chave veio do arquivo e não prova nada: qualquer pessoa pode assinar com uma chave própria. Adicione a prova do gateway, fornecida pelo operador da medição.',
+  ],
+  given: [
+    'The readings were signed with the key that you supplied. Nothing shows whether the gateway was approved.',
+    'Die Messwerte sind mit dem angegebenen Schlüssel signiert. Ob das Gateway zugelassen war, ist nicht belegt.',
+    'As leituras foram assinadas com a chave que você informou. Nada mostra se o gateway estava aprovado.',
+  ],
+  attested: [
+    'The network attests the key: it belongs to {instrument} ({type}), endorsed by {endorsers}.',
+    'Das Netz bestätigt den Schlüssel: Er gehört zu {instrument} ({type}), bestätigt von {endorsers}.',
+    'A rede atesta a chave: ela pertence a {instrument} ({type}), com o endosso de {endorsers}.',
+  ],
+  checked: ['Checked', 'Geprüft', 'Verificada'],
+  good: ['signature good', 'Signatur gültig', 'assinatura válida'],
+  bad: ['NO VALID SIGNATURE', 'KEINE GÜLTIGE SIGNATUR', 'SEM ASSINATURA VÁLIDA'],
+  key: ['Gateway key', 'Schlüssel des Gateways', 'Chave do gateway'],
+  notOthers: [
+    "That the rest of the file is genuine or complete. Only {count} of the register's {entries} entries {count|was|were} checked, and no signature of a container.",
+    'Dass der Rest der Datei echt oder vollständig ist. Geprüft {count|wurde|wurden} nur {count} der {entries} Einträge des Registers und keine Signatur eines Containers.',
+    'Que o resto do arquivo é autêntico ou está completo. Só {count} das {entries} entradas do registrador {count|foi verificada|foram verificadas}, e nenhuma assinatura de contêiner.',
+  ],
+  notMeter: [
+    "That the meter measured correctly, or is yours. The gateway signs, not the meter, so compare the serial number and the last reading with the meter's display.",
+    'Dass der Zähler richtig gemessen hat oder Ihrer ist. Das Gateway signiert, nicht der Zähler. Vergleichen Sie daher Seriennummer und letzten Messwert mit dem Zähler.',
+    'Que o medidor mediu corretamente ou é o seu. Quem assina é o gateway, não o medidor; compare o número de série e a última leitura com o mostrador.',
+  ],
+  notLater: [
+    'That the key was not revoked after {time}, the time of the proof.',
+    'Dass der Schlüssel nicht nach dem {time}, dem Zeitpunkt des Beweises, widerrufen wurde.',
+    'Que a chave não foi revogada depois de {time}, a data da prova.',
+  ],
+} as const

@@ -1,0 +1,143 @@
+import { fromHex, utf8 } from '../../../base/bytes.js'
+import type { CryptoSuite } from '../../../base/crypto/index.js'
+import { EtalonError } from '../../../base/errors.js'
+import { type BillVerdict, compareBill, parseBilled } from '../../../client/series/bill.js'
+import { isExport, quantityOf } from '../../../client/series/billed-register.js'
+import type { SeriesEnergy } from '../../../client/series/energy.js'
+import { fitsName } from '../../../client/series/line.js'
+import type { SeriesOptions } from '../../../client/series/verdict.js'
+import { formatObis, parseObis } from '../../../metrology/formats/frozen/obis.js'
+import { isProblem } from '../../../metrology/formats/frozen/problem.js'
+import { type CryptographicVerdict, checkSignature } from '../../../metrology/rules/pki/signed-record.js'
+import type { GivenKey } from '../signatures.js'
+import { attestationOf, type KeyAttestation, type Proofs } from './attestation.js'
+import { energyBetween, shown } from './energy.js'
+import { type Column, readingsOf, type StatedReading } from './profile.js'
+
+/** The verdict on an export from a German smart meter gateway. It covers only the readings in `checked`. */
+export interface SmartMeterVerdict {
+  /** Whether one key signed all checked readings, and fits the given key or proof. See `key` for what that proves. */
+  readonly valid: boolean
+  /** Why the file is not valid. */
+  readonly problem:
+    | 'meter-unclear'
+    | 'register-unclear'
+    | 'no-reading'
+    | 'unsigned'
+    | 'bad-signature'
+    | 'several-keys'
+    | 'other-key'
+    | 'not-entitled'
+    | null
+  /** The meters in the file, and the selected one. */
+  readonly meters: readonly string[]
+  readonly meter: string | null
+  /** That meter's energy registers. */
+  readonly registers: readonly string[]
+  /** The period. Defaults to the register's first and last entry. */
+  readonly fromMs: number | null
+  readonly toMs: number | null
+  /** Number of the register's entries, including those that were not checked. */
+  readonly entries: number
+  /** The readings that the verdict rests on. No other signature was checked. */
+  readonly checked: readonly {
+    readonly timeMs: number
+    readonly kWh: string
+    readonly signature: CryptographicVerdict
+  }[]
+  /**
+   * The brainpoolP256r1 point in hexadecimal, if the file is valid. A `stated` key came from the file and proves
+   * nothing. A `given` one is the caller's, and the network vouches for an `attested` one.
+   */
+  readonly key: { readonly key: string; readonly source: 'stated' | 'given' | 'attested' } | null
+  /** `null` unless a given proof contains the key. */
+  readonly attestation: KeyAttestation | null
+  /** `null` unless the file is valid. */
+  readonly energy: SeriesEnergy | null
+  /** `null` unless the `billed` option was given. */
+  readonly bill: BillVerdict | null
+}
+
+type Question = Pick<SeriesOptions, 'billed' | 'serial' | 'register' | 'fromMs' | 'toMs'>
+
+const SCHEME = { curve: 'brainpoolP256r1', hash: 'sha256', encoding: 'compact' } as const
+
+/** @throws EtalonError `verify/bad-option`, and as `readingsOf` and `attestationOf` */
+export function verifySmartMeter(
+  suite: CryptoSuite,
+  columns: readonly Column[],
+  question: Question,
+  trusted: { readonly given?: GivenKey | undefined; readonly proofs?: Proofs | undefined },
+): SmartMeterVerdict {
+  const billed = question.billed === undefined ? undefined : parseBilled(question.billed)
+  const { fromMs: earliestMs = 0, toMs: latestMs = Number.MAX_SAFE_INTEGER } = question
+  if (!Number.isInteger(earliestMs) || !Number.isInteger(latestMs) || earliestMs >= latestMs)
+    throw new EtalonError('verify/bad-option', 'the period must be in whole milliseconds, and end after it begins')
+  const given = trusted.given?.(SCHEME.curve)
+  const { meters, meter, registers, register } = select(columns, question)
+  const { readings, timesMs } = readingsOf(columns.filter((it) => it.meter === meter && it.register === register))
+  const { fromMs = timesMs[0] ?? null, toMs = timesMs.at(-1) ?? null } = question
+  const { energy, used } = energyBetween(register ?? '', readings, { fromMs: fromMs ?? 0, toMs: toMs ?? 0 })
+  const seals = used.map((it) => checkSeal(suite, it))
+  const key = seals[0]?.key
+  const usedMs = used.map(({ timeMs }) => timeMs)
+  const attestation = trusted.proofs === undefined ? null : attestationOf(suite, trusted.proofs, key, usedMs)
+  const isOtherKey = given !== undefined && (given.curve !== SCHEME.curve || given.key !== key)
+  const problems = [
+    ['no-reading', columns.length === 0],
+    ['meter-unclear', meter === null],
+    ['register-unclear', register === null],
+    ['no-reading', used.length === 0],
+    ['unsigned', seals.some(({ signature }) => signature === 'not-checked')],
+    ['bad-signature', seals.some(({ signature }) => signature !== 'good')],
+    ['several-keys', seals.some((it) => it.key !== key)],
+    ['other-key', isOtherKey || (trusted.proofs !== undefined && attestation === null)],
+    ['not-entitled', attestation?.entitled === false],
+  ] as const
+  const problem = problems.find(([, applies]) => applies)?.[0] ?? null
+  const valid = problem === null
+  const source = attestation !== null ? 'attested' : given !== undefined ? 'given' : 'stated'
+  return {
+    ...{ valid, problem, meters, meter, registers, fromMs, toMs },
+    entries: timesMs.length,
+    checked: seals.map(({ reading, signature }) => ({ ...shown(reading), signature })),
+    key: valid && key !== undefined ? { key, source } : null,
+    attestation,
+    energy: valid ? energy : null,
+    bill: billed === undefined ? null : compareBill(billed, [valid ? energy : null]),
+  }
+}
+
+function checkSeal(
+  suite: CryptoSuite,
+  reading: StatedReading,
+): { readonly reading: StatedReading; readonly signature: CryptographicVerdict; readonly key?: string } {
+  const seal = reading.seal.replaceAll(/\s/g, '').toLowerCase()
+  if (seal === '') return { reading, signature: 'not-checked' }
+  const bytes = fromHex(seal, 128)
+  if (bytes === undefined) return { reading, signature: 'malformed' }
+  const key = `04${seal.slice(128)}`
+  const signed = utf8(reading.signedText)
+  return { reading, key, signature: checkSignature(suite, { ...SCHEME, key }, SCHEME, signed, bytes.subarray(0, 64)) }
+}
+
+const onlyOf = (names: readonly string[]): string | null => (names.length === 1 ? (names[0] ?? null) : null)
+
+/** Chooses the meter and the register that a bill means. Either is `null` unless exactly one fits. */
+function select(
+  columns: readonly Column[],
+  { serial, register: wanted, billed }: Question,
+): Pick<SmartMeterVerdict, 'meters' | 'meter' | 'registers'> & { readonly register: string | null } {
+  const meters = [...new Set(columns.map((it) => it.meter))]
+  const meter = onlyOf(meters.filter((it) => serial === undefined || fitsName(it, serial)))
+  const registers = [...new Set(columns.filter((it) => it.meter === meter).map((it) => it.register))]
+  const only = (fits: (register: string) => boolean): string | null => onlyOf(registers.filter(fits))
+  if (wanted !== undefined) {
+    const code = parseObis(wanted)
+    const register = only((it) => (isProblem(code) ? it.endsWith(`:${wanted}*255`) : it === formatObis(code)))
+    return { meters, meter, registers, register }
+  }
+  // Anyone can remove a column, so feed-in never stands in for the consumption on a bill.
+  const lone = only((register) => billed === undefined || !isExport({ register }))
+  return { meters, meter, registers, register: only((it) => quantityOf(it) === 'import') ?? lone }
+}

@@ -1,0 +1,63 @@
+import { LOCALES } from '../../../apps/verify/bill/languages.js'
+import type { Wording } from '../../../apps/verify/bill/wording.js'
+import { fields, html, list, section, webPage } from '../../../apps/verify/page.js'
+import { profileText } from '../../../apps/verify/smart-meter/container.js'
+import { readProfile } from '../../../apps/verify/smart-meter/profile.js'
+import { isUnchecked, smartMeterReport } from '../../../apps/verify/smart-meter/report.js'
+import { type SmartMeterVerdict, verifySmartMeter } from '../../../apps/verify/smart-meter/verdict.js'
+import { nativeSuite } from '../../../base/crypto/native.js'
+import { refuseExisting, writeNewFile } from '../../../node/files/new-file.js'
+import { readTextFile } from '../../../node/files/whole-file.js'
+import { readBillPeriod, wordingOf } from '../../bill-period.js'
+import { lightOf } from '../../check.js'
+import { failUnless, printResult, say } from '../../output.js'
+import type { Evidence } from './evidence-file.js'
+import type { VerifyOptions } from './options.js'
+import { givenKey } from './records.js'
+import { titledReport } from './series.js'
+
+/** Verifies an export from a smart meter gateway, compares it with the bill, and prints the verdict. */
+export function printSmartMeter(
+  { kind, bytes, wrappers }: Extract<Evidence, { kind: 'smart-meter-export' }>,
+  flags: VerifyOptions,
+): void {
+  const { proof, page, json } = flags
+  refuseExisting(page)
+  const question = { ...flags, ...readBillPeriod(flags) }
+  const proofs = proof === undefined ? undefined : { light: lightOf(flags), texts: [readTextFile(proof)] }
+  const columns = readProfile(profileText(bytes))
+  const verdict = verifySmartMeter(nativeSuite, columns, question, { given: givenKey(flags), proofs })
+  if (page !== undefined) {
+    writeNewFile(page, pageOf(verdict, wordingOf(flags, flags.language)))
+    say(`page written to ${page}`)
+  }
+  const report = smartMeterReport(verdict, wordingOf(flags))
+  const limits = report.notProven.map((it) => ['not proven', it] as const)
+  printResult(json, { kind, ...verdict, wrappers }, titledReport(stateOf(verdict), verdict.bill, report, limits))
+  failUnless(verdict.valid && (verdict.bill === null || verdict.bill.verdict === 'matches'))
+}
+
+const BY_SOURCE = {
+  attested: 'valid, and the network attests the key',
+  given: 'valid for the given key',
+  stated: 'signatures match the key in the file',
+} as const
+
+function stateOf(verdict: SmartMeterVerdict): string {
+  if (verdict.key !== null) return BY_SOURCE[verdict.key.source]
+  return isUnchecked(verdict) ? 'NOT CHECKED' : 'NOT VALID'
+}
+
+function pageOf(verdict: SmartMeterVerdict, wording: Wording): string {
+  const { tone, sentence, note = '', summary, advice, notProven } = smartMeterReport(verdict, wording)
+  const listed = (title: 'advice' | 'notProven', texts: readonly string[]): string =>
+    texts.length === 0 ? '' : section(wording.text(title), list(texts))
+  const sections = [
+    `<section class="${tone}"><h1>${html(sentence)}</h1><p>${html(note)}</p></section>`,
+    `<section>${fields(summary)}</section>`,
+    listed('advice', advice),
+    listed('notProven', notProven),
+    section(wording.text('checkYourself'), `<p>${wording.text('noProof')}</p>`),
+  ]
+  return webPage(wording.text('pageTitle', { meters: verdict.meter ?? '?' }), sections, LOCALES[wording.language])
+}

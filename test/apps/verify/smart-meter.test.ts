@@ -1,0 +1,205 @@
+import { readFileSync, writeFileSync } from 'node:fs'
+import { describe, expect, it } from 'vitest'
+import { type EvidenceOptions, parseGenesis, verifyEvidence } from '../../../src/apps/verify/index.js'
+import { kindOfHead } from '../../../src/apps/verify/kind.js'
+import { DAY_MS, HOUR_MS } from '../../../src/base/units.js'
+import { inProcess, temporaryFolder } from '../../cli/support.js'
+import {
+  type Entry,
+  exportXml,
+  FEED_IN,
+  IMPORT,
+  inContainer,
+  MIDNIGHT_MS,
+  SmartMeterGateway,
+} from '../../support/smart-meter.js'
+import { GENESIS, stateFile } from './series/ledger.js'
+
+const at = temporaryFolder()
+const gateway = new SmartMeterGateway()
+const stranger = new SmartMeterGateway()
+const hours = (name: string): readonly Entry[] =>
+  [-1, 0, 1, 12, 23, 24, 25].map((hour) => gateway.reading(hour, {}, name))
+const DAY = hours(IMPORT)
+const [NOON, END] = [3, 5]
+const LAST = DAY[END] as Entry
+const xmlOf = (entries: readonly Entry[]): string => exportXml({ [IMPORT]: entries })
+const XML = xmlOf(DAY)
+const genesis = parseGenesis(GENESIS)
+
+async function check(file: string | Uint8Array, options: EvidenceOptions = {}) {
+  const period = { fromMs: MIDNIGHT_MS, toMs: MIDNIGHT_MS + DAY_MS }
+  const verdict = await verifyEvidence(file, { billed: '12.000 kWh', ...period, ...options })
+  if (verdict.kind !== 'smart-meter-export') throw new Error(`read as ${verdict.kind}`)
+  return verdict
+}
+
+/** Returns why the file is not valid, or else the verdict on the bill. */
+async function outcome(file: string | Uint8Array, options?: EvidenceOptions): Promise<string | undefined> {
+  const { valid, problem, bill } = await check(file, options)
+  if (!valid) expect(bill?.verdict).toBe('undecided')
+  return problem ?? bill?.verdict
+}
+
+describe('the forms of an export', () => {
+  const pem = `-----BEGIN CMS-----\n${inContainer(XML).toString('base64').replaceAll(/.{64}/g, '$&\n')}\n-----END CMS-----\n`
+  it.each([
+    ['XML', XML],
+    ['DER', inContainer(XML)],
+    ['BER in chunks', inContainer(XML, 37)],
+    ['PEM', pem],
+    ['text around the XML', `preamble\n${XML}<trailer`],
+    ['UTF-16', Buffer.from(`\ufeff${XML}`, 'utf16le')],
+    ['other prefixes', XML.replaceAll(/(?<=<\/?)p:|:p(?==)/g, '').replaceAll(/\be(?=[:=])(?<!-de)/g, 'ns2')],
+    ['indented', XML.replaceAll('>', '>\r\n  ').replace('<p:attributes>', '<!-- <p:column> -->$&')],
+    ['newest first, with a repetition', xmlOf([...DAY, LAST].reverse())],
+    ['capitals in the signature', xmlOf(DAY.with(END, { ...LAST, seal: LAST.seal.toUpperCase() }))],
+    ['local time', xmlOf(DAY.with(END, gateway.reading(24, { time: '2026-01-15T00:00:04.5+01:00' })))],
+    ['another scaler', xmlOf(DAY.with(END, gateway.reading(24, { value: '4135', scaler: '3' })))],
+    ['an empty placeholder', xmlOf(DAY.with(NOON, { ...LAST, status: '3', value: '', unit: '255', seal: '' }))],
+    ['a voltage', exportXml({ '0100200700ff.1abc0012345678.sm': [{ ...LAST, unit: '35' }], [IMPORT]: DAY })],
+  ])('reads %s', async (_, file) => {
+    expect(await check(file)).toMatchObject({ valid: true, energy: { kWh: '12' }, bill: { verdict: 'matches' } })
+  })
+
+  it.each([
+    ['scaler', { scaler: '-13', unit: '0' }],
+    ['value', { value: `${LAST.value}-`, scaler: '1' }],
+    ['value', { value: `${LAST.value}-1`, scaler: '' }],
+    ['unit', { scaler: '-1', unit: '3' }],
+    ['capture_time', { time: `${LAST.time}4`, value: LAST.value.slice(1) }],
+    ['capture_time', { time: LAST.time.slice(0, -1), value: `Z${LAST.value}` }],
+    ['capture_time', { status: '', time: `0${LAST.time}` }],
+  ])('rejects characters that moved under a good signature: %s %j', async (field, moved) => {
+    await expect(check(xmlOf(DAY.with(END, { ...LAST, ...moved })))).rejects.toThrow(`cannot have the ${field}`)
+  })
+
+  it.each([
+    [
+      'is not like OBIS.METER.sm',
+      exportXml({ [`${IMPORT}4`]: [{ ...gateway.reading(24, { status: '40' }), status: '0' }] }),
+    ],
+    ['more than one "scaler"', XML.replace('<e:unit>', '<e:scaler>2</e:scaler>$&')],
+    ['several parts', XML.replace('<e:long64>', '<e:long64>1</e:long64>$&')],
+    ['two capture objects', exportXml({ [IMPORT]: DAY, [FEED_IN]: [] }).replace('object id="1"', 'object id="0"')],
+    ['has no capture object', XML.replace('column id="0"', 'column id="7"')],
+    ['more than one export', XML + XML],
+    ['cut off', inContainer(XML).subarray(0, 2_000)],
+    ['damaged', XML.replace('<p:object', '<!DOCTYPE object>$&')],
+    ['levels', XML.replace('<p:buffer>', '<a>'.repeat(20))],
+  ])('rejects a file with the cause: %s', async (cause, file) => {
+    await expect(check(file)).rejects.toThrow(cause)
+  })
+
+  it('does not take a file that quotes an export for one', () => {
+    const quoting = [JSON.stringify({ note: XML.replaceAll('"', "'") }), `<values>${XML}</values>`]
+    expect(quoting.map((it) => kindOfHead(Buffer.from(it)))).toEqual([undefined, undefined])
+  })
+})
+
+describe('a bill', () => {
+  it('rests on the two readings at its ends, and names them', async () => {
+    const { checked, entries, key } = await check(xmlOf(DAY.with(NOON, { ...(DAY[NOON] as Entry), seal: '00' })))
+    expect(checked).toEqual([
+      { timeMs: MIDNIGHT_MS + 1_000, kWh: '4123', signature: 'good' },
+      { timeMs: MIDNIGHT_MS + DAY_MS + 1_000, kWh: '4135', signature: 'good' },
+    ])
+    expect([entries, key]).toEqual([7, { key: gateway.point, source: 'stated' }])
+    expect(await outcome(XML, { billed: '12.001 kWh' })).toBe('differs')
+  })
+
+  it.each([
+    ['bad-signature', { ...LAST, value: '41350001' }],
+    ['bad-signature', { ...gateway.reading(24, { status: '4' }), status: '0' }],
+    ['bad-signature', gateway.reading(24, {}, FEED_IN)],
+    ['bad-signature', { ...LAST, seal: LAST.seal.slice(0, 128) + '0'.repeat(128) }],
+    ['unsigned', { ...LAST, seal: '' }],
+    ['several-keys', stranger.reading(24)],
+  ])('is not checked against a forged reading: %s (%#)', async (problem, entry) => {
+    expect(await outcome(xmlOf(DAY.with(END, entry)))).toBe(problem)
+  })
+
+  it.each([
+    ['missing', DAY.toSpliced(END, 1)],
+    ['a repeated value', DAY.with(END, gateway.reading(24, { status: '3' }))],
+    ['invalid', DAY.with(END, gateway.reading(24, { status: '4' }))],
+    ['a minute late', DAY.with(END, gateway.reading(24, { time: '2026-01-14T23:01:01Z' }))],
+  ])('gets only a range if the last reading is %s', async (_, entries) => {
+    const bills = ['11.4 kWh', '11.5 kWh', '12 kWh', '12.6 kWh']
+    const verdicts = await Promise.all(bills.map((billed) => outcome(xmlOf(entries), { billed })))
+    expect(verdicts).toEqual(['differs', 'undecided', 'undecided', 'differs'])
+  })
+
+  it('verifies the readings that bound a range', async () => {
+    expect(await outcome(xmlOf([...DAY.slice(0, END), stranger.reading(25)]))).toBe('several-keys')
+  })
+
+  it.each([
+    ['the register falls', DAY.with(NOON, gateway.reading(12, { value: '5' })), {}],
+    ['one time has two values', [...DAY, gateway.reading(24, { value: '41350010' })], {}],
+    ['the period is outside the file', DAY, { fromMs: MIDNIGHT_MS + 2 * DAY_MS, toMs: undefined }],
+    ['there is one reading', [LAST], { fromMs: undefined, toMs: undefined }],
+    ['the file ends with an invalid reading', DAY.slice(1, END).concat({ ...LAST, status: '4' }), { toMs: undefined }],
+  ])('is undecided if %s', async (_, entries, options) => {
+    expect(await outcome(xmlOf(entries), options)).toBe('undecided')
+  })
+
+  it('selects the meter and the register, and never guesses', async () => {
+    const other = '0100010800ff.1xyz0099999999.sm'
+    const idle = [0, 24].map((hour) => gateway.reading(hour, { value: '70' }, other))
+    const xml = exportXml({ [FEED_IN]: hours(FEED_IN), [IMPORT]: DAY, [other]: idle })
+    expect(await outcome(xml)).toBe('meter-unclear')
+    expect(await outcome(XML, { serial: '99999999' })).toBe('meter-unclear')
+    expect(await outcome(xml, { serial: '99999999' })).toBe('differs')
+    const serial = '1 ABC00 1234 5678'
+    expect((await check(xml, { serial })).energy?.register).toBe('1-0:1.8.0*255')
+    expect((await check(xml, { serial, register: '2.8.0' })).energy?.register).toBe('1-0:2.8.0*255')
+    expect(await outcome(exportXml({ [FEED_IN]: hours(FEED_IN) }))).toBe('register-unclear')
+  })
+})
+
+describe("the gateway's key", () => {
+  it('is attested by a proof, or given', async () => {
+    expect(await check(XML, { genesis, proof: gateway.proof() })).toMatchObject({
+      key: { source: 'attested' },
+      attestation: { entitled: true, instrument: 'smgw-1', endorsedBy: ['notified'] },
+    })
+    expect((await check(XML, { publicKey: gateway.point })).key?.source).toBe('given')
+    expect(await outcome(XML, { publicKey: stranger.point })).toBe('other-key')
+    expect(await outcome(XML, { genesis, proof: stranger.proof() })).toBe('other-key')
+  })
+
+  it.each([
+    ['not-entitled', [['revoked', MIDNIGHT_MS + 9 * DAY_MS]]],
+    ['not-entitled', [['retired', MIDNIGHT_MS + HOUR_MS]]],
+    [
+      'not-entitled',
+      [
+        ['suspended', MIDNIGHT_MS + HOUR_MS],
+        ['resumed', MIDNIGHT_MS + 2 * HOUR_MS],
+      ],
+    ],
+    ['matches', [['retired', MIDNIGHT_MS + 9 * DAY_MS]]],
+  ] as const)('gives %s after %j', async (expected, events) => {
+    expect(await outcome(XML, { genesis, proof: gateway.proof(...events) })).toBe(expected)
+  })
+
+  it('is not attested by a copy of its record under another state key', async () => {
+    const record = JSON.parse(atob(JSON.parse(gateway.proof()).answer.value))
+    const proof = stateFile('notes/smgw-1', record, 5, MIDNIGHT_MS)
+    await expect(check(XML, { genesis, proof })).rejects.toThrow('not that of a registered instrument')
+  })
+})
+
+it('the command reads a container above the limit of certificates, says where the key came from, and writes a page', async () => {
+  writeFileSync(at('export.cms'), inContainer(XML.replace('<p:buffer>', `$&${' '.repeat(17 << 20)}`)))
+  const day = ['--from', '2026-01-14', '--to', '2026-01-14', '--zone', 'Europe/Berlin']
+  const page = ['--page', at('bill.html'), '--language', 'de']
+  const { exit, stdout } = await inProcess('verify', at('export.cms'), '--billed', '12 kWh', ...day, ...page)
+  expect([exit, stdout.split('\n')[0]]).toEqual([0, 'signatures match the key in the file; the bill matches'])
+  expect(stdout.replaceAll(/\s+/g, ' ')).toContain('The key came from the file and proves nothing')
+  expect(readFileSync(at('bill.html'), 'utf8')).toContain('<section class="open"><h1>Die Rechnung stimmt')
+  writeFileSync(at('export.xml'), XML)
+  expect(await inProcess('verify', at('export.xml'), '--billed', '14 kWh', ...day)).toMatchObject({ exit: 1 })
+  expect(await inProcess('verify', at('export.xml'), '--serial', '12345678')).toMatchObject({ exit: 0 })
+})
