@@ -1,6 +1,7 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { parse } from 'csv-parse/sync'
+import { zipSync } from 'fflate'
 import { describe, expect, it } from 'vitest'
 import { readStatement } from '../../src/apps/readers/fuel/statement.js'
 import { seasonOf } from '../../src/apps/surveys/seasons.js'
@@ -193,6 +194,79 @@ describe('`etalon fuel pool`', () => {
     ])
   })
 
+  const zipOf = (files) =>
+    zipSync(Object.fromEntries(Object.entries(files).map(([name, it]) => [name, Buffer.from(it)])))
+  const lacksOf = (outcome) => lastJson(outcome).members[0].lacks.join('; ')
+
+  it.each([
+    ['217', [], /1 row of a.csv \(no fuel\)/],
+    ['216', [], /no fuel/],
+    ['302', ['gasoline'], /OBD logs$/],
+    ['305', ['ethanol'], /OBD logs$/],
+    ['299', [''], /the kind of "Fuelio 299"/],
+    ['new', [''], /the kind of "Fuelio new"/],
+    ['298', ['diesel'], /OBD logs$/],
+  ])("never guesses the product of Fuelio's code %s", async (code, products, lacks) => {
+    const files = { 'a/a.csv': fuelio([`2026-01-16 08:00,1600,10,1,,,,,0,${code}`, ROWS[2]]) }
+    const outcome = await pool(files, '--json', '--product', 'Fuelio 298=diesel')
+    expect(outcome.rows.map(({ product }) => product)).toEqual(['diesel', ...products])
+    expect(lacksOf(outcome)).toMatch(lacks)
+  })
+
+  /** A log around a refuel at 08:00 on each of the days. */
+  const torque = (...days) =>
+    `Device Time,Fuel Level (From Engine ECU)(%)\n${days
+      .flatMap((day) => [1, 2, 3, 4].flatMap((it) => [`${day} 07:57:0${it}.000,10\n`, `${day} 08:01:0${it}.000,90\n`]))
+      .join('')}`
+  const AUTUMN = fuelio(['2026-10-15 08:00,1500,40,1,,,,,0,110', '2026-11-15 08:00,2000,41,1,,,,,0,110'])
+
+  it.each([
+    ['Polish', ['15-paź-2026', '15-lis-2026']],
+    ['Croatian', ['15-lis-2026', '15-stu-2026']],
+    ['Finnish', ['15-lokak.-2026', '15-marrask.-2026']],
+    ['Russian', ['15-окт.-2026', '15-нояб.-2026']],
+    ['Japanese', ['15-10月-2026', '15-11月-2026']],
+  ])('reads the months of %s, also from one log per trip', async (_, days) => {
+    const { rows } = await pool({ 'a/a.csv': AUTUMN, 'a/1.csv': torque(days[0]), 'a/2.csv': torque(days[1]) })
+    expect(rows.map((it) => it['level after'])).toEqual(['90', '90'])
+  })
+
+  it.each([
+    [{ 'a/log.csv': torque('15-lis-2026') }, /log.csv: the month "lis" has different meanings/],
+    [{ 'a/log.csv': torque('15-Oct-2026', '15-Xyz-2026') }, /8 rows of log.csv \(no date\)/],
+    [{ 'a/log.csv': torque('15-Oct-2026').replace('Fuel Level', 'Paliwo') }, /no known title .* "Paliwo/],
+    [{ 'a/a.csv': AUTUMN.replace('FuelType', 'Paliwo') }, /columns of a.csv \(unknown titles: "Paliwo"\)/],
+    [{ 'a/a.csv': DRIVVO.replace('Gas Premium', 'Rocket') }, /the kind of "Rocket" .* in 1 refuel$/],
+    [{ 'a/trip.csv': trip(8) }, /a\/trip.csv: the log has no date/],
+    [{ 'a/backup.zip': 'PK\x03\x04' }, /backup.zip: it is damaged/],
+    [{ 'a/backup.json': '{}' }, /backup.json \(not a CSV/],
+  ])('pools the rest, and tells the member what it could not read, case %#', async (files, lacks) => {
+    const outcome = await pool({ 'a/a.csv': AUTUMN, ...files }, '--json')
+    expect([outcome.exit, outcome.rows.length > 1, lacksOf(outcome)]).toEqual([0, true, expect.stringMatching(lacks)])
+  })
+
+  it('reads the only table in a backup, and leaves out a backup with two, and a folder with two cars', async () => {
+    const { rows, stderr } = await pool({
+      'a/backup.zip': zipOf({ 'sync.csv': fuelio(ROWS), 'pictures.data': 'x', 'info.txt': 'x' }),
+      'b/backup.zip': zipOf({ '1.csv': AUTUMN, '2.csv': AUTUMN }),
+      'c/1.csv': AUTUMN,
+      'c/2.csv': fuelio(ROWS, 'Van'),
+    })
+    expect(rows.map(({ litres }) => litres)).toEqual(['40', '17.31', '41.53'])
+    expect(stderr).toMatch(
+      /left out: .*b\/backup.zip: it has 2 files.* CSV file.*\nleft out: .*c seems to have two cars/,
+    )
+  })
+
+  it('counts no distance across an export that it left out', async () => {
+    const { rows } = await pool({
+      'a/1.csv': fuelio(ROWS.slice(2)),
+      'a/2.csv': '\0',
+      'a/3.csv': AUTUMN.replace('1500', '1900'),
+    })
+    expect(rows.map(({ full }) => full)).toEqual(['yes', 'first', 'yes'])
+  })
+
   const fullTanks = ROWS.map((it) => it.replace('17.31,0', '17.31,1').replace('40.00', '40.01'))
   it.each([
     [{ 'a/1.csv': fuelio(ROWS), 'a/2.csv': fuelio(ROWS, 'Van') }, /\/a seems to have two cars: "Runabout" and "Van"/],
@@ -211,10 +285,8 @@ describe('`etalon fuel pool`', () => {
     ],
     [{ 'a/1.csv': 'Date,Odometer,Quantity,Type\n2026-01-01,500,30,Diesel\n' }, /a\/1.csv: it has neither/],
     [{ 'a/1.csv': 'Date,Fuel (L)\n2026-01-01 08:00,30\n2026-01-09 09:00,41\n' }, /a\/1.csv: it has neither/],
-    [{ 'a/1.csv': DRIVVO.replace('Gas Premium', 'Rocket') }, /a\/1.csv: line 3: the product "Rocket" is unknown/],
     [{ 'a/1.csv': fuelio(['03/04/2026,1500,40,1,,,,,0,110']) }, /a\/1.csv: "03\/04\/2026" is ambiguous/],
     [{ 'a/1.csv': fuelio(['46037,1500,40,1,,,,,0,110']) }, /line 6: "46037" is not a date/],
-    [{ 'a/1.csv': fuelio(ROWS), 'a/trip.csv': trip(8) }, /a\/trip.csv: the log has no date/],
   ])('stops, names the folder and writes nothing, case %#', async (files, cause) => {
     const { exit, stderr, text } = await pool(files)
     expect([exit, stderr, text]).toEqual([2, expect.stringMatching(cause), undefined])

@@ -1,4 +1,5 @@
 import { type DateOrder, readClock, readDate } from '../table/dates.js'
+import type { MonthNames } from '../table/month-names.js'
 import { decimalMarkOf, possibleNumbersWith } from '../table/numbers.js'
 import { badTable, quoted } from '../table/records.js'
 
@@ -65,12 +66,15 @@ export class DateColumn {
    * Returns the times, with NaN for cells without a date.
    * @param order the one that the user has named
    * @param usual the order of the layout, in case the dates allow both
+   * @param months adds the month names of all languages. Statements do without, because their reports must be repeatable.
    * @throws EtalonError `cli/bad-table`
    */
-  read(order: DateOrder | undefined, usual: DateOrder | undefined): Float64Array {
-    const chosen = order ?? orderOf([...new Set(this.#days)], usual)
-    const dayMs = cachedByText((day) => readDate(day, chosen)?.ms ?? Number.NaN)
-    return Float64Array.from(this.#days, (day, i) => dayMs(day) + (this.#clocksMs[i] ?? 0))
+  read(order: DateOrder | undefined, usual: DateOrder | undefined, months?: MonthNames): Float64Array {
+    const days = [...new Set(this.#days)]
+    const chosen = order ?? orderOf(days, usual)
+    const english = months?.inEnglish(days) ?? days
+    const dayMs = new Map(english.map((day, i) => [days[i], readDate(day, chosen)?.ms]))
+    return Float64Array.from(this.#days, (day, i) => (dayMs.get(day) ?? Number.NaN) + (this.#clocksMs[i] ?? 0))
   }
 }
 

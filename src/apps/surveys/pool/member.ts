@@ -1,35 +1,29 @@
 import { readdirSync, statSync } from 'node:fs'
 import { basename, join } from 'node:path'
+import { EtalonError } from '../../../base/errors.js'
 import { groupBy } from '../../../base/group-by.js'
 import { DAY_MS } from '../../../base/units.js'
 import { unreadable } from '../../../node/files/bounded-file.js'
 import { plainText } from '../../readers/fuel/columns.js'
-import { APPS } from '../../readers/fuel/drivers/apps.js'
-import {
-  appOf,
-  type FuelLog,
-  type FuelLogOptions,
-  type LoggedRefuel,
-  readFuelLog,
-} from '../../readers/fuel/drivers/fuel-log.js'
+import type { FuelLog, FuelLogOptions, LoggedRefuel } from '../../readers/fuel/drivers/fuel-log.js'
 import { joinFiles } from '../../readers/fuel/join/join.js'
-import { isLevelLog, type LevelLog, logNameOf, readLevelLog } from '../../readers/fuel/logs/level-log.js'
+import type { LevelLog } from '../../readers/fuel/logs/level-log.js'
 import { refuelsOfLogs } from '../../readers/fuel/logs/refuels.js'
 import { READING } from '../../readers/fuel/reading.js'
 import { inOrder, type StatementFile } from '../../readers/fuel/refuel.js'
-import { badTable, inFile, quoted, readTableText } from '../../readers/table/records.js'
-import { TableFile } from '../../readers/table/table-file.js'
+import { MonthNames } from '../../readers/table/month-names.js'
+import { badTable, inFile, quoted } from '../../readers/table/records.js'
+import { readMemberFile, TABLE_NAME } from './member-file.js'
 
 /** Reads the folder of one club member: the exports of one car's fuel log, and its OBD logs. */
 
 /**
  * Levels of folders inside a club member's folder.
- * @limit folders: `cli/bad-table`
+ * @limit folders: The folder is left out.
  */
 const MEMBER_DEPTH_MAX = 4
 /** No car drives further in a day. */
 const DAILY_KM_MAX = 2_500
-const TABLE_NAME = /\.(?:[ct]sv|xlsx?|ods|zip)$/i
 const SYSTEM_NAME = /^(?:\.|~\$|__MACOSX$|thumbs\.db$|desktop\.ini$)/i
 
 export interface Member {
@@ -38,6 +32,8 @@ export interface Member {
   readonly files: readonly StatementFile[]
   /** Files that are no tables, such as photos of receipts. */
   readonly ignored: readonly string[]
+  /** Why a file, the logs or the whole folder were left out. */
+  readonly problems: readonly EtalonError[]
   /** The oldest first. */
   readonly refuels: readonly LoggedRefuel[]
 }
@@ -49,71 +45,88 @@ export function listFolder(folder: string): { readonly files: string[]; readonly
       .filter((it) => !SYSTEM_NAME.test(it))
       .sort()
       .map((it) => join(folder, it))
-    const byKind = groupBy(paths, (it) => statSync(it).isDirectory())
+    const byKind = groupBy(paths, (it) => statSync(it, { throwIfNoEntry: false })?.isDirectory() === true)
     return { files: byKind.get(false) ?? [], folders: byKind.get(true) ?? [] }
   } catch (error) {
     throw unreadable(folder, error)
   }
 }
 
-function filesBelow(folder: string, depth = 0): string[] {
-  if (depth > MEMBER_DEPTH_MAX)
-    throw badTable(`${folder} is nested too deeply`, "Move its files into the member's folder.")
-  const { files, folders } = listFolder(folder)
-  return files.concat(folders.flatMap((it) => filesBelow(it, depth + 1)))
+/** Runs one step. If a file or folder makes it fail, the error is kept, and there is no result. */
+async function attempt<T>(problems: EtalonError[], step: () => T | Promise<T>): Promise<T | undefined> {
+  try {
+    return await step()
+  } catch (error) {
+    if (!(error instanceof EtalonError)) throw error
+    // The readers' remedies may name options of other commands.
+    const isForeign = /--(?:part|column)/.test(error.remedy)
+    const remedy = 'Hand in each table as a CSV file of its own, with one column for each quantity.'
+    problems.push(isForeign ? badTable(error.message, remedy) : error)
+    return undefined
+  }
 }
 
-/** @throws EtalonError `cli/unreadable`, `cli/bad-table` */
-export async function readMember(folder: string, options: FuelLogOptions): Promise<Member> {
-  const paths = filesBelow(folder)
+async function filesBelow(folder: string, problems: EtalonError[], depth = 0): Promise<string[]> {
+  const listed = await attempt(problems, () => {
+    if (depth <= MEMBER_DEPTH_MAX) return listFolder(folder)
+    throw badTable(`${folder} is nested too deeply`, "Move its files into the member's folder.")
+  })
+  let files = listed?.files ?? []
+  for (const inner of listed?.folders ?? []) files = files.concat(await filesBelow(inner, problems, depth + 1))
+  return files
+}
+
+async function readFiles(paths: readonly string[], options: FuelLogOptions) {
   const exports: FuelLog[] = []
   const logs: LevelLog[] = []
-  for (const path of paths.filter((it) => TABLE_NAME.test(it))) {
-    const read = await readFile(path, options, logs).catch(inFile(path))
-    if ('app' in read) exports.push(read)
-    else logs.push(read)
+  const readEach = async (some: readonly string[], problems: EtalonError[]): Promise<string[]> => {
+    const failed: string[] = []
+    for (const path of some) {
+      const read = await attempt(problems, () => readMemberFile(path, options, logs).catch(inFile(path)))
+      if (read === undefined) failed.push(path)
+      else if ('app' in read) exports.push(read)
+      else logs.push(read)
+    }
+    return failed
   }
+  const unread: EtalonError[] = []
+  // A later file may show the language of the months in an earlier one, so those that fail get a second try.
+  await readEach(await readEach(paths, []), unread)
+  return { exports, logs, unread }
+}
+
+/** Leaves out what cannot be read, so that no member stops the pool. */
+export async function readMember(folder: string, options: Omit<FuelLogOptions, 'months'>): Promise<Member> {
+  const problems: EtalonError[] = []
+  const paths = await filesBelow(folder, problems)
+  const tables = paths.filter((it) => TABLE_NAME.test(it))
+  const { exports, logs, unread } = await readFiles(tables, { ...options, months: new MonthNames() })
+  problems.push(...unread)
   const current = withoutSuperseded(exports)
-  const sign = signOfTwoCars(current, logs)
-  if (sign !== undefined) {
-    throw badTable(
-      `${folder} seems to have two cars: ${sign}`,
-      'Keep one car for each member, and remove the files of the other.',
-    )
-  }
-  // Drivers log levels only now and then, so few partners are no reason to stop.
-  const joined = joinFiles([...current, ...refuelsOfLogs(logs, () => '')], { reading: READING, isForced: true })
+  const mayLackExport = problems.length > 0
+  const rises = (await attempt(problems, () => refuelsOfLogs(logs, () => ''))) ?? []
+  const joined = await attempt(problems, () => {
+    const sign = signOfTwoCars(current, logs)
+    // Drivers log levels only now and then, so few partners are no reason to stop.
+    if (sign === undefined) return joinFiles([...current, ...rises], { reading: READING, isForced: true })
+    const remedy = 'Keep one car for each member, and remove the files of the other.'
+    throw badTable(`${folder} seems to have two cars: ${sign}`, remedy)
+  })
+  // The join keeps every field of a bill.
+  const refuels = ((joined ?? []) as LoggedRefuel[]).sort(inOrder)
   return {
     folder: basename(folder),
     apps: [...new Set(exports.map(({ app }) => app))],
     files: [...exports, ...logs].map(({ file }) => file),
     ignored: paths.filter((it) => !TABLE_NAME.test(it)),
-    // The join keeps every field of a bill.
-    refuels: (joined as LoggedRefuel[]).sort(inOrder),
+    problems,
+    refuels: mayLackExport ? refuels.map(withGapBetweenExports) : refuels,
   }
 }
 
-async function readFile(
-  path: string,
-  options: FuelLogOptions,
-  earlier: readonly LevelLog[],
-): Promise<FuelLog | LevelLog> {
-  const table = await TableFile.open(path)
-  // An export's quotes may be too irregular for this reader. `readFuelLog` then repairs them, or reports the error.
-  const head = await table.head().catch(() => undefined)
-  if (head !== undefined && appOf(head) === undefined && isLevelLog(head)) {
-    const levels = await readLevelLog(table, { name: logNameOf(path), usualOrder: options.order, earlier })
-    // With days between its rows, it is a list of refuels whose column "Fuel" has the volumes.
-    if (levels.isPeriodic || !Number.isFinite(levels.stepMs)) return levels
-  }
-  const log = readFuelLog(path, await readTableText(path), options)
-  if (log !== undefined) return log
-  const apps = APPS.map(({ name }) => name).join(', ')
-  throw badTable(
-    `it has neither the refuels of a known app (${apps}) nor the levels of an OBD log`,
-    'Remove the file, or export it again with the app set to English.',
-  )
-}
+/** A file that was left out may have refuels between those of two exports. */
+const withGapBetweenExports = (refuel: LoggedRefuel, i: number, all: readonly LoggedRefuel[]): LoggedRefuel =>
+  i > 0 && all[i - 1]?.file !== refuel.file ? { ...refuel, followsGap: true } : refuel
 
 /** A driver may correct a refuel between two exports, so the export that ends last wins. */
 function withoutSuperseded(exports: readonly FuelLog[]): FuelLog[] {

@@ -1,5 +1,5 @@
 import { basename, join } from 'node:path'
-import { EtalonError, usage } from '../../../base/errors.js'
+import { usage } from '../../../base/errors.js'
 import { groupBy } from '../../../base/group-by.js'
 import { DAY_MS } from '../../../base/units.js'
 import { csvLine } from '../../../metrology/formats/spreadsheet.js'
@@ -35,7 +35,7 @@ export interface PooledMember extends Member {
 type PoolOptions = Pick<StatementOptions, 'product' | 'dates'>
 
 /**
- * @param say gets the problems of further folders, so that a club learns of all in one run
+ * @param say gets each file or folder that is left out
  * @throws EtalonError `cli/unreadable`, `cli/bad-table`, `cli/usage`
  */
 export async function readPool(
@@ -64,23 +64,19 @@ async function readMembers(folder: string, { product = [], dates }: PoolOptions,
     throw usage(`${folder} has no folders`, "Put each member's files into a folder of their own.")
   for (const path of files) say(`${path} was not read, because it is in no member's folder`)
   const members: Member[] = []
-  let problem: EtalonError | undefined
   let rows = 0
   for (const path of folders) {
     const usual = named.get(plainText(basename(path))) ?? named.get('')
-    try {
-      const member = await readMember(path, { order, productOf: (name) => (name === '' ? usual : byName(name)) })
-      members.push(member)
-      rows += member.refuels.length
-    } catch (error) {
-      if (!(error instanceof EtalonError)) throw error
-      if (problem !== undefined) say(`${problem.message}. ${problem.remedy}`)
-      problem = error
-    }
+    const member = await readMember(path, { order, productOf: (name) => (name === '' ? usual : byName(name)) })
+    members.push(member)
+    rows += member.refuels.length
     if (rows > STATEMENT_ROWS_MAX)
       throw badTable(`the members have more than ${STATEMENT_ROWS_MAX} refuels`, 'Pool each region by itself.')
   }
-  if (problem !== undefined) throw problem
+  const problems = members.flatMap((it) => it.problems)
+  const fatal = rows === 0 ? problems.pop() : undefined
+  for (const { message, remedy } of problems) say(`left out: ${message}. ${remedy}`)
+  if (fatal !== undefined) throw fatal
   return members
 }
 

@@ -1,5 +1,8 @@
+import { basename } from 'node:path'
 import { groupBy } from '../../../base/group-by.js'
+import { quoted } from '../../readers/table/records.js'
 import { counted } from '../../verify/fuel/report.js'
+import { sumOf } from '../statistics.js'
 import { filesJson } from '../summary.js'
 import type { PooledMember, PooledRefuel } from './pool.js'
 
@@ -20,15 +23,16 @@ export interface MemberSummary {
 const DEFECTS: readonly (readonly [string, (refuel: PooledRefuel) => boolean])[] = [
   ['a position or station name', (it) => it.position === undefined && it.stationName === ''],
   ['a match in the register', (it) => it.station === undefined && (it.position !== undefined || it.stationName !== '')],
-  ['the fuel type (add --product FOLDER=KIND)', (it) => !it.hasProduct],
+  ['the fuel type (add --product FOLDER=KIND)', (it) => !it.hasProduct && it.unknownProduct === undefined],
   ['a fuel that is sold by the litre', (it) => it.hasProduct && it.product === 'gas'],
   ['a volume', (it) => !(it.litres > 0)],
   ['an odometer', (it) => Number.isNaN(it.odometer)],
   ['a full tank or levels', (it) => it.isRound && Number.isNaN(it.rise)],
 ]
 
-function lacksOf({ refuels, files, ignored }: PooledMember): string[] {
+function lacksOf({ refuels, files, ignored, problems }: PooledMember): string[] {
   if (refuels.length === 0) {
+    if (problems.length > 0) return []
     return [
       `the CSV export of a fuel-log app${ignored.length === 0 ? '' : ` (${counted(ignored.length, 'other file')} not read)`}`,
     ]
@@ -43,14 +47,38 @@ function lacksOf({ refuels, files, ignored }: PooledMember): string[] {
   if (logs.length === 0) lacks.push('OBD logs')
   else if (refuels.every(({ rise }) => Number.isNaN(rise)))
     lacks.push('an OBD log from just before to just after a refuel')
-  for (const [note, { length }] of groupBy(
-    logs.flatMap(({ notes }) => notes),
-    (it) => it,
-  )) {
-    lacks.push(`usable levels in ${counted(length, 'log')} (${note})`)
-  }
   return lacks
 }
+
+const PICTURE_NAME = /\.(?:jpe?g|png|hei[cf]|webp|gif|pdf)$/i
+/** Rows that are dropped for these reasons had nothing new. */
+const NO_LOSS = /^(?:repeats another row|repeated header)$/
+
+/** Lists everything in a member's files that a reader dropped or did not understand. */
+function lossesOf({ refuels, files, ignored, problems }: PooledMember): string[] {
+  const losses = problems.map(({ message }) => `what was left out (${message})`)
+  const unread = refuels.length === 0 ? [] : ignored.filter((it) => !PICTURE_NAME.test(it))
+  if (unread.length > 0) losses.push(`${nameOf(unread)} (not a CSV, xlsx or ZIP file)`)
+  for (const [name, { length }] of groupBy(refuels, (it) => it.unknownProduct)) {
+    if (name !== undefined)
+      losses.push(`the kind of ${quoted(name)} (add --product NAME=KIND) in ${counted(length, 'refuel')}`)
+  }
+  const notes = files.flatMap(({ path, isLog, notes }) => notes.map((note) => ({ path, isLog, note })))
+  for (const [note, some] of groupBy(notes, (it) => it.note)) {
+    const what = some[0]?.isLog ? `usable levels in ${counted(some.length, 'log')}` : `columns of ${pathsOf(some)}`
+    losses.push(`${what} (${note})`)
+  }
+  const dropped = files.flatMap(({ path, leftOut }) => leftOut.reasons.map((it) => ({ ...it, path })))
+  for (const [reason, some] of groupBy(dropped, (it) => it.reason)) {
+    const rows = sumOf(some, (it) => it.count)
+    if (!NO_LOSS.test(reason)) losses.push(`${counted(rows, 'row')} of ${pathsOf(some)} (${reason})`)
+  }
+  return losses
+}
+
+const nameOf = ([first = '', ...others]: readonly string[]): string =>
+  basename(first) + (others.length === 0 ? '' : ` and ${counted(others.length, 'other file')}`)
+const pathsOf = (some: readonly { readonly path: string }[]): string => nameOf(some.map(({ path }) => path))
 
 export function memberSummary(member: PooledMember): MemberSummary {
   const { folder, pseudonym, apps, refuels, files, ignored } = member
@@ -61,7 +89,7 @@ export function memberSummary(member: PooledMember): MemberSummary {
     refuels: refuels.length,
     withStation: refuels.filter(({ station }) => station !== undefined).length,
     withLevels: refuels.filter(({ rise }) => rise > 0).length,
-    lacks: lacksOf(member),
+    lacks: [...lacksOf(member), ...lossesOf(member)],
     files: filesJson(files),
     ignored,
   }

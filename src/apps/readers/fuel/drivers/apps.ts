@@ -46,13 +46,34 @@ export const REQUIRED_ROLES = ['date', 'odometer', 'volume', 'fill'] as const
 
 const POSITION = { latitude: 'latitude, breitengrad', longitude: 'longitude, langengrad' } as const
 
-function coded(app: string, code: number, kind: Product | undefined): ReturnType<App['product']> {
+/** Columns of these apps that say nothing about a refuel's fuel, volume, distance or station, as plain text. */
+export const UNNEEDED_TITLE =
+  /price|cost|currency|payment|discount|consumption|\bmpg|100 ?km|km l\b|notes?\b|tags|tank calc|weather|added|model|percentage|tires|roads|driv|reason|country|area|^(?:km|miles|distance|third fuel)$|(?:\b|station|unique|gu)id\b|^bc |kosten|wahrung|verbrauch|bemerkung|reifen|strecken|fahrweise|land$|raum$/
+
+type Codes = readonly (readonly [Product, readonly number[]])[]
+
+/** Apps write 0 or -1 if the driver chose no product. */
+const isUnset = (code: string): boolean => /^(?:|0|-1)(?:[.,]0+)?$/.test(code)
+
+function coded(app: string, text: string, codes: Codes): ReturnType<App['product']> {
+  const kind = codes.find(([, some]) => some.includes(Number(text.replace(',', '.'))))?.[0]
   if (kind !== undefined) return { kind }
-  return { name: code > 0 ? `${app} ${code}` : '' }
+  return { name: isUnset(text) ? '' : `${app} ${text}` }
 }
 
-/** By the hundreds of the code. Electricity counts as `gas`, because it moves the car and is not sold by the litre. */
-const FUELIO_PRODUCTS = [undefined, 'gasoline', 'diesel', 'ethanol', 'gas', 'gas', 'gas'] as const
+const range = (first: number, last: number): number[] => Array.from({ length: last - first + 1 }, (_, i) => first + i)
+
+/**
+ * The hundreds are only the app's menus: AdBlue is listed under diesel, and the blends E5 to E27 under ethanol.
+ * Electricity counts as `gas`, because it moves the car and is not sold by the litre.
+ */
+const FUELIO_PRODUCTS: Codes = [
+  ['gasoline', [...range(100, 119), 301, 302, 303, 309, 310]],
+  ['diesel', [...range(200, 215), 218, 219]],
+  ['ethanol', [300, ...range(305, 308)]],
+  ['gas', [400, 401, ...range(500, 503), ...range(600, 602)]],
+  ['other', [216, 217]],
+]
 /** In the column `Full`: a partial fill, for which the driver estimated the level. */
 const FUELIO_ESTIMATED = 2
 
@@ -72,8 +93,9 @@ const FUELIO: App = {
     ...POSITION,
   },
   product(row) {
-    const code = row.number('product') || Number(row.setting(`Tank${row.number('tank') || 1}Type`))
-    return coded('Fuelio', code, FUELIO_PRODUCTS[Math.floor(code / 100)])
+    const isOfTank = row.text('product') === '' || row.number('product') === 0
+    const code = isOfTank ? row.setting(`Tank${row.number('tank') || 1}Type`) : row.text('product')
+    return coded('Fuelio', code, FUELIO_PRODUCTS)
   },
   isFull: (row) => row.number('fill') !== FUELIO_ESTIMATED && row.flag('fill'),
   followsGap: (row) => row.flag('missed') || row.number('excluded') > 0,
@@ -120,7 +142,7 @@ const FUELLY: App = {
   followsGap: (row) => row.flag('missed'),
 }
 
-const SPRITMONITOR_PRODUCTS: readonly (readonly [Product, readonly number[]])[] = [
+const SPRITMONITOR_PRODUCTS: Codes = [
   ['diesel', [1, 2, 4, 25]],
   ['gasoline', [6, 7, 8, 9, 16, 18, 20, 22]],
   ['ethanol', [15]],
@@ -144,10 +166,7 @@ const SPRITMONITOR: App = {
     city: 'ort, location',
     ...POSITION,
   },
-  product(row) {
-    const code = row.number('product')
-    return coded('Spritmonitor', code, SPRITMONITOR_PRODUCTS.find(([, codes]) => codes.includes(code))?.[0])
-  },
+  product: (row) => coded('Spritmonitor', row.text('product'), SPRITMONITOR_PRODUCTS),
   isFull: (row) => [SPRITMONITOR_FULL, SPRITMONITOR_FIRST].includes(row.number('fill')),
   followsGap: (row) => row.number('fill') === SPRITMONITOR_FIRST,
 }

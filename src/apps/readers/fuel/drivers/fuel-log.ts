@@ -1,6 +1,7 @@
 import type { DateOrder } from '../../table/dates.js'
+import type { MonthNames } from '../../table/month-names.js'
 import { badTable, HEAD_LINES_MAX, quoted, type Row, rowsOf } from '../../table/records.js'
-import { whyNoData, widthOf } from '../../table/table.js'
+import { titleList, whyNoData, widthOf } from '../../table/table.js'
 import { KM_PER_MILE } from '../../tank/distance.js'
 import { Columns, plainText } from '../columns.js'
 import { LeftOut, noRows } from '../left-out.js'
@@ -8,7 +9,7 @@ import { type Position, positionsOf } from '../places.js'
 import type { Product } from '../products.js'
 import type { FileRefuels, Refuel, StatementFile } from '../refuel.js'
 import { cachedByText, DateColumn, flagOf, GALLON_LITRES, numbersOf } from '../values.js'
-import { APPS, type App, type AppRow, REQUIRED_ROLES, type Role } from './apps.js'
+import { APPS, type App, type AppRow, REQUIRED_ROLES, type Role, UNNEEDED_TITLE } from './apps.js'
 
 /** Reads the export of a private driver's fuel-log app. */
 
@@ -17,6 +18,8 @@ const IMPERIAL_GALLON_LITRES = 4.546_09
 export interface LoggedRefuel extends Refuel {
   /** If this is false, `product` means nothing. */
   readonly hasProduct: boolean
+  /** The name or code of a product whose kind is unknown. */
+  readonly unknownProduct?: string
   readonly position: Position | undefined
   /** As the driver typed it, or empty. */
   readonly stationName: string
@@ -32,6 +35,7 @@ export interface FuelLog extends FileRefuels {
 export interface FuelLogOptions {
   /** Applies only if the dates allow both orders, because each member's phone has its own. */
   readonly order: DateOrder | undefined
+  readonly months: MonthNames
   /** Also gets the empty name, for a row without a product. */
   readonly productOf: (name: string) => Product | undefined
 }
@@ -58,7 +62,7 @@ export function readFuelLog(path: string, text: string, options: FuelLogOptions)
     isBill: true,
     columns: columns.used,
     leftOut: new LeftOut(),
-    notes: [],
+    notes: unknownTitles(columns),
   }
   const rows = rowsOfLog(all, columns.header, file.leftOut)
   const setting = settingsIn(all)
@@ -67,6 +71,15 @@ export function readFuelLog(path: string, text: string, options: FuelLogOptions)
     throw noRows('a refuel with a date and a volume', file.leftOut, 'Export it again.')
   const cars = new Set(rows.map((row) => columns.cell(row, 'car') || setting('Name')))
   return { file, app: app.name, cars: [...cars].filter((it) => it !== ''), refuels, stepLitres: 0.01 }
+}
+
+/** A column whose title is translated or new may have the fuel type or the station. */
+function unknownTitles({ header, used }: Columns<Role>): string[] {
+  // Drivvo repeats its titles for a second and a third fuel.
+  const stemOf = (title: string): string => plainText(title).replace(/ \d$/, '')
+  const known = new Set(['', ...Object.values(used)].map(stemOf))
+  const unknown = header.cells.filter((it) => !known.has(stemOf(it)) && !UNNEEDED_TITLE.test(stemOf(it)))
+  return unknown.length === 0 ? [] : [`unknown titles: ${titleList(unknown)}`]
 }
 
 function rowsOfLog(all: readonly Row[], header: Row, leftOut: LeftOut): Row[] {
@@ -98,7 +111,7 @@ interface Export extends Pick<AppRow, 'setting'> {
 
 function refuelsOf(
   { app, columns, rows, setting, file }: Export,
-  { order, productOf }: FuelLogOptions,
+  { order, months, productOf }: FuelLogOptions,
 ): LoggedRefuel[] {
   const cellsOf = (role: Role): string[] => rows.map((row) => columns.cell(row, role))
   const numbers = cachedByText((role) =>
@@ -106,7 +119,7 @@ function refuelsOf(
   )
   const dates = new DateColumn()
   for (const cell of cellsOf('date')) dates.add(cell, '')
-  const timesMs = dates.read(undefined, order)
+  const timesMs = dates.read(undefined, order, months)
   const positions = positionsOf(cellsOf('latitude'), cellsOf('longitude'))
   const unitLitres = litresIn(`${columns.title('volume')} ${columns.title('price')}`)
   const isMiles =
@@ -125,8 +138,9 @@ function refuelsOf(
     if (Number.isNaN(timeMs) && row.number('odometer') > 0) {
       throw badTable(`${quoted(text('date'))} is not a date`, "Use the app's original export.", line)
     }
-    const product = Number.isNaN(timeMs) ? 'other' : productIn(app.product(row), productOf, line)
-    if (product === 'other') {
+    const given = app.product(row)
+    const product = 'kind' in given ? given.kind : productOf(given.name)
+    if (product === 'other' || Number.isNaN(timeMs)) {
       file.leftOut.add(line, Number.isNaN(timeMs) ? 'no date' : 'no fuel')
       return []
     }
@@ -142,6 +156,7 @@ function refuelsOf(
       stationName: [...new Set([...text('station').split(/ -(?: |$)/), text('city')])].join(' ').trim(),
       product: product ?? 'gas',
       hasProduct: product !== undefined,
+      ...(product === undefined && 'name' in given && given.name !== '' && { unknownProduct: given.name }),
       litres: isMixed ? Number.NaN : row.number('volume') * unitLitres,
       isRound: isMixed || !app.isFull(row),
       ...(app.followsGap(row) && { followsGap: true }),
@@ -156,15 +171,4 @@ function refuelsOf(
 function litresIn(titles: string): number {
   if (!/gal/i.test(titles)) return 1
   return /\b(?:uk|imp)/i.test(titles) ? IMPERIAL_GALLON_LITRES : GALLON_LITRES
-}
-
-function productIn(
-  given: ReturnType<App['product']>,
-  productOf: FuelLogOptions['productOf'],
-  line: number,
-): Product | undefined {
-  if ('kind' in given) return given.kind
-  const product = productOf(given.name)
-  if (product !== undefined || given.name === '') return product
-  throw badTable(`the product ${quoted(given.name)} is unknown`, 'Name its kind with --product NAME=KIND.', line)
 }

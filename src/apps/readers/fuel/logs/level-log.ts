@@ -2,6 +2,7 @@ import { basename, dirname, resolve } from 'node:path'
 import { median } from '../../../../base/median.js'
 import { HOUR_MS } from '../../../../base/units.js'
 import type { DateOrder } from '../../table/dates.js'
+import type { MonthNames } from '../../table/month-names.js'
 import { isBlank } from '../../table/numbers.js'
 import { badTable, type Row } from '../../table/records.js'
 import { plainTitle, whyNoData, widthOf } from '../../table/table.js'
@@ -71,6 +72,7 @@ interface LogOptions {
   readonly order?: DateOrder | undefined
   /** Applies only if the dates allow both orders. */
   readonly usualOrder?: DateOrder | undefined
+  readonly months?: MonthNames
   /** Logs that count towards the limit. */
   readonly earlier: readonly LevelLog[]
 }
@@ -165,7 +167,7 @@ export async function readLevelLog(table: TableFile, options: LogOptions): Promi
       return channel
     })
   })
-  const [clock, leftOut] = [new LogClock(name), new LeftOut()]
+  const [clock, leftOut] = [new LogClock(name, options.months), new LeftOut()]
   const lines: number[] = []
   let readings = earlier.flatMap(({ channels }) => channels).reduce((sum, it) => sum + it.lines.length, 0)
   for await (const given of table.rows()) {

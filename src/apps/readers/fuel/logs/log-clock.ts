@@ -1,5 +1,6 @@
 import { DAY_MS, HOUR_MS } from '../../../../base/units.js'
 import { type DateOrder, readClock, readDate } from '../../table/dates.js'
+import type { MonthNames } from '../../table/month-names.js'
 import { badTable } from '../../table/records.js'
 import { DateColumn, numbersOf } from '../values.js'
 
@@ -11,12 +12,14 @@ const UNIX_SECONDS_MIN = 1e9
 /** The times of a log: dates, Unix times, or times within a trip whose start is in the name of the file. */
 export class LogClock {
   readonly #name: string
+  readonly #months: MonthNames | undefined
   readonly #dates = new DateColumn()
   readonly #undated: string[] = []
   #isDated: boolean | undefined
 
-  constructor(name: string) {
+  constructor(name: string, months?: MonthNames) {
     this.#name = name
+    this.#months = months
   }
 
   /** @param clock the time of day, if it has a column of its own */
@@ -28,7 +31,7 @@ export class LogClock {
 
   /** Returns the times, with NaN for cells without one. @throws EtalonError `cli/bad-table` */
   read(order: DateOrder | undefined, usual: DateOrder | undefined): Float64Array {
-    const timesMs = this.#isDated ? this.#dates.read(order, usual) : this.#readUndated()
+    const timesMs = this.#isDated ? this.#dates.read(order, usual, this.#months) : this.#readUndated()
     if (timesMs.length === 0 || timesMs.some((it) => it % DAY_MS > 0)) return timesMs
     throw badTable(
       'the log has no date and time of day, so its levels cannot be matched to refuels',
@@ -54,6 +57,7 @@ export class LogClock {
 
   #startMs(): number {
     const [, year, month, day, ...clock] = START_IN_NAME.exec(this.#name) ?? []
-    return readDate(`${day}-${month}-${year} ${clock.join(':')}`, 'dmy')?.ms ?? Number.NaN
+    const date = `${day}-${month}-${year}`
+    return readDate(`${this.#months?.inEnglish([date])[0] ?? date} ${clock.join(':')}`, 'dmy')?.ms ?? Number.NaN
   }
 }

@@ -1,0 +1,84 @@
+import { groupBy } from '../../../base/group-by.js'
+import { badTable, quoted } from './records.js'
+
+/** Month names in all languages that Node knows, as the apps on a phone write them. */
+
+const ENGLISH = 'jan feb mar apr may jun jul aug sep oct nov dec'.split(' ')
+const NAMED_DATE = /^(\d\d?)\.?[-/ ](.{0,9}\p{L}.{0,19}?)[-/ ](\d{4}|\d\d)$/u
+/** Locales that two letters do not name, and that have month names of their own. */
+const VARIANTS = 'fil de-AT en-GB es-MX fr-CA pt-PT sr-Latn zh-Hant'.split(' ')
+
+/** The month of each name, from 0. */
+type Language = ReadonlyMap<string, number>
+let languages: readonly Language[] | undefined
+
+const keyOf = (name: string): string =>
+  name
+    .normalize('NFC')
+    .toLowerCase()
+    .replaceAll(/^de |^d’|[.\s]| de$/g, '')
+
+function languageOf(locale: string): Language {
+  const names = new Map<string, number>()
+  for (const month of ['short', 'long'] as const) {
+    // Many languages inflect the name after a day.
+    for (const day of [undefined, 'numeric'] as const) {
+      const format = new Intl.DateTimeFormat(`${locale}-u-ca-gregory-nu-latn`, { month, day, timeZone: 'UTC' })
+      for (const index of ENGLISH.keys()) {
+        const parts = format.formatToParts(Date.UTC(2026, index)).filter(({ type }) => !day || type === 'month')
+        names.set(keyOf(parts.map(({ value }) => value).join('')), index)
+      }
+    }
+  }
+  // Phones abbreviate differently from Node, as in `marrask.` for the Finnish November.
+  const starts = [...names].flatMap(([name, index]) => [...name].map((_, i) => ({ start: name.slice(0, i), index })))
+  for (const [start, some] of groupBy(starts, (it) => it.start)) {
+    const [index, other] = new Set(some.map((it) => it.index))
+    if (start.length > 3 && index !== undefined && other === undefined && !names.has(start)) names.set(start, index)
+  }
+  return names
+}
+
+function allLanguages(): readonly Language[] {
+  const letters = [...'abcdefghijklmnopqrstuvwxyz']
+  const locales = letters.flatMap((first) => letters.map((second) => first + second))
+  languages ??= Intl.DateTimeFormat.supportedLocalesOf([...locales, ...VARIANTS]).map(languageOf)
+  return languages
+}
+
+/** Keeps the languages that know all the names, if there are any. */
+function narrowed(some: readonly Language[], names: readonly string[]): readonly Language[] {
+  const known = names.filter((name) => some.some((it) => it.has(name)))
+  const fitting = some.filter((it) => known.every((name) => it.has(name)))
+  return fitting.length > 0 ? fitting : some
+}
+
+/**
+ * Translates the months in one person's files. `lis` is November in Polish and October in Croatian, so the other names in
+ * the same file decide, and then those in the earlier files.
+ */
+export class MonthNames {
+  readonly #seen = new Set<string>()
+
+  /** Returns the dates of one file with English months. One with an unknown month is unreadable. @throws EtalonError `cli/bad-table` */
+  inEnglish(dates: readonly string[]): string[] {
+    const parts = dates.map((it) => NAMED_DATE.exec(it) ?? [])
+    const names = [...new Set(parts.flatMap(([, , name]) => (name === undefined ? [] : keyOf(name))))]
+    if (names.every((it) => ENGLISH.includes(it))) return [...dates]
+    for (const name of names) this.#seen.add(name)
+    const own = narrowed(allLanguages(), names)
+    const likely = narrowed(own, [...this.#seen])
+    return parts.map(([, day, name = '', year], i) => {
+      const key = keyOf(name)
+      const candidates = likely.some((it) => it.has(key)) ? likely : own
+      const [month, other] = new Set(candidates.flatMap((it) => it.get(key) ?? []))
+      if (other !== undefined) {
+        const remedy = 'Add a log from another month, or export it with the phone set to English.'
+        throw badTable(`the month ${quoted(name)} has different meanings in different languages`, remedy)
+      }
+      if (month !== undefined) return `${day}-${ENGLISH[month]}-${year}`
+      // `readDate` knows some more abbreviations, such as `Mrz`, but would judge a longer name by its first letters.
+      return key.length > 3 ? '' : (dates[i] as string)
+    })
+  }
+}
