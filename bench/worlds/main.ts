@@ -5,6 +5,7 @@ import { printJson, say, sayError } from '../../src/cli/output.js'
 import { columns } from '../../src/cli/table.js'
 import { usableCores } from '../../src/node/machine/cgroup.js'
 import { WorkerPool } from '../../src/sim/worker-pool.js'
+import { runCalculations, runTowns } from './calculations.js'
 import { runClubs } from './clubs.js'
 import { reportOf, type WorldReport } from './report.js'
 import type { Outcome } from './run-world.js'
@@ -160,6 +161,14 @@ worldsCommand('surveys', 5)
   .option('--world <name>', 'name of a world, or all', surveyWorldsNamed, Object.keys(SURVEY_WORLDS))
   .option('--monthly', 'fleets report after each month, and a station counts if it was ever marked')
   .action(runSurveys)
+
+worldsCommand('towns', 100)
+  .description('towns with random sensor curves and stations with their own clienteles, under calculations 1 and 3')
+  .action(printing(runTowns))
+
+worldsCommand('calculations', 1)
+  .description('the worlds of `surveys` under calculations 1 and 3')
+  .action(printing(runCalculations))
 
 worldsCommand('years', 3)
   .description('three years of monthly reports with inspections and sales, under fuel 1.1.0 and 1.2.0')

@@ -13,7 +13,7 @@ import { readStatement } from '../../src/apps/readers/fuel/statement.js'
 import { chunks } from '../../src/apps/surveys/listings.js'
 import type { Period } from '../../src/apps/surveys/period.js'
 import { resultsOf } from '../../src/apps/surveys/results.js'
-import { surveyRefuels } from '../../src/apps/surveys/survey.js'
+import { CALCULATIONS, surveyRefuels } from '../../src/apps/surveys/survey.js'
 import { groupBy } from '../../src/base/group-by.js'
 import { Random } from '../../src/base/random.js'
 import { LISTED_STATIONS_MAX } from '../../src/contracts/fuel/v1-1/list.js'
@@ -24,6 +24,7 @@ import {
   type ReportedResult,
   type StationEvidence,
 } from '../../src/contracts/index.js'
+import { inventTown, type Town, townStatement } from './clienteles.js'
 import { depotFiles } from './depots.js'
 import { MemoryLedger, resultOf } from './memory-ledger.js'
 import type { SurveyOutcome, SurveyWorld } from './survey-worlds.js'
@@ -68,10 +69,24 @@ export async function runOwnSurveys(world: SurveyWorld, seed: number) {
 }
 
 export async function runSurveyWorld(world: SurveyWorld, seed: number, monthly: boolean): Promise<SurveyOutcome> {
+  return judgeCity(world, await inventCity(world, seed), monthly, CALCULATIONS.adjusted)
+}
+
+interface City {
+  readonly stations: readonly InventedStation[]
+  readonly short: ReadonlySet<InventedStation>
+  readonly fleets: readonly (readonly Refuel[])[]
+}
+
+export async function inventCity(world: SurveyWorld, seed: number): Promise<City> {
   const random = new Random(seed)
   const stations = inventStations(random, world.stations, world.bias)
   const short = new Set(stations.filter(() => random.chance(SHORT_SHARE) && world.shortage > 0))
-  const fleets = await statementsOf(world, random, stations, short)
+  return { stations, short, fleets: await statementsOf(world, random, stations, short) }
+}
+
+export function judgeCity(world: SurveyWorld, city: City, monthly: boolean, calculation: number): SurveyOutcome {
+  const { stations, short, fleets } = city
   const ledger = cityLedger('1.2.0', stations, fleets.length)
   const ever = {
     suspect: new Set<InventedStation>(),
@@ -86,12 +101,13 @@ export async function runSurveyWorld(world: SurveyWorld, seed: number, monthly: 
         ledger,
         `fleet-${i}`,
         period,
-        i < (world.liars ?? 0) ? lies(stations, short, i) : reportedOf(refuels, period, []),
+        i < (world.liars ?? 0) ? lies(stations, short, i) : reportedOf(refuels, period, [], calculation),
       )
     }
     for (const station of stations) ever[verdictOn(ledger, station, world.leftOut)].add(station)
   }
-  const marked = world.method === 'odometer' ? new Set([...ever.lead, ...ever.suspect]) : ever.suspect
+  const accused = new Set([...ever.lead, ...ever.suspect])
+  const marked = world.method === 'odometer' ? accused : ever.suspect
   const covered = coveredOf(fleets, stations)
   const honest = stations.filter((it) => !short.has(it))
   const count = (some: readonly InventedStation[], ...sets: readonly ReadonlySet<InventedStation>[]): number =>
@@ -101,6 +117,8 @@ export async function runSurveyWorld(world: SurveyWorld, seed: number, monthly: 
     coveredShort: count(covered, short),
     coveredFound: count(covered, short, marked),
     coveredLeads: count(covered, ever.lead),
+    coveredShortAccused: count(covered, short, accused),
+    coveredHonestAccused: count(covered, new Set(honest), accused),
     honest: honest.length,
     marked: marked.size,
     honestMarked: count(honest, marked),
@@ -119,6 +137,7 @@ async function statementsOf(
     if (world.cheats === 'weekends') return new Date(timeMs).getUTCDay() % 6 === 0
     return world.cheats === undefined || random.chance(1 / 4)
   }
+  const town = world.fillShareMin === undefined ? undefined : inventTown(random, stations, world.fillShareMin)
   const fleets: (readonly Refuel[])[] = []
   for (let i = 0; i < world.fleets; i++) {
     const shortage: InventedFleet['shortage'] = (station, timeMs, vehicle) => {
@@ -126,7 +145,8 @@ async function statementsOf(
       return (short.has(station) && isCheated(timeMs) ? world.shortage : 0) + (isOvercharged ? 1 - 1 / 1.15 : 0)
     }
     const year = { refuels: REFUELS, fromMs: Date.UTC(YEAR, 0), untilMs: Date.UTC(YEAR + 1, 0) }
-    fleets.push(await statementOf(random, stations, { ...world, ...year, name: `F${i}`, habit: world.bias, shortage }))
+    const fleet = { ...world, ...year, name: `F${i}`, habit: world.bias, shortage }
+    fleets.push(await statementOf(random, stations, fleet, town))
   }
   return fleets
 }
@@ -136,12 +156,13 @@ export async function statementOf(
   random: Random,
   stations: readonly InventedStation[],
   fleet: InventedFleet & Pick<SurveyWorld, 'hasDepot'>,
+  town?: Town,
 ): Promise<readonly Refuel[]> {
   const folder = mkdtempSync(join(tmpdir(), 'etalon-worlds-'))
   try {
     const texts = fleet.hasDepot
       ? depotFiles(random, stations, fleet)
-      : [[...statementLines(random, stations, fleet)].join('')]
+      : [town ? townStatement(random, town, fleet) : [...statementLines(random, stations, fleet)].join('')]
     const files = new Map(texts.map((text, i) => [join(folder, `${i}.csv`), text]))
     for (const [path, text] of files) writeFileSync(path, text)
     return (await readStatement([...files.keys()])).refuels
@@ -155,10 +176,11 @@ export function reportedOf(
   refuels: readonly Refuel[],
   period: Period,
   since?: readonly [string, string][],
+  calculation: number = CALCULATIONS.adjusted,
 ): readonly ReportedResult[] {
   const places = [...new Set(refuels.flatMap(({ place }) => place ?? []))]
   const matches = places.map((place) => [placeKey(place), `${REGION}/${place.id}`] as const)
-  return resultsOf(refuels, { ...period, matches, ...(since && { since }) }).results
+  return resultsOf(refuels, { ...period, calculation, matches, ...(since && { since }) }).results
 }
 
 /** A liar claims the best method and the smallest uncertainty. Its counts are its own, because copies count once. */

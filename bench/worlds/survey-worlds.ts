@@ -3,13 +3,15 @@ import { intervalOf, rounded } from './report.js'
 
 /** The cities in which surveys are tried, and their targets. Relative errors are shares. */
 
-/** Numbers of stations. One is covered if three fleets have refuelled there, 100 times in all. */
+/** Numbers of stations. One is covered if three fleets have refuelled there, 100 times in all, and accused if it is a lead or a suspect. */
 export type SurveyOutcome = Readonly<
   Record<
     | 'covered'
     | 'coveredShort'
     | 'coveredFound'
     | 'coveredLeads'
+    | 'coveredShortAccused'
+    | 'coveredHonestAccused'
     | 'honest'
     | 'marked'
     | 'honestMarked'
@@ -33,6 +35,8 @@ export interface SurveyWorld {
   /** Refuels that a short station cheats on. By default, all. */
   readonly cheats?: 'one-of-four' | 'weekends'
   readonly saturates?: boolean
+  /** Gives stations their own clienteles, and sensors random curves. At least this share of a station's refuels fill the tank. */
+  readonly fillShareMin?: number
   /** Fleets also refuel at their own pumps, which only their telematics shows. */
   readonly hasDepot?: boolean
   /** Half the drivers of one fleet have 15 % more charged to their cards at every tenth station. */
@@ -75,6 +79,18 @@ export const SURVEY_WORLDS: Readonly<Record<string, SurveyWorld>> = {
   'one-liar': { ...LEVEL, liars: 1, ...finds(0.75) },
   'two-liars': { ...LEVEL, liars: 2 },
   'two-left-out': { ...LEVEL, liars: 2, leftOut: 2 },
+}
+
+const TOWN = { stations: 30, fleets: 4, vehicles: 30, shortage: 0 } as const
+const TOWN_LEVEL: SurveyWorld = { ...LEVEL, ...TOWN, fillShareMin: 0.1 }
+const TOWN_COUNTER: SurveyWorld = { ...TOWN_LEVEL, method: 'counter', noise: 0.07, fillShareMin: 0.6 }
+
+export const TOWN_WORLDS: Readonly<Record<string, SurveyWorld>> = {
+  'level-honest': TOWN_LEVEL,
+  'counter-honest': TOWN_COUNTER,
+  'odometer-honest': { ...ODOMETER, ...TOWN, fillShareMin: 0.6 },
+  'level-short': { ...TOWN_LEVEL, shortage: 0.1 },
+  'counter-short': { ...TOWN_COUNTER, shortage: 0.1 },
 }
 
 const share = (part: number, whole: number): number => (whole === 0 ? 0 : part / whole)

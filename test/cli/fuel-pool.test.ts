@@ -307,8 +307,8 @@ describe("a club's survey", () => {
       before: 90 - (it.litres / 4) * (it.station.id === SHORT ? 1 - shortage : 1),
     }))
 
-  it('is calculation 2, and needs six members', async () => {
-    expect(lastJson(await run(members(5, 0.1)))).toMatchObject({ calculation: 2, stations: [] })
+  it('needs six members', async () => {
+    expect(lastJson(await run(members(5, 0.1)))).toMatchObject({ calculation: 3, isPool: true, stations: [] })
     expect(await resultOf(members(6, 0.1))).toMatchObject({ verdict: 'lead', vehicles: 6, refuels: 24 })
   })
 
@@ -351,7 +351,7 @@ describe("a club's survey", () => {
   })
 
   it("is not chosen by a cooperative's column, and takes no second file", async () => {
-    expect(lastJson(await run(members(6), { ...CARD, ...LEVELS, Member: () => 7 })).calculation).toBe(1)
+    expect(lastJson(await run(members(6), { ...CARD, ...LEVELS, Member: () => 7 })).isPool).toBe(false)
     const { stdout } = await run(members(6), POOL, write('card.csv', table(members(6), CARD)))
     expect(stdout).toContain('cannot be joined with other files')
   })

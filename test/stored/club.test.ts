@@ -19,7 +19,7 @@ describe.each(releasesSince('5a07349'))('the club of %s', (release) => {
 
   it('gets the same results from calculation 2', async () => {
     const { files: _files, ...printed } = jsonOf(at('printed/survey-club.json'))
-    const { exit, json } = await etalon(at, 'fuel survey /club/pool.csv')
+    const { exit, json } = await etalon(at, 'fuel survey /club/pool.csv --calculation 2')
     expect([exit, json]).toMatchObject([0, { ...printed, calculation: 2 }])
     expect(json.stations).toContainEqual(expect.objectContaining({ station: '1004', verdict: 'lead' }))
   })

@@ -20,7 +20,7 @@ describe.each(RELEASES)('the surveys of %s', (release) => {
   it.each(FLEETS)('give the same results for the statement of %s', async (fleet) => {
     const at = copy(release)
     const { files: _files, ...printed } = jsonOf(at(`printed/survey-${fleet}.json`))
-    const { exit, json } = await etalon(at, `fuel survey /surveys/${fleet}/statement.csv`)
+    const { exit, json } = await etalon(at, `fuel survey /surveys/${fleet}/statement.csv --calculation 1`)
     expect([exit, json]).toMatchObject([0, printed])
     expect(json.stations).toContainEqual(expect.objectContaining({ station: '1004', verdict: 'lead' }))
   })

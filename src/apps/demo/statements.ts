@@ -37,7 +37,8 @@ export const normal = (random: Random): number =>
   Math.sqrt(-2 * Math.log(uniform(random))) * Math.cos(2 * Math.PI * uniform(random))
 
 /** Returns a value of Student's distribution with 4 degrees of freedom, scaled to a standard deviation of 1. */
-const heavyTailed = (random: Random): number => normal(random) / Math.sqrt(-Math.log(uniform(random) * uniform(random)))
+export const heavyTailed = (random: Random): number =>
+  normal(random) / Math.sqrt(-Math.log(uniform(random) * uniform(random)))
 
 const STREETS = ['Harbour', 'Market', 'Bridge', 'Airport', 'Valley', 'Mill', 'Church', 'Canal', 'Forest', 'Castle']
 const BRANDS = ['Comet', 'Falcon', 'Orbit']

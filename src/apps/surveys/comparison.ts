@@ -9,7 +9,7 @@ import {
   trimmedByMember,
 } from './members.js'
 import type { Observation } from './observations.js'
-import { huberWeight, MAD_SCALE, sumOf } from './statistics.js'
+import { huberWeight, MAD_SCALE, NOISE_MIN, sumOf } from './statistics.js'
 
 /**
  * Compares the refuels at each station with the same vehicles' refuels elsewhere, for one product and method. The model is
@@ -20,6 +20,8 @@ import { huberWeight, MAD_SCALE, sumOf } from './statistics.js'
 export interface Series {
   readonly vehicle: string
   readonly observations: readonly Observation[]
+  /** Variance that each station adds, because its refuels are unlike the vehicle's others. */
+  readonly unmatched?: ReadonlyMap<Place, number>
 }
 
 export interface Comparison {
@@ -45,6 +47,7 @@ interface Visits {
 interface Vehicle {
   readonly name: string
   readonly member: string | undefined
+  readonly unmatched: Series['unmatched']
   readonly visits: Visits[]
   baseline: number
   weight: number
@@ -59,8 +62,6 @@ interface Station {
 const STATION_PRIOR = 0.04
 /** Refuels at which the noise of a vehicle counts as much as that of the whole fleet. */
 const FLEET_NOISE_REFUELS = 8
-/** No dispenser and sensor agree better. */
-const NOISE_MIN = 0.002
 const REWEIGHTINGS = 4
 const ITERATIONS = 10
 
@@ -83,12 +84,13 @@ export function compareStations(series: readonly Series[], corrected: Valuation,
 }
 
 function vehicleOf(
-  { vehicle: name, observations }: Series,
+  { vehicle: name, observations, unmatched }: Series,
   corrected: Valuation,
   stations: Map<Place, Station>,
 ): Vehicle {
   const member = observations[0]?.refuel.member
-  const vehicle: Vehicle = { name, member, visits: [], baseline: median(observations.map(corrected)), weight: 0 }
+  const baseline = median(observations.map(corrected))
+  const vehicle: Vehicle = { name, member, unmatched, visits: [], baseline, weight: 0 }
   for (const observation of observations) {
     const { place } = observation
     const value = corrected(observation)
@@ -162,7 +164,8 @@ function compared(place: Place, { visits, deviation: fitted }: Station, isPool: 
   const all = visits.map(({ vehicle, mean, weight }): Difference => {
     const otherWeight = vehicle.weight - weight
     const elsewhere = (vehicle.baseline * vehicle.weight - (mean - fitted) * weight) / otherWeight
-    return { member: vehicle.member, value: mean - elsewhere, variance: 1 / weight + 1 / otherWeight }
+    const variance = 1 / weight + 1 / otherWeight + (vehicle.unmatched?.get(place) ?? 0)
+    return { member: vehicle.member, value: mean - elsewhere, variance }
   })
   const differences = isPool ? trimmedByMember(all) : all
   let deviation = median(differences.map(({ value }) => value))

@@ -1,6 +1,5 @@
 import { groupBy } from '../../base/group-by.js'
 import { median } from '../../base/median.js'
-import { DAY_MS } from '../../base/units.js'
 import { evidenceOf, lnMilli } from '../../contracts/fuel/v1-1/judge.js'
 import { monthStartMs } from '../../contracts/fuel/v1-1/months.js'
 import { RESULT_VEHICLES_MIN } from '../../contracts/fuel/v1-1/report.js'
@@ -8,8 +7,8 @@ import { SURVEY_RULES } from '../../contracts/fuel/v1-1/settings.js'
 import type { Place } from '../readers/fuel/places.js'
 import type { Series } from './comparison.js'
 import { monthOf } from './period.js'
-import { monthNumberOf } from './seasons.js'
-import { type Estimate, huberWeight, MAD_SCALE, sumOf, toPpm } from './statistics.js'
+import { isWeekend, monthNumberOf } from './seasons.js'
+import { type Estimate, huberWeight, MAD_SCALE, NOISE_MIN, sumOf, toPpm } from './statistics.js'
 
 /** Compares a station with itself at other times. That finds fraud which comes and goes, and routes mostly cancel out. */
 
@@ -38,11 +37,6 @@ interface Point {
 const DATES_MAX = 12
 /** Fewest refuels of the fleet from which a month or a kind of day gets a correction. */
 const CORRECTED_REFUELS_MIN = 30
-/** No dispenser and sensor agree better. */
-const NOISE_MIN = 0.002
-
-/** 1 January 1970 was a Thursday. */
-const isWeekend = (timeMs: number): boolean => [2, 3].includes(Math.floor(timeMs / DAY_MS) % 7)
 
 /**
  * Returns the strongest contrast of each station that has one beyond chance.

@@ -11,6 +11,8 @@ export interface Observation {
   readonly method: SurveyMethod
   /** Level sensors stop rising before the tank is full, so refuels that fill it are compared only with each other. */
   readonly isSaturated: boolean
+  /** The highest level of the vehicle, or 0 if it has none. */
+  readonly topLevel: number
   /** ln(what the vehicle measured / billed volume) */
   readonly value: number
 }
@@ -21,6 +23,36 @@ export type LeaveOut = (refuel: Refuel, reason: string) => void
 const SAME_REFUEL_MS = 30 * 60_000
 /** A level counts as full from this share of the vehicle's highest one. */
 const FULL_SHARE = 0.95
+/** A level that is this many times the next highest one is a glitch. */
+const GLITCH_FACTOR = 1.1
+/** A level counts as empty up to this share of the highest one. */
+const EMPTY_SHARE = 0.02
+/** A sensor rests at its lowest level if this many refuels start there, within this share of the highest level. */
+const RESTING = { refuels: 3, share: 0.002_5 } as const
+
+/** The levels between which a vehicle's sensor follows the fuel. */
+interface Range {
+  readonly emptyLevel: number
+  readonly topLevel: number
+}
+
+/** Calculations 1 and 2 know no dead zone at the bottom, and trust every level. */
+export const trustedRange = (refuels: readonly Refuel[]): Range => ({
+  emptyLevel: Number.NEGATIVE_INFINITY,
+  topLevel: refuels.reduce((highest, { level }) => Math.max(highest, orZero(level)), 0),
+})
+
+export function sensorRange(refuels: readonly Refuel[]): Range {
+  const known = refuels.filter(({ level, rise }) => level > 0 && rise > 0)
+  const [highest = 0, next = highest] = known.map(({ level }) => level).sort((a, b) => b - a)
+  const topLevel = highest > GLITCH_FACTOR * next ? next : highest
+  const starts = known.map(({ level, rise }) => level - rise)
+  const lowest = starts.reduce((least, it) => Math.min(least, it), topLevel) + RESTING.share * topLevel
+  const resting = starts.filter((it) => it <= lowest).length
+  // If most refuels start at one level, that is the driver's rule, or the sensor has coarse steps.
+  const isFloor = resting >= RESTING.refuels && resting < starts.length / 2
+  return { emptyLevel: Math.max(EMPTY_SHARE * topLevel, isFloor ? lowest : 0), topLevel }
+}
 
 /** Drops the rows that overlapping exports repeat, and adds up a refuel that was paid in parts or corrected. */
 export function distinct(rows: readonly Refuel[], leaveOut: LeaveOut): Refuel[] {
@@ -84,10 +116,11 @@ function methodsOf(refuel: Refuel): SurveyMethod[] {
  */
 export function observe(
   refuels: readonly Refuel[],
+  { emptyLevel, topLevel }: Range,
   isInPeriod: (timeMs: number) => boolean,
   leaveOut: LeaveOut,
 ): Observation[] {
-  const fullLevel = FULL_SHARE * refuels.reduce((highest, { level }) => Math.max(highest, orZero(level)), 0)
+  const fullLevel = FULL_SHARE * topLevel
   return refuels.flatMap((refuel, i) => {
     const { place, product, litres } = refuel
     const none = (reason: string): Observation[] => {
@@ -104,9 +137,12 @@ export function observe(
     for (const method of methods) {
       const measured = method === 'level' ? refuel.rise : usedSince(refuels[i - 1], refuel, method)
       const isSaturated = method === 'level' && refuel.level >= fullLevel
+      // The volume of a full tank tells where it started. Nothing tells that of a partial fill from below the sensor.
+      const isBlind = method === 'level' && !isSaturated && refuel.level - refuel.rise < emptyLevel
       if (typeof measured === 'string') reason = measured
+      else if (isBlind) reason = 'partial fill that starts below the range of the level sensor'
       else if (measured > 0)
-        observations.push({ refuel, place, product, method, isSaturated, value: Math.log(measured / litres) })
+        observations.push({ refuel, place, product, method, isSaturated, topLevel, value: Math.log(measured / litres) })
     }
     return observations.length > 0 ? observations : none(reason)
   })

@@ -34,7 +34,7 @@ import { Matcher } from './matching.js'
 import { monthOf, type PeriodOptions, periodOf } from './period.js'
 import { type ReportFile, surveyIdOf } from './report-file.js'
 import { resultsOf } from './results.js'
-import { CALCULATIONS, calculationOf, type StationResult } from './survey.js'
+import { CALCULATIONS, calculationsFor, type StationResult } from './survey.js'
 
 /** From a statement to the results on the ledger, and the inspector's way to repeat that. */
 
@@ -138,7 +138,7 @@ export async function prepareReport(client: EtalonClient, given: readonly string
     region,
     from,
     to,
-    calculation: calculationOf(statement.refuels),
+    calculation: CALCULATIONS.adjusted,
     ...(await inputsOf(paths, options, statement)),
     matches: matches.pairs,
     ...(isDated && { since: since.filter(([, month]) => month >= from && month < to) }),
@@ -213,7 +213,7 @@ export async function repeatReport(
   if (ordered.length < report.files.length)
     return failed(`the report has ${report.files.length} files, and some are missing`)
   const statement = await readStatement(ordered, optionsOf(report, given))
-  if (calculationOf(statement.refuels) !== report.calculation)
+  if (!calculationsFor(statement.refuels).includes(report.calculation))
     return failed('the report names another calculation than its files need')
   const computed = compute(statement, report, await readListings(client, report.region))
   const results = computed.published.map(({ result }) => result)

@@ -10,6 +10,7 @@ import { type StationResult, type Survey, surveyRefuels } from './survey.js'
 /** From the refuels of a fleet to the results that it publishes. */
 
 export interface ResultOptions extends Period {
+  readonly calculation: number
   /** The listed station for the key of each place that has one. */
   readonly matches: readonly (readonly [key: string, station: string])[]
   /** The month of the last inspection or sale, for the stations that had one. Absent if the network runs fuel 1.1.0. */
@@ -43,7 +44,7 @@ function periodsOf({ from, to }: Period, since: string | undefined): readonly Pe
 
 /** Surveys the last months by themselves. They show less of how honest stations differ, so the whole period says that. */
 function recentEstimates(refuels: readonly Refuel[], lastMonths: Period, whole: Survey) {
-  const last = surveyRefuels(refuels, lastMonths, { leaveOut: () => undefined })
+  const last = surveyRefuels(refuels, lastMonths, { calculation: whole.calculation, leaveOut: () => undefined })
   const byPlace = groupBy(last.results, ({ place }) => place)
   return ({ place, product, method }: StationResult): ReportedResult['recent'] => {
     const found = byPlace.get(place)?.find((it) => it.product === product && it.method === method)
@@ -81,7 +82,7 @@ export function resultsOf(refuels: readonly Refuel[], options: ResultOptions): R
     const place = choosers.get(refuel.place)?.(refuel.timeMs) ?? refuel.place
     return place === refuel.place ? refuel : { ...refuel, place }
   })
-  const whole = surveyRefuels(divided, options)
+  const whole = surveyRefuels(divided, options, { calculation: options.calculation })
   const lastMonths = { from: monthAfter(options.to, 1 - PERIOD_MONTHS_MIN), to: options.to }
   const isLonger = ({ from, to }: Period): boolean => to === lastMonths.to && from < lastMonths.from
   const recentOf = options.since && isLonger(options) ? recentEstimates(divided, lastMonths, whole) : undefined

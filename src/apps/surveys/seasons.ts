@@ -1,5 +1,6 @@
 import { groupBy } from '../../base/group-by.js'
 import { median } from '../../base/median.js'
+import { DAY_MS } from '../../base/units.js'
 import { MEMBER_REFUELS_MAX } from './members.js'
 import type { Observation } from './observations.js'
 
@@ -7,6 +8,9 @@ import type { Observation } from './observations.js'
 const VISITS_MIN = 4
 /** Fewest such refuels of the fleet from which a month gets a correction. */
 const MONTH_REFUELS_MIN = 30
+
+/** 1 January 1970 was a Thursday. */
+export const isWeekend = (timeMs: number): boolean => [2, 3].includes(Math.floor(timeMs / DAY_MS) % 7)
 
 /** Counts the months since January of the year 0. */
 export function monthNumberOf({ refuel }: Observation): number {

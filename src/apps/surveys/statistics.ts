@@ -20,6 +20,9 @@ export function sumOf<T>(items: readonly T[], term: (item: T) => number): number
 /** Standard deviation of a normal distribution whose median absolute value is 1. */
 export const MAD_SCALE = 1.4826
 
+/** No dispenser and sensor agree better. */
+export const NOISE_MIN = 0.002
+
 /** Beyond this many standard deviations, a residual has no more influence (Huber 1964). */
 const HUBER_LIMIT = 1.5
 

@@ -4,7 +4,7 @@ import { droppedFields } from '../readers/table/dropped.js'
 import { counted, oddsText, type Row } from '../verify/fuel/report.js'
 import { deviationText } from '../verify/fuel/station-report.js'
 import type { Period } from './period.js'
-import { CALCULATIONS, type StationResult, type Survey } from './survey.js'
+import type { StationResult, Survey } from './survey.js'
 
 /** A survey as JSON and in words. The terminal and the page say the same. */
 
@@ -35,8 +35,8 @@ export function sensitivityOf({ results }: Survey): { bestPpm: number | null; me
 const percent = (ppm: number | null): string =>
   ppm === null ? 'over 50 %' : `${Number((ppm / 10_000).toPrecision(2))} %`
 
-export function headline({ results, calculation }: Survey): string {
-  const needed = calculation === CALCULATIONS.club ? 'six members who' : 'three vehicles that'
+export function headline({ results, isPool }: Survey): string {
+  const needed = isPool ? 'six members who' : 'three vehicles that'
   if (results.length === 0) return `No station can be judged: none has ${needed} also refuel elsewhere.`
   const stations = new Set(results.map(({ place }) => place)).size
   const leads = new Set(results.filter(({ verdict }) => verdict === 'lead').map(({ place }) => place)).size
@@ -118,12 +118,12 @@ export function fileRows(
 }
 
 const NOT_PROVEN = [
-  'A lead shows where to inspect; it does not prove fraud. A driver who charges more to the card than the vehicle received looks the same. Poor fuel or an attendant who tops up the tank can mislead the odometer and counter methods, and a hilly route can mislead the odometer method.',
+  'A lead shows where to inspect; it does not prove fraud. A driver who charges more to the card than the vehicle received looks the same. So does an attendant who fills the tank to the brim. Poor fuel can mislead the odometer and counter methods, and a hilly route can mislead the odometer method.',
   '"Inconclusive" does not clear a station. A shortage below the "detectable" figure usually goes unnoticed, as does fraud at only one of several dispensers.',
 ] as const
 
 const MEMBERS_CAN_LIE =
   'Members log their own refuels. Each counts for at most four per station, and the highest and the lowest member are dropped, but a few who collude can still accuse a station or cover for it.'
 
-export const notProven = ({ calculation }: Survey): readonly string[] =>
-  calculation === CALCULATIONS.club ? [...NOT_PROVEN, MEMBERS_CAN_LIE] : NOT_PROVEN
+export const notProven = ({ isPool }: Survey): readonly string[] =>
+  isPool ? [...NOT_PROVEN, MEMBERS_CAN_LIE] : NOT_PROVEN

@@ -1,3 +1,4 @@
+import { assert } from '../../base/assert.js'
 import { groupBy } from '../../base/group-by.js'
 import { median } from '../../base/median.js'
 import { evidenceOf, lnMilli } from '../../contracts/fuel/v1-1/judge.js'
@@ -8,9 +9,10 @@ import { SURVEY_RULES } from '../../contracts/fuel/v1-1/settings.js'
 import { blindPpm } from '../../contracts/fuel/v1-2/standing.js'
 import type { Place } from '../readers/fuel/places.js'
 import type { Refuel } from '../readers/fuel/refuel.js'
+import { adjust, doubtOf, published } from './adjustment.js'
 import { type Comparison, compareStations, type Series } from './comparison.js'
 import { type Contrast, contrastsOf } from './contrasts.js'
-import { distinct, type LeaveOut, type Observation, observe } from './observations.js'
+import { distinct, type LeaveOut, type Observation, observe, sensorRange, trustedRange } from './observations.js'
 import type { Period } from './period.js'
 import { seasonOf } from './seasons.js'
 import { centreOf, MAD_SCALE, scatterOf, sumOf, toPpm } from './statistics.js'
@@ -21,10 +23,15 @@ import { centreOf, MAD_SCALE, scatterOf, sumOf, toPpm } from './statistics.js'
  * Versions of the calculation from refuels to results, which a report names. A change of any result needs a new one, and
  * the old one must stay. The report's file also says how its statement is read.
  */
-export const CALCULATIONS = { fleet: 1, club: 2 } as const
+export const CALCULATIONS = { fleet: 1, club: 2, adjusted: 3 } as const
 
-export const calculationOf = (refuels: readonly Refuel[]): number =>
-  refuels[0]?.member === undefined ? CALCULATIONS.fleet : CALCULATIONS.club
+const isPooled = (refuels: readonly Refuel[]): boolean => refuels[0]?.member !== undefined
+
+/** Returns the calculations that can survey these refuels. A pool must never escape the limits on its members. */
+export const calculationsFor = (refuels: readonly Refuel[]): readonly number[] => [
+  isPooled(refuels) ? CALCULATIONS.club : CALCULATIONS.fleet,
+  CALCULATIONS.adjusted,
+]
 
 export interface StationResult {
   readonly place: Place
@@ -44,6 +51,8 @@ export interface StationResult {
 
 export interface Survey {
   readonly calculation: number
+  /** Whether the refuels are those of a club's members. */
+  readonly isPool: boolean
   /** The strongest sign of a shortage comes first. */
   readonly results: readonly StationResult[]
   /** Refuels that were compared. */
@@ -69,6 +78,8 @@ const PLAUSIBLE_DEVIATIONS = 4
 const BASELINE_REFUELS_MIN = 3
 
 export interface SurveyOptions {
+  /** By default, the newest. */
+  readonly calculation?: number
   /** Also compares each station with itself. */
   readonly withContrasts?: boolean
   /** By default, the file of the row learns the reason. */
@@ -79,10 +90,12 @@ const tellFile: LeaveOut = ({ file, line }, reason) => file.leftOut.add(line, re
 
 /** Surveys the stations at which at least three vehicles can be compared. */
 export function surveyRefuels(refuels: readonly Refuel[], period: Period, options: SurveyOptions = {}): Survey {
-  const { leaveOut = tellFile } = options
-  const calculation = calculationOf(refuels)
+  const { leaveOut = tellFile, calculation = CALCULATIONS.adjusted } = options
+  assert(calculationsFor(refuels).includes(calculation), 'the calculation must suit the refuels')
+  const isAdjusted = calculation === CALCULATIONS.adjusted
+  const isPool = isPooled(refuels)
   // A contrast rests on as few as three vehicles, so a single member could fake one.
-  const withContrasts = options.withContrasts === true && calculation === CALCULATIONS.fleet
+  const withContrasts = options.withContrasts === true && !isPool
   const fromMs = monthStartMs(monthNumber(period.from))
   const untilMs = monthStartMs(monthNumber(period.to) + 1)
   const isInPeriod = (timeMs: number): boolean => timeMs >= fromMs && timeMs < untilMs
@@ -91,18 +104,14 @@ export function surveyRefuels(refuels: readonly Refuel[], period: Period, option
   ]
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([, rows]) => distinct(rows, leaveOut))
-  const series = byVehicle.map((rows) => seriesOf(observe(rows, isInPeriod, leaveOut), leaveOut))
+  const rangeOf = isAdjusted ? sensorRange : trustedRange
+  const series = byVehicle.map((rows) => seriesOf(observe(rows, rangeOf(rows), isInPeriod, leaveOut), leaveOut))
   const scatterPpm: Partial<Record<SurveyMethod, number>> = {}
   const all: StationResult[] = []
   for (const [method, ofMethod] of groupBy(series.flat(), (it) => it.method)) {
-    const { scatter, comparisons } = compareWith(method, ofMethod)
+    const { scatter, comparisons } = compareWith(method, ofMethod, isAdjusted, withContrasts)
     scatterPpm[method] = toPpm(scatter)
-    const contrasts = new Map<FuelProduct, ReadonlyMap<Place, Contrast>>()
-    for (const [product, some] of groupBy(withContrasts ? ofMethod : [], (it) => it.product)) {
-      contrasts.set(product, contrastsOf(some, METHODS[method].scatter, SURVEY_RULES.marginsPpm[method]))
-    }
-    for (const it of comparisons) {
-      const contrast = contrasts.get(it.product)?.get(it.place)
+    for (const { contrast, ...it } of comparisons) {
       all.push({ ...resultOf(it, method), ...(contrast && { verdict: 'lead', contrast }) })
     }
   }
@@ -110,6 +119,7 @@ export function surveyRefuels(refuels: readonly Refuel[], period: Period, option
   const billed = byVehicle.flatMap((rows) => rows.filter((it) => isInPeriod(it.timeMs) && it.product !== 'gas'))
   return {
     calculation,
+    isPool,
     results,
     refuels: sumOf(series, (ofVehicle) => refuelsOf(ofVehicle).size),
     vehicles: series.filter((ofVehicle) => ofVehicle.length > 0).length,
@@ -163,21 +173,37 @@ function plausibility(group: readonly Observation[], factor: number): (observati
 type OfProduct = Comparison & { readonly product: FuelProduct }
 
 /** Compares each product by itself, and estimates one scatter from all. The variances include the scatter. */
-function compareWith(method: SurveyMethod, series: readonly Comparable[]) {
+function compareWith(method: SurveyMethod, series: readonly Comparable[], isAdjusted: boolean, withContrasts: boolean) {
   const usual = METHODS[method].scatter
   const products = [...groupBy(series, ({ product }) => product)].map(([product, ofProduct]) => {
-    const season = method === 'odometer' ? seasonOf(ofProduct.map((it) => it.observations)) : () => 0
-    const known = compareStations(ofProduct, (it) => it.value - season(it), usual).filter(
-      ({ vehicles }) => vehicles >= RESULT_VEHICLES_MIN,
-    )
+    const adjusted = isAdjusted ? adjust(ofProduct) : undefined
+    const used = adjusted?.series ?? ofProduct
+    const season = method === 'odometer' ? seasonOf(used.map((it) => it.observations)) : () => 0
+    const known = compareStations(used, (it) => it.value - season(it), usual)
+      .filter(({ vehicles }) => vehicles >= RESULT_VEHICLES_MIN)
+      .map((it) => ({ ...it, variance: it.variance + doubtOf(adjusted?.corrections.get(it.place)) }))
     const centre = centreOf(known, usual)
-    return known.map((it): OfProduct => ({ ...it, product, deviation: it.deviation - centre }))
+    const contrastsIn = (some: readonly Series[]) =>
+      contrastsOf(withContrasts ? some : [], usual, SURVEY_RULES.marginsPpm[method])
+    const contrasts = contrastsIn(used)
+    // The adjustment may explain a contrast away, but never make one.
+    const unadjusted = isAdjusted && contrasts.size > 0 ? contrastsIn(ofProduct) : contrasts
+    return known.map((it) => ({
+      ...it,
+      product,
+      deviation: it.deviation - centre,
+      contrast: unadjusted.has(it.place) ? contrasts.get(it.place) : undefined,
+      correction: adjusted?.corrections.get(it.place),
+    }))
   })
   const scatter = scatterOf(products.flat(), usual)
   const comparisons = products.flatMap((known) => {
     // The variance of a median is pi / 2 times that of a mean.
     const ofCentre = Math.PI / 2 / sumOf(known, ({ variance }) => 1 / (variance + scatter ** 2))
-    return known.map((it) => ({ ...it, variance: it.variance + scatter ** 2 + ofCentre }))
+    return known.map(({ correction, ...it }) => ({
+      ...it,
+      ...published({ deviation: it.deviation, variance: it.variance + scatter ** 2 + ofCentre }, correction, method),
+    }))
   })
   return { scatter, comparisons }
 }

@@ -14,7 +14,8 @@ import {
   sensitivityOf,
   summaryRows,
 } from '../../../apps/surveys/summary.js'
-import { surveyRefuels } from '../../../apps/surveys/survey.js'
+import { CALCULATIONS, calculationsFor, surveyRefuels } from '../../../apps/surveys/survey.js'
+import { EtalonError } from '../../../base/errors.js'
 import { refuseExisting, writeNewFile } from '../../../node/files/new-file.js'
 import { addingOptions, collect, command } from '../../command.js'
 import { LISTED_MAX, printResult, readInteger, say } from '../../output.js'
@@ -57,13 +58,19 @@ export const survey = withStatementOptions(
     .description("find stations that under-deliver in a fleet's statement or a club's pool, offline")
     .argument(...STATEMENTS)
     .option('--page <file>', 'write a web page with a plot of the stations')
-    .option('--limit <n>', 'number of results to print; leads are always printed', '10'),
+    .option('--limit <n>', 'number of results to print; leads are always printed', '10')
+    .option('--calculation <n>', 'repeat an older survey: 1 for a fleet, 2 for a pool', String(CALCULATIONS.adjusted)),
 ).action(async (paths, options) => {
   const limit = readInteger('--limit', options.limit, 0, LISTED_MAX)
+  const calculation = readInteger('--calculation', options.calculation, 1, CALCULATIONS.adjusted)
   refuseExisting(options.page)
   const { files, refuels } = await readStatement(paths, options)
   const period = periodOf(refuels, options)
-  const found = surveyRefuels(refuels, period, { withContrasts: true })
+  const suitable = calculationsFor(refuels)
+  if (!suitable.includes(calculation)) {
+    throw new EtalonError('cli/bad-arguments', `these files need calculation ${suitable.join(' or ')}`)
+  }
+  const found = surveyRefuels(refuels, period, { calculation, withContrasts: true })
   const { results, ...totals } = found
   const shown = results.filter(({ verdict }, i) => i < limit || verdict === 'lead')
   const more =

@@ -1,0 +1,138 @@
+import { groupBy } from '../../base/group-by.js'
+import type { SurveyMethod } from '../../contracts/fuel/v1-1/records.js'
+import type { Place } from '../readers/fuel/places.js'
+import type { Series } from './comparison.js'
+import { featuresOf } from './features.js'
+import { addTo, dot, times, type Vector, zeros } from './matrix.js'
+import { MEMBER_REFUELS_MAX } from './members.js'
+import type { Observation } from './observations.js'
+import { regress, type Sample, type VehicleFit } from './regression.js'
+import { type Estimate, sumOf } from './statistics.js'
+
+/**
+ * Compares like with like, by removing what the size, the starting level and the time of a refuel explain. It learns
+ * that only from refuels of one vehicle at one station, so a constant shortage cannot pass for a sensor's error.
+ */
+
+export interface Correction extends Estimate {
+  /** Factor by which a shortage shows. It is not 1, because a padded bill also changes the size that is corrected for. */
+  readonly response: number
+}
+
+/** ln of the markup with which the response is probed. */
+const PROBE = 0.1
+/** Keeps a poor fit from magnifying a deviation. */
+const RESPONSE_MIN = 0.8
+
+export interface Adjusted {
+  readonly series: readonly Series[]
+  /** What was subtracted from each station, and the variance of the part that all its vehicles share. */
+  readonly corrections: ReadonlyMap<Place, Correction>
+}
+
+/** The refuels of one vehicle at one station. */
+interface Visits {
+  readonly place: Place
+  readonly count: number
+  /** Their mean features, minus those of the vehicle's other refuels. */
+  readonly gap: Vector
+  /** How their mean features change with ln(billed volume). */
+  readonly slope: Vector
+}
+
+/** @param all of one product and method */
+export function adjust(all: readonly Series[]): Adjusted {
+  const adjusted: Series[] = []
+  const sums = new Map<Place, { weight: number; deviation: number; variance: number; slope: number }>()
+  for (const alike of groupBy(all, ({ observations }) => observations[0]?.isSaturated).values()) {
+    const samples = alike.map(sampleOf)
+    const width = samples[0]?.features[0]?.length ?? 0
+    const { fleet, vehicles, spread } = regress(samples, width)
+    const byMember = groupBy(samples, ({ member }) => member)
+    // How much each station depends on the fleet's coefficients, where its vehicles' own refuels do not decide.
+    const gradients = new Map<Place, number[]>()
+    for (const [i, { vehicle, observations, features, visits, member }] of samples.entries()) {
+      const { coefficients, covariance, noise } = vehicles[i] as VehicleFit
+      const cars = member === undefined ? 1 : (byMember.get(member)?.length ?? 1)
+      const unmatched = new Map<Place, number>()
+      for (const { place, count, gap, slope } of visits) {
+        const open = times(covariance, gap)
+        const variance = dot(gap, open)
+        unmatched.set(place, variance)
+        const counted = member === undefined ? count : Math.min(count, MEMBER_REFUELS_MAX)
+        const weight = 1 / (noise / counted + noise / (observations.length - count) + variance) / cars
+        const sum = sums.get(place) ?? { weight: 0, deviation: 0, variance: 0, slope: 0 }
+        sums.set(place, sum)
+        sum.weight += weight
+        sum.deviation += weight * dot(gap, fleet.coefficients)
+        sum.slope += weight * dot(slope, fleet.coefficients)
+        const gradient = gradients.get(place) ?? zeros(width)
+        gradients.set(place, gradient)
+        addTo(gradient, open, weight / spread)
+      }
+      const explained = features.map((it) => dot(it, coefficients))
+      const corrected = observations.map((it, k) => ({ ...it, value: it.value - (explained[k] as number) }))
+      adjusted.push({ vehicle, observations: corrected, unmatched })
+    }
+    for (const [place, sum] of sums) {
+      const gradient = gradients.get(place)
+      if (gradient !== undefined) sum.variance += dot(gradient, times(fleet.covariance, gradient))
+    }
+  }
+  const corrections = new Map<Place, Correction>()
+  for (const [place, { weight, deviation, variance, slope }] of sums) {
+    const response = Math.max(RESPONSE_MIN, 1 + slope / weight)
+    corrections.set(place, { deviation: deviation / weight, variance: variance / weight ** 2, response })
+  }
+  return { series: adjusted, corrections }
+}
+
+function meanOf(vectors: readonly Vector[]): Vector {
+  const mean = zeros(vectors[0]?.length ?? 0)
+  for (const vector of vectors) addTo(mean, vector, 1 / vectors.length)
+  return mean
+}
+
+const minus = (a: Vector, b: Vector): Vector => a.map((it, i) => it - (b[i] as number))
+
+/** Centres the refuels of a vehicle at each station. The vehicle uses at least two. */
+function sampleOf({ vehicle, observations }: Series) {
+  const features = featuresOf(observations)
+  const padded = featuresOf(observations, Math.exp(PROBE))
+  const overall = meanOf(features)
+  const points = features.map((it, i) => {
+    const { place, value } = observations[i] as Observation
+    return { place, value, features: it, padded: padded[i] as Vector }
+  })
+  const rows: Sample['rows'][number][] = []
+  const visits: Visits[] = []
+  for (const [place, own] of groupBy(points, (it) => it.place)) {
+    const mean = meanOf(own.map((it) => it.features))
+    const toOthers = points.length / (points.length - own.length)
+    const gap = minus(mean, overall).map((it) => it * toOthers)
+    const slope = minus(meanOf(own.map((it) => it.padded)), mean).map((it) => it / PROBE)
+    visits.push({ place, count: own.length, gap, slope })
+    if (own.length === 1) continue
+    const value = sumOf(own, (it) => it.value) / own.length
+    for (const it of own) rows.push({ features: minus(it.features, mean), value: it.value - value })
+  }
+  const member = observations[0]?.refuel.member
+  return { vehicle, observations, member, features, visits, rows, freedom: points.length - visits.length }
+}
+
+/** Share of a correction that may be wrong however many refuels there are, because the model only approximates a sensor. */
+const MODEL_ERROR = 0.3
+
+/** Returns the variance that a correction adds to a station, and that more vehicles do not reduce. */
+export const doubtOf = (correction: Correction | undefined): number =>
+  correction === undefined ? 0 : correction.variance + (MODEL_ERROR * correction.deviation) ** 2
+
+/** Turns the estimate from a station's adjusted refuels into the one to publish. */
+export function published(estimate: Estimate, correction: Correction | undefined, method: SurveyMethod): Estimate {
+  if (correction === undefined) return estimate
+  const { deviation, variance } = estimate
+  // Unnoticed partial fills make small refuels look generous to a counter or an odometer. Correcting for that would
+  // accuse a station with small full tanks, so with these methods a correction never counts against a station.
+  if (method !== 'level') return { deviation: deviation + Math.max(0, correction.deviation), variance }
+  return { deviation: deviation / correction.response, variance: variance / correction.response ** 2 }
+}

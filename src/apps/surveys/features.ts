@@ -1,0 +1,62 @@
+import { median } from '../../base/median.js'
+import type { Vector } from './matrix.js'
+import type { Observation } from './observations.js'
+import { isWeekend, monthNumberOf } from './seasons.js'
+
+/**
+ * What can bias a refuel at an honest station. Each feature is scaled so that its coefficient differs by about 1
+ * between vehicles.
+ */
+
+/** A smaller share of the tank counts as this one, because some features divide by it. */
+const SIZE_MIN = 0.08
+/** Shares of the tank that a sensor misses at its ends, and by which its curve is off. */
+const DEAD_ZONE = 0.04
+const CURVE_ERROR = 0.04
+/** Half waves over the height of the tank that describe a sensor's curve. */
+const WAVES = [1, 2, 3, 4, 5]
+/** Relative changes of consumption with the length of a trip, with the season, and at weekends. */
+const BY_SIZE = 0.03
+const BY_SEASON = 0.02
+const BY_WEEKEND = 0.01
+
+/**
+ * Returns the features of each observation. The observations share a baseline.
+ * @param markup factor by which to raise each billed volume
+ */
+export function featuresOf(observations: readonly Observation[], markup = 1): Vector[] {
+  const usualLitres = median(observations.map(({ refuel }) => refuel.litres))
+  const gain = Math.exp(median(observations.map(({ value }) => value)))
+  return observations.map((it) => {
+    // The size comes from the bill. The measured one has the very noise that is to be explained.
+    const { level, rise } = it.refuel
+    const litres = markup * it.refuel.litres
+    if (it.method !== 'level') return consumptionFeatures(it, litres / usualLitres)
+    // Without levels, the usual refuel is taken to be half a tank.
+    const hasLevels = it.topLevel > 0 && !Number.isNaN(level)
+    const share = hasLevels ? (litres * gain) / it.topLevel : litres / usualLitres / 2
+    const size = Math.max(SIZE_MIN, share)
+    // Both readings locate the refuel in the tank. Unlike the first alone, their mean is independent of the rise's noise.
+    const start = it.isSaturated || !hasLevels ? 1 - size : (level - rise / 2) / it.topLevel - size / 2
+    return sensorFeatures(start, size)
+  })
+}
+
+/** A rise is off by the sensor's error at its end, minus that at its start. */
+function sensorFeatures(start: number, size: number): Vector {
+  const errorAt = (level: number, waves: number): number => (CURVE_ERROR / waves) * Math.sin(Math.PI * waves * level)
+  const missed = DEAD_ZONE / size
+  return [missed, 2 * missed ** 2, ...WAVES.map((it) => (errorAt(start + size, it) - errorAt(start, it)) / size)]
+}
+
+/** @param size against the vehicle's usual refuel */
+function consumptionFeatures(observation: Observation, size: number): Vector {
+  const angle = (2 * Math.PI * (monthNumberOf(observation) % 12)) / 12
+  return [
+    BY_SIZE * Math.log(size),
+    BY_SIZE / Math.max(size, 2 * SIZE_MIN),
+    BY_SEASON * Math.cos(angle),
+    BY_SEASON * Math.sin(angle),
+    isWeekend(observation.refuel.timeMs) ? BY_WEEKEND : 0,
+  ]
+}
