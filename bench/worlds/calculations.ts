@@ -2,10 +2,10 @@ import { sumOf } from '../../src/apps/surveys/statistics.js'
 import { CALCULATIONS } from '../../src/apps/surveys/survey.js'
 import { say } from '../../src/cli/output.js'
 import { rounded } from './report.js'
-import { inventCity, judgeCity } from './survey-run.js'
+import { inventCity, judgeCity, runSurveyWorld } from './survey-run.js'
 import { SURVEY_WORLDS, type SurveyOutcome, type SurveyWorld, TOWN_WORLDS } from './survey-worlds.js'
 
-/** Runs the first and the current calculation on the same statements. */
+/** The targets of calculation 3: few honest stations accused in towns, and little sensitivity lost in cities. */
 
 type Sums = Record<keyof SurveyOutcome | 'withSuspect', number>
 type Compared = Readonly<Record<'first' | 'current', Sums>> & { readonly seeds: number }
@@ -35,18 +35,22 @@ async function compare(name: string, world: SurveyWorld, firstSeed: number, seed
 }
 
 /** Honest towns with levels are the hardest case, so the other worlds get only a quarter of the seeds. */
-export async function runTowns(firstSeed: number, seeds: number) {
-  const worlds: Record<string, Compared> = {}
+export async function runTowns(firstSeed: number, seeds: number, methods: readonly string[]) {
+  const worlds: Record<string, Sums & { readonly seeds: number }> = {}
   let isMet = true
   for (const [name, world] of Object.entries(TOWN_WORLDS)) {
-    const compared = await compare(name, world, firstSeed, name === 'level-honest' ? seeds : Math.ceil(seeds / 4))
-    worlds[name] = compared
-    const { covered, coveredShort, coveredShortAccused, coveredHonestAccused, withSuspect } = compared.current
+    if (!methods.includes(world.method)) continue
+    const towns = name === 'level-honest' ? seeds : Math.ceil(seeds / 4)
+    const outcomes: SurveyOutcome[] = []
+    for (let i = 0; i < towns; i++) outcomes.push(await runSurveyWorld(world, firstSeed + i, false))
+    const sums = sumsOf(outcomes)
+    worlds[name] = { seeds: towns, ...sums }
+    say(`${name}: ${JSON.stringify(sums)}`)
     isMet &&=
       world.shortage > 0
-        ? world.method !== 'level' || coveredShortAccused >= SHORT_ACCUSED_SHARE_MIN * coveredShort
-        : coveredHonestAccused <= HONEST_ACCUSED_SHARE_MAX * covered &&
-          withSuspect <= TOWNS_WITH_SUSPECT_SHARE_MAX * compared.seeds
+        ? world.method !== 'level' || sums.coveredShortAccused >= SHORT_ACCUSED_SHARE_MIN * sums.coveredShort
+        : sums.coveredHonestAccused <= HONEST_ACCUSED_SHARE_MAX * sums.covered &&
+          sums.withSuspect <= TOWNS_WITH_SUSPECT_SHARE_MAX * towns
   }
   return { worlds, isMet }
 }

@@ -163,8 +163,11 @@ worldsCommand('surveys', 5)
   .action(runSurveys)
 
 worldsCommand('towns', 100)
-  .description('towns with random sensor curves and stations with their own clienteles, under calculations 1 and 3')
-  .action(printing(runTowns))
+  .description('towns with random sensor curves and stations with their own clienteles')
+  .option('--methods <names...>', 'level, counter or odometer', ['level', 'counter', 'odometer'])
+  .action((flags: Flags & { readonly methods: readonly string[] }) =>
+    printing((firstSeed, seeds) => runTowns(firstSeed, seeds, flags.methods))(flags),
+  )
 
 worldsCommand('calculations', 1)
   .description('the worlds of `surveys` under calculations 1 and 3')

@@ -79,10 +79,13 @@ export function adjust(all: readonly Series[]): Adjusted {
       if (gradient !== undefined) sum.variance += dot(gradient, times(fleet.covariance, gradient))
     }
   }
+  const totals = [...sums.values()]
+  const meanSquare = sumOf(totals, (it) => it.deviation ** 2 / it.weight) / sumOf(totals, (it) => it.weight)
+  const unseen = all[0]?.observations[0]?.method === 'level' ? unseenOf(meanSquare) : 0
   const corrections = new Map<Place, Correction>()
   for (const [place, { weight, deviation, variance, slope }] of sums) {
     const response = Math.max(RESPONSE_MIN, 1 + slope / weight)
-    corrections.set(place, { deviation: deviation / weight, variance: variance / weight ** 2, response })
+    corrections.set(place, { deviation: deviation / weight, variance: variance / weight ** 2 + unseen, response })
   }
   return { series: adjusted, corrections }
 }
@@ -122,6 +125,18 @@ function sampleOf({ vehicle, observations }: Series) {
 
 /** Share of a correction that may be wrong however many refuels there are, because the model only approximates a sensor. */
 const MODEL_ERROR = 0.3
+
+/** Typical correction that noise alone can cause. */
+const CORRECTION_NOISE = 0.015
+const UNSEEN_MAX = 0.01
+
+/**
+ * Large corrections show that sensors are uneven and clienteles differ. Then a station with a small one may still have
+ * errors that the model misses, and other fleets share them.
+ * @returns the variance to add to every station
+ */
+const unseenOf = (meanSquare: number): number =>
+  Math.min(UNSEEN_MAX ** 2, MODEL_ERROR ** 2 * Math.max(0, meanSquare - CORRECTION_NOISE ** 2))
 
 /** Returns the variance that a correction adds to a station, and that more vehicles do not reduce. */
 export const doubtOf = (correction: Correction | undefined): number =>
