@@ -128,6 +128,7 @@ const MODEL_ERROR = 0.3
 
 /** Typical correction that noise alone can cause. */
 const CORRECTION_NOISE = 0.015
+/** Largest standard deviation that is added for errors that the model misses. */
 const UNSEEN_MAX = 0.01
 
 /**

@@ -29,8 +29,9 @@ export interface VehicleFit extends Fit {
 
 /** Prior variance of the fleet's coefficients. It becomes the uncertainty where the refuels show nothing. */
 const FLEET_VARIANCE = 2.5 ** 2
-/** Bounds of the variance of a coefficient between vehicles. */
+/** Least variance of a coefficient between vehicles. */
 const SPREAD_MIN = 0.2 ** 2
+/** Largest variance of a coefficient between vehicles. */
 const SPREAD_MAX = 2 ** 2
 /** A vehicle whose coefficients are more standard deviations from the fleet's has no more influence. */
 const VEHICLE_DEVIATIONS_MAX = 2
