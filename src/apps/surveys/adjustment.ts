@@ -17,6 +17,8 @@ import { type Estimate, sumOf } from './statistics.js'
 export interface Correction extends Estimate {
   /** Factor by which a shortage shows. It is not 1, because a padded bill also changes the size that is corrected for. */
   readonly response: number
+  /** By how much a typical dead zone at the top biases the station, whatever the fit says. */
+  readonly exposure: number
 }
 
 /** ln of the markup with which the response is probed. */
@@ -43,7 +45,10 @@ interface Visits {
 /** @param all of one product and method */
 export function adjust(all: readonly Series[]): Adjusted {
   const adjusted: Series[] = []
-  const sums = new Map<Place, { weight: number; deviation: number; variance: number; slope: number }>()
+  const sums = new Map<
+    Place,
+    { weight: number; deviation: number; variance: number; slope: number; exposure: number }
+  >()
   for (const alike of groupBy(all, ({ observations }) => observations[0]?.isSaturated).values()) {
     const samples = alike.map(sampleOf)
     const width = samples[0]?.features[0]?.length ?? 0
@@ -61,11 +66,12 @@ export function adjust(all: readonly Series[]): Adjusted {
         unmatched.set(place, variance)
         const counted = member === undefined ? count : Math.min(count, MEMBER_REFUELS_MAX)
         const weight = 1 / (noise / counted + noise / (observations.length - count) + variance) / cars
-        const sum = sums.get(place) ?? { weight: 0, deviation: 0, variance: 0, slope: 0 }
+        const sum = sums.get(place) ?? { weight: 0, deviation: 0, variance: 0, slope: 0, exposure: 0 }
         sums.set(place, sum)
         sum.weight += weight
         sum.deviation += weight * dot(gap, fleet.coefficients)
         sum.slope += weight * dot(slope, fleet.coefficients)
+        if (observations[0]?.isSaturated) sum.exposure += weight * (gap[0] as number)
         const gradient = gradients.get(place) ?? zeros(width)
         gradients.set(place, gradient)
         addTo(gradient, open, weight / spread)
@@ -83,9 +89,10 @@ export function adjust(all: readonly Series[]): Adjusted {
   const meanSquare = sumOf(totals, (it) => it.deviation ** 2 / it.weight) / sumOf(totals, (it) => it.weight)
   const unseen = all[0]?.observations[0]?.method === 'level' ? unseenOf(meanSquare) : 0
   const corrections = new Map<Place, Correction>()
-  for (const [place, { weight, deviation, variance, slope }] of sums) {
+  for (const [place, { weight, deviation, variance, slope, exposure }] of sums) {
     const response = Math.max(RESPONSE_MIN, 1 + slope / weight)
-    corrections.set(place, { deviation: deviation / weight, variance: variance / weight ** 2 + unseen, response })
+    const estimate = { deviation: deviation / weight, variance: variance / weight ** 2 + unseen }
+    corrections.set(place, { ...estimate, response, exposure: exposure / weight })
   }
   return { series: adjusted, corrections }
 }
@@ -139,9 +146,15 @@ const UNSEEN_MAX = 0.01
 const unseenOf = (meanSquare: number): number =>
   Math.min(UNSEEN_MAX ** 2, MODEL_ERROR ** 2 * Math.max(0, meanSquare - CORRECTION_NOISE ** 2))
 
+/** Nobody sees how far a refuel went into the dead zone. So beyond what chance causes, this share of an exposure is uncertain. */
+const EXPOSURE = { chance: 0.01, share: 0.7 } as const
+
 /** Returns the variance that a correction adds to a station, and that more vehicles do not reduce. */
-export const doubtOf = (correction: Correction | undefined): number =>
-  correction === undefined ? 0 : correction.variance + (MODEL_ERROR * correction.deviation) ** 2
+export function doubtOf(correction: Correction | undefined): number {
+  if (correction === undefined) return 0
+  const { deviation, variance, exposure } = correction
+  return variance + Math.max(MODEL_ERROR * Math.abs(deviation), EXPOSURE.share * (exposure - EXPOSURE.chance)) ** 2
+}
 
 /** Turns the estimate from a station's adjusted refuels into the one to publish. */
 export function published(estimate: Estimate, correction: Correction | undefined, method: SurveyMethod): Estimate {

@@ -42,7 +42,7 @@ export function featuresOf(observations: readonly Observation[], markup = 1): Ve
   })
 }
 
-/** A rise is off by the sensor's error at its end, minus that at its start. */
+/** A rise is off by the sensor's error at its end, minus that at its start. The first feature is the dead zone's. */
 function sensorFeatures(start: number, size: number): Vector {
   const errorAt = (level: number, waves: number): number => (CURVE_ERROR / waves) * Math.sin(Math.PI * waves * level)
   const missed = DEAD_ZONE / size
