@@ -1163,7 +1163,7 @@ export interface MeasuringMethods {
 
   /** Checks that the uploaded parts of a file match its hash. After that, they cannot change. */
   completeFile(args: { readonly hash: string }): {
-    readonly hash: Digest
+    readonly hash: string
     readonly kind: 'js' | 'wasi' | null
   }
 

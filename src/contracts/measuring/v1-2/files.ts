@@ -117,7 +117,7 @@ export function uploadPart(ctx: MethodContext, { hash, bytes, part, data }: Obje
   return { hash }
 }
 
-export function complete(ctx: MethodContext, hash: Digest, touch: Touch) {
+export function complete(ctx: MethodContext, hash: string, touch: Touch) {
   const { organization } = ctx.caller
   const record = files.need(ctx, [organization, hash], 'measuring/unknown-code')
   if (record.status !== 'kept') touch(ctx.state, organization, hash)
