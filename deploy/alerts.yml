@@ -1,4 +1,4 @@
-# Alerts for replicas and gateways of etalon. docs/how-to/monitor.md explains what to do about each.
+# Alerts for replicas and gateways of etalon. docs/how-to/monitor.md explains how to respond.
 groups:
   - name: etalon
     rules:
