@@ -29,38 +29,45 @@ curl http://127.0.0.1:8001/v1/calls/logbook/append \\
 The response is the receipt with its proof; \`etalon verify\` checks it. The replica vouches for the client, so this works only at its own organization's replica.
 To retry safely, send an \`Idempotency-Key\` and \`validUntil\`, and repeat both: the network executes identical requests only once.
 
+With \`minHeight\`, a request waits up to a few seconds for the replica to finalize that height.
+
 `
 
 const METRICS_HEADER = `# Metrics
 
-\`GET /metrics\` returns these metrics in Prometheus format, along with the default process metrics, such as
+A replica's \`GET /metrics\` returns these metrics in Prometheus format. Every service on this page also has the default process metrics, such as
 \`etalon_process_cpu_seconds_total\` and \`etalon_nodejs_eventloop_lag_p99_seconds\`. [Monitor a replica](../how-to/monitor.md) explains what to alert on.
+
+Names that end in \`_total\` are counters. The others are gauges, unless marked otherwise.
 
 `
 
 const GATEWAY_HEADER = `
 ## Gateway
 
-[A gateway](../how-to/run-a-gateway.md) serves these at its own \`GET /metrics\`, along with the default process metrics.
+[A gateway](../how-to/run-a-gateway.md) serves these at its own \`GET /metrics\`.
 
 `
 
 const FEED_HEADER = `
 ## Feed
 
-[\`etalon feed --metrics-port PORT\`](../how-to/query-with-sql.md) serves these, along with the default process metrics.
+[\`etalon feed --metrics-port PORT\`](../how-to/query-with-sql.md) serves these.
 
 `
 
 const TIMESTAMP_HEADER = `
 ## Time stamps
 
-[\`etalon timestamp --metrics-port PORT\`](../how-to/prove-the-age.md) serves these, along with the default process metrics.
+[\`etalon timestamp --metrics-port PORT\`](../how-to/prove-the-age.md) serves these.
 
 `
 
 /** Routes and metrics use the modules of a replica only when they are called. */
 const NO_MODULES = {}
+
+/** Descriptions that only repeat the route's path. */
+const OBVIOUS_PARAMETERS = ['block height', 'transaction id']
 
 export async function httpApiPage() {
   const app = fastify()
@@ -70,22 +77,31 @@ export async function httpApiPage() {
   await app.close()
   const rows = Object.entries(paths).flatMap(([path, methods]) =>
     Object.entries(methods).map(([method, { summary, parameters = [] }]) => {
-      const described = parameters.filter(({ description }) => description !== undefined)
-      const names = described.map(({ name, description }) => `\`${name}\`: ${description}`)
+      const names = parameters
+        .filter(({ description }) => description !== undefined && !OBVIOUS_PARAMETERS.includes(description))
+        .map(({ name, description }) => (name === 'minHeight' ? '`minHeight`' : `\`${name}\`: ${description}`))
       return `| \`${method.toUpperCase()} ${path.replace('{*}', '{key}')}\` | ${summary} | ${names.join('<br>')} |`
     }),
   )
   return `${HTTP_HEADER}| route | what it does | parameters |\n|---|---|---|\n${rows.sort().join('\n')}\n`
 }
 
+function metricRow({ name, help, label, type }) {
+  const implied = name.endsWith('_total') ? 'counter' : 'gauge'
+  const mark = type === undefined || type === implied ? '' : ` (${type})`
+  return `| \`${name}\`${mark} | ${help}${label === undefined ? '' : ` By \`${label}\`.`} |`
+}
+
 export async function metricsPage() {
-  const rows = metricsOf(NO_MODULES)
+  const ofReplica = metricsOf(NO_MODULES)
     .registry.getMetricsAsArray()
-    .map((metric) => `| \`${metric.name}\` | ${metric.constructor.name.toLowerCase()} | ${metric.help} |`)
-  const rowOf = ({ name, help, label }) => {
-    const type = name.endsWith('_total') ? 'counter' : 'gauge'
-    return `| \`${name}\` | ${type} | ${help}${label === undefined ? '' : ` By \`${label}\`.`} |`
-  }
-  const table = (lines) => `| metric | type | meaning |\n|---|---|---|\n${lines.join('\n')}\n`
-  return `${METRICS_HEADER}${table(rows)}${GATEWAY_HEADER}${table(GATEWAY_METRICS.map(rowOf))}${FEED_HEADER}${table(FEED_METRICS.map(rowOf))}${TIMESTAMP_HEADER}${table(TIMESTAMP_METRICS.map(rowOf))}`
+    .map((metric) => ({ name: metric.name, help: metric.help, type: metric.constructor.name.toLowerCase() }))
+  return [
+    [METRICS_HEADER, ofReplica],
+    [GATEWAY_HEADER, GATEWAY_METRICS],
+    [FEED_HEADER, FEED_METRICS],
+    [TIMESTAMP_HEADER, TIMESTAMP_METRICS],
+  ]
+    .map(([header, metrics]) => `${header}| metric | meaning |\n|---|---|\n${metrics.map(metricRow).join('\n')}\n`)
+    .join('')
 }

@@ -20,9 +20,8 @@ const SECTIONS = [
   ['Transactions and networks', /^protocol\/types\//],
   ['API and SDK', /^(node\/api|client)\/|^protocol\/codec\/(channel|receipt-code)/],
   ['Replica', /^(replica|node(?!\/files)|ledger|p2p)\/|^protocol\/codec\/recovery/],
-  ['Names and addresses', /^net\//],
+  ['Names and addresses', /^(net|apps\/postgres)\//],
   ['Gateway', /^apps\/gateway\//],
-  ['PostgreSQL', /^apps\/postgres\//],
   ['Benchmark', /^apps\/benchmark\/|^cli\/commands\/bench\//],
   ['Any contract', /^contracts\/engine\//],
   ['Code on the ledger', /^contracts\/(code|debug|sandbox)\//],
@@ -48,7 +47,7 @@ const MULTIPLES = {
 function amount(value, unit) {
   const fits = ([, size]) => value % size === 0
   const [name, size] = Object.entries(MULTIPLES[unit] ?? {}).find(fits) ?? [unit, 1]
-  return `${(value / size).toLocaleString('en')} ${name}`
+  return `${(value / size).toLocaleString('en')} ${name}`.replace(/^1 days$/, '1 day')
 }
 
 function commentOf(node) {
@@ -91,6 +90,33 @@ export function limitsOf(file, text) {
 const table = (columns, rows) =>
   [columns, columns.map(() => '---'), ...rows].map((cells) => `| ${cells.join(' | ')} |`).join('\n')
 
+/** Drops the unit if the description begins with it, as in "Seals per instrument: 8 seals". */
+function withoutRepeatedUnit(limit, meaning) {
+  const [number, ...unit] = limit.split(' ')
+  const subject = meaning.toLowerCase().split(/\W+/).slice(0, 3)
+  return unit.length === 1 && unit[0].length > 3 && subject.includes(unit[0]) ? number : limit
+}
+
+/** A consequence gets its own table once a section repeats it this often. */
+const REPEATS_MIN = { sentence: 5, code: 9 }
+
+/** Returns a section's tables, so that a frequent consequence is stated only once. */
+function tablesOf(rows) {
+  const rowsWith = (consequence) => rows.filter(([, , beyond]) => beyond === consequence)
+  const frequent = [...new Set(rows.map(([, , beyond]) => beyond))].filter(
+    (beyond) => rowsWith(beyond).length >= REPEATS_MIN[beyond.endsWith('.') ? 'sentence' : 'code'],
+  )
+  const others = rows.filter(([, , beyond]) => !frequent.includes(beyond))
+  const shared = frequent.flatMap((beyond) => {
+    const intro = beyond.endsWith('.')
+      ? `Beyond these limits, ${beyond[0].toLowerCase()}${beyond.slice(1, -1)}:`
+      : `Beyond these limits, the error is ${beyond}:`
+    const cells = rowsWith(beyond).map(([what, limit]) => [what, limit])
+    return [intro, table(['what', 'limit'], cells)]
+  })
+  return others.length === 0 ? shared : [table(['what', 'limit', 'beyond the limit'], others), ...shared]
+}
+
 function sections() {
   const limits = readdirSync(SOURCES, { recursive: true })
     .filter((file) => file.endsWith('.ts'))
@@ -102,11 +128,11 @@ function sections() {
   for (const { file, meaning, limit, beyond } of limits) {
     const [title] = SECTIONS.find(([, files]) => files.test(file)) ?? []
     if (title === undefined) throw new Error(`${file}: no section of limits.md matches this file`)
-    rows.get(title).push([meaning.replace(/\.$/, ''), limit, beyond])
+    rows.get(title).push([meaning.replace(/\.$/, ''), withoutRepeatedUnit(limit, meaning), beyond])
   }
   return [...rows]
     .filter(([, cells]) => cells.length > 0)
-    .map(([title, cells]) => `## ${title}\n\n${table(['what', 'limit', 'beyond the limit'], cells)}`)
+    .map(([title, cells]) => [`## ${title}`, ...tablesOf(cells)].join('\n\n'))
 }
 
 function costs() {

@@ -13,7 +13,7 @@ import { protocolIds } from './protocol-ids.js'
 /** The stream on which a replica asks for view links (rule V5): one line with a view's id, answered by one line of JSON. */
 
 /**
- * One page of view links that a replica reads while it looks for the current voters.
+ * Page of view links read during voter discovery.
  * @limit bytes: The answer is discarded.
  */
 export const VIEWS_ANSWER_BYTES_MAX = 4 * MIB

@@ -15,7 +15,7 @@ import {
 import type { Change } from './store/store.js'
 
 /**
- * Open counter gaps that a gateway tracks per key.
+ * Open counter gaps tracked per key.
  * @limit gaps: The oldest stays in the list even if it is filled, and conflicts below it show only in a series.
  */
 const GAPS_MAX = 256

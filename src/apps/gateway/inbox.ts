@@ -23,7 +23,7 @@ const RETRY_MS = 1_000
  */
 const DISK_FREE_BYTES_MIN = 256 * 1024 * 1024
 /**
- * Message or request body that a gateway receives.
+ * Incoming message or request body.
  * @limit bytes: A request gets `api/too-large`. A message is listed as set aside, without its content.
  */
 export const DELIVERY_BYTES_MAX = 4 * 1024 * 1024

@@ -18,7 +18,7 @@ import { formatOf } from '../verify/signatures.js'
 /** Cuts a text that is too large for `readContainer` into pieces, each of which can be read alone. */
 
 /**
- * Damaged spots in one large file or delivery to a gateway.
+ * Damaged places in one large file or delivery.
  * @limit places: The rest is not read, and the set-aside entry says so.
  */
 const DAMAGED_MAX = 100

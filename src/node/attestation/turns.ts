@@ -3,22 +3,22 @@ import { ProblemError } from '../api/problems.js'
 import { type ProgramLimits, ProgramProcess } from './program-process.js'
 
 /**
- * Attestation requests that one organization has open at a replica.
+ * Open attestation requests per organization.
  * @limit requests: `replica/busy`
  */
 const OPEN_REQUESTS_MAX = 32
 /**
- * Raw data in those requests.
+ * Raw data in one organization's open attestation requests.
  * @limit bytes: `replica/busy`
  */
 const OPEN_BYTES_MAX = 9 * MIB
 /**
- * Raw data in the open requests of all organizations. The rest of the API's memory stays free for transactions.
+ * Raw data in all open attestation requests. The rest of the API's memory stays free for transactions.
  * @limit bytes: `replica/busy`
  */
 const ALL_OPEN_BYTES_MAX = 3 * OPEN_BYTES_MAX
 /**
- * Time after which an idle process for programs ends.
+ * Idle timeout of a program's process.
  * @limit ms: The next request starts a new one.
  */
 const IDLE_MS_MAX = 60_000

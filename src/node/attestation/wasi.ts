@@ -7,7 +7,7 @@ import { KIB } from '../../base/units.js'
  */
 
 /**
- * What a measuring program prints.
+ * Output of a measuring program.
  * @limit bytes: `measure/program-failed`
  */
 const STDOUT_BYTES_MAX = 48 * KIB

@@ -10,7 +10,7 @@ import { readBounded, SETUP_FILE_BYTES_MAX } from '../files/bounded-file.js'
 /** Addresses that are remembered per transport key, newest first. */
 const FOUND_PER_KEY_MAX = 2
 /**
- * Addresses that a replica remembers after finding peers there.
+ * Discovered peer addresses that a replica remembers.
  * @limit addresses: The oldest is forgotten.
  */
 const FOUND_MAX = 200

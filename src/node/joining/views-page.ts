@@ -7,7 +7,7 @@ import type { ViewLink } from '../../protocol/types/index.js'
 import { isPeerAddress } from '../config/config.js'
 
 /**
- * Addresses that a replica tries from one answer while it looks for the current voters.
+ * Addresses tried per answer during voter discovery.
  * @limit addresses: The rest are ignored.
  */
 const HINTS_MAX = 200

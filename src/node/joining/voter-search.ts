@@ -16,7 +16,7 @@ const PAUSE_MS_MAX = 30_000
 /** The same while no voter is connected. */
 const CUT_OFF_PAUSE_MS_MAX = 4_000
 /**
- * Time for an address to answer while a replica looks for the current voters.
+ * Timeout per address during voter discovery.
  * @limit ms: It is asked again in the next search.
  */
 const ANSWER_MS_MAX = 10_000

@@ -10,7 +10,7 @@ import { FairQueue } from './fair-queue.js'
  */
 export const BACKLOG_BYTES_MAX = 64 * 1024 * 1024
 /**
- * Time a transaction stays in that queue, checked once a second.
+ * Time in the overload queue, checked once a second.
  * @limit ms: `replica/busy`
  */
 export const BACKLOG_MS_MAX = 4_000

@@ -14,7 +14,7 @@ import { type AnchoringEvents, type AsideEvent, anchoredBy } from './anchored.js
 import { addPages } from './batches.js'
 
 /**
- * Instruments for which a gateway has a single record in flight.
+ * Instruments with a single record in flight.
  * @limit instruments: The others wait their turn.
  */
 const IN_FLIGHT_MAX = 256

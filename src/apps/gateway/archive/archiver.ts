@@ -11,7 +11,7 @@ import { isAgainstHold } from './holds.js'
 import { currentArchive, newArchiveId, publish } from './publish.js'
 
 /**
- * Periods that a gateway exempts from `--keep`.
+ * Periods exempt from `--keep`.
  * @limit holds: `gateway/invalid-request`
  */
 const HOLDS_MAX = 4_096

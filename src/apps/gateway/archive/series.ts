@@ -36,7 +36,7 @@ import { keyHashOf, linkIn, prefixOf, proofIn } from './tree.js'
 /** Writes series. It reads the runs and buckets of one instrument and period, so the size of the archive does not matter. */
 
 /**
- * Runs that a gateway searches on each side of a period for its boundary records. A run covers about a day.
+ * Runs searched on each side of a period for its boundary records. A run covers about a day.
  * @limit runs: The series is not complete.
  */
 const NEIGHBOURS_MAX = 64

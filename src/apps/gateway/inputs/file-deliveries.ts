@@ -7,7 +7,7 @@ import { split } from '../split.js'
 import type { Delivery } from '../store/rows.js'
 
 /**
- * File in a gateway's folder. A file larger than a delivery is stored record by record.
+ * Input file. One that is larger than a delivery is stored record by record.
  * @limit bytes: It is listed as set aside, and moves to `taken` unread.
  */
 export const FILE_BYTES_MAX = 250 * 1024 * 1024

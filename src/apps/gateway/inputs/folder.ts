@@ -9,7 +9,7 @@ import { fileDeliveries } from './file-deliveries.js'
 import type { Input, InputModules } from './input.js'
 
 /**
- * Time a file in a gateway's folder must stay unchanged.
+ * Time an input file must stay unchanged.
  * @limit ms: Until then, the file is not read.
  */
 const SETTLED_MS = 2_000
@@ -19,7 +19,7 @@ const SETTLED_MS = 2_000
  */
 const WATCHED_MS = 600_000
 /**
- * Files that a gateway picks up per folder scan, oldest first.
+ * Files per folder scan, oldest first.
  * @limit files: Newer ones wait for the next scan.
  */
 const SCAN_SIZE = 50_000

@@ -8,7 +8,7 @@ import { SESSION_NEVER_EXPIRES, Session } from './session.js'
 import type { Topics } from './topics.js'
 
 /**
- * MQTT messages that a gateway has received but not acknowledged.
+ * Unacknowledged MQTT messages.
  * @limit messages: The broker keeps the others.
  */
 const UNACKNOWLEDGED_MAX = 1_024

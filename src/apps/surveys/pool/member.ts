@@ -18,7 +18,7 @@ import { readMemberFile, TABLE_NAME } from './member-file.js'
 /** Reads the folder of one club member: the exports of one car's fuel log, and its OBD logs. */
 
 /**
- * Levels of folders inside a club member's folder.
+ * Nested folders inside a club member's folder.
  * @limit folders: The folder is left out.
  */
 const MEMBER_DEPTH_MAX = 4

@@ -21,7 +21,7 @@ import { LogClock } from './log-clock.js'
 /** Reads one file of periodic samples from a telematics service or an OBD app. It may have several vehicles. */
 
 /**
- * Readings of level, odometer, speed and ignition in all logs of a survey, or of one club member.
+ * Level, odometer, speed and ignition readings in all logs of a survey, or of one club member.
  * @limit readings: `cli/bad-table`
  */
 const LOG_READINGS_MAX = 20_000_000

@@ -12,7 +12,7 @@ import type { Kind, LevelLog, LogChannel } from './level-log.js'
 /** Merges the logs of each vehicle, and turns them into refuels. A refuel often lies between two files. */
 
 /**
- * Usual time between two samples of the level.
+ * Usual interval between fuel level samples.
  * @limit ms: A warning says that refuels will be missed.
  */
 const LOG_STEP_MS_MAX = 120_000
