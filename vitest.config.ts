@@ -31,11 +31,16 @@ const RELEASES = testsIn('releases')
 /** These replace modules, which works with sources only, and in a process of their own. */
 const ISOLATED = testsIn('isolated')
 
-/** Files whose searches are larger in `npm run test:campaigns`. */
-const searches = (): string[] =>
+/** Returns the test files whose source matches a pattern. */
+const testsWith = (pattern: RegExp): string[] =>
   readdirSync(at('test'), { recursive: true, encoding: 'utf8' })
     .map((name) => `test/${name}`)
-    .filter((path) => path.endsWith('.test.ts') && readFileSync(at(path), 'utf8').includes('/support/search.js'))
+    .filter((path) => path.endsWith('.test.ts') && pattern.test(readFileSync(at(path), 'utf8')))
+
+/** Files whose searches are larger in `npm run test:campaigns`. */
+const searches = (): string[] => testsWith(/\/support\/search\.js/)
+/** Files that run the commands of a page, for `npm run docs:refresh`. */
+const pages = (): string[] => testsWith(/\/support\/(pages|journey)\.js/)
 
 const project = (name: string, test: TestProjectInlineConfiguration['test']) => ({
   extends: true as const,
@@ -48,6 +53,7 @@ function projectsOf(tier = ''): TestProjectInlineConfiguration[] {
   if (tier === 'releases') return [project(tier, { include: [RELEASES], exclude: [CAMPAIGN] })]
   if (tier === 'more-releases') return [project(tier, { include: [RELEASES], exclude: ['**/upgrade.test.ts'] })]
   if (tier === 'long') return [project(tier, { include: [SLOW] })]
+  if (tier === 'pages') return [project(tier, { include: pages(), exclude: [CAMPAIGN] })]
   // A search at its full size takes minutes on an idle machine.
   if (tier === 'searches')
     return [project(tier, { include: [CAMPAIGN, ...searches()], exclude: [RELEASES], testTimeout: 6_000_000 })]

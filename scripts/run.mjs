@@ -28,6 +28,13 @@ function againstReleases(tier, commits) {
   return tests(tier)
 }
 
+/** Runs the tests that follow a page, which have its file name in their title, and lets them rewrite its output. */
+function refreshPages() {
+  process.env.ETALON_DOCS_REFRESH = '1'
+  const needsRelease = rest.length === 0 || rest.some((word) => word.includes('releases'))
+  return againstReleases('pages', needsRelease ? RELEASES.slice(-1) : []).concat('--testNamePattern', '\\.md')
+}
+
 /** Two lists that run side by side. The set-up has checked the types of src and bench. */
 const CHECKS = [
   [
@@ -65,6 +72,7 @@ const COMMANDS = {
   searches: () => tests('searches'),
   releases: () => againstReleases('releases', RELEASES.slice(-1)),
   'more-releases': () => againstReleases('more-releases', releasesSince('1e5742b').slice(0, -1)),
+  refresh: refreshPages,
   // From the compiled declarations, which is seven times as fast as from the sources.
   api: () => [bin('typedoc/bin/typedoc')],
   pack: () => [join(root, 'scripts/pack.mjs'), ...rest],

@@ -6,9 +6,10 @@ import { toHex, utf8 } from '../../src/base/bytes.js'
 import { nativeSuite } from '../../src/base/crypto/native.js'
 import { type ClientSigner, EtalonClient, p256Signer, signWith } from '../../src/client/index.js'
 import { admissionStatement } from '../../src/protocol/codec/key-statement.js'
-import { matches, Shell, stepsOf } from '../support/console.js'
+import { Shell } from '../support/console.js'
 import { signedRead } from '../support/http.js'
 import { NodeCluster } from '../support/node-cluster.js'
+import { followPage } from '../support/pages.js'
 import { BUILT, inProcess, lastJson, temporaryFolder } from './support.js'
 
 const hasSoftHsm =
@@ -130,14 +131,9 @@ describe('the command of ETALON_SIGNER', () => {
   })
 })
 
-it.skipIf(!hasSoftHsm)('the how-to keeps a key in SoftHSM', async () => {
+it.skipIf(!hasSoftHsm)('keep-a-key-in-an-hsm.md keeps a key in SoftHSM', async () => {
   const shell = new Shell(at(), {})
   onTestFinished(() => shell.close())
   await shell.run(`etalon() { '${process.execPath}' '${BUILT}' "$@"; }`)
-  const steps = stepsOf(readFileSync('docs/how-to/keep-a-key-in-an-hsm.md', 'utf8'))
-  expect(steps.length).toBeGreaterThan(2)
-  for (const { command, expected } of steps) {
-    const output = await shell.run(command)
-    expect(matches(expected, output), `$ ${command}\n${output}`).toBe(true)
-  }
+  await followPage('docs/how-to/keep-a-key-in-an-hsm.md', shell)
 })

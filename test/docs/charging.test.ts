@@ -3,7 +3,7 @@ import { resolve } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { type Caller, World } from '../apps/gateway/support.js'
 import { temporaryFolder } from '../cli/support.js'
-import { matches, stepsOf } from '../support/console.js'
+import { followPage } from '../support/pages.js'
 import { Terminal } from '../support/terminal.js'
 
 const PAGE = 'docs/how-to/bill-charges.md'
@@ -21,12 +21,13 @@ it(`${PAGE} leads from a log to checked bills`, async () => {
   })
   onTestFinished(() => shell.close())
   let gateway: Caller | undefined
-  for (const { line, command, expected } of stepsOf(readFileSync(PAGE, 'utf8'))) {
+  const execute = async (command: string) => {
     if (command.startsWith('export GATEWAY')) gateway = await world.start()
-    const output = await shell.run(command.replace('http://127.0.0.1:8100', gateway?.url ?? ''))
-    expect(matches(expected, output), `${PAGE}:${line}\n$ ${command}\nprints\n${output}`).toBe(true)
+    const outcome = await shell.execute(command.replace('http://127.0.0.1:8100', gateway?.url ?? ''))
     await gateway?.drained()
+    return outcome
   }
+  await followPage(PAGE, shell, { execute })
   expect(await gateway?.aside()).toEqual([])
   expect(readFileSync(at('bills/3_B-2.json'), 'utf8')).not.toContain('04A1A1A1A1')
   const again = await shell.run(

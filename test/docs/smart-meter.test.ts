@@ -1,9 +1,9 @@
-import { mkdirSync, readFileSync, symlinkSync } from 'node:fs'
+import { mkdirSync, symlinkSync } from 'node:fs'
 import { resolve } from 'node:path'
-import { expect, it, onTestFinished } from 'vitest'
+import { it, onTestFinished } from 'vitest'
 import { World } from '../apps/gateway/support.js'
 import { temporaryFolder } from '../cli/support.js'
-import { matches, stepsOf } from '../support/console.js'
+import { followPage } from '../support/pages.js'
 import { Terminal } from '../support/terminal.js'
 
 const PAGE = 'docs/how-to/check-a-smart-meter.md'
@@ -20,10 +20,5 @@ it(`${PAGE} leads from an attested key to a checked bill`, async () => {
     ETALON_GENESIS: at('.etalon/up/genesis.json'),
   })
   onTestFinished(() => shell.close())
-  const steps = stepsOf(readFileSync(PAGE, 'utf8'))
-  expect(steps.length).toBeGreaterThan(5)
-  for (const { line, command, expected } of steps) {
-    const output = await shell.run(command)
-    expect(matches(expected, output), `${PAGE}:${line}\n$ ${command}\nprints\n${output}`).toBe(true)
-  }
+  await followPage(PAGE, shell)
 })

@@ -11,7 +11,7 @@ const SWITCH = /^etalon org propose contract governance|^approve 0 /
 
 // One terminal can follow the page only once.
 it.each(testedSince('7129efe').slice(0, 1))(
-  'adds an observer to a running network that %s founded, and promotes, demotes and removes it',
+  'run-an-observer.md adds an observer to a running network that %s founded, and promotes, demotes and removes it',
   async (release) => {
     const { version } = JSON.parse(readFileSync(join(releaseFolder(release), 'package.json'), 'utf8'))
     const hasObservers = release !== '7129efe'
@@ -32,7 +32,9 @@ it.each(testedSince('7129efe').slice(0, 1))(
     for (const name of ['nmi', 'notified', 'maker', 'utility'])
       await terminal.run(`stop ${name}; start ${name}; etalon status --wait 3m`)
 
-    await follow('run-an-observer.md', hasObservers ? SWITCH : undefined)
+    await follow('run-an-observer.md', (steps) =>
+      steps.filter(({ command }) => !(hasObservers && SWITCH.test(command))),
+    )
 
     const listed = await terminal.run('old/etalon org proposals --key nmi/admin.key.json')
     const changes = hasObservers

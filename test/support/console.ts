@@ -1,4 +1,5 @@
 import { type ChildProcess, spawn } from 'node:child_process'
+import { realpathSync } from 'node:fs'
 import type { Duplex } from 'node:stream'
 
 /** A command in a documentation page, and the output that the page shows for it. */
@@ -9,8 +10,13 @@ export interface Step {
   readonly expected: readonly string[]
 }
 
-/** Matches any text within a line. Alone in a line, it matches any number of lines. */
-const ANYTHING = '…'
+export interface Outcome {
+  /** Standard output and standard error. */
+  readonly output: string
+  /** The exit status. A loop or a list fails if any of its commands does. */
+  readonly status: number
+}
+
 const STEP_MS_MAX = 300_000
 
 /**
@@ -46,21 +52,10 @@ function continuation(line: string): ((line: string) => boolean) | undefined {
   return line.endsWith('\\') ? (next) => !next.endsWith('\\') : undefined
 }
 
-/** Returns whether an output matches the one that a page shows. */
-export function matches(expected: readonly string[], output: string): boolean {
-  const pattern = expected.map((line) =>
-    line.trim() === ANYTHING
-      ? '(?:[^\\n]*\\n)*'
-      : `${line.trimEnd().split(ANYTHING).map(quoted).join('[^\\n]*')}[ \\t]*\\n`,
-  )
-  const text = output === '' || output.endsWith('\n') ? output : `${output}\n`
-  return new RegExp(`^${pattern.join('')}$`).test(text)
-}
-
-const quoted = (text: string): string => text.replaceAll(/[\\^$.*+?()[\]{}|]/g, '\\$&')
-
 /** A shell that runs commands one after another, and returns the output of each, including errors. */
 export class Shell {
+  /** The folder in which the shell started. */
+  readonly folder: string
   /** Descriptor 3 of the shell. */
   protected readonly channel: Duplex
   readonly #bash: ChildProcess
@@ -69,6 +64,7 @@ export class Shell {
   #ended = false
 
   constructor(cwd: string, env: Readonly<Record<string, string>>) {
+    this.folder = realpathSync(cwd)
     this.#bash = spawn('bash', ['--noprofile', '--norc'], {
       cwd,
       env: { ...process.env, ...env },
@@ -76,22 +72,26 @@ export class Shell {
       stdio: ['pipe', 'pipe', 'ignore', 'pipe'],
     })
     this.channel = this.#bash.stdio[3] as Duplex
-    const take = (data: Buffer): void => {
-      this.#output += data.toString()
+    const take = (text: string): void => {
+      this.#output += text
       this.#wake()
     }
-    this.#bash.stdout?.on('data', take)
+    this.#bash.stdout?.setEncoding('utf8').on('data', take)
     this.#bash.on('close', () => {
       this.#ended = true
       this.#wake()
     })
-    this.#bash.stdin?.write('exec 2>&1\n')
+    this.#bash.stdin?.write("exec 2>&1; set -o errtrace; trap 'step_status=$?' ERR\n")
   }
 
   async run(command: string): Promise<string> {
+    return (await this.execute(command)).output
+  }
+
+  async execute(command: string): Promise<Outcome> {
     const mark = `--- end of ${Math.random()} ---`
     this.#output = ''
-    this.#bash.stdin?.write(`${command}\necho "${mark}"\n`)
+    this.#bash.stdin?.write(`step_status=\n${command}\necho " \${step_status:-$?}${mark}"\n`)
     const timer = setTimeout(() => this.close(), STEP_MS_MAX)
     while (!this.#output.includes(mark) && !this.#ended) {
       await new Promise<void>((resolve) => {
@@ -100,7 +100,9 @@ export class Shell {
     }
     clearTimeout(timer)
     if (this.#ended) throw new Error(`the shell ended, or the command took too long: ${command}\n${this.#output}`)
-    return this.#output.slice(0, this.#output.indexOf(mark))
+    const text = this.#output.slice(0, this.#output.indexOf(mark))
+    const end = text.lastIndexOf(' ')
+    return { output: text.slice(0, end), status: Number(text.slice(end)) }
   }
 
   /** Ends the shell and all processes that it started. */

@@ -3,7 +3,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { LocalCluster } from '../../../dist/src/node/local-cluster.js'
-import { matches, type Step, stepsOf } from '../../support/console.js'
+import { type Step, stepsOf } from '../../support/console.js'
+import { ELISION, isElision, quoted } from '../../support/page-output.js'
 import { Terminal } from '../../support/terminal.js'
 
 /** Every example of the command line reference, in the order of the page, against one network. */
@@ -83,6 +84,14 @@ const masked = (text: string): string =>
     .replaceAll(/signed by .*/g, 'signed by A REPLICA')
     .replaceAll(/[0-9]+(?:\.[0-9]+)?/g, '0')
     .replaceAll(/ +/g, ' ')
+
+/** The reference also shortens single lines, such as those with a code hash. */
+function matches(shown: readonly string[], output: string): boolean {
+  const pattern = shown.map((line) =>
+    isElision(line) ? '(?:[^\\n]*\\n)*' : `${line.trimEnd().split(ELISION).map(quoted).join('[^\\n]*')}[ \\t]*\\n`,
+  )
+  return new RegExp(`^${pattern.join('')}$`).test(output === '' || output.endsWith('\n') ? output : `${output}\n`)
+}
 
 /** The page uses fixed ports; the network of the test has others. */
 const addressed = (command: string): string =>

@@ -1,12 +1,12 @@
-import { mkdirSync, readFileSync, symlinkSync } from 'node:fs'
-import { afterAll, beforeAll, expect, it } from 'vitest'
+import { mkdirSync, symlinkSync } from 'node:fs'
+import { afterAll, beforeAll, it } from 'vitest'
 import { governanceScene } from '../../../src/apps/demo/governance.js'
 import type { Stage, Submit } from '../../../src/apps/demo/stage.js'
 import { surveyScene } from '../../../src/apps/surveys/demo.js'
 import { resultOf } from '../../../src/apps/surveys/listings.js'
 import { Random } from '../../../src/base/random.js'
 import { temporaryFolder } from '../../cli/support.js'
-import { matches, stepsOf } from '../../support/console.js'
+import { followPage } from '../../support/pages.js'
 import { Processes } from '../../support/processes.js'
 import { Terminal } from '../../support/terminal.js'
 
@@ -17,6 +17,21 @@ const PAGES = [
   'how-to/pool-a-club.md',
   'how-to/inspect-stations.md',
   'explanation/contracts/fuel.md',
+]
+
+/**
+ * The demo invents refuels for the last six months, and counters and odometers are corrected for seasons and weekends.
+ * Figures that draw on them, or on a part of the period, therefore change with the calendar.
+ */
+const VARYING = [
+  /^1 +exampleton\/1004 .* -([\d.]+) % \+\/- ([\d.]+) %/,
+  /^3 +exampleton\/(\d+) +inconclusive +(.*)/,
+  /^1 of (2[0-3]) stations shows/,
+  /organizations, (\d+) vehicles, (\d+) refuels/,
+  /fleets report about ([\d.]+) %/,
+  / all +(-?[\d.]+) % \+\/- ([\d.]+) %/,
+  // Pseudonyms are random.
+  /^driver-\d+ +m(\d+)/,
 ]
 
 const at = temporaryFolder()
@@ -44,20 +59,11 @@ afterAll(async () => {
   await network?.close(false)
 })
 
-it.each(PAGES)('%s', async (page) => {
-  const steps = stepsOf(readFileSync(`docs/${page}`, 'utf8'))
-  expect(steps.length).toBeGreaterThan(2)
-  for (const { line, command, expected } of steps) {
-    const output = await shell.run(command)
-    expect(matches(expected, output), `${page}:${line}\n$ ${command}\nprints\n${output}`).toBe(true)
-  }
-})
+it.each(PAGES)('%s', (page) => followPage(`docs/${page}`, shell, { varying: VARYING }))
 
-it('the README shows what the survey of the demo prints', async () => {
-  const [, command = '', shown = ''] =
-    /\$ npx (etalon fuel survey .*)\n([^`]*)```/.exec(readFileSync('README.md', 'utf8')) ?? []
-  const output = (await shell.run(command)).replaceAll(/ +/g, ' ')
-  const parts = shown.split(/[\n…]/).map((it) => it.trim().replaceAll(/ +/g, ' '))
-  expect(parts.join('')).toContain('lead')
-  for (const part of parts) expect(output).toContain(part)
+it('the survey in README.md', async () => {
+  await shell.run('npx() { "$@"; }')
+  await followPage('README.md', shell, {
+    select: (steps) => steps.filter(({ command }) => command.includes('fuel survey')),
+  })
 })

@@ -22,27 +22,27 @@ async function foundAgain(running: string): Promise<void> {
   await follow('found-a-network.md')
 }
 
-it('found a network', () => follow('found-a-network.md'))
+it('found-a-network.md', () => follow('found-a-network.md'))
 
-it('add, remove and expel', () => follow('change-replicas.md'))
+it('change-replicas.md', () => follow('change-replicas.md'))
 
-it('rotate and replace keys', async () => {
+it('rotate-keys.md', async () => {
   await foundAgain('nmi notified maker utility')
   await follow('rotate-keys.md')
 })
 
-it('back up, lose a disk, restore, and move to another machine', async () => {
+it('back-up-and-recover.md', async () => {
   await foundAgain('nmi notified maker utility-2')
   await follow('back-up-and-recover.md')
 })
 
-it('give blocks back', async () => {
+it('keep-the-history.md', async () => {
   await terminal.run('rm -r backup')
   await follow('keep-the-history.md')
 })
 
 // The page on backups makes no proposal and keeps the view, so its network is as good as a new one.
-it('upgrade', () => follow('upgrade.md'))
+it('upgrade.md', () => follow('upgrade.md'))
 
 it('two processes with one key: all replicas tell it, and neither process votes', async () => {
   // The second process looks for the first one at a wrong address, as behind a firewall. Otherwise it would not start.

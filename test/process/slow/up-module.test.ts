@@ -5,7 +5,7 @@ import { resolve } from 'node:path'
 import { afterEach, describe, expect, it, onTestFinished } from 'vitest'
 import { freePorts } from '../../../src/node/local-ports.js'
 import { BUILT, inProcess, spawned, temporaryFolder } from '../../cli/support.js'
-import { matches, stepsOf } from '../../support/console.js'
+import { followPage } from '../../support/pages.js'
 import { eventually } from '../../support/processes.js'
 import { Terminal } from '../../support/terminal.js'
 
@@ -45,31 +45,26 @@ async function follow(page: string, project: string): Promise<void> {
   const terminal = new Terminal(project, { HOME: project, XDG_CONFIG_HOME: project, XDG_STATE_HOME: project })
   onTestFinished(() => terminal.close())
   await terminal.run(`npx() { "$@"; }; PATH=$PATH:${resolve('node_modules/.bin')}`)
-  const steps = stepsOf(readFileSync(page, 'utf8'))
-  expect(steps.length).toBeGreaterThan(2)
-  const outputOf = async (command: string): Promise<string> => {
+  const execute = async (command: string) => {
     const [before = '', args] = command.split('npx etalon up ')
-    if (args === undefined) return terminal.run(command)
+    if (args === undefined) return terminal.execute(command)
     await stop()
     expect(await terminal.run(`${before} true`)).toBe('')
     await start(project, args.split(' '), (text) => text.includes('finalized heights'))
-    return printed.replace(/^finalized heights.*/ms, '')
+    return { output: printed.replace(/^finalized heights.*/ms, ''), status: running?.exitCode ?? 0 }
   }
-  for (const { command, expected } of steps) {
-    const output = await outputOf(command)
-    expect(matches(expected, output), `$ ${command}\nprints\n${output}`).toBe(true)
-  }
+  await followPage(page, terminal, { execute })
   await stop()
 }
 
-it('the page on writing a contract compiles, tests and runs the example as it says', async () => {
+it('own-contract/README.md compiles, tests and runs the example as it says', async () => {
   await follow(`${EXAMPLE}/README.md`, at('project'))
   expect(printed.match(/.* failed: .*/g)).toEqual([
     'weights register failed: the field kilogram cannot be stored: a number is not an integer',
   ])
 })
 
-it('the page on deploying code builds, deploys, replaces and retires the example as it says', () =>
+it('deploy-code.md builds, deploys, replaces and retires the example as it says', () =>
   follow('docs/how-to/deploy-code.md', at('deploying')))
 
 it('`etalon up` deploys a higher version on a later start, and no other code under the same version', async () => {

@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url'
 import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest'
 import { nativeSuite } from '../../../src/base/crypto/native.js'
 import { LightClient, parseGenesis, readSeries } from '../../../src/client/index.js'
-import { matches, stepsOf } from '../../support/console.js'
+import { followPage } from '../../support/pages.js'
 import { Terminal } from '../../support/terminal.js'
 
 const MAIN = fileURLToPath(new URL('../../../dist/bundle/cli/main.js', import.meta.url))
@@ -141,7 +141,7 @@ test("`etalon up` runs a gateway, and saves a household's week, which is complet
   }
 })
 
-test('the commands of the README print what it shows, in the folder of `etalon up`', async () => {
+test('the commands of README.md print what it shows, in the folder of `etalon up`', async () => {
   const session = join(folder, 'session.json')
   rmSync(session, { force: true })
   let isSent = false
@@ -159,12 +159,12 @@ test('the commands of the README print what it shows, in the folder of `etalon u
     rmSync(clone, { recursive: true })
   })
   await terminal.run('npx() { "$@"; }')
-  const steps = stepsOf(readFileSync('README.md', 'utf8'))
-  expect(steps.length).toBeGreaterThan(2)
-  for (const { command, expected } of steps) {
-    const output = await terminal.run(command)
-    expect(matches(expected, output), `$ ${command}\nprints\n${output}`).toBe(true)
-  }
+  await followPage('README.md', terminal, {
+    // The demo writes the fuel statement much later, so test/docs/slow/fuel.test.ts runs that command.
+    select: (steps) => steps.filter(({ command }) => !command.includes('fuel survey')),
+    // The household's consumption depends on the date.
+    varying: [/readings add up to ([\d.]+) kWh/],
+  })
 })
 
 test('`etalon up --for` ends by itself', async () => {

@@ -1,43 +1,28 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterAll, expect, it } from 'vitest'
+import { expect, it } from 'vitest'
 import { builtInCode } from '../../../src/apps/operations/versions.js'
-import { freePorts } from '../../../src/node/local-ports.js'
-import { temporaryFolder } from '../../cli/support.js'
-import { matches, stepsOf } from '../../support/console.js'
-import { Terminal } from '../../support/terminal.js'
+import { journey } from '../../support/journey.js'
 import { releaseFolder } from '../builds.js'
 
 /** Follows the manual on a network that 0.4.0 has founded, and whose switch of governance lies far ahead. */
 
-const at = temporaryFolder()
-let terminal: Terminal
-afterAll(() => terminal?.close())
+const { follow, stepsIn, terminal, withPorts } = await journey()
 
 /** Returns the commands of a page from a heading on, up to the next one. */
 function stepsUnder(page, heading) {
-  const text = readFileSync(join('docs/how-to', page), 'utf8')
-  return stepsOf(heading === undefined ? text : text.split(`## ${heading}\n`)[1].split('\n## ')[0])
+  const lines = readFileSync(join('docs/how-to', page), 'utf8').split('\n')
+  const headingAbove = (line) => lines.slice(0, line).findLast((text) => text.startsWith('## '))
+  return stepsIn(page).filter(({ line }) => headingAbove(line) === `## ${heading}`)
 }
 
 it('reaches a far switch of governance, cancels a switch, and replaces a lost admin', async () => {
-  const free = await freePorts(18)
-  const withPorts = (text) =>
-    text.replace(/\b([48])00([1-9])\b/g, (_, kind, i) => free[(kind === '4' ? -1 : 8) + Number(i)])
-  terminal = new Terminal(at())
   const run = (command) => terminal.run(withPorts(command))
-  async function follow(steps) {
-    expect(steps.length).toBeGreaterThan(0)
-    for (const { command, expected } of steps) {
-      const output = await run(command)
-      expect(matches(expected.map(withPorts), output), `$ ${command}\n${output}`).toBe(true)
-    }
-  }
 
   // The function hides the program of this checkout. The shell must know the process of a replica, so that it can stop it.
   const old = `'${process.execPath}' '${join(releaseFolder('26fc2e1'), 'dist/bundle/cli/main.js')}'`
   await run(`etalon() { if [ $1 = start ]; then exec ${old} "$@"; else ${old} "$@"; fi; }`)
-  for (const { command } of stepsUnder('found-a-network.md')) await run(command)
+  for (const { command } of stepsIn('found-a-network.md')) await run(command)
   const code = builtInCode('governance', '2.4.0')
   await run(`etalon org propose contract governance 2.4.0 --code ${code} --from 100 --key nmi/admin.key.json`)
   const votes = 'for o in nmi notified utility; do etalon org vote 0 --approve --unseen --key $o/admin.key.json; done'
@@ -58,7 +43,8 @@ it('reaches a far switch of governance, cancels a switch, and replaces a lost ad
     '`etalon org advance 100` reaches that height',
   )
   const keySteps = ['Member keys', 'Lost or stolen admin keys'].flatMap((it) => stepsUnder('rotate-keys.md', it))
-  await follow([advance, ...steps, ...keySteps])
+  await follow('upgrade.md', () => [advance, ...steps])
+  await follow('rotate-keys.md', () => keySteps)
   await run('etalon keys member --organization utility --name clerk --out clerk.key.json --public clerk.json')
   const enrolment = 'etalon org enroll clerk --public clerk.json --kind operator --key utility/new-admin.key.json'
   expect(await run(enrolment)).toMatch(/outcome +done/)
