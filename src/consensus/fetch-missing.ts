@@ -55,7 +55,7 @@ function holdersOf(
 ): ReadonlyMap<ReplicaId, readonly Digest[]> {
   const byPeer = new Map<ReplicaId, Digest[]>()
   for (const digest of batches) {
-    const from = state.fetches.nextHolder(digest, likelyHolders(state, digest), periodMs)
+    const from = state.fetches.nextHolder(digest, likelyHolders(state, digest), periodMs, state.time.patienceMs)
     if (from !== undefined) byPeer.set(from, [...(byPeer.get(from) ?? []), digest])
   }
   return byPeer

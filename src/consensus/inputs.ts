@@ -25,6 +25,7 @@ import type { Effect, Input } from './interface.js'
 import { headOf } from './lanes.js'
 import { advance, advanceAt, answer, onAccept, onCertificate, onPropose, onWrite } from './normal-case.js'
 import { onTimeout } from './on-timeout.js'
+import { judgeDelivery } from './pace.js'
 import { propose } from './propose.js'
 import { enterByCertificate, onInstallation, onStop, reviewRequest } from './regency.js'
 import { onFetched, withoutStanding } from './standing.js'
@@ -153,7 +154,7 @@ function onAdopted(state: CoreState, input: Extract<Input, { kind: 'adopted' }>,
   fetchBlocks(state, out)
 }
 
-function onBatch(state: CoreState, { batch, ...costs }: Extract<Input, { kind: 'batch' }>, out: Effect[]): void {
+function onBatch(state: CoreState, { batch, from, ...costs }: Extract<Input, { kind: 'batch' }>, out: Effect[]): void {
   // The own lane has its own limit, and no other replica could fill a gap in it.
   const wanted = (digest: Digest): boolean => isNamed(state, digest)
   const kept = (digest: Digest): boolean => batch.lane === state.options.self || wanted(digest)
@@ -162,6 +163,7 @@ function onBatch(state: CoreState, { batch, ...costs }: Extract<Input, { kind: '
   if (dropped.length > 0) out.push({ kind: 'drop-batches', digests: dropped })
   if (!isTaken) return
   if (wanted(batch.digest)) {
+    if (from !== undefined) judgeDelivery(state, batch, from)
     const pooled = state.pool.get(batch.digest)
     if (pooled !== undefined) pooled.proposedIn = namedIn(state, batch.digest)
     for (const instance of state.instances.values()) markOversized(state, instance)

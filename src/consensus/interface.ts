@@ -76,7 +76,8 @@ export type RequestCause =
 /** All inputs of the core. */
 export type Input =
   | { readonly kind: 'message'; readonly message: Verified<Signed<Message>> }
-  | ({ readonly kind: 'batch'; readonly batch: Verified<Batch> } & BatchCosts)
+  /** `from` is the peer that delivered the batch first, if any. */
+  | ({ readonly kind: 'batch'; readonly batch: Verified<Batch>; readonly from?: ReplicaId | undefined } & BatchCosts)
   /** A fetched value. Its digest was computed from the received bytes. */
   | { readonly kind: 'value'; readonly value: Value }
   | { readonly kind: 'certificate'; readonly certificate: Verified<Certificate> }

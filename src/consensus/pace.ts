@@ -1,9 +1,9 @@
-import type { Height } from '../protocol/types/index.js'
+import type { Batch, Height, ReplicaId } from '../protocol/types/index.js'
 import { codeTimeMs } from './code-cost.js'
 import { isDisputed } from './header-conflict.js'
 import { eligibleDigest, instanceAt } from './instances.js'
 import { punctualMs } from './punctual.js'
-import { type CoreState, leads } from './state/index.js'
+import { type CoreState, leader, leads } from './state/index.js'
 
 /**
  * The pace (rule L4). Lateness of a leader accumulates, and punctual time reduces it. So a leader that stays just below
@@ -37,16 +37,31 @@ function shareOfFull(state: CoreState, height: Height): number {
   return transactions / state.options.bounds.transactionsMax
 }
 
-/** Returns whether the leader is late now. One without a final height has no pace: only the timeouts judge it. */
+/** A leader without a final height has no pace: only the timeouts judge it. */
+const hasPace = (state: CoreState): boolean =>
+  state.regency.phase === 'normal' && state.watch.hasServed && !leads(state)
+
+/** Returns whether the leader is late now. */
 export function isLate(state: CoreState): boolean {
-  const { finish, hasServed: regencyServed, turnSinceMs } = state.watch
+  const { finish, turnSinceMs } = state.watch
   const { patienceMs } = state.time
-  const { phase } = state.regency
-  if (phase !== 'normal' || !regencyServed || leads(state)) return false
+  if (!hasPace(state)) return false
   if (turnSinceMs !== undefined && patienceMs - turnSinceMs > turnPaceMs(state)) return true
   if (finish === undefined || patienceMs - finish.sinceMs <= finishPaceMs(state, finish.height)) return false
   // If headers differ, no leader can make the height final (rule N8).
   return !isDisputed(state, finish.height)
+}
+
+/**
+ * A correct leader holds the batches that it proposes, and is asked for them first. If a peer that was asked later
+ * delivers one sooner, the whole wait counts as lateness. The author's copy proves nothing, because it may just have been
+ * slow.
+ */
+export function judgeDelivery(state: CoreState, { digest, lane }: Batch, from: ReplicaId): void {
+  const { fetches, options, quorum, time, watch } = state
+  if (from === lane || !hasPace(state)) return
+  const askedMs = fetches.askedBeforeMs(digest, leader(state), from)
+  if (askedMs !== undefined) watch.countWait(askedMs - options.timings.fetchAfterMs, time.patienceMs, quorum.f)
 }
 
 /** Returns whether the current leader has accumulated too much lateness. */

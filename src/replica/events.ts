@@ -1,7 +1,7 @@
 import type { Effect, Input, ReplicaCore } from '../consensus/index.js'
 import type { RecoveryLink } from '../protocol/chain/index.js'
 import type { SnapshotManifest } from '../protocol/codec/snapshot.js'
-import type { Batch, FinalityCertificate, Height, Verified } from '../protocol/types/index.js'
+import type { Batch, FinalityCertificate, Height, ReplicaId, Verified } from '../protocol/types/index.js'
 import type { FinalBlock } from './execution/final-block.js'
 import type { StagedBlock } from './execution/staged-block.js'
 
@@ -31,7 +31,7 @@ export type ReplicaEvent =
   | { readonly kind: 'effect'; readonly effect: ForwardedEffect }
   /** The lane of this replica packed a batch. */
   | { readonly kind: 'batch-packed'; readonly batch: Batch }
-  | { readonly kind: 'batch-verified'; readonly batch: Verified<Batch> }
+  | { readonly kind: 'batch-verified'; readonly batch: Verified<Batch>; readonly from?: ReplicaId }
   /** A block became final. Reported in order of height, before the block is written. */
   | { readonly kind: 'final'; readonly block: FinalBlock; readonly staged: StagedBlock }
   /** The ledger holds all blocks up to the certificate, synced. `before` is its previous tip. */

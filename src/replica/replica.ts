@@ -228,7 +228,7 @@ export class Replica implements ReplicaInterface {
         this.#onBatch(ingress.ownBatch(event.batch))
         break
       case 'batch-verified':
-        this.#onBatch(event.batch)
+        this.#onBatch(event.batch, event.from)
         break
       case 'final':
         this.#onFinal(event.block, event.staged)
@@ -250,7 +250,7 @@ export class Replica implements ReplicaInterface {
     }
   }
 
-  #onBatch(batch: Verified<Batch>): void {
+  #onBatch(batch: Verified<Batch>, from?: ReplicaId): void {
     const { chain, runtime, store, time, workers } = this.#parts
     store.add(batch)
     let [cost, expectedCost, codeCost] = [0, 0, 0]
@@ -260,7 +260,7 @@ export class Replica implements ReplicaInterface {
       expectedCost += Math.max(runtime.highestCostOf(transaction), ofCode)
       codeCost += ofCode
     }
-    this.#dispatch({ kind: 'input', input: { kind: 'batch', batch, cost, expectedCost, codeCost } })
+    this.#dispatch({ kind: 'input', input: { kind: 'batch', batch, from, cost, expectedCost, codeCost } })
     // The core has dropped a batch that is executed already, as most in the log are. Of some, only the bytes are kept.
     if (store.get(batch.digest) !== batch || workers === undefined) return
     if (batch.lane === this.context.self || time.payTasks(batch, cost)) chain.lookAhead(batch)

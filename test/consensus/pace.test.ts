@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { DEFAULT_TIMINGS } from '../../src/consensus/index.js'
+import { testBatch } from './cluster.js'
 import { OneReplica, sent } from './specification/one-replica.js'
 
 /** L4: the pace. Replica 2 of four. Replica 1 leads regency 1, replica 3 regency 3. */
@@ -113,5 +114,66 @@ describe('L4: the pace of a leader', () => {
     expect(serve(one, { ...twice, from: final + 1, heights: 200 })).toBeUndefined()
     one.wait(MINUTES_10)
     expect(serve(one, { ...twice, from: final + 201, heights: 200 })).toBeDefined()
+  })
+})
+
+describe('L4: a leader that withholds the batches that it proposes', () => {
+  /**
+   * Proposes batches of lane 1 that `from` delivers after some tries to fetch them. Returns the time after which this
+   * replica requests another leader, ms.
+   */
+  function withhold(one: OneReplica, { from = 0, tries = 2, regency = 1, batches = 1, idleMs = 0 }) {
+    const startMs = one.nowMs
+    for (let i = 0; i < 150; i++) {
+      const height = one.core.status().finalized + 1
+      const named = Array.from({ length: batches }, (_, k) => testBatch(1, (height - 1) * batches + k + 1))
+      const digests = named.map(({ digest }) => digest)
+      const value = one.valueOf(digests, one.wallMs)
+      one.propose(height, value, regency)
+      const effects = one.wait(tries * tickMs)
+      for (const batch of named) one.take(batch, 1, { from })
+      one.writes(height, value, regency)
+      one.accepts(height, value, regency)
+      one.write()
+      expect(one.core.status().finalized).toBe(height)
+      if (sent([...effects, ...one.wait(idleMs)], 'stop').length > 0) return one.nowMs - startMs
+    }
+    return undefined
+  }
+
+  function ledBy3(): OneReplica {
+    const one = new OneReplica(2)
+    one.changeTo(3, NONE)
+    return one
+  }
+
+  it.each([1, 5])('is replaced within seconds, and a wait for %i batches counts once', (batches) => {
+    const ms = withhold(new OneReplica(2), { batches })
+    expect(ms).toBeGreaterThanOrEqual(lateMsMax)
+    expect(ms).toBeLessThanOrEqual(2 * lateMsMax)
+  })
+
+  it("is also replaced for another author's batches", () => {
+    expect(withhold(ledBy3(), { regency: 3, tries: 3 })).toBeDefined()
+  })
+
+  it.each([
+    ['it answers first, although late', { from: 3, tries: 3 }],
+    ["the author's copy was merely slow", { from: 1, tries: 3 }],
+    ['a peer that was not asked overtakes its answer', { from: 0, tries: 1 }],
+    ['it happens rarely', { idleMs: 600 }],
+  ])('stays if %s', (_, delivery) => {
+    expect(withhold(ledBy3(), { regency: 3, ...delivery })).toBeUndefined()
+  })
+
+  it('stays once f + 1 leaders were replaced for their pace, because then the network is slow', () => {
+    const one = new OneReplica(2)
+    expect(withhold(one, {})).toBeDefined()
+    one.changeTo(3, NONE)
+    expect(withhold(one, { regency: 3 })).toBeDefined()
+    one.changeTo(5, NONE)
+    expect(withhold(one, { regency: 5 })).toBeUndefined()
+    one.wait(MINUTES_10)
+    expect(withhold(one, { regency: 5 })).toBeDefined()
   })
 })

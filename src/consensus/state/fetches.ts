@@ -9,6 +9,10 @@ export interface BlockFetch {
 
 /** The search for one missing batch. */
 interface Search {
+  /** Time of the first try, on the patience clock. */
+  readonly sinceMs: number
+  /** In the order of their first tries. */
+  readonly asked: Set<ReplicaId>
   tries: number
   /** Time until the next try, ms. */
   waitMs: number
@@ -64,15 +68,30 @@ export class Fetches {
    * congested link the earlier answers are still on their way.
    * @param periodMs interval at which this is called
    */
-  nextHolder(batch: Digest, holders: readonly ReplicaId[], periodMs: number): ReplicaId | undefined {
-    const search = this.#searches.get(batch) ?? { tries: 0, waitMs: 0 }
+  nextHolder(
+    batch: Digest,
+    holders: readonly ReplicaId[],
+    periodMs: number,
+    patienceMs: number,
+  ): ReplicaId | undefined {
+    const search: Search = this.#searches.get(batch) ?? { sinceMs: patienceMs, asked: new Set(), tries: 0, waitMs: 0 }
     this.#searches.set(batch, search)
     search.waitMs -= periodMs
     if (search.waitMs > 0) return undefined
     const { tries } = search
     search.waitMs = Math.min(periodMs * 2 ** (tries - 1), BACKOFF_MS_MAX)
     search.tries += 1
-    return holders[tries % holders.length]
+    const holder = holders[tries % holders.length]
+    if (holder !== undefined) search.asked.add(holder)
+    return holder
+  }
+
+  /** Returns when `first` was asked for a batch, if the search began with it and later moved on to `other`. */
+  askedBeforeMs(batch: Digest, first: ReplicaId, other: ReplicaId): number | undefined {
+    const search = this.#searches.get(batch)
+    if (search === undefined) return undefined
+    const [askedFirst, ...askedLater] = search.asked
+    return askedFirst === first && askedLater.includes(other) ? search.sinceMs : undefined
   }
 
   /** Returns the peers, beginning with another one each time. */

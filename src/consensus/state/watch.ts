@@ -90,6 +90,18 @@ export class LeaderWatch {
     this.#lastLateMs = patienceMs
   }
 
+  /**
+   * Counts a past wait as lateness, except the part that is already counted. At most f consecutive leaders are faulty, so
+   * once more than f have been replaced for their pace, the network is to blame and nothing is counted.
+   */
+  countWait(sinceMs: number, patienceMs: number, f: number): void {
+    assert(sinceMs <= patienceMs, 'a wait must begin before it ends')
+    if (this.paceScale > 2 ** f || this.paceScale === SCALE_MAX) return
+    this.lateMs += patienceMs - Math.max(sinceMs, this.#lastLateMs)
+    this.#lastLateMs = patienceMs
+    this.#judgedMs = patienceMs
+  }
+
   noteFinal(blocks: number): void {
     this.timeoutScale = Math.max(1, this.timeoutScale / 2 ** blocks)
     this.hasServed = true

@@ -216,7 +216,7 @@ export class BatchIntake {
       .catch((error: unknown) => this.#modules.report({ kind: 'failed', error }))
   }
 
-  #judge({ batch, view, pay }: Incoming, verified: Verified<Batch> | undefined): void {
+  #judge({ batch, from, view, pay }: Incoming, verified: Verified<Batch> | undefined): void {
     const { budgets, cores, evidence, ingress, report, time } = this.#modules
     if (verified === undefined) {
       const { lane } = batch
@@ -228,7 +228,7 @@ export class BatchIntake {
     const ended = cores.changing !== undefined || this.#context.views.current.view.id !== view
     const elapsedMs = time.stopwatch()
     if (ended) ingress.reject('ended-view')
-    else report({ kind: 'batch-verified', batch: verified })
+    else report({ kind: 'batch-verified', batch: verified, from })
     pay(elapsedMs(0))
   }
 

@@ -127,7 +127,7 @@ export class OneReplica {
     return this.take(testBatch(lane, number, incarnation))
   }
 
-  take(batch: Batch, cost = 1, more: { expectedCost?: number; codeCost?: number } = {}): Effect[] {
+  take(batch: Batch, cost = 1, more: { expectedCost?: number; codeCost?: number; from?: number } = {}): Effect[] {
     this.#batches.set(batch.digest, batch)
     return this.step({ kind: 'batch', batch: markVerified(batch), cost, ...more })
   }
