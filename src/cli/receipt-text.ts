@@ -7,6 +7,7 @@ import type { Calibration } from '../contracts/measuring/v1-3/records.js'
 import type { QuantityText } from '../metrology/formats/frozen/quantity.js'
 import { quantityText } from '../metrology/formats/quantity-text.js'
 import type { Genesis } from '../protocol/types/index.js'
+import { entryRows } from './entry-text.js'
 import { card } from './table.js'
 import { fieldsText, valueRows } from './value-text.js'
 import { findingRows } from './verdict-text.js'
@@ -81,6 +82,12 @@ interface AnchoredResult {
   readonly readings: { readonly count: number }
 }
 
+/** Lists the result and the events under the contract's own field names. */
+const fieldRows = ({ result, events }: ReceiptSummary): readonly Row[] => [
+  ...(result === null ? [] : valueRows('result', result)),
+  ...events.flatMap(({ name, data }) => [['event', name] as const, ...(data === null ? [] : valueRows('', data))]),
+]
+
 /** Formats the contents of a receipt for people. @param more rows to add at the end */
 export function receiptText(
   genesis: Genesis,
@@ -97,8 +104,7 @@ export function receiptText(
     ...(events.some(({ name, data }) => name === 'measuring/measured' && data !== null)
       ? provenanceRows(result as Measured)
       : []),
-    ...(result === null ? [] : valueRows('result', result)),
-    ...events.flatMap(({ name, data }) => [['event', name] as const, ...(data === null ? [] : valueRows('', data))]),
+    ...(entryRows(summary) ?? fieldRows(summary)),
     ['block', `height ${height}, ${summary.time}`],
     ['network', `${summary.network}, id ${summary.networkId}`],
     ...signers.map(({ replica, organization }) => {

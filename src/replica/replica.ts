@@ -86,7 +86,7 @@ export class Replica implements ReplicaInterface {
     await transport.start((from, traffic, frame) => frames.take(from, traffic, frame))
   }
 
-  /** Stops in order (rule D4), and closes log and ledger. Further calls wait for the first one. */
+  /** Shuts down gracefully (rule D4), and closes the log and the ledger. Further calls wait for the first one. */
   stop(): Promise<void> {
     this.#housekeeping.stop()
     this.#stopping ??= stopParts(this.#parts)

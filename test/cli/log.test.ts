@@ -91,6 +91,25 @@ describe('etalon log append', () => {
     })
   })
 
+  it('describes the entry in words, and so does the verifier', async () => {
+    const first = await log('append', 'sealing', 'pump-1', 'abc', '--key', key)
+    expect(first.stdout).toMatch(/entry +number 1 about this subject\n +number 1 in this category\n/)
+    const [, id] = /transaction (\w+)/.exec(first.stdout) ?? []
+    await log('append', 'sealing', 'pump-2', 'abc', '--reference', 'order-7', '--key', key, '--out', at('entry.json'))
+    const { stdout } = await inProcess('verify', at('entry.json'), '--up', up)
+    expect(stdout).toContain(`
+  outcome    done
+  event      logbook/recorded
+  subject    pump-2
+  category   sealing
+  author     admin of nmi
+  entry      number 1 about this subject
+             number 2 in this category, after ${id}
+  payload    SHA-256 ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad
+  reference  order-7
+  block `)
+  })
+
   it('appends an unlisted entry', async () => {
     const done = await log('append', 'note', 'box-2', 'text', '--unlisted', '--key', key, '--json')
     expect(lastJson(done)).toMatchObject({ events: [{ name: 'logbook/appended' }] })
