@@ -12,7 +12,8 @@ import { type Column, Table } from '../parts/table.js'
 import { get } from '../replica.js'
 import { t } from '../texts.js'
 
-const ROWS_MAX = 100
+/** Blocks per page. On a phone, each row becomes a card of five lines or more. */
+const rowsMax = (): number => (matchMedia('(max-width: 40rem)').matches ? 10 : 100)
 /** Transactions that the row of a block lists. */
 const LISTED_MAX = 3
 /** Blocks that a search or a download requests at once. */
@@ -31,7 +32,7 @@ export const BlocksPage = ({ live }: { readonly live: Live }) => (
 /** The blocks below a height. */
 export function OlderBlocksPage({ below }: { readonly below: number }) {
   const { filters } = useAddress()
-  const from = Math.max(1, below - (isSearch(filters) ? LOADED_BLOCKS : ROWS_MAX))
+  const from = Math.max(1, below - (isSearch(filters) ? LOADED_BLOCKS : rowsMax()))
   const older = useData(() => loadBlocks(from, below - 1), `${from} ${below}`)
   return (
     <>
@@ -132,8 +133,8 @@ async function* allBlocks(below: number, filters: Filters): AsyncGenerator<Block
 function Blocks(properties: { readonly blocks: readonly BlockEvent[]; readonly below?: number }) {
   const { blocks, below = Number.POSITIVE_INFINITY } = properties
   const { filters } = useAddress()
-  const rows = matching(blocks, filters).slice(0, ROWS_MAX)
-  const oldest = (rows.length === ROWS_MAX ? rows : blocks).at(-1)?.height ?? 1
+  const rows = matching(blocks, filters).slice(0, rowsMax())
+  const oldest = (rows.length === rowsMax() ? rows : blocks).at(-1)?.height ?? 1
   const isFiltered = isSearch(filters) && blocks.length > 0
   return (
     <>

@@ -145,6 +145,19 @@ test.skipIf(!isInstalled)('a reader follows the list of blocks down to the first
   await close(page)
 })
 
+test.skipIf(!isInstalled)('the list of blocks is short on a phone, and its pages skip no block', async () => {
+  await expect.poll(async () => (await processes.status(0)).finalized, { timeout: WAIT_MS }).toBeGreaterThan(12)
+  const page = await open('overview')
+  await page.setViewportSize(PHONE)
+  await page.goto(`${processes.url(0)}/#/blocks/13`)
+  const heights = async () => (await page.locator('[data-label=Height]').allTextContents()).join(' ')
+  await expect.poll(heights, { timeout: WAIT_MS }).toBe('12 11 10 9 8 7 6 5 4 3')
+  expect(await page.evaluate(() => document.documentElement.scrollHeight)).toBeLessThan(6 * PHONE.height)
+  await page.getByRole('link', { name: 'Older blocks' }).click()
+  await expect.poll(heights, { timeout: WAIT_MS }).toBe('2 1')
+  await close(page)
+})
+
 test.skipIf(!isInstalled)('the browser rejects a receipt that was changed on its way', async () => {
   const page = await open('instruments')
   await page.route('**/v1/transactions/*', async (route) => {
