@@ -70,11 +70,11 @@ function nextOf(state: CoreState, lane: ReplicaId, head: LanePlace): PooledBatch
 function isEmptyBlockDue(state: CoreState): boolean {
   const { options } = state
   const { final, last: lastHeight } = state.heights
-  const { nextFree, last: lastProposal } = state.proposer
+  const { nextFree, lastMs } = state.proposer
   const { nowMs } = state.time
   if (lastHeight !== undefined || nextFree <= state.proposer.awaited) return true
   if (final === baseOf(options) && final > 0 && nextFree === final + 1) return true
-  if (nowMs - lastProposal.atMs < EMPTY_EVERY_MS || isOpen(state)) return false
+  if (nowMs - lastMs < EMPTY_EVERY_MS || isOpen(state)) return false
   return [...state.proposer.emptyUntil.values()].some(({ height }) => final <= height)
 }
 
@@ -95,10 +95,11 @@ const isOpen = ({ heights, proposer }: CoreState): boolean => heights.final < pr
 
 /**
  * Under load, a block costs about the same with few transactions as with many. So the leader waits a moment for lanes
- * that are about to send. Without load, it does not wait.
+ * that are about to send. Without load, it does not wait. A small proposal does not end the load, or one author could
+ * keep all blocks small with a trickle of transactions.
  */
-function isBusy({ proposer: { last }, time }: CoreState): boolean {
-  return last.transactions >= BUSY_TRANSACTIONS && time.nowMs - last.atMs < BUSY_MS
+function isBusy({ proposer, time }: CoreState): boolean {
+  return time.nowMs - proposer.lastLargeMs < BUSY_MS
 }
 
 /** If all work belongs to lanes without standing, the leader checks again when the wait for them is over (rule L5). */
@@ -108,7 +109,9 @@ function waitForOthers(state: CoreState, out: Effect[]): void {
   const { heads } = headsBelow(state, Number.POSITIVE_INFINITY)
   const batches = lanes.flatMap((lane) => state.pool.next(lane, heads.get(lane) ?? NO_PLACE) ?? [])
   if (batches.length === 0) return
-  proposeAfter(state, Math.ceil(Math.min(...batches.map((batch) => withheldMs(state, batch)))), out)
+  const leftMs = Math.ceil(Math.min(...batches.map((batch) => withheldMs(state, batch))))
+  // This timer also ends the wait for a fuller proposal.
+  proposeAfter(state, isBusy(state) ? Math.max(leftMs, gatherMs(state)) : leftMs, out)
 }
 
 function waitForMore(state: CoreState, out: Effect[]): void {
@@ -141,7 +144,7 @@ function proposeNext(state: CoreState, out: Effect[]): void {
   const chosen = choose(state)
   for (const batch of chosen) batch.proposedIn = regency
   const transactions = chosen.reduce((sum, batch) => sum + batch.transactions, 0)
-  state.proposer.notePropose(transactions, chosen.at(-1)?.lane, state.time.nowMs)
+  state.proposer.notePropose(transactions >= BUSY_TRANSACTIONS, chosen.at(-1)?.lane, state.time.nowMs)
   const digests: Digest[] = chosen.map(({ digest }) => digest)
   const value = options.makeValue(state.time.wallMs, digests)
   const instance = instanceAt(state, height)

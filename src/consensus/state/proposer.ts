@@ -13,7 +13,9 @@ export class Proposer {
   nextFree: Height
   /** The next proposal begins with the lane after this one. */
   lanePointer: ReplicaId = -1
-  last: { readonly atMs: number; readonly transactions: number } = { atMs: Number.NEGATIVE_INFINITY, transactions: 0 }
+  /** Times of the last proposal, and of the last one that was large enough to indicate load. */
+  lastMs = Number.NEGATIVE_INFINITY
+  lastLargeMs = Number.NEGATIVE_INFINITY
   /** End of the wait for a fuller proposal. */
   dueMs: number | undefined
   /** Moving average of the time from the arrival of a batch to its finality, ms. */
@@ -36,10 +38,11 @@ export class Proposer {
   }
 
   /** Notes a proposal at the next free height, whose last batch belongs to a lane. */
-  notePropose(transactions: number, lastLane: ReplicaId | undefined, nowMs: number): void {
+  notePropose(isLarge: boolean, lastLane: ReplicaId | undefined, nowMs: number): void {
     this.nextFree += 1
     this.lanePointer = lastLane ?? this.lanePointer
-    this.last = { atMs: nowMs, transactions }
+    this.lastMs = nowMs
+    if (isLarge) this.lastLargeMs = nowMs
     this.dueMs = undefined
   }
 

@@ -30,8 +30,7 @@ function fetched(one: OneReplica, number: number, by: readonly ReplicaId[] = [0,
 const shows = (one: OneReplica, from: ReplicaId, number: number) =>
   one.hear(from, { lanes: [{ lane: AUTHOR, incarnation: 1, number }] })
 
-function withoutStanding(): OneReplica {
-  const one = new OneReplica(LEADER)
+function withoutStanding(one = new OneReplica(LEADER)): OneReplica {
   for (const number of [1, 2, 3]) fetched(one, number)
   expect(one.core.status().withoutStanding).toEqual([AUTHOR])
   return one
@@ -91,6 +90,37 @@ describe('L5: standing', () => {
       one.write()
     }
     expect(one.core.status().withoutStanding).toEqual([])
+  })
+})
+
+describe('a trickle of small batches under load', () => {
+  const ROOMY = { window: 8, proposalTransactions: 500, bounds: { transactionsMax: 500, bytesMax: 1e6, costMax: 1e3 } }
+
+  function underLoad(one: OneReplica): OneReplica {
+    const batch = testBatch(0, 1)
+    expect(named(one.take({ ...batch, transactions: Array(40).fill(batch.transactions[0]) }))).toEqual([batch.digest])
+    return one
+  }
+
+  /** Gives the leader a batch every 20 ms for 360 ms. Returns the number of proposals for them, without resends. */
+  function trickle(one: OneReplica, first: number): number {
+    const effects = Array.from({ length: 18 }, (_, i) => [...one.giveBatch(first + i, AUTHOR), ...one.wait(20, 5)])
+    const proposals = sent(effects.flat(), 'propose').filter(({ value }) => !value.batches.includes(digest(1, 0)))
+    return new Set(proposals.map(({ height }) => height)).size
+  }
+
+  it('causes one proposal per 60 ms', () => {
+    expect(trickle(underLoad(new OneReplica(LEADER, ROOMY)), 1)).toBe(6)
+  })
+
+  it('causes no more if its lane has no standing', () => {
+    expect(trickle(underLoad(withoutStanding(new OneReplica(LEADER, ROOMY))), 4)).toBe(5)
+  })
+
+  it('is proposed sooner once the load has ended', () => {
+    const one = underLoad(new OneReplica(LEADER, ROOMY))
+    one.wait(500)
+    expect(named([...one.giveBatch(1, AUTHOR), ...one.wait(20, 5)])).toContain(digest(1))
   })
 })
 
