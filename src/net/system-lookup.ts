@@ -17,7 +17,12 @@ let running: Set<ChildProcess> | undefined
  * Returns the IP addresses of a name as the operating system sees them, or none. It never rejects.
  *
  * Node runs two lookups at a time, cannot cancel one, and waits for them before it exits. So two names whose servers are
- * silent would block all others. `getent` asks the same C library in a process of its own (ADR 23).
+ * silent would block all others. `getent` asks the same C library in a process of its own, which can be killed. It
+ * does not say why it found nothing, so callers keep a name's last addresses after any failure.
+ *
+ * A library cannot raise `UV_THREADPOOL_SIZE`, and a hanging lookup would still delay the exit. `dns.resolve` needs no
+ * thread, but ignores `/etc/hosts` and `nsswitch.conf`. The library passes this lookup to each socket, and changes
+ * nothing global. Only the command line replaces `dns.lookup`, which covers its PostgreSQL and MQTT sockets.
  */
 export async function systemLookup(name: string): Promise<readonly string[]> {
   // No host name starts with a hyphen. `getent` would take it for an option, and Alpine's does not know `--`.

@@ -1,4 +1,7 @@
-/** SHA-256 as 64 lower-case hexadecimal characters: comparable with `===`, usable as a key, readable in logs. */
+/**
+ * SHA-256 as 64 lower-case hexadecimal characters: comparable with `===`, usable as a key, readable in logs. Bytes
+ * would save less than 3 % of a replica's main thread, and an accidental `===` on them would compile and be wrong.
+ */
 export type Digest = string & { readonly __digest?: never }
 
 /** A replica's id, assigned when it is admitted and never reused. */
