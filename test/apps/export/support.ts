@@ -30,11 +30,13 @@ import { eventually, type Nodes, type Processes, WAIT_MS_MAX } from '../../suppo
 import { surveyStations } from '../../support/surveyed-stations.js'
 import { resultWith, wasiProgram } from '../../support/wasi-program.js'
 
-/** Returns the five queries of the how-to in its order, or those under another heading. */
+/** Returns the queries that the how-to shows or links to under a heading, in its order. */
 export function questions(heading = 'Five questions'): readonly string[] {
   const page = readFileSync('docs/how-to/query-with-sql.md', 'utf8')
   const section = page.split(/^## /m).find((part) => part.startsWith(heading)) ?? ''
-  return [...section.matchAll(/^```sql\n(.*?)^```/gms)].map(([, sql = '']) => sql)
+  return [...section.matchAll(/^```sql\n(.*?)^```|\]\(\.\.\/\.\.\/([\w/-]+\.sql)\)/gms)].map(
+    ([, sql, path = '']) => sql ?? readFileSync(path, 'utf8'),
+  )
 }
 
 export interface Database {
