@@ -53,7 +53,11 @@ function amount(value, unit) {
 function commentOf(node) {
   const comment = node.getFullText().slice(0, node.getLeadingTriviaWidth())
   const [, text = ''] = /.*\/\*\*(.*?)\*\/\s*$/s.exec(comment) ?? []
-  return text.replace(/\s*\n\s*\*?\s*/g, ' ').trim()
+  // Paragraphs after the first explain the value to maintainers.
+  return text
+    .replace(/\n\s*\*\n.*?(?=@limit)/s, ' ')
+    .replace(/\s*\n\s*\*?\s*/g, ' ')
+    .trim()
 }
 
 /**

@@ -4,7 +4,9 @@ import type { TimeMs } from '../protocol/types/index.js'
 /** The archives of all organizations, as `etalon status` and the dashboard show them. */
 
 /**
- * Time without a closing before an archive counts as stopped. Gateways close once a day.
+ * Time without a closing before an archive counts as stopped.
+ *
+ * Gateways close once a day.
  * @limit ms: `etalon status` and the dashboard warn.
  */
 export const CLOSING_PAUSE_MS_MAX = 172_800_000

@@ -26,7 +26,9 @@ export interface Tip {
 }
 
 /**
- * Time a client waits for a current replica when it needs the newest block. One that has just started hears no peers yet.
+ * Time a client waits for a current replica when it needs the newest block.
+ *
+ * One that has just started hears no peers yet.
  * @limit ms: `read/behind`
  */
 export const STALE_WAIT_MS_MAX = 3_000

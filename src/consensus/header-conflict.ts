@@ -3,14 +3,14 @@ import { changedExecution } from './changed-execution.js'
 import { instanceAt } from './instances.js'
 import type { CoreState } from './state/index.js'
 
-/** Replicas that accepted one header of a value. */
+/** The replicas that accepted one particular header for a value. */
 export interface AcceptedHeader {
   readonly header: Digest
   /** Ascending. */
   readonly replicas: readonly ReplicaId[]
 }
 
-/** Different headers that replicas computed from one value, so that no quorum of equal ACCEPTs can form (rule N8). */
+/** Replicas computed different headers from the same value, so no quorum of matching ACCEPTs can form (rule N8). */
 export interface HeaderConflict {
   readonly height: Height
   /** The header that this replica computed. Absent if it has not executed the value. */

@@ -176,16 +176,16 @@ export type Effect =
   /** Why this replica abstains, and the final height above which it votes again. Without a reason, it votes. */
   | { readonly kind: 'abstention'; readonly reason?: Abstention; readonly until?: Height }
 
-/** A height whose value this replica accepted with another header than it computes now. */
+/** A height for which this replica now computes a different header than the one it accepted. */
 export interface ChangedExecution {
   readonly height: Height
   /** The accepted header. */
   readonly accepted: Digest
   /** The header that it computes now. */
   readonly executed: Digest
-  /** Number of others that accepted the new header in the current regency. */
+  /** Number of other replicas that accepted the new header in the current regency. */
   readonly supporters: number
-  /** Number of supporters that it needs. */
+  /** Number of supporters needed before this replica may accept the new header. */
   readonly needed: number
 }
 

@@ -33,7 +33,9 @@ import { type Databases, type LedgerLocation, reading, storageOf } from './stora
 import { TransactionIndex } from './transaction-index.js'
 
 /**
- * Problems listed by ledger verification. For a badly damaged ledger, the first ones are enough.
+ * Problems listed by ledger verification.
+ *
+ * For a badly damaged ledger, the first ones are enough.
  * @limit problems: Further ones are only counted.
  */
 export const PROBLEMS_MAX = 1000

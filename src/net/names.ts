@@ -11,8 +11,9 @@ const AVOIDED_MS = 10_000
  */
 export const DETOUR_MS_MAX = 500
 /**
- * Time a connection to a replica waits for a name with no known addresses. It is below the SDK's default timeout, so
- * the SDK knows that nothing was sent.
+ * Time a connection to a replica waits for a name with no known addresses.
+ *
+ * It is below the SDK's default timeout, so the SDK knows that nothing was sent.
  * @limit ms: Connections to the name fail immediately until the lookup ends.
  */
 const UNKNOWN_NAME_MS_MAX = 7_000
@@ -22,8 +23,9 @@ const UNKNOWN_NAME_MS_MAX = 7_000
  */
 export const LAST_ADDRESSES_MS_MAX = 3 * DAY_MS
 /**
- * Connection timeout per address, if the name has more addresses. Node's 250 ms is less than an intercontinental round
- * trip.
+ * Connection timeout per address, if the name has more addresses.
+ *
+ * Node's 250 ms is less than an intercontinental round trip.
  * @limit ms: The next address is tried.
  */
 export const ADDRESS_MS_MAX = 1_500

@@ -127,7 +127,7 @@ export interface ReplicaStatus extends CoreStatus, OperatedReplica {
   readonly keySinceMs?: TimeMs
   /** Time of the last block before this view. Absent if the ledger lacks the block. */
   readonly viewSinceMs?: TimeMs
-  /** Free space on the disk of the data folder. Absent in the first second. */
+  /** Free space on the data folder's disk. Absent in the first second. */
   readonly diskFreeBytes?: number
 }
 

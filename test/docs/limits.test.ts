@@ -56,6 +56,13 @@ describe('docs/reference/limits.md', () => {
     ])
   })
 
+  it('leaves out the paragraphs that explain a value', () => {
+    const source = '/**\n * Rows.\n *\n * They fit\n * in a frame.\n * @limit rows: It is cut.\n */\nconst ROWS = 3'
+    expect(limitsOf('a.ts', source)).toEqual([
+      { file: 'a.ts', meaning: 'Rows.', limit: '3 rows', beyond: 'It is cut.' },
+    ])
+  })
+
   it('is not generated if a tag would be lost', () => {
     expect(() => limitsOf('a.ts', '/** Size. @limit It is cut. */\nconst PAGE = 3')).toThrow('malformed')
     expect(() => limitsOf('a.ts', '/** Size. @limit bytes: It is cut. */\nfunction page() {}')).toThrow('misplaced')

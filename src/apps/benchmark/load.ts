@@ -50,7 +50,9 @@ const PENDING_MAX = 200_000
 /** How long the load waits for the last answers, ms. */
 const DRAIN_MS = 5_000
 /**
- * Wait for a warm-up's last responses. It exceeds the validity of its transactions.
+ * Wait for a warm-up's last responses.
+ *
+ * It exceeds the validity of its transactions.
  * @limit ms: `cluster/load-failed`
  */
 const WARM_UP_DRAIN_MS_MAX = 120_000

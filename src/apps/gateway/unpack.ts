@@ -10,7 +10,9 @@ import { jsonRecords, parseJson, split } from './split.js'
 import type { Delivery } from './store/rows.js'
 
 /**
- * Records per delivery. No delivery can fit this many signed records.
+ * Records per delivery.
+ *
+ * No delivery can fit this many signed records.
  * @limit records: It is set aside as `gateway/unreadable`.
  */
 const DELIVERY_RECORDS_MAX = 32_768

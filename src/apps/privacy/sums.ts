@@ -37,7 +37,9 @@ export async function readCohort(
 export type CohortMember = Pick<InstrumentRecord, 'instrument' | 'type' | 'operator'>
 
 /**
- * Cohort members that `etalon privacy verify-sum` lists. Each takes two reads with a proof.
+ * Cohort members that `etalon privacy verify-sum` lists.
+ *
+ * Each takes two reads with a proof.
  * @limit meters: It lists the first ones, and says so.
  */
 export const MEMBERS_NAMED_MAX = 10_000

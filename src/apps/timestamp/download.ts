@@ -4,7 +4,9 @@
  */
 const TIMEOUT_MS = 30_000
 /**
- * Size of such a response. Every evidence record contains the lists.
+ * Size of such a response.
+ *
+ * Every evidence record contains the lists.
  * @limit bytes: It is not used.
  */
 const ANSWER_BYTES_MAX = 1_048_576

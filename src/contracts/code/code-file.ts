@@ -19,17 +19,17 @@ import { ENGINE } from '../sandbox/engine.js'
  */
 
 /**
- * Size of a file of code, which has only printable ASCII, tabs and line feeds.
+ * Code file, in printable ASCII with tabs and line feeds.
  * @limit bytes: `code/invalid`
  */
 export const CODE_LENGTH_MAX = 256 * 1024
 /**
- * Declaration at the top of a file of code.
+ * Declaration at the top of a code file.
  * @limit bytes: `code/invalid`
  */
 const DECLARATION_LENGTH_MAX = 65_536
 /**
- * Cost of a method of deployed code. Each unit buys 10,000 fuel.
+ * Cost of a deployed method. Each unit buys 10,000 fuel.
  * @limit cost units: `code/invalid`
  */
 export const DEPLOYED_COST_MAX = 500

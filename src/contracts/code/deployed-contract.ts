@@ -23,12 +23,14 @@ import { hostOf, keyIn, sortedMembers } from './host.js'
 /** A contract whose handlers run a file of code in the sandbox. The rest of the engine treats it like any other one. */
 
 /**
- * Deployed contracts that are in force at a time. All of them stay loaded, in at most 3 MiB each.
+ * Deployed contracts in force at once.
+ *
+ * All of them stay loaded, in at most 3 MiB each.
  * @limit contracts: `governance/bad-deployment`
  */
 export const DEPLOYED_MAX = 32
 /**
- * Fuel of a query of deployed code, and of its initial state.
+ * Fuel for a deployed contract's query or `genesis` function.
  * @limit fuel: `runtime/contract-fault`
  */
 const QUERY_FUEL = 5_000_000

@@ -22,7 +22,7 @@ export const PART_LENGTH = 20_000
 /** Parts of the largest file. */
 const PARTS_MAX = Math.trunc(CODE_LENGTH_MAX / PART_LENGTH) + 1
 /**
- * Files of code that an organization has uploaded to one contract, and that are not approved.
+ * Unapproved code files per organization and contract.
  * @limit files: The next upload removes the oldest one.
  */
 const UNAPPROVED_MAX = 4

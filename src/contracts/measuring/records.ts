@@ -5,6 +5,7 @@ import type { ParametersOf } from './schemas.js'
 
 /** State of the contract. */
 
+/** One organization's approval of a software version. */
 export type Approval = Moment & { readonly organization: string }
 
 /** A version of legally relevant software: an algorithm with its parameters. */

@@ -27,7 +27,9 @@ import { examineKey } from './tasks.js'
  */
 
 /**
- * Events per instrument. Each takes up to about 400 characters, and all must fit in one state value.
+ * Events per instrument.
+ *
+ * Each takes up to about 400 characters, and all must fit in one state value.
  * @limit events: `pki/history-full`
  */
 export const HISTORY_MAX = 120

@@ -10,6 +10,7 @@ import { table } from '../engine/table.js'
  * metrology/rules/pki/key-status.ts.
  */
 
+/** The last record that was anchored for one of a key's counters. */
 export type LastRecord = Moment & {
   readonly counter: number
   /** Signed time of the last record whose clock was set, or `null` if there is none. */

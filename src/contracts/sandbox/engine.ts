@@ -13,7 +13,7 @@ export const ENGINE = 1
 export const ENGINE_HASH = 'a8a736ef86e6283e086025404cb448c248788ebe5ca2ef8b7087146e2c4650ed'
 
 /**
- * Memory of code in the sandbox. The engine keeps about 6 MiB of it.
+ * Sandbox memory, including about 6 MiB for the engine.
  * @limit bytes: `runtime/contract-fault`
  */
 const MEMORY_BYTES = 16 * 1024 * 1024

@@ -5,7 +5,7 @@ import { type Image, Memory } from './memory.js'
 import { NO_CLOCK, PRELUDE } from './prelude.js'
 
 /**
- * Depth of the calls inside the engine. A function of JavaScript takes four or more, and a bracket in a source about 16.
+ * Engine call depth. A JavaScript call takes four or more units, and a nested bracket in the source about 16.
  * @limit units: `runtime/contract-fault`
  */
 const DEPTH_MAX = 1_024

@@ -10,12 +10,12 @@ import { bytesOf, type Image } from './memory.js'
 /** Fuel that one unit of the cost of a method buys. */
 export const FUEL_PER_COST = 10_000
 /**
- * Fuel with which code is loaded.
+ * Fuel for loading code.
  * @limit fuel: `runtime/contract-fault`
  */
 export const LOAD_FUEL_MAX = 10_000_000
 /**
- * Memory that code occupies once it is loaded.
+ * Memory of loaded code.
  * @limit bytes: `runtime/contract-fault`
  */
 export const LOADED_BYTES_MAX = 3 * 1024 * 1024

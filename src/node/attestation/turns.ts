@@ -13,7 +13,9 @@ const OPEN_REQUESTS_MAX = 32
  */
 const OPEN_BYTES_MAX = 9 * MIB
 /**
- * Raw data in all open attestation requests. The rest of the API's memory stays free for transactions.
+ * Raw data in all open attestation requests.
+ *
+ * The rest of the API's memory stays free for transactions.
  * @limit bytes: `replica/busy`
  */
 const ALL_OPEN_BYTES_MAX = 3 * OPEN_BYTES_MAX

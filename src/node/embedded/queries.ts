@@ -12,7 +12,9 @@ import type { QueryOptions } from './types.js'
  */
 const QUERY_WAIT_MS_MAX = 45_000
 /**
- * Default `timeoutMs` of an embedding program's query with `fresh` or `minHeight`. It covers a leader change.
+ * Default `timeoutMs` of an embedding program's query with `fresh` or `minHeight`.
+ *
+ * It covers a leader change.
  * @limit ms: `client/no-quorum` or `read/behind`
  */
 const CATCH_UP_MS_MAX = 10_000

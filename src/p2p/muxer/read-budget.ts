@@ -3,7 +3,9 @@ import type { AbstractMessageStream } from '@libp2p/utils'
 import { TokenBucket } from '../../base/token-bucket.js'
 
 /**
- * CPU time for a connection's small chunks, and for bytes that no stream reads. This covers 4,000 writes.
+ * CPU time for a connection's small chunks, and for bytes that no stream reads.
+ *
+ * This covers 4,000 writes.
  * @limit ms per second: The replica pauses reading from the connection.
  */
 const READ_MS_PER_SECOND = 40

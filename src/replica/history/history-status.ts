@@ -18,14 +18,14 @@ export interface AwaitedReplica extends HistoryHolder {
 /** Why a replica keeps more blocks than `retainBlocks` asks for. */
 export interface PruneWaitStatus {
   readonly sinceMs: TimeMs
-  /** From then on, blocks older than `pruneWaitMs` are pruned anyway. Low disk space ends the wait earlier. */
+  /** After this time, blocks older than `pruneWaitMs` are pruned anyway. Low disk space ends the wait earlier. */
   readonly untilMs: TimeMs
   /** Whether blocks that these replicas lack are being pruned anyway. */
   readonly isOver: boolean
   readonly replicas: readonly AwaitedReplica[]
 }
 
-/** Where the network's history is, as one replica sees it. */
+/** Which replicas hold the network's history, as seen by one replica. */
 export interface HistoryStatus {
   /** Whether this replica keeps all blocks, because it has no `retainBlocks`. */
   readonly full: boolean
@@ -38,7 +38,7 @@ export interface HistoryStatus {
   readonly pruneWait?: PruneWaitStatus
   /** The replicas that claim to hold every block, including this one. Claims are not proven. */
   readonly holders: readonly HistoryHolder[]
-  /** f + 1: with so many organizations, at least one claim is true. */
+  /** The number of organizations (f + 1) that guarantees at least one true claim. */
   readonly needed: number
   /** Present if too few copies of the whole history are known. */
   readonly warning?: string

@@ -78,7 +78,7 @@ export interface Releases {
   readonly contractVersions: readonly (ContractVersion & {
     /** Whether this version executes the next block. */
     readonly inForce: boolean
-    /** Votes would add the contract without the state of its `genesis`. */
+    /** Set if a vote would add the contract without running its `genesis` function, so it would start with empty state. */
     readonly withoutInitialState?: true
   })[]
   readonly missingVersions: readonly MissingVersion[]
@@ -114,7 +114,7 @@ export interface ScrubStatus {
   readonly repaired: number
 }
 
-/** What each organization has added to the ledger: transactions, receipts and growth of the state. */
+/** Bytes that each organization has added to the ledger in transactions, receipts and state growth. */
 export interface AddedBytes {
   /** Height of the last block that was counted. */
   readonly height: number

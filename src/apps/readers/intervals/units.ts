@@ -1,4 +1,4 @@
-/** The units of interval data, as titles and cells write them. */
+/** Units that may appear in the headers and cells of interval data. */
 
 /** A unit of energy, or of the mean power in an interval. */
 export type Unit = 'Wh' | 'kWh' | 'MWh' | 'W' | 'kW' | 'MW'

@@ -7,7 +7,9 @@ import { type SideMotion, sideLevel } from './side-level.js'
 /** Measures a refuel. Fuel that was burnt around it lowers the rise, and would count against the dispenser. */
 
 /**
- * Fuel that may have been burnt unobserved during a refuel. The contract detects shortages of twice this or more.
+ * Fuel that may have been burnt unobserved during a refuel.
+ *
+ * The contract detects shortages of twice this or more.
  * @limit of the refuel: The refuel is dropped.
  */
 export const UNSEEN_SHARE_MAX = 0.01

@@ -6,7 +6,9 @@ import type { Timeline } from './timeline.js'
 /** The types and limits for finding and measuring refuels. A side of a refuel is the samples just before it or just after it. */
 
 /**
- * Smallest rise that counts as a refuel. Sloshing fuel moves the sensor almost as much.
+ * Smallest rise that counts as a refuel.
+ *
+ * Sloshing fuel moves the sensor almost as much.
  * @limit of the tank: A smaller refuel is not detected in a log.
  */
 export const RISE_SHARE_MIN = 0.1

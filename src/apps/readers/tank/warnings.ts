@@ -4,7 +4,9 @@ import type { FuelReading } from '../../../metrology/rules/fuel/statements.js'
 /** What the user must know before a reading is committed. The contract accepts it all the same. */
 
 /**
- * Time between a refuel and its commitment. It allows for a log in any time zone.
+ * Time between a refuel and its commitment.
+ *
+ * It allows for a log in any time zone.
  * @limit ms: `etalon fuel commit` warns.
  */
 const REFUEL_AGE_MS_MAX = 48 * 3_600_000

@@ -25,8 +25,9 @@ export interface StatedTime {
 }
 
 /**
- * Difference between a time in a charge detail record and the signed one. The station and its meter have separate
- * clocks.
+ * Difference between a time in a charge detail record and the signed one.
+ *
+ * The station and its meter have separate clocks.
  * @limit ms: The charge detail record differs.
  */
 export const CHARGE_TIME_APART_MS_MAX = 300_000

@@ -23,7 +23,9 @@ import {
  */
 const CERTIFICATES_MAX = 16
 /**
- * References in an XML signature. Each takes a pass over the document.
+ * References in an XML signature.
+ *
+ * Each takes a pass over the document.
  * @limit references: The signature is not checked.
  */
 const REFERENCES_MAX = 8

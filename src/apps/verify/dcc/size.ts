@@ -1,7 +1,9 @@
 import { EtalonError } from '../../../base/errors.js'
 
 /**
- * Certificate file. It fits the longest XML text in a signed PEM container.
+ * Certificate file.
+ *
+ * It fits the longest XML text in a signed PEM container.
  * @limit bytes: `dcc/too-large`
  */
 export const CERTIFICATE_BYTES_MAX = 16 * 1024 * 1024

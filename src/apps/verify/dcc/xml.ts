@@ -29,12 +29,16 @@ export const XML_ELEMENTS_MAX = 200_000
  */
 export const XML_TAG_LENGTH_MAX = 65_536
 /**
- * Attributes per element. Canonicalization time is quadratic in their number.
+ * Attributes per element.
+ *
+ * Canonicalization time is quadratic in their number.
  * @limit attributes: `dcc/too-complex`
  */
 export const XML_ATTRIBUTES_MAX = 128
 /**
- * Namespaces in scope. Canonicalization time is quadratic in their number.
+ * Namespaces in scope.
+ *
+ * Canonicalization time is quadratic in their number.
  * @limit declarations: `dcc/too-complex`
  */
 export const XML_NAMESPACES_MAX = 64

@@ -6,8 +6,9 @@ import type { StationEvidence, SurveyResult } from '../../../contracts/fuel/v1-1
 import { judged } from '../../../contracts/fuel/v1-2/judge.js'
 import type { TimeMs } from '../../../protocol/types/index.js'
 
-/** What a file of `etalon fuel verdict --out` proves. It is a state file. */
+/** What the state file from `etalon fuel verdict --out` proves. */
 
+/** A station's verdict, with the survey results behind it. */
 export type StationWithResults = JudgedStation & { readonly results: readonly SurveyResult[] }
 
 /** The verdict contained in a state proof of the `fuel` contract, as of the time of its block. */

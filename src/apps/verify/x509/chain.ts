@@ -17,7 +17,9 @@ export const CHAIN_MAX = 8
  */
 const CERTIFICATES_MAX = 100
 /**
- * Issuers tried in one search. CAs that certify each other form exponentially many chains.
+ * Issuers tried in one search.
+ *
+ * CAs that certify each other form exponentially many chains.
  * @limit issuers: The signer is not trusted.
  */
 const LINKS_MAX = 1000

@@ -14,7 +14,9 @@ import { lnRatioPpm } from '../statistics/integers.js'
 import { isCommitSigned, judgeDeclaration } from '../tasks.js'
 
 /**
- * Deviation of a reading, in either direction. A larger one only shows that something is wrong.
+ * Deviation of a reading, in either direction.
+ *
+ * A larger one only shows that something is wrong.
  * @limit ppm: It is clipped.
  */
 const LOG_RATIO_PPM_MAX = 300_000

@@ -5,7 +5,9 @@ import { daysOf } from '../../../metrology/formats/frozen/civil-time.js'
 
 export const MONTH_PATTERN = '^2[0-9]{3}-(?:0[1-9]|1[0-2])$'
 /**
- * Shortest report period. A shorter one would reveal when a fleet refuelled.
+ * Shortest report period.
+ *
+ * A shorter one would reveal when a fleet refuelled.
  * @limit months: `fuel/bad-period`
  */
 export const PERIOD_MONTHS_MIN = 3

@@ -26,7 +26,9 @@ export const REPORTED_RESULTS_MAX = 16
  */
 export const STATION_RESULTS_MAX = 144
 /**
- * Minimum vehicles behind a result. Fewer would reveal where one driver refuels.
+ * Minimum vehicles behind a result.
+ *
+ * Fewer would reveal where one driver refuels.
  * @limit vehicles: The result is not published.
  */
 export const RESULT_VEHICLES_MIN = 3

@@ -36,7 +36,9 @@ export const OPEN_PROPOSALS_OF_OTHERS_MAX = 16
  */
 export const CANDIDATES_PER_ORGANIZATION_MAX = 8
 /**
- * Replicas that all open proposals would add or rekey. They share one state value.
+ * Replicas that all open proposals would add or rekey.
+ *
+ * They share one state value.
  * @limit replicas: `governance/too-many-open`
  */
 export const CANDIDATES_MAX = 96

@@ -1,7 +1,9 @@
 import { object, Type } from '../../engine/type.js'
 
 /**
- * Smallest daily budget that a vote can set. It fits the largest transaction.
+ * Smallest daily budget that a vote can set.
+ *
+ * It fits the largest transaction.
  * @limit bytes: `governance/bad-parameters`
  */
 const DAILY_BYTES_MIN = 65_536

@@ -27,7 +27,9 @@ export const DCC_IDENTIFICATIONS_MAX = 16
  */
 export const DCC_TEXT_LENGTH_MAX = 512
 /**
- * Certificate identifier. Together with the organization name, it must fit in a state key.
+ * Certificate identifier.
+ *
+ * Together with the organization name, it must fit in a state key.
  * @limit bytes: `logbook/dcc-long-identifier`
  */
 export const DCC_IDENTIFIER_BYTES_MAX = 400

@@ -27,7 +27,9 @@ export const REFERENCES_MAX = 16
  */
 export const QUANTITIES_MAX = 16
 /**
- * Subject of a listed entry. At up to four bytes per character, it fits in a state key.
+ * Subject of a listed entry.
+ *
+ * At up to four bytes per character, it fits in a state key.
  * @limit characters: `runtime/invalid-arguments`
  */
 export const SUBJECT_LENGTH_MAX = 96

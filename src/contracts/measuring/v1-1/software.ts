@@ -14,7 +14,9 @@ import { parseObject } from './run.js'
  */
 const PARAMETERS_LENGTH_MAX = 8_192
 /**
- * Approved algorithm files per manufacturer. They are kept forever, and a network may approve them without a vote.
+ * Approved algorithm files per manufacturer.
+ *
+ * They are kept forever, and a network may approve them without a vote.
  * @limit files: `measuring/too-much-code`
  */
 const KEPT_FILES_MAX = 256

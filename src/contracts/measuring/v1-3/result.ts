@@ -8,7 +8,9 @@ import { resultWithUpTo } from '../v1-1/run.js'
  */
 const PROGRAM_ENTRIES_MAX = 256
 /**
- * The result of a program with a profile, as canonical JSON. It must fit into a transaction with its signatures.
+ * The result of a program with a profile, as canonical JSON.
+ *
+ * It must fit into a transaction with its signatures.
  * @limit bytes: `measure/program-failed`
  */
 export const PROGRAM_RESULT_BYTES_MAX = 32 * 1024

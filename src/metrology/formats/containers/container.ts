@@ -28,7 +28,9 @@ export const CONTAINER_LENGTH_MAX = 4_194_304
  */
 export const CONTAINER_RECORDS_MAX = 1_000
 /**
- * Containers and encodings around a record. Base64 in XML in base64 in OCPP 1.6 has five.
+ * Containers and encodings around a record.
+ *
+ * Base64 in XML in base64 in OCPP 1.6 has five.
  * @limit levels: Deeper records are not found.
  */
 export const CONTAINER_DEPTH_MAX = 8

@@ -13,7 +13,9 @@ import { joinedOcmf } from './split-ocmf.js'
  */
 
 /**
- * Nesting of a message in JSON. In known messages, a record lies at most seven levels deep.
+ * Nesting of a message in JSON.
+ *
+ * In known messages, a record lies at most seven levels deep.
  * @limit levels: Deeper records are not found.
  */
 export const MESSAGE_DEPTH_MAX = 16

@@ -36,7 +36,9 @@ export type RsaKey = {
 export type PublicKey = CurveKey | RsaKey
 
 /**
- * Public key in any form. An RSA key of 4,096 bits has 1,100 characters in hexadecimal.
+ * Public key in any form.
+ *
+ * An RSA key of 4,096 bits has 1,100 characters in hexadecimal.
  * @limit characters: `runtime/invalid-arguments`
  */
 export const PEM_LENGTH_MAX = 1_500

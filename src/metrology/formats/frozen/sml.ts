@@ -10,7 +10,9 @@ import type { Problem } from './problem.js'
 export type SmlValue = undefined | boolean | bigint | Uint8Array | readonly SmlValue[]
 
 /**
- * SML file. A list of a household meter has fewer than 1,000 bytes.
+ * SML file.
+ *
+ * A list of a household meter has fewer than 1,000 bytes.
  * @limit bytes: The record is not read.
  */
 export const SML_BYTES_MAX = 16_384

@@ -27,6 +27,7 @@ import {
  * use the same functions.
  */
 
+/** Whether a key was entitled to sign a record. */
 export interface LegalVerdict {
   /** `undecided` if the evidence is inconclusive, for example for a local time whose zone is not signed. */
   readonly verdict: 'entitled' | 'not-entitled' | 'undecided'

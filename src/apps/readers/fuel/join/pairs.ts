@@ -6,7 +6,9 @@ import type { Refuel } from '../refuel.js'
 /** No two time zones of one fleet are further apart. */
 const ZONES_MS = 14.5 * HOUR_MS
 /**
- * Difference between one refuel's times in two files, beyond their clock offset. It allows for summer time.
+ * Difference between one refuel's times in two files, beyond their clock offset.
+ *
+ * It allows for summer time.
  * @limit ms: The rows count as two refuels.
  */
 export const JOINED_APART_MS_MAX = 90 * 60_000
