@@ -256,6 +256,15 @@ describe('L3: hand-over', () => {
     expect(all(author.wait(50), 'send-batch')).toHaveLength(1)
   })
 
+  it('backs off from fetching a proposed batch, because answers may be queued on a slow link', () => {
+    const one = new OneReplica(2)
+    one.propose(1)
+    // Timers fire at the next tick here, so each pause is a whole number of ticks.
+    const ticks = Array.from({ length: 36 }, (_, i) => i + 1)
+    const asked = ticks.filter(() => all(one.wait(DEFAULT_TIMINGS.tickMs), 'fetch').length > 0)
+    expect(asked).toEqual([1, 2, 3, 5, 9, 17, 33])
+  })
+
   it('replaces a leader that never reports a batch, after T_finish and a status', () => {
     const one = new OneReplica(2)
     one.giveBatch(1, 3)

@@ -1,5 +1,5 @@
 import { execFileSync, spawnSync } from 'node:child_process'
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
@@ -51,6 +51,19 @@ describe.skipIf(!canRun)('a benchmark on several machines', () => {
     expect(Number(row.p50Ms)).toBeGreaterThan(90)
     const [run] = JSON.parse(readFileSync(join(folder, 'placed/results.json'), 'utf8')).runs
     expect(Object.keys(run.machines).sort()).toEqual(['node1', 'node2', 'node3'])
+    expect(leftBehind()).toEqual([])
+  })
+
+  it('runs an attacker, a restart and limited uplinks there, and fetches the logs', async () => {
+    const faults = ['--byzantine', 'equivocate', '--fault', 'restart:3@4s', '--bandwidth', '10', '--keep']
+    const load = ['--rate', '30', '--warm-up', '0s', '--for', '15s']
+    const { exit, stderr } = await bench('attacked', '--hosts', 'node1,node2', ...faults, ...load).ended
+    expect(exit, stderr).toBe(0)
+    const [row] = rowsOf(join(folder, 'attacked'))
+    expect(row).toMatchObject({ byzantine: 'equivocate', divergent: '0' })
+    expect(Number(row.faultActions)).toBeGreaterThan(0)
+    expect(Number(row.bytesPerTxFollower)).toBeGreaterThan(0)
+    expect(readdirSync(join(folder, 'attacked/logs/run-1'))).toHaveLength(4)
     expect(leftBehind()).toEqual([])
   })
 
