@@ -57,6 +57,8 @@ searches() {
   fi
   step 'searches at their full size'
   node scripts/run.mjs searches
+  step 'long tests of threads and sockets, which CI runs only on Node 24'
+  node scripts/run.mjs long node/slow/ p2p/slow/
   step 'the Python verifier on the same mutations'
   clients/python/check.sh
 }
