@@ -54,6 +54,24 @@ describe('a charge detail record', () => {
   })
 
   it.each([
+    ['a list', (all) => JSON.stringify(JSON.parse(`[${all}]`), null, 1)],
+    ['a log', (all) => all.join('\n')],
+  ])('that is not valid JSON is undecided, although others in %s match', async (_, join) => {
+    const later = [record(3, 'B', 12, 111_750), record(4, 'E', 13, 112_750)]
+    const file = join([cdr('"NaN"', later, { id: 'C-2' }), cdr('11.75')]).replace('"NaN"', 'NaN')
+    expect((await verdictOf(file)).chargeDetails).toMatchObject([
+      { id: 'C-1', verdict: 'matches' },
+      { id: null, verdict: 'undecided' },
+    ])
+    expect((await verify(file, '--strict')).exit).toBe(1)
+  })
+
+  it("is not confused with its list's total", async () => {
+    const { chargeDetails } = await verdictOf(`{"total_energy":11.75,"data":[${cdr('11.75')}]}`)
+    expect(chargeDetails).toMatchObject([{ id: 'C-1', verdict: 'matches' }])
+  })
+
+  it.each([
     ['11.75', 0],
     ['11.8', 0],
     ['"11.750"', 0],

@@ -49,15 +49,21 @@ export function compareChargeDetails(
   checked: readonly Checked[],
   text: string,
 ): readonly ChargeDetailVerdict[] {
-  // Records are also found in a message that is not JSON, but what it states is not.
-  if (
-    details.size === 0 &&
-    /"(?:total_energy|ConsumedEnergy)"/.test(text) &&
-    /"signed_?(?:data|meteringV)/i.test(text)
-  ) {
-    const energy = unread('', 'It is not valid JSON, or has no signed values.')
-    return [{ id: null, verdict: 'undecided', energy, times: [], wholeTransactions: false }]
-  }
+  const verdicts = verdictsOf(details, checked)
+  if (!hasUnreadDetail(details, checked, text)) return verdicts
+  const energy = unread('', 'It is not valid JSON, or has no signed values.')
+  return [...verdicts, { id: null, verdict: 'undecided', energy, times: [], wholeTransactions: false }]
+}
+
+/** Signed records are also found in a message that is not valid JSON, but what the message states is not. */
+function hasUnreadDetail(details: ReadonlySet<ChargeDetail>, checked: readonly Checked[], text: string): boolean {
+  const stated = text.match(/"(?:total_energy|ConsumedEnergy)"/g)?.length ?? 0
+  if (stated <= details.size || !/"signed_?(?:data|meteringV)/i.test(text)) return false
+  // If all records are accounted for, the extra member is a total of the list.
+  return details.size === 0 || checked.some(({ chargeDetail }) => chargeDetail === undefined)
+}
+
+function verdictsOf(details: ReadonlySet<ChargeDetail>, checked: readonly Checked[]): readonly ChargeDetailVerdict[] {
   /** The first line that claims each charge, or `null` after a second one. A log may repeat a line. */
   const claims = new Map<string, string | null>()
   const cancelled = cancelledIn([...details])
