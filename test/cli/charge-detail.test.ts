@@ -66,6 +66,23 @@ describe('a charge detail record', () => {
     expect((await verify(file, '--strict')).exit).toBe(1)
   })
 
+  it.each([
+    ['plain', (text) => text],
+    ['in base64', (text) => Buffer.from(text).toString('base64')],
+  ])('that is not valid JSON has a verdict of its own beside another broken one, %s', async (_, encoded) => {
+    const broken = (page: number) => {
+      const values = [record(page, 'B', 10 + page, 200_000), record(page + 1, 'E', 11 + page, 201_000)]
+      return JSON.stringify(JSON.parse(cdr('"NaN"', values)), null, 1).replace('"NaN"', 'NaN')
+    }
+    const good = Buffer.from(cdr('11.75')).toString('base64')
+    const { chargeDetails } = await verdictOf([good, encoded(broken(3)), encoded(broken(5))].join('\n\n'))
+    expect(chargeDetails?.map(({ id, verdict }) => [id, verdict])).toEqual([
+      ['C-1', 'matches'],
+      [null, 'undecided'],
+      [null, 'undecided'],
+    ])
+  })
+
   it("is not confused with its list's total", async () => {
     const { chargeDetails } = await verdictOf(`{"total_energy":11.75,"data":[${cdr('11.75')}]}`)
     expect(chargeDetails).toMatchObject([{ id: 'C-1', verdict: 'matches' }])

@@ -55,6 +55,6 @@ export function verifyRecords(
   const valid = records.length > 0 && records.every(({ cryptographic }) => cryptographic.verdict === 'good')
   const billed = line.billed === undefined ? undefined : parseBilled(line.billed)
   const bill = billed === undefined ? {} : { bill: billOf(billed, energiesIn(checked, line, billed)) }
-  const chargeDetails = compareChargeDetails(details, checked, text)
+  const chargeDetails = compareChargeDetails(details, checked)
   return { valid, records, ...bill, ...(chargeDetails.length === 0 ? {} : { chargeDetails }) }
 }

@@ -47,23 +47,7 @@ const unread = (billedKWh: string, problem: string): RecordsBill => ({
 export function compareChargeDetails(
   details: ReadonlySet<ChargeDetail>,
   checked: readonly Checked[],
-  text: string,
 ): readonly ChargeDetailVerdict[] {
-  const verdicts = verdictsOf(details, checked)
-  if (!hasUnreadDetail(details, checked, text)) return verdicts
-  const energy = unread('', 'It is not valid JSON, or has no signed values.')
-  return [...verdicts, { id: null, verdict: 'undecided', energy, times: [], wholeTransactions: false }]
-}
-
-/** Signed records are also found in a message that is not valid JSON, but what the message states is not. */
-function hasUnreadDetail(details: ReadonlySet<ChargeDetail>, checked: readonly Checked[], text: string): boolean {
-  const stated = text.match(/"(?:total_energy|ConsumedEnergy)"/g)?.length ?? 0
-  if (stated <= details.size || !/"signed_?(?:data|meteringV)/i.test(text)) return false
-  // If all records are accounted for, the extra member is a total of the list.
-  return details.size === 0 || checked.some(({ chargeDetail }) => chargeDetail === undefined)
-}
-
-function verdictsOf(details: ReadonlySet<ChargeDetail>, checked: readonly Checked[]): readonly ChargeDetailVerdict[] {
   /** The first line that claims each charge, or `null` after a second one. A log may repeat a line. */
   const claims = new Map<string, string | null>()
   const cancelled = cancelledIn([...details])
@@ -127,6 +111,7 @@ const ROUNDED_FACTOR_MAX = decimalOf(101, 2)
 
 /** @param places the most decimal places among the records of its operator */
 function compareEnergy(detail: ChargeDetail, checked: readonly Checked[], places: number): RecordsBill {
+  if (detail.isUnread) return unread('', 'It is not valid JSON, or has no signed values.')
   const stated = amountOf(detail)
   if (stated === undefined) return unread(detail.energy, `The member ${detail.names.energy} is not a number.`)
   const padded = withPlaces(stated, places)

@@ -27,6 +27,8 @@ export interface ChargeDetail {
   readonly users: readonly string[]
   /** The id of the EVSE. */
   readonly outlet: string | undefined
+  /** Set on a placeholder for a record that could not be parsed. Its other members are empty. */
+  readonly isUnread?: true
 }
 
 const OCPI = { energy: 'total_energy', start: 'start_date_time', end: 'end_date_time', hours: 'total_time' } as const
@@ -35,6 +37,12 @@ const OICP = { energy: 'ConsumedEnergy', start: 'ChargingStart', end: 'ChargingE
 /** Puts the totals in a text of JSON in quotes. A number would lose the zeros that tell how it was rounded. */
 export const withExactTotals = (json: string): string =>
   json.replaceAll(/("(?:total_energy|total_time|ConsumedEnergy)"\s*:\s*)(-?\d[\d.eE+-]*)/g, '$1"$2"')
+
+/** Returns how many charge detail records a text seems to have, whether or not it is valid JSON. */
+export const countChargeDetails = (text: string): number =>
+  /"signed_?(?:data|meteringV)/i.test(text) ? (text.match(/"(?:total_energy|ConsumedEnergy)"/g)?.length ?? 0) : 0
+
+export const unreadChargeDetail = (): ChargeDetail => ({ ...detailOf({}, OCPI, undefined), isUnread: true })
 
 /** Longer than any id, number or time. */
 const MEMBER_LENGTH = 80
@@ -51,6 +59,10 @@ export function chargeDetailOf(members: Members): ChargeDetail | undefined {
   const names = [OCPI, OICP].find(({ energy }) => members[energy] !== undefined)
   const id = text(members.id ?? members.SessionID)
   if (names === undefined || (members.signed_data ?? members.SignedMeteringValues ?? id) === undefined) return undefined
+  return detailOf(members, names, id)
+}
+
+function detailOf(members: Members, names: ChargeDetail['names'], id: string | undefined): ChargeDetail {
   const tokens = [members.cdr_token, ...Object.values(objectOf(members.Identification))].map(objectOf)
   const users = [members.auth_id, ...tokens.flatMap((it) => [it.uid, it.contract_id, it.UID, it.EvcoID])]
   const price = objectOf(members.total_cost)

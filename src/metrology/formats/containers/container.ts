@@ -2,10 +2,10 @@ import { readCorrected } from '../corrections.js'
 import { isProblem, type Problem } from '../frozen/problem.js'
 import { meterFormatOf } from '../frozen/records/formats.js'
 import { captureRecords } from './capture.js'
-import type { ChargeDetail } from './charge-detail.js'
+import { type ChargeDetail, countChargeDetails, unreadChargeDetail } from './charge-detail.js'
 import { encodedContents } from './encoded.js'
 import { wrapperOf } from './file-text.js'
-import { type ContainedRecord, type Content, type Found, isDetail, unnamed } from './found.js'
+import { type ContainedRecord, type Content, detailContent, type Found, isDetail, unnamed } from './found.js'
 import { jsonSpan } from './json-span.js'
 import { textRecords } from './text.js'
 import { xmlRecords } from './xml.js'
@@ -91,7 +91,26 @@ function recordsIn(text: string, depth: number): Contents {
   if (document !== undefined && !isProblem(document)) return collect(document, text, depth)
   // Several documents, or a document with text after it, are searched like any text. So is a log.
   const isBroken = document !== undefined && /^<[?!]/.test(text) && !/root/.test(document.problem)
-  return isBroken && depth === 0 ? document : collect(textRecords(text), text, depth)
+  return isBroken && depth === 0 ? document : searchText(text, depth)
+}
+
+/**
+ * Returns the records anywhere in a text. Signed values are also found in a charge detail record that is not valid
+ * JSON, but its amount is not, so each such record gets a placeholder.
+ */
+function searchText(text: string, depth: number): Contents {
+  let parsedDetails = 0
+  function* counted(): Found {
+    for (const found of textRecords(text)) {
+      if (!isProblem(found) && isDetail(found)) parsedDetails += 1
+      yield found
+    }
+  }
+  const contents = collect(counted(), text, depth)
+  // If every signed value has its charge detail record, a further amount is the total of a list.
+  if (isProblem(contents) || contents.every(({ chargeDetail }) => chargeDetail !== undefined)) return contents
+  const length = Math.min(countChargeDetails(text) - parsedDetails, CONTAINER_RECORDS_MAX)
+  return [...contents, ...Array.from({ length }, () => detailContent(unreadChargeDetail()))]
 }
 
 /** Opens each content of a container. */

@@ -31,6 +31,8 @@ export const CONTENT_LENGTH_MIN = 64
 export const unnamed = (text: string, publicKey?: string): Content => ({ format: '', text, publicKey })
 
 /** Stands for a charge detail record itself, which must have a verdict even if it has no records. */
+export const detailContent = (chargeDetail: ChargeDetail): Content => ({ ...unnamed(''), chargeDetail, doubt: 'guess' })
+
 export const isDetail = ({ text, doubt }: Content): boolean => text === '' && doubt === 'guess'
 
 /** Yields a text that may be a record. */

@@ -2,7 +2,7 @@ import { fromBase64, fromUtf8 } from '../../../base/bytes.js'
 import type { Problem } from '../frozen/problem.js'
 import { chargeDetailOf } from './charge-detail.js'
 import { chargeItRecord } from './charge-it.js'
-import { type Content, type Found, guess, unnamed } from './found.js'
+import { type Content, detailContent, type Found, guess, unnamed } from './found.js'
 import { joinedOcmf } from './split-ocmf.js'
 
 /**
@@ -31,7 +31,7 @@ function* recordsIn(value: unknown, depth: number, outerKey: string | undefined)
   const key = (Array.isArray(value) ? undefined : statedKey(value as Members)) ?? outerKey
   const records = recordsOf(value as Members, key)
   const chargeDetail = chargeDetailOf(value as Members)
-  if (chargeDetail !== undefined) yield { ...unnamed(''), chargeDetail, doubt: 'guess' }
+  if (chargeDetail !== undefined) yield detailContent(chargeDetail)
   for (const found of records ?? recordsInEach(Object.values(value), depth + 1, key)) {
     yield chargeDetail === undefined ? found : { chargeDetail, ...found }
   }
