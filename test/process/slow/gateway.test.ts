@@ -9,6 +9,7 @@ import { benchGateway } from '../../../bench/gateway.js'
 import { Topics } from '../../../src/apps/gateway/inputs/topics.js'
 import { reading, World } from '../../apps/gateway/support.js'
 import { eventually } from '../../support/processes.js'
+import { shortOrLong } from '../../support/search.js'
 import { writeCertificate } from '../../support/tls-files.js'
 
 if (!hasMosquitto) console.warn('Mosquitto is not installed, so the tests of the gateway with MQTT are skipped')
@@ -22,7 +23,7 @@ describe.skipIf(!hasMosquitto)('a gateway behind Mosquitto', () => {
     return broker
   }
 
-  it.each([false, true])(
+  it.each(shortOrLong([false], [false, true]))(
     'anchors each reading once although gateway, broker and replica are killed; single: %s',
     async (single) => {
       const result = await benchGateway({ meters: 20, readings: 5, single, kill: true, wait: '0s' }, () => undefined)

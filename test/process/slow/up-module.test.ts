@@ -7,6 +7,7 @@ import { freePorts } from '../../../src/node/local-ports.js'
 import { BUILT, inProcess, spawned, temporaryFolder } from '../../cli/support.js'
 import { followPage } from '../../support/pages.js'
 import { eventually } from '../../support/processes.js'
+import { isLong } from '../../support/search.js'
 import { Terminal } from '../../support/terminal.js'
 
 const EXAMPLE = 'examples/own-contract'
@@ -166,43 +167,44 @@ describe('`etalon up` on the folder of an earlier run', () => {
   })
 })
 
-it('`etalon up` names a method that reads the clock, one that is async, and one that does not return', async () => {
-  const module = `import { defineContract } from 'etalon/contracts'
+if (isLong)
+  it('`etalon up` names a method that reads the clock, one that is async, and one that does not return', async () => {
+    const module = `import { defineContract } from 'etalon/contracts'
     const forever = () => { for (;;); }
     const probe = defineContract({ name: 'probe', methods: { stamp: { handler: () => Date.now() }, spin: { handler: forever } } })
     const wait = { ...probe.methods.stamp, handler: async (ctx) => ctx.refuse('probe/no', 'no') }
     export default { ...probe, methods: { ...probe.methods, wait } }`
-  writeFileSync(at('probe.mjs'), module)
-  const [port] = await freePorts(1)
-  const options = [
-    '--replicas',
-    '1',
-    '--no-demo',
-    '--data',
-    at('probe'),
-    '--port',
-    String(port),
-    '--module',
-    'probe.mjs',
-  ]
-  await start(at(), options, (text) => text.includes('contract   probe 1.0.0'))
-  const submit = (method: string) => {
-    const key = ['--key', at('probe', 'nmi', 'admin.key.json'), '--up', at('probe')]
-    const child = spawn(process.execPath, [BUILT, 'tx', 'submit', 'probe', method, ...key], {
-      stdio: 'ignore',
-      env: { HOME: at() },
-    })
-    onTestFinished(() => void child.kill('SIGKILL'))
-    return once(child, 'close')
-  }
-  const prints = (text: string) => expect.poll(() => printed, { timeout: 200_000 }).toContain(text)
-  await prints('probe wait may be wrong: the method is async')
-  expect(await submit('wait')).toEqual([1, null])
-  await submit('stamp')
-  await prints('probe stamp failed: NotDeterministic: the outcome of probe/stamp depends on the clock')
-  void submit('spin')
-  await prints('probe spin is stuck: it has not returned for 5000 ms')
-  // The replica cannot react to a signal, so `up` would wait for it.
-  const replica = readFileSync(`/proc/${running?.pid}/task/${running?.pid}/children`, 'utf8')
-  process.kill(Number.parseInt(replica, 10), 'SIGKILL')
-})
+    writeFileSync(at('probe.mjs'), module)
+    const [port] = await freePorts(1)
+    const options = [
+      '--replicas',
+      '1',
+      '--no-demo',
+      '--data',
+      at('probe'),
+      '--port',
+      String(port),
+      '--module',
+      'probe.mjs',
+    ]
+    await start(at(), options, (text) => text.includes('contract   probe 1.0.0'))
+    const submit = (method: string) => {
+      const key = ['--key', at('probe', 'nmi', 'admin.key.json'), '--up', at('probe')]
+      const child = spawn(process.execPath, [BUILT, 'tx', 'submit', 'probe', method, ...key], {
+        stdio: 'ignore',
+        env: { HOME: at() },
+      })
+      onTestFinished(() => void child.kill('SIGKILL'))
+      return once(child, 'close')
+    }
+    const prints = (text: string) => expect.poll(() => printed, { timeout: 200_000 }).toContain(text)
+    await prints('probe wait may be wrong: the method is async')
+    expect(await submit('wait')).toEqual([1, null])
+    await submit('stamp')
+    await prints('probe stamp failed: NotDeterministic: the outcome of probe/stamp depends on the clock')
+    void submit('spin')
+    await prints('probe spin is stuck: it has not returned for 5000 ms')
+    // The replica cannot react to a signal, so `up` would wait for it.
+    const replica = readFileSync(`/proc/${running?.pid}/task/${running?.pid}/children`, 'utf8')
+    process.kill(Number.parseInt(replica, 10), 'SIGKILL')
+  })

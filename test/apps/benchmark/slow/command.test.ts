@@ -92,49 +92,51 @@ if (isLong)
     expect(rowsOf(out)).toMatchObject([{ meters: '400', payloadBytes: '', refused: '0' }])
   })
 
-it('replaces a silent leader, counts its actions, and keeps the logs', async () => {
-  const settings = [
-    '--byzantine',
-    'silent',
-    '--payload',
-    '0',
-    '--rate',
-    '20',
-    '--keep',
-    '--for',
-    '4s',
-    '--warm-up',
-    '0s',
-  ]
-  const { exit, stderr } = await bench(...settings).ended
-  expect(exit, stderr).toBe(0)
-  const [row] = rowsOf(out)
-  expect(row).toMatchObject({ byzantine: 'silent', payloadBytes: '0', refused: '0', divergent: '0' })
-  expect(Number(row.faultActions)).toBeGreaterThan(0)
-  expect(Number(row.gapMs)).toBeGreaterThan(900)
-  expect(readdirSync(join(out, 'logs/run-1'))).toEqual([0, 1, 2, 3].map((id) => `replica-${id}.log`))
-  expect(readFileSync(join(out, 'byzantine.svg'), 'utf8')).toContain('>silent<')
-  expect([processesIn(folder), filesIn(folder)]).toEqual([[], []])
-})
+if (isLong)
+  it('replaces a silent leader, counts its actions, and keeps the logs', async () => {
+    const settings = [
+      '--byzantine',
+      'silent',
+      '--payload',
+      '0',
+      '--rate',
+      '20',
+      '--keep',
+      '--for',
+      '4s',
+      '--warm-up',
+      '0s',
+    ]
+    const { exit, stderr } = await bench(...settings).ended
+    expect(exit, stderr).toBe(0)
+    const [row] = rowsOf(out)
+    expect(row).toMatchObject({ byzantine: 'silent', payloadBytes: '0', refused: '0', divergent: '0' })
+    expect(Number(row.faultActions)).toBeGreaterThan(0)
+    expect(Number(row.gapMs)).toBeGreaterThan(900)
+    expect(readdirSync(join(out, 'logs/run-1'))).toEqual([0, 1, 2, 3].map((id) => `replica-${id}.log`))
+    expect(readFileSync(join(out, 'byzantine.svg'), 'utf8')).toContain('>silent<')
+    expect([processesIn(folder), filesIn(folder)]).toEqual([[], []])
+  })
 
 // The campaigns have the other behaviours and the scheduled faults.
-it('draws a timeline across a killed leader', async () => {
-  const { exit, stderr } = await bench(
-    '--rate',
-    '40',
-    '--signed',
-    '--kill-leader-at',
-    '3s',
-    '--for',
-    '8s',
-    '--warm-up',
-    '0s',
-  ).ended
-  expect(exit, stderr).toBe(0)
-  expect(Number(rowsOf(out)[0].gapMs)).toBeGreaterThan(250)
-  expect(Number(rowsOf(out)[0].leaderChanges)).toBeGreaterThan(0)
-  expect(readFileSync(join(out, 'timeline.svg'), 'utf8')).toContain('<polyline')
-})
+if (isLong)
+  it('draws a timeline across a killed leader', async () => {
+    const { exit, stderr } = await bench(
+      '--rate',
+      '40',
+      '--signed',
+      '--kill-leader-at',
+      '3s',
+      '--for',
+      '8s',
+      '--warm-up',
+      '0s',
+    ).ended
+    expect(exit, stderr).toBe(0)
+    expect(Number(rowsOf(out)[0].gapMs)).toBeGreaterThan(250)
+    expect(Number(rowsOf(out)[0].leaderChanges)).toBeGreaterThan(0)
+    expect(readFileSync(join(out, 'timeline.svg'), 'utf8')).toContain('<polyline')
+  })
 
 // Too slow for CI, where the previous test covers a leader change.
 if (isLong)

@@ -71,7 +71,7 @@ describe('the vectors of the specification', () => {
 it('judges seeded mutations without an unexpected error, and accepts only those that keep the content', () => {
   const out = process.env.ETALON_MUTATIONS
   const random = new Random(6962)
-  const cases = Array.from({ length: out === undefined ? 1_000 : shortOrLong(10_000, 100_000) }, (_, i) => {
+  const cases = Array.from({ length: out === undefined ? 1_000 : shortOrLong(3_000, 100_000) }, (_, i) => {
     const base = random.below(files.bases.length)
     const edit = mutation(random, files.bases[base]?.text ?? '')
     return { name: `mutation ${i}`, base, edit, verdict: verdictOn(base, edit) }

@@ -2,16 +2,15 @@ import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } 
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
-import { RELEASES } from '../../scripts/releases.mjs'
-import { buildCode } from '../../src/apps/code/build.js'
-import { SHORT, statement } from '../support/statements.js'
-import { isCampaign } from './builds.js'
-import { fourPorts, packBuilt, run } from './installs.js'
+import { RELEASES } from '../../../scripts/releases.mjs'
+import { buildCode } from '../../../src/apps/code/build.js'
+import { SHORT, statement } from '../../support/statements.js'
+import { fourPorts, packBuilt, run } from '../installs.js'
 import { hasWine, Wine } from './wine.js'
 
 const PACKAGE = 'node_modules/etalon'
 const MAIN = `${PACKAGE}/dist/bundle/cli/main.js`
-/** Beside the long tests, npm and Wine run up to ten times slower than alone. */
+/** Beside other tests, npm and Wine run up to ten times slower than alone. */
 const TIMEOUT_MS = 1_800_000
 
 describe.skipIf(!hasWine)('the package under Wine', { timeout: TIMEOUT_MS }, () => {
@@ -64,9 +63,6 @@ describe.skipIf(!hasWine)('the package under Wine', { timeout: TIMEOUT_MS }, () 
     const { exit, printed } = await attempt('keys show C:\\open.key.json')
     expect([exit, printed]).toEqual([1, expect.stringMatching(/keys\/too-open.*icacls "C:\\open\.key\.json"/s)])
   })
-
-  // Under Wine, the remaining tests take too long for CI.
-  if (!isCampaign) return
 
   it('runs the demo, whose gateway gives a driver a file that verifies', async () => {
     const up = await startUp('--replicas 1 --data demo')
