@@ -78,7 +78,13 @@ function algorithmOf(record: SoftwareRecord) {
 function statusOf({ withdrawn, approved, supersededBy }: SoftwareRecord) {
   if (withdrawn !== null) return <Mark isGood={false}>{t('withdrawnVersion')}</Mark>
   if (approved === null) return <Mark>{t('proposedVersion')}</Mark>
-  if (supersededBy !== null) return <Mark>{t('supersededBy', { ...supersededBy })}</Mark>
+  if (supersededBy !== null) {
+    return (
+      <span class="wraps">
+        <Mark>{t('supersededBy', { ...supersededBy })}</Mark>
+      </span>
+    )
+  }
   return <Mark isGood>{t('approvedVersion')}</Mark>
 }
 
