@@ -76,6 +76,6 @@ describe('a Byzantine replica', () => {
       const kinds = rounds.flatMap(({ faults }) => faults.map(({ kind }) => kind))
       expect(kinds.filter((kind) => LASTING.includes(kind))).toEqual([])
     }
-    expect([...strategies].sort()).toEqual([...DRAWN_STRATEGIES, 'collude', 'straddle-views'].sort())
+    expect([...strategies].sort()).toEqual([...DRAWN_STRATEGIES, 'collude', 'straddle-views', 'botch-sync'].sort())
   })
 })
