@@ -167,6 +167,7 @@ describe('`etalon up` on the folder of an earlier run', () => {
   })
 })
 
+// Too slow for CI, so only the campaigns run it.
 if (isLong)
   it('`etalon up` names a method that reads the clock, one that is async, and one that does not return', async () => {
     const module = `import { defineContract } from 'etalon/contracts'

@@ -92,6 +92,7 @@ if (isLong)
     expect(rowsOf(out)).toMatchObject([{ meters: '400', payloadBytes: '', refused: '0' }])
   })
 
+// Too slow for CI, so only the campaigns run it.
 if (isLong)
   it('replaces a silent leader, counts its actions, and keeps the logs', async () => {
     const settings = [
