@@ -92,7 +92,7 @@ if (isLong)
     expect(rowsOf(out)).toMatchObject([{ meters: '400', payloadBytes: '', refused: '0' }])
   })
 
-// Too slow for CI, so only the campaigns run it.
+// Too slow for CI.
 if (isLong)
   it('replaces a silent leader, counts its actions, and keeps the logs', async () => {
     const settings = [
@@ -119,7 +119,7 @@ if (isLong)
     expect([processesIn(folder), filesIn(folder)]).toEqual([[], []])
   })
 
-// The campaigns have the other behaviours and the scheduled faults.
+// Too slow for CI.
 if (isLong)
   it('draws a timeline across a killed leader', async () => {
     const { exit, stderr } = await bench(
@@ -139,7 +139,7 @@ if (isLong)
     expect(readFileSync(join(out, 'timeline.svg'), 'utf8')).toContain('<polyline')
   })
 
-// Too slow for CI, where the previous test covers a leader change.
+// Too slow for CI.
 if (isLong)
   it('replaces a leader that is slow', async () => {
     const slow = ['--slow-leader-at', '0s', '--pause', '5000', '--for', '12s', '--warm-up', '0s']
