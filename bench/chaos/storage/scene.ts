@@ -46,9 +46,10 @@ export class Scene {
     await this.until('the start', () => this.victim.hasStarted)
   }
 
+  /** Asks the victim to shut down, and waits for its exit. A second SIGTERM would abort the shutdown, so it gets only one. */
   async stop(): Promise<void> {
+    if (!this.isStopping) this.victim.process.kill('SIGTERM')
     this.isStopping = true
-    this.victim.process.kill('SIGTERM')
     await this.until('the stop', () => this.victim.hasEnded)
   }
 
