@@ -90,7 +90,9 @@ async function reactionOf(scene: Scene, { injection, file, syscall, thread }: Fa
     return `resumed after ${code}`
   }
   await (hasHalted ? scene.stop() : scene.until('the exit', () => victim.hasEnded))
-  ok(process.exitCode === 1, `it ended with ${process.exitCode ?? process.signalCode}`)
+  // A replica that only waits for disk space has not failed, unless it then reports that it cannot close its files.
+  const wasWaiting = hasHalted && code === 'replica/disk-full' && !/^error /m.test(victim.log)
+  ok(process.exitCode === (wasWaiting ? 0 : 1), `it ended with ${process.exitCode ?? process.signalCode}`)
   return `${hasHalted ? 'halted' : 'exited'} with ${code}`
 }
 
