@@ -99,6 +99,8 @@ beforeAll(async () => {
   await work(network, 0, 5)
   await network.changeView([{ kind: 'bounds', transactionsMax: 600 }], [0])
   await until(() => network.get(0).replica.status().view === 1, 'the second view')
+  // A view begins with an empty block. If a stop interrupts it, only a timeout resumes ordering, and these never expire.
+  await network.append(0, 'entry in the second view')
   await network.stop(0)
   await run(2)
   await copy(0, TARGET)
