@@ -15,7 +15,7 @@ import { DAY_MS, GENESIS, HOUR_MS, Meter, newLight, START_MS, seriesText } from 
 
 /** ETALON_FIRST_SEED and ETALON_SEEDS select further histories. */
 const FIRST_SEED = Number(process.env.ETALON_FIRST_SEED ?? 0)
-const SEEDS = Number(process.env.ETALON_SEEDS ?? shortOrLong(100, 5_000))
+const SEEDS = Number(process.env.ETALON_SEEDS ?? shortOrLong(200, 5_000))
 /** Histories that once got a false verdict. In these, every record of the import is lost, and the export remains. */
 const KNOWN_SEEDS = [19_862, 42_170, 56_529]
 

@@ -12,7 +12,7 @@ import { writeList, writeTimedRecords } from '../series/station-lists.js'
 
 /** ETALON_FIRST_SEED and ETALON_SEEDS select further histories. */
 const FIRST_SEED = Number(process.env.ETALON_FIRST_SEED ?? 0)
-const SEEDS = Number(process.env.ETALON_SEEDS ?? shortOrLong(250, 5_000))
+const SEEDS = Number(process.env.ETALON_SEEDS ?? shortOrLong(500, 5_000))
 /** A meter with a constant counter loses several charges, and the bill rounds each one up. Such a history is rare. */
 const RARE_SEEDS = [56_896]
 
