@@ -1,9 +1,11 @@
 // The commands of package.json: sets the checkout up, then hands over.
 import { spawn } from 'node:child_process'
-import { join } from 'node:path'
+import { readdirSync } from 'node:fs'
+import { join, sep } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { RELEASES, releasedBuild, releasesFolder, releasesSince } from './releases.mjs'
 import { setup } from './setup.mjs'
+import { buildLevelFor } from './test-needs.mjs'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
 const bin = (path) => join(root, 'node_modules', path)
@@ -12,6 +14,17 @@ const [command, ...rest] = process.argv.slice(2)
 const QUICK = ['base', 'client', 'consensus', 'contracts', 'ledger', 'metrology', 'protocol', 'replica'].map(
   (folder) => `test/${folder}/`,
 )
+
+/** Whether the arguments of `npm test` name a path. Such a file runs even if it is a long one. */
+const namesTests = rest.some((word, i) => word.includes('test/') && rest[i - 1] !== '--exclude')
+
+/** Returns the test files that the arguments select, and possibly more. Each argument may be a part of a path. */
+function namedTests() {
+  const parts = rest.map((word) => word.replace(/^\.\/|:\d+$/g, '').toLowerCase())
+  return readdirSync(join(root, 'test'), { recursive: true, encoding: 'utf8' })
+    .map((name) => join(root, 'test', name).replaceAll(sep, '/'))
+    .filter((path) => path.endsWith('.test.ts') && parts.some((part) => path.toLowerCase().includes(part)))
+}
 
 /** Runs a tier of vitest.config.ts on the program that was just compiled. */
 function tests(tier, paths = []) {
@@ -65,8 +78,7 @@ const COMMANDS = {
   worlds: () => [join(root, 'dist/bench/worlds/main.js'), ...rest],
   chaos: () => [join(root, 'dist/bench/chaos/main.js'), ...rest],
   bench: () => [join(root, 'dist/bench/main.js'), ...rest],
-  // A file that is named runs even if it is a long one.
-  test: () => tests(rest.some((word, i) => word.includes('test/') && rest[i - 1] !== '--exclude') ? 'named' : 'short'),
+  test: () => tests(namesTests ? 'named' : 'short'),
   quick: () => tests('short', QUICK),
   long: () => tests('long'),
   searches: () => tests('searches'),
@@ -113,5 +125,5 @@ if (!names.includes(command)) {
 }
 // The terminal sends it to the child as well.
 process.on('SIGINT', () => undefined)
-setup()
+setup(command === 'test' && namesTests ? { level: buildLevelFor(namedTests()) } : {})
 process.exitCode = await (command === 'check' ? check() : hand(COMMANDS[command]()))

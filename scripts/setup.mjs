@@ -6,6 +6,7 @@ import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync,
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { buildIfChanged } from './build-stamp.mjs'
+import { transpileChanged } from './transpile.mjs'
 import unpackFixtures from './unpack-fixtures.mjs'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
@@ -71,12 +72,14 @@ function step(name, { inputs, outputs }, build) {
   buildIfChanged(paths, build)
 }
 
+const SOURCES = ['src', 'bench', 'spec']
+
 /**
  * The compiler needs several seconds just to find that nothing changed.
  * @param {boolean} checkTypes
  */
 function compileIfChanged(checkTypes) {
-  const paths = { inputs: ['src', 'bench', 'spec', 'tsconfig.json'], outputs: ['dist/.tsbuildinfo'] }
+  const paths = { inputs: [...SOURCES, 'tsconfig.json'], outputs: ['dist/.tsbuildinfo'] }
   step(checkTypes ? 'checked' : 'compiled', paths, () => compile(checkTypes))
 }
 
@@ -89,8 +92,23 @@ function compile(checkTypes) {
     join(root, 'tsconfig.json'),
     ...(checkTypes ? [] : ['--noCheck']),
   ])
+}
+
+/** @param {boolean} checkTypes */
+function updateModules(checkTypes) {
+  try {
+    transpileChanged(root, SOURCES, () => compileIfChanged(checkTypes))
+  } catch (error) {
+    if (!(error instanceof SyntaxError)) throw error
+    say(error.message)
+    process.exit(1)
+  }
   removeOrphans()
-  // The compiler leaves out code that is JavaScript already.
+  copyWireCode()
+}
+
+/** The compiler leaves out code that is JavaScript already. */
+function copyWireCode() {
   const [from, to] = ['.', 'dist'].map((folder) => join(root, folder, 'src/protocol/codec/generated/wire.js'))
   // Another command may be loading the copy.
   if (existsSync(to) && readFileSync(to).equals(readFileSync(from))) return
@@ -122,7 +140,7 @@ function buildKernel() {
 }
 
 /** Stands in for the compiled program. The compiler rewrites its build info only if something changed. */
-const COMPILED = ['dist/.tsbuildinfo', 'src/protocol/codec/generated/wire.js']
+const COMPILED = ['dist/.tsbuildinfo', 'src']
 
 function bundle() {
   const inputs = [...COMPILED, 'scripts/bundle.mjs', 'scripts/licenses.mjs', 'scripts/unreached.mjs']
@@ -141,13 +159,16 @@ function buildDashboard() {
   })
 }
 
-export function setup({ build = true, checkTypes = true } = {}) {
+/** @param {{ build?: boolean, checkTypes?: boolean, level?: import('./test-needs.mjs').BuildLevel }} options */
+export function setup({ build = true, checkTypes = true, level = 'declarations' } = {}) {
   checkNode()
   install()
   if (!build) return
-  compileIfChanged(checkTypes)
+  updateModules(checkTypes)
+  if (level === 'declarations') compileIfChanged(checkTypes)
   buildEngine()
   buildKernel()
+  if (level === 'modules') return
   bundle()
   buildDashboard()
 }

@@ -1,0 +1,61 @@
+// Compiles changed sources one by one. That takes a second, whereas the compiler first loads the whole program.
+import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { createRequire } from 'node:module'
+import { dirname, join, relative, sep } from 'node:path'
+
+/**
+ * Returns a version for each TypeScript source, by its path.
+ * @param {string} root
+ * @param {readonly string[]} folders
+ * @returns {Record<string, string>}
+ */
+function sourceVersions(root, folders) {
+  const paths = folders
+    .flatMap((folder) => readdirSync(join(root, folder), { recursive: true }).map((name) => join(folder, `${name}`)))
+    .filter((path) => path.endsWith('.ts') && !path.endsWith('.d.ts'))
+  const versionOf = (/** @type {string} */ path) => {
+    const { size, mtimeMs, ctimeMs } = statSync(join(root, path))
+    return `${size} ${mtimeMs} ${ctimeMs}`
+  }
+  return Object.fromEntries(paths.map((path) => [path, versionOf(path)]))
+}
+
+/** @type {(root: string, path: string) => void} */
+function transpile(root, path) {
+  const ts = createRequire(import.meta.url)('typescript')
+  const source = join(root, path)
+  const target = join(root, 'dist', path.replace(/ts$/, 'js'))
+  const configured = JSON.parse(readFileSync(join(root, 'tsconfig.json'), 'utf8')).compilerOptions
+  // With a single file, the compiler does not see in package.json that these are ES modules.
+  const compilerOptions = { target: configured.target, module: 'esnext', sourceMap: true, verbatimModuleSyntax: true }
+  const options = { fileName: path, compilerOptions, reportDiagnostics: true }
+  const { outputText, sourceMapText, diagnostics } = ts.transpileModule(readFileSync(source, 'utf8'), options)
+  if (diagnostics.length > 0) throw new SyntaxError(ts.formatDiagnostics(diagnostics, ts.createCompilerHost({})))
+  const sources = [relative(dirname(target), source).replaceAll(sep, '/')]
+  mkdirSync(dirname(target), { recursive: true })
+  writeFileSync(target, outputText)
+  writeFileSync(`${target}.map`, JSON.stringify({ ...JSON.parse(sourceMapText), sources }))
+}
+
+/**
+ * Updates the JavaScript in dist/ for the sources that changed since the last call. It checks no types, and writes no
+ * declarations. Call it before each run of the compiler too, which would not notice that an edit was undone.
+ * @param {string} root of the checkout
+ * @param {readonly string[]} folders
+ * @param {() => void} compileAll called instead the first time
+ * @returns {void}
+ * @throws {SyntaxError}
+ */
+export function transpileChanged(root, folders, compileAll) {
+  const stamp = join(root, 'dist/.transpiled')
+  const versions = sourceVersions(root, folders)
+  if (existsSync(stamp)) {
+    const known = JSON.parse(readFileSync(stamp, 'utf8'))
+    const changed = Object.keys(versions).filter((path) => known[path] !== versions[path])
+    if (changed.length === 0) return
+    for (const path of changed) transpile(root, path)
+  } else {
+    compileAll()
+  }
+  writeFileSync(stamp, JSON.stringify(versions))
+}
