@@ -1,6 +1,6 @@
 import type { CryptoSuite } from '../base/crypto/index.js'
 import { withoutMark } from '../base/file-text.js'
-import { readViewLink, type ViewLinkDocument } from '../protocol/codec/view-links.js'
+import { readViewLinks, type ViewLinkDocument } from '../protocol/codec/view-links.js'
 import type { ViewLink } from '../protocol/types/index.js'
 
 /** The members of a receipt, a state file and a line of an export that contain links. */
@@ -17,7 +17,7 @@ interface WithLinks {
 export function linksIn(sha256: CryptoSuite['sha256'], file: unknown): readonly ViewLink[] {
   try {
     const { proof, views, link } = (typeof file === 'string' ? JSON.parse(withoutMark(file)) : file) as WithLinks
-    return (proof?.views ?? views ?? (link ? [link] : [])).flatMap((it) => readViewLink(sha256, it) ?? [])
+    return readViewLinks(sha256, proof?.views ?? views ?? (link ? [link] : [])).links
   } catch {
     return []
   }

@@ -4,7 +4,7 @@ import { EtalonError } from '../base/errors.js'
 import { decodeHeader } from '../protocol/codec/block.js'
 import { isFormat2 } from '../protocol/codec/format-2.js'
 import { isSameJson } from '../protocol/codec/same-json.js'
-import { type FinalityDocument, finalityDocument, readFinalityDocument } from '../protocol/codec/view-links.js'
+import { cutAfter, TREE_DEPTH, type FinalityDocument, finalityDocument, readFinalityDocument } from '../protocol/codec/view-links.js'
 import type { StateProof } from '../protocol/ports.js'
 import type { Digest, Finality, Height, ReplicaId, SealedHeader } from '../protocol/types/index.js'
 import type { LightClient } from './light-client.js'
@@ -148,7 +148,7 @@ function finalityOf(
 
 function proofOf({ proof }: StateDocument): StateProof {
   const bytes = (hex: string): Uint8Array => fromHex(hex, 32) ?? new Uint8Array()
-  const siblings = proof.siblings.map((hex) => (hex === null ? undefined : bytes(hex)))
+  const siblings = cutAfter(proof.siblings, TREE_DEPTH).map((hex) => (hex === null ? undefined : bytes(hex)))
   if (proof.other === undefined) return { siblings }
   return { siblings, other: { keyHash: bytes(proof.other.keyHash), valueHash: bytes(proof.other.valueHash) } }
 }

@@ -7,7 +7,7 @@ import { newerFormat, refuseNewer } from '../base/file-formats.js'
 import { withoutMark } from '../base/file-text.js'
 import { decodeHeader } from '../protocol/codec/block.js'
 import { isSameJson } from '../protocol/codec/same-json.js'
-import { readViewLink, type ViewLinkDocument, viewLinkDocument } from '../protocol/codec/view-links.js'
+import { readViewLinks, type ViewLinkDocument, viewLinkDocument } from '../protocol/codec/view-links.js'
 import type { TimeMs, ViewLink } from '../protocol/types/index.js'
 import { isEachView, type LightClient } from './light-client.js'
 import { readFiledAnswer, UnknownView, type VerifiedState } from './state-answer.js'
@@ -56,7 +56,7 @@ export function readStateFile(light: LightClient, sha256: CryptoSuite['sha256'],
     throw new EtalonError('proof/other-network', message)
   }
   try {
-    const links = views.flatMap((link) => readViewLink(sha256, link) ?? [])
+    const { links } = readViewLinks(sha256, views)
     const problem = openProblem(file, links) ?? light.follow(links)
     if (problem !== undefined) throw new EtalonError('proof/not-proven', problem)
     const { height, value } = readFiledAnswer(light, sha256, key, answer)

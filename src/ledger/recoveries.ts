@@ -1,7 +1,7 @@
 import { toHex } from '../base/bytes.js'
 import type { CryptoSuite } from '../base/crypto/suite.js'
 import { viewHash } from '../protocol/codec/block.js'
-import { decodeViewLinks, encodeViewLinks } from '../protocol/codec/view-links.js'
+import { decodeStoredLinks, encodeViewLinks } from '../protocol/codec/view-links.js'
 import type { Digest, Height, ViewLink } from '../protocol/types/index.js'
 import { putRow } from './block-store.js'
 import { corrupt } from './corrupt.js'
@@ -25,7 +25,7 @@ export type RecoveredHeights = ReadonlyMap<Height, Digest>
 export function readRecoveries(database: Database, sha256: Sha256): readonly ViewLink[] {
   const byView = new Map<number, ViewLink>()
   for (const name of ['views', 'recoveries'] as const) {
-    const links = decodeViewLinks(sha256, readRow(database, metaKey(name)) ?? new Uint8Array())
+    const links = decodeStoredLinks(sha256, readRow(database, metaKey(name)) ?? new Uint8Array())
     if (links === undefined) throw corrupt(`the meta row "${name}" is malformed.`)
     for (const link of links) if (link.recovery !== undefined) byView.set(link.view.id, link)
   }
@@ -34,7 +34,7 @@ export function readRecoveries(database: Database, sha256: Sha256): readonly Vie
 
 /** Adds a link, durably. */
 export async function writeRecovery(database: Database, sha256: Sha256, link: ViewLink): Promise<void> {
-  const kept = decodeViewLinks(sha256, readRow(database, metaKey('recoveries')) ?? new Uint8Array()) ?? []
+  const kept = decodeStoredLinks(sha256, readRow(database, metaKey('recoveries')) ?? new Uint8Array()) ?? []
   const batch = database.batch()
   putRow(batch, metaKey('recoveries'), encodeViewLinks([...kept, link]))
   await batch.write(SYNCED)

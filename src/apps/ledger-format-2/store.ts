@@ -9,7 +9,7 @@ import { openCopy } from '../../ledger/linked-copy.js'
 import { openRow } from '../../ledger/rows.js'
 import { reading } from '../../ledger/storage.js'
 import { decodeHeader } from '../../protocol/codec/block.js'
-import { decodeViewLinks } from '../../protocol/codec/view-links.js'
+import { decodeStoredLinks } from '../../protocol/codec/view-links.js'
 import type { Digest, Height, SealedHeader, ViewLink } from '../../protocol/types/index.js'
 import { decodeBody, decodeCertificate, decodeReceipts, type Format2Body } from './wire.js'
 
@@ -85,7 +85,7 @@ export class Store {
   }
 
   /** Returns the view links that came with a snapshot. */
-  carriedLinks = (): readonly ViewLink[] => this.#meta('views', (row) => decodeViewLinks(sha256, row)) ?? []
+  carriedLinks = (): readonly ViewLink[] => this.#meta('views', (row) => decodeStoredLinks(sha256, row)) ?? []
 
   header = (height: Height): SealedHeader => this.#required('header', height, (row) => decodeHeader(sha256, row))
   body = (height: Height): Format2Body =>

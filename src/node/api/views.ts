@@ -1,15 +1,10 @@
 import { MIB } from '../../base/units.js'
-import { type ViewLinkDocument, viewLinkDocument } from '../../protocol/codec/view-links.js'
+import { PAGE_LINKS_MAX, type ViewLinkDocument, viewLinkDocument } from '../../protocol/codec/view-links.js'
 import type { ViewId } from '../../protocol/types/index.js'
 import { viewLinks } from '../../replica/index.js'
 import type { ApiModules } from './modules.js'
 import type { ViewLinks } from './responses.js'
 
-/**
- * View links per response.
- * @limit links: Request the rest with `after`.
- */
-const LINKS_MAX = 100
 /** Size of the links after which a response ends early, bytes. Only the links of a large network reach it. */
 const LINKS_BYTES_MAX = MIB
 
@@ -19,7 +14,7 @@ export function viewsAnswer(modules: Pick<ApiModules, 'context' | 'ledger' | 'wh
   const { id } = context.views.current.view
   const links: ViewLinkDocument[] = []
   let bytes = 0
-  for (const link of viewLinks(context, ledger, Math.min(id, after + LINKS_MAX), after)) {
+  for (const link of viewLinks(context, ledger, Math.min(id, after + PAGE_LINKS_MAX), after)) {
     if (bytes >= LINKS_BYTES_MAX) break
     const document = viewLinkDocument(link)
     links.push(document)

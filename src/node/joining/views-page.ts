@@ -2,7 +2,7 @@ import { isIP } from 'node:net'
 import { fetchReplica } from '../../client/connections.js'
 import { BadAnswer, VIEWS_ANSWER_BYTES_MAX, type ViewSource } from '../../p2p/view-stream.js'
 import type { Sha256 } from '../../protocol/codec/statements.js'
-import { readViewLink } from '../../protocol/codec/view-links.js'
+import { PAGE_LINKS_MAX, readViewLinks } from '../../protocol/codec/view-links.js'
 import type { ViewLink } from '../../protocol/types/index.js'
 import { isPeerAddress } from '../config/config.js'
 
@@ -25,8 +25,10 @@ export function readViewsPage(sha256: Sha256, text: string, host: string): Views
     const { links, addresses = [], peerPorts = [] } = JSON.parse(text)
     const kind = isIP(host) === 0 ? 'dns' : `ip${isIP(host)}`
     const own = peerPorts.slice(0, HINTS_MAX).map((port: unknown) => `/${kind}/${host}/tcp/${port}`)
+    const list = readViewLinks(sha256, links, PAGE_LINKS_MAX)
+    if (list.problem !== undefined) throw new Error(list.problem)
     return {
-      links: links.flatMap((link: never) => readViewLink(sha256, link) ?? []),
+      links: list.links,
       hints: [...own, ...addresses].filter(isPeerAddress).slice(0, HINTS_MAX),
     }
   } catch (cause) {

@@ -10,7 +10,7 @@ import {
   type FinalityDocument,
   finalityDocument,
   readFinalityDocument,
-  readViewLink,
+  cutAfter, readViewLinks, TREE_DEPTH,
   type ViewLinkDocument,
   viewLinkDocument,
 } from './view-links.js'
@@ -146,10 +146,10 @@ function readDocument(sha256: Sha256, { proof }: ReceiptDocument): ProvenReceipt
   const headerBytes = fromBase64(proof.header)
   const sealed = headerBytes && decodeHeader(sha256, headerBytes)
   if (receiptBytes === undefined || receipt === undefined || sealed === undefined) return undefined
-  const path = proof.path.flatMap((hex) => fromHex(hex, 32) ?? [])
+  const path = cutAfter(proof.path, TREE_DEPTH).flatMap((hex) => fromHex(hex, 32) ?? [])
   const finality = readFinalityDocument(sha256, proof, sealed)
   if (finality === undefined) return undefined
   const proven = { receipt, receiptBytes, index: Number(proof.index), path, sealed, finality }
   if (proof.views === undefined) return proven
-  return { ...proven, views: proof.views.flatMap((link) => readViewLink(sha256, link) ?? []) }
+  return { ...proven, views: readViewLinks(sha256, proof.views).links }
 }

@@ -40,6 +40,9 @@ export function certificateDocument({ view, regency, signatures }: FinalityCerti
   return { view, ...(regency === NO_REGENCY ? {} : { regency }), signatures: signed } as CertificateDocument
 }
 
+/** Cuts a list to one item more than its limit, which is enough for verification to reject it. */
+export const cutAfter = <T>(items: readonly T[], lengthMax: number): readonly T[] => items.slice(0, lengthMax + 1)
+
 /**
  * Parses the certificate of a header from its document. Drops a signature that is not base64, so it counts as missing.
  */
@@ -47,7 +50,7 @@ export function readCertificateDocument(
   { view, regency = NO_REGENCY, signatures }: CertificateDocument,
   sealed: SealedHeader,
 ): FinalityCertificate {
-  const read: ReplicaSignature[] = signatures.flatMap(({ replica, signature }) => {
+  const read: ReplicaSignature[] = cutAfter(signatures, LIMITS.replicasMax).flatMap(({ replica, signature }) => {
     const bytes = fromBase64(signature)
     return bytes === undefined ? [] : [{ replica: Number(replica), signature: bytes }]
   })
@@ -81,7 +84,7 @@ export function readFinalityDocument(
   sealed: SealedHeader,
 ): Finality | undefined {
   const headers: SealedHeader[] = []
-  for (const text of encoded) {
+  for (const text of cutAfter(encoded, LIMITS.windowMax)) {
     const bytes = fromBase64(text)
     const header = bytes && decodeHeader(sha256, bytes)
     if (header === undefined) return undefined
@@ -139,7 +142,8 @@ export function readProvenRecord({ value, siblings }: ProvenRecordDocument): Pro
   return isMalformed ? undefined : { value: bytes, siblings: hashes }
 }
 
-const TREE_DEPTH = 256
+/** Levels of the state tree, and so the longest Merkle proof. */
+export const TREE_DEPTH = 256
 
 function recoveryDocument({ reason, timeMs, signatures }: Recovery): RecoveryDocument {
   const documents = signatures.map(({ organization, keyType, publicKey, signature, key, standing }) => ({
@@ -210,12 +214,73 @@ export function encodeViewLinks(links: readonly ViewLink[]): Uint8Array {
   return links.length === 0 ? new Uint8Array() : utf8(JSON.stringify(links.map(viewLinkDocument)))
 }
 
-/** Decodes the links. Returns `undefined` if they are malformed. Nothing is verified yet. */
-export function decodeViewLinks(sha256: Sha256, bytes: Uint8Array): readonly ViewLink[] | undefined {
-  if (bytes.length === 0) return []
+/**
+ * View links per response.
+ * @limit links: Request the rest with `after`.
+ */
+export const PAGE_LINKS_MAX = 100
+/**
+ * View links in a receipt, a state file or a snapshot.
+ * @limit links: It is rejected.
+ */
+const CHAIN_LINKS_MAX = 65_536
+
+/** The well-formed links at the start of a list. They are not verified yet. */
+export interface LinkList {
+  readonly links: readonly ViewLink[]
+  /** Why the rest of the list was not read. */
+  readonly problem?: string
+}
+
+/**
+ * Parses a list of links from another party, and stops at the first bad one. Never throws. The views must be
+ * consecutive, or a sender could have one valid link verified thousands of times.
+ */
+export function readViewLinks(sha256: Sha256, documents: unknown, countMax = CHAIN_LINKS_MAX): LinkList {
+  const links: ViewLink[] = []
+  if (!Array.isArray(documents)) return { links, problem: 'the view links are not a list' }
+  if (documents.length > countMax) return { links, problem: `there are more than ${countMax} view links` }
+  for (const document of documents) {
+    const link = wellFormedLink(sha256, document)
+    if (link === undefined) return { links, problem: 'a link to a view cannot be read' }
+    const previous = links.at(-1)?.view.id
+    if (previous !== undefined && link.view.id !== previous + 1)
+      return { links, problem: `the link to view ${link.view.id} follows the link to view ${previous}` }
+    links.push(link)
+  }
+  return { links }
+}
+
+function wellFormedLink(sha256: Sha256, document: ViewLinkDocument): ViewLink | undefined {
   try {
-    const documents = JSON.parse(fromUtf8(bytes) ?? '') as readonly ViewLinkDocument[]
-    return documents.flatMap((document) => readViewLink(sha256, document) ?? [])
+    const link = readViewLink(sha256, document)
+    return link?.certificate.signatures.length === document.certificate.signatures.length ? link : undefined
+  } catch {
+    return undefined
+  }
+}
+
+function parsedList(bytes: Uint8Array): unknown {
+  try {
+    return bytes.length === 0 ? [] : JSON.parse(fromUtf8(bytes) ?? '')
+  } catch {
+    return undefined
+  }
+}
+
+/** Decodes links from another party. Returns `undefined` if any is malformed. Nothing is verified yet. */
+export function decodeViewLinks(sha256: Sha256, bytes: Uint8Array): readonly ViewLink[] | undefined {
+  const { links, problem } = readViewLinks(sha256, parsedList(bytes))
+  return problem === undefined ? links : undefined
+}
+
+/**
+ * Decodes links from a replica's own ledger. Their views need not be consecutive, and an early release may have stored
+ * a peer's malformed links among the valid ones.
+ */
+export function decodeStoredLinks(sha256: Sha256, bytes: Uint8Array): readonly ViewLink[] | undefined {
+  try {
+    return (parsedList(bytes) as readonly ViewLinkDocument[]).flatMap((document) => readViewLink(sha256, document) ?? [])
   } catch {
     return undefined
   }

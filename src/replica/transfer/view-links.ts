@@ -1,4 +1,4 @@
-import { decodeViewLinks } from '../../protocol/codec/view-links.js'
+import { decodeStoredLinks } from '../../protocol/codec/view-links.js'
 import type { Ledger } from '../../protocol/ports.js'
 import type { ViewId, ViewLink } from '../../protocol/types/index.js'
 import type { ReplicaContext } from '../context.js'
@@ -25,7 +25,7 @@ export function viewLinks(
       continue
     }
     // Lies below the blocks that came with a snapshot.
-    carried ??= decodeViewLinks(sha256, ledger.viewLinks()) ?? []
+    carried ??= decodeStoredLinks(sha256, ledger.viewLinks()) ?? []
     const link = carried.find(({ view }) => view.id === id)
     if (link === undefined) break
     links.push(link)

@@ -8,7 +8,7 @@ import {
   type FinalityDocument,
   finalityDocument,
   readFinalityDocument,
-  readViewLink,
+  readViewLinks,
   type ViewLinkDocument,
   viewLinkDocument,
 } from '../../../protocol/codec/view-links.js'
@@ -67,7 +67,7 @@ export function readStampedFile(genesis: Genesis, bytes: Uint8Array): SealedHead
   if (document?.format !== FORMAT || document.network !== toHex(light.networkId))
     throw new Error('the file is not a stamped header from this network')
   const [sealed, finality] = readFinal(document)
-  const links = document.views.flatMap((it) => readViewLink(sha256, it) ?? [])
+  const { links } = readViewLinks(sha256, document.views)
   const isExact =
     isEachView(links) &&
     stampedFile(finalHeader(document.network, sealed, finality), links.map(viewLinkDocument)).equals(bytes)
