@@ -8,6 +8,7 @@ export default class ProgressReporter implements Reporter {
   #done = 0
   #failed = 0
   #timer: NodeJS.Timeout | undefined
+  readonly #reasons = new Set<string>()
   /** In the order in which they started. */
   readonly #running = new Set<string>()
 
@@ -30,8 +31,15 @@ export default class ProgressReporter implements Reporter {
     this.#running.delete(module.relativeModuleId)
     this.#done += 1
     if (module.state() === 'failed') this.#failed += 1
-    const reasons = new Set([...module.children.allTests('skipped')].flatMap((test) => test.result().note ?? []))
-    for (const reason of reasons) process.stdout.write(`skipped in ${module.relativeModuleId}: ${reason}\n`)
+  }
+
+  /** Passes on why tests are skipped, once per reason. */
+  onUserConsoleLog({ content }: { readonly content: string }): void {
+    for (const line of content.split('\n')) {
+      if (!/^skipped|not installed/.test(line) || this.#reasons.has(line)) continue
+      this.#reasons.add(line)
+      process.stdout.write(`${line}\n`)
+    }
   }
 
   onTestRunEnd(): void {
