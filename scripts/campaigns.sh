@@ -83,7 +83,7 @@ node20() {
   programs
   step 'tests that CI runs only on Node 24, on the oldest supported Node'
   PATH="$node20:$PATH" npm test
-  PATH="$node20:$PATH" npm run test:long -- node/slow/ p2p/slow/
+  PATH="$node20:$PATH" npm run test:long -- --exclude 'test/{dashboard,docs}/**'
   PATH="$node20:$PATH" npm run test:releases -- releases/install
 }
 

@@ -168,7 +168,8 @@ export function setup({ build = true, checkTypes = true, level = 'declarations' 
   if (level === 'declarations') compileIfChanged(checkTypes)
   buildEngine()
   buildKernel()
-  if (level === 'modules') return
+  // A replica's API serves the dashboard, so some build of it must exist.
+  if (level === 'modules' && existsSync(join(root, 'dist/.dashboard'))) return
   bundle()
   buildDashboard()
 }

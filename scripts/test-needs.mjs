@@ -6,8 +6,10 @@ import { dirname, resolve, sep } from 'node:path'
 
 const TYPE_IMPORT = /^(?:import|export) type [^'=]+'[^']+'/gm
 const RELATIVE_IMPORT = /(?:from |import |import\()'(\.\.?\/[^']+)'/g
-/** A child process may load anything. `compiledFile` is how the program finds its bundles and its dashboard. */
-const USES_BUNDLES = /node:child_process|\bcompiledFile\b|dist\/(?:bundle|dashboard)|from '(?:rolldown|vite)'/
+/** The program loads its own bundle only in a child process. */
+const STARTS_BUNDLE = /\bfork\b.* from 'node:child_process'/
+/** Another Node process may load anything. */
+const USES_BUNDLES = /\bexecPath\b|\bfork\(|dist\/bundle|dashboard|\.html\b/
 const USES_DECLARATIONS = /\.d\.ts|\btsc\b|'typescript'|'npm'|pack\.mjs/
 
 /**
@@ -36,7 +38,10 @@ function importedBy(files) {
  */
 export function buildLevelFor(files) {
   const texts = [...importedBy(files)]
-  const isTestCode = (/** @type {string} */ path) => !path.startsWith(resolve('src') + sep)
-  if (texts.some(([path, text]) => isTestCode(path) && USES_DECLARATIONS.test(text))) return 'declarations'
-  return texts.some(([, text]) => USES_BUNDLES.test(text)) ? 'bundles' : 'modules'
+  const program = texts.filter(([path]) => path.startsWith(resolve('src') + sep))
+  const tests = texts.filter((entry) => !program.includes(entry))
+  /** @type {(entries: typeof texts, pattern: RegExp) => boolean} */
+  const mention = (entries, pattern) => entries.some(([, text]) => pattern.test(text))
+  if (mention(tests, USES_DECLARATIONS)) return 'declarations'
+  return mention(tests, USES_BUNDLES) || mention(program, STARTS_BUNDLE) ? 'bundles' : 'modules'
 }

@@ -4,7 +4,13 @@ import { EtalonError } from '../base/errors.js'
 import { decodeHeader } from '../protocol/codec/block.js'
 import { isFormat2 } from '../protocol/codec/format-2.js'
 import { isSameJson } from '../protocol/codec/same-json.js'
-import { cutAfter, TREE_DEPTH, type FinalityDocument, finalityDocument, readFinalityDocument } from '../protocol/codec/view-links.js'
+import {
+  cutAfter,
+  type FinalityDocument,
+  finalityDocument,
+  readFinalityDocument,
+  TREE_DEPTH,
+} from '../protocol/codec/view-links.js'
 import type { StateProof } from '../protocol/ports.js'
 import type { Digest, Finality, Height, ReplicaId, SealedHeader } from '../protocol/types/index.js'
 import type { LightClient } from './light-client.js'

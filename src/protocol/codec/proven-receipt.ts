@@ -7,10 +7,12 @@ import { NO_REGENCY } from './format-2.js'
 import { isSameJson } from './same-json.js'
 import type { Sha256 } from './statements.js'
 import {
+  cutAfter,
   type FinalityDocument,
   finalityDocument,
   readFinalityDocument,
-  cutAfter, readViewLinks, TREE_DEPTH,
+  readViewLinks,
+  TREE_DEPTH,
   type ViewLinkDocument,
   viewLinkDocument,
 } from './view-links.js'

@@ -280,7 +280,9 @@ export function decodeViewLinks(sha256: Sha256, bytes: Uint8Array): readonly Vie
  */
 export function decodeStoredLinks(sha256: Sha256, bytes: Uint8Array): readonly ViewLink[] | undefined {
   try {
-    return (parsedList(bytes) as readonly ViewLinkDocument[]).flatMap((document) => readViewLink(sha256, document) ?? [])
+    return (parsedList(bytes) as readonly ViewLinkDocument[]).flatMap(
+      (document) => readViewLink(sha256, document) ?? [],
+    )
   } catch {
     return undefined
   }

@@ -11,7 +11,7 @@ export const TESTED: readonly Mutant[] = [
     about: 'Adopting a snapshot drops the older blocks.',
     in: 'Extent.withSnapshot',
     replace: 'return Extent.WHOLE.pruned(first)',
-    test: 'sim/full-replicas.test.ts',
+    test: 'sim/slow/full-replicas.test.ts',
   },
   {
     name: 'backfill-joins-a-fork',
@@ -19,7 +19,7 @@ export const TESTED: readonly Mutant[] = [
     about: 'A gap is filled with blocks that contradict the ledger.',
     in: 'GapFill.#contradicts',
     replace: 'return false',
-    test: 'replica/history/import.test.ts',
+    test: 'replica/history/slow/import.test.ts',
   },
   {
     name: 'pruning-never-waits',
@@ -35,7 +35,7 @@ export const TESTED: readonly Mutant[] = [
     about: 'An import does not notice that a recovery abandoned the blocks of its source.',
     in: 'missedRecovery',
     replace: 'return undefined',
-    test: 'replica/history/import.test.ts',
+    test: 'replica/history/slow/import.test.ts',
   },
   {
     name: 'observer-is-believed',
@@ -43,7 +43,7 @@ export const TESTED: readonly Mutant[] = [
     about: 'A voter fetches from an observer that claims to be ahead.',
     in: 'PeerRoles.onlyReads',
     replace: 'return false',
-    test: 'replica/observers.test.ts',
+    test: 'replica/slow/observers.test.ts',
   },
   {
     name: 'withholder-is-awaited',
@@ -67,7 +67,7 @@ export const TESTED: readonly Mutant[] = [
     about: 'An observer accepts a forged transaction that a quorum has certified.',
     in: 'Auditor.forgedIn',
     replace: 'return undefined',
-    test: 'replica/divergence.test.ts',
+    test: 'replica/slow/divergence.test.ts',
   },
   {
     name: 'task-of-old-key',
@@ -171,7 +171,7 @@ export const TESTED: readonly Mutant[] = [
     in: 'Time.pass',
     find: 'monotonicMs - $NOW',
     replace: 'wallMs - $NOW',
-    test: 'consensus/faults.test.ts',
+    test: 'consensus/slow/faults.test.ts',
   },
   {
     name: 'slow-ticks-ignored',
@@ -180,7 +180,7 @@ export const TESTED: readonly Mutant[] = [
     in: 'Time.pass',
     find: 'Math.min($PASSED, $MAX)',
     replace: '$PASSED < $MAX ? $PASSED : 0',
-    test: 'consensus/faults.test.ts',
+    test: 'consensus/slow/faults.test.ts',
   },
   {
     name: 'never-resent',
@@ -188,7 +188,7 @@ export const TESTED: readonly Mutant[] = [
     about: 'A lost vote is never sent again.',
     in: 'resend',
     replace: 'return',
-    test: 'consensus/faults.test.ts',
+    test: 'consensus/slow/faults.test.ts',
   },
   {
     name: 'evidence-kept',
@@ -197,7 +197,7 @@ export const TESTED: readonly Mutant[] = [
     in: 'accuse',
     find: "$_.push({ kind: 'send-evidence', $$$ })",
     replace: '',
-    test: 'consensus/faults.test.ts',
+    test: 'consensus/slow/faults.test.ts',
   },
   {
     name: 'slow-peer-waited-for',
@@ -256,7 +256,7 @@ export const TESTED: readonly Mutant[] = [
     about: 'Timeouts do not grow with the round trip.',
     in: 'Peers.#agreeOnRoundTrip',
     replace: 'return',
-    test: 'consensus/faults.test.ts',
+    test: 'consensus/slow/faults.test.ts',
   },
   {
     name: 'window-without-blocks',

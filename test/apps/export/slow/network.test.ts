@@ -1,0 +1,274 @@
+import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { TABLE_NAMES, tablesAfter } from '../../../../src/apps/export/tables/schema.js'
+import type { JudgedStation } from '../../../../src/contracts/index.js'
+import { inProcess, temporaryFolder } from '../../../cli/support.js'
+import { Nodes } from '../../../support/processes.js'
+import { ODD_NAME } from '../../../support/surveyed-stations.js'
+import { type Database, hashOf, ODD_CELL, openExport, populate, questions } from '../support.js'
+
+const at = temporaryFolder()
+const ID = expect.stringMatching(/^[0-9a-f]{64}$/)
+const TIME = expect.any(Number)
+const saying = (words: string) => expect.stringContaining(words)
+const KWH = '\\kilo\\watt\\hour'
+/** Today, after the results of one organization have expired, and after all. */
+const DAYS = [0, 320, 400]
+const FIGURES = [
+  'product',
+  'deviationPpm',
+  'uncertaintyPpm',
+  'evidenceMilli',
+  'loneAccuser',
+  'organizations',
+  'vehicles',
+  'refuels',
+] as const
+
+let network: Nodes
+let parquet: Database
+let csv: Database
+/** The ranking of the contract, a number of days from now. */
+const rankings = new Map<number, readonly JudgedStation[]>()
+
+async function exported(name: string, ...options: readonly string[]): Promise<Database> {
+  const { exit, stderr } = await inProcess('export', '--out', at(name), ...options)
+  expect(exit, stderr).toBe(0)
+  return openExport(at(name))
+}
+
+beforeAll(async () => {
+  network = await Nodes.start(1, { organizations: 4 })
+  await populate(network)
+  const { folder } = network.cluster
+  parquet = await exported(
+    'live',
+    '--format=parquet',
+    '--url',
+    network.url(0),
+    '--genesis',
+    join(folder, 'genesis.json'),
+  )
+  for (const days of DAYS) {
+    const args = { region: 'sp', timeMs: Date.now() + days * 86_400_000 }
+    rankings.set(days, (await network.client(0).query('fuel', 'stationRanking', args)).stations)
+  }
+  await network.cluster.stop()
+  const last = String((await parquet.query('SELECT max(height) FROM blocks'))[0]?.[0])
+  csv = await exported('stopped', '--format=csv', '--to', last, '--config', join(folder, 'nmi/config.json'))
+})
+
+afterAll(async () => {
+  parquet?.close()
+  csv?.close()
+  await network.close(false)
+})
+
+describe('the tables of a network', () => {
+  it('all have rows, and are the same in Parquet from the network and in CSV from its stopped folder', async () => {
+    const tables = await parquet.tables()
+    expect(TABLE_NAMES.filter((name) => tables[name].length === 0)).toEqual([])
+    expect(await csv.tables()).toEqual(tables)
+  })
+
+  it('answer the five questions', async () => {
+    expect(questions()).toHaveLength(5)
+    for (const database of [parquet, csv]) {
+      const answers = []
+      for (const sql of questions()) answers.push(await database.query(sql))
+      // The meters anchor at the same time, so the batch has no fixed place among the readings.
+      const stolen = [
+        ['stolen', 1, 1, '10.5', KWH, false, ID, saying('was entitled'), TIME, TIME, 1],
+        ['stolen', 1, 2, '12345678901234567890.123456789012345678', KWH, true, ID, saying('revoked'), TIME, TIME, 1],
+      ]
+      const batch = ['gaps', 1, 6, null, null, null, ID, saying('a verdict of its own'), null, TIME, 3]
+      const ofBothMeters = stolen.toSpliced(answers[1]?.findIndex(([it]) => it === 'gaps') ?? 0, 0, batch)
+      expect(answers).toEqual([
+        [
+          ['opened', 'utility', TIME, true],
+          ['lapsed', 'nmi', 1_000, false],
+        ],
+        [
+          ...ofBothMeters,
+          ['exchanged', 1, 1, '1', KWH, true, ID, saying('not yet active'), TIME, TIME, 1],
+          ['exchanged', 1, 3, '3', KWH, true, ID, saying('already retired'), TIME, TIME, 1],
+          [null, null, null, null, null, null, null, saying('fleet batches are not judged'), null, null, 500],
+        ],
+        [
+          ['gaps', 'utility', 5, 4, saying('neither alone nor in a batch of this meter')],
+          [null, null, 500, null, saying('fleet batches are not checked')],
+        ],
+        [['north', 'short-2', TIME, 9]],
+        [[ODD_CELL, '-0.0030', '0.002', '\\kilogram', ID]],
+      ])
+    }
+  })
+
+  it('show every meter in use as overdue nine years later', async () => {
+    const later = questions()[0]?.replace(
+      'max(block_time) FROM blocks',
+      "max(block_time) + INTERVAL '9 years' FROM blocks",
+    )
+    expect((await parquet.query(later ?? '')).map(([instrument]) => instrument).sort()).toEqual([
+      'gaps',
+      'lapsed',
+      'opened',
+      'rollers',
+    ])
+  })
+
+  it('find a meter by its current serial number', async () => {
+    const [sql = ''] = questions('Find a meter')
+    for (const database of [parquet, csv]) expect(await database.query(sql)).toEqual([['lapsed']])
+  })
+
+  it('rank the fuel stations like the contract, also when results have expired since the last report', async () => {
+    const [sql = ''] = questions('Rank the fuel stations')
+    expect(DAYS.map((days) => rankings.get(days)?.[0]?.stationVerdict)).toEqual(['suspect', 'lead', undefined])
+    for (const [days, stations] of rankings) {
+      const expected = stations.map(
+        ({ station, name, address, city, stationVerdict, finding, earlier, failedInspection }) => [
+          ...[station, name, address, city, stationVerdict],
+          ...FIGURES.map((figure) => finding?.[figure] ?? null),
+          ...[finding?.from ?? null, finding?.to ?? null, failedInspection],
+          ...[earlier?.finding.stationVerdict ?? null, null, null],
+        ],
+      )
+      const later = sql.replace('max(block_time)', `max(block_time) + INTERVAL '${days} days'`)
+      for (const database of [parquet, csv]) expect(await database.query(later)).toEqual(expected)
+    }
+  })
+
+  it('hold results, withdrawals and inspections of stations, and no formula for a spreadsheet', async () => {
+    const results = "SELECT organization, method, deviation_ppm FROM station_results WHERE station = 'sp/mistaken'"
+    expect(await csv.query(results)).toEqual([['nmi', 'level', -223_144]])
+    expect(await csv.query('SELECT station, organization FROM station_withdrawals')).toEqual([['sp/mistaken', 'nmi']])
+    expect(await csv.query('SELECT inspector, passed, note FROM station_inspections')).toEqual([
+      ['admin', true, ODD_NAME],
+    ])
+    for (const table of ['station_listings', 'station_inspections'])
+      expect(readFileSync(at('stopped', table, '000000000001.csv'), 'utf8')).toContain(`"'=1+1 <img`)
+  })
+
+  it('keep a number that does not fit as text', async () => {
+    expect(
+      await parquet.query(
+        "SELECT value, value_text, signed_time FROM readings WHERE instrument = 'gaps' ORDER BY counter",
+      ),
+    ).toEqual([
+      [null, '0.0000000000000000001', Date.UTC(2026, 0, 1)],
+      ['1500', '1.5e3', Date.UTC(2026, 0, 4)],
+    ])
+  })
+
+  it("hold a program's versions and attesters, but not its file", async () => {
+    const changes = `SELECT change, organization, member, algorithm, code_hash, source_hash, reason FROM measuring_versions
+      WHERE software = 'heat' ORDER BY height, event_index`
+    expect(await parquet.query(changes)).toEqual([
+      ['proposed', 'maker', null, 'program:wasi', ID, hashOf('sources'), null],
+      ['vote', 'notified', 'admin', null, null, null, null],
+      ['approved', null, null, null, ID, null, null],
+      ['withdrawn', 'nmi', 'admin', null, null, null, 'faulty'],
+    ])
+    const results = `SELECT r.measuring_system, view_id, replica, a.organization FROM measuring_results r
+      LEFT JOIN measuring_attestations a USING (height, transaction_index, event_index)
+      WHERE outcome = 'measured' ORDER BY height`
+    expect(await parquet.query(results)).toEqual([
+      ['lane-3', null, null, null],
+      ...Array(3).fill(['lane-4', null, null, null]),
+      ['flat-7', 0, 0, 'nmi'],
+    ])
+    expect(await parquet.query("SELECT name FROM measuring_values WHERE measuring_system = 'flat-7'")).toHaveLength(1)
+    // The program's padding, in base64.
+    expect(JSON.stringify(await parquet.tables())).not.toContain('BwcHBwcH')
+  })
+
+  it("hold a program's profile and ranges, each calibration, and the values behind each result", async () => {
+    expect(await parquet.query('SELECT software, version, profile FROM measuring_profiles')).toEqual([
+      ['heat', '1.0.0', 1],
+    ])
+    expect(await parquet.query('SELECT software, name, minimum, maximum FROM measuring_device_parameters')).toEqual([
+      ['heat', 'gain', -5, 5],
+    ])
+    const changes = `SELECT measuring_system, revision, name, old_value, new_value, organization, reason
+      FROM measuring_calibrations ORDER BY height`
+    expect(await parquet.query(changes)).toEqual([
+      ['flat-7', 1, 'gain', null, 2, 'maker', 'factory'],
+      ['flat-7', 2, 'gain', 2, -3, 'notified', 'drift'],
+    ])
+    const results = `SELECT device_values, c.reason, independent, fills_gap,
+        parameters_hash IN (SELECT parameters_hash FROM measuring_versions WHERE change = 'approved')
+      FROM measuring_result_details d LEFT JOIN measuring_calibrations c ON c.transaction_id = calibration_id
+      ORDER BY d.height`
+    expect(await parquet.query(results)).toEqual([
+      [null, null, null, null, true],
+      ...[false, false, true].map((fillsGap) => [null, null, null, fillsGap, true]),
+      ['{"gain":-3}', 'drift', true, null, false],
+    ])
+  })
+
+  const DEVICE_TABLES = ['profiles', 'device_parameters', 'calibrations', 'result_details']
+  it.each([
+    ['0.5.0', 4, ['versions', 'attestations', ...DEVICE_TABLES]],
+    ['0.6.0', 5, DEVICE_TABLES],
+  ])(
+    'gain the tables that %s lacked, with the rows of blocks that it had exported',
+    async (older, schemaVersion, lacked) => {
+      cpSync(at('stopped'), at(older), { recursive: true })
+      const manifest = JSON.parse(readFileSync(at(older, 'tables.json'), 'utf8'))
+      expect(tablesAfter(schemaVersion)).toEqual(lacked.map((name) => `measuring_${name}`))
+      for (const name of tablesAfter(schemaVersion)) {
+        rmSync(at(older, name), { recursive: true })
+        delete manifest.tables[name]
+      }
+      writeFileSync(at(older, 'tables.json'), JSON.stringify({ ...manifest, schemaVersion }))
+      const config = join(network.cluster.folder, 'nmi/config.json')
+      const continued = await exported(older, '--format=csv', '--to', `${manifest.to}`, '--config', config)
+      expect(await continued.tables().finally(continued.close)).toEqual(await csv.tables())
+    },
+  )
+
+  it('hold the histories of keys and certificates, attempts and refusals', async () => {
+    const ordered = (sql: string) => parquet.query(`${sql} ORDER BY height, transaction_index, event_index`)
+    expect(
+      await ordered("SELECT change, key_number, replaces FROM instrument_history WHERE instrument = 'opened'"),
+    ).toEqual([
+      ['proposed', 1, null],
+      ['endorsed', 1, null],
+      ['activated', 1, null],
+      ['rotated', 2, 1],
+      ['seal-broken', null, null],
+    ])
+    expect(await ordered('SELECT issuer, identifier, change, superseded_by, organization FROM certificates')).toEqual([
+      ['notified', 'DCC-1', 'dcc-registered', null, 'notified'],
+      ['notified', 'DCC-1', 'dcc-superseded', 'DCC-2', 'notified'],
+      ['notified', 'DCC-2', 'dcc-registered', null, 'notified'],
+      ['notified', 'DCC-2', 'dcc-revoked', null, 'nmi'],
+    ])
+    expect(await ordered('SELECT outcome, verdict, reason FROM measuring_results')).toEqual([
+      ['measured', 'not-conforming', null],
+      ['refused-version', null, 'unknown'],
+      ...Array(3).fill(['measured', 'not-conforming', null]),
+      ['refused-version', null, 'not-approved'],
+      ['measured', 'none', null],
+    ])
+    expect(
+      await ordered('SELECT measuring_system, instrument, key_number, counter, gap FROM measuring_signatures'),
+    ).toEqual([
+      ['lane-4', 'rollers', 1, 7, 0],
+      ['lane-4', 'rollers', 1, 10, 2],
+      ['lane-4', 'rollers', 1, 8, 0],
+    ])
+    expect(await ordered("SELECT refers_to ->> 0 FROM logbook_entries WHERE category = '007'")).toEqual([[ODD_CELL]])
+    expect(await parquet.query("SELECT code FROM transactions WHERE status = 'refused'")).toEqual([
+      ['logbook/dcc-unknown'],
+    ])
+  })
+})
+
+it('a replay of that network says which results it could not recompute', async () => {
+  const config = join(network.cluster.folder, 'nmi/config.json')
+  const { exit, stdout } = await inProcess('ledger', 'verify', '--replay', '--config', config)
+  expect([exit, stdout]).toEqual([0, expect.stringMatching(/attested results +1; .* the programs were not run/)])
+})

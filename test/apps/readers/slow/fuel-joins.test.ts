@@ -1,0 +1,307 @@
+import { mkdirSync, writeFileSync } from 'node:fs'
+import { dirname } from 'node:path'
+import { describe, expect, it } from 'vitest'
+import { readStatement } from '../../../../src/apps/readers/fuel/statement.js'
+import { surveyRefuels } from '../../../../src/apps/surveys/survey.js'
+import { temporaryFolder } from '../../../cli/support.js'
+import { SHORT } from '../../../support/statements.js'
+import {
+  CARD,
+  COUNTERS,
+  dayOf,
+  LEVELS,
+  SENSOR,
+  samplesOf,
+  shifted,
+  stamp,
+  table,
+  trips,
+} from '../../../support/trucks.js'
+
+const at = temporaryFolder()
+let files = 0
+function file(rows, columns, name = `f${++files}.csv`, separator = ',') {
+  mkdirSync(dirname(at(name)), { recursive: true })
+  writeFileSync(at(name), table(rows, columns, separator))
+  return at(name)
+}
+
+const billed = (rows) => rows.filter(({ station }) => station !== undefined)
+const survey = async (paths, options = {}) =>
+  surveyRefuels((await readStatement(paths, options)).refuels, { from: '2026-01', to: '2026-12' })
+const leads = async (paths, options = {}) =>
+  (await survey(paths, options)).results.filter((it) => it.verdict === 'lead').map((it) => it.place.id)
+const rises = async (paths, options = {}) =>
+  (await readStatement(paths, options)).refuels.map(({ rise }) => rise.toFixed(1))
+const trueRises = (rows) => rows.map(({ before }) => (90 - before).toFixed(1))
+const gaps = async (paths) => (await readStatement(paths)).refuels.map(({ followsGap = false }) => followsGap)
+const trueGaps = (rows) =>
+  rows.flatMap((it, i) => (it.station ? rows[i - 2]?.vehicle === it.vehicle && !rows[i - 1].station : []))
+
+const ROWS = trips({ shortage: 0.1 })
+const DATES_ONLY = { ...CARD, Date: dayOf }
+
+describe('a refuel that no statement has', () => {
+  const rows = trips({ depotShare: 0.85 })
+
+  it.each([
+    ['times', CARD],
+    ['dates', DATES_ONLY],
+  ])('ends exactly its interval in a statement with %s', async (_, card) => {
+    const paths = [file(billed(rows), card), file(rows, { ...COUNTERS, Date: shifted(-8) })]
+    expect(await gaps(paths)).toEqual(trueGaps(rows))
+    expect(await leads(paths)).toEqual([])
+  })
+
+  it('still accuses a station when a report of 0.5.0 is repeated', async () => {
+    expect(await leads([file(billed(rows), CARD), file(rows, COUNTERS)], { reading: 2 })).toEqual([SHORT])
+  })
+
+  it('does not hide a real shortage', async () => {
+    const short = trips({ depotShare: 0.5, shortage: 0.1 })
+    expect(await leads([file(billed(short), CARD), file(short, COUNTERS)])).toEqual([SHORT])
+  })
+
+  it.each([3, 4, 7, 20])('accuses nobody if the telematics misses one refuel in %i', async (n) => {
+    const some = rows.filter(({ timeMs }) => (timeMs / 1_000) % n !== 0)
+    const { results } = await survey([file(billed(rows), CARD), file(some, COUNTERS)])
+    expect(results.filter((it) => it.verdict === 'lead' || Math.abs(it.deviationPpm) > 50_000)).toEqual([])
+  })
+
+  it('ends both intervals if it shares its date with a bill', async () => {
+    const extra = { ...ROWS[5], timeMs: ROWS[5].timeMs + 60_000 }
+    const found = await gaps([file(ROWS, DATES_ONLY), file([...ROWS, extra], COUNTERS)])
+    expect(found.flatMap((it, i) => (it ? i : []))).toEqual([5, 6])
+  })
+})
+
+describe('two files with volumes and stations', () => {
+  it.each([
+    ['times', CARD, SENSOR],
+    ['dates', DATES_ONLY, SENSOR],
+    [
+      'another zone and whole gallons',
+      CARD,
+      { ...SENSOR, Date: shifted(7), Volume: (it) => Math.round((90 - it.before) * 1.057) },
+    ],
+  ])('stop if they differ on the same refuels, until one is named as telematics: %s', async (_, card, sensor) => {
+    const bill = file(ROWS, card)
+    await expect(readStatement([bill, file(ROWS, { ...LEVELS, ...sensor })])).rejects.toThrow(
+      /different volumes, such as/,
+    )
+    expect(await leads([bill], { telematics: [file(ROWS, sensor)] })).toEqual([SHORT])
+  })
+
+  it.each([
+    ['times', CARD],
+    ['dates', DATES_ONLY],
+  ])('may be two cards that are used on the same days: %s', async (_, card) => {
+    const both = [trips({ hours: [6, 8] }), trips({ hours: [17, 19], seed: 2 })]
+    const { refuels } = await readStatement(both.map((rows) => file(rows, { ...LEVELS, ...card })))
+    expect(refuels).toHaveLength(both.flat().length)
+  })
+})
+
+describe('a statement with only dates', () => {
+  it.each([-11, -5.5, 0, 6, 10])(
+    'gets the levels of its own day from a clock that is %d hours ahead',
+    async (hours) => {
+      const rows = trips({ everyDays: 1, days: 40 })
+      expect(await rises([file(rows, DATES_ONLY), file(rows, { ...LEVELS, Date: shifted(hours) })])).toEqual(
+        trueRises(rows),
+      )
+    },
+  )
+
+  it('stops if two zones fit equally well', async () => {
+    const rows = trips({ everyDays: 1, days: 40, hours: [7, 9] })
+    const inner = rows.filter((_, i) => i % 40 > 2 && i % 40 < 37)
+    await expect(
+      readStatement([file(inner, DATES_ONLY), file(rows, { ...LEVELS, Date: shifted(-10) })]),
+    ).rejects.toThrow(/no single time zone/)
+  })
+})
+
+describe('a join', () => {
+  it.each([
+    [{ Date: dayOf }, /have no time of day/],
+    [{ Date: (it) => `${dayOf(it)} 23:59:59` }, /all have the same time of day/],
+    [{ Vehicle: (it) => `Truck ${it.vehicle}` }, /only 0 of 720 .* "Truck 101" here and "101" in the statement/],
+    [
+      { Vehicle: (it) => (it.vehicle > '105' ? `T-${it.vehicle}` : it.vehicle) },
+      /only 300 of 720 .* "T-106" here and "106"/,
+    ],
+    [{ Date: shifted(24) }, /the times do not match/],
+    [{ Date: shifted(24 * 365) }, /another period/],
+  ])('stops and names the cause, unless it is forced, case %#', async (changes, cause) => {
+    const paths = [file(ROWS, CARD), file(ROWS, { ...COUNTERS, ...changes })]
+    await expect(readStatement(paths)).rejects.toThrow(cause)
+    expect((await readStatement(paths, { forceJoin: true })).refuels).toHaveLength(720)
+  })
+
+  it.each([
+    ['vehicles', (it) => it.vehicle < '105'],
+    ['months', (it) => dayOf(it) < '2026-02'],
+  ])('accepts telematics for only some %s', async (_, isCovered) => {
+    expect(await leads([file(ROWS, CARD), file(ROWS.filter(isCovered), LEVELS)])).toEqual([SHORT])
+  })
+
+  it('does not take events with a counter and one level for samples', async () => {
+    expect(await leads([file(ROWS, CARD), file(ROWS, { ...COUNTERS, 'Fuel level (%)': () => 90 })])).toEqual([SHORT])
+  })
+})
+
+it.each(['ULSD', 'ULSD #2', 'ULSD2'])('reads %s as diesel, except to repeat an older report', async (name) => {
+  const path = file(ROWS.slice(0, 3), { ...CARD, ...LEVELS, Product: () => name })
+  expect((await readStatement([path])).refuels[0].product).toBe('diesel')
+  await expect(readStatement([path], { reading: 2 })).rejects.toThrow(/unknown product/)
+})
+
+describe('periodic samples', () => {
+  const rows = trips({ days: 12 }).slice(0, 12)
+  const samples = samplesOf(rows)
+  const of = (vehicle) => samples.filter((it) => it.vehicle === vehicle)
+  const metres = (it) => Math.round(it.counter * 3_000) + (it.level === 90 ? 40 : 0)
+  const WIDE = { Vehicle: CARD.Vehicle, Timestamp: stamp, 'Fuel level (%)': (it) => it.level }
+  const TRACCAR = {
+    id: () => 1,
+    deviceId: () => 102,
+    serverTime: () => '2026-06-01 10:00:00',
+    deviceTime: shifted(3),
+    fixTime: shifted(3),
+    speed: () => 0,
+    address: () => '1 Mill Road, Exampleton',
+    totalDistance: metres,
+    fuel: (it) => it.level,
+  }
+  const GEOTAB = {
+    'Vehicle Name': CARD.Vehicle,
+    Date: (it) => new Date(it.timeMs).toISOString(),
+    'Diagnostic Name': (it) => it.name,
+    Value: (it) => it.value,
+    Units: (it) => it.unit,
+  }
+  const diagnostics = (odometer) => [
+    ...samples.map((it) => ({ ...it, name: 'Odometer', value: odometer(it), unit: 'UnitOfMeasureMetersId' })),
+    ...samples.map((it) => ({ ...it, name: 'DEF level', value: 50, unit: '%' })),
+    ...samples.map((it) => ({
+      ...it,
+      name: 'Fuel level (percentage)',
+      value: it.level,
+      unit: 'UnitOfMeasurePercentageId',
+    })),
+  ]
+  const perTrip = (write) => samples.flatMap((first, i) => (i % 5 === 0 ? write(samples.slice(i, i + 5), first) : []))
+
+  it.each([
+    [
+      'Traccar, one file for each vehicle',
+      () => ['101', '102'].map((it) => file(of(it), TRACCAR, `traccar/${it}.csv`)),
+    ],
+    [
+      "Traccar's route report",
+      () =>
+        ['101', '102'].map((it) =>
+          file(
+            of(it),
+            {
+              Valid: () => true,
+              Time: stamp,
+              Attributes: (row) => `sat=9  fuel=${row.level}  totalDistance=${metres(row)}`,
+            },
+            `route/${it}.csv`,
+          ),
+        ),
+    ],
+    ['Geotab, sorted by diagnostic', () => [file(diagnostics(metres), GEOTAB)]],
+    [
+      'overlapping files, the newest row first',
+      () => [samples.slice(0, 85), samples.slice(33)].map((it) => file(it.toReversed(), WIDE)),
+    ],
+    ['Unix times', () => [file(samples, { ...WIDE, Timestamp: (it) => it.timeMs / 1_000 })]],
+    [
+      'Torque, one file for each trip',
+      () =>
+        perTrip((trip, { vehicle }) =>
+          file(
+            trip,
+            {
+              'GPS Time': () => '-',
+              ' Device Time': (it) => `${stamp(it).replace(/^2026-01-(\d\d)/, '$1-Jan-2026')}.250`,
+              'Fuel Remaining (Calculated from vehicle profile)(%)': () => 50,
+              'Fuel Level (From Engine ECU)(%)': (it) => it.level,
+            },
+            `torque/${vehicle}/trackLog-${++files}.csv`,
+          ),
+        ),
+    ],
+    [
+      'Car Scanner, with the date in the name',
+      () =>
+        perTrip((trip, first) =>
+          file(
+            trip,
+            {
+              SECONDS: (it) => `${(it.timeMs - first.timeMs) / 1_000},5`,
+              PID: () => 'Fuel level input',
+              VALUE: (it) => String(it.level).replace('.', ','),
+              UNITS: () => 'l',
+            },
+            `scanner/${first.vehicle}/${stamp(first).replaceAll(':', '-')}.csv`,
+            ';',
+          ),
+        ),
+    ],
+  ])('give the rise of each refuel: %s', async (_, write) => {
+    expect(await rises([...write(), file(rows, CARD)])).toEqual(trueRises(rows))
+  })
+
+  it('give no rise if the vehicle drove between them', async () => {
+    const log = file(
+      diagnostics((it) => metres(it) + (it.level === 90 ? 20_000 : 0)),
+      GEOTAB,
+    )
+    expect(new Set(await rises([file(rows, CARD), log]))).toEqual(new Set(['NaN']))
+  })
+
+  it('may be named as telematics, although their column "Units" is no volume', async () => {
+    expect(await rises([file(rows, CARD)], { telematics: [file(diagnostics(metres), GEOTAB)] })).toEqual(
+      trueRises(rows),
+    )
+  })
+
+  it('show a refuel at the depot', async () => {
+    const all = trips({ days: 20, depotShare: 0.5 })
+    expect(await gaps([file(billed(all), CARD), file(samplesOf(all), WIDE)])).toEqual(trueGaps(all))
+  })
+
+  it('do not take a billed refuel during a pause for one at the depot', async () => {
+    const late = samples.map((it, i) => (i >= 25 && i < 30 ? { ...it, timeMs: it.timeMs + 20 * 3_600_000 } : it))
+    const paths = [file(rows, CARD), file(late, WIDE)]
+    expect(await rises(paths)).toEqual(trueRises(rows).with(2, 'NaN'))
+    expect(await gaps(paths)).not.toContain(true)
+  })
+
+  it('get a warning if they are minutes apart', async () => {
+    const notes = async (stepMs) =>
+      (await readStatement([file(rows, CARD), file(samplesOf(rows, stepMs), WIDE)])).files[1].notes
+    expect([await notes(60_000), await notes(300_000)]).toEqual([[], [expect.stringContaining('only every 5 minutes')]])
+  })
+
+  it.each([
+    [() => [file(of('101'), { Time: stamp, 'Fuel level': (it) => it.level })], /which vehicle/],
+    [() => [file(samples, { ...WIDE, Timestamp: dayOf })], /no date and time of day/],
+    [
+      () => [file(samples, WIDE), file(samples, { Vehicle: CARD.Vehicle, Date: stamp, 'Fuel level (L)': () => 9 })],
+      /the unit "%" in .* and "L"/,
+    ],
+    [() => [file(samples, { ...WIDE, 'Fuel level 2 (%)': () => 9 })], /several columns may be the level/],
+  ])('are refused with the cause, case %#', async (write, cause) => {
+    await expect(readStatement([file(rows, CARD), ...write()])).rejects.toThrow(cause)
+  })
+
+  it('use the column that an option names', async () => {
+    const log = file(samples, { ...WIDE, 'Fuel level (%)': () => 9, io48: (it) => it.level })
+    expect(await rises([file(rows, CARD), log], { column: ['level=io48'] })).toEqual(trueRises(rows))
+  })
+})

@@ -1,0 +1,240 @@
+import { spawnSync } from 'node:child_process'
+import { cpSync, readFileSync, truncateSync, writeFileSync } from 'node:fs'
+import { beforeAll, describe, expect, it } from 'vitest'
+import { type EvidenceOptions, parseGenesis, verifyEvidence } from '../../../../src/apps/verify/index.js'
+import { canonicalText } from '../../../../src/protocol/codec/genesis.js'
+import { BUILT, inProcess, lastJson, temporaryFolder } from '../../../cli/support.js'
+import { ocmfOf, testKey } from '../../../contracts/pki-support.js'
+import { alfenRecord } from '../../../support/meter-records.js'
+import { signedContainer } from '../../../support/signed-container.js'
+import { FROM_MS, newSigner, revocationList, signedDcc, unsignedDcc } from '../../../support/signed-dcc.js'
+
+/** `etalon verify` and `verifyEvidence` must agree on every file. */
+
+const at = temporaryFolder()
+const fixture = (path: string): string => readFileSync(`test/fixtures/1e5742b/${path}`, 'utf8')
+const utf16 = (text: string): Buffer => Buffer.from(`\uFEFF${text}`, 'utf16le')
+
+/** Contents of the files that the options name. */
+interface Given {
+  readonly genesis?: string
+  readonly proof?: string
+  readonly publicKey?: string
+  readonly trust?: string
+  readonly crl?: string
+}
+
+const NETWORK = { genesis: fixture('network/genesis.json') }
+
+function command(file: string | Uint8Array, given: Given = {}, ...more: readonly string[]) {
+  writeFileSync(at('file'), file)
+  const flags = Object.entries(given).flatMap(([name, text]) => {
+    writeFileSync(at(name), text)
+    return [name === 'publicKey' ? '--public-key' : `--${name}`, at(name)]
+  })
+  return inProcess('verify', at('file'), ...flags, ...more)
+}
+
+const optionsOf = ({ genesis, trust, crl, ...texts }: Given): EvidenceOptions => ({
+  ...texts,
+  genesis: genesis === undefined ? undefined : parseGenesis(genesis),
+  trust: trust === undefined ? undefined : [trust],
+  crl: crl === undefined ? undefined : [crl],
+})
+
+/** Returns the kind and the validity that the library finds, or the code of its error, after comparing the command. */
+async function verdictOf(file: string | Uint8Array, given: Given = {}): Promise<string> {
+  const outcome = await command(file, given, '--json')
+  try {
+    const { kind, valid } = await verifyEvidence(file, optionsOf(given))
+    const named = kind === 'receipt' || kind === 'state' ? {} : { kind }
+    expect([outcome.exit, lastJson(outcome)]).toMatchObject([valid ? 0 : 1, { valid, ...named }])
+    return `${valid ? 'valid' : 'invalid'} ${kind}`
+  } catch (error) {
+    const { code } = error as { readonly code?: string }
+    if (code === undefined) throw error
+    const [exit, own] = code === 'verify/bad-option' ? [2, 'cli/usage'] : [1, code]
+    expect([outcome.exit, lastJson(outcome)]).toMatchObject([exit, { error: { code: own } }])
+    return code
+  }
+}
+
+describe('a file of a network', () => {
+  const FILES = [
+    ['receipt', 'receipts/pki.json', 'receipt/not-proven'],
+    ['state', 'files/meter.proof.json', 'proof/not-proven'],
+    ['batch-record', 'files/batch-record.json', 'proof/not-proven'],
+    ['log-export', 'files/log-export.json', 'log/not-proven'],
+    ['block-export', 'files/blocks.jsonl', 'invalid block-export'],
+  ] as const
+
+  it.each(FILES)('is found to be a %s, however it was saved', async (kind, path) => {
+    const text = fixture(path)
+    const documents = kind === 'block-export' ? text.trim().split('\n') : [text]
+    const sorted = documents.map((it) => canonicalText(JSON.parse(it))).join('\r\n')
+    for (const file of [text, utf16(sorted)]) expect(await verdictOf(file, NETWORK)).toBe(`valid ${kind}`)
+  })
+
+  it.each(FILES)('fails as a %s with a changed signature', async (_, path, result) => {
+    const changed = fixture(path).replaceAll(
+      /(signature\\?": ?\\?")(.)/g,
+      (_, key, it) => key + (it === 'a' ? 'b' : 'a'),
+    )
+    expect(await verdictOf(changed, NETWORK)).toBe(result)
+  })
+
+  it.each(FILES)('takes no option of another kind: %s', async (_, path) => {
+    for (const name of ['publicKey', 'trust', 'crl'])
+      expect(await verdictOf(fixture(path), { ...NETWORK, [name]: '' })).toBe('verify/bad-option')
+  })
+
+  it('takes a newer proof only for an anchored record', async () => {
+    const given = { ...NETWORK, proof: fixture('files/meter.proof.json') }
+    expect(await verdictOf(fixture('files/batch-record.json'), given)).toBe('valid batch-record')
+    expect(await verdictOf(fixture('receipts/logbook.json'), given)).toBe('verify/bad-option')
+    expect(await verdictOf(given.proof, given)).toBe('verify/bad-option')
+  })
+
+  it('needs the genesis', async () => {
+    await expect(verifyEvidence(fixture('receipts/pki.json'))).rejects.toThrow('a receipt needs the option genesis')
+  })
+
+  it('may be a data folder, or the ledger in it', async () => {
+    cpSync('test/fixtures/1e5742b/network/nmi/data', at('data'), { recursive: true })
+    const genesis = ['--genesis', 'test/fixtures/1e5742b/network/genesis.json']
+    const outcome = await inProcess('verify', at('data', 'ledger'), ...genesis, '--json')
+    expect([outcome.exit, lastJson(outcome)]).toMatchObject([0, { kind: 'ledger', valid: true, problems: [] }])
+    const paged = await inProcess('verify', at('data'), ...genesis, '--page', at('page'))
+    expect([paged.exit, paged.stderr]).toEqual([2, expect.stringMatching(/--page does not apply .* data folder/)])
+  })
+})
+
+describe('signed records', () => {
+  const key = testKey('p256', 941)
+  const reading = { TM: '2026-03-01T10:00:00,000+0100 S', TX: 'B', RV: '100.00', RI: '1-0:1.8.0', RU: 'kWh', ST: 'G' }
+  const record = ocmfOf(key, 'ECDSA-secp256r1-SHA256', { FV: '1.0', PG: 'T1', RD: [reading] })
+  const changed = record.replace('100.00', '10.00')
+  const container = (...records: readonly string[]): string =>
+    `<values>${records.map((it) => `<value><signedData>${it}</signedData></value>`).join('')}</values>`
+
+  it.each([
+    ['a record', record, 'valid'],
+    ['a record in UTF-16', utf16(record), 'valid'],
+    ['a record in base64', Buffer.from(record).toString('base64'), 'valid'],
+    ['a changed record', changed, 'invalid'],
+    ['a container', container(record, record), 'valid'],
+    ['a container with one changed record', container(record, changed), 'invalid'],
+    ['an empty container', container(), 'invalid'],
+  ])('are verified by the given key: %s', async (_, file, result) => {
+    expect(await verdictOf(file, { publicKey: key.key })).toBe(`${result} records`)
+  })
+
+  it('fail with another key, and without one', async () => {
+    expect(await verdictOf(record, { publicKey: testKey('p256', 942).key })).toBe('invalid records')
+    expect(await verdictOf(record)).toBe('invalid records')
+    expect(await verdictOf(record, { publicKey: 'no key' })).toBe('keys/invalid')
+  })
+
+  it('say that a key in the file proves nothing, and what the file was taken for', async () => {
+    const { exit, stdout, stderr } = await command(alfenRecord(testKey('secp192r1', 943)))
+    expect([exit, stderr]).toEqual([0, `${at('file')} was read as a file of signed meter records\n`])
+    expect(stdout).toContain('anyone can write a key into a record')
+  })
+
+  it('take no option of another kind, and no curve without a key', async () => {
+    expect(await verdictOf(record, NETWORK)).toBe('verify/bad-option')
+    expect((await command(record, {}, '--curve', 'p256')).exit).toBe(2)
+    expect((await command(record, { publicKey: key.key }, '--curve', 'p1')).exit).toBe(2)
+  })
+})
+
+describe('a calibration certificate', () => {
+  let files: Readonly<Record<'xml' | 'trust' | 'other' | 'crl', string> & Record<'cms' | 'plain', Buffer>>
+  beforeAll(async () => {
+    const [authority, other] = [await newSigner('Authority'), await newSigner('Other')]
+    const signer = await newSigner('Laboratory', { issuer: authority })
+    files = {
+      xml: signedDcc(signer),
+      cms: signedContainer(signer, unsignedDcc(), FROM_MS + 1_000),
+      plain: signedContainer(signer, unsignedDcc(), FROM_MS + 1_000, true),
+      trust: authority.certificate.toString('pem'),
+      other: other.certificate.toString('pem'),
+      crl: await revocationList(authority, [signer], FROM_MS + 2_000),
+    }
+  })
+
+  it.each(['xml', 'cms', 'plain'] as const)(
+    'is valid only if its signer is trusted and not revoked: %s',
+    async (form) => {
+      const { [form]: file, trust, other, crl } = files
+      expect(await verdictOf(file, { trust })).toBe('valid certificate')
+      expect(await verdictOf(file, { trust: other })).toBe('invalid certificate')
+      expect(await verdictOf(file, { trust, crl })).toBe('invalid certificate')
+      expect(await verdictOf(file, { crl })).toBe('invalid certificate')
+      const changed = Buffer.from(Buffer.from(file).toString('latin1').replace('20.05', '00.05'), 'latin1')
+      expect(await verdictOf(changed, { trust })).toBe('invalid certificate')
+      expect(await verdictOf(file, NETWORK)).toBe('verify/bad-option')
+    },
+  )
+
+  it('is found in PEM, in UTF-16, and after a long comment', async () => {
+    const wide = files.xml.replace('UTF-8', 'UTF-16')
+    const forms = [
+      `-----BEGIN CMS-----\n${files.cms.toString('base64')}\n-----END CMS-----\n`,
+      utf16(wide),
+      Buffer.from(wide, 'utf16le').swap16(),
+      files.xml.replace('?>', `?><!-- <values> ${' '.repeat(70_000)}-->`),
+    ]
+    for (const file of forms) expect(await verdictOf(file)).toBe('valid certificate')
+  })
+
+  it('says what was not checked', async () => {
+    expect((await command(files.xml)).stdout).toMatch(/^signature valid, signer not checked: certificate LAB-1\n/)
+    expect(await command(unsignedDcc())).toMatchObject({ exit: 1, stdout: expect.stringMatching(/^NOT SIGNED/) })
+  })
+
+  it('is refused by its size, and so are the files of its options', async () => {
+    writeFileSync(at('large'), files.xml)
+    truncateSync(at('large'), 2 ** 30)
+    for (const words of ['verify', 'log dcc check', 'log dcc register']) {
+      const outcome = await inProcess(...words.split(' '), at('large'), '--json')
+      expect(lastJson(outcome)).toMatchObject({ error: { code: 'dcc/too-large' } })
+    }
+    for (const flag of ['--trust', '--crl'])
+      expect((await command(files.xml, {}, flag, at('large'))).stderr).toContain('it has 1073741824 bytes')
+  })
+
+  it('may come from a pipe', () => {
+    writeFileSync(at('piped'), files.xml)
+    const line = 'cat "$0" | "$1" "$2" verify /dev/stdin'
+    expect(spawnSync('sh', ['-c', line, at('piped'), process.execPath, BUILT]).status).toBe(0)
+  })
+})
+
+it.each([
+  ['', 'it is empty'],
+  ['a letter', 'no reader recognizes its content'],
+  ['<html></html>', 'no reader recognizes its content'],
+  [NETWORK.genesis, 'it has the format etalon-genesis-1'],
+  [fixture('receipts/pki.json').slice(0, 500), 'it names etalon-receipt-1, but is not valid JSON'],
+])('names the cause and the known kinds for another file (%#)', async (file, cause) => {
+  expect(await verdictOf(file)).toBe('receipt/not-a-receipt')
+  const { stderr } = await command(file)
+  expect(stderr).toContain(cause)
+  expect(stderr).toMatch(/Pass a receipt, .* signed meter records, or a calibration certificate/)
+})
+
+it('is imported by the name of the package, and loads no part of a replica', () => {
+  const hook = `export const resolve = (name, context, next) => {
+    if (/libp2p|fastify|^level$/.test(name)) throw new Error('loaded ' + name)
+    return next(name, context)
+  }`
+  const run = (name: string) => {
+    const program = `(await import('node:module')).register(${JSON.stringify(`data:text/javascript,${encodeURIComponent(hook)}`)})
+      const { verifyEvidence } = await import('${name}')
+      console.log((await verifyEvidence(${JSON.stringify(unsignedDcc())})).kind)`
+    return spawnSync(process.execPath, ['--input-type=module', '-e', program], { encoding: 'utf8' })
+  }
+  expect(run('etalon/verify').stdout).toBe('certificate\n')
+  expect(run('fastify').stderr).toContain('loaded fastify')
+})

@@ -1,0 +1,250 @@
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
+import { dispenserReport, groupReport } from '../../../src/apps/verify/fuel/dispenser-report.js'
+import { oddsText } from '../../../src/apps/verify/fuel/report.js'
+import { verifyEvidence } from '../../../src/apps/verify/index.js'
+import { ConfirmingClient } from '../../../src/cli/confirming-client.js'
+import { emptyFinding } from '../../../src/contracts/fuel/methods/analyse.js'
+import { resume } from '../../stored/resume.js'
+import { etalon, fixtureCopies } from '../../stored/support.js'
+import { Nodes } from '../../support/processes.js'
+import { ODD_NAME, RANKED, surveyStations } from '../../support/surveyed-stations.js'
+import { inProcess, lastJson, temporaryFolder } from '../support.js'
+
+/** The commands of an inspector, and `etalon verify` on their files, against one replica. */
+
+const at = temporaryFolder()
+const copy = fixtureCopies()
+const SHOWN_NAME = ODD_NAME.replace('\u202e\u2028', '\\u202e\\u2028')
+let network: Nodes
+
+const fuel = (...args: string[]) => inProcess('fuel', ...args)
+const by = (organization: string, ...args: string[]) =>
+  fuel(...args, '--key', network.cluster.adminKeyFile(organization))
+const oneLine = (text: string): string => text.replaceAll(/\s+/g, ' ')
+
+let files = 0
+async function evidenceOn(id: string): Promise<string> {
+  const path = at(`evidence-${++files}.json`)
+  expect((await fuel('verdict', id, '--out', path)).exit).toBe(0)
+  return path
+}
+
+beforeAll(async () => {
+  network = await Nodes.start(1, { organizations: 4 })
+  vi.stubEnv('ETALON_URL', network.url(0))
+  vi.stubEnv('ETALON_GENESIS', join(network.cluster.folder, 'genesis.json'))
+  await surveyStations(network)
+  const [nmi, utility] = [network.client(0, 0), network.client(0, 3)]
+  await nmi.submit('fuel', 'openRegion', { region: 'north', country: 'br' })
+  await utility.submit('fuel', 'registerStation', { station: 'harbour', region: 'north' })
+  for (const dispenser of ['p1', 'p2', 'p3'])
+    await utility.submit('fuel', 'registerDispenser', { dispenser, station: 'harbour' })
+  await nmi.submit('fuel', 'analyse', { region: 'north' })
+})
+
+afterAll(async () => {
+  vi.unstubAllEnvs()
+  await network?.close(false)
+})
+
+it.each([
+  [0, '1 to 1'],
+  [2_995, '19 to 1'],
+  [2_996, '20 to 1'],
+  [9_000, '8,100 to 1'],
+  [-700, '1 to 2'],
+  [-2_303, '1 to 10'],
+  [14_000_000, 'over 1,000,000 to 1'],
+])('evidence of %i thousandths has odds of %s', (milli, text) => {
+  expect(oddsText(milli)).toBe(text)
+})
+
+describe('etalon fuel ranking', () => {
+  it('shows where to inspect, with address, evidence and coverage', async () => {
+    const { exit, stdout } = await fuel('ranking', 'sp')
+    expect(exit).toBe(0)
+    expect(stdout.match(/sp\/\w+/g)).toEqual(RANKED)
+    expect(oneLine(stdout)).toMatch(
+      /^sp: 6 of 7 listed stations surveyed.* 1 sp\/short suspect diesel -9\.0 % \+\/- 1\.8 % [\d,]+ to 1 2 organizations, 20 vehicles, 60 refuels \S+ to \S+ Posto short, Avenida Brasil 1, Santos, SP 2 sp\/hilly lead/,
+    )
+    expect(stdout).toContain(`   ${SHOWN_NAME}, Avenida Brasil 3, Santos, SP\n   only nmi accuses it, with -6.0 %`)
+    expect(stdout).toMatch(
+      /earlier: suspect \(diesel, -8\.0 %.*passed on \d{4}-\d\d-\d\d, inspected by admin of utility/,
+    )
+  })
+
+  it('selects a place, and says when it stops at the limit', async () => {
+    const { stations, ...rest } = lastJson(await fuel('ranking', 'sp', '--place', 'campinas', '--json'))
+    expect(stations).toMatchObject([{ station: 'sp/hilly', stationVerdict: 'lead' }])
+    expect(rest).toMatchObject({ analysis: null, dispensers: [], register: { stations: 7 }, complete: true })
+    expect((await fuel('ranking', 'sp', '--place', 'Rio')).stdout).toContain('no station with a current result in Rio')
+    expect((await fuel('ranking', 'sp', '--limit', '2')).stdout).toContain('Showing the first 2')
+    expect((await fuel('ranking', '--place', 'Rio')).exit).toBe(2)
+  })
+
+  it('says when the replica could not search all stations', async () => {
+    const value = { register: { region: 'sp', stations: 9, surveyed: 9 }, stations: [], complete: false }
+    const spy = vi.spyOn(ConfirmingClient.prototype, 'query').mockResolvedValueOnce(value as never)
+    const { stdout } = await fuel('ranking', 'sp').finally(() => spy.mockRestore())
+    expect(stdout).toContain('NOT COMPLETE')
+  })
+
+  it('lists all regions, and refuses an unknown one as before', async () => {
+    expect((await fuel('ranking')).stdout).toBe('north\nsp\n')
+    expect(lastJson(await fuel('ranking', '--json'))).toEqual({ regions: ['north'], registers: ['sp'] })
+    expect(await fuel('ranking', 'rj')).toMatchObject({ exit: 1, stderr: expect.stringContaining('unknown-region') })
+  })
+
+  it('shows the dispensers of a region, after its stations if it has both', async () => {
+    const dispensers = (await fuel('ranking', 'north')).stdout
+    expect(dispensers).toMatch(/^north: 0 suspect of \d/)
+    expect((await fuel('ranking', 'north', '--place', 'Rio')).stderr).toContain('fuel/unknown-register')
+    await network.client(0).submit('fuel', 'listStations', { region: 'north', stations: [{ id: '1', name: 'One' }] })
+    const both = (await fuel('ranking', 'north')).stdout
+    expect([both.startsWith('north: 0 of 1 listed'), both.endsWith(`\n\n${dispensers}`)]).toEqual([true, true])
+  })
+})
+
+describe('the evidence on a station', () => {
+  it.each(RANKED)('gives the same verdict in the query, the command and the library: %s', async (station) => {
+    const judged = lastJson(await fuel('verdict', station, '--json'))
+    const path = await evidenceOn(station)
+    const printed = lastJson(await inProcess('verify', path, '--json'))
+    const { timeMs } = await network.block(0, Number(printed.height))
+    const expected = { key: `fuel/station-evidence/${station}`, fuel: { kind: 'station', station, timeMs, judged } }
+    expect(printed).toMatchObject({ valid: true, present: true, value: { listing: { station } }, ...expected })
+    expect(await verifyEvidence(readFileSync(path), { genesis: network.cluster.genesis })).toMatchObject(expected)
+  })
+
+  it('says which station, which verdict, how much, on what evidence, and what is not proven', async () => {
+    const text = oneLine((await inProcess('verify', await evidenceOn('sp/short'))).stdout)
+    expect(text).toMatch(/^valid The station sp\/short \(Posto short\) is SUSPECT: fleets report about 9\.0 % less/)
+    expect(text).toMatch(/holds until \d{4}-\d\d-01.* as of \d{4}-.*Z, the time of block \d+/)
+    expect(text).toMatch(/nmi diesel level \S+ to \S+ -10\.0 % \+\/- 1\.0 % over 1,000,000 to 1 10 30 yes utility/)
+    expect(text).toContain('A survey shows where to inspect; it does not prove fraud.')
+  })
+
+  it.each([
+    ['sp/hilly', /is a LEAD.* too weak for a suspicion.* 1 to 1 without odometers/],
+    ['sp/accused', /is a LEAD.* from nmi alone/],
+    [
+      'sp/visited',
+      /is inconclusive: no result of a fleet counts\. Its verdict before an inspection was suspect.*no: began/,
+    ],
+    ['sp/fair', /is inconclusive: the results do not show a shortage/],
+    ['sp/unknown', /is inconclusive: nobody has surveyed or inspected it/],
+  ])('claims no more than is proven of %s', async (station, words) => {
+    expect(oneLine((await inProcess('verify', await evidenceOn(station))).stdout)).toMatch(words)
+  })
+
+  it.each(['sp/accused', 'sp/visited'])(
+    'keeps the texts of %s as text, in a terminal and on a page',
+    async (station) => {
+      const page = at(`page-${++files}.html`)
+      const { stdout } = await inProcess('verify', await evidenceOn(station), '--page', page)
+      expect(oneLine(stdout)).toContain(SHOWN_NAME)
+      expect(readFileSync(page, 'utf8')).toContain('&#60;img src=x')
+      expect(readFileSync(page, 'utf8')).not.toMatch(/<img|\u202e/)
+    },
+  )
+
+  it('gives no verdict and no page if it was changed', async () => {
+    const file = JSON.parse(readFileSync(await evidenceOn('sp/fair'), 'utf8'))
+    file.answer.value = btoa(atob(file.answer.value).replace('Posto fair', 'Posto else'))
+    writeFileSync(at('changed.json'), JSON.stringify(file))
+    expect(await inProcess('verify', at('changed.json'), '--page', at('changed.html'))).toMatchObject({
+      exit: 1,
+      stdout: '',
+    })
+    expect(existsSync(at('changed.html'))).toBe(false)
+  })
+
+  it('has a page, unlike other proofs of the state', async () => {
+    await inProcess('state', 'fuel/registers/sp', '--out', at('register.json'))
+    const refused = await inProcess('verify', at('register.json'), '--page', at('register.html'))
+    expect([refused.exit, refused.stderr]).toEqual([2, expect.stringContaining('--page does not apply')])
+  })
+})
+
+describe('the evidence on a dispenser', () => {
+  it.each(['p1', 'p3'])('leads with %s, in a file with the members of every state file', async (dispenser) => {
+    const path = await evidenceOn(dispenser)
+    const { stdout } = await inProcess('verify', path, '--page', `${path}.html`)
+    const sentence = `The last analysis of the region north found the dispenser ${dispenser} inconclusive.`
+    expect(stdout.split('\n').slice(0, 2)).toEqual(['valid', sentence])
+    expect(readFileSync(`${path}.html`, 'utf8')).toContain(`<h1>${sentence}</h1>`)
+    expect(Object.keys(JSON.parse(readFileSync(path, 'utf8')))).toEqual(['format', 'network', 'key', 'answer', 'views'])
+  })
+
+  it('says by how much a suspect is short, and lists it first', () => {
+    const short = { ...emptyFinding('p2', 0), verdict: 'suspect', errorPpm: -52_000, deviationPpm: 9_000 } as const
+    const all = [emptyFinding('p1', 0), short]
+    expect(dispenserReport('north', short, all).sentence).toContain('p2 SUSPECT: vehicles measured about 5.20 % less')
+    const { sentence, table } = groupReport('north', all)
+    expect(sentence).toContain('found these SUSPECT: p2.')
+    expect(table.rows[1]?.slice(0, 3)).toEqual(['p2', 'suspect', '-5.20 % +/- 0.90 %'])
+  })
+
+  it('comes with a warning if an inspection has ended its finding', async () => {
+    const warns = async () => (await fuel('verdict', 'p2')).stderr.includes('from before the last inspection')
+    expect(await warns()).toBe(false)
+    const found = { errorPpm: 0, uncertaintyPpm: 500, passed: true, untilMs: Date.now() + 86_400_000 }
+    await network.client(0).submit('fuel', 'inspect', { dispenser: 'p2', ...found })
+    expect(await warns()).toBe(true)
+  })
+
+  it('shows all dispensers of a file without a mark, as earlier releases wrote it', async () => {
+    await inProcess('state', 'fuel/findings/north/00', '--out', at('unmarked.json'))
+    const { stdout } = await inProcess('verify', at('unmarked.json'))
+    expect(stdout).toContain('findings on 3 dispensers of the region north')
+    expect(stdout.match(/^ +p\d/gm)).toHaveLength(3)
+    expect(lastJson(await inProcess('verify', at('unmarked.json'), '--json')).fuel).toMatchObject({ dispenser: null })
+  })
+})
+
+describe('the commands that submit', () => {
+  it('record an inspection, and keep the suspicion visible', async () => {
+    const { stdout } = await by('utility', 'inspect', 'sp/short', '--failed', '--note', 'pump 2')
+    expect(stdout).toMatch(/^sp\/short failed; .*the earlier verdict suspect stays visible/)
+    const inspection = { passed: false, note: 'pump 2', organization: 'utility' }
+    expect(lastJson(await fuel('verdict', 'sp/short', '--json'))).toMatchObject({ finding: null, inspection })
+    expect((await fuel('verdict', 'sp/short')).stdout).toMatch(
+      /^The station sp\/short \(Posto short\) FAILED its last inspection/,
+    )
+    expect(oneLine((await fuel('ranking', 'sp')).stdout)).toMatch(/ 1 sp\/short [^/]* it FAILED its last inspection/)
+  })
+
+  it("withdraw an organization's results", async () => {
+    expect((await by('nmi', 'withdraw', 'sp/accused', 'sp/fair', 'sp/fair')).exit).toBe(0)
+    expect(lastJson(await fuel('verdict', 'sp/fair', '--json')).results).toMatchObject([{ organization: 'utility' }])
+    expect(await by('nmi', 'withdraw', 'sp/fair')).toMatchObject({
+      exit: 1,
+      stderr: expect.stringMatching(/no-result/),
+    })
+  })
+
+  it.each([
+    'inspect sp/fair',
+    'inspect sp/fair --passed --failed',
+    'inspect p1 --passed',
+    'inspect sp/fair --passed --date 2026-02-30',
+    'withdraw fair',
+    `withdraw ${Array.from({ length: 17 }, (_, i) => `sp/${i}`).join(' ')}`,
+  ])('refuse wrong usage: %s', async (line) => {
+    expect(await by('nmi', ...line.split(' '))).toMatchObject({ exit: 2, stderr: expect.stringContaining('cli/usage') })
+  })
+})
+
+it('ranks and proves the dispensers of a network that runs fuel 1.0.0', async () => {
+  const old = copy('1e5742b')
+  await resume(old, 'network', async (client, urls) => {
+    const run = (line: string) => etalon(old, `${line} G ${urls.map((url) => `--url ${url}`).join(' ')}`)
+    await client.submit('fuel', 'analyse', { region: 'sp' })
+    const ranking = { dispensers: [{ dispenser: 's1-p1', readings: 1 }], register: null, stations: [] }
+    await expect.poll(() => run('fuel ranking sp'), { timeout: 60_000 }).toMatchObject({ exit: 0, json: ranking })
+    await run('fuel verdict s1-p1 --out /evidence.json')
+    expect((await etalon(old, 'verify /evidence.json G')).json.fuel).toMatchObject({ dispenser: 's1-p1' })
+  })
+})

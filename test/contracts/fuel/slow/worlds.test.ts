@@ -1,0 +1,74 @@
+import { describe, expect, it } from 'vitest'
+import { makeCity } from '../../../../bench/worlds/city.js'
+import { reportOf } from '../../../../bench/worlds/report.js'
+import { runWorld } from '../../../../bench/worlds/run-world.js'
+import { runSurveyWorld } from '../../../../bench/worlds/survey-run.js'
+import { SURVEY_WORLDS, type SurveyWorld, surveyReport } from '../../../../bench/worlds/survey-worlds.js'
+import { looksOf, WORLDS, type World } from '../../../../bench/worlds/worlds.js'
+
+/**
+ * The worlds of docs/explanation/contracts/fuel-worlds.md in a small size for every test run. `npm run worlds` runs the full ones.
+ */
+const SMALL: World = { ...WORLDS.baseline, dispensers: 30, vehicles: 150 }
+
+describe('worlds of the fuel contract', () => {
+  it('find all fraud and hardly anyone else in a small city', () => {
+    const outcomes = [1, 2].map((seed) => runWorld('small', SMALL, seed))
+    const report = reportOf('baseline', outcomes)
+    expect(report.sensitivity).toBeGreaterThanOrEqual(0.8)
+    expect(report.specificity).toBeGreaterThanOrEqual(0.96)
+    expect(report.unfounded).toBe(0)
+  })
+
+  it('find fraud despite fakes of one organization', () => {
+    const outcomes = [4].map((seed) => runWorld('small', { ...SMALL, fakeShare: 0.1 }, seed))
+    expect(reportOf('fakes-10', outcomes).sensitivity).toBeGreaterThanOrEqual(0.6)
+  })
+
+  it('are inconclusive without anchors if all dispensers are shifted', () => {
+    const world = { ...WORLDS.shifted, dispensers: 20, vehicles: 100 }
+    expect(runWorld('small', world, 6).unfounded).toBe(0)
+  })
+
+  it('reach verdicts only where an anchor reaches, with vehicles of one station', () => {
+    const outcome = runWorld('small', { ...SMALL, singleStation: true, inspectedShare: 0.05 }, 7)
+    expect(outcome.unfounded).toBe(0)
+    expect(outcome.anchored).toBeLessThan(outcome.fraudulent)
+  })
+
+  it('are equal for equal seeds, and differ for others', () => {
+    expect(makeCity('small', SMALL, 8)).toEqual(makeCity('small', SMALL, 8))
+    expect(makeCity('small', SMALL, 8).refuels).not.toEqual(makeCity('small', SMALL, 9).refuels)
+    expect(makeCity('small', SMALL, 8).refuels).not.toEqual(makeCity('other', SMALL, 8).refuels)
+  })
+
+  it('are analysed often at first, and finally at the end', () => {
+    expect(looksOf(1_000, 100)).toEqual([300, 400, 500, 600, 700, 800, 900, 1_000])
+  })
+
+  it('name a missed target', () => {
+    const outcome = runWorld('small', { ...SMALL, vehicles: 40 }, 10)
+    expect(reportOf('baseline', [outcome]).missed.join()).toContain('sensitivity')
+  })
+})
+
+describe('worlds of surveys', () => {
+  const small = (name: string): SurveyWorld => ({
+    ...(SURVEY_WORLDS[name] as SurveyWorld),
+    stations: 40,
+    fleets: 5,
+    vehicles: 50,
+  })
+
+  it('find the short stations despite a liar, who makes only leads', async () => {
+    const world = small('one-liar')
+    const { missed, counts } = surveyReport(world, [await runSurveyWorld(world, 1, false)])
+    expect([missed, counts.honestMarked]).toEqual([[], 0])
+    expect(Math.min(counts.coveredShort, counts.honestLeads)).toBeGreaterThan(0)
+  })
+
+  it('miss their target if two fleets lie', async () => {
+    const world = { ...small('one-liar'), liars: 2 }
+    expect(surveyReport(world, [await runSurveyWorld(world, 1, false)]).missed.join()).toContain('falseDiscoveryRate')
+  })
+})

@@ -1,0 +1,354 @@
+import { describe, expect, it } from 'vitest'
+import { nativeSuite } from '../../../../src/base/crypto/native.js'
+import { Random } from '../../../../src/base/random.js'
+import { evidenceOf, judgeStation as judgeAsReleased } from '../../../../src/contracts/fuel/v1-1/judge.js'
+import { fuel12 } from '../../../../src/contracts/fuel/v1-2/contract.js'
+import { evidenceWithRecent, judged, rankOf } from '../../../../src/contracts/fuel/v1-2/judge.js'
+import { codeHashOf, type StationEvidence } from '../../../../src/contracts/index.js'
+import { at, FLEETS, result, SurveyChain } from '../survey-chain.js'
+
+/** What fuel 1.2.0 adds. It is July 2026, and reports cover January to June unless they say otherwise. */
+
+const AUTUMN = { from: '2026-08', to: '2026-10' }
+/** No two fleets have the same figures. */
+const own = (fleet: string, id: string, percent: number, changes: object = {}) =>
+  result(id, percent, { refuels: 30 + FLEETS.indexOf(fleet as never), ...changes })
+
+function accused(fleets: readonly string[] = ['bus', 'cab'], version = '1.2.0'): SurveyChain {
+  const chain = new SurveyChain(version)
+  chain.list(['a'], { taxId: '11.111.111/0001-11' })
+  for (const fleet of fleets) chain.report(fleet, [own(fleet, 'a', -10)])
+  return chain
+}
+
+const inspect = (chain: SurveyChain, changes: object = {}) =>
+  chain.do('inspectStation', 'watch', { station: 'sp/a', passed: true, ...changes })
+const withdraw = (chain: SurveyChain, fleet: string) => chain.must('withdrawResults', fleet, { stations: ['sp/a'] })
+const earlierOf = async (chain: SurveyChain, timeMs?: number) =>
+  (await chain.verdict('a', timeMs)).earlier?.finding.stationVerdict
+const standingOf = (chain: SurveyChain, fleet: string, reported: object, changes: object = {}) => {
+  const { events } = chain.report(fleet, [reported], changes).receipt
+  return JSON.parse(new TextDecoder().decode(events[0]?.data)).standing
+}
+const stored = (chain: SurveyChain, id: string): StationEvidence =>
+  JSON.parse(new TextDecoder().decode(chain.state.get(`fuel/station-evidence/sp/${id}`)))
+
+describe('an inspection', () => {
+  it('has its own date, after which a part of a report counts', async () => {
+    const chain = accused([])
+    inspect(chain, { dateMs: at('2026-03-31') })
+    for (const fleet of ['bus', 'cab']) {
+      const parts = [own(fleet, 'a', -10, { to: '2026-03' }), own(fleet, 'a', -6, { from: '2026-04' })]
+      expect(chain.report(fleet, fleet === 'bus' ? parts : parts.reverse()).value.counted).toBe(1)
+    }
+    expect(await chain.verdict('a')).toMatchObject({
+      inspection: { at: { timeMs: at('2026-03-31') } },
+      finding: { stationVerdict: 'suspect', deviationPpm: -60_000, from: '2026-04', to: '2026-06' },
+      earlier: { finding: { stationVerdict: 'suspect', deviationPpm: -100_000, from: '2026-01', to: '2026-03' } },
+    })
+  })
+
+  it('lies neither in the future nor before the last one', () => {
+    const chain = accused()
+    const codes = ['2026-07-07', '2026-05-10', '2026-05-08', '2026-05-10'].map(
+      (it) => inspect(chain, { dateMs: at(it) }).code,
+    )
+    expect(codes).toEqual(['fuel/bad-date', '', 'fuel/bad-date', ''])
+  })
+
+  it.each([
+    [-1, ''],
+    [0, 'fuel/bad-date'],
+  ])('may be dated less than a day ahead: a day and %i ms', (offsetMs, code) => {
+    const chain = accused()
+    const nextBlockMs = chain.timeMs + 1_000
+    expect(inspect(chain, { dateMs: nextBlockMs + 86_400_000 + offsetMs }).code).toBe(code)
+  })
+
+  it('that failed keeps the place of the station until it passes', async () => {
+    const chain = accused()
+    chain.report('van', [result('b', -10), result('c', 0)])
+    inspect(chain, { passed: false })
+    expect([await chain.order(), (await chain.verdict('a')).failedInspection]).toEqual([['a', 'b', 'c'], true])
+    expect(await chain.order({ timeMs: at('2031-07-04') })).toEqual(['a'])
+    expect(await chain.order({ timeMs: at('2031-07-06') })).toEqual([])
+    inspect(chain)
+    expect([await chain.order(), await chain.order({ timeMs: at('2030-01-01') })]).toEqual([['b', 'a', 'c'], []])
+  })
+})
+
+describe('an earlier accusation', () => {
+  it('outlasts clean reports and a second inspection, but not withdrawals', async () => {
+    const chain = accused()
+    inspect(chain, { note: 'first' })
+    chain.timeMs = at('2026-11-02')
+    for (const fleet of ['bus', 'cab']) chain.report(fleet, [own(fleet, 'a', 0)], AUTUMN)
+    inspect(chain, { note: 'second' })
+    const earlier = { finding: { stationVerdict: 'suspect' }, inspection: { note: 'first' } }
+    expect(await chain.verdict('a')).toMatchObject({ earlier })
+    withdraw(chain, 'bus')
+    expect(await earlierOf(chain)).toBe('lead')
+    withdraw(chain, 'cab')
+    expect([await earlierOf(chain), await chain.order()]).toEqual([undefined, []])
+    expect([...chain.state.entries.keys()].filter((key) => key.includes('past-results'))).toEqual([])
+  })
+
+  it('is not erased by a thinner result for its period', async () => {
+    const chain = accused(['bus'])
+    inspect(chain)
+    chain.report('bus', [result('a', 0, { method: 'odometer' })])
+    expect(await earlierOf(chain)).toBe('lead')
+  })
+
+  it('is not erased by a result for only a part of its period', async () => {
+    const chain = accused(['bus'])
+    inspect(chain)
+    chain.report('bus', [result('a', 0)], { from: '2026-04' })
+    expect(await earlierOf(chain)).toBe('lead')
+  })
+
+  it('no longer rests on the results of an expelled organization', async () => {
+    const chain = accused()
+    inspect(chain)
+    chain.decide({ kind: 'expel', organization: 'bus' })
+    chain.list(['a'])
+    expect((await chain.verdict('a')).earlier?.finding).toMatchObject({ stationVerdict: 'lead', loneAccuser: 'cab' })
+  })
+
+  it('becomes a lead when only one of its results has not expired', async () => {
+    const chain = accused(['bus'])
+    chain.report('cab', [own('cab', 'a', -10)], { to: '2026-03' })
+    inspect(chain)
+    expect(await earlierOf(chain)).toBe('suspect')
+    chain.timeMs = at('2027-05-01')
+    chain.list(['a'])
+    expect(await earlierOf(chain)).toBe('lead')
+  })
+
+  it('expires with its own results, and no third fleet can end it sooner', async () => {
+    const chain = accused()
+    chain.report('van', [result('a', 0)], { from: '2025-06', to: '2025-08' })
+    inspect(chain)
+    const endMs = Date.parse('2027-07-01')
+    expect([await earlierOf(chain, endMs - 1), await earlierOf(chain, endMs)]).toEqual(['suspect', undefined])
+    withdraw(chain, 'van')
+    expect(await earlierOf(chain)).toBe('suspect')
+  })
+})
+
+describe('a new owner', () => {
+  const sell = (chain: SurveyChain, name: string, taxId: string) => chain.list(['a'], { name, taxId })
+
+  it('inherits no accusation, which stays ranked under the former name, also after a second sale', async () => {
+    const chain = accused()
+    sell(chain, 'Second', '22222222000122')
+    sell(chain, 'Third', '33333333000133')
+    const former = { name: 'Posto a', finding: { stationVerdict: 'suspect' } }
+    expect((await chain.ranking()).stations).toMatchObject([{ name: 'Third', finding: null, earlier: null, former }])
+    withdraw(chain, 'bus')
+    expect((await chain.verdict('a')).former?.finding?.stationVerdict).toBe('lead')
+  })
+
+  it('gets only periods that begin later, and the former one only those that end in time', async () => {
+    const chain = accused([])
+    sell(chain, 'Second', '22222222000122')
+    expect((await chain.ranking()).register).toMatchObject({ surveyed: 0 })
+    chain.timeMs = at('2026-11-02')
+    expect(standingOf(chain, 'bus', result('a', -10), { to: '2026-10' })).toBe('before-sale')
+    expect(await chain.verdict('a')).toMatchObject({ finding: null, former: { finding: null } })
+    chain.report('bus', [result('a', -10)])
+    chain.report('bus', [result('a', 0)], AUTUMN)
+    expect(await chain.verdict('a')).toMatchObject({ finding: AUTUMN, former: { finding: { stationVerdict: 'lead' } } })
+    expect((await chain.ranking()).register).toMatchObject({ surveyed: 1 })
+  })
+
+  it('leaves the former owner no blame for the months before that owner bought the station', async () => {
+    const chain = accused([])
+    sell(chain, 'Second', '22222222000122')
+    chain.timeMs = at('2026-11-02')
+    sell(chain, 'Third', '33333333000133')
+    for (const period of [{}, { to: '2026-10' }]) chain.report('bus', [result('a', -10)], period)
+    expect((await chain.verdict('a')).former).toMatchObject({ name: 'Second', finding: null })
+    chain.report('bus', [result('a', -10)], AUTUMN)
+    expect((await chain.verdict('a')).former).toMatchObject({ name: 'Second', finding: AUTUMN })
+  })
+
+  it('is not assumed when a station gets its first tax number', async () => {
+    const chain = accused([])
+    chain.report('bus', [result('b', -10)])
+    chain.list(['b'], { taxId: '22222222000122' })
+    expect((await chain.verdict('b')).stationVerdict).toBe('lead')
+  })
+
+  it.each([
+    [{ taxId: '011111111000111' }, 'suspect'],
+    [{ name: 'Renamed' }, 'suspect'],
+    [{ taxId: '2', newOwner: false }, 'suspect'],
+    [{ newOwner: true }, 'inconclusive'],
+  ])('after the listing %j, the station is %s', async (changes, verdict) => {
+    const chain = accused()
+    chain.list(['a'], changes)
+    expect((await chain.verdict('a')).stationVerdict).toBe(verdict)
+  })
+})
+
+describe('a further result of a fleet', () => {
+  it.each([
+    ['older', {}, { to: '2026-05' }],
+    ['thinner', { uncertaintyPpm: 20_000 }, {}],
+    ['thinner', { method: 'odometer' }, {}],
+    ['counts', { uncertaintyPpm: 11_000 }, {}],
+    ['counts', { uncertaintyPpm: 20_000 }, { replace: true }],
+    ['counts', { uncertaintyPpm: 20_000 }, { to: '2026-07' }],
+    ['expired', { from: '2025-05', to: '2025-07' }, { from: '2025-05', to: '2026-04' }],
+  ])('is %s with %j in a report with %j', async (standing, changes, head) => {
+    const chain = accused(['bus'])
+    chain.timeMs = at('2026-08-02')
+    expect(standingOf(chain, 'bus', result('a', 0, changes), head)).toBe(standing)
+    expect((await chain.verdict('a')).stationVerdict).toBe(standing === 'counts' ? 'inconclusive' : 'lead')
+  })
+
+  it.each([
+    [10_000, 'counts'],
+    [10_001, 'thinner'],
+  ])('may be a quarter less sensitive, but no more: %i ppm', (uncertaintyPpm, standing) => {
+    const chain = accused([])
+    // With the margin, the smallest detectable shortages are 48,000 and 60,000 ppm.
+    chain.report('bus', [result('a', 0, { method: 'odometer', uncertaintyPpm: 6_000 })])
+    expect(standingOf(chain, 'bus', result('a', 0, { method: 'odometer', uncertaintyPpm }))).toBe(standing)
+  })
+
+  it.each([{ from: '2025-12' }, { to: '2026-02' }])('is refused with the period %j', (period) => {
+    const chain = accused([])
+    expect(chain.do('reportSurvey', 'bus', chain.reportArgs([result('a', 0, period)])).code).toBe('fuel/bad-period')
+  })
+})
+
+it('counts the same figures of two reporters once, and either of them after the other has withdrawn', async () => {
+  const chain = accused(['bus'])
+  expect(standingOf(chain, 'cab', own('bus', 'a', -10))).toBe('copy')
+  expect((await chain.verdict('a')).finding).toMatchObject({ stationVerdict: 'lead', organizations: 1 })
+  withdraw(chain, 'bus')
+  expect((await chain.verdict('a')).finding).toMatchObject({ stationVerdict: 'lead', loneAccuser: 'cab' })
+})
+
+it('counts the stronger of two results with the same figures, which differ in their last months', async () => {
+  const chain = accused([])
+  chain.report('bus', [result('a', -1)])
+  chain.report('cab', [result('a', -1, { recent: { deviationPpm: -100_000, uncertaintyPpm: 10_000 } })])
+  expect((await chain.verdict('a')).finding).toMatchObject({ stationVerdict: 'lead', loneAccuser: 'cab' })
+})
+
+it.each([
+  [0, -60_000],
+  [-60_000, 0],
+  [-30_000, -35_000],
+])('takes three quarters of the odds of a period with %i ppm, and a quarter of its last months with %i', (...ppm) => {
+  const [whole, recent] = ppm.map((deviationPpm) => ({ deviationPpm, uncertaintyPpm: 10_000 }))
+  const oddsOf = (figures) => Math.exp(evidenceOf(figures, 10_000) / 1_000)
+  const expected = Math.log(0.75 * oddsOf(whole) + 0.25 * oddsOf(recent))
+  expect(evidenceWithRecent({ ...result('a', 0), ...whole, recent }, 10_000) / 1_000).toBeCloseTo(expected, 2)
+})
+
+it('lets the last three months speak for a shortage that the whole period hides', async () => {
+  const chain = accused([])
+  const recent = { deviationPpm: -70_000, uncertaintyPpm: 14_000 }
+  for (const fleet of ['bus', 'cab']) chain.report(fleet, [own(fleet, 'a', -1, { recent }), own(fleet, 'b', -1)])
+  expect((await chain.ranking()).stations).toMatchObject([
+    { stationVerdict: 'suspect', finding: { deviationPpm: -10_000, recentPpm: -70_000 } },
+    { stationVerdict: 'inconclusive' },
+  ])
+})
+
+it.each(['São Paulo', 'SAO PAULO', 'sa\u0303o paulo'])('finds the place SÃO PAULO as %s', async (place) => {
+  const chain = accused()
+  chain.list(['a'], { city: 'SÃO PAULO' })
+  expect(await chain.order({ place })).toEqual(['a'])
+})
+
+it('keeps the stations and the evidence of 1.1.0, whose earlier accusations go when their accuser withdraws', async () => {
+  const chain = accused(['bus', 'cab'], '1.1.0')
+  for (const fleet of ['bus', 'cab']) chain.report(fleet, [own(fleet, 'b', -8)])
+  inspect(chain)
+  chain.timeMs = at('2026-11-02')
+  for (const fleet of ['bus', 'cab']) chain.report(fleet, [own(fleet, 'a', 0)], AUTUMN)
+  const before = await chain.ranking()
+  const from = chain.height + 5_000
+  chain.decide({ kind: 'contract', contract: 'fuel', version: '1.2.0', code: codeHashOf(fuel12, nativeSuite), from })
+  chain.height = from
+  chain.list(['a', 'b'], { taxId: '11.111.111/0001-11' })
+  expect(await chain.order()).toEqual(['b', 'a'])
+  expect(await chain.ranking()).toMatchObject({
+    ...before,
+    stations: before.stations.map(({ taxId: _, ...it }) => ({ ...it, failedInspection: false })),
+  })
+  withdraw(chain, 'bus')
+  expect(await earlierOf(chain)).toBeUndefined()
+})
+
+it('ranks as a sort of all stations would, and gives the verdicts of release 0.4.0, through years of random calls', async () => {
+  const random = new Random(7)
+  const chain = accused([])
+  const ids = ['a', 'b', 'c']
+  const monthOf = (month: number) => new Date(Date.UTC(2026, month)).toISOString().slice(0, 7)
+  const seen = new Set<string>()
+  for (let step = 0; step < 600; step++) {
+    const month = 6 + Math.floor(step / 12)
+    chain.timeMs = Math.max(chain.timeMs, at(`${monthOf(month)}-05`))
+    const [id, fleet] = [random.pick(ids), random.pick(FLEETS)]
+    const to = month - 1 - random.below(3)
+    const period = { from: monthOf(to - 2 - random.below(4)), to: monthOf(to) }
+    if (random.chance(0.02)) chain.list([id], { newOwner: true })
+    else if (random.chance(0.03)) inspect(chain, { station: `sp/${id}`, passed: random.chance(0.5) })
+    else if (random.chance(0.05)) chain.do('withdrawResults', fleet, { stations: [`sp/${id}`] })
+    else
+      seen.add(
+        standingOf(
+          chain,
+          fleet,
+          result(id, -5 * random.below(2), { uncertaintyPpm: random.pick([8_000, 14_000]) }),
+          period,
+        ),
+      )
+    const timeMs = chain.timeMs + random.below(400) * 86_400_000
+    const known = ids.filter((it) => chain.state.get(`fuel/station-evidence/sp/${it}`) !== undefined)
+    const ranked = known.flatMap((it) => {
+      const now = judged(stored(chain, it), timeMs)
+      expect(judgeAsReleased(stored(chain, it), timeMs)?.stationVerdict).toBe(now.finding?.stationVerdict)
+      return rankOf(now, timeMs) === null ? [] : `${rankOf(now, timeMs)}/${it}`
+    })
+    expect(await chain.order({ timeMs })).toEqual(ranked.sort().map((it) => it.slice(-1)))
+  }
+  expect([seen, chain.faults]).toEqual([
+    new Set(['counts', 'older', 'thinner', 'copy', 'before-sale', 'before-inspection']),
+    [],
+  ])
+})
+
+it('stores and announces a full station with the longest names and figures', async () => {
+  const fleets = Array.from({ length: 49 }, (_, i) => `${i}`.padEnd(64, 'x'))
+  const chain = new SurveyChain('1.2.0', fleets)
+  const id = 'i'.repeat(64)
+  const [name, address, city, area] = [120, 200, 64, 32].map((length) => '"'.repeat(length))
+  const figures = { deviationPpm: -1_000_000, uncertaintyPpm: 100_000 }
+  const fill = (period: object) =>
+    fleets.map((fleet, i) => {
+      const counts = { refuels: 100_000_000, vehicles: 100_000_000 - (i % 3), method: 'odometer', recent: figures }
+      const results = ['diesel', 'gasoline', 'ethanol'].map((product) =>
+        result(id, 0, { ...figures, ...counts, product }),
+      )
+      return chain.report(fleet, results, period).value.received
+    })
+  const list = (taxId: string) => chain.list([id], { name, address, city, area, taxId: taxId.padEnd(32, '"') })
+  list('1')
+  fill({})
+  list('2')
+  chain.timeMs = at('2026-11-02')
+  fill(AUTUMN)
+  inspect(chain, { station: `sp/${id}`, note: name })
+  chain.timeMs = at('2027-03-02')
+  fill({ from: '2026-12', to: '2027-02' })
+  const { results, earlier, former, stationVerdict } = await chain.verdict(id)
+  const verdicts = [stationVerdict, earlier?.finding.stationVerdict, former?.finding?.stationVerdict]
+  expect([results.length, verdicts, chain.faults]).toEqual([144, ['lead', 'lead', 'lead'], []])
+})

@@ -1,0 +1,96 @@
+import { execFile, execFileSync, spawn, spawnSync } from 'node:child_process'
+import { once } from 'node:events'
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { resolve } from 'node:path'
+import { expect, it, onTestFinished } from 'vitest'
+import { parse } from 'yaml'
+import { readConfig } from '../../../src/node/config/config.js'
+import { readSecretText } from '../../../src/node/keys/keystore.js'
+import { BUILT, temporaryFolder } from '../../cli/support.js'
+import { RealNode } from '../../support/real-node.js'
+
+const at = temporaryFolder()
+
+interface Service {
+  readonly profiles?: readonly string[]
+  readonly entrypoint: readonly [string, ...string[]]
+  readonly command: readonly string[]
+  readonly environment: Readonly<Record<string, string>>
+}
+
+it('the services of compose.yaml found one network, give the gateways their files, and keep both', async () => {
+  const text = readFileSync('compose.yaml', 'utf8').replaceAll('$$', '$')
+  const all = parse(text, { merge: true }).services as Record<string, Service>
+  const services = Object.fromEntries(Object.entries(all).filter(([, { profiles }]) => profiles === undefined))
+  for (const name of ['bin', 'founders', 'gateway', ...Object.keys(services)]) mkdirSync(at(name))
+  // The replicas need the ports and names of containers, so they do not start here.
+  const program = `#!/bin/sh\n[ "$1" = start ] || exec '${process.execPath}' '${BUILT}' "$@"\n`
+  writeFileSync(at('bin', 'etalon'), program, { mode: 0o755 })
+  const up = () =>
+    Promise.all(
+      Object.entries(services).map(async ([name, { command, environment }]) => {
+        const env = { ...environment, PATH: `${at('bin')}:${process.env.PATH}`, FOUNDERS_DIR: at('founders') }
+        const child = spawn('sh', [resolve('deploy/found-and-start.sh'), ...command], {
+          cwd: at(name),
+          env,
+          stdio: 'ignore',
+        })
+        onTestFinished(() => void child.kill())
+        expect(await once(child, 'exit')).toEqual([0, null])
+        return readConfig(at(name, 'config.json'))
+      }),
+    )
+  const configs = await up()
+  expect(new Set(configs.map(({ genesisDocument }) => JSON.stringify(genesisDocument))).size).toBe(1)
+  expect(configs.map(({ api }) => api.reads)).toEqual(['members', 'members', 'members', 'members'])
+  expect(configs[0]?.genesisDocument.replicas.flatMap(({ addresses }) => addresses)).toEqual(
+    Object.keys(services).map((name) => `/dns4/${name}/tcp/4001`),
+  )
+  expect(await up()).toEqual(configs)
+
+  const run = (name: string): string => {
+    const {
+      entrypoint: [shell, ...args],
+      command = [],
+    } = all[name] as Service
+    const env = { PATH: `${at('bin')}:${process.env.PATH}` }
+    return execFileSync(shell, [...args, ...command], { cwd: at('gateway'), env, encoding: 'utf8', stdio: 'pipe' })
+  }
+  run('gateway-files')
+  const password = readSecretText(at('gateway', 'database.token')).trim()
+  run('gateway-files')
+  writeFileSync(at('bin', 'etalon'), '#!/bin/sh\necho "$PGPASSWORD" "$@"\n')
+  const started = run('gateway-1')
+  expect(started).toContain(`${password} gateway --data=postgres://`)
+  const secrets = started.match(/(?<=(key|file)=)\S+/g)?.map((file) => readSecretText(at('gateway', file)))
+  expect(new Set(secrets).size).toBe(3)
+})
+
+it('the health check of the image follows the replica', async () => {
+  const files = await RealNode.create()
+  onTestFinished(() => files.close())
+  const check = async (probe: string) =>
+    (await once(execFile(process.execPath, ['deploy/healthcheck.mjs', files.path('config.json'), probe]), 'exit'))[0]
+  expect(await check('live')).toBe(1)
+  await files.start()
+  await expect.poll(() => check('ready'), { timeout: 200_000 }).toBe(0)
+  expect([await check('live'), await check('other')]).toEqual([0, 1])
+})
+
+const hasSystemd = spawnSync('systemd-analyze', ['--version']).status === 0
+if (!hasSystemd) console.warn('skipped: systemd-analyze (Debian package systemd) is not installed')
+
+it.skipIf(!hasSystemd).each(['etalon.service', 'etalon-gateway.service'])('systemd has no objection to %s', (unit) => {
+  const { status, stderr } = spawnSync('systemd-analyze', ['verify', `deploy/${unit}`], { encoding: 'utf8' })
+  // It reports an unknown setting, but still succeeds.
+  expect([status, stderr.split('\n').filter((line) => line.includes(unit))]).toEqual([0, []])
+})
+
+it('the unit of a replica waits for the clock once per boot, for a limited time, and then starts anyway', () => {
+  const unit = readFileSync('deploy/etalon.service', 'utf8')
+  expect(unit).not.toMatch(/^(Wants|Requires|After)=.*time-/m)
+  const [, script = ''] = /^ExecStartPre=-\/bin\/sh -c '(.*)'$/m.exec(unit) ?? []
+  const local = script.replace('/run/etalon', at()).replace(/timeout \d+ \S+/, 'timeout 0.1 sleep 600')
+  const start = () => execFileSync('sh', ['-c', local], { encoding: 'utf8' })
+  expect([start(), start()]).toEqual(['starting without a synchronized clock\n', ''])
+})

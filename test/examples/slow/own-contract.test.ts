@@ -1,0 +1,119 @@
+import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { weightRegistry } from '../../../examples/own-contract/contract.js'
+import { weightRegistry11 } from '../../../examples/own-contract/upgrade.js'
+import { nativeSuite } from '../../../src/base/crypto/native.js'
+import type { EtalonError } from '../../../src/base/errors.js'
+import { EtalonClient } from '../../../src/client/index.js'
+import { BUILT_IN_CONTRACTS, codeHashOf, TestNetwork } from '../../../src/contracts/index.js'
+import { genesisHashOf } from '../../../src/node/storage/genesis-block.js'
+import { until } from '../../support/in-process.js'
+import { RealNetwork } from '../../support/real-network.js'
+
+const contracts = [...BUILT_IN_CONTRACTS, weightRegistry]
+
+let network: RealNetwork
+
+beforeEach(async () => {
+  network = await RealNetwork.create(4)
+})
+
+afterEach(() => network.close())
+
+function clientOf(id: number): EtalonClient {
+  const { url, context } = network.get(id)
+  const { genesis } = context
+  return new EtalonClient({
+    genesis,
+    urls: [url],
+    identity: network.identity(id),
+    genesisHash: genesisHashOf(genesis, contracts),
+    timeoutMs: 200_000,
+  })
+}
+
+describe('a contract that is not built in', () => {
+  it('runs in a network whose replicas all have it', async () => {
+    await Promise.all([0, 1, 2, 3].map((id) => network.start(id, {}, { contracts })))
+    const weight = { id: 'kg-7', nominalGram: 1_000, accuracyClass: 'F1' }
+    const result = { id: 'kg-7', errorMicrogram: -2_100, uncertaintyMicrogram: 1_500 }
+    const manufacturer = clientOf(2)
+    const laboratory = clientOf(1)
+    expect(await manufacturer.submit('weights', 'register', weight)).toMatchObject({ status: 'done' })
+    const again = await manufacturer.submit('weights', 'register', weight)
+    expect(again).toMatchObject({ status: 'refused', code: 'weights/exists', detail: 'kg-7 is already in weights' })
+    const calibrated = await laboratory.submit('weights', 'calibrate', result)
+    expect(calibrated).toMatchObject({ status: 'done', result: { id: 'kg-7', conforms: true } })
+    const worse = await laboratory.submit('weights', 'calibrate', { ...result, errorMicrogram: -3_600 })
+    expect(worse).toMatchObject({ result: { conforms: false } })
+    expect(await laboratory.query('weights', 'weight', { id: 'kg-7' })).toMatchObject({
+      owner: 'maker',
+      calibration: { laboratory: 'notified', conforms: false },
+    })
+    await network.stop(3)
+    await expect(network.start(3)).rejects.toMatchObject({ code: 'ledger/other-genesis' })
+  })
+
+  it('gives the same outcomes in a test network', async () => {
+    await Promise.all([0, 1, 2, 3].map((id) => network.start(id, {}, { contracts })))
+    const inMemory = new TestNetwork([weightRegistry])
+    const outcomeOf = async (call: () => unknown) => {
+      try {
+        const { status, code, detail, result, events } = (await call()) as Record<string, unknown>
+        return { status, code, detail, result, events }
+      } catch (error) {
+        return { thrown: (error as EtalonError).code }
+      }
+    }
+    const weight = { id: 'kg-7', nominalGram: 1_000, accuracyClass: 'F1' }
+    const calls: [string, object, string][] = [
+      ['register', weight, 'done'],
+      ['register', weight, 'refused'],
+      ['register', { ...weight, nominalGram: 0.5 }, 'runtime/invalid-arguments'],
+      ['register', { id: 'x'.repeat(50_000) }, 'transaction/malformed'],
+      ['calibrate', { id: 'kg-7', errorMicrogram: 0, uncertaintyMicrogram: 1 }, 'identity/not-authorized'],
+    ]
+    const maker = clientOf(2)
+    for (const [method, args, expected] of calls) {
+      const real = await outcomeOf(() => maker.submit('weights', method, args))
+      expect(real.status ?? real.thrown).toBe(expected)
+      expect(await outcomeOf(() => inMemory.submit('maker', 'weights', method, args))).toEqual(real)
+    }
+    expect(await inMemory.query('weights', 'weights')).toEqual(await maker.query('weights', 'weights', {}))
+  })
+
+  it('halts a replica that lacks the contract, and no other', async () => {
+    await Promise.all([0, 1, 2].map((id) => network.start(id, {}, { contracts })))
+    const { replica } = await network.start(3)
+    await clientOf(2).submit('weights', 'register', { id: 'kg-7', nominalGram: 1_000, accuracyClass: 'F1' })
+    await until(() => replica.status().health === 'halted', 'replica 3 halts')
+    expect(replica.status().problem).toMatch(/^replica\/other-contracts: /)
+    expect(replica.status().finalized).toBe(0)
+    await network.append(0, 'after')
+    expect([0, 1, 2].map((id) => network.get(id).replica.status().health)).toEqual(['running', 'running', 'running'])
+  })
+
+  it('lets no block become final if half of the replicas lack it', async () => {
+    await Promise.all([0, 1, 2, 3].map((id) => network.start(id, {}, id < 2 ? { contracts } : {})))
+    network.append(0, 'never final').catch(() => undefined)
+    const advice = (id: number) => network.get(id).replica.network().advice ?? ''
+    await until(() => [0, 1, 2, 3].every((id) => advice(id).startsWith('replica/headers-differ: ')), 'all notice')
+    expect([0, 1, 2, 3].map((id) => network.get(id).replica.status().finalized)).toEqual([0, 0, 0, 0])
+  })
+})
+
+it('the next version of the example migrates the records of the first one by ordinary calls', async () => {
+  const inMemory = new TestNetwork([weightRegistry, weightRegistry11], { versions: { weights: '1.0.0' } })
+  const register = (id: string) =>
+    inMemory.submit('maker', 'weights', 'register', { id, nominalGram: 100, accuracyClass: 'F1' })
+  const code = codeHashOf(weightRegistry11, nativeSuite)
+  const changes = [{ kind: 'contract', contract: 'weights', version: '1.1.0', code, from: 20 }]
+  inMemory.submit('nmi', 'governance', 'propose', { title: 'Next', changes, expiresMs: inMemory.timeMs + 1e6 })
+  for (const voter of ['nmi', 'maker', 'utility'])
+    inMemory.submit(voter, 'governance', 'vote', { proposal: 0, approve: true })
+  const ids = Array.from({ length: 16 }, (_, n) => `g-${10 + n}`)
+  expect(ids.map(register).at(-1)?.height).toBe(20)
+  const owned = () => inMemory.query('weights', 'ownedBy', { owner: 'maker' })
+  expect(await owned()).toEqual(['g-25'])
+  expect(inMemory.submit('nmi', 'weights', 'migrate', { ids }).status).toBe('done')
+  expect(await owned()).toEqual(ids)
+})

@@ -1,0 +1,39 @@
+import { readFileSync } from 'node:fs'
+import { brotliDecompressSync } from 'node:zlib'
+import { expect, it } from 'vitest'
+import { nativeSuite } from '../../../src/base/crypto/native.js'
+import { ENGINE_HASH } from '../../../src/contracts/sandbox/engine.js'
+import type { Genesis } from '../../../src/protocol/types/index.js'
+import { hashOf } from '../../contracts/support.js'
+import { Replica } from '../../hostile/replica.js'
+import type { Step } from '../../hostile/steps.js'
+
+/** The code files are part of the history, so it does not depend on how they are built today. */
+interface History {
+  readonly engine: string
+  readonly genesis: Genesis
+  readonly networks: Record<string, readonly { readonly step: Step; readonly outcome: object }[]>
+}
+
+const FILE = 'test/fixtures/engines/1.json.br'
+/** SHA-256 of the text of the history. The engine is released, so a difference is a bug of the build. */
+const PINNED = '0c8d6baed50d9d78e6a146828df52a9601a22f40a2a08b3342927719afc21445'
+
+async function entriesOf(genesis: Genesis, steps: readonly Step[]) {
+  const replica = new Replica(genesis, nativeSuite)
+  const entries = []
+  for (const step of steps) entries.push({ step, outcome: await replica.take(step) })
+  return entries
+}
+
+const text = brotliDecompressSync(readFileSync(FILE)).toString()
+const { engine, genesis, networks } = JSON.parse(text) as History
+
+it('the history of the engine is the pinned one', () => {
+  expect({ history: hashOf(text), engine }).toEqual({ history: PINNED, engine: ENGINE_HASH })
+})
+
+it.each(Object.entries(networks))('the engine gives the recorded results and fuel: %s', async (_, recorded) => {
+  const steps = recorded.map(({ step }) => step)
+  expect(await entriesOf(genesis, steps)).toEqual(recorded)
+})

@@ -1,0 +1,106 @@
+import { once } from 'node:events'
+import { get, type IncomingMessage } from 'node:http'
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
+import WebSocket from 'ws'
+import { nativeSuite } from '../../../../src/base/crypto/native.js'
+import { CHANNEL_PING_MS, CHANNELS_MAX, MISSED_PINGS_MAX } from '../../../../src/node/api/channel.js'
+import { EVENT_STREAMS_MAX, HEARTBEAT_MS, PROTECTED_HEARTBEATS_MAX } from '../../../../src/node/api/events.js'
+import { decodeChannelAnswer, encodeChannelRequest } from '../../../../src/protocol/codec/channel.js'
+import { InProcessNetwork, until } from '../../../support/in-process.js'
+import { eventually } from '../../../support/processes.js'
+
+const PROXY = { trustedProxies: ['127.0.0.1'], connectionsMax: 4_096 }
+const [ONE, OTHER, THIRD] = ['10.0.0.1', '10.0.0.2', '10.0.0.3']
+
+let network: InProcessNetwork
+
+beforeEach(async () => {
+  network = await InProcessNetwork.start(1)
+  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] })
+})
+afterEach(async () => {
+  vi.useRealTimers()
+  await network.close()
+})
+
+const many = <T>(length: number, make: () => Promise<T>): Promise<T[]> => Promise.all(Array.from({ length }, make))
+
+async function channel(url: string, address: string, autoPong = true): Promise<WebSocket> {
+  const headers = { 'x-forwarded-for': address }
+  const socket = new WebSocket(`${url.replace('http', 'ws')}/v1/channel`, { headers, autoPong })
+  await once(socket, 'open')
+  return socket
+}
+
+async function emptyRequest(socket: WebSocket) {
+  socket.send(encodeChannelRequest([]))
+  const [data] = await once(socket, 'message')
+  return decodeChannelAnswer(nativeSuite.sha256, data)
+}
+
+function listen(url: string, address: string): Promise<IncomingMessage> {
+  return new Promise((resolve, reject) => {
+    const options = { headers: { 'x-forwarded-for': address }, agent: false }
+    get(`${url}/v1/events`, options, (response) => resolve(response.resume())).on('error', reject)
+  })
+}
+
+describe('a channel', () => {
+  it('answers an empty request with an empty answer', async () => {
+    const socket = await channel(await network.serve(0), ONE)
+    expect(await emptyRequest(socket)).toMatchObject({ blocks: [], refusals: [] })
+  })
+
+  it('loses its place if its client answers no ping, and keeps it otherwise', async () => {
+    const url = await network.serve(0, PROXY)
+    const present = await channel(url, ONE)
+    const vanished = await many(CHANNELS_MAX - 1, () => channel(url, ONE, false))
+    await expect(channel(url, ONE)).rejects.toThrow('503')
+    await channel(url, OTHER)
+    for (let ping = 0; ping <= MISSED_PINGS_MAX; ping++) {
+      vi.advanceTimersByTime(CHANNEL_PING_MS)
+      await once(present, 'ping')
+      // The answer to this ping shows that the replica has read the client's pong.
+      present.ping()
+      await once(present, 'pong')
+    }
+    await until(() => vanished.every(({ readyState }) => readyState === WebSocket.CLOSED), 'closed channels')
+    expect(await emptyRequest(present)).toBeDefined()
+    await eventually(() => channel(url, ONE).then(Boolean, () => false), 'a free place')
+  })
+
+  it('counts by the address of its connection unless the proxy is trusted', async () => {
+    const url = await network.serve(0)
+    await many(CHANNELS_MAX, () => channel(url, ONE))
+    await expect(channel(url, OTHER)).rejects.toThrow('503')
+  })
+})
+
+describe('an event stream', () => {
+  it('replaces the oldest one if no place is free, and an address with its full share only its own', async () => {
+    const url = await network.serve(0, PROXY)
+    const oldest = await listen(url, OTHER)
+    const oldestOfOne = await listen(url, ONE)
+    const rest = await many(EVENT_STREAMS_MAX - 1, () => listen(url, ONE))
+    expect((await listen(url, ONE)).statusCode).toBe(429)
+    rest.push(...(await many(EVENT_STREAMS_MAX - 1, () => listen(url, OTHER))))
+    expect((await listen(url, THIRD)).statusCode).toBe(429)
+
+    vi.advanceTimersByTime(PROTECTED_HEARTBEATS_MAX * HEARTBEAT_MS)
+    expect((await listen(url, ONE)).statusCode).toBe(200)
+    await until(() => oldestOfOne.destroyed, 'the end of the oldest stream of the address')
+    expect(oldest.destroyed).toBe(false)
+    expect((await listen(url, THIRD)).statusCode).toBe(200)
+    await until(() => oldest.destroyed, 'the end of the oldest stream')
+    expect(rest.filter((it) => it.destroyed || it.statusCode !== 200)).toEqual([])
+  })
+})
+
+describe('a trusted proxy', () => {
+  it('may use all connections, and each of its clients half of them', async () => {
+    const url = await network.serve(0, { ...PROXY, connectionsMax: 8 })
+    const streams = [...(await many(4, () => listen(url, ONE))), ...(await many(3, () => listen(url, OTHER)))]
+    expect(streams.map(({ statusCode }) => statusCode)).toEqual(Array(7).fill(200))
+    expect((await listen(url, ONE)).statusCode).toBe(429)
+  })
+})

@@ -1,0 +1,190 @@
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
+import { utf8 } from '../../../../src/base/bytes.js'
+import { loadProgram } from '../../../../src/node/attestation/program.js'
+import { ProgramProcess } from '../../../../src/node/attestation/program-process.js'
+import { Turns } from '../../../../src/node/attestation/turns.js'
+import { fileOf, NET } from '../../../contracts/measuring-bench.js'
+import { checksumOf, resultWith, wasiProgram } from '../../../support/wasi-program.js'
+
+const MIB = 1024 * 1024
+const inputOf = (text: string, parameters = '{}', surroundings: 'usual' | 'other' = 'usual') => ({
+  rawData: utf8(text),
+  parameters,
+  surroundings,
+})
+
+describe('a WASI program', () => {
+  const run = loadProgram('wasi', wasiProgram())
+
+  it('reads the raw data, in a fresh instance each time', () => {
+    for (const text of ['123', '123', '', '9'])
+      expect(run(inputOf(text))).toMatchObject({ result: checksumOf(utf8(text)) })
+  })
+
+  it('gets its parameters as the first argument', () => {
+    expect(run(inputOf('P', JSON.stringify(resultWith(4))))).toMatchObject({ result: resultWith(4) })
+  })
+
+  it('rejects its input with a non-zero exit status, and gives a bounded reason', () => {
+    expect(run(inputOf('!too\n cold\n'))).toMatchObject({ rejected: 'too cold' })
+    expect(run(inputOf('!'))).toMatchObject({ rejected: 'the program exited with status 1' })
+    expect(run(inputOf(`!${'x'.repeat(MIB)}`))).toEqual({ rejected: 'x'.repeat(400), stderr: 'x'.repeat(4_096) })
+  })
+
+  it('cannot open a file', () => {
+    expect(run(inputOf('F'))).toMatchObject({ result: resultWith(8) })
+  })
+
+  it.each(['C', 'R'])('sees the same clock and random bytes in every run, but others when it is tested: %s', (text) => {
+    expect(run(inputOf(text))).toEqual(run(inputOf(text)))
+    expect(run(inputOf(text, '{}', 'other'))).not.toEqual(run(inputOf(text)))
+  })
+
+  it.each([
+    ['a trap', 'Tindex out of range', /unreachable; index out of range/],
+    ['no output', 'E', /not valid JSON/],
+    ['text around its result', `Eok ${JSON.stringify(resultWith(1))}`, /not valid JSON/],
+    ['a verdict of its own', `E${JSON.stringify({ ...resultWith(1), verdict: 'conforming' })}`, /malformed/],
+    ['a value that is not a decimal', `E${JSON.stringify(resultWith(Number.NaN))}`, /malformed/],
+    ['too much output', `E${JSON.stringify(resultWith(1))}${' '.repeat(MIB)}`, /printed more than 49152 bytes/],
+  ])('has no result after %s', (_, text, failed) => {
+    expect(run(inputOf(text))).toMatchObject({ failed: expect.stringMatching(failed) })
+  })
+
+  it.each([
+    ['imports anything else', wasiProgram({ module: 'env' }), 'imports env.fd_read'],
+    ['is a library', wasiProgram({ start: '_initialize' }), 'is a library'],
+    ['is truncated', wasiProgram().subarray(0, 200), 'cannot be loaded'],
+  ])('does not load if it %s', (_, file, failed) => {
+    expect(loadProgram('wasi', file)(inputOf('1'))).toEqual({ failed: expect.stringContaining(failed) })
+  })
+})
+
+describe('a JavaScript algorithm as a program', () => {
+  const run = loadProgram('js', utf8(NET))
+
+  it('takes JSON with decimals and a byte order mark', () => {
+    expect(run(inputOf('\uFEFF{"gram": 700.5}\r\n', '{"tare":200}'))).toMatchObject({
+      result: { values: [{ value: '500.5' }] },
+    })
+    expect(run(inputOf('{"gram":1}', '{"tare":200}'))).toEqual({ rejected: 'below the tare' })
+  })
+
+  it('cannot be given other parameters through its raw data', () => {
+    expect(run(inputOf('{"gram":700},{"tare":0}', '{"tare":200}'))).toEqual({
+      rejected: 'the raw data is not JSON in UTF-8',
+    })
+  })
+
+  it('has more fuel than in a block', () => {
+    const file = fileOf(`for (let n = 1e6; n > 0; n--); return '["problem","finished"]'`)
+    expect(loadProgram('js', utf8(file))(inputOf('{}'))).toEqual({ rejected: 'finished' })
+  })
+})
+
+describe('the process for programs', () => {
+  const program = { hash: 'a', kind: 'wasi', file: wasiProgram } as const
+
+  function started(limits: object): ProgramProcess {
+    const process = new ProgramProcess({ timeMsMax: 300_000, memoryBytesMax: 512 * MIB, ...limits })
+    onTestFinished(() => process.stop())
+    return process
+  }
+
+  it('compiles a program once, is killed above its memory limit, and starts again', async () => {
+    const process = started({ memoryBytesMax: 300 * MIB })
+    let reads = 0
+    const counting = {
+      ...program,
+      file() {
+        reads += 1
+        return wasiProgram()
+      },
+    }
+    for (const text of ['1', '2'])
+      expect(await process.run(counting, inputOf(text))).toMatchObject({ result: checksumOf(utf8(text)) })
+    expect(reads).toBe(1)
+    expect(await process.run(counting, inputOf('M'))).toMatchObject({ failed: 'it used more than 300 MiB of memory' })
+    expect(await process.run(counting, inputOf('3'))).toMatchObject({ result: checksumOf(utf8('3')) })
+    expect(reads).toBe(2)
+  })
+
+  it('is killed at its time limit', async () => {
+    expect(await started({ timeMsMax: 200 }).run(program, inputOf('L'))).toMatchObject({
+      failed: 'it ran for more than 200 ms',
+    })
+  })
+})
+
+describe('turns', () => {
+  /** Each job runs until the test ends it. None starts a process. */
+  function turnsOf(processes: number) {
+    const turns = new Turns(processes, { timeMsMax: 1, memoryBytesMax: 1 })
+    onTestFinished(() => turns.close())
+    const begun: string[] = []
+    const ends = new Map<string, () => void>()
+    const settle = () => new Promise((resolve) => setImmediate(resolve))
+    const request = (job: string, signal = new AbortController().signal) =>
+      turns
+        .run(job.slice(0, 1), signal, () => {
+          begun.push(job)
+          return new Promise<void>((resolve) => ends.set(job, resolve))
+        })
+        .catch((error) => error.code)
+    const end = async (job: string) => {
+      await settle()
+      ends.get(job)?.()
+      await settle()
+    }
+    return { turns, begun, request, end }
+  }
+
+  it('go round the organizations', async () => {
+    const { begun, request, end } = turnsOf(1)
+    for (const job of ['a1', 'a2', 'a3', 'b1', 'b2', 'c1']) void request(job)
+    for (const job of ['a1', 'b1', 'c1', 'a2', 'b2']) await end(job)
+    expect(begun).toEqual(['a1', 'b1', 'c1', 'a2', 'b2', 'a3'])
+  })
+
+  it('give an organization one process at a time', async () => {
+    const { turns, begun, request, end } = turnsOf(2)
+    for (const job of ['a1', 'a2', 'b1', 'b2']) void request(job)
+    await end('b1')
+    expect([begun, turns.waiting]).toEqual([['a1', 'b1', 'b2'], 1])
+  })
+
+  it("end a process before it serves another organization, because it has seen the first one's raw data", async () => {
+    const { request, end } = turnsOf(1)
+    const stop = vi.spyOn(ProgramProcess.prototype, 'stop')
+    onTestFinished(() => stop.mockRestore())
+    const stops: number[] = []
+    for (const job of ['a1', 'a2', 'b1']) {
+      stop.mockClear()
+      void request(job)
+      await end(job)
+      stops.push(stop.mock.calls.length)
+    }
+    expect(stops.slice(1)).toEqual([0, 1])
+  })
+
+  it('skip a request whose client has hung up', async () => {
+    const { begun, request, end } = turnsOf(1)
+    const hangUp = new AbortController()
+    const [, dropped] = [request('a1'), request('a2', hangUp.signal), request('a3')]
+    hangUp.abort()
+    await end('a1')
+    expect([begun, await dropped]).toEqual([['a1', 'a3'], 'replica/stopping'])
+  })
+
+  it('bound the open requests and the raw data of each organization', () => {
+    const { turns } = turnsOf(1)
+    const [release] = Array.from({ length: 32 }, () => turns.admit('a', 1))
+    expect(() => turns.admit('a', 1)).toThrow('too many measurements of a')
+    release()
+    turns.admit('a', 1)
+    for (const organization of ['b', 'c', 'd']) turns.admit(organization, 8 * MIB + 32)
+    expect(() => turns.admit('b', MIB)).toThrow('too many measurements of b')
+    expect(() => turns.admit('e', 8 * MIB)).toThrow('too much raw data is waiting')
+    turns.admit('e', MIB)
+  })
+})

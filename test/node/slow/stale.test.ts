@@ -1,0 +1,218 @@
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
+import { BlockReader } from '../../../src/apps/operations/block-reader.js'
+import { StampFolder } from '../../../src/apps/timestamp/folder.js'
+import { healthOf } from '../../../src/apps/timestamp/metrics.js'
+import { Stamper } from '../../../src/apps/timestamp/stamper.js'
+import { nativeSuite } from '../../../src/base/crypto/native.js'
+import { machineClock } from '../../../src/client/environment.js'
+import { EtalonClient } from '../../../src/client/index.js'
+import { decodeFrame } from '../../../src/protocol/codec/frame.js'
+import { inProcess } from '../../cli/support.js'
+import { type InProcessNetwork, silent, until } from '../../support/in-process.js'
+import { isLevel, observedNetwork, VOTERS } from '../../support/observed-network.js'
+import { testRecovery } from '../../support/recovery.js'
+
+const OBSERVER = 4
+const CUT_OFF = 'it is cut off from 4 of 4 voters, or they are down'
+let network: InProcessNetwork
+
+const stale = (id: number) => network.get(id).replica.status().stale
+const behind = (reason = CUT_OFF) => ({ code: 'read/behind', message: expect.stringContaining(reason) })
+
+function cutOff(id: number, from: readonly number[]) {
+  for (const other of from) network.network.disconnect(id, other)
+}
+
+/** Keeps a replica from fetching blocks, and returns a function that ends this. */
+function holdBack(id: number) {
+  const { transport } = network.get(id)
+  const send = transport.send.bind(transport)
+  transport.send = (to, traffic, frame) =>
+    decodeFrame(nativeSuite.sha256, frame)?.kind === 'fetch' || send(to, traffic, frame)
+  return () => Object.assign(transport, { send })
+}
+
+/** Returns a clock that skips a client's pauses, but not its timeouts. */
+function hastyClock() {
+  let skippedMs = 0
+  return {
+    ...machineClock,
+    monotonicMs: () => performance.now() + skippedMs,
+    after(afterMs: number, callback: () => void) {
+      if (afterMs > 1_000) return machineClock.after(afterMs, callback)
+      skippedMs += afterMs
+      return machineClock.after(0, callback)
+    },
+  }
+}
+
+describe('a replica', () => {
+  afterEach(() => network.close())
+
+  it('is stale once the voters that it does not hear are a quorum, and logs it', async () => {
+    network = await observedNetwork()
+    const warnings: string[] = []
+    await network.stop(3)
+    await network.start(3, { warn: (_, text) => void warnings.push(text) })
+    await isLevel(network, 3)
+    cutOff(3, [1, 2])
+    await until(() => network.get(3).replica.network().voting === 2, 'it misses two voters')
+    expect(stale(3)).toBeUndefined()
+    cutOff(3, [0])
+    await until(() => warnings.includes('this replica may be behind the network'), 'it warns')
+    expect([stale(3), stale(0)]).toEqual(['it is cut off from 3 of 4 voters, or they are down', undefined])
+    network.network.reconnect(3, 0)
+    await until(() => stale(3) === undefined, 'it hears a voter again')
+  })
+
+  it('is stale while it lags', async () => {
+    network = await observedNetwork()
+    const release = holdBack(OBSERVER)
+    await network.append(0, 'not fetched')
+    await until(() => stale(OBSERVER) === 'it is catching up', 'the lag is noticed')
+    release()
+    await until(() => stale(OBSERVER) === undefined, 'it has caught up')
+  })
+
+  it('is not ready before it has executed the blocks below a recovery', async () => {
+    network = await observedNetwork()
+    holdBack(OBSERVER)
+    await network.append(0, 'below the base')
+    await network.written(VOTERS)
+    const { replica, ledger } = network.get(0)
+    const { networkId, views } = replica.context
+    const keys = new Map(VOTERS.map((id) => [id, network.keys(id).forRecovery()]))
+    const link = await testRecovery({ networkId, ledger, old: views.current.view, keys, signers: VOTERS })
+    await Promise.all([...VOTERS, OBSERVER].map((id) => network.stop(id)))
+    for (const id of [...VOTERS, OBSERVER]) {
+      const stopped = await network.openLedger(id)
+      await stopped.recover(link)
+      await stopped.close()
+    }
+    await network.start(OBSERVER, { observer: {} })
+    const release = holdBack(OBSERVER)
+    await Promise.all(VOTERS.map((id) => network.start(id)))
+    await until(() => network.get(OBSERVER).replica.network().voting === 4, 'it hears the voters')
+    const url = await network.serve(OBSERVER)
+    expect(await (await fetch(`${url}/v1/ready`)).json()).toEqual({
+      ready: false,
+      reason: 'This observer is catching up.',
+    })
+    expect(stale(OBSERVER)).toBe('it is still executing the blocks before a recovery')
+    release()
+    await expect.poll(async () => (await fetch(`${url}/v1/ready`)).status, { timeout: 200_000 }).toBe(200)
+  })
+})
+
+describe('behind an observer that is cut off', () => {
+  const KEY = 'identity/organizations/org0'
+  let url = ''
+  let voter = ''
+  let oldTip = 0
+  let newTip = 0
+
+  beforeAll(async () => {
+    network = await observedNetwork()
+    cutOff(OBSERVER, VOTERS)
+    await until(() => stale(OBSERVER) === CUT_OFF, 'the observer notices')
+    await network.append(0, 'not for the observer')
+    oldTip = await network.written([OBSERVER])
+    newTip = await network.written(VOTERS)
+    url = await network.serve(OBSERVER)
+    voter = await network.serve(0)
+    writeFileSync(join(network.folder, 'genesis.json'), JSON.stringify(network.genesis))
+  })
+  afterAll(() => network.close())
+
+  function clientOf(urls: readonly string[], more = {}) {
+    const warnings: Error[] = []
+    const onStale = (warning: Error) => void warnings.push(warning)
+    const options = { genesis: network.genesis, identity: network.identity(0), suite: nativeSuite, timeoutMs: 200_000 }
+    return { client: new EtalonClient({ ...options, urls, clock: hastyClock(), onStale, ...more }), warnings }
+  }
+
+  const etalon = (...args: readonly string[]) =>
+    inProcess(...args, '--url', url, '--genesis', join(network.folder, 'genesis.json'))
+
+  it('the API marks what newer blocks could change, and nothing else', async () => {
+    const mark = async (path: string) => (await fetch(url + path)).headers.get('etalon-stale')
+    for (const path of [`/v1/state/${KEY}`, '/v1/blocks/latest', `/v1/blocks/${newTip}`, '/v1/entries?prefix=i'])
+      expect(await mark(path), path).toBe(CUT_OFF)
+    for (const path of ['/v1/blocks/1', '/v1/genesis', '/nowhere']) expect(await mark(path), path).toBeNull()
+    expect(await (await fetch(`${url}/v1/health`)).json()).toMatchObject({ healthy: false, stale: CUT_OFF })
+    expect(await (await fetch(`${url}/metrics`)).text()).toMatch(/^etalon_stale 1$/m)
+  })
+
+  it("a client does not take its tip for the network's, and warns of old state", async () => {
+    const { client, warnings } = clientOf([url])
+    await expect(client.height()).rejects.toMatchObject(behind())
+    expect(await client.state(KEY)).toMatchObject({ height: oldTip })
+    expect(await client.block(1)).toMatchObject({ height: 1 })
+    expect(warnings).toMatchObject([behind()])
+    await expect(client.receipt('0'.repeat(64))).rejects.toMatchObject({ ...behind(), code: 'transaction/unknown' })
+  })
+
+  it('a client prefers a current replica', async () => {
+    const { client, warnings } = clientOf([url, voter])
+    expect(await client.height()).toBeGreaterThanOrEqual(newTip)
+    expect((await client.state(KEY)).height).toBeGreaterThanOrEqual(newTip)
+    expect(warnings).toEqual([])
+  })
+
+  it('a replica with the newest block cannot stop a client by calling itself stale', async () => {
+    const swapped = async (address: string, init: RequestInit) => {
+      const response = await fetch(address, init)
+      if (!address.endsWith('/v1/status')) return response
+      const { finalized } = await response.json()
+      return Response.json({ finalized, stale: address.startsWith(voter) ? 'it lies' : undefined })
+    }
+    expect(await clientOf([url, voter], { fetch: swapped }).client.height()).toBeGreaterThanOrEqual(newTip)
+  })
+
+  it('a client recognizes it from the status of release 0.6.0', async () => {
+    const asOld = async (address: string, init: RequestInit) => {
+      const response = await fetch(address, init)
+      return address.endsWith('/v1/status') ? Response.json({ ...(await response.json()), stale: undefined }) : response
+    }
+    await expect(clientOf([url], { fetch: asOld }).client.height()).rejects.toMatchObject(behind('too few voters'))
+  })
+
+  it('a client is not told that the network is stalled', async () => {
+    const timingOut = (address: string, init: RequestInit) =>
+      init.method === 'POST' ? Promise.reject(new Error('timeout')) : fetch(address, init)
+    const { client } = clientOf([url], { fetch: timingOut })
+    await expect(client.submit('logbook', 'append', { category: 'c', subject: 's', payload: 'p' })).rejects.toThrow(
+      `${url} may be behind the network: ${CUT_OFF}. Transaction`,
+    )
+  })
+
+  it('the time-stamp service keeps the blocks that it gets, and is unhealthy', async () => {
+    const trust = () => ({ anchors: [], revocationLists: [] })
+    const folder = new StampFolder(join(network.folder, 'stamps'), network.genesis)
+    const stamper = new Stamper({ authorities: [], trust, everyMs: 1_000, renewBeforeMs: 0 }, folder, silent)
+    await stamper.pass(new BlockReader(network.genesis, [url], { clock: hastyClock() }), true)
+    expect(stamper.kept.height).toBe(oldTip)
+    expect(healthOf(stamper)).toMatchObject({ healthy: false, failures: [expect.stringContaining(CUT_OFF)] })
+  })
+
+  it('a listener hears of an outage, and an export is written but fails', async () => {
+    const stop = new AbortController()
+    const onOutage = (error: unknown) => stop.abort(error)
+    const blocks = clientOf([url]).client.blocks({ from: oldTip + 1, wait: true, onOutage, signal: stop.signal })
+    const out = join(network.folder, 'export')
+    const [, exported] = await Promise.all([blocks.next(), etalon('export', '--out', out)])
+    expect(stop.signal.reason).toMatchObject(behind())
+    expect(exported).toMatchObject({ exit: 1, stderr: expect.stringContaining(CUT_OFF) })
+    expect(readFileSync(out, 'utf8').trim().split('\n')).toHaveLength(oldTip)
+  })
+
+  it.each([[['state', KEY]], [['query', 'identity', 'organization', '{"id":"org0"}']], [['org', 'list']]])(
+    'etalon %j warns once',
+    async (args) => {
+      const { exit, stderr } = await etalon(...args)
+      expect([exit, stderr.split(`warning: ${url} may be behind the network`).length]).toEqual([0, 2])
+    },
+  )
+})

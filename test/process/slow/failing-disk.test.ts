@@ -1,0 +1,36 @@
+import { randomBytes } from 'node:crypto'
+import { copyFileSync, existsSync, readdirSync, renameSync, truncateSync } from 'node:fs'
+import { expect, it, onTestFinished } from 'vitest'
+import { inProcess } from '../../cli/support.js'
+import { RealNode } from '../../support/real-node.js'
+import { ReplicaProcess } from '../../support/replica-process.js'
+
+it('after a death by SIGBUS, every start names the table and exits with status 4, until the table is readable', async () => {
+  const node = await RealNode.create()
+  onTestFinished(() => node.close())
+  const first = await node.start()
+  await node.append(first, randomBytes(2_000).toString('hex'))
+  await node.stop()
+  expect(existsSync(node.path('data', 'running.json'))).toBe(false)
+
+  // The start writes the block into a table, and maps it. A page that the file lacks fails like one on a bad sector.
+  const replica = await new ReplicaProcess(node).started()
+  const [name = ''] = readdirSync(node.path('data', 'ledger', 'contents')).filter((file) => file.endsWith('.ldb'))
+  const table = node.path('data', 'ledger', 'contents', name)
+  copyFileSync(table, node.path('whole'))
+  truncateSync(table)
+  await fetch(`${replica.url}/v1/blocks/1`).catch(() => undefined)
+  expect(await replica.closed).toEqual([null, 'SIGBUS'])
+
+  const next = new ReplicaProcess(node)
+  expect(await next.closed).toEqual([4, null])
+  expect(next.log).toMatch(/error ledger\/unreadable: .*SIGBUS.*\n +what to do: .*replace the disk/)
+  expect(next.log).toContain(table)
+  await expect(node.start()).rejects.toMatchObject({ code: 'ledger/unreadable' })
+  const config = node.path('config.json')
+  expect((await inProcess('doctor', config)).stdout).toMatch(/PROBLEM +ledger +ledger\/unreadable/)
+  expect((await inProcess('ledger', 'verify', '--config', config)).exit).toBe(4)
+
+  renameSync(node.path('whole'), table)
+  expect((await node.start()).ledger.receipts(1)).toHaveLength(1)
+})

@@ -1,0 +1,51 @@
+import { afterEach, expect, it } from 'vitest'
+import { nativeSuite } from '../../../src/base/crypto/native.js'
+import { decodeFrame, encodeFrame } from '../../../src/protocol/codec/frame.js'
+import { OBSERVER_LAG_MS_MAX } from '../../../src/replica/status/observing.js'
+import { type InProcessNetwork, until } from '../../support/in-process.js'
+import { numberOf, observedNetwork } from '../../support/observed-network.js'
+import { skippingClock } from '../../support/skipping-clock.js'
+
+/** An observer measures its lag against the height that f + 1 voters report, because one of them is correct. */
+
+const OBSERVER = 4
+
+let network: InProcessNetwork
+afterEach(() => network.close())
+
+const lagMs = () => network.get(OBSERVER).replica.status().observer?.lagMs
+
+/** Makes a voter tell the observer of blocks that do not exist. */
+function exaggerate(voter: number): void {
+  const { transport } = network.get(voter)
+  const send = transport.send.bind(transport)
+  transport.send = (to, traffic, bytes) => {
+    const frame = decodeFrame(nativeSuite.sha256, bytes)
+    if (to !== numberOf(OBSERVER) || frame?.kind !== 'status') return send(to, traffic, bytes)
+    return send(to, traffic, encodeFrame({ ...frame, status: { ...frame.status, final: frame.status.final + 1_000 } }))
+  }
+}
+
+async function outlastLagLimit(): Promise<void> {
+  const endMs = skippingClock.monotonicMs() + 3 * OBSERVER_LAG_MS_MAX
+  await until(() => skippingClock.monotonicMs() >= endMs, 'the lag limit has passed')
+}
+
+it('ignores a height that one voter claims, and believes one that f + 1 report', async () => {
+  network = await observedNetwork()
+  exaggerate(3)
+  await outlastLagLimit()
+  expect(lagMs()).toBe(0)
+
+  exaggerate(2)
+  await outlastLagLimit()
+  expect(lagMs()).toBeGreaterThan(OBSERVER_LAG_MS_MAX)
+})
+
+it('does not claim to keep up on the word of one voter', async () => {
+  network = await observedNetwork()
+  await Promise.all([1, 2, 3].map((id) => network.stop(id)))
+  await outlastLagLimit()
+  expect(network.get(OBSERVER).replica.status().connected).toEqual([0])
+  expect(lagMs()).not.toBe(0)
+})

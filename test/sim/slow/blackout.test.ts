@@ -1,0 +1,90 @@
+import { describe, expect, it } from 'vitest'
+import type { Fault } from '../../../src/sim/fault.js'
+import { GOOD_LINK } from '../../../src/sim/network.js'
+import { runSeed } from '../../../src/sim/run-seed.js'
+
+const HOURS = 0.02
+
+async function run(seed: number, faults: readonly Fault[], lastsMs = 30_000) {
+  const rounds = [{ lastsMs, restMs: 1_000, faults }]
+  return runSeed(seed, HOURS, { n: 4, link: GOOD_LINK, logBytesMax: 2_048, rounds })
+}
+
+describe('a triggered fault', () => {
+  it('blackout: strikes while heights are executed but not final, and preserves blocks that only one replica knows to be final', async () => {
+    const blackout = (at: number, lone: number, depth: number): Fault => ({
+      kind: 'blackout',
+      at,
+      until: at + 6_000,
+      targets: [lone],
+      parameters: { depth, holdMs: 5, lone: 1 },
+    })
+    const { result, transcript } = await run(5, [blackout(2_000, 0, 2), blackout(10_000, 1, 1), blackout(18_000, 2, 1)])
+    expect(result.violations).toEqual([])
+    expect(result.counts.get('blackouts')).toBeGreaterThan(1)
+    expect(transcript.notable.filter((line) => line.includes('all but r')).length).toBeGreaterThan(1)
+  })
+
+  it('stalled-ledger: cuts the power while final blocks are in no ledger, and loses none of them', async () => {
+    const stall: Fault = {
+      kind: 'stalled-ledger',
+      at: 2_000,
+      until: 6_000,
+      targets: [0, 1, 2, 3],
+      parameters: { power: 1 },
+    }
+    const { result, transcript } = await run(5, [stall], 10_000)
+    expect(result.violations).toEqual([])
+    // Blocks that were not written become final a second time.
+    const finals = transcript.notable.flatMap((line) => /r0 +final +(block \d+)/.exec(line)?.[1] ?? [])
+    expect(finals.length - new Set(finals).size).toBe(8)
+  })
+
+  it('compaction: strikes before, during and after the rewrite of the log', async () => {
+    const faults = Array.from(
+      { length: 10 },
+      (_, i): Fault => ({
+        kind: 'compaction',
+        at: 1_000 + 3_000 * i,
+        until: 3_900 + 3_000 * i,
+        targets: [i % 4],
+        parameters: { step: i % 5, power: 1 },
+      }),
+    )
+    const { result } = await run(7, faults, 35_000)
+    expect(result.violations).toEqual([])
+    const cut = [...result.counts].filter(([name]) => name.startsWith('compactions-cut'))
+    expect(cut.reduce((sum, [, count]) => sum + count, 0)).toBeGreaterThan(3)
+  })
+
+  it('old-disk: is detected by the start counter for a copy from an earlier start, but not for one from the same start', async () => {
+    const old = (running: 0 | 1): Fault => ({
+      kind: 'old-disk',
+      at: 3_000,
+      until: 12_000,
+      targets: [1],
+      parameters: { running },
+    })
+    const told = (await run(9, [old(0)])).result
+    expect(told.violations).toEqual([])
+    expect(told.counts.get('old-disks.noticed')).toBe(1)
+    const untold = (await run(9, [old(1)])).result
+    expect(untold.violations).toEqual([])
+    expect(untold.counts.get('old-disks.unnoticed')).toBe(1)
+  })
+
+  it('restart: restarts all replicas in turn, and leaders are replaced only because they resign', async () => {
+    const faults = [0, 1, 2, 3].map(
+      (target): Fault => ({
+        kind: 'restart',
+        at: 3_000 + 6_000 * target,
+        until: 4_000 + 6_000 * target,
+        targets: [target],
+        parameters: {},
+      }),
+    )
+    const { result } = await run(11, faults)
+    expect(result.violations).toEqual([])
+    expect(result.counts.get('regency-changes') ?? 0).toBeLessThanOrEqual(4 * 4)
+  })
+})

@@ -1,0 +1,59 @@
+import { afterEach, describe, expect, it, vi } from 'vitest'
+import { LightClient } from '../../../src/client/light-client.js'
+import type { Round } from '../../../src/sim/fault.js'
+import { GOOD_LINK } from '../../../src/sim/network.js'
+import { makePlan, type Plan, SCENARIO_SEEDS, SCENARIOS } from '../../../src/sim/plan.js'
+import { runSeed } from '../../../src/sim/run-seed.js'
+
+async function run(plan: Partial<Plan>, round: Partial<Round> = {}) {
+  const rounds = [{ lastsMs: 1_000, restMs: 0, faults: [], ...round }]
+  return (await runSeed(1, 1, { n: 4, link: GOOD_LINK, rounds, ...plan })).result
+}
+
+afterEach(() => vi.restoreAllMocks())
+
+it('ordinary seeds include each scenario, and dense ones those that reach the guards', () => {
+  expect(Object.values(SCENARIO_SEEDS.plain).sort()).toEqual([...SCENARIOS].sort())
+  for (const dense of [false, true]) {
+    const scenarios = SCENARIO_SEEDS[dense ? 'dense' : 'plain']
+    for (let seed = 20; seed < 40; seed++) {
+      const plan = JSON.stringify(makePlan(seed, 0.1, { dense }))
+      const same = SCENARIOS.filter((scenario) => JSON.stringify(makePlan(seed, 0.1, { dense, scenario })) === plan)
+      if (scenarios[seed - 20] !== undefined) expect(same).toContain(scenarios[seed - 20])
+      else expect(same).toEqual([])
+    }
+  }
+})
+
+it('R7: two successive leaders of seven that collude cannot replace a value that they decided in secret', async () => {
+  const adversaries = [1, 2].map((target) => ({ target, strategy: 'collude' as const }))
+  const { violations, counts } = await run({ n: 7, adversaries })
+  expect(violations).toEqual([])
+  expect(counts.get('coalition.hidden-votes')).toBeGreaterThan(0)
+  expect(counts.get('coalition.syncs')).toBeGreaterThan(0)
+})
+
+it('V3: the view changes while its leader votes on both sides of the change', async () => {
+  const adversaries = [{ target: 1, strategy: 'straddle-views' as const }]
+  const { violations, counts } = await run({ organizations: 5, changePauseMs: 500, adversaries })
+  expect(violations).toEqual([])
+  expect(counts.get('view-borders-attacked')).toBeGreaterThan(0)
+  expect(counts.get('rejected.bad-signature')).toBeGreaterThan(0)
+})
+
+describe('T3: a recovery that leaves final blocks behind', () => {
+  const leftBehind = { survivor: 0, receipts: 4, overlooked: 2, returnsEarly: false, isPublished: true }
+
+  it('halts the replica that has them, and the SDK reads its own writes at the lower heights', async () => {
+    const { violations, counts } = await run({}, { leftBehind })
+    expect(violations).toEqual([])
+    expect(counts.get('left-behind.blocks')).toBeGreaterThanOrEqual(leftBehind.receipts)
+    expect(counts.get('halts.replica/left-behind')).toBe(1)
+  })
+
+  it('reveals a client that still accepts their receipts', async () => {
+    vi.spyOn(LightClient.prototype, 'headerProblem').mockReturnValue(undefined)
+    const { violations } = await run({}, { leftBehind })
+    expect(violations[0]).toMatchObject({ kind: 'client', detail: 'the SDK accepts a receipt that was left behind' })
+  })
+})

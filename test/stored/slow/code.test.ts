@@ -1,0 +1,64 @@
+import { describe, expect, it } from 'vitest'
+import { releasesSince } from '../../../scripts/releases.mjs'
+import { runAlgorithm, TestNetwork } from '../../../src/contracts/index.js'
+import { etalon, fixtureCopies, jsonOf, sha256Of, textOf } from '../support.js'
+
+/** The release built these files and printed their outcomes. test/fixtures/README.md describes them. */
+
+const copy = fixtureCopies()
+
+type Step =
+  | { readonly deploy: string }
+  | { readonly query: string; readonly args: object; readonly answer: unknown }
+  | { readonly call: string; readonly from: string; readonly args: object; readonly receipt: { fuel?: number } }
+
+interface Runs {
+  readonly contracts: readonly Step[]
+  readonly taximeter: readonly { readonly trip: object; readonly run: object }[]
+}
+
+describe.each(releasesSince('7129efe'))('the code files of %s', (release) => {
+  const at = copy(release)
+  const fileOf = (name: string): string => textOf(at(`code/${name}.js`))
+  const runs = JSON.parse(textOf(at('printed/code-runs.json'))) as Runs
+
+  it.each(['weights-1.0.0', 'weights-1.1.0', 'taximeter'])('have the hash that it printed: %s', (name) => {
+    expect(sha256Of(fileOf(name))).toBe(jsonOf(at(`printed/code-${name}.json`)).hash)
+  })
+
+  it('give the same receipts and answers, and use exactly the same fuel', async () => {
+    // Transaction ids depend on the genesis, which names the versions that a release founds a network with.
+    const versions = jsonOf(at('network/genesis.json')).contracts
+    const network = new TestNetwork([], { checkContracts: false, versions })
+    for (const step of runs.contracts) {
+      if ('deploy' in step) network.deploy(fileOf(step.deploy))
+      else if ('query' in step) {
+        const [contract = '', query = ''] = step.query.split('.')
+        expect(await network.query(contract, query, step.args), step.query).toEqual(step.answer)
+      } else {
+        const [contract = '', method = ''] = step.call.split('.')
+        expect(step.receipt.fuel).toBeGreaterThan(0)
+        expect(network.submit(step.from, contract, method, step.args), step.call).toMatchObject(step.receipt)
+      }
+    }
+    expect(runs.contracts.length).toBeGreaterThan(100)
+  })
+
+  it('give the same fares, and use exactly the same fuel', () => {
+    const tariff = jsonOf(at('code/tariff.json'))
+    const now = runs.taximeter.map(({ trip }) => runAlgorithm(fileOf('taximeter'), trip, tariff))
+    expect(now).toMatchObject(runs.taximeter.map(({ run }) => run))
+    expect(now[0]).toMatchObject({ amounts: [{ amount: '24.17' }], fuel: expect.any(Number) })
+  })
+
+  it.each(['calibrated', 'registered', 'fare'])('left a receipt that verifies: %s', async (name) => {
+    const { exit, json } = await etalon(at, `verify /code/${name}.json G`)
+    expect([exit, json]).toMatchObject([0, { valid: true }])
+  })
+
+  it('compute the fare of a receipt again without a network', async () => {
+    const files = '--code /code/taximeter.js --parameters /code/tariff.json --genesis /deployed/network/genesis.json'
+    const { exit, json } = await etalon(at, `measure reevaluate /deployed/fare.json @${at('code/trip.json')} ${files}`)
+    expect([exit, json]).toMatchObject([0, { ...jsonOf(at('printed/fare.json')), same: true }])
+  })
+})

@@ -1,0 +1,56 @@
+import { readdirSync, readFileSync } from 'node:fs'
+import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest'
+import { hasFaketime, LocalAuthority } from '../../../bench/timestamp/authority.js'
+import { releasesSince } from '../../../scripts/releases.mjs'
+import { parseGenesis } from '../../../src/protocol/codec/genesis.js'
+import { Stamps } from '../../apps/timestamp/stamps.js'
+import { etalon, fixtureCopies, jsonOf, type Place, sha256Of, textOf } from '../support.js'
+
+/** No test renews these stamps, because that would ask the authority of the recording for its revocation lists. */
+
+const copy = fixtureCopies()
+const filesIn = (folder: string) => readdirSync(folder).map((it) => [it, sha256Of(readFileSync(`${folder}/${it}`))])
+const verdictsOf = (at: Place) =>
+  Object.entries(jsonOf(at('printed/timestamps.json'))) as [string, { existedBy: string }][]
+
+const attach = (at: Place, file: string) => etalon(at, `timestamp attach /${file} --data /timestamps/folder --out /age`)
+
+afterEach(() => {
+  vi.useRealTimers()
+})
+
+describe.each(releasesSince('f2da1a4'))('the time stamps of %s', (release) => {
+  it('prove the age as they did, also after the first certificate has expired', async () => {
+    const at = copy(release)
+    const stamps = '--timestamps /timestamps/attached --tsa-trust /timestamps/root.pem'
+    expect(verdictsOf(at)).toHaveLength(3)
+    for (const [file, verdict] of verdictsOf(at)) {
+      vi.setSystemTime('2025-01-07')
+      expect((await etalon(at, `verify /${file} G ${stamps}`)).json).toMatchObject({ ...verdict, valid: true })
+      vi.setSystemTime('2026-06-01')
+      expect((await etalon(at, `verify /${file} G ${stamps}`)).json.existedBy).toBe(verdict.existedBy)
+    }
+  })
+
+  it('are attached from their folder with the same bytes', async () => {
+    const at = copy(release)
+    for (const [file] of verdictsOf(at)) await attach(at, file)
+    expect(filesIn(at('age'))).toEqual(filesIn(at('timestamps/attached')))
+  })
+
+  it.skipIf(!hasFaketime)('continue with another authority, which stamps the old blocks and a new one', async () => {
+    const at = copy(release)
+    vi.setSystemTime('2025-02-01')
+    const authority = await LocalAuthority.start({ name: 'Next' })
+    onTestFinished(() => authority.close())
+    const stamps = new Stamps(at('timestamps/folder'), parseGenesis(textOf(at('network/genesis.json'))))
+    await stamps.stamp(authority, [textOf(at('receipts/before-crash.json'))])
+    for (const file of [...verdictsOf(at).map(([path]) => path), 'receipts/before-crash.json']) {
+      await attach(at, file)
+      const trusting = (path: string) => (path === '/root.pem' ? authority.rootPath : at(path))
+      const { json } = await etalon(trusting, `verify /${file} G --timestamps /age --tsa-trust /root.pem`)
+      expect(json, file).toMatchObject({ valid: true, existedBy: '2025-02-01T00:00:00.000Z' })
+    }
+    expect(filesIn(at('age'))).toEqual(expect.arrayContaining(filesIn(at('timestamps/attached'))))
+  })
+})
