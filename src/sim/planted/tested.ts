@@ -84,7 +84,7 @@ export const TESTED: readonly Mutant[] = [
     about: 'A leader may stay just below every timeout.',
     in: 'isTooSlow',
     replace: 'return false',
-    test: 'consensus/pace.test.ts',
+    test: 'consensus/slow/pace.test.ts',
   },
   {
     name: 'duty-of-any-lane',
@@ -117,7 +117,7 @@ export const TESTED: readonly Mutant[] = [
     about: 'A peer that has overdrawn its processor time is still read.',
     in: 'PeerTime.hold',
     replace: 'return undefined',
-    test: 'attack/processor-time.test.ts',
+    test: 'attack/slow/processor-time.test.ts',
   },
   {
     name: 'deposit-kept',
@@ -126,7 +126,7 @@ export const TESTED: readonly Mutant[] = [
     in: 'Replica.#onFinal',
     find: '$_.refund($_)',
     replace: 'undefined',
-    test: 'attack/processor-time.test.ts',
+    test: 'attack/slow/processor-time.test.ts',
   },
   {
     name: 'stray-bytes-free',

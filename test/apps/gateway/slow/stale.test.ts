@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { eventually } from '../../support/processes.js'
-import { World } from './support.js'
+import { eventually } from '../../../support/processes.js'
+import { World } from '../support.js'
 
 const world = new World()
 

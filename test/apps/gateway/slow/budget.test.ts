@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { avoidMidnight } from '../../support/midnight.js'
-import { eventually } from '../../support/processes.js'
-import { at, MODES, outcomes, reading, World } from './support.js'
+import { avoidMidnight } from '../../../support/midnight.js'
+import { eventually } from '../../../support/processes.js'
+import { at, MODES, outcomes, reading, World } from '../support.js'
 
 const world = new World()
 

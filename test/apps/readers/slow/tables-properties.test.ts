@@ -1,13 +1,13 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { intervalsOf } from '../../../src/apps/readers/intervals/intervals.js'
-import { readDate } from '../../../src/apps/readers/table/dates.js'
-import { possibleDecimals, possibleNumbers } from '../../../src/apps/readers/table/numbers.js'
-import { rowsOf, tableText } from '../../../src/apps/readers/table/records.js'
-import { parseTable } from '../../../src/apps/readers/table/table.js'
-import { instantsOf, zoneNamed } from '../../../src/apps/readers/table/zones.js'
-import { readTankLog } from '../../../src/apps/readers/tank/index.js'
-import { EtalonError } from '../../../src/base/errors.js'
+import { intervalsOf } from '../../../../src/apps/readers/intervals/intervals.js'
+import { readDate } from '../../../../src/apps/readers/table/dates.js'
+import { possibleDecimals, possibleNumbers } from '../../../../src/apps/readers/table/numbers.js'
+import { rowsOf, tableText } from '../../../../src/apps/readers/table/records.js'
+import { parseTable } from '../../../../src/apps/readers/table/table.js'
+import { instantsOf, zoneNamed } from '../../../../src/apps/readers/table/zones.js'
+import { readTankLog } from '../../../../src/apps/readers/tank/index.js'
+import { EtalonError } from '../../../../src/base/errors.js'
 
 const SEEDED = { seed: 25, numRuns: 200 }
 const LOCALES = [

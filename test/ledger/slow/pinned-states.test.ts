@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest'
-import { compareUtf8, fromUtf8, utf8 } from '../../src/base/bytes.js'
-import { Random } from '../../src/base/random.js'
-import { stateKey } from '../../src/ledger/keyspaces.js'
-import { PinnedStates } from '../../src/ledger/pinned-states.js'
-import { sealRow } from '../../src/ledger/rows.js'
-import type { PinnedState } from '../../src/protocol/ports.js'
-import { shortOrLong } from '../support/search.js'
-import { inFolder, nextBlock, openWith } from './support.js'
+import { compareUtf8, fromUtf8, utf8 } from '../../../src/base/bytes.js'
+import { Random } from '../../../src/base/random.js'
+import { stateKey } from '../../../src/ledger/keyspaces.js'
+import { PinnedStates } from '../../../src/ledger/pinned-states.js'
+import { sealRow } from '../../../src/ledger/rows.js'
+import type { PinnedState } from '../../../src/protocol/ports.js'
+import { shortOrLong } from '../../support/search.js'
+import { inFolder, nextBlock, openWith } from '../support.js'
 
 /** The last two sort differently in UTF-8 and in UTF-16. */
 const ENDINGS = [...Array.from({ length: 400 }, (_, n) => `${n}`), '\u{1F4CF}', '\uFF21']

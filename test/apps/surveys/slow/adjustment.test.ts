@@ -1,12 +1,12 @@
 import { writeFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { normal, uniform } from '../../../src/apps/demo/statements.js'
-import { placeKey } from '../../../src/apps/readers/fuel/places.js'
-import { readStatement } from '../../../src/apps/readers/fuel/statement.js'
-import { resultsOf } from '../../../src/apps/surveys/results.js'
-import { type StationResult, surveyRefuels } from '../../../src/apps/surveys/survey.js'
-import { Random } from '../../../src/base/random.js'
-import { inProcess, temporaryFolder } from '../../cli/support.js'
+import { normal, uniform } from '../../../../src/apps/demo/statements.js'
+import { placeKey } from '../../../../src/apps/readers/fuel/places.js'
+import { readStatement } from '../../../../src/apps/readers/fuel/statement.js'
+import { resultsOf } from '../../../../src/apps/surveys/results.js'
+import { type StationResult, surveyRefuels } from '../../../../src/apps/surveys/survey.js'
+import { Random } from '../../../../src/base/random.js'
+import { inProcess, temporaryFolder } from '../../../cli/support.js'
 
 /** Eight stations, of which the first has a clientele of its own. Tanks hold 100 L. */
 

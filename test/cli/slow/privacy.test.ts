@@ -2,8 +2,8 @@ import { generateKeyPairSync } from 'node:crypto'
 import { readFileSync, statSync, writeFileSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 // The compiled program. `npm test` compiles before it tests.
-import { NodeCluster } from '../support/node-cluster.js'
-import { inProcess, lastJson, temporaryFolder } from './support.js'
+import { NodeCluster } from '../../support/node-cluster.js'
+import { inProcess, lastJson, temporaryFolder } from '../support.js'
 
 /** test/docs runs docs/explanation/contracts/privacy.md against four replicas. These tests cover errors. */
 

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
-import { nativeSuite } from '../../../src/base/crypto/native.js'
-import { EtalonClient } from '../../../src/client/index.js'
-import { expectProblem } from '../../support/http.js'
-import { InProcessNetwork, until } from '../../support/in-process.js'
+import { nativeSuite } from '../../../../src/base/crypto/native.js'
+import { EtalonClient } from '../../../../src/client/index.js'
+import { expectProblem } from '../../../support/http.js'
+import { InProcessNetwork, until } from '../../../support/in-process.js'
 
 let network: InProcessNetwork
 let pruned: string

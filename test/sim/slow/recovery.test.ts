@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { History } from '../../src/sim/history.js'
-import { GOOD_LINK } from '../../src/sim/network.js'
+import { History } from '../../../src/sim/history.js'
+import { GOOD_LINK } from '../../../src/sim/network.js'
 
 describe('T3: the loss of a quorum of disks', () => {
   it.each([{ lost: [2, 3] }, { lost: [0, 1, 3] }])('ends by a recovery: $lost', async ({ lost }) => {

@@ -1,12 +1,12 @@
 import { ECDH } from 'node:crypto'
 import { writeFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
-import { type MeterListOptions, type MeterListRow, readMeterList } from '../../../src/apps/readers/lists/index.js'
-import { CURVES } from '../../../src/base/crypto/curves.js'
-import { Random } from '../../../src/base/random.js'
-import { temporaryFolder } from '../../cli/support.js'
-import { testKey } from '../../contracts/pki-support.js'
-import { shortOrLong } from '../../support/search.js'
+import { type MeterListOptions, type MeterListRow, readMeterList } from '../../../../src/apps/readers/lists/index.js'
+import { CURVES } from '../../../../src/base/crypto/curves.js'
+import { Random } from '../../../../src/base/random.js'
+import { temporaryFolder } from '../../../cli/support.js'
+import { testKey } from '../../../contracts/pki-support.js'
+import { shortOrLong } from '../../../support/search.js'
 
 /** Writes known meters in random layouts, with and without a damaged cell. */
 
