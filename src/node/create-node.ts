@@ -63,7 +63,7 @@ import { checkIdentity, loadViews } from './startup/identity.js'
 import { replicaInfo } from './startup/replica-info.js'
 import { beginRun } from './startup/run-note.js'
 import { refuseSecondProcess } from './startup/second-process.js'
-import { areVotesLost, countStart, countStop } from './startup/starts.js'
+import { areVotesLost, countStart, countStop, isFirstStart } from './startup/starts.js'
 import { openConfiguredLedger } from './storage/configured-ledger.js'
 import { openDivergenceStore } from './storage/divergence-store.js'
 import { addedVersions, noteContracts } from './storage/missing-contracts.js'
@@ -166,6 +166,7 @@ export async function startNode(given: NodeConfig, tuned: TunedOptions): Promise
     loadViews(context.views, ledger)
     checkIdentity(config, context.views, peerIdOf(privateKey))
     await refuseSecondProcess(config, context, { logger: options.logger, privateKey })
+    const firstStart = isFirstStart(config, keyFile)
     const start = countStart(config, keyFile)
     const { logger, live = new LiveOptions(config) } = options
     const { security = DEFAULTS.security } = config
@@ -205,6 +206,7 @@ export async function startNode(given: NodeConfig, tuned: TunedOptions): Promise
       },
       {
         abstains: votesLost,
+        firstStart,
         peerId: peerIdOf(privateKey),
         observer: config.observer,
         divergence: await openDivergenceStore(config.data, options.logger, () =>

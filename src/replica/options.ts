@@ -26,6 +26,8 @@ export interface ReplicaOptions {
   readonly audits?: boolean
   /** Earlier votes of this replica's key are lost. It abstains until none of them can matter (rule T2). */
   readonly abstains?: boolean
+  /** Nothing shows an earlier start with this replica's key, so its ledger may have been seeded (rule T2). */
+  readonly firstStart?: boolean
   /** Header that this replica accepted and its operator abandons (rule D3). */
   readonly abandonedHeader?: Digest
   /** Why this process cannot run deployed code. The replica reports it, and tells its peers. */

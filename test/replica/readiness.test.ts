@@ -8,16 +8,35 @@ import { PeerStatuses } from '../../src/replica/status/peer-statuses.js'
 import { RECORD } from '../protocol/codec/samples.js'
 import { testGenesis } from '../support/in-process.js'
 
-it('V4: a replica states that it has caught up unless f + 1 members are ahead', () => {
+function candidate() {
+  const cores = { isLostCandidate: false, noteReady: () => undefined }
   const peers = new PeerStatuses()
   const candidates = utf8(JSON.stringify([{ replica: { id: 4, consensusKey: 'ab'.repeat(32) } }]))
   const modules = {
+    cores,
     peers,
     chain: { final: RECORD.sealed.header.height },
     keys: { signer: () => ({ sign: () => new Uint8Array(64) }) },
     ledger: { tip: () => RECORD.sealed, get: () => candidates },
   } as unknown as ReadinessModules
-  const readiness = new Readiness(contextOf(testGenesis(4), { id: 4, organization: 'new' }, nativeSuite), modules)
+  const context = contextOf(testGenesis(4), { id: 4, organization: 'new' }, nativeSuite)
+  return { readiness: new Readiness(context, modules), cores, peers, views: context.views }
+}
+
+it.each([
+  ['would abstain', ({ cores }) => Object.assign(cores, { isLostCandidate: true })],
+  ['knows of a later view', ({ views }) => views.learn({ ...views.newest, id: 1 })],
+])('V4: a replica is not ready if it hears no member, or %s', (_, change) => {
+  const parts = candidate()
+  expect(parts.readiness.statement()).toBeUndefined()
+  parts.peers.note(0, { final: 0 } as Status, 0)
+  expect(parts.readiness.statement()).toBeDefined()
+  change(parts)
+  expect(parts.readiness.statement()).toBeUndefined()
+})
+
+it('V4: a replica states that it has caught up unless f + 1 members are ahead', () => {
+  const { readiness, peers } = candidate()
   const claimsMore = (peer: number) => peers.note(peer, { final: Number.MAX_SAFE_INTEGER } as Status, 0)
   claimsMore(3)
   // No member.

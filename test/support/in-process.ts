@@ -195,6 +195,7 @@ export class InProcessNetwork {
     }: {
       readonly forwarder?: Forwarder
       readonly abstains?: boolean
+      readonly firstStart?: boolean
       readonly abandonedHeader?: string
       readonly sandboxProblem?: string
       /** Starts it as `etalon init observer` would, under the number of its transport key. */
@@ -235,6 +236,7 @@ export class InProcessNetwork {
           ...DEFAULT_PROPOSALS,
           snapshots: this.snapshots,
           budgets: this.budgets,
+          firstStart: this.#starts[id] === undefined,
           start: this.#nextStart(id),
           instance: randomInt(1, 2 ** 47),
           peerId: info.peerId,

@@ -25,14 +25,22 @@ const knowsOfOthers = ({ genesisDocument, observer, peers = {}, replica }: NodeC
   [...genesisDocument.replicas.map(({ id }) => id), ...Object.keys(peers).map(Number)].some((id) => id !== replica) ||
   (observer?.forwardTo ?? []).length > 0
 
+/** Returns how often the key has started or stopped, at least. */
+const countOfKey = (config: NodeConfig, { started = false }: ReplicaKeys): number =>
+  Math.max(countIn(markerOf(config)), Number(started || isPastFirstStart(config)))
+
+/** Returns whether nothing shows an earlier start with this key. Call it before `countStart`. */
+export const isFirstStart = (config: NodeConfig, keys: ReplicaKeys): boolean => countOfKey(config, keys) === 0
+
 /**
  * Returns true if votes of the key may be missing here. The replica then abstains until none of them can matter any
  * more.
  * @throws EtalonError `node/votes-lost` if no other replica could tell when that is
  */
-export function areVotesLost(config: NodeConfig, { started = false, unused = [] }: ReplicaKeys): boolean {
+export function areVotesLost(config: NodeConfig, keys: ReplicaKeys): boolean {
+  const { started = false, unused = [] } = keys
   const known = existsSync(join(config.data, 'wal')) ? countIn(counterOf(config)) : 0
-  if (known >= Math.max(countIn(markerOf(config)), Number(started || isPastFirstStart(config)))) return false
+  if (known >= countOfKey(config, keys)) return false
   // A recovery may give this replica a key that has never voted (rule T3).
   if (knowsOfOthers(config) || unused.length > 0) return true
   const isPresumed = !started && !existsSync(markerOf(config))

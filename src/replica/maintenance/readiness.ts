@@ -44,14 +44,17 @@ export class Readiness {
     this.#allCandidates = tipRecord(modules.ledger, governanceKeys.candidates)
   }
 
-  /** Returns the statement of this replica, if it holds a proposed key and has caught up. */
+  /** Returns the statement of this replica, if it holds a proposed key, has caught up, and could vote. */
   statement(): SignedReady | undefined {
-    const { keys, ledger } = this.#modules
+    const { cores, keys, ledger } = this.#modules
     const replica = this.#context.self
     const { header, hash } = ledger.tip()
     const key = this.#candidates(replica).find((one) => keys.signer(one.replica.consensusKey))?.replica.consensusKey
     const signer = key === undefined ? undefined : keys.signer(key)
     if (key === undefined || signer === undefined || header.height === 0 || !this.#isLevel()) return undefined
+    // It would raise the quorum without adding a vote. Giving a member a new key does neither.
+    if (cores.isLostCandidate) return undefined
+    cores.noteReady()
     const known = this.#own
     if (known?.key === key && header.timeMs - known.said.timeMs < RENEW_MS) return known.said
     const said = { height: header.height, timeMs: header.timeMs, header: hash }
@@ -85,11 +88,13 @@ export class Readiness {
     submissions.submit(call, { client: REPLICA_CLIENT }, () => undefined)
   }
 
-  /** Returns whether at most f members report a height more than a window ahead. That many may lie. */
+  /** Returns whether it hears the newest view, and at most f members, which may lie, are more than a window ahead. */
   #isLevel(): boolean {
     const { chain, peers } = this.#modules
-    const { genesis, views } = this.#context
+    const { genesis, self, views } = this.#context
     const { replicas } = views.current.view
+    const hearsMember = replicas.some(({ id }) => id === self || peers.all.has(id))
+    if (views.isOutdated || !hearsMember) return false
     const top = chain.final + genesis.parameters.window
     const ahead = replicas.filter(({ id }) => (peers.all.get(id)?.status.final ?? 0) > top)
     return ahead.length <= quorumOf(replicas.length).f

@@ -41,6 +41,8 @@ export class CurrentCore {
   #changing: CoreChange | undefined
   /** The existing log belongs to another view and must be rewritten. */
   #needsNewLog: boolean
+  /** It started from a seeded ledger as a newcomer, and has not yet reported that it is ready. */
+  #isPresumedNew: boolean
 
   /** @param log what the write-ahead log held at the start */
   constructor(
@@ -55,7 +57,10 @@ export class CurrentCore {
     this.#signer = this.#signerOfView()
     const { height } = modules.ledger.tip().header
     // A log begins with its view. An empty log beside a ledger with blocks is therefore not the original one.
-    const isGone = log.empty && height > 0
+    const lacksLog = log.empty && height > 0
+    // Unless the ledger was seeded for a key that has never been a voter's.
+    this.#isPresumedNew = lacksLog && options.firstStart === true && !this.#holdsVoterKey()
+    const isGone = lacksLog && !this.#isPresumedNew
     // A key that was created for a recovery has never voted, so a lost disk does not matter (rule T3).
     const isNew = this.#hasUnusedKey()
     if (log.reached > height) this.#reportLostBlocks(log.reached)
@@ -80,6 +85,23 @@ export class CurrentCore {
   markKeyUsed(): void {
     const key = this.#ownKey()
     if (key !== undefined) this.#modules.keys.use(key)
+  }
+
+  /** Whether this replica is not a member, and would have to abstain if it became one (rules V4 and T2). */
+  get isLostCandidate(): boolean {
+    return this.#ownKey() === undefined && this.#core.durableRecords().some(({ kind }) => kind === 'lost')
+  }
+
+  /** Called when this replica reports that it is ready to join (rule V4). */
+  noteReady(): void {
+    this.#isPresumedNew = false
+  }
+
+  /** Returns whether this replica has a key of any view that its ledger proves, even a future one. */
+  #holdsVoterKey(): boolean {
+    const { keys, ledger } = this.#modules
+    const views = [...this.#context.views.all, ...ledger.recoveries()]
+    return views.some(({ view }) => view.replicas.some(({ consensusKey }) => keys.signer(consensusKey) !== undefined))
   }
 
   #ownKey(): string | undefined {
@@ -147,6 +169,7 @@ export class CurrentCore {
     const { id } = views.current.view
     assert(id >= before, 'a replica must not return to an earlier view')
     const records = this.#carriedOver(before, id)
+    if (this.#signer !== undefined) this.#isPresumedNew = false
     // Nobody can hold a vote that was signed with a new key.
     const asks = !this.#hasUnusedKey() && (id !== before || this.#core.asks())
     if (id !== before) {
@@ -167,6 +190,8 @@ export class CurrentCore {
     const records = this.#core.durableRecords()
     if (before === after) return this.#isDisowned() ? this.#withoutVotes(records) : records
     if (this.#hasUnusedKey()) return []
+    // V4: an earlier process must have reported for this key, so it was restored from a copy that is older than its seat.
+    if (this.#isPresumedNew && this.#signer !== undefined) return [VOTES_LOST]
     const { silent: abstention } = this.#core.status()
     // A replica that only follows asked nobody, so its abstention begins with the first view that it joins.
     const isLost = abstention === 'lost' || (abstention === 'following' && records.some(({ kind }) => kind === 'lost'))

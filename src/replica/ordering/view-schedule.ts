@@ -63,6 +63,11 @@ export class ViewSchedule {
     return this.#current
   }
 
+  /** All views since the genesis, including scheduled ones. */
+  get all(): readonly ViewInForce[] {
+    return this.#views
+  }
+
   /** The newest view that is known to have begun. It lies beyond the current one while this replica catches up (rule V5). */
   get newest(): View {
     const { view } = this.#current

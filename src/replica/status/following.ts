@@ -10,7 +10,7 @@ import type { QuorumWatch } from './quorum-watch.js'
 interface FollowingParts {
   readonly chain: Pick<Chain, 'final'>
   readonly context: ReplicaContext
-  readonly cores: Pick<CurrentCore, 'signer'>
+  readonly cores: Pick<CurrentCore, 'isLostCandidate' | 'signer'>
   readonly ledger: Ledger
   readonly logger: Logger
   readonly observing: Observing
@@ -19,6 +19,8 @@ interface FollowingParts {
 
 const ADMISSION =
   'The other replicas will accept it once the organizations have approved it: etalon org proposals --open (docs/how-to/change-replicas.md).'
+const LOST_CANDIDATE =
+  'This replica cannot join: its data folder was replaced, or seeded by an earlier release, so it would have to abstain. Give it new keys, and propose it again (docs/how-to/change-replicas.md).'
 
 /** Explains why this replica only follows, and what to do. Returns nothing for a voter, or an observer that keeps up. */
 export function followingText(parts: Omit<FollowingParts, 'logger'>): string | undefined {
@@ -53,6 +55,7 @@ export function followingText(parts: Omit<FollowingParts, 'logger'>): string | u
   if (last !== undefined) {
     return `This replica does not vote: it was removed after view ${last}. It follows the network and serves blocks until you stop it.`
   }
+  if (cores.isLostCandidate && !views.isVoter(self)) return LOST_CANDIDATE
   return `This replica does not vote yet: it is not in view ${id}. It will join once the organizations have approved it: etalon org proposals --open (docs/how-to/change-replicas.md).`
 }
 
