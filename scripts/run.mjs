@@ -48,6 +48,12 @@ function refreshPages() {
   return againstReleases('pages', needsRelease ? RELEASES.slice(-1) : []).concat('--testNamePattern', '\\.md')
 }
 
+/** Runs the tests with a faulty voter at their full size, and shows what they print. */
+function hostileAnswers() {
+  const args = tests('answers', ['test/hostile/answers/', '--reporter=default'])
+  return args.filter((word) => word !== '--answers')
+}
+
 /** Two lists that run side by side. The set-up has checked the types of src and bench. */
 const CHECKS = [
   [
@@ -74,7 +80,7 @@ const COMMANDS = {
   sim: () => [join(root, 'dist/src/sim/main.js'), ...rest],
   model: () => [join(root, 'scripts/model.mjs'), ...rest],
   prove: () => [join(root, 'scripts/prove.mjs'), ...rest],
-  hostile: () => [join(root, 'scripts/hostile.mjs'), ...rest],
+  hostile: () => (rest.includes('--answers') ? hostileAnswers() : [join(root, 'scripts/hostile.mjs'), ...rest]),
   worlds: () => [join(root, 'dist/bench/worlds/main.js'), ...rest],
   chaos: () => [join(root, 'dist/bench/chaos/main.js'), ...rest],
   bench: () => [join(root, 'dist/bench/main.js'), ...rest],

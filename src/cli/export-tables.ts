@@ -7,6 +7,7 @@ import { networkOf } from '../node/config/network-id.js'
 import { refuseFormat2 } from '../protocol/codec/format-2.js'
 import type { Genesis } from '../protocol/types/index.js'
 import { printResult, readInteger, say, usage, WaitText, wholeNumber } from './output.js'
+import { reportStaleExport } from './stale-export.js'
 import { card } from './table.js'
 
 /** `etalon export --format`. */
@@ -39,5 +40,5 @@ export async function exportTables(source: BlockSource, genesis: Genesis, option
   const result = { folder: out, format, schemaVersion, from: first, to: last, added, rows: Object.fromEntries(counts) }
   const lines = counts.map(([name, rows]) => [name, String(rows)] as const)
   printResult(json, result, card(`${out} contains blocks ${first} to ${last} (${added} new)`, lines))
-  if (stale !== undefined && options.to === undefined) throw stale
+  reportStaleExport(range, options.to !== undefined)
 }

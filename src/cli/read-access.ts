@@ -24,7 +24,9 @@ export function askingAs(options: NetworkOptions, { identity, token } = optional
       if (!(error instanceof EtalonError && error.code === 'api/unauthorized')) throw error
       if (identity !== undefined && 'signer' in identity) {
         signing ??= new Requests({ urls, identity, onStale }, lightOf(options), nativeSuite.sha256)
-        const answer = await signing.askOne(url, path, init, (text): unknown => JSON.parse(text))
+        const answer = await signing.askOne(url, path, { ...init, mayBeLong: true }, (text): unknown =>
+          JSON.parse(text),
+        )
         signing.reportStale([{ ...answer, url }])
         if ('value' in answer) return answer.value
         throw answer.error

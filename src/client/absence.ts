@@ -31,6 +31,7 @@ export interface Search {
  */
 export async function searchExpired(search: Search): Promise<VerifiedReceipt | undefined> {
   const { requests, transaction, readReceipt } = search
+  await requests.views.refresh()
   const answers = await gather(
     requests.urls,
     (url, signal) => wordOf(search, url, signal),

@@ -2,9 +2,12 @@ import { EtalonError } from '../base/errors.js'
 import { argumentsText } from '../protocol/codec/nesting.js'
 import { STALE_HEADER } from '../protocol/codec/stale-header.js'
 import { fetchReplica, resolvedFirst, shownAddress } from './connections.js'
+import { LONG_RESPONSE_BYTES_MAX, RESPONSE_BYTES_MAX, ResponseTooLong, responseText } from './response-text.js'
 import { staleError } from './stale.js'
 
 const TIMEOUT_MS = 8_000
+/** Routes whose responses grow with the data. Commands call the others on all replicas, including a faulty one. */
+const MAY_BE_LONG = /^\/v1\/(blocks\/.*\/|contracts|entries|evidence|transactions)/
 
 /**
  * Sends a request to one replica. The answer has no proof.
@@ -50,8 +53,10 @@ async function answerOf(url: string, path: string, init: RequestInit) {
   try {
     const response = await fetchReplica(`${url}${path}`, { signal: AbortSignal.timeout(TIMEOUT_MS), ...init })
     const { ok, status, headers } = response
-    return { ok, status, text: await response.text(), stale: headers.get(STALE_HEADER) }
+    const text = await responseText(response, MAY_BE_LONG.test(path) ? LONG_RESPONSE_BYTES_MAX : RESPONSE_BYTES_MAX)
+    return { ok, status, text, stale: headers.get(STALE_HEADER) }
   } catch (cause) {
+    if (cause instanceof ResponseTooLong) throw unexpected(`${url}: ${cause.message}`)
     throw new EtalonError('client/unreachable', `${shownAddress(url)} does not answer`, { cause })
   }
 }

@@ -13,6 +13,8 @@ export interface FailedAttempt {
   readonly stale?: string | undefined
   /** Time after which a busy replica may accept the same request, ms. */
   readonly retryAfterMs?: number
+  /** Whether the response was not read because of its size. */
+  readonly isTooLong?: boolean
 }
 
 /** The result of asking the replicas once. With `mayPass`, asking again may help although no replica was busy. */
@@ -57,6 +59,25 @@ export function mayHaveArrived({ elsewhere, error }: FailedAttempt): boolean {
 
 /** Returns whether a server received the request of a failed attempt. A faulty one can keep what it refuses. */
 export const wasAnswered = ({ error }: FailedAttempt): boolean => error.code !== 'client/unreachable'
+
+/**
+ * Returns the replicas whose oversized responses are worth reading after all. There are none if more replicas suggest
+ * that no such answer exists, because a liar could otherwise send hundreds of megabytes for any missing block.
+ */
+export function plausiblyLong(attempts: readonly FailedAttempt[]): readonly string[] {
+  const long = attempts.filter(({ isTooLong }) => isTooLong)
+  const contrary = attempts.filter((it) => !it.isTooLong && !NO_OPINION.has(it.error.code))
+  return long.length >= contrary.length ? long.map(({ url }) => url) : []
+}
+
+/** Errors that tell nothing about whether an answer exists. */
+const NO_OPINION: ReadonlySet<string> = new Set([
+  'api/unauthorized',
+  'block/pruned',
+  'client/unexpected-answer',
+  'client/unreachable',
+  'transaction/not-held',
+])
 
 /** Combines the errors of all attempts. The answer of a replica is more useful than a failed connection. */
 export function errorOf(attempts: readonly FailedAttempt[]): EtalonError {

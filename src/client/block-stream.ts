@@ -132,7 +132,7 @@ export class BlockStream {
   /** Repeats a request for as long as the options allow. Returns nothing if the signal aborts. */
   async #persist<T>(ask: () => Promise<BlockAnswer<T>>): Promise<T | undefined> {
     const { to, wait = false, signal } = this.#options
-    const { clock, confirmations, witnesses } = this.#requests
+    const { clock, views } = this.#requests
     for (let limitedMs = 0; !signal?.aborted; ) {
       const answer = await ask()
       if (signal?.aborted) break
@@ -144,6 +144,8 @@ export class BlockStream {
       const count = (code: string): number => attempts.filter(({ error }) => error.code === code).length
       const behind = count('read/behind')
       const pruned = attempts.filter(({ error, observer }) => error.code === 'block/pruned' && !observer).length
+      if (pruned >= this.#requests.witnesses) await views.refresh()
+      const { confirmations, witnesses } = this.#requests
       if (this.#isPositional && pruned >= Math.max(witnesses, attempts.length - 1))
         throw this.#requests.errorOf(attempts)
       limitedMs = count('api/too-many-requests') > 0 ? limitedMs + RETRY_MS : 0

@@ -11,7 +11,7 @@ import { pause } from './environment.js'
 import { gather } from './gather.js'
 import type { LightClient } from './light-client.js'
 import { type Requests, readJson } from './requests.js'
-import { staleError, staleIn } from './stale.js'
+import { isLoneVoter, staleError, staleIn } from './stale.js'
 import { unproven } from './state-answer.js'
 
 /** A result, or what went wrong at each replica. */
@@ -23,6 +23,8 @@ export interface Tip {
   readonly block: ProvenBlockDocument | undefined
   /** Set if every replica that answered is behind or cut off, so that the network may have newer blocks. */
   readonly stale?: EtalonError | undefined
+  /** Whether one of the stale replicas is a voter that merely hears too few others, as after a restore for an audit. */
+  readonly isAlone?: boolean | undefined
 }
 
 /**
@@ -80,7 +82,11 @@ export class Blocks {
     onStatus?.(status)
     const height = status[edge] as Height
     if (!Number.isSafeInteger(height)) throw unproven(`${url} names no height`)
-    return height === 0 ? undefined : this.#requests.valueOf(url, pathOf(height), { signal }, this.#reader(height))
+    if (height === 0) return undefined
+    const answer = await this.#requests.askOne(url, pathOf(height), { signal }, this.#reader(height))
+    if ('value' in answer) return answer.value
+    if (!answer.isTooLong) throw answer.error
+    return this.#requests.ask(pathOf(height), { signal }, this.#reader(height))
   }
 
   /**
@@ -109,7 +115,10 @@ export class Blocks {
 
   /** The same as `newest`, but returns what went wrong. */
   async askNewest(suffices = (_: ProvenBlockDocument): boolean => false): Promise<BlockAnswer<Tip>> {
+    const { urls, views } = this.#requests
     const failed: FailedAttempt[] = []
+    let refreshed: Promise<void> | undefined
+    const votes = (): number => quorumOf(this.#light.view.replicas.length).votes
     const ask = async (url: string, signal: AbortSignal): Promise<Tip & { readonly counts: boolean }> => {
       let status: Readonly<Record<string, unknown>> = {}
       const block = await this.edgeOf(url, 'finalized', signal, (it) => {
@@ -119,15 +128,19 @@ export class Blocks {
         throw error
       })
       const reason = staleIn(status)
-      if (reason !== undefined) return { block, stale: staleError(url, reason), counts: false }
-      return { block, counts: !status.observer }
+      if (reason !== undefined)
+        return { block, stale: staleError(url, reason), isAlone: isLoneVoter(status), counts: false }
+      if (status.observer || (block !== undefined && suffices(block))) return { block, counts: false }
+      // With no more addresses than a quorum, the client waits for all of them anyway.
+      if (urls.length > votes()) refreshed ??= views.refresh()
+      await refreshed
+      return { block, counts: true }
     }
-    const { votes } = quorumOf(this.#light.view.replicas.length)
     const tips = await gather(
-      this.#requests.urls,
+      urls,
       ask,
       (all) =>
-        all.filter(({ counts }) => counts).length >= votes ||
+        all.filter(({ counts }) => counts).length >= votes() ||
         all.some(({ block }) => block !== undefined && suffices(block)),
     )
     const ofSigner = failed.find(({ error }) => this.#requests.readSigner.hasThrown(error))
@@ -135,6 +148,7 @@ export class Blocks {
     if (tips.length === 0) return { attempts: failed }
     const best = tips.reduce((best, tip) => ((tip.block?.height ?? 0) > (best.block?.height ?? 0) ? tip : best))
     // One current replica is enough. Otherwise a faulty one could stop every reader by calling itself stale.
-    return { value: { block: best.block, stale: tips.every(({ stale }) => stale) ? best.stale : undefined } }
+    if (tips.some(({ stale }) => stale === undefined)) return { value: { block: best.block } }
+    return { value: { block: best.block, stale: best.stale, isAlone: tips.some(({ isAlone }) => isAlone) } }
   }
 }

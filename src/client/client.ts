@@ -166,6 +166,7 @@ export class EtalonClient {
         attesters: this.#attesters,
         light: this.light,
         suite: this.#suite,
+        refreshView: this.#requests.views.refresh,
         ownHeight: this.#ownHeight,
         state: (key, minHeight) => this.state(key, { minHeight }),
         submit: options.submit ?? ((args) => this.submit('measuring', 'measureAttested', args)),
@@ -277,11 +278,16 @@ export class EtalonClient {
 
   /**
    * Returns the highest proven height among the first quorum of replicas to answer, or 0 if there are no blocks.
-   * @throws EtalonError `read/behind` if every replica that answers reports being behind or cut off
+   * A voter that runs alone, as after a restore for an audit, gives its own height, and `onStale` is called.
+   * @param options `rejectStale` fails in that case too, for programs that must not miss a block
+   * @throws EtalonError `read/behind` if every replica that answers is behind, has halted, or is a cut-off observer
    */
-  async height(): Promise<Height> {
-    const { block, stale } = await this.#blocks.tip()
-    if (stale !== undefined) throw stale
+  async height(options?: { readonly rejectStale?: boolean }): Promise<Height> {
+    const { block, stale, isAlone } = await this.#blocks.tip()
+    if (stale !== undefined) {
+      if (!isAlone || options?.rejectStale) throw stale
+      this.#options.onStale?.(stale)
+    }
     return block?.height ?? 0
   }
 

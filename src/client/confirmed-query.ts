@@ -40,6 +40,7 @@ export async function confirmQuery(
   question: Question,
   minHeight: Height,
 ): Promise<ConfirmedQuery> {
+  await requests.views.refresh()
   const round = await requests.whileBusy(() => confirmOnce(requests, path, question, minHeight))
   if ('value' in round) return round.value
   throw confirmedRefusal(round.attempts, requests.witnesses) ?? noAgreement(requests, round.attempts)
@@ -48,6 +49,7 @@ export async function confirmQuery(
 /**
  * Like `confirmQuery`, at a height that a quorum has certified. It asks all replicas at once, and passes on no height
  * that one of them claims. A refusal must be equal word for word, because it tells as much about the state as a result.
+ * The read of that height has just refreshed the view.
  */
 export async function confirmFresh(
   requests: Requests,

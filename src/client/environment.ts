@@ -1,6 +1,7 @@
 import { STALE_HEADER } from '../protocol/codec/stale-header.js'
 import type { TimeMs } from '../protocol/types/index.js'
 import { fetchReplica } from './connections.js'
+import { RESPONSE_BYTES_MAX, responseText } from './response-text.js'
 
 /** The clocks and timers of a client. */
 export interface ClientClock {
@@ -38,12 +39,16 @@ export const machineClock: ClientClock = {
 export const pause = (clock: ClientClock, ms: number): Promise<void> =>
   new Promise((resolve) => clock.after(ms, resolve))
 
-/** Sends a request and reads its whole answer. Rejects after the timeout, or when the signal of `init` aborts. */
+/**
+ * Sends a request and reads its whole answer. Rejects after the timeout, or when the signal of `init` aborts.
+ * @throws ResponseTooLong
+ */
 export async function fetchText(
   { clock = machineClock, fetch: send = fetchReplica }: Environment,
   url: string,
   init: RequestInit,
   timeoutMs: number,
+  bytesMax = RESPONSE_BYTES_MAX,
 ): Promise<{ readonly status: number; readonly text: string; readonly stale: string | undefined }> {
   const request = new AbortController()
   const abort = (): void => request.abort()
@@ -54,7 +59,7 @@ export async function fetchText(
     const response = await send(url, { ...init, signal: request.signal })
     // A replacement for `fetch` may return no headers.
     const stale = response.headers?.get(STALE_HEADER) ?? undefined
-    return { status: response.status, text: await response.text(), stale }
+    return { status: response.status, text: await responseText(response, bytesMax), stale }
   } finally {
     cancel()
     init.signal?.removeEventListener('abort', abort)

@@ -135,6 +135,11 @@ export class LightClient {
     return (this.#views.at(-1) as KnownView).from
   }
 
+  /** The verified links to view 1, view 2 and so on, up to the newest proven view. */
+  get links(): readonly ViewLink[] {
+    return this.#views.flatMap(({ link }) => link ?? [])
+  }
+
   /** The recoveries proven to this client, in ascending view order. */
   get recoveries(): readonly ProvenRecovery[] {
     return this.#views.flatMap(({ view, recovery: link }) => {

@@ -60,12 +60,13 @@ export interface MeasureModules extends Required<Pick<MeasureOptions, 'submit'>>
   readonly suite: CryptoSuite
   /** The height of the client's newest receipt, which may have registered the system. */
   readonly ownHeight: Height
+  refreshView(): Promise<void>
   state(key: string, minHeight: Height): Promise<VerifiedState>
 }
 
 /** Collects signatures and submits them, again if the network has moved on in between. */
 export async function measureProgram(
-  { attesters, light, suite, ownHeight, state, submit }: MeasureModules,
+  { attesters, light, suite, ownHeight, refreshView, state, submit }: MeasureModules,
   { system, version, rawData, salt = crypto.getRandomValues(new Uint8Array(SALT_BYTES)), signed }: ProgramMeasurement,
   { minHeight = 0, timeoutMs }: MeasureOptions,
 ): Promise<AttestedMeasurement> {
@@ -73,8 +74,8 @@ export async function measureProgram(
   const inputHash = saltedInputHash(suite, salt, rawData)
   const question = { system, version, counter: signed?.counter, inputHash, salt, rawData, timeoutMs }
   let height = minHeight
+  await refreshView()
   for (let round = 1; ; round++) {
-    // A proof also brings the light client up to the current view.
     const setting = await attesters.setting(height, async () => settingIn(await state(SETTINGS_KEY, height)))
     const least = Math.max(setting.height, ownHeight)
     const parties = await attesters.parties(system, () => partiesOf(system, (key) => state(key, least)))

@@ -26,6 +26,7 @@ export class NetworkClock {
   readonly #environment: Environment
   readonly #clock: ClientClock
   readonly #needed: () => number
+  readonly #refreshView: () => Promise<void>
   #aheadMs = 0
   #isAgreed = false
   /** The measurement that all callers share, with the difference between the two local clocks at its start. */
@@ -36,12 +37,19 @@ export class NetworkClock {
   /**
    * @param urls API addresses of replicas
    * @param needed returns how many replicas must agree
+   * @param refreshView brings `needed` up to date
    */
-  constructor(urls: readonly string[], environment: Environment = {}, needed: () => number = () => 1) {
+  constructor(
+    urls: readonly string[],
+    environment: Environment = {},
+    needed: () => number = () => 1,
+    refreshView: () => Promise<void> = () => Promise.resolve(),
+  ) {
     this.#urls = urls
     this.#environment = environment
     this.#clock = environment.clock ?? machineClock
     this.#needed = needed
+    this.#refreshView = refreshView
   }
 
   /** How far the clock of this machine is ahead of the network, ms; 0 while unknown. */
@@ -78,7 +86,14 @@ export class NetworkClock {
       if (!Number.isSafeInteger(timeMs)) throw new Error('no time')
       return { ms: this.#clock.nowMs() - timeMs, observer }
     }
-    const answers = await gather(this.#urls, ask, (all) => this.#agreed(all) !== undefined)
+    const askAll = (): Promise<readonly Reading[]> => gather(this.#urls, ask, (all) => this.#agreed(all) !== undefined)
+    let answers = await askAll()
+    // Keeping the time that it already uses takes no trust, so most clients never wait for the view here.
+    const changeMs = (this.#agreed(answers) ?? this.#aheadMs) - this.#aheadMs
+    if (this.#urls.length > 1 && Math.abs(changeMs) >= TOLERANCE_MS) {
+      await this.#refreshView()
+      if (this.#agreed(answers) === undefined) answers = await askAll()
+    }
     const agreedMs = this.#agreed(answers)
     if (agreedMs === undefined) this.#dueMs = this.#clock.monotonicMs() + (answers.length === 0 ? 0 : RETRY_MS)
     else this.#isAgreed = true

@@ -8,6 +8,7 @@ import type { FailedAttempt } from './attempts.js'
 import { gather } from './gather.js'
 import type { LightClient } from './light-client.js'
 import { type Answer, type Requests, readJson } from './requests.js'
+import { sharedRounds } from './shared-rounds.js'
 import { atLeast, readStateAnswer, type StateAnswer, UnknownView, type VerifiedState } from './state-answer.js'
 
 /** The newest answer from a quorum of replicas. */
@@ -32,35 +33,21 @@ export const HEIGHT_KEY = 'etalon/height'
  * `settled` reads only once every block that it has accepted is final, and any two quorums of a view share a correct
  * replica. The newest answer of a quorum therefore covers the writes of that view. It covers those of earlier views
  * because no answer from before the view counts. And there are no later views: the last header of this one would have
- * been among the answers, and it names its successor.
+ * been among the answers, and it names its successor. An old view may have more than f faulty members by now, or
+ * one liar may pose as its only member, so the client also asks for newer views.
  */
 export class QuorumReads {
   readonly #requests: Requests
   readonly #light: LightClient
   readonly #sha256: Sha256
-  /** Resolves when the newest round for a height has ended. */
-  #inFlight: Promise<unknown> = Promise.resolve()
-  /** The round that starts after it. */
-  #next: Promise<Height> | undefined
+
+  /** Returns a certified height that covers every write acknowledged before this call. */
+  readonly height: () => Promise<Height> = sharedRounds(async () => (await this.state(HEIGHT_KEY)).height)
 
   constructor(requests: Requests, light: LightClient, sha256: Sha256) {
     this.#requests = requests
     this.#light = light
     this.#sha256 = sha256
-  }
-
-  /**
-   * Returns a certified height that covers every write acknowledged before this call. Concurrent calls share a round, but
-   * never one that is in flight, because its answers may be older than the call.
-   */
-  height(): Promise<Height> {
-    this.#next ??= this.#inFlight.then(async () => {
-      this.#next = undefined
-      const round = this.state(HEIGHT_KEY)
-      this.#inFlight = round.catch(() => undefined)
-      return (await round).height
-    })
-    return this.#next
   }
 
   /** @throws EtalonError `client/no-quorum`, or `api/unauthorized` if a replica does not know the reader */
@@ -90,12 +77,15 @@ export class QuorumReads {
     }
     const path = `/v1/state/${encodeURIComponent(key)}?settled=true&minHeight=${viewStart - 1}`
     const { votes } = quorumOf(view.replicas.length)
+    // Beside the read, to save a round trip. The answers count only if the view turns out to be current.
+    const refreshed = this.#requests.views.refresh()
     const answers = await gather(
       this.#requests.urls,
       (url, signal) => this.#requests.askOne(url, path, { signal }, read),
       (all) => light.view !== view || newestOf(view, all).replicas.length >= votes,
       this.#requests.clock,
     )
+    await refreshed
     // The answers so far may be from before the new view, or from blocks that a recovery has left behind.
     if (light.view !== view) return this.#round(key)
     const newest = newestOf(view, answers)

@@ -1,10 +1,10 @@
 import { toHex } from '../base/bytes.js'
 import type { Sha256 } from '../protocol/codec/statements.js'
-import type { ViewLinkDocument } from '../protocol/codec/view-links.js'
+import { viewLinkDocument } from '../protocol/codec/view-links.js'
 import type { Height } from '../protocol/types/index.js'
 import type { LightClient } from './light-client.js'
 import { type Question, type Requests, readJson } from './requests.js'
-import { atLeast, fileAnswer, readStateAnswer, unproven, type VerifiedState } from './state-answer.js'
+import { atLeast, fileAnswer, readStateAnswer, type VerifiedState } from './state-answer.js'
 import type { StateFile } from './state-file.js'
 
 /** Reads that one replica answers, at a given height or above. */
@@ -56,21 +56,7 @@ export async function fetchStateFile(
   const read = (text: string) => atLeast(least, fileAnswer(light, sha256, key, readJson(text))).document
   const answer = await requests.ask(statePath(key, least), {}, read)
   const { view = 0 } = (answer.certificate ?? {}) as { view?: number }
-  const views = await linksTo(requests, view)
+  const views = light.links.slice(0, view).map(viewLinkDocument)
   const file: StateFile = { format: 'etalon-state-1', network: toHex(light.networkId), key, answer, views }
   return `${JSON.stringify(file)}\n`
-}
-
-/** Returns the links from the genesis view to another view. */
-async function linksTo(requests: Requests, view: number): Promise<readonly ViewLinkDocument[]> {
-  const links: ViewLinkDocument[] = []
-  while (links.length < view) {
-    const page = await requests.ask(`/v1/views?after=${links.length}`, {}, (text) => {
-      const { links: found } = readJson(text) as { links: readonly ViewLinkDocument[] }
-      if (found.length === 0) throw unproven(`no link to view ${links.length + 1}`)
-      return found
-    })
-    links.push(...page)
-  }
-  return links.slice(0, view)
 }

@@ -1,26 +1,20 @@
 import type { CryptoSuite } from '../base/crypto/index.js'
 import { EtalonError } from '../base/errors.js'
 import { ALL_BLOCKS } from '../protocol/codec/signed-read.js'
-import { readViewLink, type ViewLinkDocument } from '../protocol/codec/view-links.js'
 import { quorumOf } from '../protocol/types/quorum.js'
-import { confirmedRefusal, errorOf, type FailedAttempt, type Round, wasAnswered } from './attempts.js'
+import { confirmedRefusal, errorOf, type FailedAttempt, plausiblyLong, type Round, wasAnswered } from './attempts.js'
 import { busyMs, retry } from './busy-retry.js'
 import { resolvedFirst, shownAddress } from './connections.js'
 import { type ClientClock, DEFAULT_TIMEOUT_MS, type Environment, fetchText, machineClock } from './environment.js'
 import type { LightClient } from './light-client.js'
 import { NetworkClock } from './network-clock.js'
+import { problemError } from './problem-error.js'
 import { ReadSigner } from './read-signer.js'
+import { LONG_RESPONSE_BYTES_MAX, RESPONSE_BYTES_MAX, ResponseTooLong } from './response-text.js'
 import { staleAttempt, staleError } from './stale.js'
 import { UnknownView, unproven } from './state-answer.js'
 import type { Identity } from './transaction.js'
-
-interface Problem {
-  readonly code?: unknown
-  readonly detail?: unknown
-  readonly remedy?: unknown
-  readonly retryAfterMs?: unknown
-  readonly observer?: unknown
-}
+import { ViewDiscovery } from './view-discovery.js'
 
 /** Time for which an address that failed is tried after the others, ms. */
 const AVOIDED_MS = 60_000
@@ -46,6 +40,8 @@ export interface Question extends RequestInit {
   readonly as?: 'token' | 'member' | 'nobody'
   /** Replaces the client's timeout, ms. */
   readonly timeoutMs?: number
+  /** Lifts the usual limit on the size of the response. That is the default for a client with one address. */
+  readonly mayBeLong?: boolean
 }
 
 export type Answer<T> = { readonly value: T; readonly stale?: string | undefined } | FailedAttempt
@@ -60,11 +56,11 @@ export class Requests {
   readonly networkClock: NetworkClock
   readonly timeoutMs: number
   readonly readSigner: ReadSigner
+  readonly views: ViewDiscovery
   readonly #options: RequestOptions
   readonly #urls: readonly string[]
   readonly #tokenUrls: readonly string[] | undefined
   readonly #light: LightClient
-  readonly #sha256: CryptoSuite['sha256']
   /** Monotonic time until which an address is tried last. */
   readonly #avoided = new Map<string, number>()
   /** Addresses that serve members only. */
@@ -77,11 +73,11 @@ export class Requests {
     this.#urls = distinct(options.urls)
     this.#tokenUrls = options.tokenUrls && distinct(options.tokenUrls)
     this.#light = light
-    this.#sha256 = sha256
     this.readSigner = new ReadSigner(light.networkId)
     this.clock = options.clock ?? machineClock
     this.timeoutMs = options.timeoutMs ?? DEFAULT_TIMEOUT_MS
-    this.networkClock = new NetworkClock(this.#urls, options, () => this.confirmations)
+    this.views = new ViewDiscovery({ ...options, urls: this.#urls }, light, sha256)
+    this.networkClock = new NetworkClock(this.#urls, options, () => this.confirmations, this.views.refresh)
   }
 
   /** The addresses in order of preference, with those last that have failed recently. */
@@ -101,7 +97,7 @@ export class Requests {
     return this.#tokenUrls ?? this.#urls
   }
 
-  /** f + 1: so many replicas include a correct one. */
+  /** f + 1: so many replicas include a correct one. Await `views.refresh()` before relying on that. */
   get witnesses(): number {
     return quorumOf(this.#light.view.replicas.length).join
   }
@@ -134,12 +130,28 @@ export class Requests {
 
   /** The same as `ask`, but returns what went wrong. A stale replica's answer is used only if no other has one. */
   async askAll<T>(path: string, question: Question, read: (text: string) => T): Promise<Round<T>> {
+    const urls = question.as === 'token' ? this.tokenUrls : await this.ordered()
+    const round = await this.#askInTurn(urls, path, question, read)
+    const long = 'attempts' in round ? plausiblyLong(round.attempts) : []
+    if ('value' in round || long.length === 0) return round
+    const again = await this.#askInTurn(long, path, { ...question, mayBeLong: true }, read)
+    // Only the first attempts count, so that no address counts twice.
+    return 'value' in again ? again : round
+  }
+
+  async #askInTurn<T>(
+    urls: readonly string[],
+    path: string,
+    question: Question,
+    read: (text: string) => T,
+  ): Promise<Round<T>> {
     const attempts: FailedAttempt[] = []
     let fallback: { readonly value: T; readonly attempt: FailedAttempt } | undefined
-    for (const url of question.as === 'token' ? this.tokenUrls : await this.ordered()) {
+    for (const url of urls) {
       const answer = await this.askOne(url, path, question, read)
       if (!('value' in answer)) {
         attempts.push(answer)
+        if (confirmedRefusal(attempts, this.witnesses) !== undefined) await this.views.refresh()
         if (confirmedRefusal(attempts, question.as === 'token' ? 1 : this.witnesses) !== undefined) return { attempts }
       } else if (answer.stale === undefined) {
         this.prefer(url, attempts)
@@ -226,18 +238,19 @@ export class Requests {
   }
 
   async #send<T>(url: string, path: string, question: Question, read: (text: string) => T): Promise<Answer<T>> {
-    const { timeoutMs = this.timeoutMs, ...init } = question
-    const answer = await fetchText(this.#options, `${url}${path}`, init, timeoutMs).catch(
-      (cause: unknown) => new EtalonError('client/unreachable', `${shownAddress(url)} does not answer`, { cause }),
+    const { timeoutMs = this.timeoutMs, mayBeLong = this.#urls.length === 1, ...init } = question
+    const bytesMax = mayBeLong ? LONG_RESPONSE_BYTES_MAX : RESPONSE_BYTES_MAX
+    const answer = await fetchText(this.#options, `${url}${path}`, init, timeoutMs, bytesMax).catch((cause: unknown) =>
+      failedFetch(url, cause),
     )
-    if (answer instanceof EtalonError) return { url, error: answer, elsewhere: true }
+    if ('error' in answer) return answer
     const { status, text, stale } = answer
     if (status < 200 || status > 299) {
       const problem = problemError(text, status)
       return { url, ...problem, stale, elsewhere: isElsewhere(status) || NOT_HERE.has(problem.error.code) }
     }
     try {
-      return { value: await this.#readFollowing(url, text, read), stale }
+      return { value: await this.#readFollowing(url, text, read, init), stale }
     } catch (thrown) {
       const error = thrown instanceof EtalonError ? thrown : unproven(`${url} returned a malformed response`)
       return { url, error, elsewhere: true }
@@ -245,21 +258,32 @@ export class Requests {
   }
 
   /** If an answer belongs to a newer view, fetches the links to it first. */
-  async #readFollowing<T>(base: string, text: string, read: (text: string) => T): Promise<T> {
+  async #readFollowing<T>(
+    base: string,
+    text: string,
+    read: (text: string) => T,
+    { method, signal = null }: RequestInit,
+  ): Promise<T> {
     try {
       return read(text)
     } catch (error) {
       if (!(error instanceof UnknownView)) throw error
     }
-    for (let known = -1; known < this.#light.newestView; ) {
-      known = this.#light.newestView
-      const page = await fetchText(this.#options, `${base}/v1/views?after=${known}`, {}, this.timeoutMs)
-      const { links } = JSON.parse(page.text) as { links: readonly ViewLinkDocument[] }
-      const problem = this.#light.follow(links.flatMap((link) => readViewLink(this.#sha256, link) ?? []))
-      if (problem !== undefined) throw unproven(problem)
-    }
+    await this.views.follow(base, signal).catch((error: unknown) => {
+      // A refusal of the links must not pass for a refusal of the request. Block readers wait out a rate limit.
+      if (!(error instanceof EtalonError) || (error.code === 'api/too-many-requests' && method === undefined))
+        throw error
+      throw unproven(error.message)
+    })
     return read(text)
   }
+}
+
+function failedFetch(url: string, cause: unknown): FailedAttempt {
+  if (cause instanceof ResponseTooLong)
+    return { url, error: unproven(`${url}: ${cause.message}`), elsewhere: true, isTooLong: true }
+  const error = new EtalonError('client/unreachable', `${shownAddress(url)} does not answer`, { cause })
+  return { url, error, elsewhere: true }
 }
 
 /** Errors after which another replica may succeed: this one failed, is slow or busy, or has pruned the block. */
@@ -281,21 +305,4 @@ export function readJson(text: string): Record<string, unknown> {
   const document: unknown = JSON.parse(text)
   if (typeof document !== 'object' || document === null) throw unproven('the answer is not a document')
   return document as Record<string, unknown>
-}
-
-function problemError(text: string, status: number): Pick<FailedAttempt, 'error' | 'observer' | 'retryAfterMs'> {
-  let problem: Problem = {}
-  try {
-    problem = readJson(text)
-  } catch {
-    // Not a problem document: the server is not a replica.
-  }
-  const textOr = (value: unknown, otherwise: string): string => (typeof value === 'string' ? value : otherwise)
-  const error = EtalonError.reported(
-    textOr(problem.code, 'client/unexpected-answer'),
-    textOr(problem.detail, `HTTP status ${status}`),
-    textOr(problem.remedy, 'see docs/reference/errors.md'),
-  )
-  const { retryAfterMs } = problem
-  return { error, observer: problem.observer === true, ...(typeof retryAfterMs === 'number' ? { retryAfterMs } : {}) }
 }

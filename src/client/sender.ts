@@ -1,7 +1,9 @@
 import { EtalonError } from '../base/errors.js'
+import type { ProvenReceipt } from '../protocol/codec/proven-receipt.js'
 import type { Height } from '../protocol/types/index.js'
 import { isBusy, waitToRetry } from './busy-retry.js'
 import type { Channel, Submitted } from './channel.js'
+import { type ClientClock, machineClock } from './environment.js'
 import { inTurn } from './failover.js'
 import type { EncodedTransaction } from './transaction.js'
 
@@ -12,6 +14,11 @@ import type { EncodedTransaction } from './transaction.js'
  * @limit transactions: Further rows wait.
  */
 export const IN_FLIGHT_MAX = 1_024
+/**
+ * Time for which a list waits for a replica that finalizes none of its rows.
+ * @limit ms: It continues with the next replica.
+ */
+const NO_PROGRESS_MS_MAX = 15_000
 const PAUSES = { pauseMsMin: 250, pauseMsMax: 5_000 }
 
 export type Delivery =
@@ -29,6 +36,9 @@ export interface SenderModules {
   encode(args: object): Promise<EncodedTransaction>
   /** Opens a channel to one replica each, in order of preference. */
   readonly replicas: readonly (() => Promise<Pick<Channel, 'submit' | 'close'>>)[]
+  /** Submits a transaction that one replica has rejected to the others, like `EtalonClient.submitEncoded`. */
+  confirm(transaction: EncodedTransaction): Promise<{ readonly proven: ProvenReceipt }>
+  readonly clock?: ClientClock
   /** Nothing more is sent. */
   readonly stopping: AbortSignal
   /** No more answers are awaited. Implies `stopping`. */
@@ -40,6 +50,8 @@ type OpenChannel = Awaited<ReturnType<SenderModules['replicas'][number]>>
 /** Rejections that depend on the call or on its submitter. All others concern one replica, or pass. */
 const LASTING =
   /^(?:runtime\/|identity\/|api\/unauthorized$|transaction\/(?:malformed|too-large|bad-signature|over-cost))/
+
+const isLasting = (answer: Submitted | undefined): boolean => answer?.kind === 'refused' && LASTING.test(answer.code)
 
 /**
  * Only for calls that the contract refuses when they are repeated. An expired transaction can then be signed again
@@ -53,10 +65,12 @@ export class Sender {
   /** The window doubles with each round trip up to this size, and then grows slowly. */
   #threshold = IN_FLIGHT_MAX
   #inFlight = 0
+  #finals = 0
   /** Counts the reductions of the window, so that all refusals of one burst cause only one. */
   #round = 0
   readonly #openNext: () => Promise<OpenChannel>
   #channel: Promise<OpenChannel | undefined> | undefined
+  #cancelWatch: (() => void) | undefined
   /** The last reason why a replica took no transaction. */
   obstacle: string | undefined
 
@@ -78,11 +92,13 @@ export class Sender {
       return delivery
     } finally {
       this.#inFlight -= 1
+      if (this.#inFlight === 0) this.#stopWatching()
       this.#admit()
     }
   }
 
   close(): void {
+    this.#stopWatching()
     void this.#channel?.then((channel) => channel?.close())
   }
 
@@ -104,9 +120,14 @@ export class Sender {
       const channel = await connecting
       if (stopping.aborted) break
       const round = this.#round
-      const answer = await channel?.submit(transaction)
+      this.#watch(connecting)
+      let answer = await channel?.submit(transaction)
+      if (isLasting(answer) && this.#modules.replicas.length > 1) {
+        answer = await this.#secondOpinion(transaction)
+        if (!isLasting(answer)) this.#leave(connecting)
+      }
       if (answer?.kind === 'final') return this.#final(answer)
-      if (answer?.kind === 'refused' && LASTING.test(answer.code) && open === undefined) {
+      if (answer?.kind === 'refused' && isLasting(answer) && open === undefined) {
         return { kind: 'rejected', code: answer.code, detail: answer.detail }
       }
       const refusal = answer?.kind === 'refused' ? answer : undefined
@@ -123,10 +144,38 @@ export class Sender {
     return open === undefined ? { kind: 'unsent' } : { kind: 'unknown', transaction: open }
   }
 
+  /** One replica's rejection may be a lie, so it counts only if f + 1 replicas give it. */
+  async #secondOpinion(transaction: EncodedTransaction): Promise<Submitted> {
+    try {
+      return { kind: 'final', proven: (await this.#modules.confirm(transaction)).proven }
+    } catch (error) {
+      if (!(error instanceof EtalonError)) throw error
+      return { kind: 'refused', code: error.code, detail: error.message, retryAfterMs: 0 }
+    }
+  }
+
+  /** Leaves a replica that keeps its channel open, but stays silent or claims to be busy for good. */
+  #watch(channel: Promise<OpenChannel | undefined>): void {
+    const { clock = machineClock, replicas } = this.#modules
+    if (replicas.length === 1 || channel !== this.#channel || this.#cancelWatch !== undefined) return
+    const finalsBefore = this.#finals
+    this.#cancelWatch = clock.after(NO_PROGRESS_MS_MAX, () => {
+      this.#cancelWatch = undefined
+      if (this.#finals === finalsBefore) this.#leave(channel)
+      else this.#watch(channel)
+    })
+  }
+
+  #stopWatching(): void {
+    this.#cancelWatch?.()
+    this.#cancelWatch = undefined
+  }
+
   #final({ proven: { receipt, sealed } }: Extract<Submitted, { kind: 'final' }>): Delivery {
     const step = this.#window < this.#threshold ? 1 : 8 / this.#window
     this.#window = Math.min(this.#window + Math.min(step, 1), IN_FLIGHT_MAX)
     this.obstacle = undefined
+    this.#finals += 1
     return { kind: 'final', code: receipt.code, detail: receipt.detail, height: sealed.header.height }
   }
 

@@ -16,6 +16,10 @@ export function staleIn({ stale, observer }: Readonly<Record<string, unknown>>):
   return lagMs > OLD_LAG_MS_MAX ? 'it is catching up' : undefined
 }
 
+/** Returns whether a status is that of a voter whose only problem is that it hears too few others. */
+export const isLoneVoter = ({ stale, observer }: Readonly<Record<string, unknown>>): boolean =>
+  !observer && typeof stale === 'string' && /^it is cut off from \d+ of \d+ voters, or they are down$/.test(stale)
+
 export function staleError(url: string, reason: string): EtalonError {
   const remedy = 'Add the address of another replica, or wait until this one has caught up. `etalon status` shows why.'
   return new EtalonError('read/behind', `${url} may be behind the network: ${reason}`, { remedy })

@@ -68,6 +68,9 @@ export class Submissions {
         const validForMs = transaction.validUntilMs - (await networkClock.nowMs())
         if (await waitToRetry(askedMs, { clock, endMs: clock.monotonicMs() + validForMs })) continue
       }
+      // A confirmed refusal has refreshed the view already.
+      if (all.some(wasAnswered) && confirmedRefusal(attempts, requests.witnesses) === undefined)
+        await requests.views.refresh()
       return this.#afterFailure(transaction, attempts, wasSent || this.#mayBeKept(all, attempts))
     }
   }

@@ -12,6 +12,7 @@ import { TableFile } from '../../src/apps/readers/table/table-file.js'
 import { fromHex, toBase64 } from '../../src/base/bytes.js'
 import { ECDSA_CURVES } from '../../src/base/crypto/curve-names.js'
 import { CURVES } from '../../src/base/crypto/curves.js'
+import { EtalonError } from '../../src/base/errors.js'
 import { ShownTally } from '../../src/cli/commands/meter/shown-tally.js'
 import type { EncodedTransaction, EtalonClient, Submitted } from '../../src/client/index.js'
 import { IN_FLIGHT_MAX, Sender } from '../../src/client/sender.js'
@@ -96,7 +97,7 @@ const final = (code = '') =>
 const refused = (code: string): Submitted => ({ kind: 'refused', code, detail: '', retryAfterMs: 1 })
 
 /** Returns a sender whose two replicas answer by a script, and what each of them received. */
-function scripted(answer: (count: number) => Submitted | Promise<Submitted>) {
+function scripted(answer: (count: number) => Submitted | Promise<Submitted>, modules = {}) {
   const received: string[] = []
   const stop = new AbortController()
   let signed = 0
@@ -105,7 +106,9 @@ function scripted(answer: (count: number) => Submitted | Promise<Submitted>) {
     close: () => undefined,
   }))
   const encode = async () => ({ id: `${++signed}` }) as EncodedTransaction
-  return { received, stop, sender: new Sender({ encode, replicas, stopping: stop.signal, abandoned: stop.signal }) }
+  const confirm = () => Promise.reject(EtalonError.reported('runtime/invalid-arguments', '', ''))
+  const sender = new Sender({ encode, replicas, confirm, stopping: stop.signal, abandoned: stop.signal, ...modules })
+  return { received, stop, sender }
 }
 
 describe.concurrent('the sender', () => {
@@ -130,6 +133,27 @@ describe.concurrent('the sender', () => {
       return answer
     })
     expect((await sender.deliver({})).kind).toBe(kind)
+  })
+
+  it('does not believe a rejection that the other replicas contradict, and leaves the liar', async () => {
+    const answer = (count: number) => (count === 1 ? refused('identity/unknown-member') : final())
+    const { sender, received } = scripted(answer, { confirm: async () => final() })
+    expect([await sender.deliver({}), await sender.deliver({})]).toMatchObject([{ kind: 'final' }, { kind: 'final' }])
+    expect(received).toEqual(['a1', 'b2'])
+  })
+
+  it.each(['replica/busy', 'transaction/expired'])('leaves a replica that says %s for good', async (code) => {
+    const timers: (() => void)[] = []
+    const clock = { after: (_: number, callback: () => void) => timers.push(callback) && (() => undefined) }
+    const { sender, received } = scripted(
+      (count) => {
+        if (count === 2) timers[0]()
+        return count > 2 ? final() : refused(code)
+      },
+      { clock },
+    )
+    await sender.deliver({})
+    expect(received.map(([replica]) => replica)).toEqual(['a', 'a', 'b'])
   })
 
   it('keeps many calls in flight, and fewer at a replica that is busy', async () => {

@@ -19,7 +19,8 @@ function clientOf(...answers: readonly (() => Response)[]) {
     return () => undefined
   }
   let asked = 0
-  const fetch = async (): Promise<Response> => (answers[asked++] ?? answers.at(-1) ?? ANSWER)()
+  const fetch = async (url: string): Promise<Response> =>
+    url.includes('/v1/views') ? Response.json({ view: 0, links: [] }) : (answers[asked++] ?? answers.at(-1) ?? ANSWER)()
   const clock = { nowMs, monotonicMs: nowMs, after }
   const client = new EtalonClient({ genesis: testGenesis(1), urls: ['http://replica'], timeoutMs: 3_500, clock, fetch })
   return { client, pauses }

@@ -24,7 +24,7 @@ it('a confirmed query does not begin again with the replica that failed', async 
   const asked: string[] = []
   const fetch = async (url: string): Promise<Response> => {
     const { hostname } = new URL(url)
-    asked.push(hostname)
+    if (url.includes('/v1/query/')) asked.push(hostname)
     if (hostname === 'a') throw new Error('no answer')
     return Response.json({ height: 1, value: 7 })
   }

@@ -149,7 +149,9 @@ describe('after a write that one replica lacks and another one hides', () => {
     for (const flags of [[], ['--confirm']]) {
       asked.mockClear()
       expect(await run(2, '--min-height', '1', ...flags)).toMatchObject({ exit: 0 })
-      expect(`${asked.mock.calls[0]?.[0]}`).toContain('/member?minHeight=1')
+      expect(asked.mock.calls.map(([url]) => `${url}`).find((url) => !url.includes('/v1/views'))).toContain(
+        '/member?minHeight=1',
+      )
     }
     asked.mockRestore()
   })
@@ -197,9 +199,9 @@ it('lets a slow replica finish its answer, which keeps the connection, but not f
   }
   const clock = { nowMs: Date.now, monotonicMs: () => 0, after }
   await member(stand.clientOf(network, [slow, live(1), live(2), live(3)], { clock }), 'admin')
-  expect(signals.map((it) => it?.aborted)).toEqual([false, false])
+  expect(signals.map((it) => it?.aborted)).toEqual([false, false, false])
   for (const [callback, ms] of timers) if (ms < 1_000) callback()
-  expect(signals.map((it) => it?.aborted)).toEqual([true, true])
+  expect(signals.map((it) => it?.aborted)).toEqual([true, true, true])
 })
 
 it('shares a round among concurrent reads, but none that started before a read', async () => {
@@ -216,10 +218,10 @@ it('shares a round among concurrent reads, but none that started before a read',
     }
   const client = clientOf(...[0, 1, 2].map(slow))
   const first = Array.from({ length: 10 }, () => member(client, 'admin'))
-  await until(() => answered === 3, 'the first round has its answers')
+  await until(() => answered === 6, 'the first round has its heights and views')
   await stand.enroll(clientOf(live(0)), 'meanwhile')
   const second = Array.from({ length: 10 }, () => member(client, 'meanwhile'))
   held.resolve()
   await Promise.all([...first, ...second])
-  expect(answered).toBe(6)
+  expect(answered).toBe(12)
 })

@@ -1,4 +1,7 @@
+import { nativeSuite } from '../../base/crypto/native.js'
 import type { EtalonClient } from '../../client/index.js'
+import { NetworkClock } from '../../client/network-clock.js'
+import { ViewDiscovery } from '../../client/view-discovery.js'
 import { quorumOf } from '../../protocol/types/quorum.js'
 
 /** The network as a gateway reaches it. */
@@ -17,3 +20,9 @@ export const witnessesOf = ({ client }: Network): number => quorumOf(client.ligh
 
 /** Returns how many replicas must answer a question: f + 1, or all that the gateway knows if these are fewer. */
 export const answersNeeded = (network: Network): number => Math.min(witnessesOf(network), network.urls.length)
+
+export function networkClockOf(network: Network): NetworkClock {
+  const { client, urls } = network
+  const views = new ViewDiscovery({ urls }, client.light, nativeSuite.sha256)
+  return new NetworkClock(urls, {}, () => answersNeeded(network), views.refresh)
+}

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { EtalonError } from '../../base/errors.js'
-import { NetworkClock } from '../../client/network-clock.js'
+import type { NetworkClock } from '../../client/network-clock.js'
 import type { TimeMs } from '../../protocol/types/index.js'
 import type { AnchoringEvents } from './anchoring/anchored.js'
 import { Batches } from './anchoring/batches.js'
@@ -11,7 +11,7 @@ import type { Archiver, PipelineStatus } from './archive/archiver.js'
 import { ClockJumpDetector } from './clock-jumps.js'
 import { Follower } from './directory/follower.js'
 import type { CommonModules } from './metrics.js'
-import { answersNeeded, type Network } from './network.js'
+import { type Network, networkClockOf } from './network.js'
 import { pause } from './pause.js'
 import type { Recoveries } from './recovery/recoveries.js'
 import { Repair } from './recovery/repair.js'
@@ -89,7 +89,7 @@ export class Pipeline implements PipelineStatus {
     this.#passMs = options.passMs ?? PASS_MS
     this.#follower = new Follower(store, network, modules.health)
     this.#trimmer = new Trimmer(modules, network, modules.archive)
-    this.#networkClock = new NetworkClock(network.urls, {}, () => answersNeeded(network))
+    this.#networkClock = networkClockOf(network)
     // Both run in either mode, because an earlier start may have left records of the other one.
     this.#singles = new Singles(store, network, events)
     this.#batches = new Batches(options, store, network, events)
@@ -263,7 +263,7 @@ export class Pipeline implements PipelineStatus {
     await recoveries.learn()
     recoveries.demandSameViews()
     // A client that has just started knows no recovery, so a repair may only seem due. An answer of a replica settles that.
-    if (repair.isDue) await network.client.height()
+    if (repair.isDue) await network.client.height({ rejectStale: true })
     if (!repair.isDue) await this.#follower.catchUp(store.engine.member !== undefined)
     while (repair.isDue) {
       this.#refreshedMs = Number.NEGATIVE_INFINITY

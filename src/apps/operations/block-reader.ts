@@ -5,27 +5,23 @@ import { BlockStream, type BlocksOptions, LIMITED_MS_MAX, RETRY_MS } from '../..
 import { Blocks, type Tip } from '../../client/blocks.js'
 import { gather } from '../../client/gather.js'
 import { LightClient, type ViewLinkDocument } from '../../client/index.js'
-import { type RequestOptions, Requests, readJson } from '../../client/requests.js'
-import { unproven } from '../../client/state-answer.js'
+import { type RequestOptions, Requests } from '../../client/requests.js'
 import type { ProvenBlockDocument } from '../../protocol/codec/proven-block.js'
+import { viewLinkDocument } from '../../protocol/codec/view-links.js'
 import type { Genesis, Height, HeightRanges, ViewId } from '../../protocol/types/index.js'
-import { linksProblem } from '../verify/block-export.js'
 
 /** Reads final blocks from replicas, and verifies each block and all its receipts against the genesis. */
 export class BlockReader {
   readonly #requests: Requests
   readonly #blocks: Blocks
-  /** Knows only the views of `#links`, so that it verifies each of them. */
-  readonly #linked: LightClient
-  /** Link to view 1, to view 2, and so on. */
-  readonly #links: ViewLinkDocument[] = []
+  readonly #light: LightClient
 
   /** @param urls addresses of replicas, in order of preference */
   constructor(genesis: Genesis, urls: readonly string[], reader: Omit<RequestOptions, 'urls'> = {}) {
     const light = new LightClient(genesis, nativeSuite)
     this.#requests = new Requests({ urls, ...reader }, light, nativeSuite.sha256)
     this.#blocks = new Blocks(this.#requests, light, nativeSuite.sha256)
-    this.#linked = new LightClient(genesis, nativeSuite)
+    this.#light = light
   }
 
   /** Returns the newest block, and whether the network may have newer ones. @throws EtalonError `client/unreachable` */
@@ -35,9 +31,9 @@ export class BlockReader {
 
   /** Returns the heights that the replicas have together. @throws EtalonError `client/unreachable` */
   async range(): Promise<BlockRange> {
-    const { block, stale } = await this.tip()
+    const { block, ...staleness } = await this.tip()
     const finalized = block?.height ?? 0
-    if (finalized === 0) return { oldest: 1, finalized, stale }
+    if (finalized === 0) return { oldest: 1, finalized, ...staleness }
     const { urls } = this.#requests
     const edges = await gather(
       urls,
@@ -53,10 +49,10 @@ export class BlockReader {
     )
     const oldest = edges.length === 0 ? 1 : Math.min(...edges.map(({ height }) => height))
     const silent = urls.filter((url) => !edges.some((edge) => edge.url === url))
-    if (oldest === 1 || silent.length === 0) return { oldest, finalized, stale }
+    if (oldest === 1 || silent.length === 0) return { oldest, finalized, ...staleness }
     const message = `the blocks below ${oldest} may still be at ${silent.join(', ')}, which gave no usable answer`
     const remedy = `Try again when all replicas are responding. To skip those blocks, use --from ${oldest}.`
-    return { oldest, finalized, stale, doubt: new EtalonError('client/unreachable', message, { remedy }) }
+    return { oldest, finalized, ...staleness, doubt: new EtalonError('client/unreachable', message, { remedy }) }
   }
 
   /** The same as `client.blocks`. */
@@ -64,29 +60,14 @@ export class BlockReader {
     return new BlockStream(this.#blocks, this.#requests, options).read()
   }
 
-  /** Yields final blocks in ascending order, and fetches the links to their views. */
-  async *blocks(from: Height, to: Height): AsyncGenerator<ProvenBlockDocument> {
-    for await (const block of this.stream({ from, to })) {
-      await this.#patiently(() => this.#follow(block.proof.certificate.view))
-      yield block
-    }
+  /** Yields final blocks in ascending order. */
+  blocks(from: Height, to: Height): AsyncGenerator<ProvenBlockDocument> {
+    return this.stream({ from, to })
   }
 
   /** Returns the links from one view to a later one that a returned block belongs to. */
   links(after: ViewId, to: ViewId): readonly ViewLinkDocument[] {
-    return this.#links.slice(after, to)
-  }
-
-  async #follow(view: ViewId): Promise<void> {
-    while (this.#links.length < view) {
-      const known = this.#links.length
-      await this.#requests.ask(`/v1/views?after=${known}`, {}, (text) => {
-        const { links } = readJson(text) as { links: readonly ViewLinkDocument[] }
-        const problem = linksProblem(this.#linked, links)
-        this.#links.push(...links.slice(0, this.#linked.newestView - known))
-        if (this.#links.length === known) throw unproven(problem ?? `no link to view ${known + 1}`)
-      })
-    }
+    return after >= to ? [] : this.#light.links.slice(after, to).map(viewLinkDocument)
   }
 
   /** Waits while the replicas limit the rate of requests. */
@@ -103,13 +84,11 @@ export class BlockReader {
   }
 }
 
-export interface BlockRange {
+export interface BlockRange extends Omit<Tip, 'block'> {
   readonly oldest: Height
   /** Older blocks that a data folder holds below a gap. */
   readonly older?: HeightRanges
   readonly finalized: Height
   /** Set if a replica that did not answer may have older blocks. */
   readonly doubt?: EtalonError
-  /** Set if the network may have newer blocks, because every replica that answered is behind or cut off. */
-  readonly stale?: EtalonError | undefined
 }

@@ -1,7 +1,6 @@
-import { nativeSuite } from '../../base/crypto/native.js'
 import { EtalonError } from '../../base/errors.js'
 import type { ProvenBlockDocument } from '../../protocol/codec/proven-block.js'
-import { readViewLink, type ViewLinkDocument, viewLinkDocument } from '../../protocol/codec/view-links.js'
+import type { ViewLinkDocument } from '../../protocol/codec/view-links.js'
 import type { Logger } from '../../protocol/ports.js'
 import type { Height, ViewId } from '../../protocol/types/index.js'
 import { type FinalHeader, finalHeader, readFinal } from '../verify/age/stamped-file.js'
@@ -92,13 +91,10 @@ async function keepHeaders(
   }
 }
 
-/** Returns the links to the view of a block. They are written anew, because a replica can add members to its JSON. */
+/** Returns the links to the view of a block. */
 async function linksUpTo(network: Network, height: Height): Promise<readonly ViewLinkDocument[]> {
   for await (const { proof } of network.blocks(height, height)) {
-    return network
-      .links(0, proof.certificate.view)
-      .flatMap((it) => readViewLink(nativeSuite.sha256, it) ?? [])
-      .map(viewLinkDocument)
+    return network.links(0, proof.certificate.view)
   }
   return []
 }

@@ -6,7 +6,7 @@ import { blockProblem } from '../../client/block-document.js'
 import type { LightClient, ViewLinkDocument } from '../../client/index.js'
 import { isFormat2 } from '../../protocol/codec/format-2.js'
 import type { ProvenBlockDocument } from '../../protocol/codec/proven-block.js'
-import { readViewLink } from '../../protocol/codec/view-links.js'
+import { readViewLinks } from '../../protocol/codec/view-links.js'
 import type { Height } from '../../protocol/types/index.js'
 import type { ArchiveCheck, StateLine, UnprovenLine } from '../ledger-format-2/archive.js'
 
@@ -94,17 +94,8 @@ function lineProblem(
 
 /** Adds links to further views. Returns the problem of the first invalid one. */
 export function linksProblem(light: LightClient, documents: readonly ViewLinkDocument[]): string | undefined {
-  try {
-    return light.follow(
-      documents.map((document) => {
-        const link = readViewLink(nativeSuite.sha256, document)
-        if (link === undefined) throw new Error('malformed')
-        return link
-      }),
-    )
-  } catch {
-    return 'a link to a view cannot be read'
-  }
+  const { links, problem } = readViewLinks(nativeSuite.sha256, documents)
+  return problem ?? light.follow(links)
 }
 
 /** The cast is unchecked. `lineProblem` verifies the content. Each of several concatenated files may have a mark. */

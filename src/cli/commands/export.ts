@@ -10,6 +10,7 @@ import { lightOf } from '../check.js'
 import { checking, type OptionsOf, reading } from '../command.js'
 import { genesisOf, urlsOf } from '../network.js'
 import { printResult, say, usage, wholeNumber } from '../output.js'
+import { reportStaleExport } from '../stale-export.js'
 import { optionalReader } from '../submitter.js'
 import { card } from '../table.js'
 import { printExport } from './verify/block-export.js'
@@ -42,7 +43,7 @@ With --format, the blocks become tables for SQL (docs/how-to/query-with-sql.md).
 blocks, or to continue after an interruption.
 
 If every replica that answers is behind or cut off, the command writes the blocks that they have, and then fails with
-read/behind unless you passed --to.
+read/behind. It only warns if you passed --to, or if a voter merely runs alone, as after a restore for an audit.
 
 A data folder is only read. The export of a ledger of release 138621a also contains its transactions and its state.`,
   )
@@ -88,14 +89,15 @@ async function writeRange(source: BlockSource, options: Options & { readonly out
   if (options.unproven !== undefined && source.unproven === undefined) {
     throw usage('--unproven needs the data folder of release 138621a', 'Omit it. Later ledgers hold only final blocks.')
   }
-  const { oldest, older = [], finalized, doubt, stale } = await source.range()
+  const range = await source.range()
+  const { oldest, older = [], finalized, doubt, stale } = range
   if (stale !== undefined && (finalized === 0 || Number(options.to ?? options.from) > finalized)) throw stale
   if (doubt !== undefined && options.from === undefined) throw doubt
   const from = wholeNumber('--from', options.from, 1, Math.max(1, finalized)) ?? oldest
   const to = wholeNumber('--to', options.to, 1, Math.max(1, finalized)) ?? finalized
   if (from > to) throw usage(`there are no blocks from ${from} to ${to}`, 'Pass a lower --from or a higher --to.')
   // Another replica of a network may still have older blocks.
-  const isBelowGap = older.some((range) => range.from <= from && to <= range.to)
+  const isBelowGap = older.some((held) => held.from <= from && to <= held.to)
   if (from < oldest && !isBelowGap && !(source instanceof BlockReader)) {
     throw new EtalonError('block/pruned', `blocks below height ${oldest} were pruned`)
   }
@@ -109,7 +111,7 @@ async function writeRange(source: BlockSource, options: Options & { readonly out
   printResult(options.json, { file: out, from, to, ...written }, card(`exported to ${out}`, rows))
   if (stateKeys === undefined) await explainState(source, finalized, options.unproven)
   else if (options.unproven !== undefined) say(`${options.unproven} was not written, because all blocks are final`)
-  if (stale !== undefined && options.to === undefined) throw stale
+  reportStaleExport(range, options.to !== undefined)
 }
 
 /**

@@ -9,6 +9,7 @@ const AT_TIP: ReadonlySet<string> = new Set([
   '/v1/query/:contract/:query',
   '/v1/entries',
   '/v1/contracts',
+  '/v1/views',
 ])
 
 /** Errors that a replica with newer blocks might not give. */

@@ -1,5 +1,5 @@
 import { fromBase64, toBase64, toHex } from '../../base/bytes.js'
-import type { Finality, Receipt, SealedHeader } from '../types/index.js'
+import { type Finality, LIMITS, type Receipt, type SealedHeader } from '../types/index.js'
 import { decodeHeader, decodeReceipt } from './block.js'
 import { type ReceiptDocument, readable } from './proven-receipt.js'
 import { isSameJson } from './same-json.js'
@@ -76,7 +76,13 @@ export function readProvenBlock(sha256: Sha256, networkId: Uint8Array, document:
     const sealed = headerBytes && decodeHeader(sha256, headerBytes)
     const finality = sealed && readFinalityDocument(sha256, proof, sealed)
     if (sealed === undefined || finality === undefined) return undefined
-    const receipts = proof.receipts.flatMap((text) => fromBase64(text) ?? [])
+    if (proof.receipts.length > LIMITS.valueBatchesMax * LIMITS.batchTransactionsMax) return undefined
+    const receipts: Uint8Array[] = []
+    for (const text of proof.receipts) {
+      const bytes = fromBase64(text)
+      if (bytes === undefined) return undefined
+      receipts.push(bytes)
+    }
     const block = { sealed, finality, receipts }
     return isSameJson(provenBlockDocument(networkId, block), document) ? block : undefined
   } catch {

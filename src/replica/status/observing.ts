@@ -79,8 +79,11 @@ export class Observing {
     const { n, votes } = quorumOf(views.newest.replicas.length)
     const lagMs = this.#lagMs(heights)
     // The voters that it does not hear could finalize blocks on their own.
-    if (lagMs === undefined || n - heights.length >= votes)
-      return `it is cut off from ${n - heights.length} of ${n} voters, or they are down`
+    if (lagMs === undefined || n - heights.length >= votes) {
+      // Clients recognize a voter that merely runs alone by this exact text.
+      const cutOff = `it is cut off from ${n - heights.length} of ${n} voters, or they are down`
+      return views.isLeftBehind || views.isOutdated ? `${cutOff}, and it lacks final blocks` : cutOff
+    }
     if (views.isLeftBehind) return 'it is still executing the blocks before a recovery'
     return views.isOutdated || lagMs > OBSERVER_LAG_MS_MAX ? 'it is catching up' : undefined
   }

@@ -216,3 +216,53 @@ describe('behind an observer that is cut off', () => {
     },
   )
 })
+
+describe('on a voter that runs alone', () => {
+  const ALONE = 'it is cut off from 3 of 4 voters, or they are down'
+  let url = ''
+  let tip = 0
+
+  beforeAll(async () => {
+    network = await observedNetwork()
+    await network.settled(VOTERS)
+    for (const id of [1, 2, 3, OBSERVER]) await network.stop(id)
+    await until(() => stale(0) === ALONE, 'it notices')
+    tip = await network.written([0])
+    url = await network.serve(0)
+    writeFileSync(join(network.folder, 'genesis.json'), JSON.stringify(network.genesis))
+  })
+  afterAll(() => network.close())
+
+  const clientOf = (more = {}) =>
+    new EtalonClient({ genesis: network.genesis, urls: [url], clock: hastyClock(), timeoutMs: 200_000, ...more })
+
+  it('a program of 0.6.0 reads all blocks, and is warned', async () => {
+    const warnings: Error[] = []
+    const client = clientOf({ suite: nativeSuite, onStale: (warning: Error) => void warnings.push(warning) })
+    const heights: number[] = []
+    for await (const { height } of client.blocks({ from: 1, to: await client.height() })) heights.push(height)
+    expect(heights).toHaveLength(tip)
+    expect(warnings).toMatchObject([behind(ALONE)])
+    await expect(client.height({ rejectStale: true })).rejects.toMatchObject(behind(ALONE))
+  })
+
+  it('exports succeed with a warning', async () => {
+    const source = ['--url', url, '--genesis', join(network.folder, 'genesis.json')]
+    for (const format of [[], ['--format', 'csv']]) {
+      const exported = await inProcess(
+        'export',
+        '--out',
+        join(network.folder, `out-${format.length}`),
+        ...format,
+        ...source,
+      )
+      expect(exported).toMatchObject({ exit: 0, stderr: expect.stringContaining(`warning: ${url} may be behind`) })
+    }
+  })
+
+  it('the height is refused once the voter knows that it lacks blocks', async () => {
+    const { views } = network.get(0).replica.context
+    views.learn({ ...views.newest, id: views.newest.id + 1 })
+    await expect(clientOf().height()).rejects.toMatchObject(behind('it lacks final blocks'))
+  })
+})

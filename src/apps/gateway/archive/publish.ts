@@ -29,7 +29,7 @@ export async function currentArchive(
  */
 export async function publish(store: ArchiveStore, network: Network, opens: boolean): Promise<void> {
   const { client, organization } = network
-  let minHeight = await client.height()
+  let minHeight = await client.height({ rejectStale: true })
   for (;;) {
     const state = await store.state()
     const own = state.closed - state.before

@@ -45,7 +45,7 @@ export class Follower {
    * @param compares whether to look in each block for records of the organization that the store lacks
    */
   async catchUp(compares = false): Promise<void> {
-    const tip = await this.#network.client.height()
+    const tip = await this.#network.client.height({ rejectStale: true })
     const { height, filling, instruments, aside } = this.#store.counts
     if (aside > 0) await retryAwaiting(this.#store)
     // Reading a block costs about as much as listing a page of instruments, so listing all can be the cheaper way.

@@ -1,10 +1,10 @@
 import { nativeSuite } from '../../../base/crypto/native.js'
 import { EtalonError } from '../../../base/errors.js'
-import { fetchText } from '../../../client/environment.js'
 import { gather } from '../../../client/gather.js'
+import { addressesAwaited } from '../../../client/view-discovery.js'
+import { fetchViewsPage } from '../../../client/views-page.js'
 import { isRecovery } from '../../../protocol/chain/index.js'
 import { parseProvenReceipt } from '../../../protocol/codec/proven-receipt.js'
-import { readViewLink, type ViewLinkDocument } from '../../../protocol/codec/view-links.js'
 import { answersNeeded, type Network } from '../network.js'
 import type { Anchored, Recovery } from '../store/rows.js'
 
@@ -42,9 +42,11 @@ export class Recoveries {
     const network = this.#network
     const observers = new Set<string>()
     const ask = (url: string, signal: AbortSignal): Promise<string | undefined> => this.#follow(url, signal, observers)
-    const needed = answersNeeded(network)
-    this.#learning ??= gather(network.urls, ask, ({ length }) => length - observers.size >= needed).then((problems) => {
-      if (problems.length >= needed) this.#conflict = problems.includes(undefined) ? undefined : problems[0]
+    const suffice = ({ length }: readonly unknown[]): boolean =>
+      length >= addressesAwaited(network.urls.length) && length - observers.size >= answersNeeded(network)
+    this.#learning ??= gather(network.urls, ask, suffice).then((problems) => {
+      if (problems.length >= answersNeeded(network))
+        this.#conflict = problems.includes(undefined) ? undefined : problems[0]
       this.#staleMs = performance.now() + (problems.length === 0 ? SILENT_MS : this.#freshMs)
       this.#learning = undefined
     })
@@ -61,10 +63,12 @@ export class Recoveries {
     const { light } = this.#network.client
     let after = 0
     while (after <= light.newestView) {
-      const { text } = await fetchText({}, `${url}/v1/views?after=${after}`, { signal }, TIMEOUT_MS)
-      const { view, links, observer } = JSON.parse(text) as { view: number; links: ViewLinkDocument[]; observer?: true }
-      if (observer === true) observers.add(url)
-      const problem = light.follow(links.flatMap((link) => readViewLink(nativeSuite.sha256, link) ?? []))
+      const page = await fetchViewsPage({}, nativeSuite.sha256, { url, after, signal, timeoutMs: TIMEOUT_MS })
+      // A malformed page is a failure, not a sign of a recovery.
+      if (page.problem !== undefined) throw new Error(page.problem)
+      const { view, links, isObserver } = page
+      if (isObserver) observers.add(url)
+      const problem = light.follow(links)
       after += links.length
       if (problem !== undefined || links.length === 0 || after >= view) return problem
     }

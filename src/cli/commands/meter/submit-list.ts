@@ -41,7 +41,7 @@ export async function submitList(
   sayColumns(list)
   const [stop, abandon] = [new AbortController(), new AbortController()]
   const client = readerOf(options, submitting.submitter)
-  const registry = new Registry(client, await client.height(), stop.signal)
+  const registry = new Registry(client, await client.height({ rejectStale: true }), stop.signal)
   const { roles, signed } = METHODS[action.method]
   await registry.demandRole(organization, roles)
   if (signed === true && submitting.submitter.token !== undefined) {
@@ -92,7 +92,13 @@ function senderOf(
   abandoned: AbortSignal,
 ): Sender {
   const replicas = dialersOf({ urls, suite: nativeSuite, ...submitter }, client.light)
-  return new Sender({ encode: (args) => client.encode('pki', method, args), replicas, stopping, abandoned })
+  return new Sender({
+    encode: (args) => client.encode('pki', method, args),
+    replicas,
+    confirm: (transaction) => client.submitEncoded(transaction),
+    stopping,
+    abandoned,
+  })
 }
 
 /** Shows a text from time to time, until the returned function is called. */

@@ -12,7 +12,7 @@ it('is unhealthy while its replica is cut off', async () => {
   }
   const gateway = await world.start({}, world.client(undefined, { fetch: fetchMarked }))
   await gateway.healthy()
-  stale = 'it is cut off'
+  stale = 'it is cut off from 3 of 4 voters, or they are down'
   await eventually(async () => !(await gateway.health()).healthy, 'an unhealthy gateway')
   expect((await gateway.health()).problems.network).toMatch(/^read\/behind: .*it is cut off/)
   expect(await gateway.metric('failing{part="network"}')).toBe(1)

@@ -1,0 +1,113 @@
+import type { Sha256 } from '../protocol/codec/statements.js'
+import type { ViewId } from '../protocol/types/index.js'
+import { type ClientClock, DEFAULT_TIMEOUT_MS, type Environment, machineClock } from './environment.js'
+import { gather } from './gather.js'
+import type { LightClient } from './light-client.js'
+import { sharedRounds } from './shared-rounds.js'
+import { unproven } from './state-answer.js'
+import { fetchViewsPage } from './views-page.js'
+
+/** No view follows this one, so a replica responds with only the id of its current view. */
+const LAST_VIEW_ID = 999_999_999
+/** Time that one replica has to deliver the links before the next is asked as well, ms. */
+const HEAD_START_MS = 1_000
+/** A full page has more links than this. Each such number extends a download by one timeout. */
+const LINKS_PER_TIMEOUT = 32
+/**
+ * Time a client waits for the view of an address that timed out within the last minute.
+ * @limit ms: It relies on the other addresses.
+ */
+const SILENT_WAIT_MS_MAX = 500
+const SILENT_FOR_MS = 60_000
+
+/** Returns how many addresses a client waits for. With fewer than a third of them faulty, the rest can stay silent. */
+export const addressesAwaited = (addresses: number): number => addresses - Math.floor((addresses - 1) / 3)
+
+export interface DiscoveryOptions extends Environment {
+  readonly urls: readonly string[]
+  readonly timeoutMs?: number
+}
+
+/**
+ * Brings a light client up to the network's current view. Whoever counts replicas must do this first: in a network that
+ * has grown, an old view's f + 1 may be a single liar. View links prove themselves, so one correct answer is enough.
+ */
+export class ViewDiscovery {
+  readonly #options: DiscoveryOptions
+  readonly #light: LightClient
+  readonly #sha256: Sha256
+  readonly #clock: ClientClock
+  readonly #timeoutMs: number
+  /** Monotonic time until which an address gets only a short wait. */
+  readonly #silentUntilMs = new Map<string, number>()
+
+  /** Asks all addresses, and resolves when enough have answered, or the rest have failed. Never rejects. */
+  readonly refresh: () => Promise<void> = sharedRounds(() => this.#round())
+
+  constructor(options: DiscoveryOptions, light: LightClient, sha256: Sha256) {
+    this.#options = options
+    this.#light = light
+    this.#sha256 = sha256
+    this.#clock = options.clock ?? machineClock
+    this.#timeoutMs = options.timeoutMs ?? DEFAULT_TIMEOUT_MS
+  }
+
+  /**
+   * Follows one replica's links for as long as they prove newer views.
+   * @param upTo the view at which to stop
+   * @throws if the replica is too slow, or sends a bad link. The links before it are kept.
+   */
+  async follow(url: string, signal: AbortSignal | null, upTo: ViewId = LAST_VIEW_ID): Promise<void> {
+    const light = this.#light
+    // Without an overall deadline, a replica could stall for one timeout per view.
+    let endMs = this.#clock.monotonicMs() + this.#timeoutMs
+    for (let after = -1; after < light.newestView && light.newestView < upTo; ) {
+      after = light.newestView
+      if (this.#clock.monotonicMs() > endMs) throw unproven(`${url} sends its view links too slowly`)
+      const page = await fetchViewsPage(this.#options, this.#sha256, { url, after, signal, timeoutMs: this.#timeoutMs })
+      const receivedMs = this.#clock.monotonicMs()
+      const problem = light.follow(page.links.filter(({ view }) => view.id > light.newestView)) ?? page.problem
+      if (problem !== undefined) throw unproven(problem)
+      const verifyingMs = this.#clock.monotonicMs() - receivedMs
+      endMs += verifyingMs + (this.#timeoutMs * (light.newestView - after)) / LINKS_PER_TIMEOUT
+    }
+  }
+
+  async #round(): Promise<void> {
+    const { urls } = this.#options
+    // The replicas take turns, because the same links from dozens of them at once would all time out on a slow line.
+    let turn = Promise.resolve()
+    const isCurrent = async (url: string, signal: AbortSignal): Promise<boolean> => {
+      const { view, isStale } = await this.#claimOf(url, signal)
+      if (view > this.#light.newestView) {
+        const download = turn.then(() => this.follow(url, signal, view))
+        turn = turn.then(() => this.#headStart(download))
+        await download
+      }
+      return !isStale && view <= this.#light.newestView
+    }
+    const suffice = (answers: readonly boolean[]): boolean =>
+      answers.filter(Boolean).length >= addressesAwaited(urls.length)
+    await gather(urls, isCurrent, suffice, this.#clock)
+  }
+
+  async #claimOf(url: string, signal: AbortSignal): Promise<{ readonly view: ViewId; readonly isStale: boolean }> {
+    const startMs = this.#clock.monotonicMs()
+    const wasSilent = startMs < (this.#silentUntilMs.get(url) ?? Number.NEGATIVE_INFINITY)
+    const timeoutMs = wasSilent ? Math.min(SILENT_WAIT_MS_MAX, this.#timeoutMs) : this.#timeoutMs
+    const cancel = this.#clock.after(this.#timeoutMs, () =>
+      this.#silentUntilMs.set(url, this.#clock.monotonicMs() + SILENT_FOR_MS),
+    )
+    const request = { url, after: LAST_VIEW_ID, signal, timeoutMs }
+    const page = await fetchViewsPage(this.#options, this.#sha256, request).finally(cancel)
+    this.#silentUntilMs.delete(url)
+    return page
+  }
+
+  #headStart(download: Promise<void>): Promise<void> {
+    return new Promise((resolve) => {
+      const cancel = this.#clock.after(HEAD_START_MS, resolve)
+      download.finally(cancel).then(resolve, () => resolve())
+    })
+  }
+}

@@ -1,0 +1,33 @@
+import { expect, it } from 'vitest'
+import { utf8 } from '../../../src/base/bytes.js'
+import { nativeSuite } from '../../../src/base/crypto/native.js'
+import { decodeStoredLinks, decodeViewLinks, readViewLinks } from '../../../src/protocol/codec/view-links.js'
+import { LINKS } from '../../support/recorded.js'
+
+const { sha256 } = nativeSuite
+const to = (view: number) => ({ ...LINKS[0], view })
+const signedBy = (signatures: readonly object[]) => ({ ...to(2), certificate: { view: 1, regency: 1, signatures } })
+
+it.each([
+  ['an empty link', {}],
+  ['null', null],
+  ['a repeated link', to(1)],
+  ['a skipped view', to(3)],
+  ['an unreadable signature', signedBy([{}])],
+  ['too many signatures', signedBy(Array(200).fill({ replica: 0, signature: '' }))],
+])('the reader of view links stops at %s, and keeps the links before it', (_, bad) => {
+  const list = readViewLinks(sha256, [to(1), bad, to(2)])
+  expect(list).toMatchObject({ links: [{ view: { id: 1 } }], problem: expect.any(String) })
+})
+
+it('reads no link of a list that is too long', () => {
+  const documents = [1, 2, 3].map(to)
+  expect(readViewLinks(sha256, documents, 3).links).toHaveLength(3)
+  expect(readViewLinks(sha256, documents, 2)).toEqual({ links: [], problem: 'there are more than 2 view links' })
+})
+
+it("accepts gaps only in a ledger's own links, which list its recoveries", () => {
+  const bytes = utf8(JSON.stringify([to(2), to(5)]))
+  expect(decodeStoredLinks(sha256, bytes)).toHaveLength(2)
+  expect(decodeViewLinks(sha256, bytes)).toBeUndefined()
+})
