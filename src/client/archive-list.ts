@@ -36,7 +36,7 @@ export async function listArchives(query: Query, nowMs: TimeMs): Promise<readonl
     const after = current.at(-1)?.organization
     const page = (await query('archives', after === undefined ? {} : { after })) as readonly ArchiveRecord[]
     if (page.length === 0) break
-    current.push(...page)
+    current.push(...page.slice(0, ARCHIVE_OWNERS_MAX))
   }
   const all: ListedArchive[] = []
   for (const it of current) {

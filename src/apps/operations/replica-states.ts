@@ -3,6 +3,7 @@ import { askReplica } from '../../client/ask.js'
 import type { NodeStatus } from '../../node/api/responses.js'
 import type { OperatedReplica } from '../../protocol/types/index.js'
 import type { Releases } from '../../replica/status/status-types.js'
+import { isStatus } from './status-shape.js'
 
 /** The status of a replica of any release. The first one did not report its contracts. */
 export type ReplicaState = Omit<NodeStatus, keyof Releases> & Partial<Releases>
@@ -39,7 +40,8 @@ function membersIn(states: readonly ReplicaState[]): readonly OperatedReplica[] 
 /** Asks the replica at an address for its state. */
 export async function statusOf(url: string): Promise<Row> {
   try {
-    return { url, status: (await askReplica(url, '/v1/status')) as ReplicaState }
+    const status = await askReplica(url, '/v1/status')
+    return isStatus(status) ? { url, status: status as ReplicaState } : { url, error: 'client/unexpected-answer' }
   } catch (error) {
     return { url, error: (error as EtalonError).code }
   }

@@ -15,7 +15,7 @@ import { FIRST_RELEASE } from '../../base/release.js'
 import { timeText } from '../../base/time-text.js'
 import { shownAddress } from '../../client/connections.js'
 import type { OperatedReplica } from '../../protocol/types/index.js'
-import { archiveLines, archivesOf } from '../archive-status.js'
+import { archivesOf } from '../archive-status.js'
 import { boundsText } from '../bounds-text.js'
 import { reading } from '../command.js'
 import { historyLines } from '../history-text.js'
@@ -63,8 +63,8 @@ export const status = reading('status')
     ]
     if (missing.length > 0) lines.push(MISSING_REMEDY)
     lines.push(...sandboxWarnings(statesIn(rows)))
-    const { archives, note } = await archivesOf(rows, options)
-    printResult(options.json, { healthy, replicas, archives }, [...lines, ...archiveLines(archives)].join('\n'))
+    const { archives, lines: archiveLines = [], note } = await archivesOf(rows, options)
+    printResult(options.json, { healthy, replicas, archives }, [...lines, ...archiveLines].join('\n'))
     if (note !== undefined) say(note)
     failUnless(healthy)
   })
