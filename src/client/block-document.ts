@@ -1,7 +1,12 @@
 import { toHex } from '../base/bytes.js'
 import { MerkleTree } from '../base/crypto/merkle.js'
 import { newerFormat } from '../base/file-formats.js'
-import { type ProvenBlock, type ProvenBlockDocument, readProvenBlock } from '../protocol/codec/proven-block.js'
+import {
+  type ProvenBlock,
+  type ProvenBlockDocument,
+  readBlockHead,
+  readProvenBlock,
+} from '../protocol/codec/proven-block.js'
 import type { Sha256 } from '../protocol/codec/statements.js'
 import type { Height } from '../protocol/types/index.js'
 import type { LightClient } from './light-client.js'
@@ -28,6 +33,14 @@ function receiptsProblem(sha256: Sha256, { sealed, receipts }: ProvenBlock): str
   return isComplete ? undefined : 'its receipts do not match its header'
 }
 
+/** Checks the header first, so that a replica cannot have more receipts decoded than a real block holds. */
+function headProblem(light: LightClient, sha256: Sha256, { format, proof }: ProvenBlockDocument): string | undefined {
+  const head = format === 'etalon-block-1' ? readBlockHead(sha256, proof) : undefined
+  if (head === undefined) return undefined
+  if (proof.receipts.length > head.sealed.header.transactions) return 'its receipts do not match its header'
+  return light.headerProblem(head.sealed, head.finality)
+}
+
 /**
  * Verifies the answer to GET /v1/blocks/HEIGHT/receipts.
  * @throws EtalonError `client/unproven`
@@ -41,7 +54,7 @@ export function readBlockAnswer(
 ): ProvenBlockDocument {
   const document = answer as ProvenBlockDocument
   if ((document.proof?.certificate?.view ?? 0) > light.newestView) throw new UnknownView()
-  const problem = blockProblem(light, sha256, document, height)
+  const problem = headProblem(light, sha256, document) ?? blockProblem(light, sha256, document, height)
   if (problem !== undefined) throw unproven(`block ${height}: ${problem}`)
   return document
 }

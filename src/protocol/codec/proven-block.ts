@@ -65,17 +65,27 @@ function transactionDocument(bytes: Uint8Array): ProvenBlockDocument['transactio
   }
 }
 
+/** Reads only a block's header and the proof that it is final. Throws if the proof has another form. */
+export function readBlockHead(
+  sha256: Sha256,
+  proof: ProvenBlockDocument['proof'],
+): Omit<ProvenBlock, 'receipts'> | undefined {
+  const headerBytes = fromBase64(proof.header)
+  const sealed = headerBytes && decodeHeader(sha256, headerBytes)
+  const finality = sealed && readFinalityDocument(sha256, proof, sealed)
+  return sealed && finality && { sealed, finality }
+}
+
 /**
  * Reads a block without verifying its proof. Returns `undefined` unless the document contains exactly what
  * `provenBlockDocument` returns.
  */
 export function readProvenBlock(sha256: Sha256, networkId: Uint8Array, document: unknown): ProvenBlock | undefined {
   try {
-    const { proof } = document as ProvenBlockDocument
-    const headerBytes = fromBase64(proof.header)
-    const sealed = headerBytes && decodeHeader(sha256, headerBytes)
-    const finality = sealed && readFinalityDocument(sha256, proof, sealed)
-    if (sealed === undefined || finality === undefined) return undefined
+    const { format, proof } = document as ProvenBlockDocument
+    if (format !== FORMAT) return undefined
+    const head = readBlockHead(sha256, proof)
+    if (head === undefined) return undefined
     if (proof.receipts.length > LIMITS.valueBatchesMax * LIMITS.batchTransactionsMax) return undefined
     const receipts: Uint8Array[] = []
     for (const text of proof.receipts) {
@@ -83,7 +93,7 @@ export function readProvenBlock(sha256: Sha256, networkId: Uint8Array, document:
       if (bytes === undefined) return undefined
       receipts.push(bytes)
     }
-    const block = { sealed, finality, receipts }
+    const block = { ...head, receipts }
     return isSameJson(provenBlockDocument(networkId, block), document) ? block : undefined
   } catch {
     // The cast is unchecked. Any other content fails in one of these steps.

@@ -6,5 +6,6 @@ import { canonicalText } from './genesis.js'
  */
 export function isSameJson(one: unknown, other: unknown): boolean {
   const [first, second] = [JSON.stringify([one]), JSON.stringify([other])]
+  if (first.length !== second.length) return false
   return first === second || canonicalText(JSON.parse(first)) === canonicalText(JSON.parse(second))
 }

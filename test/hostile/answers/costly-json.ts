@@ -14,7 +14,10 @@ function listsIn(value: unknown, path: Path = []): Path[] {
 }
 
 /** Yields the document with each list in turn filled up, with junk and with copies of its own first item. */
-export function* inflated(text: string, bytes: number): Generator<{ readonly name: string; readonly text: string }> {
+export function* inflated(
+  text: string,
+  ...sizes: number[]
+): Generator<{ readonly name: string; readonly text: string }> {
   for (const path of listsIn(JSON.parse(text))) {
     const document = JSON.parse(text)
     const parent = path.slice(0, -1).reduce((value, key) => value[key], document)
@@ -23,10 +26,10 @@ export function* inflated(text: string, bytes: number): Generator<{ readonly nam
     parent[key] = JSON.parse(MARK)
     const [before, after] = JSON.stringify(document).split(MARK)
     for (const item of [...FILLERS, ...own].map((it) => JSON.stringify(it))) {
-      const count = Math.floor((bytes - Buffer.byteLength(text)) / (Buffer.byteLength(item) + 1))
-      yield {
-        name: `${path.join('.')} full of ${item.slice(0, 12)}`,
-        text: `${before}[${`${item},`.repeat(count - 1)}${item}]${after}`,
+      for (const bytes of sizes) {
+        const count = Math.floor((bytes - Buffer.byteLength(text)) / (Buffer.byteLength(item) + 1))
+        const name = `${path.join('.')} with ${count} times ${item.slice(0, 12)}`
+        yield { name, text: `${before}[${`${item},`.repeat(count - 1)}${item}]${after}` }
       }
     }
   }

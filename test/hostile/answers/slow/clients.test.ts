@@ -290,7 +290,9 @@ describe('the costliest answer', () => {
     const path = pathOf()
     const genuine = await (await fetch(urls[3] + path)).text()
     let slowest = { ms: 0, name: '' }
-    for (const answer of inflated(genuine, shortOrLong(256 * 1024, bytes))) {
+    // Above 1.1 million characters, a client also limits the number of values.
+    const sizes = shortOrLong([128 * 1024], [1_100_000, bytes])
+    for (const answer of inflated(genuine, ...sizes)) {
       const costly = vi.fn(() => new Response(answer.text))
       const liar: Address = (url, init) =>
         (url.pathname + url.search).startsWith(path) ? costly() : live(3)(url, init)
