@@ -328,7 +328,14 @@ export const INVARIANTS = {
     le(s.top(), plus(s.highestTip(), W)),
     forCorrect([], (n) => le(s.tip(n), s.highestTip())),
   ),
-  kept: forall([Int], (h) =>
-    implies(within(0, h, s.highestTip()), or(s.discarded(h), and(correct(s.keeper(h)), s.holds(s.keeper(h), h)))),
+  kept: forall([Int], (h) => implies(within(0, h, s.highestTip()), s.isKept(h))),
+
+  // A node's disk keeps what it has stored or accepted.
+
+  blocksStored: forCorrect([Int], (n, h) =>
+    implies(within(0, h, s.tip(n)), or(s.holds(n, h), s.discarded(n, h), s.skipped(n, h))),
+  ),
+  acceptsStored: forCorrect([Int, Int, Value], (n, r, h, v) =>
+    implies(s.accepted(n, r, h, v), or(le(r, s.syncedRecordRegency(n, h)), s.discarded(n, h))),
   ),
 } satisfies Record<string, Formula>

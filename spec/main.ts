@@ -2,7 +2,8 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { ACTIONS } from './actions/index.js'
-import { allObligations, type Obligation, obligationsOf } from './obligations.js'
+import { describeFinding, type Finding, judgeGuard } from './guards.js'
+import { allObligations, type Obligation } from './obligations.js'
 import { scriptOf } from './tools/smt.js'
 import { type Answer, cvc5, type Solver, z3 } from './tools/solvers.js'
 
@@ -11,7 +12,7 @@ const USAGE = `npm run prove -- [options]
 Checks the proof of agreement in spec/. Exits with 1 unless every obligation is proved.
 
   --only TEXT     only the obligations, or guards, whose name contains TEXT
-  --guards        instead: remove each guard in turn, and fail if the proof survives
+  --guards        instead: remove each guard in turn, and fail unless the proof then has a counterexample
   --cvc5 PROGRAM  use cvc5 instead of Z3
   --save DIR      also save each obligation as an SMT-LIB file
   --json          print one JSON object as the last line of standard output
@@ -54,32 +55,23 @@ async function prove(solver: Solver, obligations: readonly Obligation[]): Promis
 
 /** A guard that the proof does not need must be declared spare, so that nobody believes it to be proved necessary. */
 async function removeGuards(solver: Solver, only: string): Promise<Report> {
-  const unneeded: string[] = []
-  let guards = 0
+  const names: Record<Finding['kind'], string[]> = { needed: [], undecided: [], unneeded: [] }
   for (const action of ACTIONS) {
     for (const rule of Object.keys(action.guards)) {
       const name = `${action.name}: ${rule}`
       if (!name.includes(only)) continue
-      const { [rule]: _, ...rest } = action.guards
-      const broken = await firstUnproved(solver, obligationsOf({ ...action, guards: rest }))
-      guards += 1
-      if (broken === undefined) unneeded.push(name)
-      say(`${name} -> ${broken === undefined ? 'the proof survives' : `breaks ${broken}`}`)
+      const finding = await judgeGuard(solver, action, rule)
+      names[finding.kind].push(name)
+      say(`${name} -> ${describeFinding(finding)}`)
     }
   }
-  const needed = guards - unneeded.length
+  const { needed, undecided, unneeded } = names
+  const guards = needed.length + undecided.length + unneeded.length
   return {
-    isSuccess: needed > 0 && unneeded.length === 0,
-    summary: `the proof needs ${needed} of ${guards} guards`,
-    fields: { guards, needed, unneeded },
+    isSuccess: guards > 0 && needed.length === guards,
+    summary: `the proof needs ${needed.length} of ${guards} guards (${undecided.length} undecided)`,
+    fields: { guards, needed: needed.length, unneeded, undecided },
   }
-}
-
-async function firstUnproved(solver: Solver, obligations: readonly Obligation[]): Promise<string | undefined> {
-  for (const obligation of obligations) {
-    if ((await answerTo(solver, obligation)) !== 'unsat') return obligation.name
-  }
-  return undefined
 }
 
 function save(folder: string, obligations: readonly Obligation[]): void {

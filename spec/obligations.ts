@@ -4,7 +4,7 @@ import { INVARIANTS } from './invariants.js'
 import { QUORUM_FACTS } from './quorums.js'
 import * as s from './state.js'
 import { AXIOMS, candidate, correct, Header, Node, Quorum, Value, View, valueAt } from './system.js'
-import { THEOREMS } from './theorems.js'
+import { excusesOnly, THEOREMS } from './theorems.js'
 import { type Action, parameterOf } from './tools/action.js'
 import { after, and, type Expression, eq, type Formula, forall, Int, implies, le, within } from './tools/logic.js'
 
@@ -60,16 +60,20 @@ const USES: Readonly<Record<Fact | keyof typeof THEOREMS, readonly Fact[]>> = {
   answers: ['heights', 'highestAccepts', 'stops', 'regencies', 'oldProgress'],
   tips: ['links', 'headers', 'highestAccepts'],
   kept: ['tips', 'certificates'],
+  blocksStored: [],
+  acceptsStored: ['accepts', 'records'],
+  snapshots: ['kept', 'tips'],
   agreement: ['certifiedValues'],
   ledgers: ['certifiedChain', 'heights', 'finalValues'],
   durability: [
     'certificates',
     'certifiedValues',
-    'kept',
-    'tips',
+    'heights',
+    'finalValues',
+    'blocksStored',
     'decisions',
     'accepts',
-    'acceptsLogged',
+    'acceptsStored',
     'records',
     'locks',
     'writes',
@@ -98,8 +102,8 @@ function newCertificateAgrees(): { readonly lemma: Formula; readonly uses: reado
 
 /** Returns the obligations that an action preserves every invariant that it affects. Spare guards are not used. */
 export function obligationsOf(action: Action): readonly Obligation[] {
-  const actor = 'n' in action.parameters ? [correct(parameterOf(action, 'n', Node))] : []
-  const known: Expression[] = [...actor, ...Object.values(action.guards)]
+  const actor = 'n' in action.parameters ? parameterOf(action, 'n', Node) : undefined
+  const known: Expression[] = [...(actor === undefined ? [] : [correct(actor)]), ...Object.values(action.guards)]
   const obligations: Obligation[] = []
   if (action.name === certify.name) {
     const { lemma, uses } = newCertificateAgrees()
@@ -115,6 +119,12 @@ export function obligationsOf(action: Action): readonly Obligation[] {
     if (goal === INVARIANTS[name]) continue
     obligations.push({ name: `${action.name}: ${name}`, premises: [...given([name, ...USES[name]]), ...known], goal })
   }
+  if (action.effects.some(({ symbol }) => symbol === s.discarded.symbol || symbol === s.skipped.symbol))
+    obligations.push({
+      name: `${action.name}: excuses no other node`,
+      premises: [],
+      goal: excusesOnly(actor, action.effects),
+    })
   return obligations
 }
 

@@ -1,4 +1,5 @@
 import {
+  correct,
   firstHeight,
   genesisView,
   Header,
@@ -149,10 +150,15 @@ export const promised = variable('promised', [Node], Int, 0)
 /** The highest tip that a correct ledger has ever had, and for each block up to it, the first node that stored it. */
 export const highestTip = variable('highestTip', [], Int, 0)
 export const keeper = variable('keeper', [Int], Node)
-/** A correct node has pruned the block, or lost a ledger that had it. */
-export const discarded = variable('discarded', [Int], Bool, false)
+/** The node itself has pruned the block, or lost a disk that had this height in its ledger or log. */
+export const discarded = variable('discarded', [Node, Int], Bool, false)
+/** The node itself has adopted a ledger that starts above the block. */
+export const skipped = variable('skipped', [Node, Int], Bool, false)
 
 export const decided = (h: Integer): Term<typeof Value> => valueAt(chain(), h)
+
+/** A correct node was the first to store the block, and still has it unless that node discarded it. */
+export const isKept = (h: Integer): Formula => and(correct(keeper(h)), or(holds(keeper(h), h), discarded(keeper(h), h)))
 
 /** Two headers commit to the same values up to a height. */
 export const agreeUpTo = (c1: HeaderTerm, c2: HeaderTerm, height: Integer): Formula =>

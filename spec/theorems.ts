@@ -1,6 +1,20 @@
 import * as s from './state.js'
-import { allOf, correct, Header, Node, quorumView, sound, View, valueAt } from './system.js'
-import { and, eq, type Formula, forall, Int, implies, le, lt, not, or, within } from './tools/logic.js'
+import { allOf, correct, Header, Node, type NodeTerm, quorumView, sound, View, valueAt } from './system.js'
+import {
+  type Assignment,
+  after,
+  and,
+  eq,
+  type Formula,
+  forall,
+  Int,
+  implies,
+  ite,
+  le,
+  lt,
+  or,
+  within,
+} from './tools/logic.js'
 
 /** What holds in every reachable state. The solver derives each theorem from the invariant. */
 export const THEOREMS = {
@@ -24,21 +38,31 @@ export const THEOREMS = {
   }),
 
   /**
-   * Every certified block survives a crash of all replicas, because this mentions only synced state. Either a correct
-   * ledger has it, unless a correct node pruned it or lost that ledger. Or no correct ledger has reached it yet, and it is
-   * in the log of every correct member of a quorum that still has its disk.
+   * Each correct member of the deciding quorum has a certified block in its log or its ledger, unless that member
+   * discarded it or skipped it with a snapshot. This mentions only synced state, so it survives a crash of all replicas.
    */
   durability: forall([View, Int, Int, Header, Int], (view, r, k, c, h) => {
-    const isInLedger = and(correct(s.keeper(h)), s.holds(s.keeper(h), h))
-    const isInLogs = allOf(s.decidedBy(h), (n) =>
-      implies(
-        not(s.lost(n)),
-        and(lt(s.tip(n), h), lt(0, s.syncedRecordRegency(n, h)), eq(s.syncedRecordValue(n, h), valueAt(c, h))),
-      ),
+    const isInLog = (n: NodeTerm): Formula =>
+      and(lt(0, s.syncedRecordRegency(n, h)), eq(s.syncedRecordValue(n, h), valueAt(c, h)))
+    const isInLedger = (n: NodeTerm): Formula => and(s.holds(n, h), eq(valueAt(s.head(n), h), valueAt(c, h)))
+    // The log counts only above the tip, because compaction drops the rest.
+    const isOnEachDisk = allOf(s.decidedBy(h), (n) =>
+      or(s.discarded(n, h), ite(lt(s.tip(n), h), isInLog(n), or(isInLedger(n), s.skipped(n, h)))),
     )
     return implies(
       and(s.certified(view, r, k, c), within(0, h, k)),
-      or(isInLedger, s.discarded(h), and(sound(quorumView(s.decidedBy(h))), isInLogs)),
+      and(sound(quorumView(s.decidedBy(h))), isOnEachDisk),
     )
   }),
+
+  /** Snapshots cannot make every node skip a block: no correct ledger passes it before a correct node has stored it. */
+  snapshots: forall([Node, Int], (n, h) => implies(and(correct(n), within(0, h, s.tip(n))), s.isKept(h))),
 } satisfies Record<string, Formula>
+
+/** A step of `actor` excuses no other node from durability. A step that has no actor excuses nobody. */
+export function excusesOnly(actor: NodeTerm | undefined, effects: readonly Assignment[]): Formula {
+  return forall([Node, Int], (n, h) => {
+    const isExcused = or(s.discarded(n, h), s.skipped(n, h))
+    return implies(after(effects, isExcused) as Formula, or(isExcused, actor !== undefined && eq(n, actor)))
+  })
+}

@@ -47,7 +47,7 @@ export const writeRun = action('write a run', { n: Node, k: Int }, ({ n, k }) =>
 
 export const prune = action('prune', { n: Node, h: Int }, ({ n, h }) => ({
   guards: {},
-  effects: [set(s.holds, [n, h], false), set(s.discarded, [h], or(s.discarded(h), s.holds(n, h)))],
+  effects: [set(s.holds, [n, h], false), set(s.discarded, [n, h], or(s.discarded(n, h), s.holds(n, h)))],
 }))
 
 /** A light client or a replica verifies a view link: a certified header that names the next view. */
@@ -81,7 +81,13 @@ export const adopt = action(
           and(correct(earlier), le(from, s.tip(earlier))),
         ),
       },
-      effects: [set(s.entered, [n], true), set(s.final, [n], k), set(s.head, [n], c), ...store(n, from, k)],
+      effects: [
+        set(s.entered, [n], true),
+        set(s.final, [n], k),
+        set(s.head, [n], c),
+        ...store(n, from, k),
+        setRow(s.skipped, n, (h) => or(s.skipped(n, h), and(within(s.tip(n), h, k), le(h, from)))),
+      ],
     }
   },
 )

@@ -90,7 +90,7 @@ export const loseDisk = action('lose the disk', { n: Node }, ({ n }) => ({
     ...[s.entered, s.marked, s.bounded].map((it) => set(it, [n], false)),
     setRow(s.loggedAccept, n, () => false),
     setRow(s.holds, n, () => false),
-    assign(s.discarded, (h) => or(s.discarded(h), s.holds(n, h))),
+    setRow(s.discarded, n, (h) => or(s.discarded(n, h), s.holds(n, h), lt(0, s.syncedRecordRegency(n, h)))),
     set(s.regency, [n], 1),
     set(s.lost, [n], true),
   ],

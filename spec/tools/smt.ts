@@ -1,7 +1,13 @@
 import type { Expression, FunctionSymbol } from './logic.js'
 
-/** Returns an SMT-LIB script that is unsatisfiable if and only if the premises imply the goal. */
-export function scriptOf(premises: readonly Expression[], goal: Expression): string {
+export type SortSizes = (sort: string) => number
+
+/**
+ * Returns an SMT-LIB script that is unsatisfiable if and only if the premises imply the goal.
+ * @param sizeOf fixes the number of elements of each abstract sort. Integers stay unbounded, so a model is still a real
+ *   counterexample, but `unsat` then proves nothing.
+ */
+export function scriptOf(premises: readonly Expression[], goal: Expression, sizeOf?: SortSizes): string {
   const printer = new Printer()
   const assertions = [...premises.map((it) => printer.print(it)), `(not ${printer.print(goal)})`]
   const sorts = [...printer.sorts].filter((name) => name !== 'Int' && name !== 'Bool')
@@ -9,11 +15,17 @@ export function scriptOf(premises: readonly Expression[], goal: Expression): str
     `(declare-fun ${name} (${parameters.map((it) => it.name).join(' ')}) ${result.name})`
   return [
     '(set-logic ALL)',
-    ...sorts.map((name) => `(declare-sort ${name} 0)`),
+    ...sorts.map((name) => sortDeclaration(name, sizeOf?.(name))),
     ...[...printer.symbols].map(declarationOf),
     ...assertions.map((text) => `(assert ${text})`),
     '(check-sat)',
   ].join('\n')
+}
+
+function sortDeclaration(name: string, size: number | undefined): string {
+  if (size === undefined) return `(declare-sort ${name} 0)`
+  const elements = Array.from({ length: size }, (_, i) => `(${name}_${i})`)
+  return `(declare-datatype ${name} (${elements.join(' ')}))`
 }
 
 class Printer {

@@ -181,7 +181,16 @@ describe('the specification', () => {
     run.take('start from the genesis', { n: 1 })
     run.now = { ...run.now, meanings: { ...run.now.meanings, lost: () => false } }
     run.decide('123', 1, 'c', [2])
-    expect(run.broken(THEOREMS)).toEqual(['agreement', 'ledgers'])
+    expect(run.broken(THEOREMS)).toEqual(['agreement', 'ledgers', 'durability'])
+  })
+
+  it.each(['lose the disk', 'prune'])('has a durability theorem that fails if "%s" empties other disks', (name) => {
+    const run = new Run()
+    run.decide('012', 1, 'a', [0, 1])
+    run.take(name, { n: 0, h: 1 })
+    expect(run.broken(THEOREMS)).toEqual([])
+    for (const erased of [{ holds: () => false }, { syncedRecordRegency: () => 0 }])
+      expect(evaluate({ ...run.now, overrides: erased }, THEOREMS.durability), Object.keys(erased)[0]).toBe(false)
   })
 
   it('uses the quorum sizes of the code', () => {

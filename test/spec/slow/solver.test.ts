@@ -1,0 +1,62 @@
+import { afterAll, describe, expect, it } from 'vitest'
+import { prune } from '../../../spec/actions/ledger.js'
+import { sendStop } from '../../../spec/actions/regency.js'
+import { loseDisk } from '../../../spec/actions/restarts.js'
+import { write } from '../../../spec/actions/voting.js'
+import { judgeGuard } from '../../../spec/guards.js'
+import { obligationsOf } from '../../../spec/obligations.js'
+import * as s from '../../../spec/state.js'
+import { Node } from '../../../spec/system.js'
+import { type Action, parameterOf } from '../../../spec/tools/action.js'
+import { type Assignment, after, and, assign, type Formula, not, or } from '../../../spec/tools/logic.js'
+import { scriptOf } from '../../../spec/tools/smt.js'
+import { type Answer, z3 } from '../../../spec/tools/solvers.js'
+
+const solver = await z3()
+afterAll(() => solver.close())
+
+const next = ({ effects }: Action, formula: Formula) => after(effects, formula) as Formula
+
+/** Returns the obligations of durability that have a counterexample once some of an action's effects are replaced. */
+async function refuted(action: Action, ...replaced: Assignment[]): Promise<string[]> {
+  const kept = action.effects.filter(({ symbol }) => replaced.every((it) => it.symbol !== symbol))
+  const names: string[] = []
+  for (const { name, premises, goal } of obligationsOf({ ...action, effects: [...kept, ...replaced] })) {
+    if (/Stored|excuses/.test(name) && (await solver.check(scriptOf(premises, goal, () => 2))) === 'sat')
+      names.push(name)
+  }
+  return names
+}
+
+describe.each([loseDisk, prune])('the proof of durability for $name', (action) => {
+  const actor = parameterOf(action, 'n', Node)
+  const isErased = (h) => and(s.holds(actor, h), not(next(action, s.holds(actor, h))))
+  const eraseEverywhere = assign(s.holds, (n, h) => and(s.holds(n, h), not(isErased(h))))
+
+  it('fails if the step erases the block everywhere', async () => {
+    expect(await refuted(action)).toEqual([])
+    expect(await refuted(action, eraseEverywhere)).toEqual([`${action.name}: blocksStored`])
+  })
+
+  it('fails if the step also excuses every node', async () => {
+    const excuseAll = assign(s.discarded, (n, h) => or(next(action, s.discarded(n, h)), isErased(h)))
+    expect(await refuted(action, eraseEverywhere, excuseAll)).toEqual([`${action.name}: excuses no other node`])
+  })
+})
+
+describe('the removal of a guard', () => {
+  it.each<Answer>(['unknown', 'unsat'])('stays undecided after unknown, if small systems give %s', async (small) => {
+    const check = async (script: string) => (script.includes('declare-datatype') ? small : 'unknown')
+    expect((await judgeGuard({ ...solver, check }, sendStop, 'T2: the request is synced')).kind).toBe('undecided')
+  })
+
+  it('finds a small counterexample where Z3 gives up on the general question', async () => {
+    const finding = await judgeGuard(solver, write, 'N2: the height is in the window')
+    expect(finding).toEqual({ kind: 'needed', obligation: 'write: writes', isSmall: true })
+  })
+
+  it('reports a guard that the proof does not need', async () => {
+    const padded = { ...sendStop, guards: { ...sendStop.guards, extra: s.entered(parameterOf(sendStop, 'n', Node)) } }
+    expect(await judgeGuard(solver, padded, 'extra')).toEqual({ kind: 'unneeded' })
+  })
+})
