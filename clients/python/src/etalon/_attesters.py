@@ -22,6 +22,8 @@ PROGRAM_SECONDS_MAX = 600
 """The highest time limit that a replica can have for a program. Replicas of 0.6.0 do not report theirs."""
 ATTESTATION_SECONDS_MAX = 3_600
 """The longest wait for one replica, whatever its time limit and its queue."""
+ATTESTATION_BYTES_MAX = 256 * 2**10
+"""Size of a response. The result in it has at most 32 KiB."""
 STATUS_SECONDS = 10
 """How long a replica's status is reused."""
 
@@ -162,7 +164,7 @@ class _Asker:
     def request(self, voter: Voter) -> Steps[Request]:
         path = self._question.path(voter.replica, self._min_height)
         headers = {"content-type": "application/octet-stream", **(yield from self._replicas.signed_headers(path))}
-        return Request(voter.url, path, voter.timeout, headers, self._question.body)
+        return Request(voter.url, path, voter.timeout, headers, self._question.body, ATTESTATION_BYTES_MAX)
 
     def read(self, voter: Voter, answer: Answer) -> Steps[tuple[bytes, ReplicaAttestation] | Failure]:
         self._replicas.blame(answer.url, answer.code)

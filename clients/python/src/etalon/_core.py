@@ -56,6 +56,6 @@ class Core:
         read = self.reads.fresh_query if fresh else self.reads.confirmed_query if confirmed else self.reads.query
         return (yield from read(contract, query, args, (yield from self._least(min_height, fresh))))
 
-    def height(self) -> Steps[int]:
-        block = yield from self.reads.newest_block(of_network=True)
+    def height(self, reject_stale: bool) -> Steps[int]:
+        block = yield from self.reads.newest_block(of_network=True, may_be_alone=not reject_stale)
         return self.floor(0 if block is None else block.height)

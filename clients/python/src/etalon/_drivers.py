@@ -15,10 +15,12 @@ import httpx
 from ._connections import Connections
 from ._steps import Answer, Ask, Request, Sleep, Start, Steps, T, Wait, WaitAny, printable
 
-ANSWER_BYTES_MAX = 256 * 2**20
-"""Size of an answer. A larger one counts as none."""
 GRACE_SECONDS = 0.5
 """A deadline is so much later than the timeouts of httpx, which know whether the request was sent."""
+
+
+class _TooLong(httpx.ReadError):
+    """The response exceeds the limit of its request."""
 
 
 def _build(http: httpx.Client | httpx.AsyncClient, request: Request, deadline: float) -> httpx.Request:
@@ -32,10 +34,10 @@ def _build(http: httpx.Client | httpx.AsyncClient, request: Request, deadline: f
     )
 
 
-def _append(body: bytearray, chunk: bytes, deadline: float) -> None:
+def _append(body: bytearray, chunk: bytes, bytes_max: int, deadline: float) -> None:
     body += chunk
-    if len(body) > ANSWER_BYTES_MAX:
-        raise httpx.ReadError(f"the answer has more than {ANSWER_BYTES_MAX} bytes")
+    if len(body) > bytes_max:
+        raise _TooLong(f"it has more than {bytes_max} bytes")
     if time.monotonic() > deadline:
         raise httpx.ReadTimeout("the answer took too long")
 
@@ -48,7 +50,13 @@ def _refuse_compressed(response: httpx.Response) -> None:
 
 def _failed(request: Request, error: httpx.HTTPError) -> Answer:
     was_sent = not isinstance(error, httpx.ConnectError | httpx.ConnectTimeout | httpx.PoolTimeout | httpx.ProxyError)
-    return Answer(request.url, failure=str(error) or type(error).__name__, was_sent=was_sent)
+    return Answer(
+        request.url,
+        failure=str(error) or type(error).__name__,
+        was_sent=was_sent,
+        timed_out=isinstance(error, httpx.TimeoutException),
+        is_too_long=isinstance(error, _TooLong),
+    )
 
 
 def _stale(response: httpx.Response) -> str:
@@ -56,7 +64,7 @@ def _stale(response: httpx.Response) -> str:
 
 
 def _late(request: Request) -> Answer:
-    return Answer(request.url, failure=f"no answer within {request.timeout:g} s")
+    return Answer(request.url, failure=f"no answer within {request.timeout:g} s", timed_out=True)
 
 
 def _fetch(http: httpx.Client, request: Request, deadline: float) -> Answer:
@@ -65,7 +73,7 @@ def _fetch(http: httpx.Client, request: Request, deadline: float) -> Answer:
     try:
         _refuse_compressed(response)
         for chunk in response.iter_bytes():
-            _append(body, chunk, deadline)
+            _append(body, chunk, request.bytes_max, deadline)
     finally:
         response.close()
     return Answer(request.url, response.status_code, bytes(body), stale=_stale(response))
@@ -77,7 +85,7 @@ async def _fetch_async(http: httpx.AsyncClient, request: Request, deadline: floa
     try:
         _refuse_compressed(response)
         async for chunk in response.aiter_bytes():
-            _append(body, chunk, deadline)
+            _append(body, chunk, request.bytes_max, deadline)
     finally:
         await response.aclose()
     return Answer(request.url, response.status_code, bytes(body), stale=_stale(response))
@@ -116,7 +124,9 @@ class _Round:
 
     def expire(self) -> None:
         for url, (request, start) in list(self._open.items()):
-            unsent = Answer(url, failure="earlier requests still hold all connections to it", was_sent=False)
+            unsent = Answer(
+                url, failure="earlier requests still hold all connections to it", was_sent=False, timed_out=True
+            )
             self.take(unsent if self._connections.shares[url].withdraw(start) else _late(request))
 
 
@@ -149,12 +159,14 @@ class Driver:
 
     def _answer(self, step: Start) -> None:
         try:
-            step.answer.set_result(self._ask(Ask([step.request]))[0])
+            step.answer.set_result(self._ask(Ask([step.request]), step.abandoned)[0])
         except Exception as error:
             step.answer.set_exception(error)
 
-    def _ask(self, step: Ask) -> list[Answer]:
-        arrived: queue.SimpleQueue[Answer | Exception] = queue.SimpleQueue()
+    def _ask(self, step: Ask, abandoned: futures.Future[None] | None = None) -> list[Answer]:
+        arrived: queue.SimpleQueue[Answer | Exception | None] = queue.SimpleQueue()
+        if abandoned is not None:
+            abandoned.add_done_callback(lambda _: arrived.put(None))
 
         def work(request: Request, deadline: float) -> None:
             try:
@@ -171,9 +183,13 @@ class Driver:
         with _Round(self._connections, step, start) as asked:
             while asked.is_open():
                 try:
-                    asked.take(arrived.get(timeout=asked.seconds_left()))
+                    answer = arrived.get(timeout=asked.seconds_left())
                 except queue.Empty:
+                    answer = None
+                if answer is None:
                     asked.expire()
+                else:
+                    asked.take(answer)
             return asked.answers
 
 
@@ -222,13 +238,15 @@ class AsyncDriver:
             else:
                 step.answer.set_result(task.result()[0])
 
-        task = asyncio.get_running_loop().create_task(self._ask(Ask([step.request])))
+        task = asyncio.get_running_loop().create_task(self._ask(Ask([step.request]), step.abandoned))
         self._tasks.add(task)
         task.add_done_callback(end)
 
-    async def _ask(self, step: Ask) -> list[Answer]:
+    async def _ask(self, step: Ask, abandoned: futures.Future[None] | None = None) -> list[Answer]:
         arrived: asyncio.Queue[Answer | Exception | None] = asyncio.Queue()
         loop = asyncio.get_running_loop()
+        if abandoned is not None:
+            abandoned.add_done_callback(lambda _: arrived.put_nowait(None))
 
         async def work(request: Request, deadline: float) -> None:
             try:

@@ -1,12 +1,10 @@
 """The certified height of a fresh read. docs/explanation/reads.md explains why it covers every acknowledged write."""
 
-import contextlib
-import threading
 import time
-from concurrent.futures import Future
 
 from ._replicas import BUSY, Replicas
-from ._steps import Answer, Ask, Sleep, Steps, Wait
+from ._shared_rounds import SharedRounds
+from ._steps import Answer, Sleep, Steps
 from .errors import EtalonError
 from .verify import UnknownView
 from .verify.certificate import Chain, final_header
@@ -67,39 +65,14 @@ class FreshHeights:
     def __init__(self, replicas: Replicas) -> None:
         self._replicas = replicas
         self._verifier = replicas.verifier
-        self._lock = threading.Lock()
-        self._round: Future[int | EtalonError | None] = Future()
-        """The newest round. Its result is `None` if the read that ran it was cancelled."""
-        self._round.set_result(None)
+        self._rounds = SharedRounds(self._ask)
 
     def height(self) -> Steps[int]:
-        """Concurrent reads share a round, but never one that began before them, because its answers may be too old."""
-        unusable = self._round
-        while True:
-            with self._lock:
-                is_mine = self._round is unusable and unusable.done()
-                if is_mine:
-                    self._round = Future()
-                current = self._round
-            outcome: int | EtalonError | None = None
-            if is_mine:
-                try:
-                    outcome = yield from self._ask()
-                except EtalonError as error:
-                    outcome = error
-                finally:
-                    current.set_result(outcome)
-            else:
-                yield Wait(current)
-                outcome = None if current is unusable else current.result()
-            if isinstance(outcome, EtalonError):
-                raise outcome
-            if outcome is not None:
-                return outcome
-            unusable = current
+        return self._rounds.join()
 
     def _ask(self) -> Steps[int]:
         replicas, verifier = self._replicas, self._verifier
+        yield from replicas.views.refresh()
         end = time.monotonic() + replicas.timeout
         while True:
             tally = _Tally(verifier._chain)
@@ -108,7 +81,7 @@ class FreshHeights:
             tally.is_enough(answers)
             given, needed = len(tally.heights), tally.view.quorum
             if given < needed and tally.ahead:
-                yield from self._follow(tally.ahead, tally.view.number)
+                yield from replicas.views.refresh()
             if verifier.newest_view != tally.view.number:
                 continue
             if given >= needed:
@@ -119,16 +92,3 @@ class FreshHeights:
                 shortfall = EtalonError("client/no-quorum", f"{given} replicas proved a height, {needed} are needed")
                 raise next((it for it in tally.errors if it.code == "api/unauthorized"), shortfall)
             yield Sleep(min(pauses))
-
-    def _follow(self, urls: list[str], known: int) -> Steps[None]:
-        """Learns the views after a known one from the first address that proves any."""
-
-        def has_learned(answers: list[Answer]) -> bool:
-            for answer in answers[-1:]:
-                if isinstance(links := answer.document.get("links"), list):
-                    with contextlib.suppress(EtalonError):
-                        self._verifier.follow(links)
-            return self._verifier.newest_view > known
-
-        answers = yield Ask([self._replicas.request(url, f"/v1/views?after={known}") for url in urls], has_learned)
-        has_learned(answers)

@@ -106,10 +106,13 @@ class Programs:
         verifier, rounds = self._replicas.verifier, 0
         while True:
             rounds += 1
-            # The proof also brings the verifier up to the current view.
+            yield from self._replicas.views.refresh()
             settings = yield from self._reads.state(_SETTINGS_KEY, min_height)
             values = (settings.value or {}).get("values", {})
             parties = yield from self._parties_of(system, settings.height)
+            # A faulty voter could replay a state from before the registration, to pass for an independent one.
+            if not parties and (newest := (yield from self._reads.newest_block())) is not None:
+                parties = yield from self._parties_of(system, newest.height)
             view = verifier.newest_view
             needs = Needs(
                 min(len(verifier.replicas), max(self._replicas.witnesses, values.get("attestersMin", 1))),

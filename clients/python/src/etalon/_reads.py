@@ -1,6 +1,5 @@
 """Reads. docs/explanation/reads.md says whom each of them trusts."""
 
-import json
 import logging
 import re
 import time
@@ -70,10 +69,11 @@ class Reads:
         path = f"/v1/blocks/{height}/receipts{_from(height if wait else 0)}"
         return self._replicas.first(path, lambda it: self._replicas.proven(it, lambda: verify(it)))
 
-    def newest_block(self, *, of_network: bool = False) -> Steps[Block | None]:
+    def newest_block(self, *, of_network: bool = False, may_be_alone: bool = False) -> Steps[Block | None]:
         """Returns the newest proven block of the first quorum that answers, or `None` before the first block.
 
-        With `of_network`, it raises `read/behind` if all replicas that answer are behind or cut off.
+        With `of_network`, it raises `read/behind` if all replicas that answer are behind or cut off. With
+        `may_be_alone` as well, it only warns if one of them is a voter that merely hears too few others.
         """
         replicas = self._replicas
 
@@ -83,6 +83,9 @@ class Reads:
         def is_quorum(answers: list[Answer]) -> bool:
             return sum(not it.stale for it in _of_voters(usable(answers))) >= replicas.quorum
 
+        # With no more addresses than a quorum, the client waits for all of them anyway.
+        if len(replicas.urls) > replicas.quorum:
+            yield from replicas.views.refresh()
         # A replica that has just started hears no peers yet.
         end = time.monotonic() + STALE_WAIT_SECONDS
         while True:
@@ -91,7 +94,11 @@ class Reads:
             if not (of_network and tips and all(it.stale for it in tips)):
                 break
             if time.monotonic() >= end:
-                raise EtalonError("read/behind", tips[0].stale_text)
+                lone = next((it for it in tips if it.is_lone_voter), None)
+                if lone is None or not may_be_alone:
+                    raise EtalonError("read/behind", tips[0].stale_text)
+                replicas.warn_stale(lone)
+                break
             yield Sleep(0.5)
         errors = []
         for height in sorted({it.count("height") or 0 for it in usable(answers)}, reverse=True):
@@ -104,12 +111,16 @@ class Reads:
     def next_block(self, height: int) -> Steps[Block]:
         """Waits for a block, also while no replica answers. Raises an error only if all replicas refuse the read."""
         replicas, pause, has_warned = self._replicas, 0.1, False
+
+        def may_come(answers: list[Answer]) -> bool:
+            return any(it.code in {"", "block/unknown", *TRANSIENT} for it in answers)
+
         while True:
             try:
                 return (yield from self.block(height, wait=True))
             except EtalonError as error:
-                answers = yield from replicas.ask(replicas.urls, f"/v1/blocks/{height}/receipts")
-                if all(it.code not in {"", "block/unknown", *TRANSIENT} for it in answers):
+                answers = yield from replicas.ask(replicas.urls, f"/v1/blocks/{height}/receipts", enough=may_come)
+                if not may_come(answers):
                     raise most_telling([it.error for it in answers if it.error]) from None
                 if error.code != "read/behind" and not has_warned:
                     _log.warning("waiting for block %d: %s: %s", height, error.code, error.message)
@@ -143,7 +154,7 @@ class Reads:
         self, contract: str, query: str, args: Mapping[str, object] | None, min_height: int
     ) -> Steps[Any]:
         replicas, body = self._replicas, encode_arguments(args)
-        yield from replicas.now_ms()  # learns the newest view, and with it f
+        yield from replicas.views.refresh()
         if len(replicas.urls) < replicas.witnesses:
             raise EtalonError("client/no-quorum", f"a confirmed query needs {replicas.witnesses} addresses")
 
@@ -155,7 +166,7 @@ class Reads:
         # Correct replicas differ while one of them is a block ahead.
         for attempt in range(BUSY_ROUNDS_MAX):
             yield Sleep(0.1 * attempt)
-            answers = yield from replicas.ask(replicas.urls, path, body, lambda it: confirmed(it) is not None)
+            answers = yield from replicas.ask_all(path, body, lambda it: confirmed(it) is not None)
             if (answer := confirmed(answers)) is not None:
                 if answer.error is not None:
                     raise answer.error
@@ -180,7 +191,7 @@ class Reads:
             return max(sizes, default=0) >= needed or sum(sizes) >= 2 * needed - 1
 
         while True:
-            answers = yield from replicas.ask(replicas.urls, path, body, is_enough)
+            answers = yield from replicas.ask_all(path, body, is_enough)
             groups = groups_of(answers)
             if (answer := next((it[0] for it in groups if len(it) >= needed), None)) is not None:
                 if answer.error is not None:
@@ -195,12 +206,11 @@ class Reads:
 
 def _alike(answers: list[Answer], min_height: int, text_of: Callable[[EtalonError], str]) -> list[list[Answer]]:
     """Groups the voters' results and refusals of a query. Refusals with the same text are alike."""
-    groups: dict[tuple[str, str], list[Answer]] = {}
+    groups: dict[tuple[str, str | None], list[Answer]] = {}
     for answer in _of_voters(answers):
         error = _query_error(answer, min_height)
         if error is None:
-            value = json.dumps(answer.document["value"], sort_keys=True, default=float)
-            groups.setdefault(("value", value), []).append(answer)
+            groups.setdefault(("value", answer.value_key), []).append(answer)
         elif error.code not in TRANSIENT:
             groups.setdefault(("error", text_of(error)), []).append(answer)
     return list(groups.values())
@@ -236,9 +246,7 @@ def _query_error(answer: Answer, min_height: int) -> EtalonError | None:
         return answer.error
     if height is None or "value" not in answer.document:
         return EtalonError("client/unexpected-answer", f"{answer.url} did not answer with the result of a query")
-    try:
-        with_decimals(answer.document["value"])
-    except RecursionError:
+    if answer.value_key is None:
         return EtalonError("client/unexpected-answer", f"the result of {answer.url} is nested too deeply")
     if height < min_height:
         return EtalonError("read/behind", f"{answer.url} answered for height {height}, not {min_height}")

@@ -8,8 +8,10 @@ from dataclasses import replace
 
 import httpx
 
+from ._answer_sizes import LONG_ANSWER_BYTES_MAX, plausibly_long
 from ._names import is_unresolved
-from ._steps import Answer, Ask, Request, Sleep, Steps, T
+from ._steps import ANSWER_BYTES_MAX, Answer, Ask, Request, Sleep, Steps, T
+from ._view_discovery import ViewDiscovery
 from .errors import EtalonError
 from .identity import MemberKey, Token, _sign_with
 from .verify import Genesis, UnknownView, Verifier
@@ -24,6 +26,8 @@ BUSY_ROUNDS_MAX = 4
 """Rounds of a read through replicas that are busy."""
 TIME_SECONDS_MAX = 2
 """Wait for the time of a replica. A slower answer would be too inexact."""
+TIME_TOLERANCE_MS = 1_000
+"""A smaller change of the clock offset is ignored."""
 READ_VALID_MS = 60_000
 
 BUSY = {"replica/busy", "api/too-many-requests", "state/not-final"}
@@ -73,6 +77,7 @@ class Replicas:
         if not self._urls or (isinstance(identity, Token) and not self.token_urls):
             raise EtalonError("client/unreachable", "the list of addresses is empty")
         self._hosts = {url: httpx.URL(url).raw_host.decode() for url in self._urls}
+        self.views = ViewDiscovery(self.verifier, self._urls, self.request, timeout)
         parameters = genesis.document["parameters"]
         self.dedup_window_ms: int = parameters["dedupWindowMs"]
         self._drift_ms: int = parameters["clockDriftMsMax"]
@@ -94,7 +99,7 @@ class Replicas:
 
     @property
     def witnesses(self) -> int:
-        """f + 1: so many replicas include a correct one."""
+        """f + 1: so many replicas include a correct one. Run `views.refresh()` before relying on that."""
         return (len(self.verifier.replicas) - 1) // 3 + 1
 
     @property
@@ -124,7 +129,8 @@ class Replicas:
         if isinstance(self.identity, Token) and url in self.token_urls:
             headers["authorization"] = f"Bearer {self.identity.secret}"
         may_wait = "minHeight=" in path or "settled=" in path
-        return Request(url, path, self.timeout + (HEIGHT_WAIT_SECONDS if may_wait else 0), headers, body)
+        bytes_max = LONG_ANSWER_BYTES_MAX if len(self._urls) == 1 else ANSWER_BYTES_MAX
+        return Request(url, path, self.timeout + (HEIGHT_WAIT_SECONDS if may_wait else 0), headers, body, bytes_max)
 
     def signed_headers(self, path: str) -> Steps[dict[str, str]]:
         """Returns the header with a member's signature of a path. Other identities sign nothing."""
@@ -148,15 +154,31 @@ class Replicas:
         path: str,
         body: bytes | None = None,
         enough: Callable[[list[Answer]], bool] = lambda _: False,
+        *,
+        may_be_long: bool = False,
     ) -> Steps[list[Answer]]:
         """Sends a read to several replicas at once. A member signs it."""
         requests = [self.request(url, path, body, "" if body is None else "application/json") for url in urls]
         signed = yield from self.signed_headers(path)
         requests = [replace(it, headers={**it.headers, **signed}) for it in requests]
+        if may_be_long:
+            requests = [replace(it, bytes_max=LONG_ANSWER_BYTES_MAX) for it in requests]
         answers = yield Ask(requests, enough)
         for answer in answers:
             self.blame(answer.url, answer.code)
         return answers
+
+    def ask_all(self, path: str, body: bytes, enough: Callable[[list[Answer]], bool]) -> Steps[list[Answer]]:
+        """Like `ask` for all addresses. It also reads oversized answers, if they are needed and plausible."""
+        answers = yield from self.ask(self.urls, path, body, enough)
+        if enough(answers) or not (long := self._worth_rereading(answers)):
+            return answers
+        short = [it for it in answers if not it.is_too_long]
+        return short + (yield from self.ask(long, path, body, lambda it: enough(short + it), may_be_long=True))
+
+    def _worth_rereading(self, answers: list[Answer]) -> list[str]:
+        # A single address has had the higher limit already.
+        return plausibly_long(answers) if len(self._urls) > 1 else []
 
     def first(
         self,
@@ -171,12 +193,14 @@ class Replicas:
         """
         errors: dict[str, EtalonError] = {}
         stale: list[Answer] = []
+        latest: dict[str, Answer] = {}
         urls, pause = self.urls, 0.0
         for attempt in range(BUSY_ROUNDS_MAX):
             if attempt > 0 and urls:
                 yield Sleep(pause)
             for url in urls:
                 [answer] = yield from self.ask([url], path, body)
+                latest[url] = answer
                 if answer.stale:
                     self.avoid(url)
                     stale.append(answer)
@@ -188,6 +212,15 @@ class Replicas:
                         raise
                     errors[url], pause = error, max(pause, answer.retry_after)
             urls = [url for url in urls if url in errors and errors[url].code in BUSY]
+        for url in self._worth_rereading(list(latest.values())):
+            [answer] = yield from self.ask([url], path, body, may_be_long=True)
+            if answer.stale:
+                stale.append(answer)
+                continue
+            try:
+                return (yield from accept(answer))
+            except EtalonError as error:
+                errors[url] = error
         for answer in stale:
             if all(it.code in FAILING for it in errors.values()) or answer.error is None:
                 self.warn_stale(answer)
@@ -204,17 +237,11 @@ class Replicas:
         try:
             with contextlib.suppress(UnknownView):
                 return verify()
-            yield from self._follow_views(answer.url)
+            yield from self.views.follow(answer.url)
             return verify()
         except EtalonError as error:
             self.blame(answer.url, "client/unproven")
             raise unproven(answer, error.message) from error
-
-    def _follow_views(self, url: str) -> Steps[None]:
-        [answer] = yield Ask([self.request(url, f"/v1/views?after={self.verifier.newest_view}")])
-        links = answer.document.get("links")
-        if isinstance(links, list):
-            self.verifier.follow(links)
 
     def now_ms(self) -> Steps[int]:
         """Returns the time of the network: the one on which f + 1 voters agree, or else that of this machine."""
@@ -234,16 +261,22 @@ class Replicas:
             groups = (values[i : i + n] for i in range(len(values) - n + 1))
             return next((it[(n - 1) // 2] for it in groups if it[-1] - it[0] <= self._drift_ms), None)
 
-        requests = [Request(url, "/v1/status", min(self.timeout, TIME_SECONDS_MAX), {}, None) for url in self._urls]
-        answers = yield Ask(requests, lambda answers: agreed(answers) is not None)
-        agreed(answers)
-        # f follows from the newest view. Of f + 1 replicas, a correct one has named it.
-        for answer in answers:
-            self.blame(answer.url, answer.code)
-            if (answer.count("view") or 0) > self.verifier.newest_view:
-                with contextlib.suppress(EtalonError):
-                    yield from self._follow_views(answer.url)
+        def measure(urls: list[str]) -> Steps[list[Answer]]:
+            requests = [Request(url, "/v1/status", min(self.timeout, TIME_SECONDS_MAX), {}, None) for url in urls]
+            answers = yield Ask(requests, lambda answers: agreed(answers) is not None)
+            for answer in answers:
+                self.blame(answer.url, answer.code)
+            return answers
+
+        answers = yield from measure(self._urls)
         found = agreed(answers)
-        self._ahead_ms = found or 0.0
+        # Keeping the offset takes no trust, so most clients never wait for the view here.
+        if found is not None and abs(found - self._ahead_ms) >= TIME_TOLERANCE_MS:
+            yield from self.views.refresh()
+            if agreed(answers) is None:
+                answers += yield from measure([url for url in self._urls if all(it.url != url for it in answers)])
+            found = agreed(answers)
+        if found is None or abs(found - self._ahead_ms) >= TIME_TOLERANCE_MS:
+            self._ahead_ms = found or 0.0
         self._clock_base = time.time() - time.monotonic()
         self._time_valid_until = time.monotonic() + (10 if found is None else 60)

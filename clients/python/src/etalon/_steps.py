@@ -1,6 +1,7 @@
 """The logic of the client is written once, as generators that yield steps. `_drivers` performs the steps."""
 
 import json
+import re
 from collections.abc import Callable, Generator, Mapping, Sequence
 from concurrent.futures import Future
 from dataclasses import dataclass, field
@@ -9,11 +10,16 @@ from functools import cached_property
 from typing import Any, TypeVar
 
 from .errors import EtalonError
+from .values import with_decimals
 
 T = TypeVar("T")
 
 TEXT_LENGTH_MAX = 1_000
 """Characters that an error repeats of a replica's text."""
+ANSWER_BYTES_MAX = 8 * 2**20
+"""The usual limit on a response. `_answer_sizes` has the exceptions."""
+
+_CUT_OFF = re.compile("it is cut off from [0-9]+ of [0-9]+ voters, or they are down")
 
 
 @dataclass(frozen=True)
@@ -25,6 +31,7 @@ class Request:
     headers: Mapping[str, str] = field(repr=False)
     body: bytes | None = field(repr=False)
     """`None` for GET."""
+    bytes_max: int = ANSWER_BYTES_MAX
 
 
 def printable(text: str) -> str:
@@ -46,6 +53,8 @@ class Answer:
     """The variable of the environment that sets a proxy for the address."""
     stale: str = ""
     """Why the replica may lack final blocks, if it says so."""
+    timed_out: bool = False
+    is_too_long: bool = False
 
     @cached_property
     def document(self) -> dict[str, Any]:
@@ -56,6 +65,17 @@ class Answer:
             return {}
         return document if isinstance(document, dict) else {}
 
+    @cached_property
+    def value_key(self) -> str | None:
+        """Equal for equal results of a query. `None` if the result is nested too deeply."""
+        value = self.document.get("value")
+        try:
+            with_decimals(value)
+            # The string keeps all digits of a fraction. No parsed value has a float, so none can imitate the pair.
+            return json.dumps(value, sort_keys=True, default=lambda it: [0.0, str(it)])
+        except RecursionError:
+            return None
+
     def count(self, name: str) -> int | None:
         """Returns a member of the body if it is a count."""
         value = self.document.get(name)
@@ -65,6 +85,8 @@ class Answer:
     def error(self) -> EtalonError | None:
         if self.status == 200:
             return None
+        if self.is_too_long:
+            return EtalonError("client/unproven", f"the answer of {self.url} is not proven: {self.failure}")
         hint = self.proxy and f" ({self.proxy} sets a proxy for this address; NO_PROXY can exempt it)"
         if self.status == 0:
             return EtalonError("client/unreachable", f"{self.url} did not answer: {printable(self.failure)}{hint}")
@@ -84,6 +106,11 @@ class Answer:
     def is_observer(self) -> bool:
         """An observer marks its answers, which must not be counted."""
         return self.document.get("observer") is not None
+
+    @property
+    def is_lone_voter(self) -> bool:
+        """Whether its only problem is that it hears too few other voters, as after a restore for an audit."""
+        return _CUT_OFF.fullmatch(self.stale) is not None and not self.is_observer
 
     @property
     def stale_text(self) -> str:
@@ -121,6 +148,8 @@ class Start:
 
     request: Request
     answer: Future[Answer]
+    abandoned: Future[None] | None = None
+    """Once this is done, the request is dropped if it still waits for a connection."""
 
 
 @dataclass(frozen=True)

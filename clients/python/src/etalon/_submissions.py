@@ -90,8 +90,7 @@ class Submissions:
     def send(self, transaction: Transaction | bytes, *, is_new: bool = False) -> Steps[Receipt]:
         """`is_new`: nobody has sent these bytes before."""
         replicas, transaction = self._replicas, self._restored(transaction)
-        yield from replicas.now_ms()  # learns the newest view, and with it f
-        can_confirm = not replicas.token_urls and len(replicas.urls) >= replicas.witnesses
+        needs_view = not replicas.token_urls
         errors: dict[str, EtalonError] = {}
         observers: set[str] = set()
         was_sent = may_be_taken = not is_new
@@ -112,6 +111,10 @@ class Submissions:
                 elif error.code == "identity/over-budget" and may_be_taken:
                     continue  # Execution ignores budgets, so a replica with a lower count may still have it ordered.
                 elif error.code != "transaction/expired":
+                    if needs_view:
+                        yield from replicas.views.refresh()
+                        needs_view = False
+                    can_confirm = not replicas.token_urls and len(replicas.urls) >= replicas.witnesses
                     alike = sum(it.code == error.code for at, it in errors.items() if at not in observers)
                     if (alike >= replicas.witnesses) if can_confirm else not may_be_taken:
                         raise RefusedError(error, transaction, unconfirmed=not can_confirm)
@@ -161,6 +164,7 @@ class Submissions:
                 return (yield from self._receipt_in(answer, transaction))
 
         replicas = self._replicas
+        yield from replicas.views.refresh()
 
         def deniers(answers: list[Answer]) -> int:
             # A replica that has pruned blocks answers `transaction/not-held`, which does not count.

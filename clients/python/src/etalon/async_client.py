@@ -101,8 +101,8 @@ class AsyncClient(BuiltInContracts[Coroutine[Any, Any, Receipt], Coroutine[Any, 
     async def _run_query(self, contract: str, query: str, args: Mapping[str, object], confirmed: bool) -> Any:
         return await (self.confirmed_query if confirmed else self.query)(contract, query, args)
 
-    async def height(self) -> int:
-        return await self._driver.run(self._core.height())
+    async def height(self, *, reject_stale: bool = False) -> int:
+        return await self._driver.run(self._core.height(reject_stale))
 
     async def block(self, height: int) -> Block:
         return await self._driver.run(self._core.reads.block(height))

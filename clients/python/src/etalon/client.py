@@ -135,12 +135,13 @@ class Client(BuiltInContracts[Receipt, Any]):
     def _run_query(self, contract: str, query: str, args: Mapping[str, object], confirmed: bool) -> Any:
         return (self.confirmed_query if confirmed else self.query)(contract, query, args)
 
-    def height(self) -> int:
+    def height(self, *, reject_stale: bool = False) -> int:
         """Returns the newest proven height of the first quorum that answers.
 
-        Raises `read/behind` if all replicas that answer are behind or cut off.
+        Raises `read/behind` if all replicas that answer are behind or cut off. If one is a voter that merely hears too
+        few others, as after a restore for an audit, it logs a warning instead, unless `reject_stale` is set.
         """
-        return self._driver.run(self._core.height())
+        return self._driver.run(self._core.height(reject_stale))
 
     def block(self, height: int) -> Block:
         """Returns a verified block with all its receipts."""

@@ -4,6 +4,7 @@ import json
 import shutil
 import socket
 import subprocess
+import sys
 import time
 from collections.abc import Iterator
 from pathlib import Path
@@ -11,6 +12,7 @@ from pathlib import Path
 import httpx
 import pytest
 from client_support import Network
+from simulation import Simulation
 
 CLI = Path(__file__).parents[4] / "dist/bundle/cli/main.js"
 
@@ -55,3 +57,20 @@ def network(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Network]:
             process.terminate()
             summary, _ = process.communicate(timeout=120)
     assert json.loads(summary)["divergent"] == 0
+
+
+@pytest.fixture
+def founded(monkeypatch: pytest.MonkeyPatch) -> Simulation:
+    """A simulated network of one voter."""
+    simulation = Simulation()
+    for name, module in list(sys.modules.items()):
+        # The drivers' threads from earlier tests may still be running.
+        if name.startswith("etalon._") and name not in ("etalon._drivers", "etalon._names") and hasattr(module, "time"):
+            monkeypatch.setattr(module, "time", simulation.clock)
+    return simulation
+
+
+@pytest.fixture
+def grown(founded: Simulation) -> Simulation:
+    founded.ledger.change_view(4)
+    return founded

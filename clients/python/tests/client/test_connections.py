@@ -29,7 +29,7 @@ class Handler(BaseHTTPRequestHandler):
         self.server.paths.append(self.path)
         if self.path.startswith("/silent"):
             self.server.wake.wait()
-        body = json.dumps({"height": 1, "value": 7, "timeMs": int(time.time() * 1_000)}).encode()
+        body = json.dumps({"height": 1, "value": 7, "view": 0, "timeMs": int(time.time() * 1_000)}).encode()
         self.send_response_only(200 if self.path.startswith("/") else 502)
         self.send_header("content-length", str(len(body)))
         self.end_headers()
@@ -48,7 +48,7 @@ def server(monkeypatch):
         monkeypatch.delenv(name)
     with Server(("127.0.0.1", 0), Handler) as server:
         server.paths, server.wake, server.url = [], threading.Event(), f"http://127.0.0.1:{server.server_port}"
-        server.urls = [f"{server.url}/{it}" for it in ("silent", "a", "b")]
+        server.urls = [f"{server.url}/{it}" for it in ("silent", "a", "b", "c")]
         threading.Thread(target=server.serve_forever, args=(0.01,)).start()
         yield server
         server.wake.set()
@@ -62,25 +62,29 @@ def closed():
         yield f"127.0.0.1:{bound.getsockname()[1]}"
 
 
-@pytest.mark.parametrize(("borrows", "share"), [(False, 66), (True, 33)])
+def sent_to_silent(server):
+    return sum(it.startswith(("/silent/v1/query/c/q", "/silent/v1/views")) for it in server.paths)
+
+
+@pytest.mark.parametrize(("borrows", "share"), [(False, 50), (True, 25)])
 def test_a_silent_replica_fills_only_its_share_and_is_used_again(network, server, borrows, share):
     with (
         httpx.Client() as http,
         Client(network.genesis, server.urls, timeout=120, http=http if borrows else None) as it,
     ):
         assert [it.confirmed_query("c", "q") for _ in range(110)] == [7] * 110
-        assert server.paths.count("/silent/v1/query/c/q") <= share
+        assert sent_to_silent(server) <= share
         server.wake.set()
         assert it.query("c", "last") == 7
         assert "/silent/v1/query/c/last" in server.paths
-        assert server.paths.count("/silent/v1/query/c/q") <= share
+        assert sent_to_silent(server) <= share
 
 
 def test_the_async_client_passes_a_silent_replica_in_a_burst_and_leaves_no_task(network, server):
     async def main():
         async with AsyncClient(network.genesis, server.urls, timeout=120, connections=3) as client:
             assert await asyncio.gather(*(client.confirmed_query("c", "q") for _ in range(20))) == [7] * 20
-        assert server.paths.count("/silent/v1/query/c/q") <= 3
+        assert sent_to_silent(server) <= 3
         assert len(asyncio.all_tasks()) == 1
 
     asyncio.run(main())

@@ -65,7 +65,7 @@ def test_asks_for_state_and_receipts_at_the_certified_height(network, hidden):
     demanded = []
 
     def watch(replica, request):
-        if not is_round(request) and "status" not in request.url.path:
+        if not is_round(request) and request.url.path not in ("/v1/status", "/v1/views"):
             demanded.append(int(request.url.params.get("minHeight", 0)))
         return intercept(replica, request)
 

@@ -40,7 +40,9 @@ def test_the_async_client_passes_silent_names_and_ends_while_their_lookups_hang(
     zone.update({"a.invalid": ["127.0.0.1"], "b.invalid": ["127.0.0.1"]})
 
     async def main():
-        urls = [f"http://{it}:{server.server_port}" for it in [*SILENT, *zone]]
+        # The client waits for the views of more than two thirds of its addresses.
+        hosts = SILENT + list(zone) * (len(SILENT) + 1)
+        urls = [f"http://{host}:{server.server_port}/{at}" for at, host in enumerate(hosts)]
         async with AsyncClient(network.genesis, urls, timeout=900) as client:
             assert await client.confirmed_query("c", "q") == 7
 

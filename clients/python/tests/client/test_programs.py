@@ -282,6 +282,19 @@ def test_asks_an_independent_voter_whatever_the_order_and_falls_back(network, he
     assert (attesters(measured), is_independent(measured), len(measured.failures)) == ([2, 3], False, 2)
 
 
+def test_a_voter_cannot_pass_for_independent_by_replaying_an_old_state(network, heat):
+    paths = [f"/v1/state/{it}" for it in ("governance/parameters/measuring", "measuring/systems/late")]
+    old = {it: httpx.get(f"{network.urls[3]}{it}?minHeight={heat}").json() for it in paths}
+    height = network.client(identity=network.admin("utility")).measuring.register(system="late", software="heat").height
+    for url in network.urls:
+        network.client(urls=[url]).state("any", min_height=height)
+
+    def replay(replica, request):
+        return httpx.Response(200, json=old[request.url.path]) if replica == 3 and request.url.path in old else None
+
+    assert is_independent(Operator(network, 0, other=replay, urls=network.urls[::-1]).measure(system="late"))
+
+
 def test_sends_no_raw_data_without_the_independent_voter_that_the_network_demands(network, heat):
     def vote(demands):
         values = json.dumps({"attestersMin": 1, "independentAttester": demands})

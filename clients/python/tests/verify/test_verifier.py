@@ -154,3 +154,10 @@ def test_no_member_may_have_another_type(name: str) -> None:
             if other is not original:
                 assert code_of(verifier.verify, json.dumps(document))
         container[key] = original
+
+
+def test_counts_the_signatures_of_a_recovery_before_it_checks_them() -> None:
+    links = json.loads(fixture(NEW, "receipts/after-recovery.json"))["proof"]["views"]
+    links[1]["recovery"]["signatures"] *= 100
+    with pytest.raises(EtalonError, match="more signatures than the old view has replicas"):
+        verifier_of(NEW).follow(links)

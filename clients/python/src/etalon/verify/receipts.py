@@ -79,7 +79,9 @@ def prove_receipt(chain: Chain, text: str, document: dict[str, Any]) -> tuple[Re
         chain = follow_file(chain, proof.get("views", []), proof["certificate"])
     header = final_header(chain, proof)
     encoded = as_base64(proof["receipt"], "proof.receipt")
-    path = [as_hash(entry, "an entry of the path") for entry in as_list(proof["path"], "path")]
+    entries = as_list(proof["path"], "path")
+    require(len(entries) <= header.transactions.bit_length(), "the path is too long for its block")
+    path = [as_hash(entry, "an entry of the path") for entry in entries]
     require(
         path_proves(encoded, as_count(proof["index"], "index"), header.transactions, path, header.receipt_root),
         "the path does not lead from the receipt to the receipt root",
@@ -99,11 +101,10 @@ def prove_block(chain: Chain, document: dict[str, Any]) -> Block:
     closed(document, "the block", "format network height time hash transactions proof")
     proof = closed(document["proof"], "proof", "header certificate receipts", "headers")
     header = final_header(chain, proof)
-    encoded = [as_base64(entry, "a receipt") for entry in as_list(proof["receipts"], "receipts")]
-    require(
-        len(encoded) == header.transactions and list_root(encoded) == header.receipt_root,
-        "the receipts are not those of the header",
-    )
+    entries = as_list(proof["receipts"], "receipts")
+    require(len(entries) == header.transactions, "the receipts are not those of the header")
+    encoded = [as_base64(entry, "a receipt") for entry in entries]
+    require(list_root(encoded) == header.receipt_root, "the receipts are not those of the header")
     block = Block(header.height, header.hash.hex(), header.time_ms, tuple(map(_decode, encoded)))
     outcomes = [{"id": transaction.id, **_outcome(transaction)} for transaction in block.transactions]
     _check_claims(

@@ -35,6 +35,7 @@ def check_recovery(chain: Chain, member: object, base: Header, new: View) -> Rec
     digest = tagged("etalon/recovery/1", chain.genesis.network_id + statement.encode())
     entries = as_list(recovery["signatures"], "the signatures of the recovery")
     require(len(entries) >= old.quorum, f"the recovery has {len(entries)} signatures, and needs {old.quorum}")
+    require(len(entries) <= len(old.replicas), "the recovery has more signatures than the old view has replicas")
     signers = tuple(_signer(entry, old, base, b"etalon/recovery-signature/1\0" + digest) for entry in entries)
     require(all(a < b for a, b in pairwise(map(code_units, signers))), "the signers of the recovery do not ascend")
     return Recovery(new.number, base.height, reason, time_ms, signers)

@@ -10,8 +10,9 @@ _EMPTY = bytes(32)
 
 def check_entry(root: bytes, key: str, value: bytes | None, siblings: object, other: object = None) -> None:
     """Checks that `key` has `value` under `root`. `siblings` and `other` are the members of the proof."""
-    path = [_EMPTY if entry is None else as_hash(entry, "a sibling") for entry in as_list(siblings, "siblings")]
-    require(len(path) <= 256, "the proof has more than 256 siblings")
+    entries = as_list(siblings, "siblings")
+    require(len(entries) <= 256, "the proof has more than 256 siblings")
+    path = [_EMPTY if entry is None else as_hash(entry, "a sibling") for entry in entries]
     key_hash = sha256(b"\4" + utf8(key))
     bits = int.from_bytes(key_hash, "big")
     if value is not None:
