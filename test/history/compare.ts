@@ -4,6 +4,7 @@ import type { Build } from './build.js'
 import { difference } from './difference.js'
 import { Driver } from './driver.js'
 import { runAlgorithms } from './generate/algorithms.js'
+import { runCalibrations } from './generate/calibrations.js'
 import { runCity } from './generate/city.js'
 import { runDeployments } from './generate/deployments.js'
 import { ALL_CONTRACTS, contractOf, generate, hasPrograms, hasSurveys, storesCode } from './generate/generate.js'
@@ -78,6 +79,8 @@ export async function compareSeed(
   if (storesCode(driver, 'governance')) await driver.aside(() => runDeployments(world, CODE_ROUNDS))
   if (storesCode(driver, 'measuring')) await driver.aside(() => runAlgorithms(world, CODE_ROUNDS))
   if (hasPrograms(driver)) await driver.aside(() => runPrograms(world, CODE_ROUNDS))
+  if ('calibrate' in contractOf(driver, 'measuring').methods)
+    await driver.aside(() => runCalibrations(world, CODE_ROUNDS))
   if ('observers' in contractOf(driver, 'governance').queries) await driver.aside(() => listObservers(driver))
   await generate(world, ALL_CONTRACTS, CALLS_PER_SEED)
 }

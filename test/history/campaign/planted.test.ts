@@ -123,6 +123,8 @@ const PLANTS: readonly (readonly [what: string, history: string, edit: Edit, rep
     ['signers.size < signatures.length', 'false'],
     'measuring.measureAttested',
   ],
+  ['the window of counters', 'measuring@1.3.0', ['counter > COUNTER_', 'counter >= COUNTER_'], 'measureAttested'],
+  ['the range of a device value', 'measuring@1.3.0', ['value < range.min', 'value <= range.min'], 'calibrate'],
   ['a rule of a parser', 'pki@2.0.0', ['offsetHours > 14', 'offsetHours > 13'], 'pki.anchor'],
   ['a rule of units', 'logbook@2.0.0', ['UNIT_FACTORS_MAX = 16', 'UNIT_FACTORS_MAX = 17'], 'logbook.record'],
   ['a limit of the engine', 'runtime@1e5742b', ['EVENTS_MAX = 64', 'EVENTS_MAX = 65'], 'runtime/contract-fault'],

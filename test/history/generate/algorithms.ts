@@ -12,7 +12,7 @@ import { type Drafter, type Repertoire, sha256, type World } from './world.js'
 /** What measuring has from version 1.1.0 on. */
 
 const FILES = ['a', 'b', 'c', 'd', 'e', 'f'].map((name) => algorithmFile(name))
-const ENDORSERS = ['body', 'inmetro']
+export const ENDORSERS = ['body', 'inmetro']
 export const INSTRUMENT_KEY = keyAt('p256', 4_100)
 
 export const proposeCode = (file: string, version: string, more: object = {}): Call => {

@@ -1,0 +1,28 @@
+import { nativeSuite } from '../../../src/base/crypto/native.js'
+import { parametersHash } from '../../../src/contracts/engine/settings.js'
+import { approval, ENDORSERS } from './algorithms.js'
+import { call } from './network.js'
+import { installProgram, measureAttested, PROGRAM, proposeProgram, resultOf, VECTOR } from './programs.js'
+import { sha256, type World } from './world.js'
+
+/** Measures with counters in any order while a device value changes, which measuring allows from version 1.3.0 on. */
+export async function runCalibrations(world: World, rounds: number): Promise<void> {
+  const { driver } = world
+  const deviceParameters = [{ name: 'gain', minimum: -5, maximum: 5 }]
+  const vectors = [{ rawData: sha256(VECTOR), result: resultOf(6), deviceValues: '{"gain":0}' }]
+  const subject = { system: 'metered', version: '2.0.0' }
+  await installProgram(driver)
+  await driver.must(proposeProgram(PROGRAM, subject.version, { profile: 1, deviceParameters, vectors }))
+  const plain = approval(driver, 'heat', subject.version)
+  const args = { ...(plain.args as object), deviceParameters }
+  await driver.block(ENDORSERS.map((from) => ({ ...plain, from, args })))
+  for (let round = 0; round < rounds; round++) {
+    const gain = world.between(0, 12) - 6
+    const from = round < 2 ? 'maker' : world.mostly('body', 'watch', 'maker', 'grid')
+    const forged = { parametersHash: parametersHash(nativeSuite, { k: 4, gain }) }
+    await driver.block([
+      call('measuring.calibrate', from, { ...subject, values: JSON.stringify({ gain }), reason: 'drift' }),
+      measureAttested(driver, { ...subject, counter: world.between(1, 2 * rounds), forged }),
+    ])
+  }
+}
