@@ -8,7 +8,7 @@ import type { Json } from '../../contracts/engine/contract.js'
 import { parseObject } from '../../contracts/measuring/v1-1/run.js'
 import { kindOfFile } from '../../contracts/measuring/v1-2/files.js'
 import { PROGRAM_BYTES_MAX, type ProgramKind } from '../../contracts/measuring/v1-2/records.js'
-import type { Profile } from '../../contracts/measuring/v1-3/records.js'
+import { NEWEST_PROFILE, type Profile } from '../../contracts/measuring/v1-3/records.js'
 import { remedyOf } from '../../contracts/remedies.js'
 import { profileProblem, stackWarning } from '../../node/attestation/profile.js'
 import type { ProgramInput } from '../../node/attestation/program.js'
@@ -107,14 +107,30 @@ export function warnOfLimits({ timeMs, memoryBytes = 0 }: ProgramRun, say: Say):
   }
 }
 
+/** Returns whether tail calls are all that keeps a program outside the profile. */
+const needsOnlyTailCalls = ({ kind, content }: ProgramFile): boolean =>
+  kind === 'wasi' &&
+  profileProblem(content) !== undefined &&
+  profileProblem(content, { ignoreTailCalls: true }) === undefined
+
+/** Returns the profile for a new program. Tail calls gave right results before profiles existed, so they must keep working. */
+export const defaultProfile = (program: ProgramFile): Profile | undefined =>
+  needsOnlyTailCalls(program) ? undefined : NEWEST_PROFILE
+
 /** Throws if a program is outside its profile, and warns of a risky stack layout. @throws EtalonError `code/invalid` */
-export function checkProgram({ kind, content, profile }: ProgramFile, say: Say): void {
+export function checkProgram(program: ProgramFile, say: Say): void {
+  const { kind, content, profile } = program
   if (kind !== 'wasi') return
-  const problem = profile === undefined ? undefined : profileProblem(content)
+  // Any other feature is named first, because tail calls alone would not stop a new program.
+  const problem =
+    profile === undefined ? undefined : (profileProblem(content, { ignoreTailCalls: true }) ?? profileProblem(content))
   if (problem !== undefined) {
-    const remedy = 'Rebuild it with the features that docs/reference/program-profile.md lists.'
+    const remedy =
+      'Rebuild it with the features that docs/reference/program-profile.md lists. To run or propose it anyway, pass --no-profile, but features other than tail calls can then give wrong results.'
     throw new EtalonError('code/invalid', `the program is outside profile ${profile}: ${problem}`, { remedy })
   }
+  if (profile === undefined && needsOnlyTailCalls(program))
+    say('note: the program uses tail calls, so it runs without a profile; to get one, build it without -mtail-call')
   const warning = stackWarning(content)
   if (warning !== undefined) say(`warning: ${warning}`)
 }

@@ -4,6 +4,7 @@ import { readSourceMap } from '../../apps/code/source-map-file.js'
 import { callsIn, type TrialOutcome, tryAlgorithm, tryContract } from '../../apps/code/try-code.js'
 import {
   checkProgram,
+  defaultProfile,
   isBinaryFile,
   type ProgramFile,
   parametersArgument,
@@ -17,7 +18,6 @@ import { defined } from '../../base/defined.js'
 import { EtalonError } from '../../base/errors.js'
 import type { CodeRun, DebugOptions } from '../../contracts/debug/observer.js'
 import { INPUTS_LENGTH_MAX } from '../../contracts/measuring/v1-1/systems.js'
-import { NEWEST_PROFILE } from '../../contracts/measuring/v1-3/records.js'
 import type { ProgramRun } from '../../node/attestation/program-process.js'
 import type { Computed } from '../../sealed/contracts/measuring/algorithms/algorithm.js'
 import { readJsonOrFile } from '../arguments.js'
@@ -36,7 +36,8 @@ export const run = command('run')
   .option('--no-profile', 'run a program without a profile, as in release 0.6.0')
   .action(async (path, input, { parameters, attested, profile, json }) => {
     if (attested === true || isBinaryFile(path)) {
-      const program = { ...readProgramFile(path), profile: profile ? NEWEST_PROFILE : undefined }
+      const file = readProgramFile(path)
+      const program = { ...file, profile: profile ? defaultProfile(file) : undefined }
       return runAsProgram(path, program, readRawBytes(input), readJsonOrFile(parameters ?? '{}'), json)
     }
     if (!profile) throw usage('only a program has a profile', 'Add --attested, or leave out --no-profile.')

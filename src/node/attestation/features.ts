@@ -13,6 +13,7 @@ const MEMORIES = 'multiple memories'
 /** `readInstruction` returns a SIMD instruction as this plus its number. */
 export const SIMD = 0xfd00
 const END = 0x0b
+const [RETURN_CALL, RETURN_CALL_INDIRECT] = [0x12, 0x13]
 /** Numbers that no SIMD instruction has. */
 const SIMD_GAPS = [154, 162, 165, 166, 175, 176, 178, 179, 180, 187, 194, 197, 198, 207, 208, 210, 211, 212, 226, 238]
 /** The `const` instructions, `ref.null` and `ref.func`. */
@@ -72,7 +73,7 @@ function readSimd(reader: Reader): number {
 
 function featureOf(op: number): string {
   if (isBetween(op, 0x06, 0x0a) || op === 0x18 || op === 0x19 || op === 0x1f) return EXCEPTIONS
-  if (op === 0x12 || op === 0x13) return 'tail calls'
+  if (op === RETURN_CALL || op === RETURN_CALL_INDIRECT) return 'tail calls'
   if (op === 0x14 || op === 0x15 || isBetween(op, 0xd3, 0xd6) || op === 0xfb) return TYPED_REFERENCES
   return op === 0xfe ? THREADS : `the instruction 0x${op.toString(16)}`
 }
@@ -132,8 +133,23 @@ function readElements(reader: Reader): void {
   reader.each(hasExpressions ? readConstant : () => reader.number())
 }
 
+/** Reads the next instruction if it is a tail call, and returns whether it was. */
+function skipTailCall(reader: Reader): boolean {
+  const op = reader.bytes[reader.at]
+  if (op !== RETURN_CALL && op !== RETURN_CALL_INDIRECT) return false
+  reader.byte()
+  reader.number()
+  if (op === RETURN_CALL_INDIRECT) reader.number()
+  return true
+}
+
+export interface FeatureOptions {
+  /** Checks everything but tail calls. Such a module still cannot run under the profile. */
+  readonly ignoreTailCalls?: boolean
+}
+
 /** Reads one entry of each section that can hold a newer feature. */
-const ENTRY_READERS: Readonly<Record<number, (reader: Reader, index: number) => unknown>> = {
+const ENTRY_READERS: Readonly<Record<number, (reader: Reader, index: number, options: FeatureOptions) => unknown>> = {
   [SECTION.type]: readSignature,
   [SECTION.import](reader) {
     reader.sized()
@@ -154,10 +170,13 @@ const ENTRY_READERS: Readonly<Record<number, (reader: Reader, index: number) => 
     readConstant(reader)
   },
   [SECTION.element]: readElements,
-  [SECTION.code](reader) {
+  [SECTION.code](reader, _, { ignoreTailCalls = false }) {
     const body = reader.sized()
     body.each(readLocals)
-    while (!body.isDone) readInstruction(body)
+    while (!body.isDone) {
+      const isSkipped = ignoreTailCalls && skipTailCall(body)
+      if (!isSkipped) readInstruction(body)
+    }
   },
   [SECTION.data](reader) {
     const mode = reader.number()
@@ -168,10 +187,10 @@ const ENTRY_READERS: Readonly<Record<number, (reader: Reader, index: number) => 
 }
 
 /** @throws Error that names the first feature outside the profile */
-export function checkFeatures(file: Uint8Array): void {
+export function checkFeatures(file: Uint8Array, options: FeatureOptions = {}): void {
   eachSection(file, (id, section) => {
     if (id >= SECTION.tag) refuse(id === SECTION.tag ? EXCEPTIONS : `the section ${id}`)
     const read = ENTRY_READERS[id]
-    if (read !== undefined) section.each(read)
+    if (read !== undefined) section.each((reader, index) => read(reader, index, options))
   })
 }

@@ -1,12 +1,12 @@
-import { checkFeatures } from './features.js'
+import { checkFeatures, type FeatureOptions } from './features.js'
 import { eachSection, type Reader, SECTION } from './wasm-reader.js'
 
 /** What tools can say about a WASI module without compiling it. */
 
 /** Returns why a module is outside profile 1, or `undefined` if it is inside. */
-export function profileProblem(file: Uint8Array): string | undefined {
+export function profileProblem(file: Uint8Array, options?: FeatureOptions): string | undefined {
   try {
-    checkFeatures(file)
+    checkFeatures(file, options)
     return undefined
   } catch (error) {
     return (error as Error).message

@@ -1,7 +1,9 @@
+import { execFileSync } from 'node:child_process'
 import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, relative } from 'node:path'
 import { beforeAll, describe, expect, it } from 'vitest'
 import { runAlgorithm, TestNetwork } from '../../../src/contracts/index.js'
+import { hasClang } from '../../support/clang.js'
 import { wasiProgram } from '../../support/wasi-program.js'
 import { assemble, commandPrinting, commandText } from '../../support/wat.js'
 import { inProcess, lastJson, temporaryFolder } from '../support.js'
@@ -122,6 +124,55 @@ describe('etalon code run with a program', () => {
     const nan = commandPrinting([], '', '(drop (f64.sqrt (f64.const -1)))')
     expect((await runModule(nan, '1', '--no-profile')).stderr).toContain('computed a NaN')
     expect(lastJson(await run('{}', '--no-profile', '--json'))).toMatchObject({ error: { code: 'cli/usage' } })
+  })
+
+  const FALLBACK = 'uses tail calls, so it runs without a profile'
+  const refusalOf = (feature: string): object => ({
+    error: {
+      code: 'code/invalid',
+      message: expect.stringContaining(`it uses ${feature}`),
+      remedy: expect.stringMatching(/--no-profile.*wrong results/),
+    },
+  })
+
+  it('falls back to no profile for tail calls, but not if another feature follows', async () => {
+    // Misread as an instruction, the number 6 would be `try`.
+    const calls = `${'(table 1 funcref)'.repeat(7)} (func return_call 6) (func) (func (return_call_indirect 6 (i32.const 0)))`
+    expect(await runModule(commandPrinting([], calls), '1')).toMatchObject({
+      exit: 0,
+      stderr: expect.stringContaining(FALLBACK),
+    })
+    expect((await runModule(commandPrinting([]), '1', '--no-profile')).stderr).not.toContain(FALLBACK)
+    const both = commandPrinting([], calls, 'try nop catch_all end')
+    expect(lastJson(await runModule(both, '1'))).toMatchObject(refusalOf('exception handling'))
+    expect((await runModule(both, '1', '--no-profile')).exit).toBe(0)
+  })
+
+  it.skipIf(!hasClang)("runs clang's output for -mtail-call, unless it also has relaxed SIMD", async () => {
+    // Ordinary calls would overflow the stack at this depth.
+    const source = String.raw`#include <stdio.h>
+      #include <wasm_simd128.h>
+      int (*volatile next)(int, int);
+      int step(int left, int sum) {
+        if (left == 0) return sum;
+        __attribute__((musttail)) return next(left - 1, sum + 2);
+      }
+      int main(void) {
+      #ifdef __wasm_relaxed_simd__
+        volatile v128_t x = wasm_f32x4_splat(2);
+        x = wasm_f32x4_relaxed_madd(x, x, x);
+      #endif
+        next = step;
+        printf("{\"values\":[{\"name\":\"sum\",\"value\":\"%d\",\"unit\":\"1\"}],\"checks\":[],\"amounts\":[]}", step(1000000, 0));
+      }`
+    const runBuilt = (...flags: readonly string[]) => {
+      execFileSync('clang-19', ['--target=wasm32-wasi', '-O2', ...flags, write('sum.c', source), '-o', at('sum.wasm')])
+      return runModule(readFileSync(at('sum.wasm')), '1')
+    }
+    const ran = await runBuilt('-mtail-call')
+    expect(ran.stderr).toContain(FALLBACK)
+    expect(lastJson(ran)).toMatchObject({ values: [{ value: '2000000' }] })
+    expect(lastJson(await runBuilt('-mtail-call', '-mrelaxed-simd'))).toMatchObject(refusalOf('relaxed SIMD'))
   })
 })
 

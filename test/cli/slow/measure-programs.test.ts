@@ -12,6 +12,7 @@ import { NET } from '../../contracts/measuring-bench.js'
 import { NodeCluster } from '../../support/node-cluster.js'
 import { eventually } from '../../support/processes.js'
 import { resultWith, wasiProgram } from '../../support/wasi-program.js'
+import { commandPrinting } from '../../support/wat.js'
 import { inProcess, lastJson, temporaryFolder } from '../support.js'
 
 /** Profiles, device parameters and dispute folders on the command line. The tests build on each other. */
@@ -154,6 +155,35 @@ describe('a profile', () => {
     const cheat = JSON.stringify({ ...terms, codeHash, sourceHash, vectors })
     await done('maker', 'tx', 'submit', 'measuring', 'proposeProgram', cheat)
     expect(await as('notified', ...approval('2.0.0'))).toMatchObject(outside)
+  })
+
+  it('is left out for tail calls, with a warning to the proposer and the approver', async () => {
+    const functions = '(func $six (result i64) i64.const 6) (func $tail (result i64) return_call $six)'
+    const code = fileWith('tail.wasm', commandPrinting(['(call $tail)'], functions))
+    const approval = (version: string) => ['measure', 'approve', 'tail', version, '--code', code]
+    const proposed = await done('maker', ...proposal('tail', '1.0.0', 'tail.wasm', '1'))
+    for (const { stderr } of [proposed, await done('notified', ...approval('1.0.0'))]) {
+      expect(stderr).toMatch(/uses tail calls.*warning: this version has no profile.*different results/s)
+      expect(stderr).not.toContain('not in force')
+    }
+    await done('maker', 'measure', 'register', 'rig', 'tail')
+    await done('maker', 'measure', 'run', 'rig', '1.0.0', at('vector'), '--out', at('tail.json'))
+    expect(lastJson(await offline('tail.json'))).toMatchObject({ same: true, approval: { profile: null } })
+
+    // Replicas would refuse to run a version that claims the profile, so it must not be approved.
+    const { codeHash, sourceHash, vectors } = lastJson(
+      await done('maker', 'measure', 'show', 'tail', '1.0.0', '--json'),
+    )
+    const terms = { software: 'tail', version: '2.0.0', parameters: '{}', certificate: 'X', profile: 1 }
+    await done(
+      'maker',
+      'tx',
+      'submit',
+      'measuring',
+      'proposeProgram',
+      JSON.stringify({ ...terms, codeHash, sourceHash, vectors }),
+    )
+    expect((await as('notified', ...approval('2.0.0'))).stderr).toContain('outside profile 1: it uses tail calls')
   })
 
   it('is missing from a result that differs, so a NaN may explain that', async () => {

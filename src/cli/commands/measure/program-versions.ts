@@ -1,5 +1,11 @@
 import { demandExpected, type ExpectedResult } from '../../../apps/measuring/expected-result.js'
-import { checkProgram, type ProgramFile, readProgramFile, sha256Of } from '../../../apps/measuring/programs.js'
+import {
+  checkProgram,
+  defaultProfile,
+  type ProgramFile,
+  readProgramFile,
+  sha256Of,
+} from '../../../apps/measuring/programs.js'
 import { PARTS_AT_ONCE, provenFile } from '../../../apps/measuring/proven-file.js'
 import { runVector, type Vector } from '../../../apps/measuring/vectors.js'
 import { runsVersion } from '../../../apps/operations/governance.js'
@@ -10,7 +16,7 @@ import { uploadFileCalls } from '../../../contracts/measuring/v1-2/files.js'
 import { type FileRecord, files, PROGRAM_BYTES_MAX } from '../../../contracts/measuring/v1-2/records.js'
 import { VECTORS_MAX } from '../../../contracts/measuring/v1-2/software.js'
 import { mergedParameters } from '../../../contracts/measuring/v1-3/device-values.js'
-import { type DeviceValues, NEWEST_PROFILE, type ProfiledRecord } from '../../../contracts/measuring/v1-3/records.js'
+import type { DeviceValues, ProfiledRecord } from '../../../contracts/measuring/v1-3/records.js'
 import { refuseExisting } from '../../../node/files/new-file.js'
 import { hashOfFile, readBinaryFile } from '../../../node/files/whole-file.js'
 import type { Computed } from '../../../sealed/contracts/measuring/algorithms/algorithm.js'
@@ -55,8 +61,9 @@ export async function proposeProgram(
   const client = readerOf(options)
   if (deviceParameters === undefined) await demandMeasuring(client, '1.2.0', 'programs')
   else await demandMeasuring(client, '1.3.0', 'device parameters')
-  const profile = options.profile && (await runsVersion(client, 'measuring', '1.3.0')) ? NEWEST_PROFILE : undefined
-  if (options.profile && profile === undefined) say('warning: profiles need measuring 1.3.0, which is not in force')
+  const wanted = options.profile ? defaultProfile(file) : undefined
+  const profile = wanted !== undefined && (await runsVersion(client, 'measuring', '1.3.0')) ? wanted : undefined
+  if (profile !== wanted) say('warning: profiles need measuring 1.3.0, which is not in force')
   const program = { ...file, profile }
   checkVersion(program)
 
