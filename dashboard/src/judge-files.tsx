@@ -9,6 +9,7 @@ import { LightClient } from '../../src/client/light-client.js'
 import { instrumentStateKey } from '../../src/client/pki.js'
 import { readStateFile } from '../../src/client/state-file.js'
 import { verifiedReceipt } from '../../src/client/verified-receipt.js'
+import { soleSigners } from '../../src/protocol/chain/index.js'
 import { parseGenesis } from '../../src/protocol/codec/genesis.js'
 import { ProvenFuel } from './fuel/proven.js'
 import { type JudgedSeries, type SeriesJudge, seriesJudge } from './judge-series.js'
@@ -121,7 +122,13 @@ function judgeReceipt({ light, genesis }: Network, text: string, stateOf: StateO
     const read = light.readReceipt(text)
     if ('problem' in read) throw new Error(read.problem)
     const receipt = verifiedReceipt(light.networkId, read.proven)
-    checked = { receipt, origin: originOf(light, text), genesis, isAlone: true }
+    checked = {
+      receipt,
+      origin: originOf(light, text),
+      ...soleSigners(light.genesis, read.proven),
+      genesis,
+      isAlone: true,
+    }
   } catch (error) {
     return failure('notVerified', error)
   }

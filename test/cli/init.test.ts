@@ -120,6 +120,18 @@ describe('etalon init genesis', () => {
     expect(shown.stdout).toContain(String(lastJson(first).networkId))
   })
 
+  it('warns unless four founders run a replica', async () => {
+    await organization('fourth', 3)
+    const stderrOf = async (...ids: readonly string[]): Promise<string> => {
+      const { exit, stderr } = await genesis(`${ids.join('-')}.json`, '--json', ...ids.map(publicFile))
+      expect(exit).toBe(0)
+      return stderr
+    }
+    expect(await stderrOf('ptb')).toContain('warning: only one founder runs a replica, and its keys alone can forge')
+    expect(await stderrOf('ptb', 'b', 'c', 'owner')).toContain('warning: only 3 founders run a replica')
+    expect(await stderrOf('ptb', 'b', 'c', 'fourth')).not.toContain('warning')
+  })
+
   it('uses the current time and the given parameters', async () => {
     const before = Date.now()
     const bounds = [

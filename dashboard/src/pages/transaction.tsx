@@ -4,6 +4,7 @@ import type { EtalonClient } from '../../../src/client/client.js'
 import { instrumentStateKey } from '../../../src/client/pki.js'
 import { readStateFile } from '../../../src/client/state-file.js'
 import type { VerifiedReceipt } from '../../../src/client/verified-receipt.js'
+import { soleSigners } from '../../../src/protocol/chain/index.js'
 import { useData } from '../live.js'
 import { originOf } from '../origin.js'
 import { type CheckedReceipt, Receipt } from '../parts/receipt.js'
@@ -19,6 +20,7 @@ async function check(id: string): Promise<CheckedReceipt> {
   return {
     receipt,
     origin: originOf(client.light, receipt.file),
+    ...soleSigners(client.light.genesis, receipt.proven),
     genesis: await genesisText(),
     ...(await judged(client, receipt)),
   }

@@ -6,8 +6,13 @@ import type { CheckedReceipt } from './receipt.js'
 import type { Sentence } from './verdict.js'
 
 /** Says whether a receipt and the reading in it are valid. */
-export function receiptSentence({ receipt, origin, current }: CheckedReceipt): Sentence {
-  const note = `${t('verified')} ${originText(origin)}`
+export function receiptSentence({ receipt, origin, current, soleSigner, soleLinkSigner }: CheckedReceipt): Sentence {
+  const note = [
+    t('verified'),
+    originText(origin),
+    ...(soleSigner === undefined ? [] : [t('soleSigner', { organization: soleSigner })]),
+    ...(soleLinkSigner === undefined ? [] : [t('soleLinkSigner', soleLinkSigner)]),
+  ].join(' ')
   if (receipt.status === 'refused') return { isGood: false, text: t('validRefusal'), note }
   const measurement = measurementOf(receipt)
   if (measurement !== undefined)

@@ -5,6 +5,7 @@ import { signedTimeOfReceipt } from '../../../src/client/signed-time.js'
 import type { VerifiedReceipt } from '../../../src/client/verified-receipt.js'
 import { quantityText } from '../../../src/metrology/formats/quantity-text.js'
 import type { LegalVerdict } from '../../../src/metrology/rules/pki/record-verdict.js'
+import type { SoleSigners } from '../../../src/protocol/chain/index.js'
 import { measurementOf } from '../attestation.js'
 import { formatTime } from '../format.js'
 import type { Origin } from '../origin.js'
@@ -23,7 +24,7 @@ import { quantityOf } from './reading-charts.js'
 import { Saved } from './saved.js'
 import { Value } from './value.js'
 
-export interface CheckedReceipt {
+export interface CheckedReceipt extends SoleSigners {
   readonly receipt: VerifiedReceipt
   readonly origin: Origin
   /** Verdict on the key of a reading by a newer state of its instrument. */

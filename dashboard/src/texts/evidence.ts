@@ -98,6 +98,16 @@ export const EVIDENCE = {
     'Netz: {network}, Kennung {id}… Unterschrieben von: {signers}.',
     'Rede: {network}, identificador {id}… Assinado por: {signers}.',
   ],
+  soleSigner: [
+    'Warning: only {organization} certified this receipt, so its keys alone could have forged it.',
+    'Achtung: Nur {organization} hat diesen Beleg bestätigt. Die Schlüssel dieser Organisation genügen, um ihn zu fälschen.',
+    'Atenção: somente {organization} certificou este recibo, e suas chaves bastariam para falsificá-lo.',
+  ],
+  soleLinkSigner: [
+    'Warning: only {organization} certified an earlier membership change, so its keys alone could have invented these signers.',
+    'Achtung: Nur {organization} hat einen früheren Mitgliederwechsel bestätigt. Die Schlüssel dieser Organisation genügen, um diese Unterzeichner zu erfinden.',
+    'Atenção: somente {organization} certificou uma mudança anterior de membros, e suas chaves bastariam para inventar estes signatários.',
+  ],
   networkId: ['Network ID', 'Kennung des Netzes', 'Identificador da rede'],
   afterRecovery: ['After a recovery', 'Nach einer Wiederherstellung', 'Após uma recuperação'],
   addressCode: ['Link: scan it with any phone.', 'Adresse: mit Telefon scannen.', 'Endereço: leia-o com um celular.'],

@@ -1,9 +1,10 @@
 import { fromUtf8, toHex } from '../../base/bytes.js'
 import type { ProvenReceipt } from '../../client/index.js'
+import { type SoleSigners, soleSigners } from '../../protocol/chain/index.js'
 import type { Genesis, ViewLink } from '../../protocol/types/index.js'
 
 /** A machine-readable summary of a proven receipt. Field names are stable. */
-export interface ReceiptSummary {
+export interface ReceiptSummary extends SoleSigners {
   readonly network: string
   readonly networkId: string
   readonly transaction: string
@@ -54,6 +55,7 @@ export function summarize(genesis: Genesis, networkId: Uint8Array, proven: Prove
     signers: certificate.signatures.map(({ replica }) => ({ replica, organization: organizations.get(replica) ?? '' })),
     replicas: replicas.length,
     recoveries: (proven.views ?? []).flatMap(recoverySummary),
+    ...soleSigners(genesis, proven),
   }
 }
 

@@ -29,4 +29,5 @@ export {
 } from './recovery.js'
 export { type Skipped, selectTransactions } from './selection.js'
 export { batchStatement, clientSignature, foreignVouching, isValidSignature } from './signatures.js'
+export { type SoleSigners, soleSigners } from './sole-signers.js'
 export { linkProblem } from './view-links.js'

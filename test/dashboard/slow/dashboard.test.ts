@@ -102,6 +102,7 @@ test.skipIf(!isInstalled)('a newcomer follows the tour in the browser', async ()
   await page.getByText('may sign readings').waitFor()
   await page.getByRole('region', { name: 'Readings' }).getByRole('link', { name: proof, exact: true }).first().click()
   await page.getByText(/Your browser checked this receipt\. Network: .* Signed by: nmi\./).waitFor()
+  await page.getByText('Warning: only nmi certified this receipt').waitFor()
 
   const [fuel = '', verdict = ''] = survey
   await link(fuel).click()

@@ -241,6 +241,19 @@ test.skipIf(!isInstalled)('the page names the network and the signers of every k
   }
 })
 
+test.skipIf(!isInstalled)('the page names the same sole signers as the command', async () => {
+  for (const line of readFileSync('test/apps/verify/sole-signers.jsonl', 'utf8').trimEnd().split('\n')) {
+    const { name, expected, genesis, receipt } = JSON.parse(line)
+    writeFileSync(path('sole-genesis'), JSON.stringify(genesis))
+    writeFileSync(path('sole-receipt'), JSON.stringify(receipt))
+    await page.goto(ALONE)
+    await chooseFiles(path('sole-genesis'), path('sole-receipt'))
+    const note = await page.getByText('Your browser checked this receipt.').innerText()
+    expect(/only (\w+) certified this/.exec(note)?.[1], name).toBe(expected.soleSigner)
+    expect(/only (\w+) certified an earlier/.exec(note)?.[1], name).toBe(expected.soleLinkSigner?.organization)
+  }
+})
+
 test.skipIf(!isInstalled)('the page shows when a record of a batch was measured', async () => {
   const measured = page.locator('dt:text-is("Measured") + dd')
   await openAlone(files.record)

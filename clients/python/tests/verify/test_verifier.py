@@ -10,11 +10,12 @@ import pytest
 from proof_cases import TEST, fixture, verifier_of
 
 from etalon.errors import EtalonError
-from etalon.verify import Genesis, Receipt, UnknownView
+from etalon.verify import Genesis, Receipt, UnknownView, Verifier
 from etalon.verify.exact_json import readable
 
 NEW, OLD = "1e5742b", "138621a"
 RECEIPTS = [(r, path.name) for r in (NEW, OLD) for path in sorted((TEST / "fixtures" / r / "receipts").iterdir())]
+SOLE_SIGNERS = [json.loads(line) for line in (TEST / "apps/verify/sole-signers.jsonl").read_bytes().splitlines()]
 SAVED: dict[str, Callable[[str], str | bytes]] = {
     "mark": lambda text: text.encode("utf-8-sig"),
     "mark in a str": lambda text: "\ufeff" + text,
@@ -47,6 +48,15 @@ def test_a_receipt_shows_its_recoveries() -> None:
     assert receipt.time == datetime(2025, 1, 6, 9, 2, 45, 989_000, timezone.utc)
     assert [(r.view, r.height, r.reason) for r in receipt.recoveries] == [(2, 98, "exercise")]
     assert (verifier.newest_view, [replica.id for replica in verifier.replicas]) == (2, [0, 1, 2, 3])
+    assert (receipt.sole_signer, receipt.sole_link_signer) == (None, None)
+
+
+@pytest.mark.parametrize("case", SOLE_SIGNERS, ids=lambda case: case["name"])
+def test_a_receipt_names_its_sole_signers(case: dict[str, Any]) -> None:
+    receipt = Verifier(Genesis.parse(json.dumps(case["genesis"]))).receipt(json.dumps(case["receipt"]))
+    link = receipt.sole_link_signer
+    assert receipt.sole_signer == case["expected"].get("soleSigner")
+    assert (None if link is None else link._asdict()) == case["expected"].get("soleLinkSigner")
 
 
 @pytest.mark.parametrize("form", SAVED)

@@ -48,9 +48,26 @@ export const genesis = declared.action(async (paths, options) => {
   writeNewFile(options.out, text)
   const summary = genesisSummary(genesis)
   printResult(options.json, { file: options.out, ...summary }, `wrote ${options.out}\n${genesisText(summary)}`)
+  warnOfFewFounders(genesis)
   say('compare the network id with the other founders over a separate channel, for example by phone')
   say(`other founders on the same release can reproduce this file with: --created ${summary.created}`)
 })
+
+/** The fewest voting organizations among which one may be faulty. */
+const FOUNDERS_MIN = 4
+
+/** Every proof starts from the genesis, so the founders' keys matter however far the network grows. */
+function warnOfFewFounders({ replicas }: Genesis): void {
+  // A genesis has at most one replica per organization.
+  const size = replicas.length
+  if (size >= FOUNDERS_MIN) return
+  const [who, keys] =
+    size === 1 ? ['one founder runs', 'its keys alone'] : [`${size} founders run`, 'a quorum of their keys']
+  say(`warning: only ${who} a replica, and ${keys} can forge receipts even after the network has grown`)
+  say(
+    `use this network only as a trial; tolerating a faulty organization takes ${FOUNDERS_MIN} founders with a replica each`,
+  )
+}
 
 function parametersOf(options: Options): Genesis['parameters'] {
   const given = defined({

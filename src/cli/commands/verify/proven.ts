@@ -74,7 +74,7 @@ function printReceipt(check: Check, text: string, { proof: name, page, json }: V
       : [['measured', signedTimeText(signedTimeOfReceipt(verdict))], ...verdictRows(verdicts)]
   const whole = [
     `${title}${reformatted ? ' (reformatted, contents proven)' : ''}`,
-    receiptText(light.genesis, verdict),
+    receiptText(light.genesis, verdict, soleSignerRows(verdict)),
     ...(rows.length === 0 ? [] : [indent(columns(rows))]),
   ]
   if (page !== undefined) {
@@ -83,6 +83,17 @@ function printReceipt(check: Check, text: string, { proof: name, page, json }: V
   }
   printResult(json, { ...verdict, ...more }, whole.join('\n'))
   failUnless(valid)
+}
+
+function soleSignerRows({ soleSigner, soleLinkSigner: link }: ReceiptSummary): readonly (readonly [string, string])[] {
+  const warnings: string[] = []
+  if (soleSigner !== undefined)
+    warnings.push(`only ${soleSigner} certified this receipt, so its keys alone could have forged it`)
+  if (link !== undefined) {
+    const step = `only ${link.organization} certified the change to view ${link.view}`
+    warnings.push(`${step}, so its keys alone could have invented the signers above`)
+  }
+  return warnings.map((text) => ['warning', text])
 }
 
 /** Says what the receipt of a batch does not prove. */

@@ -12,6 +12,7 @@ from .series.findings import SeriesFinding
 from .series.proof import Archive
 from .series.sum import SeriesSum
 from .series.verdict import SeriesVerdict
+from .sole_signers import SoleLinkSigner
 from .state import State
 from .verifier import Verifier
 from .views import Recovery, Replica
@@ -35,6 +36,7 @@ __all__ = [
     "SeriesFinding",
     "SeriesSum",
     "SeriesVerdict",
+    "SoleLinkSigner",
     "State",
     "UnknownView",
     "Verifier",

@@ -13,6 +13,7 @@ from .links import follow_file
 from .lists import list_root, path_proves
 from .messages import decode
 from .shape import as_base64, as_count, as_hash, as_list, closed
+from .sole_signers import SoleLinkSigner, sole_link_signer, sole_signer
 from .views import Recovery
 
 
@@ -35,7 +36,7 @@ class BlockTransaction:
 
 @dataclass(frozen=True)
 class Receipt:
-    """The proven outcome of a transaction. Show `recoveries` to the reader."""
+    """The proven outcome of a transaction. Show `recoveries`, `sole_signer` and `sole_link_signer` to the reader."""
 
     transaction: str
     """The id, in hex."""
@@ -49,6 +50,10 @@ class Receipt:
     recoveries: tuple[Recovery, ...]
     file: str = field(repr=False, compare=False)
     """The text of the file, which anyone with the genesis can verify."""
+    sole_signer: str | None = field(default=None, compare=False)
+    """Set if only this organization certified the block, so that its keys alone could have forged the receipt."""
+    sole_link_signer: SoleLinkSigner | None = field(default=None, compare=False)
+    """The first view link in the file that only one organization signed."""
 
     @property
     def time(self) -> datetime:
@@ -89,8 +94,9 @@ def prove_receipt(chain: Chain, text: str, document: dict[str, Any]) -> tuple[Re
     t = _decode(encoded)
     _check_claims(document, {"transaction": t.id, **_outcome(t), "height": header.height, "time": header.time_text})
     recoveries = chain.recoveries(view_named_by(proof["certificate"]))
+    sole = sole_signer(chain, proof["certificate"]), sole_link_signer(chain, proof.get("views", []))
     receipt = Receipt(
-        t.id, t.status, t.code, t.detail, t.result, t.events, header.height, header.time_ms, recoveries, text
+        t.id, t.status, t.code, t.detail, t.result, t.events, header.height, header.time_ms, recoveries, text, *sole
     )
     return receipt, chain
 

@@ -1,0 +1,32 @@
+import { defined } from '../../base/defined.js'
+import type { ProvenReceipt } from '../codec/proven-receipt.js'
+import type { FinalityCertificate, Genesis, ViewId } from '../types/index.js'
+
+/** The steps of a proof that only one organization signed. Its keys are enough to forge such a proof. */
+export interface SoleSigners {
+  /** Present if all replicas that signed the block belong to this organization. */
+  readonly soleSigner?: string
+  /** The first view whose link only one organization signed. It could have invented that view and all later ones. */
+  readonly soleLinkSigner?: { readonly view: ViewId; readonly organization: string }
+}
+
+const onlyOf = (names: readonly (string | undefined)[]): string | undefined =>
+  new Set(names).size === 1 ? names[0] : undefined
+
+/** The proof must be verified, and have the links to all views from 1 up to that of its certificate. */
+export function soleSigners(
+  genesis: Genesis,
+  { finality, views: links = [] }: Pick<ProvenReceipt, 'finality' | 'views'>,
+): SoleSigners {
+  const signerOf = ({ view, signatures }: FinalityCertificate): string | undefined => {
+    const replicas = view === 0 ? genesis.replicas : links[view - 1]?.view.replicas
+    return onlyOf(signatures.map(({ replica }) => replicas?.find(({ id }) => id === replica)?.organization))
+  }
+  const [soleLinkSigner] = links.flatMap((link) => {
+    // A recovery's admin keys are proven only by the certificate of its base, so either can be the weak step.
+    const admins = link.recovery?.signatures.map(({ organization }) => organization) ?? []
+    const organization = signerOf(link.certificate) ?? onlyOf(admins)
+    return organization === undefined ? [] : [{ view: link.view.id, organization }]
+  })
+  return defined({ soleSigner: signerOf(finality.certificate), soleLinkSigner })
+}
