@@ -10,6 +10,7 @@ import { createRuntime, type Runtime } from '../contracts/index.js'
 import { type LogFile, type LogFileSystem, nodeLogFileSystem, openWriteAheadLog } from '../ledger/index.js'
 import { decodeTransportKey, peerIdOf } from '../p2p/keys.js'
 import { createLibp2pTransport } from '../p2p/libp2p-transport.js'
+import { Prober } from '../p2p/view-stream.js'
 import { createPrivateFolder } from '../platform/private-files.js'
 import { refuseFormat2 } from '../protocol/codec/format-2.js'
 import type { KeyRing, Ledger, Logger, Transport } from '../protocol/ports.js'
@@ -174,8 +175,10 @@ export async function startNode(given: NodeConfig, tuned: TunedOptions): Promise
     const whereabouts = (): Whereabouts => search.whereabouts()
     const views = (after: number): string => JSON.stringify(viewsAnswer({ context, ledger, whereabouts }, after))
     const transport = createLibp2pTransport({ ...prober, self: info.id, listen: config.listen, peers: [], views })
-    const book = new AddressBook(transport, config)
-    const search = new VoterSearch(context, { book, clock: systemClock, ledger, live, logger, prober, transport })
+    const book = new AddressBook(transport, config, systemClock)
+    const createProber = (): Prober => new Prober(prober)
+    const searching = { book, clock: systemClock, counters, createProber, ledger, live, logger, transport }
+    const search = new VoterSearch(context, searching)
     const { verifyWorkers = verifyWorkersDefault(), contracts: modules = [] } = config
     // Contracts that a program passes exist only in this thread.
     const loaded = options.contracts === undefined ? { modules, contracts } : undefined

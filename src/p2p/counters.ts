@@ -21,6 +21,8 @@ const PLAIN_COUNTERS = [
   'connectionsPaused', // a peer sent too many small chunks, or bytes that no stream reads
   'dials',
   'dialFailures',
+  'routes.hint', // a link was opened over a hint, because the peer's own addresses failed
+  'routes.improved', // a link moved to a better route
   'lookupFailures', // the name of a peer did not resolve at its regular lookup
   'refused.unknownPeer', // proved a key that is not in the view
   'refused.barred', // a peer reconnected too early after a framing error or a ban
@@ -28,6 +30,7 @@ const PLAIN_COUNTERS = [
   'refused.handshake', // a socket closed, timed out or sent garbage before it proved a key
   'refused.pendingSocket', // a socket was closed during its handshake to make room for a newer one
   'refused.socketRate', // a socket was refused because too many arrived within one second
+  'refused.viewsRequest', // a peer asked for view links while it was banned or over its budget
   'violations.churn', // a peer opened too many connections, or sent too many frames that were never delivered
   'violations.negotiation', // a peer opened streams or asked for protocols too fast
   'violations.oversize', // a peer announced a frame that exceeds the limit of its class

@@ -9,7 +9,15 @@ import type { ReplicaId, ReplicaInfo, ViewId } from '../protocol/types/index.js'
 import { TransportCounters } from './counters.js'
 import { FrameReader } from './frame-reader.js'
 import { peerIdOf, type TransportKey } from './keys.js'
-import { createHost, cutConnection, hostOf, listenError, resolvable, type Security } from './libp2p-host.js'
+import {
+  createHost,
+  cutConnection,
+  dialledAddress,
+  hostOf,
+  listenError,
+  resolvable,
+  type Security,
+} from './libp2p-host.js'
 import { libp2pReceiveEnd } from './libp2p-stream-ends.js'
 import {
   CHURN_MS_MAX,
@@ -18,11 +26,13 @@ import {
   PRICES_MS,
   TRAFFIC_CLASSES,
   type TransportLimits,
+  VIEWS_RESERVE_MS,
 } from './limits.js'
 import { NegotiationFlood } from './muxer/negotiation-budget.js'
 import { oneAtATime } from './one-at-a-time.js'
 import { type ConnectorModules, PeerConnector } from './peer-connector.js'
 import { PeerHosts } from './peer-hosts.js'
+import type { HintedPeer, Route } from './peer-routes.js'
 import { PeerSet } from './peer-set.js'
 import { PendingGate } from './pending-gate.js'
 import { type ProtocolIds, protocolIds } from './protocol-ids.js'
@@ -53,6 +63,9 @@ export interface Libp2pTransportOptions {
 
 /** The transport, and what a search for the current voters needs from it. */
 export interface Libp2pTransport extends Transport {
+  setPeers(peers: readonly HintedPeer[]): void
+  /** How this replica sends to a peer, if it is connected. */
+  routeTo(peer: ReplicaId): Route | undefined
   /** The open connections. `dialled` is the address of one that this replica opened. */
   connections(): readonly { readonly source: ViewSource; readonly dialled: string | undefined }[]
   /** Peers at whose address something else answers. */
@@ -130,7 +143,7 @@ class HostTransport implements Libp2pTransport {
     await this.#starting
   }
 
-  setPeers(peers: readonly ReplicaInfo[]): void {
+  setPeers(peers: readonly HintedPeer[]): void {
     this.#peers.replace(peers)
     this.#updatePeerHosts()
     if (this.#host === undefined || this.#stopping !== undefined) return
@@ -166,6 +179,10 @@ class HostTransport implements Libp2pTransport {
     return [...this.#connectors.values()].filter(({ link }) => link.isOpen).map(({ peer }) => peer.id)
   }
 
+  routeTo(peer: ReplicaId): Route | undefined {
+    return this.#connectors.get(peer)?.route
+  }
+
   strangers(): readonly ReplicaId[] {
     return [...this.#connectors.values()].filter(({ isStranger }) => isStranger).map(({ peer }) => peer.id)
   }
@@ -178,8 +195,7 @@ class HostTransport implements Libp2pTransport {
     const used = [...this.#connections.keys()].filter((it) => it.direction === 'outbound' || this.#used.has(it))
     return used.map((connection) => ({
       source: sourceOn(connection, this.#protocols.views),
-      dialled:
-        connection.direction === 'outbound' ? String(connection.remoteAddr.decapsulateCode(CODE_P2P)) : undefined,
+      dialled: connection.direction === 'outbound' ? dialledAddress(connection) : undefined,
     }))
   }
 
@@ -305,10 +321,17 @@ class HostTransport implements Libp2pTransport {
     if (views === undefined || from === undefined) return stream.abort(new Error('not a peer'))
     await serveViews(stream, (after) => {
       const startedMs = performance.now()
+      this.#chargeChurn(from, PRICES_MS.viewsRequest)
+      // A banned peer can still open streams on the connection that this replica dialled.
+      if (this.#isBarred(from) || this.#churnOf(from).left(startedMs) < VIEWS_RESERVE_MS) {
+        this.#counters.add('refused.viewsRequest')
+        this.#options.logger.debug({ peer: from }, 'refused a request for view links: the peer is over its budget')
+        throw new Error('over budget')
+      }
       const answer = views(after)
       // Capped, so that a pause of this process cannot get a peer banned.
       const ms = Math.min(performance.now() - startedMs, CHURN_MS_MAX / 10)
-      this.#chargeChurn(from, PRICES_MS.viewsRequest + ms)
+      this.#chargeChurn(from, ms + answer.length * PRICES_MS.lostByte)
       return answer
     })
   }
@@ -374,7 +397,7 @@ class HostTransport implements Libp2pTransport {
 
   async #dial(peer: ReplicaInfo, signal: AbortSignal): Promise<Connection> {
     assert(this.#host !== undefined, 'the transport must be started before it dials')
-    const addresses = addressesOf(peer).slice(0, this.#limits.dialAddressesMax)
+    const addresses = parseAddresses(peer.addresses).slice(0, this.#limits.dialAddressesMax)
     if (addresses.length === 0) throw new Error('the view has no valid address of this peer')
     const targets = await resolvable(addresses, this.#names)
     signal.throwIfAborted()
@@ -394,13 +417,15 @@ class HostTransport implements Libp2pTransport {
   }
 
   #updatePeerHosts(): void {
-    this.#peerHosts.replace([...this.#peers].map((peer) => addressesOf(peer).map(hostOf)))
+    const hostsOf = ({ addresses, hints = [] }: HintedPeer): string[] =>
+      parseAddresses([...addresses, ...hints]).map(hostOf)
+    this.#peerHosts.replace([...this.#peers].map(hostsOf))
   }
 }
 
-/** Returns the addresses of the peer without a trailing peer id. Skips malformed ones. */
-function addressesOf(peer: ReplicaInfo): Multiaddr[] {
-  return peer.addresses.flatMap((text) => {
+/** Returns the addresses without a trailing peer id. Skips malformed ones. */
+function parseAddresses(addresses: readonly string[]): Multiaddr[] {
+  return addresses.flatMap((text) => {
     try {
       return [multiaddr(text).decapsulateCode(CODE_P2P)]
     } catch {

@@ -105,12 +105,14 @@ export const PRICES_MS = {
 export const SMALL_CHUNK_BYTES = 4 * KIB
 
 /**
- * CPU time for a peer's new connections, and for frames it abandons or sends while paused.
+ * CPU time for a peer's new connections and requests for view links, and for frames it abandons or sends while paused.
  * @limit ms per second: The peer is banned until its budget recovers, for at least 5 s.
  */
 export const CHURN_MS_PER_SECOND = 20
 /** The part of it that a peer can save up, ms. */
 export const CHURN_MS_MAX = 1_000
+/** The part that must be left for a request for view links to be answered, so that reading many pages causes no ban, ms. */
+export const VIEWS_RESERVE_MS = CHURN_MS_MAX / 2
 
 /**
  * Handshakes from a peer's host, after a burst of 256.

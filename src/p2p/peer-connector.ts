@@ -4,11 +4,12 @@ import type { ReplicaInfo } from '../protocol/types/index.js'
 import { hasObserverId } from '../protocol/types/observer.js'
 import { backoffMs, Wait } from './backoff.js'
 import type { TransportCounters } from './counters.js'
-import { cutConnection } from './libp2p-host.js'
+import { cutConnection, dialledAddress } from './libp2p-host.js'
 import { libp2pSendEnd } from './libp2p-stream-ends.js'
 import { OBSERVER_OUTBOX_BYTES_MAX, type PerClass, perClass, TRAFFIC_CLASSES, type TransportLimits } from './limits.js'
 import { watchLiveness } from './liveness.js'
 import { OutgoingLink } from './outgoing-link.js'
+import { type HintedPeer, HintQueue, ROUTES, type Route, routesBetterThan } from './peer-routes.js'
 import type { ProtocolIds } from './protocol-ids.js'
 
 export interface ConnectorModules {
@@ -26,6 +27,12 @@ export interface ConnectorModules {
 /** How an attempt ended; `lost` means that the session had been open. */
 type Outcome = 'unreachable' | 'other-network' | 'refused' | 'lost'
 
+interface Session {
+  readonly route: Route
+  readonly connection: Connection
+  readonly streams: PerClass<Stream>
+}
+
 const PROBLEMS: Readonly<Record<Exclude<Outcome, 'lost'>, string>> = {
   unreachable: 'cannot reach the peer; retrying',
   'other-network': 'the peer runs another network or protocol version; retrying in case this is corrected',
@@ -39,14 +46,15 @@ const isFailedHandshake = (error: unknown): boolean =>
 
 /**
  * Keeps a connection to one peer open. Each replica writes on a connection that it dialled itself, so the two never
- * have to agree on one. Only when the peer cannot be dialled does this replica use the connection that the peer
- * dialled.
+ * have to agree on one. The other routes serve only while the peer's own addresses fail.
  */
 export class PeerConnector {
   readonly link: OutgoingLink
   readonly #modules: ConnectorModules
   readonly #wait: Wait
-  #peer: ReplicaInfo
+  readonly #hints = new HintQueue()
+  #peer: HintedPeer
+  #route: Route | undefined
   #stopped = false
   /** Aborts the current dial or session. */
   #cut: AbortController | undefined
@@ -58,7 +66,7 @@ export class PeerConnector {
   /** When this replica began to look for the peer. */
   #soughtMs = performance.now()
 
-  constructor(peer: ReplicaInfo, modules: ConnectorModules) {
+  constructor(peer: HintedPeer, modules: ConnectorModules) {
     this.#peer = peer
     this.#modules = modules
     this.#wait = new Wait(modules.clock)
@@ -71,6 +79,11 @@ export class PeerConnector {
 
   get peer(): ReplicaInfo {
     return this.#peer
+  }
+
+  /** The route of the open link. */
+  get route(): Route | undefined {
+    return this.#route
   }
 
   /** Whether the peer answered the last attempts, but runs another network or protocol version. */
@@ -88,8 +101,9 @@ export class PeerConnector {
   }
 
   /** Sets the addresses for the next attempt. New ones end the wait for it. */
-  update(peer: ReplicaInfo): void {
-    const isNew = peer.addresses.some((address) => !this.#peer.addresses.includes(address))
+  update(peer: HintedPeer): void {
+    const known = [...this.#peer.addresses, ...(this.#peer.hints ?? [])]
+    const isNew = [...peer.addresses, ...(peer.hints ?? [])].some((address) => !known.includes(address))
     this.#peer = peer
     if (isNew) this.#wait.end()
   }
@@ -127,41 +141,81 @@ export class PeerConnector {
   }
 
   async #attempt(): Promise<Outcome> {
-    const { dial, inbound, counters } = this.#modules
+    const { counters, logger } = this.#modules
     const cut = new AbortController()
     this.#cut = cut
-    let dialled: Connection | undefined
+    const first = await this.#connect(ROUTES, cut.signal)
+    if (typeof first !== 'object') return first
+    this.#reported = undefined
+    let session: Session | undefined = first
+    while (session !== undefined) {
+      const { connection, route }: Session = session
+      const address = connection.remoteAddr.toString()
+      logger.info({ peer: this.#peer.id, address, dialled: route !== 'inbound', route }, 'connected to peer')
+      if (route === 'hint') counters.add('routes.hint')
+      if (session !== first) counters.add('routes.improved')
+      session = await this.#serveUntilBetter(session, cut.signal)
+    }
+    if (!this.#stopped) logger.info({ peer: this.#peer.id }, 'lost connection to peer')
+    return 'lost'
+  }
+
+  /** Opens a session on the first of these routes that works. */
+  async #connect(routes: readonly Route[], cut: AbortSignal): Promise<Session | Outcome> {
+    let outcome: Outcome = 'unreachable'
+    for (const route of routes) {
+      if (cut.aborted) return 'lost'
+      const connection = route === 'inbound' ? this.#modules.inbound(this.#peer) : await this.#dial(route, cut)
+      if (connection === undefined) continue
+      const streams = cut.aborted ? 'lost' : await this.#openStreams(connection, cut)
+      if (typeof streams === 'object' && !cut.aborted) return { route, connection, streams }
+      if (route !== 'inbound') cutConnection(connection, 'streams could not be opened')
+      outcome = typeof streams === 'object' ? 'lost' : streams
+      // The peer itself has answered, and would say the same on another route.
+      if (route === 'own') break
+    }
+    return outcome
+  }
+
+  /** Tries only one hint per attempt, so that hints which stall do not delay the next dial of the peer's own addresses. */
+  async #dial(route: 'own' | 'hint', cut: AbortSignal): Promise<Connection | undefined> {
+    const { dial, counters, logger } = this.#modules
+    const hint = route === 'hint' ? this.#hints.next(this.#peer.hints) : undefined
+    if (route === 'hint' && hint === undefined) return undefined
     counters.add('dials')
     this.#dialError = undefined
     try {
-      dialled = await dial(this.#peer, cut.signal)
+      const connection = await dial(hint === undefined ? this.#peer : { ...this.#peer, addresses: [hint] }, cut)
       this.#isMistaken = false
+      return connection
     } catch (error) {
-      if (cut.signal.aborted) return 'lost'
-      this.#isMistaken = isFailedHandshake(error)
+      if (cut.aborted) return undefined
+      // A retry beside an open link tells nothing new about who has which address.
+      if (!this.link.isOpen) this.#isMistaken = isFailedHandshake(error) || (route === 'hint' && this.#isMistaken)
       counters.add('dialFailures')
       this.#dialError = String(error)
-      this.#modules.logger.debug({ peer: this.#peer.id, error: this.#dialError }, 'dial failed')
+      logger.debug({ peer: this.#peer.id, error: this.#dialError }, 'dial failed')
+      return undefined
     }
-    const connection = dialled ?? inbound(this.#peer)
-    if (connection === undefined) return 'unreachable'
-    if (cut.signal.aborted) {
-      if (dialled !== undefined) cutConnection(dialled, 'no longer wanted')
-      return 'lost'
+  }
+
+  /** Serves a session, and keeps trying the better routes. @returns its successor, or `undefined` once it is lost */
+  async #serveUntilBetter(session: Session, cut: AbortSignal): Promise<Session | undefined> {
+    const { limits } = this.#modules
+    const end = this.#serve(session, cut, () => this.#wait.end())
+    while (this.link.isOpen) {
+      await this.#wait.start(backoffMs(limits, Number.POSITIVE_INFINITY, Math.random()))
+      if (!this.link.isOpen) break
+      const { addresses } = this.#peer
+      // A replica that catches up learns that the hint in use is the peer's own address.
+      if (this.#route === 'hint' && addresses.includes(dialledAddress(session.connection))) this.#route = 'own'
+      const routes = routesBetterThan(this.#route ?? 'own').filter((it) => it !== 'own' || addresses.length > 0)
+      const better = await this.#connect(routes, cut)
+      if (typeof better !== 'object') continue
+      end()
+      return better
     }
-    const streams = await this.#openStreams(connection, cut.signal)
-    if (typeof streams !== 'object' || cut.signal.aborted) {
-      if (dialled !== undefined) cutConnection(dialled, 'streams could not be opened')
-      return typeof streams === 'object' ? 'lost' : streams
-    }
-    this.#reported = undefined
-    this.#modules.logger.info(
-      { peer: this.#peer.id, address: connection.remoteAddr.toString(), dialled: dialled !== undefined },
-      'connected to peer',
-    )
-    await this.#serve(connection, streams, dialled !== undefined, cut.signal)
-    if (!this.#stopped) this.#modules.logger.info({ peer: this.#peer.id }, 'lost connection to peer')
-    return 'lost'
+    return undefined
   }
 
   /** Opens one stream per traffic class, or returns the reason for the failure. */
@@ -189,42 +243,44 @@ export class PeerConnector {
     return 'refused'
   }
 
-  /** Lets the link write until a stream is lost or the session is aborted. */
-  #serve(connection: Connection, streams: PerClass<Stream>, dialled: boolean, cut: AbortSignal): Promise<void> {
+  /** Lets the link write until a stream is lost or the session is aborted. @returns a function that ends the session */
+  #serve({ route, connection, streams }: Session, cut: AbortSignal, onLost: () => void): () => void {
     const { counters, protocols, clock } = this.#modules
-    return new Promise((resolve) => {
-      let lost = false
-      const lose = (): void => {
-        if (lost) return
-        lost = true
-        endWatch()
-        cut.removeEventListener('abort', lose)
-        this.link.close()
-        for (const traffic of TRAFFIC_CLASSES) streams[traffic].abort(new Error('link closed'))
-        // in a later turn, because libp2p may be closing the connection during this call
-        if (dialled) clock.soon(() => cutConnection(connection, 'link closed'))
-        resolve()
-      }
-      const endWatch = watchLiveness(connection, protocols.ping, this.#modules, lose)
-      this.link.open(perClass((traffic) => libp2pSendEnd(streams[traffic])))
-      cut.addEventListener('abort', lose)
-      for (const traffic of TRAFFIC_CLASSES) {
-        streams[traffic].addEventListener('close', lose)
-        streams[traffic].addEventListener('message', () => {
-          counters.add('violations.unexpectedData')
-          lose()
-        })
-        if (streams[traffic].status !== 'open') lose()
-      }
-    })
+    let lost = false
+    const lose = (): void => {
+      if (lost) return
+      lost = true
+      endWatch()
+      cut.removeEventListener('abort', lose)
+      this.#route = undefined
+      this.link.close()
+      for (const traffic of TRAFFIC_CLASSES) streams[traffic].abort(new Error('link closed'))
+      // in a later turn, because libp2p may be closing the connection during this call
+      if (route !== 'inbound') clock.soon(() => cutConnection(connection, 'link closed'))
+      onLost()
+    }
+    const endWatch = watchLiveness(connection, protocols.ping, this.#modules, lose)
+    this.#route = route
+    this.link.open(perClass((traffic) => libp2pSendEnd(streams[traffic])))
+    cut.addEventListener('abort', lose)
+    for (const traffic of TRAFFIC_CLASSES) {
+      streams[traffic].addEventListener('close', lose)
+      streams[traffic].addEventListener('message', () => {
+        counters.add('violations.unexpectedData')
+        lose()
+      })
+      if (streams[traffic].status !== 'open' || cut.aborted) lose()
+    }
+    return lose
   }
 
   #report(outcome: Exclude<Outcome, 'lost'>): void {
+    const { id, hints = [] } = this.#peer
+    const addresses = [...this.#peer.addresses, ...hints]
     // A peer without an address connects by itself, if it still runs.
-    if (this.#reported === outcome || (outcome === 'unreachable' && this.#peer.addresses.length === 0)) return
+    if (this.#reported === outcome || (outcome === 'unreachable' && addresses.length === 0)) return
     if (outcome === 'unreachable' && performance.now() - this.#soughtMs < this.#modules.limits.unreachableMsMax) return
     this.#reported = outcome
-    const { id, addresses } = this.#peer
     this.#modules.logger.warn({ peer: id, addresses: addresses.join(' '), error: this.#dialError }, PROBLEMS[outcome])
   }
 }

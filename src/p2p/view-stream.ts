@@ -27,20 +27,21 @@ export class BadAnswer extends Error {}
 /** The other end of a connection. It has proven its transport key, and nothing else. */
 export interface ViewSource {
   readonly peerId: string
-  /** Its IP address or DNS name. */
-  readonly host: string
-  ask(after: ViewId, signal: AbortSignal): Promise<string>
+  /** Its IP address or DNS name. Absent on a connection that this replica dialled, where it could be a relay's. */
+  readonly host: string | undefined
+  /** Resolves to UTF-8 JSON. `onChunk` is called with the size of each part that arrives. */
+  ask(after: ViewId, signal: AbortSignal, onChunk?: (bytes: number) => void): Promise<Buffer>
 }
 
 export function sourceOn(connection: Connection, protocol: string): ViewSource {
   return {
     peerId: connection.remotePeer.toString(),
-    host: hostOf(connection.remoteAddr),
-    async ask(after, signal) {
+    host: connection.direction === 'inbound' ? hostOf(connection.remoteAddr) : undefined,
+    async ask(after, signal, onChunk) {
       const stream = await connection.newStream(protocol, { signal })
       try {
         stream.send(Buffer.from(`${after}\n`))
-        return await readLine(stream, VIEWS_ANSWER_BYTES_MAX, signal)
+        return await readLine(stream, VIEWS_ANSWER_BYTES_MAX, signal, onChunk)
       } finally {
         stream.abort(new Error('done'))
       }
@@ -51,15 +52,23 @@ export function sourceOn(connection: Connection, protocol: string): ViewSource {
 /** Answers one request. A peer that is slow or sends anything else loses the stream. */
 export async function serveViews(stream: Stream, answer: (after: ViewId) => string): Promise<void> {
   try {
-    const line = await readLine(stream, REQUEST_BYTES_MAX, AbortSignal.timeout(DEFAULT_LIMITS.handshakeMsMax))
+    const request = await readLine(stream, REQUEST_BYTES_MAX, AbortSignal.timeout(DEFAULT_LIMITS.handshakeMsMax))
+    const line = request.toString().trimEnd()
     if (!/^[0-9]+$/.test(line)) throw new Error('expected the id of a view')
+    // A full page is larger than the stream's window.
+    stream.maxWriteBufferLength = VIEWS_ANSWER_BYTES_MAX
     stream.send(Buffer.from(`${answer(Number(line))}\n`))
   } catch (error) {
     stream.abort(error as Error)
   }
 }
 
-function readLine(stream: Stream, bytesMax: number, signal: AbortSignal): Promise<string> {
+function readLine(
+  stream: Stream,
+  bytesMax: number,
+  signal: AbortSignal,
+  onChunk?: (bytes: number) => void,
+): Promise<Buffer> {
   return new Promise((resolve, reject) => {
     const chunks: Uint8Array[] = []
     let bytes = 0
@@ -67,11 +76,14 @@ function readLine(stream: Stream, bytesMax: number, signal: AbortSignal): Promis
     signal.addEventListener('abort', () => reject(signal.reason))
     stream.addEventListener('close', () => reject(new Error('the stream was closed')))
     stream.addEventListener('message', ({ data }) => {
+      // Further chunks that end in a newline would each copy the whole line again.
+      if (chunks.at(-1)?.at(-1) === NEWLINE) return
+      onChunk?.(data.byteLength)
       bytes += data.byteLength
       if (bytes > bytesMax) return reject(new BadAnswer('its answer is too long'))
       const chunk = Buffer.from(data.subarray())
       chunks.push(chunk)
-      if (chunk.at(-1) === NEWLINE) resolve(Buffer.concat(chunks).toString().trimEnd())
+      if (chunk.at(-1) === NEWLINE) resolve(Buffer.concat(chunks))
     })
   })
 }

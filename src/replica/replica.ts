@@ -19,6 +19,7 @@ import { Diverged } from './execution/executor.js'
 import type { FinalBlock } from './execution/final-block.js'
 import type { StagedBlock } from './execution/staged-block.js'
 import type { OrderedCall, Place } from './intake/ordered-calls.js'
+import type { PeerTime } from './intake/peer-time.js'
 import { publishBatch } from './intake/publish-batch.js'
 import { diskFull, halted } from './intake/refusals.js'
 import type { OnEachOutcome, OnOutcome, ReplicaInterface, ReplicaStatus, Submitter } from './interface.js'
@@ -155,6 +156,11 @@ export class Replica implements ReplicaInterface {
   learnView(view: View): void {
     this.context.views.learn(view)
     if (this.#parts.health.isRunning) this.#parts.roles.update()
+  }
+
+  /** The peers' time budgets, for work that they cause outside the replica (rule P3). */
+  get peerTime(): Pick<PeerTime, 'charge' | 'mayWork' | 'stopwatch'> {
+    return this.#parts.time
   }
 
   /** Time of the network, by which transactions expire. */

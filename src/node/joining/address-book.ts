@@ -1,38 +1,50 @@
-import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Libp2pTransport } from '../../p2p/libp2p-transport.js'
-import { OWNER_ONLY } from '../../platform/private-files.js'
-import type { Transport } from '../../protocol/ports.js'
-import type { ReplicaInfo } from '../../protocol/types/index.js'
-import { isPeerAddress, type NodeConfig } from '../config/config.js'
-import { readBounded, SETUP_FILE_BYTES_MAX } from '../files/bounded-file.js'
+import type { HintedPeer } from '../../p2p/peer-routes.js'
+import type { Clock, Transport } from '../../protocol/ports.js'
+import type { ReplicaInfo, TimeMs } from '../../protocol/types/index.js'
+import type { NodeConfig } from '../config/config.js'
+import { type Hint, readHints, writeHints } from './hint-file.js'
 
-/** Addresses that are remembered per transport key, newest first. */
+/** Addresses that are remembered per transport key and source, so that a liar displaces only its own. */
 const FOUND_PER_KEY_MAX = 2
 /**
  * Discovered peer addresses that a replica remembers.
- * @limit addresses: The oldest is forgotten.
+ * @limit addresses: The source that has reported the most loses its oldest.
  */
-const FOUND_MAX = 200
+export const FOUND_MAX = 200
+/**
+ * Time for which a discovered peer address is remembered after it last worked.
+ * @limit ms: It is forgotten.
+ */
+export const HINT_AGE_MS_MAX = 7 * 86_400_000
+/** Time for which a handshake at an address need not be repeated, ms. */
+const RECENT_MS = 300_000
 
-type Found = readonly [peerId: string, address: string]
-
-/** Decides where the transport dials each peer: at its entry in `peers`, or else wherever it was found and the view says. */
+/** Tells the transport where to dial each peer: at its entry in `peers`, or else where the view says, with hints as a fallback. */
 export class AddressBook {
   /** The transport for the replica, which knows only the addresses in the views. */
   readonly transport: Transport
   readonly #inner: Libp2pTransport
+  readonly #clock: Pick<Clock, 'nowMs'>
   readonly #path: string
   #configured: NodeConfig['peers']
   #admitted: readonly ReplicaInfo[] = []
   /** Newest first. */
-  #found: readonly Found[]
+  #found: readonly Hint[]
 
-  constructor(inner: Libp2pTransport, { data, peers }: Pick<NodeConfig, 'data' | 'peers'>) {
+  constructor(
+    inner: Libp2pTransport,
+    { data, peers }: Pick<NodeConfig, 'data' | 'peers'>,
+    clock: Pick<Clock, 'nowMs'>,
+  ) {
+    this.#clock = clock
     this.#inner = inner
     this.#path = join(data, 'addresses')
     this.#configured = peers
-    this.#found = readFound(this.#path)
+    this.#found = readHints(this.#path, FOUND_MAX, clock.nowMs()).filter((hint) => !this.#isExpired(hint))
+    // Saving gives the hints of release 0.7.0 a time, so that they expire across restarts.
+    if (this.#found.length > 0) writeHints(this.#path, this.#found)
     this.transport = {
       start: (handler) => inner.start(handler),
       setPeers: (peers) => this.#update(peers),
@@ -47,16 +59,29 @@ export class AddressBook {
   }
 
   /** The admitted peers, with the addresses at which they are dialled. */
-  get peers(): readonly ReplicaInfo[] {
+  get peers(): readonly Required<HintedPeer>[] {
     return this.#admitted.map((info) => {
-      const found = this.#found.filter(([peerId]) => peerId === info.peerId).map(([, address]) => address)
-      return { ...info, addresses: this.#configured?.[info.id] ?? [...new Set([...found, ...info.addresses])] }
+      const configured = this.#configured?.[info.id]
+      if (configured !== undefined) return { ...info, addresses: configured, hints: [] }
+      const found = this.#found.filter(({ peerId }) => peerId === info.peerId).map(({ address }) => address)
+      return { ...info, hints: [...new Set(found)].filter((address) => !info.addresses.includes(address)) }
     })
   }
 
   /** Every address at which a peer was found, also before the last restart. */
-  get found(): readonly string[] {
-    return this.#found.map(([, address]) => address)
+  get found(): readonly Hint[] {
+    return this.#found
+  }
+
+  /** Returns a peer's addresses according to itself, the view or this replica's operator. Only these are passed on. */
+  firstHand({ id, peerId }: ReplicaInfo): readonly string[] {
+    const found = this.#found.filter((it) => it.peerId === peerId && [peerId, it.address].includes(it.source))
+    const inView = this.#admitted.find((it) => it.id === id)?.addresses ?? []
+    return this.#configured?.[id] ?? [...found.map(({ address }) => address), ...inView]
+  }
+
+  recentAt(address: string): Hint | undefined {
+    return this.#found.find((hint) => hint.address === address && this.#isRecent(hint))
   }
 
   configure(peers: NodeConfig['peers']): void {
@@ -66,19 +91,46 @@ export class AddressBook {
   }
 
   /** Notes that a handshake at an address has proven a transport key. @returns whether that is news */
-  note(peerId: string, address: string): boolean {
-    if (this.#found.some((found) => found[0] === peerId && found[1] === address)) return false
-    const rest = this.#found.filter((found) => found[1] !== address)
-    const surplus = rest.filter((found) => found[0] === peerId).slice(FOUND_PER_KEY_MAX - 1)
-    this.#found = [[peerId, address] as const, ...rest.filter((found) => !surplus.includes(found))].slice(0, FOUND_MAX)
+  note({ peerId, address, source }: Omit<Hint, 'provenMs'>, provenMs: TimeMs = this.#clock.nowMs()): boolean {
+    const hint = { peerId, address, source, provenMs }
+    const known = this.#found.filter((it) => it.peerId === peerId && it.address === address)
+    if (this.#isNeedless(hint) || known.some((it) => it.source === source && this.#isRecent(it))) return false
+    const rest = this.#found.filter((it) => it.address !== address || (it.peerId === peerId && it.source !== source))
+    const surplus = rest.filter((it) => it.peerId === peerId && it.source === source).slice(FOUND_PER_KEY_MAX - 1)
+    this.#keep(withinLimit([hint, ...rest.filter((it) => !surplus.includes(it))]))
+    return known.length === 0
+  }
+
+  /** Renews the hints that are in use, and forgets those that are needless or too old. Called periodically. */
+  review(): void {
+    if (this.#found.length === 0) return
+    const inUse = new Set(this.#inner.connections().map(({ source, dialled }) => `${source.peerId} ${dialled}`))
+    const isDue = (hint: Hint): boolean => !this.#isRecent(hint) && inUse.has(`${hint.peerId} ${hint.address}`)
+    const kept = this.#found
+      .map((hint) => (isDue(hint) ? { ...hint, provenMs: this.#clock.nowMs() } : hint))
+      .filter((hint) => !this.#isExpired(hint) && !this.#isNeedless(hint))
+    if (this.#found.some((hint, i) => hint !== kept[i])) this.#keep(kept)
+  }
+
+  /** A hint that equals a peer's own address stays, for a start after the ledger was lost. */
+  #isNeedless({ peerId, address }: Hint): boolean {
+    const peer = this.#admitted.find((it) => it.peerId === peerId)
+    if (peer === undefined || this.#inner.routeTo(peer.id) !== 'own') return false
+    return !(this.#configured?.[peer.id] ?? peer.addresses).includes(address)
+  }
+
+  #isRecent({ provenMs }: Hint): boolean {
+    return this.#clock.nowMs() - provenMs < RECENT_MS
+  }
+
+  #isExpired({ provenMs }: Hint): boolean {
+    return this.#clock.nowMs() - provenMs > HINT_AGE_MS_MAX
+  }
+
+  #keep(found: readonly Hint[]): void {
+    this.#found = found
     this.#update()
-    try {
-      // A sync would block the event loop, and losing this cache only costs a search.
-      writeFileSync(this.#path, this.#found.map((found) => `${found.join(' ')}\n`).join(''), { mode: OWNER_ONLY })
-    } catch {
-      // The disk may be full. The next start then searches again.
-    }
-    return true
+    writeHints(this.#path, found)
   }
 
   #update(admitted = this.#admitted): void {
@@ -87,15 +139,11 @@ export class AddressBook {
   }
 }
 
-/** The file is only a cache, so whatever cannot be read is skipped. */
-function readFound(path: string): readonly Found[] {
-  try {
-    const lines = readBounded(path, SETUP_FILE_BYTES_MAX).toString().split('\n', FOUND_MAX)
-    return lines.flatMap((line): Found[] => {
-      const [peerId = '', address] = line.split(' ')
-      return isPeerAddress(address) ? [[peerId, address]] : []
-    })
-  } catch {
-    return []
-  }
+function withinLimit(hints: readonly Hint[]): readonly Hint[] {
+  if (hints.length <= FOUND_MAX) return hints
+  const counts = new Map<string, number>()
+  for (const { source } of hints) counts.set(source, (counts.get(source) ?? 0) + 1)
+  const most = Math.max(...counts.values())
+  const evicted = hints.findLast(({ source }) => counts.get(source) === most)
+  return hints.filter((hint) => hint !== evicted)
 }

@@ -1,16 +1,22 @@
 import { isIP } from 'node:net'
 import { fetchReplica } from '../../client/connections.js'
 import { BadAnswer, VIEWS_ANSWER_BYTES_MAX, type ViewSource } from '../../p2p/view-stream.js'
+import { isTooDenseForLinks } from '../../protocol/codec/link-values.js'
 import type { Sha256 } from '../../protocol/codec/statements.js'
 import { PAGE_LINKS_MAX, readViewLinks } from '../../protocol/codec/view-links.js'
 import type { ViewLink } from '../../protocol/types/index.js'
 import { isPeerAddress } from '../config/config.js'
 
 /**
- * Addresses tried per answer during voter discovery.
+ * Addresses read per answer during voter discovery.
  * @limit addresses: The rest are ignored.
  */
-const HINTS_MAX = 200
+export const HINTS_MAX = 200
+/**
+ * Ports of the source itself that are read per answer during voter discovery.
+ * @limit ports: The rest are ignored.
+ */
+export const PEER_PORTS_MAX = 8
 
 export interface ViewsPage {
   /** Not verified yet. */
@@ -20,20 +26,22 @@ export interface ViewsPage {
 }
 
 /** Parses an answer in the form of `GET /v1/views`. A 0.6.0 replica sends no hints. @throws BadAnswer */
-export function readViewsPage(sha256: Sha256, text: string, host: string): ViewsPage {
+export function readViewsPage(sha256: Sha256, answer: Uint8Array, host: string | undefined): ViewsPage {
   try {
-    const { links, addresses = [], peerPorts = [] } = JSON.parse(text)
-    const kind = isIP(host) === 0 ? 'dns' : `ip${isIP(host)}`
-    const own = peerPorts.slice(0, HINTS_MAX).map((port: unknown) => `/${kind}/${host}/tcp/${port}`)
+    if (isTooDenseForLinks(answer)) throw new Error('it has too many values')
+    const { links, addresses = [], peerPorts = [] } = JSON.parse(new TextDecoder().decode(answer))
     const list = readViewLinks(sha256, links, PAGE_LINKS_MAX)
     if (list.problem !== undefined) throw new Error(list.problem)
-    return {
-      links: list.links,
-      hints: [...own, ...addresses].filter(isPeerAddress).slice(0, HINTS_MAX),
-    }
+    const own = host === undefined ? [] : addressesAt(host, peerPorts.slice(0, PEER_PORTS_MAX))
+    return { links: list.links, hints: [...own, ...addresses.slice(0, HINTS_MAX)].filter(isPeerAddress) }
   } catch (cause) {
     throw new BadAnswer('its answer is malformed', { cause })
   }
+}
+
+function addressesAt(host: string, ports: readonly unknown[]): readonly string[] {
+  const kind = isIP(host) === 0 ? 'dns' : `ip${isIP(host)}`
+  return ports.filter(Number.isInteger).map((port) => `/${kind}/${host}/tcp/${port}`)
 }
 
 /** A replica's API as a source of links. It proves no transport key. */
@@ -41,17 +49,18 @@ export function sourceAt(url: string): ViewSource {
   return {
     peerId: '',
     host: new URL(url).hostname.replace(/^\[|\]$/g, ''),
-    async ask(after, signal) {
+    async ask(after, signal, onChunk) {
       const response = await fetchReplica(`${url.replace(/\/+$/, '')}/v1/views?after=${after}`, { signal })
       const chunks: Uint8Array[] = []
       let bytes = 0
       for await (const chunk of response.body ?? []) {
+        onChunk?.(chunk.length)
         bytes += chunk.length
         if (bytes > VIEWS_ANSWER_BYTES_MAX) throw new BadAnswer('its answer is too long')
         chunks.push(chunk)
       }
       if (!response.ok) throw new BadAnswer(`it answered with status ${response.status}`)
-      return Buffer.concat(chunks).toString()
+      return Buffer.concat(chunks)
     },
   }
 }

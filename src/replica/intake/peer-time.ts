@@ -7,7 +7,7 @@ import type { ReplicaModules } from '../context.js'
 import type { FrameClass } from '../options.js'
 import { NonVoterTime } from './non-voter-time.js'
 
-type Work = FrameClass | 'tasks'
+type Work = FrameClass | 'tasks' | 'views'
 
 export const WASTE_MS_PER_SECOND = {
   /**
@@ -40,6 +40,11 @@ export const WASTE_MS_PER_SECOND = {
    * @limit ms per second: The tasks run only when their block is executed.
    */
   tasks: 10,
+  /**
+   * CPU time for the answers of a peer, or of a configured address, during voter discovery.
+   * @limit ms per second: It is not asked until its budget recovers.
+   */
+  views: 5,
 } as const
 
 /** Time that a peer can save up, ms. It covers a regency change, and the batches that a busy author has in flight. */
@@ -50,6 +55,7 @@ export const SAVED_MS_MAX: Readonly<Record<Work, number>> = {
   pulls: 1_000,
   status: 500,
   tasks: 5_000,
+  views: 250,
 }
 
 /** Prices of the work that other threads, the transport and the garbage collector do, ms. */
@@ -124,6 +130,13 @@ export class PeerTime {
       }
       check()
     })
+  }
+
+  /** Returns whether to start work that can be skipped. It reports a peer that has overdrawn its time. */
+  mayWork(peer: ReplicaId, of: Work): boolean {
+    const isOverdrawn = this.#account(peer, of).budget.left(this.#modules.clock.monotonicMs()) < 0
+    if (isOverdrawn) this.#report(peer, of)
+    return !isOverdrawn
   }
 
   charge(peer: ReplicaId, of: Work, ms: number): void {
@@ -202,7 +215,7 @@ export class PeerTime {
     return account
   }
 
-  #report(peer: ReplicaId, of: FrameClass): void {
+  #report(peer: ReplicaId, of: Work): void {
     const { clock, counters, logger } = this.#modules
     const account = this.#account(peer, of)
     counters.add(`peers.throttled.${of}`)

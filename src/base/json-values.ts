@@ -1,0 +1,16 @@
+const [COMMA, BRACKET, BRACE] = [0x2c, 0x5b, 0x7b]
+
+/**
+ * Returns whether UTF-8 JSON may hold more than `valuesMax` values, without parsing it. Length alone does not bound the
+ * cost of `JSON.parse`, because an empty object takes three bytes. Punctuation inside strings counts too.
+ */
+export function exceedsJsonValues(json: Uint8Array, valuesMax: number): boolean {
+  let values = 0
+  for (const mark of [COMMA, BRACKET, BRACE]) {
+    for (let at = json.indexOf(mark); at !== -1; at = json.indexOf(mark, at + 1)) {
+      values += 1
+      if (values > valuesMax) return true
+    }
+  }
+  return false
+}

@@ -1,0 +1,88 @@
+import type { Libp2pTransport } from '../../p2p/libp2p-transport.js'
+import type { Prober, ViewSource } from '../../p2p/view-stream.js'
+import type { ReplicaModules } from '../../replica/index.js'
+import type { AddressBook } from './address-book.js'
+import type { LinkReader } from './link-reader.js'
+import type { SourceAccounts } from './source-accounts.js'
+
+export interface HintModules extends Pick<ReplicaModules, 'logger'> {
+  readonly accounts: SourceAccounts
+  readonly book: AddressBook
+  readonly createProber: () => Pick<Prober, 'dial' | 'close'>
+  readonly reader: LinkReader
+  readonly stopped: AbortSignal
+  readonly transport: Pick<Libp2pTransport, 'mistaken'>
+}
+
+/** Finds out who listens at the addresses that a source reports. Hints from there are not followed any further. */
+export class HintChecks {
+  readonly #modules: HintModules
+  /** Addresses that are being checked. */
+  readonly #pending = new Set<string>()
+  /** Hints dialled per source. A list that exceeds the budget is continued where the last search left it. */
+  readonly #dialled = new Map<string, number>()
+
+  constructor(modules: HintModules) {
+    this.#modules = modules
+  }
+
+  /** Dials the addresses at once, and asks strangers there for links, one after another. */
+  async check(source: string, addresses: readonly string[]): Promise<void> {
+    const { accounts, createProber, reader } = this.#modules
+    const chosen = this.#affordable(source, this.#unknown(source, addresses))
+    const prober = createProber()
+    let turn: Promise<unknown> = Promise.resolve()
+    const checkOne = async (address: string): Promise<void> => {
+      this.#pending.add(address)
+      const owner = await reader.inTime((signal) => prober.dial(address, signal)).catch(() => undefined)
+      const isPeer = owner !== undefined && this.note(owner, address, source)
+      if (owner !== undefined && !isPeer) {
+        // Its links may prove that it is a voter.
+        turn = turn.then(() => reader.read(owner, accounts.ofHints(source))).catch(() => undefined)
+        await turn
+        this.note(owner, address, source)
+      }
+      this.#pending.delete(address)
+    }
+    await Promise.all(chosen.map(checkOne)).finally(() => prober.close())
+  }
+
+  /** Notes the key that a handshake has proven. @returns whether it belongs to a peer */
+  note({ peerId }: Pick<ViewSource, 'peerId'>, address: string, source: string): boolean {
+    const { book, logger, stopped } = this.#modules
+    const peer = book.peers.find((it) => it.peerId === peerId)
+    if (peer === undefined || stopped.aborted) return false
+    const isNews = book.note({ peerId, address, source })
+    if (isNews) logger.info({ peer: peer.id, address }, 'found a peer')
+    return true
+  }
+
+  /** Returns the addresses that need a handshake, and credits the source with those that had one recently. */
+  #unknown(source: string, addresses: readonly string[]): readonly string[] {
+    const { book, transport } = this.#modules
+    const mistaken = transport.mistaken()
+    const keys = book.peers.filter(({ id }) => !mistaken.includes(id)).map(({ peerId }) => peerId)
+    const unknown: string[] = []
+    for (const address of new Set(addresses)) {
+      const recent = book.recentAt(address)
+      if (recent !== undefined && keys.includes(recent.peerId)) book.note({ ...recent, source }, recent.provenMs)
+      else if (!this.#pending.has(address)) unknown.push(address)
+    }
+    return unknown
+  }
+
+  #affordable(source: string, addresses: readonly string[]): readonly string[] {
+    const { accounts, stopped } = this.#modules
+    if (addresses.length === 0 || stopped.aborted) return []
+    const dialled = this.#dialled.get(source) ?? 0
+    const start = dialled % addresses.length
+    const chosen: string[] = []
+    for (const address of [...addresses.slice(start), ...addresses.slice(0, start)]) {
+      const isPaid = accounts.payDial(source)
+      if (!isPaid) break
+      chosen.push(address)
+    }
+    this.#dialled.set(source, dialled + chosen.length)
+    return chosen
+  }
+}

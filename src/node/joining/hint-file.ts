@@ -1,0 +1,40 @@
+import { writeFileSync } from 'node:fs'
+import { OWNER_ONLY } from '../../platform/private-files.js'
+import type { TimeMs } from '../../protocol/types/index.js'
+import { isPeerAddress } from '../config/config.js'
+import { readBounded, SETUP_FILE_BYTES_MAX } from '../files/bounded-file.js'
+
+/** The `addresses` file has one hint per line. Release 0.7.0 writes and reads only the first two fields. */
+
+/** An address at which a handshake has proven a peer's transport key. */
+export interface Hint {
+  readonly peerId: string
+  readonly address: string
+  readonly provenMs: TimeMs
+  /** Who reported it: a peer id, or an address or URL from the config. */
+  readonly source: string
+}
+
+/** The file is only a cache, so whatever cannot be read is skipped. A hint without a past time counts as new. */
+export function readHints(path: string, countMax: number, nowMs: TimeMs): readonly Hint[] {
+  try {
+    const lines = readBounded(path, SETUP_FILE_BYTES_MAX).toString().split('\n', countMax)
+    return lines.flatMap((line): Hint[] => {
+      const [peerId = '', address, time, source = 'unknown'] = line.split(' ')
+      const provenMs = Number(time) < nowMs ? Number(time) : nowMs
+      return isPeerAddress(address) ? [{ peerId, address, provenMs, source }] : []
+    })
+  } catch {
+    return []
+  }
+}
+
+export function writeHints(path: string, hints: readonly Hint[]): void {
+  const lines = hints.map(({ peerId, address, provenMs, source }) => `${peerId} ${address} ${provenMs} ${source}\n`)
+  try {
+    // A sync would block the event loop, and losing this cache only costs a search.
+    writeFileSync(path, lines.join(''), { mode: OWNER_ONLY })
+  } catch {
+    // The disk may be full. The next start then searches again.
+  }
+}

@@ -1,0 +1,95 @@
+import { MIB } from '../../base/units.js'
+import { LightClient } from '../../client/light-client.js'
+import { BadAnswer, type ViewSource } from '../../p2p/view-stream.js'
+import type { ViewId, ViewLink } from '../../protocol/types/index.js'
+import { type Replica, type ReplicaContext, type ReplicaModules, viewLinks } from '../../replica/index.js'
+import type { TimeAccount } from './source-accounts.js'
+import { readViewsPage } from './views-page.js'
+
+/**
+ * Timeout per handshake or page during voter discovery.
+ * @limit ms: The address is asked again in the next search.
+ */
+export const ANSWER_MS_MAX = 10_000
+/** Prices of receiving an answer and of collecting its garbage, which a measurement misses, ms. */
+export const ANSWER_PRICES_MS = { chunk: 0.02, mebibyte: 25 } as const
+
+export interface LinkReaderModules extends Pick<ReplicaModules, 'clock' | 'ledger' | 'logger'> {
+  readonly replica: Pick<Replica, 'learnView' | 'peerTime'>
+  readonly stopped: AbortSignal
+}
+
+/** Reads and verifies a source's view links at the source's expense (rules V5 and P3). */
+export class LinkReader {
+  readonly #context: ReplicaContext
+  readonly #modules: LinkReaderModules
+  #light: LightClient
+
+  constructor(context: ReplicaContext, modules: LinkReaderModules) {
+    this.#context = context
+    this.#modules = modules
+    this.#light = new LightClient(context.genesis, context.suite)
+  }
+
+  /**
+   * Reads pages for as long as they prove newer views, and the account is in credit.
+   * @returns the hints of the last page, or `undefined` if the source was not asked
+   */
+  async read(source: ViewSource, account: TimeAccount): Promise<readonly string[] | undefined> {
+    const { chunk, mebibyte } = ANSWER_PRICES_MS
+    // Charged on arrival, or an answer that never ends would be free.
+    const onChunk = (bytes: number): void => account.charge(chunk + (bytes / MIB) * mebibyte)
+    let hints: readonly string[] | undefined
+    this.#followLedger()
+    while (account.mayAsk()) {
+      const after = this.#light.newestView
+      const answer = await this.inTime((signal) => source.ask(after, signal, onChunk))
+      const page = this.#charged(account, answer, () => readViewsPage(this.#context.sha256, answer, source.host))
+      hints = page.hints
+      const links = page.links.filter(({ view }) => view.id > after)
+      if (links.length === 0) break
+      this.#verify(links, account, answer)
+    }
+    return hints
+  }
+
+  /** Runs work with a signal that aborts after the timeout, or when the search stops. */
+  async inTime<T>(work: (signal: AbortSignal) => Promise<T>): Promise<T> {
+    const late = new AbortController()
+    const cancel = this.#modules.clock.after(ANSWER_MS_MAX, () => late.abort())
+    return await work(AbortSignal.any([late.signal, this.#modules.stopped])).finally(cancel)
+  }
+
+  #charged<T>(account: TimeAccount, answer: Uint8Array, work: () => T): T {
+    const elapsedMs = this.#modules.replica.peerTime.stopwatch()
+    try {
+      return work()
+    } finally {
+      account.charge(elapsedMs(answer.length))
+    }
+  }
+
+  /** Valid links are free, because no source is asked for the same ones again. @throws BadAnswer */
+  #verify(links: readonly ViewLink[], account: TimeAccount, answer: Uint8Array): void {
+    const { logger, replica } = this.#modules
+    const elapsedMs = replica.peerTime.stopwatch()
+    const problem = this.#light.follow(links)
+    if (problem !== undefined) account.charge(elapsedMs(answer.length))
+    const { view } = this.#light
+    if (view.id > this.#context.views.newest.id) {
+      logger.info({ view: view.id }, 'learned of a newer view')
+      replica.learnView(view)
+    }
+    if (problem !== undefined) throw new BadAnswer(`its view links are invalid (${problem})`)
+  }
+
+  /** Starts from the views in the ledger, which prevail over anything that a source has sent. */
+  #followLedger(): void {
+    const { genesis, suite, views } = this.#context
+    const { id } = views.current.view
+    const own = (after: ViewId): readonly ViewLink[] => viewLinks(this.#context, this.#modules.ledger, id, after)
+    if (this.#light.follow(own(Math.max(0, Math.min(id - 1, this.#light.newestView)))) === undefined) return
+    this.#light = new LightClient(genesis, suite)
+    this.#light.follow(own(0))
+  }
+}

@@ -1,0 +1,83 @@
+import { memoize } from '../../base/memoize.js'
+import { TokenBucket } from '../../base/token-bucket.js'
+import type { ReplicaId } from '../../protocol/types/index.js'
+import type { ReplicaModules } from '../../replica/index.js'
+
+/** The first pause between searches, which then doubles, ms. */
+const PAUSE_MS_MIN = 1_000
+/** Longest pause between searches, ms. */
+export const PAUSE_MS_MAX = 30_000
+/** The same while no voter is connected. */
+const CUT_OFF_PAUSE_MS_MAX = 4_000
+/**
+ * Changes in one peer's connection that start a search for the voters at once. The peer regains one every ten minutes.
+ * @limit changes: Further changes wait for the next regular search, at most 30 s later.
+ */
+export const PEER_CHANGES_MAX = 8
+const PEER_CHANGES_PER_SECOND = 1 / 600
+
+/** Something that another party can change at will: its connection, or the view that it claims. */
+export type Subject = ReplicaId | 'claimed-view'
+
+export interface Situation {
+  /** The addresses in the config, and the newest proven view. */
+  readonly trusted: string
+  readonly states: ReadonlyMap<Subject, string>
+  readonly isCutOff: boolean
+}
+
+type PaceModules = Pick<ReplicaModules, 'clock' | 'counters' | 'logger'>
+
+/** Decides when to search. The pause grows while nothing changes, and a flapping peer soon stops resetting it. */
+export class SearchPace {
+  readonly #modules: PaceModules
+  readonly #changesOf = memoize(
+    (_: Subject) => new TokenBucket(PEER_CHANGES_PER_SECOND, PEER_CHANGES_MAX, this.#modules.clock.monotonicMs()),
+  )
+  readonly #flapping = new Set<Subject>()
+  #last: Situation | undefined
+  #pauseMs = PAUSE_MS_MIN
+  #searchedMs = 0
+
+  constructor(modules: PaceModules) {
+    this.#modules = modules
+  }
+
+  /** Whether several searches in a row have changed nothing. */
+  get hasSettled(): boolean {
+    return this.#pauseMs >= CUT_OFF_PAUSE_MS_MAX
+  }
+
+  /** Returns whether a search must start now, and assumes that it does. */
+  isDue(situation: Situation): boolean {
+    const nowMs = this.#modules.clock.monotonicMs()
+    const hasChanged = this.#hasChanged(situation, nowMs)
+    this.#last = situation
+    const pauseMsMax = situation.isCutOff ? CUT_OFF_PAUSE_MS_MAX : PAUSE_MS_MAX
+    if (!hasChanged && nowMs - this.#searchedMs < Math.min(this.#pauseMs, pauseMsMax)) return false
+    this.#pauseMs = hasChanged ? PAUSE_MS_MIN : Math.min(2 * this.#pauseMs, pauseMsMax)
+    this.#searchedMs = nowMs
+    return true
+  }
+
+  #hasChanged({ trusted, states }: Situation, nowMs: number): boolean {
+    if (trusted !== this.#last?.trusted) return true
+    const before = this.#last.states
+    const changed = [...states.keys()].filter((it) => before.has(it) && before.get(it) !== states.get(it))
+    return changed.map((subject) => this.#spendChange(subject, nowMs)).includes(true)
+  }
+
+  #spendChange(peer: Subject, nowMs: number): boolean {
+    const { counters, logger } = this.#modules
+    const changes = this.#changesOf(peer)
+    if (changes.left(nowMs) >= 1) {
+      changes.spend(1, nowMs)
+      this.#flapping.delete(peer)
+      return true
+    }
+    counters.add('search.changes-ignored')
+    if (!this.#flapping.has(peer)) logger.info({ peer }, 'postponed the search for voters: a peer is flapping')
+    this.#flapping.add(peer)
+    return false
+  }
+}

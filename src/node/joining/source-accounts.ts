@@ -1,0 +1,99 @@
+import { memoize } from '../../base/memoize.js'
+import { TokenBucket } from '../../base/token-bucket.js'
+import { quorumOf } from '../../consensus/index.js'
+import type { ReplicaId } from '../../protocol/types/index.js'
+import {
+  type Replica,
+  type ReplicaContext,
+  type ReplicaModules,
+  SAVED_MS_MAX,
+  WASTE_MS_PER_SECOND,
+} from '../../replica/index.js'
+
+/**
+ * Hints that a replica dials for one source in a burst, followed by one every two seconds. A peer gets 1/f of that.
+ * @limit addresses: The rest are tried in later searches.
+ *
+ * Every hint may be a relay to the same correct voter, which bans a replica that connects too often (rule P4).
+ */
+export const HINT_DIALS_MAX = 16
+const HINT_DIALS_PER_SECOND = 0.5
+/** Minimum interval between two log lines about the same source, ms. */
+const LOG_INTERVAL_MS = 60_000
+
+/** The CPU time that a source's answers may cost. */
+export interface TimeAccount {
+  /** Returns false while the account is overdrawn, and reports that. */
+  mayAsk(): boolean
+  charge(ms: number): void
+}
+
+export interface AccountModules extends Pick<ReplicaModules, 'clock' | 'counters' | 'logger'> {
+  readonly replica: Pick<Replica, 'peerTime'>
+}
+
+/** Limits the time and the dials that each source of the search can cause. */
+export class SourceAccounts {
+  readonly #context: ReplicaContext
+  readonly #modules: AccountModules
+  readonly #timeOf = memoize((_: string) => new TokenBucket(WASTE_MS_PER_SECOND.views, SAVED_MS_MAX.views, this.#nowMs))
+  readonly #dialsOf = memoize((_: string) => new TokenBucket(HINT_DIALS_PER_SECOND, HINT_DIALS_MAX, this.#nowMs))
+  readonly #loggedMs = new Map<string, number>()
+
+  constructor(context: ReplicaContext, modules: AccountModules) {
+    this.#context = context
+    this.#modules = modules
+  }
+
+  ofPeer(peer: ReplicaId): TimeAccount {
+    const { peerTime } = this.#modules.replica
+    return { mayAsk: () => peerTime.mayWork(peer, 'views'), charge: (ms) => peerTime.charge(peer, 'views', ms) }
+  }
+
+  /** An address or URL in the config gets as much time as a peer. */
+  ofAddress(source: string): TimeAccount {
+    const time = this.#timeOf(source)
+    return {
+      mayAsk: () => this.#isInCredit(time, source, 'answers'),
+      charge: (ms) => void time.spend(ms, this.#nowMs),
+    }
+  }
+
+  /** Strangers at a source's hints share one account. It is not the source's own, which may have named them in good faith. */
+  ofHints(source: string): TimeAccount {
+    return this.ofAddress(`hints of ${this.#payerOf(source)}`)
+  }
+
+  /** Pays for dialling one of a source's hints. @returns false if the dial must wait for a later search */
+  payDial(source: string): boolean {
+    const payer = this.#payerOf(source)
+    const dials = this.#dialsOf(payer)
+    if (!this.#isInCredit(dials, payer, 'hints')) return false
+    const { f } = quorumOf(this.#context.views.newest.replicas.length)
+    dials.spend(isConfigured(source) ? 1 : Math.max(1, f), this.#nowMs)
+    return true
+  }
+
+  /** One organization can have many candidates, so all peers that do not vote pay together. */
+  #payerOf(source: string): string {
+    const isVoter = this.#context.views.newest.replicas.some(({ peerId }) => peerId === source)
+    return isVoter || isConfigured(source) ? source : 'non-voters'
+  }
+
+  #isInCredit(budget: TokenBucket, source: string, skipped: 'answers' | 'hints'): boolean {
+    if (budget.left(this.#nowMs) > 0) return true
+    const { counters, logger } = this.#modules
+    counters.add(`search.${skipped}-skipped`)
+    if (this.#nowMs - (this.#loggedMs.get(source) ?? Number.NEGATIVE_INFINITY) < LOG_INTERVAL_MS) return false
+    this.#loggedMs.set(source, this.#nowMs)
+    logger.warn({ source, skipped }, 'the search for voters skipped a source: over its budget')
+    return false
+  }
+
+  get #nowMs(): number {
+    return this.#modules.clock.monotonicMs()
+  }
+}
+
+/** A source is named by its address or URL in the config, or else by its peer id. */
+const isConfigured = (source: string): boolean => source.includes('/')
