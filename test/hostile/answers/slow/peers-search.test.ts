@@ -1,0 +1,163 @@
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest'
+import { MIB } from '../../../../src/base/units.js'
+import { viewsAnswer } from '../../../../src/node/api/views.js'
+import { FOUND_MAX, HINT_AGE_MS_MAX } from '../../../../src/node/joining/address-book.js'
+import { ANSWER_MS_MAX, ANSWER_PRICES_MS } from '../../../../src/node/joining/link-reader.js'
+import { PAUSE_MS_MAX, PEER_CHANGES_MAX } from '../../../../src/node/joining/search-pace.js'
+import { HINT_DIALS_MAX } from '../../../../src/node/joining/source-accounts.js'
+import { HINTS_MAX, PEER_PORTS_MAX, readViewsPage } from '../../../../src/node/joining/views-page.js'
+import { VIEWS_ANSWER_BYTES_MAX } from '../../../../src/p2p/view-stream.js'
+import { LINK_VALUES_MAX } from '../../../../src/protocol/codec/link-values.js'
+import { SAVED_MS_MAX, WASTE_MS_PER_SECOND } from '../../../../src/replica/index.js'
+import { foundAlone, growToFour } from '../../../support/grown-network.js'
+import type { InProcessNetwork } from '../../../support/in-process.js'
+import { shortOrLong } from '../../../support/search.js'
+import { emptyObjects } from '../faulty-founder.js'
+import { type Answer, keyOf, simulatedSearch } from '../simulated-search.js'
+
+/** Replica 3 searches for the voters. Replica 0 is faulty, 1 is correct, and 2 cannot be reached at its own address. */
+
+const SECONDS = shortOrLong(60, 550)
+const STRANGER = 9
+const at = (port: number) => `/ip4/127.0.0.1/tcp/${port}`
+const many = (length: number, from = 1_000) => Array.from({ length }, (_, i) => at(from + i))
+const costliest = Buffer.from(`{"links":${emptyObjects(VIEWS_ANSWER_BYTES_MAX - 20)}}`)
+const costliestMs = (costliest.length / MIB) * ANSWER_PRICES_MS.mebibyte
+const affordable = Math.ceil((SAVED_MS_MAX.views + WASTE_MS_PER_SECOND.views * SECONDS) / costliestMs)
+
+let network: InProcessNetwork
+let sim: ReturnType<typeof simulatedSearch>
+
+beforeAll(async () => {
+  network = await foundAlone()
+  await growToFour(network)
+})
+beforeEach(() => {
+  sim = simulatedSearch(network)
+})
+afterEach(async () => {
+  vi.restoreAllMocks()
+  await sim.search.stop()
+})
+afterAll(() => network.close())
+
+const truth = (after: number) =>
+  viewsAnswer({ context: network.get(1).replica.context, ledger: network.get(1).ledger }, after)
+const hinting = (addresses: readonly string[]) => (after: number) => ({ ...truth(after), addresses })
+
+describe('V5: the search for voters', () => {
+  it.each<[string, Answer]>([
+    ['forges links', (after) => ({ links: truth(after).links.map((link) => ({ ...link, replicas: [] })) })],
+    ['hides the later views', () => ({ links: [] })],
+    ['never answers', () => undefined],
+    [
+      'drips its links',
+      (after) => sim.scheduler.pause(ANSWER_MS_MAX / 2).then(() => ({ links: truth(after).links.slice(0, 1) })),
+    ],
+    ['names addresses that stall', hinting(many(HINTS_MAX))],
+  ])('is not held up by a peer that %s', async (_, answer) => {
+    sim.connect(0, answer)
+    await sim.pass(1_000)
+    sim.owners.set(at(2), 2)
+    sim.connect(1, hinting([at(2)]))
+    await sim.pass(1_000)
+    expect([sim.context.views.newest.replicas.length, sim.hintsOf(2)]).toEqual([4, [at(2)]])
+    sim.routes.clear()
+    await sim.pass(2 * ANSWER_MS_MAX)
+  })
+
+  it('P3: charges a peer for the costliest answer, and does not parse it', async () => {
+    const parse = vi.spyOn(JSON, 'parse')
+    sim.connect(0, () => costliest)
+    await sim.pass(SECONDS * 1_000)
+    expect(sim.requestsTo(0)).toBeLessThanOrEqual(affordable)
+    expect(sim.counters.get('peers.throttled.views')).toBeGreaterThan(0)
+    expect(parse.mock.calls.filter(([text]) => text.length > MIB)).toHaveLength(0)
+  })
+
+  it('P3: gives all strangers at the hints of a peer one budget', async () => {
+    for (const address of many(HINTS_MAX)) sim.owners.set(address, STRANGER)
+    sim.answers.set(STRANGER, () => costliest)
+    sim.connect(0, hinting(many(HINTS_MAX)))
+    await sim.pass(SECONDS * 1_000)
+    expect(sim.requestsTo(STRANGER)).toBeGreaterThan(0)
+    expect(sim.requestsTo(STRANGER)).toBeLessThanOrEqual(affordable)
+  })
+
+  it('dials too few relays to be banned by the voter behind them, and gets through a long list in the end', async () => {
+    for (const address of many(30)) sim.owners.set(address, 1)
+    sim.owners.set(at(2), 2)
+    sim.connect(1, truth)
+    sim.connect(0, hinting([...many(30), at(2)]))
+    await sim.pass(90_000)
+    expect(sim.dialled.length).toBeLessThanOrEqual(HINT_DIALS_MAX + 90 / 2)
+    expect([sim.hintsOf(1), sim.hintsOf(2)]).toEqual([[], [at(2)]])
+  })
+
+  it('soon ignores a peer that flaps, and still reacts to the others at once', async () => {
+    sim.connect(1, truth)
+    for (let second = 0; second < SECONDS; second++) {
+      sim.connect(0, truth)
+      await sim.pass(500)
+      sim.routes.delete(0)
+      await sim.pass(500)
+    }
+    const searches = sim.counters.get('search.started')
+    const whileBackingOff = 7
+    expect(searches).toBeLessThanOrEqual(PEER_CHANGES_MAX + whileBackingOff + (SECONDS * 1_000) / PAUSE_MS_MAX)
+    sim.connect(2, truth)
+    await sim.pass(500)
+    expect(sim.requestsTo(2)).toBe(1)
+  })
+
+  it('cuts the lists in an answer before it looks at their items', () => {
+    const length = LINK_VALUES_MAX / 4
+    const page = { links: [], addresses: [...Array(length).fill(''), at(1)], peerPorts: Array(length).fill(2) }
+    const { hints } = readViewsPage(sim.context.sha256, Buffer.from(JSON.stringify(page)), '127.0.0.1')
+    expect(hints).toEqual(Array(PEER_PORTS_MAX).fill(at(2)))
+  })
+})
+
+describe('V5: a hint', () => {
+  it('that was planted while a voter was down is not passed on, and is forgotten when the voter is back', async () => {
+    sim.owners.set(at(666), 2)
+    sim.connect(0, hinting([at(666)]))
+    await sim.pass(1_000)
+    expect(sim.hintsOf(2)).toEqual([at(666)])
+    expect(sim.search.whereabouts().addresses).not.toContain(at(666))
+    sim.connect(2, truth)
+    await sim.pass(PAUSE_MS_MAX)
+    expect([sim.hintsOf(2), sim.openBook().found]).toEqual([[], []])
+  })
+
+  it('is passed on if it comes from the voter itself', async () => {
+    sim.owners.set(at(2), 2)
+    sim.connect(2, (after) => ({ ...truth(after), peerPorts: [2] }))
+    sim.routes.set(2, 'inbound')
+    await sim.pass(1_000)
+    expect(sim.search.whereabouts().addresses).toContain(at(2))
+  })
+
+  it('cannot be crowded out by a liar, even one that named it first', () => {
+    for (const id of [0, 1]) sim.book.note({ peerId: keyOf(2), address: at(2), source: keyOf(id) })
+    for (const address of many(10)) sim.book.note({ peerId: keyOf(2), address, source: keyOf(0) })
+    expect(sim.hintsOf(2)).toHaveLength(3)
+    for (const address of many(FOUND_MAX, 2_000)) sim.book.note({ peerId: address, address, source: keyOf(0) })
+    expect([sim.hintsOf(2), sim.book.found.length]).toEqual([[at(2)], FOUND_MAX])
+  })
+
+  it('of release 0.7.0 is read, stays readable for that release, and expires across restarts', () => {
+    const path = join(sim.data, 'addresses')
+    writeFileSync(path, `${keyOf(2)} ${at(2)}\n`)
+    const running = sim.openBook()
+    expect(readFileSync(path, 'utf8').split(' ', 2)).toEqual([keyOf(2), at(2)])
+    sim.scheduler.nowMs += HINT_AGE_MS_MAX
+    expect(sim.openBook().found).toMatchObject([{ peerId: keyOf(2), address: at(2) }])
+    sim.scheduler.nowMs += 1
+    expect(sim.openBook().found).toEqual([])
+    running.review()
+    expect(readFileSync(path, 'utf8')).toBe('')
+  })
+})
