@@ -18,7 +18,7 @@ const AVOID_MS = 10_000
 /** Handles the status of a peer of any view. Helps a peer that is behind, and fetches from one that is ahead. */
 export function onStatus(state: CoreState, input: Extract<Input, { kind: 'status' }>, out: Effect[]): void {
   const { from, status } = input
-  state.peers.hear(from, status)
+  state.peers.hear(from, status, input.votesLater)
   if (state.members.has(from)) state.watch.hear(from)
   if (state.members.has(from) && status.view === state.options.view.id) {
     helpAlong(state, input, out)
@@ -100,5 +100,7 @@ function peersWith(state: CoreState, height: Height): readonly ReplicaId[] {
     .map(([id]) => id)
   // One of f + 1 members is correct. Other peers may all belong to one organization.
   const members = offering.filter((id) => state.members.has(id))
-  return members.length > state.quorum.f ? members : offering
+  if (members.length <= state.quorum.f) return offering
+  // If the network has grown since this view, it tolerates more faults, and all these members may be faulty (rule V5).
+  return offering.filter((id) => state.members.has(id) || state.peers.laterVoters.has(id))
 }

@@ -89,6 +89,8 @@ export type Input =
       readonly kind: 'status'
       readonly from: ReplicaId
       readonly status: PeerStatus
+      /** The peer is no member of this view, but of a later one that blocks or links have proven (rule V5). */
+      readonly votesLater?: boolean
       readonly finality?: Verified<FinalityCertificate>
     }
   /** A peer returns messages that this replica signed in this view (rule T1). */

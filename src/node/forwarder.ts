@@ -7,6 +7,7 @@ import { quorumOf } from '../consensus/index.js'
 import type { Transaction } from '../protocol/types/index.js'
 import type { Forwarder, ForwardingTarget, Refusal, ReplicaContext, ReplicaModules } from '../replica/index.js'
 import { RETRY_MS, refusalOf } from './forwarding-refusal.js'
+import { fetchFromVoter } from './voter-fetch.js'
 import { silence, VoterLink } from './voter-link.js'
 import { forwardingProblem, VoterReach } from './voter-reach.js'
 
@@ -48,9 +49,9 @@ export class VoterForwarder implements Forwarder {
     const earlier: FailedAttempt[] = []
     counters.add('forwarded')
     while (isAwaited()) {
-      const needed = Math.min(this.#witnesses, this.targets.length)
-      const last = await this.#askInTurn(send, needed, isAwaited)
+      const last = await this.#askInTurn(send, isAwaited)
       if (last === undefined) break
+      const needed = this.#needed
       // A faulty voter can claim to be busy and keep the transaction, so the client must not hear that it was refused.
       const askedMs = needed > 1 ? busyMs(last, needed) : undefined
       if (askedMs === undefined) return this.#refuse(last, earlier, needed)
@@ -63,7 +64,6 @@ export class VoterForwarder implements Forwarder {
   /** Tries each voter once. Resolves to the failed attempts, or to nothing if no more are needed. */
   async #askInTurn(
     send: (url: string) => Promise<Attempt>,
-    needed: number,
     isAwaited: () => boolean,
   ): Promise<readonly FailedAttempt[] | undefined> {
     const failed: FailedAttempt[] = []
@@ -78,7 +78,7 @@ export class VoterForwarder implements Forwarder {
       }
       if (!isAwaited()) return undefined
       failed.push(attempt)
-      if (confirmedRefusal(failed, needed) !== undefined) {
+      if (await this.#isConfirmed(failed)) {
         const unhelpful = failed.filter(({ elsewhere }) => elsewhere)
         this.#requests.prefer(url, unhelpful)
         return failed
@@ -86,7 +86,18 @@ export class VoterForwarder implements Forwarder {
     }
     // Voters that are only slow may still order it.
     const late = await Promise.all(answers)
+    if (!late.includes(undefined)) await this.#learnViews()
     return late.every((it) => it !== undefined) && isAwaited() ? late : undefined
+  }
+
+  async #isConfirmed(failed: readonly FailedAttempt[]): Promise<boolean> {
+    if (confirmedRefusal(failed, this.#needed) !== undefined) await this.#learnViews()
+    return confirmedRefusal(failed, this.#needed) !== undefined
+  }
+
+  /** The ledger may be in a view whose f + 1 is a single liar (rule V5). */
+  async #learnViews(): Promise<void> {
+    if (this.#needed < this.targets.length && !this.#closing.signal.aborted) await this.#requests.views.refresh()
   }
 
   /** Stops waiting for a slow voter, without withdrawing the transaction. */
@@ -113,9 +124,15 @@ export class VoterForwarder implements Forwarder {
     return { kind: 'refused', ...refusal }
   }
 
-  /** f + 1. The light client learns of a view only from a receipt, so its count may be old. */
+  /** f + 1 of the newest view that the replica or the voters' answers have proven. */
   get #witnesses(): number {
-    return quorumOf(this.#context.views.current.members.size).join
+    const { newest } = this.#context.views
+    const { replicas } = this.#light.newestView > newest.id ? this.#light.view : newest
+    return quorumOf(replicas.length).join
+  }
+
+  get #needed(): number {
+    return Math.min(this.#witnesses, this.targets.length)
   }
 
   get targets(): readonly ForwardingTarget[] {
@@ -139,7 +156,8 @@ export class VoterForwarder implements Forwarder {
   #connect(urls: readonly string[]): Requests {
     const { sha256 } = this.#context
     const light = this.#light
-    const requests = new Requests({ urls, clock: this.#modules.clock, timeoutMs: FORWARD_WAIT_MS_MAX }, light, sha256)
+    const options = { urls, clock: this.#modules.clock, fetch: fetchFromVoter, timeoutMs: FORWARD_WAIT_MS_MAX }
+    const requests = new Requests(options, light, sha256)
     for (const [url, link] of this.#links) {
       if (requests.urls.includes(url)) continue
       link.close()

@@ -1,9 +1,11 @@
+import { MIB } from '../base/units.js'
 import type { FailedAttempt } from '../client/attempts.js'
 import { shownAddress } from '../client/connections.js'
 import { fetchText } from '../client/environment.js'
 import { readJson } from '../client/requests.js'
 import type { Clock, Logger } from '../protocol/ports.js'
 import type { ForwardingTarget } from '../replica/index.js'
+import { fetchFromVoter } from './voter-fetch.js'
 
 /**
  * Interval at which an observer checks that it can reach the voters in `observer.forwardTo`.
@@ -13,12 +15,17 @@ export const VOTER_CHECK_MS = 10_000
 /** The same while a voter is unreachable, ms. */
 const RECHECK_MS = 2_000
 const CHECK_TIMEOUT_MS = 5_000
+/**
+ * A voter's response to an observer's periodic check.
+ * @limit bytes: The voter counts as unreachable.
+ */
+const CHECK_BYTES_MAX = MIB
 
 /** Checks an address the way forwarding uses it, without submitting anything. Never rejects. */
 export async function checkVoter(url: string, network: string, signal?: AbortSignal): Promise<ForwardingTarget> {
   const ask = async (path: string, method: string): Promise<Record<string, unknown>> => {
     const { status, text } = await fetchText(
-      {},
+      { fetch: (target, init) => fetchFromVoter(target, init, CHECK_BYTES_MAX) },
       `${url.replace(/\/+$/, '')}${path}`,
       { method, signal: signal ?? null },
       CHECK_TIMEOUT_MS,

@@ -1,3 +1,4 @@
+import { quorumOf } from '../consensus/index.js'
 import { Auditor } from './audit/auditor.js'
 import type { ReplicaContext, ReplicaModules } from './context.js'
 import type { Rebase, Report } from './events.js'
@@ -71,7 +72,7 @@ export function wire(
     store: new BatchStore(context),
     peers: new PeerStatuses(),
     measures: new Measures(modules.clock),
-    clocks: new ClockWatch(modules, genesis.parameters.clockDriftMsMax),
+    clocks: new ClockWatch(modules, genesis.parameters.clockDriftMsMax, () => quorumOf(views.newest.replicas.length).f),
     quorums: new QuorumWatch(modules),
     ages: new Ages(context, modules),
     evidence: new EvidenceLog(modules),

@@ -13,6 +13,8 @@ import { quorumOf } from '../quorum.js'
  */
 export class Peers {
   readonly statuses = new Map<ReplicaId, PeerStatus>()
+  /** Those of them that vote only in a later view. */
+  readonly laterVoters = new Set<ReplicaId>()
   /** Measurements of this replica: its round trip to a quorum, and its time for a full proposal (rule L4). */
   ownRoundTripMs = 0
   proposalMs = 0
@@ -27,9 +29,11 @@ export class Peers {
     this.#options = options
   }
 
-  hear(from: ReplicaId, status: PeerStatus): void {
+  hear(from: ReplicaId, status: PeerStatus, votesLater = false): void {
     if (!this.statuses.has(from)) this.#forgetOutsiders()
     this.statuses.set(from, status)
+    if (votesLater) this.laterVoters.add(from)
+    else this.laterVoters.delete(from)
     this.#agreeOnRoundTrip()
   }
 
@@ -44,6 +48,7 @@ export class Peers {
     if (this.statuses.size < this.#statusesMax()) return
     const { replicas } = this.#options.view
     for (const peer of this.statuses.keys()) if (!replicas.some(({ id }) => id === peer)) this.statuses.delete(peer)
+    this.laterVoters.clear()
   }
 
   #statusesMax(): number {

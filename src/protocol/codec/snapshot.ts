@@ -79,6 +79,12 @@ export function decodeChunk(bytes: Uint8Array): StateChunk | undefined {
   return { path: carried.path, rows }
 }
 
+/** Returns whether a correct replica would have split this chunk. Check that first, because hashing it can take seconds. */
+export function isOversized({ rows }: StateChunk): boolean {
+  const bytes = rows.reduce((sum, { key, value }) => sum + key.length + value.length, 0)
+  return rows.length > 1 && bytes > LIMITS.snapshotChunkBytesMax
+}
+
 export function encodeWholeBlock({ record, receipts }: WholeBlock): Uint8Array {
   return encodeWire(wire.WholeBlock, { record: recordToWire(record), receipts: receipts as Uint8Array[] })
 }

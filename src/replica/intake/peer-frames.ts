@@ -155,8 +155,9 @@ export class PeerFrames {
     const batches = frame?.kind === 'batch' ? [frame.bytes] : frame?.kind === 'reply' ? frame.reply.batches : []
     const otherBytes = batches.reduce((rest, { length }) => rest - length, bytes)
     const ms = arrival.decodedMs + transportMs(otherBytes) + (arrival.isFirst ? 0 : elapsedMs(bytes))
-    // Snapshot transfers and backfill work only on answers that they have requested.
-    if (frame?.kind !== 'snapshot-reply' || pending === undefined) time.charge(from, of, ms)
+    // Snapshot transfers and backfill work only on answers that they have requested. Repairs, at height 0, decode any.
+    const isRequested = frame?.kind === 'snapshot-reply' && frame.reply.height > 0 && pending !== undefined
+    if (!isRequested) time.charge(from, of, ms)
     if (time.sharesBudget(from)) time.chargeUseful(from, NON_VOTER_FRAME_MS + (arrival.isFirst ? elapsedMs(bytes) : 0))
     if (arrival.brought !== undefined) time.deposit(from, of, arrival.brought, ms)
     const taking = this.#takeBatches(arrival, batches)
@@ -181,7 +182,7 @@ export class PeerFrames {
   /** Handles all of a frame except its batches. */
   #handle(arrival: Arrival): void | Promise<void> {
     const { from, frame, carried } = arrival
-    const { budgets, maintenance, clocks, comparison, health, ingress, measures, ownVotes, recoveries, transfer } =
+    const { budgets, maintenance, comparison, health, ingress, ownVotes, recoveries, transfer } =
       this.#modules
     if (frame === undefined) return ingress.reject('malformed-frame')
     switch (frame.kind) {
@@ -210,10 +211,7 @@ export class PeerFrames {
       case 'recovery':
         return recoveries.take(from, frame.link)
       case 'pong':
-        // One organization can have many candidates, which would outnumber the members in every median.
-        if (!this.#context.views.current.members.has(from)) return
-        clocks.pong(from, frame.ping, frame.timeMs)
-        return measures.pong(from, frame.ping)
+        return this.#onPong(from, frame)
       case 'ask':
         return ownVotes.answer(from, frame.view)
       case 'compare':
@@ -249,6 +247,18 @@ export class PeerFrames {
     this.#modules.report({ kind: 'input', input })
   }
 
+  /** One organization can have many candidates, which would outnumber the voters in every median. */
+  #onPong(from: ReplicaId, { ping, timeMs }: Extract<Frame, { kind: 'pong' }>): void {
+    const { clocks, measures } = this.#modules
+    if (this.#isNewestVoter(from)) clocks.pong(from, ping, timeMs)
+    if (this.#context.views.current.members.has(from)) measures.pong(from, ping)
+  }
+
+  /** Claims are counted against the newest proven view, because the ledger's view may tolerate no liar (rule V5). */
+  #isNewestVoter(peer: ReplicaId): boolean {
+    return this.#context.views.newest.replicas.some(({ id }) => id === peer)
+  }
+
   #onStatus(from: ReplicaId, status: Status): void {
     const { clock, ingress, measures, peers, readiness, recoveries, roles, transfer, transport, twins } = this.#modules
     if (status.ping !== undefined) {
@@ -259,15 +269,16 @@ export class PeerFrames {
     peers.note(from, status, atMs)
     recoveries.onStatus(from, status)
     if (roles.onlyReads(from)) return
-    const { members, view } = this.#context.views.current
-    if (members.has(from)) twins.note(from, status, atMs)
+    const { views } = this.#context
+    if (this.#isNewestVoter(from)) twins.note(from, status, atMs)
     // One of f + 1 is correct, and a correct member never takes a restart for a second process (rule T5).
-    const reporters = twins.reporters(members, atMs)
-    if (reporters >= quorumOf(view.replicas.length).join) this.#feed({ kind: 'twin' })
+    const reporters = twins.reporters({ has: (peer) => this.#isNewestVoter(peer) }, atMs)
+    if (reporters >= quorumOf(views.newest.replicas.length).join) this.#feed({ kind: 'twin' })
     if (status.ready !== undefined) readiness.heard(from, status.ready)
     transfer.onStatus(from, status)
     const finality = status.finality && ingress.finality(status.finality)
-    this.#feed({ kind: 'status', from, status, ...(finality === undefined ? {} : { finality }) })
+    const votesLater = views.isVoter(from) && !views.current.members.has(from)
+    this.#feed({ kind: 'status', from, status, votesLater, ...(finality === undefined ? {} : { finality }) })
   }
 }
 

@@ -24,11 +24,16 @@ interface ClockWatchModules {
 export class ClockWatch {
   readonly #modules: ClockWatchModules
   readonly #driftMsMax: number
+  readonly #faultyMax: () => number
   readonly #samples = new Map<ReplicaId, { readonly aheadMs: number; readonly atMs: number }>()
   #isWarned = false
 
-  /** @param driftMsMax difference from which peers reject the proposals of this replica */
-  constructor(modules: ClockWatchModules, driftMsMax: number) {
+  /**
+   * @param driftMsMax difference from which peers reject the proposals of this replica
+   * @param faultyMax returns how many peers may lie
+   */
+  constructor(modules: ClockWatchModules, driftMsMax: number, faultyMax: () => number) {
+    this.#faultyMax = faultyMax
     this.#modules = modules
     this.#driftMsMax = driftMsMax
   }
@@ -47,12 +52,18 @@ export class ClockWatch {
     const nowMs = this.#modules.clock.monotonicMs()
     const recent: number[] = []
     for (const { aheadMs, atMs } of this.#samples.values()) if (nowMs - atMs <= CLOCK_SAMPLE_MS) recent.push(aheadMs)
-    if (recent.length === 0) return 0
+    const f = this.#faultyMax()
+    if (recent.length <= f) return 0
     sortNumbers(recent)
     const lower = recent[(recent.length - 1) >> 1] as number
     const upper = recent[recent.length >> 1] as number
-    // Of two peers that disagree, the one that agrees with this replica is right. JSON has no -0.
-    return Math.round(Math.abs(lower) <= Math.abs(upper) ? lower : upper) || 0
+    // Of two peers that disagree, the one that agrees with this replica is right.
+    const median = Math.abs(lower) <= Math.abs(upper) ? lower : upper
+    // While few peers are heard, most of them may be liars, so a difference counts only as far as f + 1 confirm it.
+    const least = Math.min(0, recent[f] as number)
+    const most = Math.max(0, recent.at(-1 - f) as number)
+    // JSON has no -0.
+    return Math.round(Math.min(most, Math.max(least, median))) || 0
   }
 
   /** Time by the clocks of most replicas. */

@@ -7,6 +7,7 @@ import {
   recoveryProblem,
 } from '../../protocol/chain/index.js'
 import { encodeFrame } from '../../protocol/codec/frame.js'
+import { isTooDenseForLinks } from '../../protocol/codec/link-values.js'
 import { decodeViewLinks, encodeViewLinks } from '../../protocol/codec/view-links.js'
 import type { PeerStatus, ReplicaId, TimeMs, ViewId } from '../../protocol/types/index.js'
 import type { ReplicaContext, ReplicaModules } from '../context.js'
@@ -67,7 +68,7 @@ export class Recoveries {
     if (!health.isRunning || cores.changing !== undefined || this.#nowMs() < (this.#ignoredUntilMs.get(from) ?? 0))
       return
     this.#ignoredUntilMs.set(from, this.#nowMs() + ACCEPT_MS)
-    const links = decodeViewLinks(this.#context.sha256, bytes)
+    const links = isTooDenseForLinks(bytes) ? undefined : decodeViewLinks(this.#context.sha256, bytes)
     const link = links?.[0]
     if (link === undefined || links?.length !== 1 || !isRecovery(link)) return this.#refuse(from, 'malformed')
     const { views } = this.#context

@@ -1,4 +1,5 @@
 import { isCertificateOf } from '../../protocol/chain/index.js'
+import { isTooDenseForLinks } from '../../protocol/codec/link-values.js'
 import { decodeManifest, type SnapshotManifest } from '../../protocol/codec/snapshot.js'
 import { decodeViewLinks, encodeViewLinks } from '../../protocol/codec/view-links.js'
 import type { Ledger } from '../../protocol/ports.js'
@@ -22,6 +23,7 @@ export function openManifest(
   const { height, stateRoot } = sealed.header
   if (height <= ledger.tip().header.height) return ingress.reject('bad-manifest')
   if (!isCertificateOf(finality, sealed)) return ingress.reject('bad-manifest')
+  if (isTooDenseForLinks(manifest.views)) return ingress.reject('bad-manifest')
   const links = decodeViewLinks(context.sha256, manifest.views)
   const isComplete = links?.length === finality.view && links.every(({ view }, i) => view.id === i + 1)
   const checks = (view: ViewId) => recoveryChecks(context, ingress, view)

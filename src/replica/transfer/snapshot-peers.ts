@@ -1,3 +1,4 @@
+import { MIB } from '../../base/units.js'
 import { quorumOf } from '../../consensus/index.js'
 import type { Status } from '../../protocol/codec/peer-status.js'
 import type { Ledger } from '../../protocol/ports.js'
@@ -16,6 +17,11 @@ const STALL_MS = 30_000
 const STATUS_AGE_MS_MAX = 10_000
 /** Time for which a peer is skipped, ms. */
 const SKIP_MS = 10_000
+/**
+ * Time added to the 10 s for which a snapshot transfer skips a peer, for each full MiB of its invalid reply.
+ * @limit ms: The peer is asked again.
+ */
+const SKIP_MS_PER_MIB = 60_000
 
 interface Peer {
   readonly status: Status
@@ -45,8 +51,9 @@ export class SnapshotPeers {
     this.#peers.set(from, { status, atMs: nowMs })
   }
 
-  skip(peer: ReplicaId, nowMs: TimeMs): void {
-    this.#skippedUntilMs.set(peer, nowMs + SKIP_MS)
+  /** @param wastedBytes size of the invalid reply, if there was one */
+  skip(peer: ReplicaId, nowMs: TimeMs, wastedBytes = 0): void {
+    this.#skippedUntilMs.set(peer, nowMs + SKIP_MS + Math.floor(wastedBytes / MIB) * SKIP_MS_PER_MIB)
   }
 
   #recent(nowMs: TimeMs): readonly (readonly [ReplicaId, Status])[] {

@@ -1,6 +1,6 @@
 import { encodeFrame, type SnapshotReply, type SnapshotRequest } from '../../protocol/codec/frame.js'
 import type { Status } from '../../protocol/codec/peer-status.js'
-import { type ChunkRoot, decodeChunk, type SnapshotManifest } from '../../protocol/codec/snapshot.js'
+import { type ChunkRoot, decodeChunk, isOversized, type SnapshotManifest } from '../../protocol/codec/snapshot.js'
 import type { Height, ReplicaId, TimeMs } from '../../protocol/types/index.js'
 import type { ReplicaContext, ReplicaModules } from '../context.js'
 import type { Rebase, Report } from '../events.js'
@@ -143,8 +143,9 @@ export class SnapshotTransfer {
     if (fetch.kind === 'chunks') this.#job?.missing.push(...fetch.roots.filter((root) => !brought.has(root)))
   }
 
-  #skip(peer: ReplicaId): void {
-    this.#peers.skip(peer, this.#modules.clock.monotonicMs())
+  #skip(peer: ReplicaId, invalid: readonly Uint8Array[] = []): void {
+    const bytes = invalid.reduce((sum, { length }) => sum + length, 0)
+    this.#peers.skip(peer, this.#modules.clock.monotonicMs(), bytes)
     this.#modules.counters.add('snapshot.peers-skipped')
   }
 
@@ -274,7 +275,7 @@ export class SnapshotTransfer {
       case 'blocks': {
         this.#settle(from, fetch)
         const taken = await this.#job?.blocks.take(reply.blocks)
-        if (taken === 'bad') this.#skip(from)
+        if (taken === 'bad') this.#skip(from, reply.blocks)
         else if (taken === 'none') this.#job?.without.add(from)
         return
       }
@@ -285,7 +286,7 @@ export class SnapshotTransfer {
     const { clock, ingress, ledger, logger } = this.#modules
     const manifest = openManifest(this.#context, this.#modules, reply.manifest)
     if (manifest === undefined) {
-      this.#skip(from)
+      this.#skip(from, [reply.manifest])
       return
     }
     // The first valid manifest is used.
@@ -304,10 +305,11 @@ export class SnapshotTransfer {
     for (const bytes of reply.chunks) {
       const chunk = decodeChunk(bytes)
       const root = chunk && fetch.roots.find(({ path }) => path === chunk.path)
-      if (chunk === undefined || root === undefined || !(await ledger.staging.putChunk(root, chunk))) {
+      const isWanted = chunk !== undefined && root !== undefined && !brought.has(root) && !isOversized(chunk)
+      if (!isWanted || !(await ledger.staging.putChunk(root, chunk))) {
         ingress.reject('bad-chunk')
         this.#settle(from, fetch, brought)
-        this.#skip(from)
+        this.#skip(from, [bytes])
         return
       }
       brought.add(root)

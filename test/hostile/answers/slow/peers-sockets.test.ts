@@ -19,7 +19,15 @@ const PATIENT = { backoffMsMax: 200, dialMsMax: 200_000, handshakeMsMax: 200_000
 async function open(self: number, options: Partial<Libp2pTransportOptions> = {}) {
   const privateKey = await generateTransportKey()
   const listen = ['/ip4/127.0.0.1/tcp/0']
-  const transport = createLibp2pTransport({ ...COMMON, privateKey, self, listen, peers: [], limits: PATIENT, ...options })
+  const transport = createLibp2pTransport({
+    ...COMMON,
+    privateKey,
+    self,
+    listen,
+    peers: [],
+    limits: PATIENT,
+    ...options,
+  })
   const node = new TestNode(self, peerIdOf(privateKey), transport)
   await node.start()
   onTestFinished(() => transport.stop())
