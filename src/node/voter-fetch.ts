@@ -1,6 +1,6 @@
 import { fetchReplica } from '../client/connections.js'
 import { RESPONSE_BYTES_MAX, ResponseTooLong, responseText } from '../client/response-text.js'
-import { isTooDenseForLinks } from '../protocol/codec/link-values.js'
+import { isTooDenseForLinks } from '../protocol/codec/view-links-density.js'
 
 /**
  * `fetch` for an observer's requests to a voter. The observer parses the response on its main thread, so this rejects

@@ -1,9 +1,9 @@
 import { isIP } from 'node:net'
 import { fetchReplica } from '../../client/connections.js'
 import { BadAnswer, VIEWS_ANSWER_BYTES_MAX, type ViewSource } from '../../p2p/view-stream.js'
-import { isTooDenseForLinks } from '../../protocol/codec/link-values.js'
 import type { Sha256 } from '../../protocol/codec/statements.js'
 import { PAGE_LINKS_MAX, readViewLinks } from '../../protocol/codec/view-links.js'
+import { isTooDenseForLinks } from '../../protocol/codec/view-links-density.js'
 import type { ViewLink } from '../../protocol/types/index.js'
 import { isPeerAddress } from '../config/config.js'
 

@@ -182,8 +182,7 @@ export class PeerFrames {
   /** Handles all of a frame except its batches. */
   #handle(arrival: Arrival): void | Promise<void> {
     const { from, frame, carried } = arrival
-    const { budgets, maintenance, comparison, health, ingress, ownVotes, recoveries, transfer } =
-      this.#modules
+    const { budgets, maintenance, comparison, health, ingress, ownVotes, recoveries, transfer } = this.#modules
     if (frame === undefined) return ingress.reject('malformed-frame')
     switch (frame.kind) {
       case 'envelope':

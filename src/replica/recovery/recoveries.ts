@@ -7,8 +7,8 @@ import {
   recoveryProblem,
 } from '../../protocol/chain/index.js'
 import { encodeFrame } from '../../protocol/codec/frame.js'
-import { isTooDenseForLinks } from '../../protocol/codec/link-values.js'
 import { decodeViewLinks, encodeViewLinks } from '../../protocol/codec/view-links.js'
+import { isTooDenseForLinks } from '../../protocol/codec/view-links-density.js'
 import type { PeerStatus, ReplicaId, TimeMs, ViewId } from '../../protocol/types/index.js'
 import type { ReplicaContext, ReplicaModules } from '../context.js'
 import type { Rebase, Report } from '../events.js'

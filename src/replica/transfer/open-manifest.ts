@@ -1,7 +1,7 @@
 import { isCertificateOf } from '../../protocol/chain/index.js'
-import { isTooDenseForLinks } from '../../protocol/codec/link-values.js'
 import { decodeManifest, type SnapshotManifest } from '../../protocol/codec/snapshot.js'
 import { decodeViewLinks, encodeViewLinks } from '../../protocol/codec/view-links.js'
+import { isTooDenseForLinks } from '../../protocol/codec/view-links-density.js'
 import type { Ledger } from '../../protocol/ports.js'
 import type { ViewId } from '../../protocol/types/index.js'
 import type { ReplicaContext } from '../context.js'

@@ -8,6 +8,8 @@ import { VoterForwarder } from '../../../../src/node/forwarder.js'
 import { systemClock } from '../../../../src/node/machine/system-clock.js'
 import { CounterMap } from '../../../../src/node/monitoring/counters.js'
 import { checkVoter } from '../../../../src/node/voter-reach.js'
+import { decodeChannelAnswer } from '../../../../src/protocol/codec/channel.js'
+import { encodeWire, wire } from '../../../../src/protocol/codec/wire.js'
 import { contextOf } from '../../../../src/replica/index.js'
 import { foundAlone, growToFour } from '../../../support/grown-network.js'
 import { type InProcessNetwork, silent, testReplica } from '../../../support/in-process.js'
@@ -74,4 +76,11 @@ it.each<[string, RequestListener]>([
   const parse = vi.spyOn(JSON, 'parse')
   expect(await checkVoter(await serve(listener), network.genesis.network)).toHaveProperty('problem')
   expect(parse.mock.calls.filter(([text]) => text === costliest).length).toBe(0)
+})
+
+it("does not parse the costliest view links in a voter's channel", () => {
+  const parse = vi.spyOn(JSON, 'parse')
+  const reply = encodeWire(wire.ChannelReply, { views: Buffer.from(costliest) })
+  expect(decodeChannelAnswer(nativeSuite.sha256, reply)).toBeUndefined()
+  expect(parse.mock.calls.length).toBe(0)
 })

@@ -9,7 +9,7 @@ import { PAUSE_MS_MAX, PEER_CHANGES_MAX } from '../../../../src/node/joining/sea
 import { HINT_DIALS_MAX } from '../../../../src/node/joining/source-accounts.js'
 import { HINTS_MAX, PEER_PORTS_MAX, readViewsPage } from '../../../../src/node/joining/views-page.js'
 import { VIEWS_ANSWER_BYTES_MAX } from '../../../../src/p2p/view-stream.js'
-import { LINK_VALUES_MAX } from '../../../../src/protocol/codec/link-values.js'
+import { LINK_VALUES_MAX } from '../../../../src/protocol/codec/view-links-density.js'
 import { SAVED_MS_MAX, WASTE_MS_PER_SECOND } from '../../../../src/replica/index.js'
 import { foundAlone, growToFour } from '../../../support/grown-network.js'
 import type { InProcessNetwork } from '../../../support/in-process.js'

@@ -1,7 +1,7 @@
 import { exceedsJsonValues } from '../../base/json-values.js'
 
 /**
- * JSON values in a peer's view links, plus one per 32 bytes.
+ * JSON values in the view links that a replica sends, plus one per 32 bytes.
  * @limit values: The links are rejected without being parsed.
  */
 export const LINK_VALUES_MAX = 65_536
