@@ -9,6 +9,7 @@ from typing import Any
 from urllib.parse import quote
 
 from ._fresh import RETRY_SECONDS
+from ._query_results import have_same_result, result_in
 from ._replicas import BUSY, BUSY_ROUNDS_MAX, TRANSIENT, Replicas, most_telling, unproven
 from ._steps import Answer, Sleep, Steps
 from .errors import EtalonError
@@ -141,11 +142,13 @@ class Reads:
     def query(self, contract: str, query: str, args: Mapping[str, object] | None, min_height: int) -> Steps[Any]:
         def accept(answer: Answer) -> Steps[Any]:
             yield from ()
-            error = _query_error(answer, min_height)
-            if error is not None:
+            try:
+                if (refusal := _query_error(answer, min_height)) is not None:
+                    raise refusal
+                return result_in(answer)
+            except EtalonError as error:
                 self._replicas.blame(answer.url, error.code)
-                raise error
-            return with_decimals(answer.document["value"])
+                raise
 
         path = _query_path(contract, query, min_height)
         return self._replicas.first(path, accept, encode_arguments(args), lambda code: not _is_local(code))
@@ -172,7 +175,7 @@ class Reads:
                     raise answer.error
                 if all(it.stale for it in answers if not it.code):
                     replicas.warn_stale(answer)
-                return with_decimals(answer.document["value"])
+                return result_in(answer)
         raise _no_agreement(answers, replicas.witnesses)
 
     def fresh_query(self, contract: str, query: str, args: Mapping[str, object] | None, height: int) -> Steps[Any]:
@@ -196,7 +199,7 @@ class Reads:
             if (answer := next((it[0] for it in groups if len(it) >= needed), None)) is not None:
                 if answer.error is not None:
                     raise answer.error
-                return with_decimals(answer.document["value"])
+                return result_in(answer)
             pauses = [it.retry_after for it in answers if it.code in {*BUSY, "read/overtaken"}]
             pauses += [RETRY_SECONDS] if len(groups) > 1 else []
             if not pauses or time.monotonic() + min(pauses) >= end:
@@ -206,14 +209,19 @@ class Reads:
 
 def _alike(answers: list[Answer], min_height: int, text_of: Callable[[EtalonError], str]) -> list[list[Answer]]:
     """Groups the voters' results and refusals of a query. Refusals with the same text are alike."""
-    groups: dict[tuple[str, str | None], list[Answer]] = {}
+    results: list[list[Answer]] = []
+    refusals: dict[str, list[Answer]] = {}
     for answer in _of_voters(answers):
         error = _query_error(answer, min_height)
         if error is None:
-            groups.setdefault(("value", answer.value_key), []).append(answer)
+            group = next((it for it in results if have_same_result(it[0], answer)), None)
+            if group is None:
+                results.append([answer])
+            else:
+                group.append(answer)
         elif error.code not in TRANSIENT:
-            groups.setdefault(("error", text_of(error)), []).append(answer)
-    return list(groups.values())
+            refusals.setdefault(text_of(error), []).append(answer)
+    return [*results, *refusals.values()]
 
 
 def _no_agreement(answers: list[Answer], needed: int) -> EtalonError:
@@ -246,8 +254,6 @@ def _query_error(answer: Answer, min_height: int) -> EtalonError | None:
         return answer.error
     if height is None or "value" not in answer.document:
         return EtalonError("client/unexpected-answer", f"{answer.url} did not answer with the result of a query")
-    if answer.value_key is None:
-        return EtalonError("client/unexpected-answer", f"the result of {answer.url} is nested too deeply")
     if height < min_height:
         return EtalonError("read/behind", f"{answer.url} answered for height {height}, not {min_height}")
     return None

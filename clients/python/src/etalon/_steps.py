@@ -10,7 +10,6 @@ from functools import cached_property
 from typing import Any, TypeVar
 
 from .errors import EtalonError
-from .values import with_decimals
 
 T = TypeVar("T")
 
@@ -64,17 +63,6 @@ class Answer:
         except (ValueError, ArithmeticError, RecursionError):
             return {}
         return document if isinstance(document, dict) else {}
-
-    @cached_property
-    def value_key(self) -> str | None:
-        """Equal for equal results of a query. `None` if the result is nested too deeply."""
-        value = self.document.get("value")
-        try:
-            with_decimals(value)
-            # The string keeps all digits of a fraction. No parsed value has a float, so none can imitate the pair.
-            return json.dumps(value, sort_keys=True, default=lambda it: [0.0, str(it)])
-        except RecursionError:
-            return None
 
     def count(self, name: str) -> int | None:
         """Returns a member of the body if it is a count."""

@@ -102,13 +102,13 @@ def test_a_liar_cannot_deny_a_transaction_that_the_others_have_pruned(founded):
         client.outcome(transaction)
 
 
-@pytest.mark.parametrize("lie", ["1.50000000000000000001", '"1.5"', '[0.0,"1.5"]'])
+@pytest.mark.parametrize("lie", ["1.50000000000000000001", '"1.5"', "1.50"])
 def test_a_liar_cannot_alter_a_confirmed_fraction(grown, lie):
     def result(text):
         return lambda it: httpx.Response(200, text=f'{{"height":3,"value":{text}}}') if "query" in it.url.path else None
 
     grown.faults = {it: result("1.5" if it else lie) for it in range(4)}
-    assert grown.client().confirmed_query("c", "q") == Decimal("1.5")
+    assert repr(grown.client().confirmed_query("c", "q")) == repr(Decimal("1.5"))
 
 
 @each_place
@@ -185,17 +185,17 @@ def lists_in(value):
 
 
 @contextlib.contextmanager
-def counted_checks():
-    """Collects the verifier's checks of single values, with which all decoding and hashing begins."""
-    checks = []
+def calls_into(package):
+    """Collects the calls of a package's or a module's functions."""
+    calls = []
 
     def count(frame, event, _):
-        if event == "call" and frame.f_globals.get("__name__") == "etalon.verify.shape":
-            checks.append(frame.f_code.co_name)
+        if event == "call" and frame.f_globals.get("__name__", "").startswith(package):
+            calls.append(frame.f_code.co_name)
 
     sys.setprofile(count)
     try:
-        yield checks
+        yield calls
     finally:
         sys.setprofile(None)
 
@@ -225,16 +225,24 @@ def test_does_not_check_a_padded_list_item_by_item(grown, place, route):
 
     grown.faults[0] = pad
     while index == len(padded):
-        with counted_checks() as checks:
+        # All decoding and hashing begins with a check of the shape.
+        with calls_into("etalon.verify.shape") as checks:
             check(place, grown)
         assert 0 < len(checks) < items, f"list {index}"
         index += 1
     assert padded
 
 
-def test_walks_a_liars_result_only_once(grown, monkeypatch):
-    walked = []
-    monkeypatch.setattr("etalon._steps.with_decimals", walked.append)
-    grown.faults[0] = lambda it: ok(height=3, value="costly") if "query" in it.url.path else None
-    check("fresh query", grown)
-    assert walked.count("costly") == 1
+@pytest.mark.parametrize("place", ["confirmed query", "fresh query"])
+def test_does_not_walk_a_liars_result(grown, place):
+    value = [{}] * 20_000
+    grown.faults[0] = lambda it: ok(height=3, value=value) if "query" in it.url.path else None
+    with calls_into("etalon") as calls:
+        check(place, grown)
+    assert 0 < len(calls) < len(value)
+
+
+def test_a_plain_query_passes_a_result_that_is_nested_too_deeply(grown):
+    depth = sys.getrecursionlimit()
+    grown.faults[0] = lambda _: httpx.Response(200, text=f'{{"height":3,"value":{"[" * depth}{"]" * depth}}}')
+    assert grown.client().query("c", "q") == ["truth"]
