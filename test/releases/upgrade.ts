@@ -77,11 +77,23 @@ async function settle(members = 5): Promise<void> {
   await until(() => load.rounds >= rounds + 2, 'a whole round of the load')
 }
 
+/** Ends a stopped replica's pruning, without bringing its old blocks back. Newcomers must need a snapshot. */
+async function stopPruning(id: number): Promise<void> {
+  const prunes = 'retainBlocks' in JSON.parse(readFileSync(configOf(id), 'utf8'))
+  // What a release up to 0.6.0 pruned stays pruned anyway.
+  if (prunes && !/^0\.[1-6]\./.test(old)) {
+    const pruned = await etalon(['ledger', 'prune', '--keep', '1', '--config', configOf(id)])
+    expect(pruned.exit, pruned.stderr).toBe(0)
+  }
+  configure(id, { retainBlocks: undefined })
+}
+
 /** Starts a stopped replica on a release. This build also gets the next version of logbook. */
 async function startOn(id: number, release: string): Promise<void> {
   if (release === old) upgraded.delete(id)
   else upgraded.add(id)
-  configure(id, { contracts: release === old ? undefined : [MODULE], retainBlocks: undefined })
+  await stopPruning(id)
+  configure(id, { contracts: release === old ? undefined : [MODULE] })
   await processes.cluster.startReplica(id)
   expect((await status(id)).release ?? '0.1.0').toBe(release)
 }
@@ -129,7 +141,7 @@ async function floodFrom(id: number): Promise<void> {
   await processes.cluster.stopReplica(id)
   attacker = id
   // The attacker runs this build, where removing the setting later would bring the pruned blocks back.
-  configure(id, { retainBlocks: undefined })
+  await stopPruning(id)
   await processes.cluster.startReplica(id)
   attacker = undefined
   const metrics = async () => (await fetch(`${processes.url(1)}/metrics`)).text()
