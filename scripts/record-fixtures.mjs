@@ -1,16 +1,19 @@
-// Records test/fixtures/RELEASE.tar.gz with the build of that release: `node scripts/record-fixtures.mjs RELEASE`.
+// Records test/fixtures/RELEASE.tar.br with the build of that release: `node scripts/record-fixtures.mjs RELEASE`.
 // A release is recorded once. All keys in its files are throw-away keys.
 
 import { execFileSync } from 'node:child_process'
 import { randomInt } from 'node:crypto'
-import { cpSync, existsSync, readdirSync, readFileSync } from 'node:fs'
+import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
+import { brotliCompressSync, constants } from 'node:zlib'
 import { archives, bills, timestamps } from './fixtures/archives.mjs'
 import { codeFiles, deployExamples, lifeOfCode } from './fixtures/code.mjs'
+import { gap } from './fixtures/gap.mjs'
 import { observers } from './fixtures/observers.mjs'
-import { programs } from './fixtures/programs.mjs'
+import { profile } from './fixtures/profile.mjs'
+import { calibrations, programs } from './fixtures/programs.mjs'
 import { benchmark, gateways, tables } from './fixtures/services.mjs'
 import { firstView, legalLife, secondView } from './fixtures/story.mjs'
 import { Studio } from './fixtures/studio.mjs'
@@ -25,14 +28,14 @@ const QUORUM = FOUR.slice(0, 3)
 const LEFT_OUT = ['scratch', 'wal.reserve', 'checkpoints']
 
 /** @type {(studio: Studio, replicas: number) => Promise<void>} */
-async function found({ json, run, write }, replicas) {
+async function found({ json, pruning, run, write }, replicas) {
   const port = randomInt(20_000, 30_000)
   await run(`init --dev --replicas ${replicas} --out network --p2p-port ${port} --api-port ${port + 10}`)
   for (const { organization } of json('network/genesis.json').replicas) {
     const path = `network/${organization}/config.json`
     // Only the first replica keeps all blocks.
-    const pruning = organization === 'nmi' ? {} : { retainBlocks: 10 }
-    const config = { ...json(path), logLevel: 'error', verifyWorkers: 0, snapshotEveryBlocks: 10, ...pruning }
+    const retention = organization === 'nmi' ? {} : pruning
+    const config = { ...json(path), logLevel: 'error', verifyWorkers: 0, snapshotEveryBlocks: 10, ...retention }
     write(path, `${JSON.stringify(config, undefined, 2)}\n`)
   }
 }
@@ -189,15 +192,26 @@ async function record7129efe(studio, added = []) {
 /**
  * Adds attested results, a club's survey, and observers. The observers have a network of their own, whose voters end up
  * certifying a wrong result.
- * @param {Studio} studio
+ * @param {Studio} studio @param {Step[]} added what a later release records besides
  */
-async function record5a07349(studio) {
+async function record5a07349(studio, added = []) {
   await found(studio, 4)
   studio.env.ETALON_URL = studio.url('nmi')
   await Promise.all(FOUR.map((name) => studio.start(name)))
   await observers(studio, FOUR)
   studio.remove('network')
-  await record7129efe(studio, [() => programs(studio, FOUR), club])
+  await record7129efe(studio, [() => programs(studio, FOUR), club, ...added])
+}
+
+/** Adds profile 1, a recalibrated instrument, and a network with a gap in one ledger. @type {Step} */
+async function record7b6623d(studio) {
+  // By default, this release keeps blocks for replicas that are offline.
+  studio.pruning.pruneWaitMs = 0
+  await profile(studio)
+  await found(studio, 4)
+  await gap(studio, FOUR, await appender(studio))
+  studio.remove('network')
+  await record5a07349(studio, [() => calibrations(studio, FOUR)])
 }
 
 /** Changes so many keys at once that each ledger begins a journal of pages. @param {Studio} studio */
@@ -248,6 +262,21 @@ function keep({ build, folder }, target) {
   cpSync(folder, target, { recursive: true, filter: (path) => !LEFT_OUT.includes(basename(path)) })
 }
 
+/**
+ * Replicas store the same blocks, so the window must span the whole archive to find the copies.
+ * @type {(folder: string) => Buffer}
+ */
+function pack(folder) {
+  const args = ['--create', '--sort=name', '--owner=0', '--group=0', '--numeric-owner', '-C', folder, '.']
+  const tar = execFileSync('tar', args, { maxBuffer: 2 ** 30 })
+  const params = {
+    [constants.BROTLI_PARAM_QUALITY]: 10,
+    [constants.BROTLI_PARAM_LARGE_WINDOW]: 1,
+    [constants.BROTLI_PARAM_LGWIN]: Math.ceil(Math.log2(tar.length)),
+  }
+  return brotliCompressSync(tar, { params })
+}
+
 const [, , release = ''] = process.argv
 const record = {
   '138621a': record138621a,
@@ -257,27 +286,17 @@ const record = {
   '26fc2e1': record26fc2e1,
   '7129efe': record7129efe,
   '5a07349': record5a07349,
+  '7b6623d': record7b6623d,
 }[release]
 if (record === undefined) throw new Error(`name one of the releases ${RELEASES.join(', ')}`)
 const target = fileURLToPath(new URL(`../test/fixtures/${release}`, import.meta.url))
-const archive = `${target}.tar.gz`
-if (existsSync(archive)) throw new Error(`${archive} exists, and the files of a release are never recorded again`)
+const recorded = [`${target}.tar.gz`, `${target}.tar.br`].find(existsSync)
+if (recorded !== undefined) throw new Error(`${recorded} exists, and the files of a release are never recorded again`)
 const studio = new Studio(releasedBuild(release))
 try {
   await record(studio)
   keep(studio, target)
-  execFileSync('tar', [
-    '--create',
-    '--gzip',
-    '--owner=0',
-    '--group=0',
-    '--numeric-owner',
-    '--file',
-    archive,
-    '-C',
-    target,
-    '.',
-  ])
+  writeFileSync(`${target}.tar.br`, pack(target))
 } finally {
   await studio.stopAll('SIGKILL')
   studio.remove('.')

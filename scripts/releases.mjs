@@ -8,7 +8,7 @@ import { fileURLToPath } from 'node:url'
 const root = fileURLToPath(new URL('..', import.meta.url))
 
 /** Oldest first. docs/reference/compatibility.md describes them. */
-export const RELEASES = ['138621a', '1e5742b', '33160e8', 'f2da1a4', '26fc2e1', '7129efe', '5a07349']
+export const RELEASES = ['138621a', '1e5742b', '33160e8', 'f2da1a4', '26fc2e1', '7129efe', '5a07349', '7b6623d']
 
 /**
  * Returns a release and all later ones.

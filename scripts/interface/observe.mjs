@@ -1,5 +1,6 @@
 // Runs a network of one replica with a build, and notes the members of its JSON answers. OpenAPI describes only some of
 // them, and nothing describes the output of `--json`.
+import { execFileSync } from 'node:child_process'
 import { generateKeyPairSync } from 'node:crypto'
 import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -200,6 +201,23 @@ org vote 7: --approve as:nmi
 org list --json:
 `
 
+/** Command lines that 0.7.0 added: device parameters, withdrawals, fresh queries and smart meter exports. */
+const DEVICE_COMMANDS = `
+measure propose --device-parameters: {"tareGram":{"minimum":0,"maximum":500}} --device-values tare.json --vector gross.json --source algorithm.js --code net-mass.js platform 1.0.0 {} --certificate DE-4 as:maker
+measure show platform: 1.0.0
+measure approve platform: 1.0.0 --code net-mass.js as:notified
+measure register dock: platform as:utility
+measure calibrate: dock 1.0.0 {"tareGram":200} --reason factory as:maker
+measure calibrate dock: 1.0.0 {"tareGram":210} --reason drift as:notified
+measure run dock: 1.0.0 @gross.json --out calibrated.json as:utility
+measure log dock:
+measure withdraw: platform 1.0.0 --reason replaced as:notified
+measure reevaluate calibrated.json:
+query --fresh: governance view {}
+verify home/export.xml: --billed 26kWh exit:1
+`
+
+const SMART_METER = fileURLToPath(new URL('../../examples/smart-meter.mjs', import.meta.url))
 /** Has an observer's evidence, which takes a faulty quorum to produce. */
 const OBSERVED = fileURLToPath(new URL('../../test/fixtures/5a07349/observed', import.meta.url))
 const WAIT_MS_MAX = 300_000
@@ -317,6 +335,12 @@ async function programAnswers(run, load) {
   return commandAnswers(run, PROGRAM_COMMANDS)
 }
 
+/** @param {(args: string[]) => Promise<number | undefined>} run */
+function deviceAnswers(run) {
+  execFileSync(process.execPath, [SMART_METER, 'home'])
+  return commandAnswers(run, DEVICE_COMMANDS)
+}
+
 /**
  * Starts the admitted observer, and notes what it and its voter say about it.
  * @param {string} voterUrl @param {(path: string) => Promise<any>} load
@@ -382,6 +406,7 @@ export async function observe(load, main) {
     if (await load('apps/surveys/report.js')) answers.push(...(await surveyAnswers(run, load)))
     if (await load('contracts/code/store.js')) answers.push(...(await codeAnswers(run)))
     if (hasPrograms) answers.push(...(await programAnswers(run, load)), ...(await observerAnswers(node.url, load)))
+    if (await load('contracts/measuring/v1-3/contract.js')) answers.push(...(await deviceAnswers(run)))
     if (await load('apps/benchmark/sweep.js')) answers.push(...(await observeBenchmark(main)))
     return { answers, metrics, gateway, openApi: await (await fetch(`${node.url}/openapi.json`)).json() }
   } finally {

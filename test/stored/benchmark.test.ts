@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { releasesSince } from '../../scripts/releases.mjs'
 import { RELEASE } from '../../src/base/release.js'
 import { spawned } from '../cli/support.js'
+import { isLong } from '../support/search.js'
 import { changeJson, describeFolder, etalon, fixtureCopies, jsonOf, type Place, textOf } from './support.js'
 
 const copy = fixtureCopies()
@@ -15,7 +16,10 @@ const rowsOf = (path: string): readonly string[][] =>
     .split('\n')
     .map((line) => line.split(','))
 
-describe.each(releasesSince('26fc2e1'))('the benchmark results of %s', (release) => {
+/** These files have the same format as those of 7b6623d, so only the campaigns open them. */
+const OPENED = releasesSince('26fc2e1').filter((release) => isLong || !['7129efe', '5a07349'].includes(release))
+
+describe.each(OPENED)('the benchmark results of %s', (release) => {
   it('are left unchanged, because a folder never mixes the runs of two versions', async () => {
     const at = copy(release)
     const before = describeFolder(at('benchmark'))

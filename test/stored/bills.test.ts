@@ -2,11 +2,15 @@ import { appendFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { releasesSince } from '../../scripts/releases.mjs'
 import { freePorts } from '../../src/node/local-ports.js'
+import { isLong } from '../support/search.js'
 import { etalon, fixtureCopies, jsonOf, textOf } from './support.js'
 
 const copy = fixtureCopies()
 
-describe.each(releasesSince('26fc2e1'))('the billing run of %s', (release) => {
+/** These files have the same format as those of 7b6623d, so only the campaigns open them. */
+const OPENED = releasesSince('26fc2e1').filter((release) => isLong || !['7129efe', '5a07349'].includes(release))
+
+describe.each(OPENED)('the billing run of %s', (release) => {
   it.each([
     ['right', '2_right.json --billed 30kWh', 'matches'],
     ['wrong', '3_wrong.json --billed 35kWh', 'differs'],

@@ -91,6 +91,18 @@ const KINDS = [
       'tables/parquet/measuring_attestations',
     ],
   },
+  {
+    since: '7b6623d',
+    snapshots: [],
+    stored: [
+      'gap/network/utility/data/ledger',
+      'gap/filled/ledger',
+      'profile/accepted.json',
+      'profile/probe.wasm',
+      'programs/recalibrated.json.data/approval.json',
+      'tables/parquet/measuring_calibrations',
+    ],
+  },
 ]
 
 describe('every release', () => {

@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto'
 import { chmodSync, cpSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { Level } from 'level'
+import { metaKey } from '../../src/ledger/keyspaces.js'
 import { sealRow } from '../../src/ledger/rows.js'
 import { inProcess, lastJson, temporaryFolder } from '../cli/support.js'
 
@@ -77,4 +78,10 @@ export async function forgeRow(
   } finally {
     await database.close()
   }
+}
+
+/** Returns the number of a ledger's format. LevelDB rewrites the files of the folder. */
+export async function formatOf(ledger: string): Promise<number | undefined> {
+  const database = new Level<Buffer, Buffer>(ledger, { keyEncoding: 'buffer', valueEncoding: 'buffer' })
+  return (await database.get(metaKey('format')).finally(() => database.close()))?.readUInt32BE(0)
 }

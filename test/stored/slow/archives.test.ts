@@ -30,8 +30,8 @@ async function exportedRows(folder: string): Promise<readonly object[]> {
   }
 }
 
-/** The archives of 7129efe have the same format as those of 5a07349, so only the campaigns open them. */
-const RELEASES = releasesSince('f2da1a4').filter((release) => isLong || release !== '7129efe')
+/** These archives have the same format as those of 7b6623d, so only the campaigns open them. */
+const RELEASES = releasesSince('f2da1a4').filter((release) => isLong || !['7129efe', '5a07349'].includes(release))
 
 describe.each(RELEASES)('the archives of %s', (release) => {
   it.each(NAMES)('wrote series, which verify as they did and not with another value: %s', async (name) => {

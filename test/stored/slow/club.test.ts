@@ -8,6 +8,7 @@ const copy = fixtureCopies()
 
 describe.each(releasesSince('5a07349'))('the club of %s', (release) => {
   const at = copy(release)
+  const calculation = release === '5a07349' ? 2 : 3
 
   it("gets the same pool from its members' files", async () => {
     // The release was given relative paths.
@@ -17,10 +18,10 @@ describe.each(releasesSince('5a07349'))('the club of %s', (release) => {
     expect(textOf(at('again.csv'))).toBe(textOf(at('club/pool.csv')))
   })
 
-  it('gets the same results from calculation 2', async () => {
+  it(`gets the same results from calculation ${calculation}`, async () => {
     const { files: _files, ...printed } = jsonOf(at('printed/survey-club.json'))
-    const { exit, json } = await etalon(at, 'fuel survey /club/pool.csv --calculation 2')
-    expect([exit, json]).toMatchObject([0, { ...printed, calculation: 2 }])
+    const { exit, json } = await etalon(at, `fuel survey /club/pool.csv --calculation ${calculation}`)
+    expect([exit, json]).toMatchObject([0, { ...printed, calculation }])
     expect(json.stations).toContainEqual(expect.objectContaining({ station: '1004', verdict: 'lead' }))
   })
 })

@@ -11,8 +11,8 @@ const copy = fixtureCopies()
 const GENESIS = '--genesis /deployed/network/genesis.json'
 const configOf = (name: string): string => `--config /deployed/network/${name}/config.json`
 
-/** Later releases deployed the same code, so only the campaigns resume the ledger of 7129efe. */
-const RELEASES = releasesSince('7129efe').filter((release) => isLong || release !== '7129efe')
+/** Later releases deployed the same code, so only the campaigns resume these ledgers. */
+const RELEASES = releasesSince('7129efe').filter((release) => isLong || !['7129efe', '5a07349'].includes(release))
 
 describe.each(RELEASES)('the ledger with deployed code of %s', (release) => {
   it('verifies, replays, and exports as the release exported it', async () => {
@@ -43,7 +43,12 @@ describe.each(RELEASES)('the ledger with deployed code of %s', (release) => {
       expect((await client.state('tally/count')).value).toBe(16)
 
       const fare = await run(`measure reevaluate /deployed/fare.json @${at('code/trip.json')}`)
-      expect(fare).toMatchObject({ exit: 0, json: jsonOf(at('printed/fare.json')) })
+      const printed = jsonOf(at('printed/fare.json'))
+      // Since 0.7.0, the answer names the height at which the approval was read, and the ledger has grown since.
+      const approval = printed.approval as { knownAtHeight: number } | undefined
+      const knownAtHeight = expect.toSatisfy((it: number) => it > Number(approval?.knownAtHeight))
+      const expected = approval === undefined ? printed : { ...printed, approval: { ...approval, knownAtHeight } }
+      expect(fare).toMatchObject({ exit: 0, json: expected })
 
       const adminOf = (organization: string) => client.query('identity', 'member', { organization, name: 'admin' })
       for (const organization of ['utility', 'notified']) {

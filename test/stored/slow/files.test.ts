@@ -15,12 +15,16 @@ import {
 import { readStoredConfig } from '../../../src/node/config/config.js'
 import { readReplicaKeys } from '../../../src/node/keys/keystore.js'
 import { genesisHashOf } from '../../../src/node/storage/genesis-block.js'
+import { isLong } from '../../support/search.js'
 import { describeFolder, etalon, fixtureCopies, jsonOf, ORGANIZATIONS, textOf } from '../support.js'
 
 const copy = fixtureCopies()
 const { sha256 } = nobleSuite
 
-describe.each(RELEASES)('the files of %s', (release) => {
+/** These files have the same format as those of 7b6623d, so only the campaigns open them. */
+const OPENED = RELEASES.filter((release) => isLong || !['7129efe', '5a07349'].includes(release))
+
+describe.each(OPENED)('the files of %s', (release) => {
   const at = copy(release)
   const genesis = parseGenesis(textOf(at('network/genesis.json')))
   const receipts = readdirSync(at('receipts'))
@@ -107,7 +111,7 @@ describe.each(RELEASES)('the files of %s', (release) => {
     expect(config).toMatchObject({ replica: 0, data: at('network/nmi/data'), genesisDocument: genesis })
     expect((await etalon(at, 'config show --config /network/nmi/config.json')).exit).toBe(0)
     // In these releases, the replica had already prepared its next voting key.
-    const hasNextKey = ['7129efe', '5a07349'].includes(release)
+    const hasNextKey = ['7129efe', '5a07349', '7b6623d'].includes(release)
     expect(readReplicaKeys(config.keys).consensusSeeds).toHaveLength(hasNextKey ? 2 : 1)
     expect((await etalon(at, 'keys show /network/nmi/keys.json')).json.peerId).toBe(genesis.replicas[0]?.peerId)
     const { consensusKey, peerId } = jsonOf(at('files/replica.json'))

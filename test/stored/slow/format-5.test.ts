@@ -1,12 +1,10 @@
 import { readdirSync, rmSync } from 'node:fs'
-import { Level } from 'level'
 import { afterEach, describe, expect, it, vi } from 'vitest'
 import { releasesSince } from '../../../scripts/releases.mjs'
 import { nativeSuite } from '../../../src/base/crypto/native.js'
 import { readContexts } from '../../../src/cli/contexts.js'
 import { pendingTransaction } from '../../../src/cli/pending-transactions.js'
 import { parseReceiptCode } from '../../../src/client/index.js'
-import { metaKey } from '../../../src/ledger/keyspaces.js'
 import { spawned } from '../../cli/support.js'
 import { isLong } from '../../support/search.js'
 import { resume } from '../resume.js'
@@ -15,6 +13,7 @@ import {
   etalon,
   fixtureCopies,
   forgeRow,
+  formatOf,
   jsonOf,
   ORGANIZATIONS,
   type Place,
@@ -31,10 +30,13 @@ const LEDGERS: Readonly<Record<string, { tip: number; transactions: number; stat
   '26fc2e1': { tip: 188, transactions: 536, stateKeys: 542, crashed: 6 },
   '7129efe': { tip: 251, transactions: 546, stateKeys: 593, crashed: 6 },
   '5a07349': { tip: 231, transactions: 559, stateKeys: 643, crashed: 6 },
+  '7b6623d': { tip: 264, transactions: 572, stateKeys: 655, crashed: 6 },
 }
 const FIXTURES = releasesSince('1e5742b').map((release) => ({ release, tip: 0, crashed: 0, ...LEDGERS[release] }))
-/** These ledgers have the same formats as those of 33160e8 and 5a07349, so only the campaigns resume them. */
-const RESUMED = FIXTURES.filter(({ release }) => isLong || !['f2da1a4', '26fc2e1', '7129efe'].includes(release))
+/** These ledgers have the same formats as those of 33160e8 and 7b6623d, so only the campaigns resume them. */
+const RESUMED = FIXTURES.filter(
+  ({ release }) => isLong || !['f2da1a4', '26fc2e1', '7129efe', '5a07349'].includes(release),
+)
 
 afterEach(() => {
   vi.unstubAllEnvs()
@@ -104,12 +106,6 @@ it.each(releasesSince('f2da1a4'))('the proof of an exchanged meter of %s entitle
   for (const timeMs of [correctedMs, sinceMs, sinceMs + 1]) statuses.push(await statusAt(timeMs))
   expect(statuses).toEqual(['active', 'active', 'retired'])
 })
-
-/** Returns the number of a ledger's format. LevelDB rewrites the files of the folder. */
-async function formatOf(ledger: string): Promise<number | undefined> {
-  const database = new Level<Buffer, Buffer>(ledger, { keyEncoding: 'buffer', valueEncoding: 'buffer' })
-  return (await database.get(metaKey('format')).finally(() => database.close()))?.readUInt32BE(0)
-}
 
 async function expectReplay(at: Place, folder: string, height: number): Promise<void> {
   for (const name of ORGANIZATIONS) {

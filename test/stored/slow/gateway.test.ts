@@ -39,8 +39,10 @@ async function anchoredAbove(tip: number, client: EtalonClient): Promise<number>
   return records
 }
 
-/** These folders have the same format as those of 5a07349, so only the campaigns open them. */
-const RELEASES = releasesSince('33160e8').filter((release) => isLong || !['26fc2e1', '7129efe'].includes(release))
+/** These folders have the same format as those of 7b6623d, so only the campaigns open them. */
+const RELEASES = releasesSince('33160e8').filter(
+  (release) => isLong || !['26fc2e1', '7129efe', '5a07349'].includes(release),
+)
 
 describe.each(RELEASES)('the gateways of %s', (release) => {
   it('wrote a proof of a fleet batch, which verifies as it did and not with another value', async () => {

@@ -3,13 +3,17 @@ import { describe, expect, it } from 'vitest'
 import { RELEASES } from '../../../scripts/releases.mjs'
 import { canonicalText } from '../../../src/protocol/codec/genesis.js'
 import { inProcess } from '../../cli/support.js'
+import { isLong } from '../../support/search.js'
 import { etalon, fixtureCopies, jsonOf, textOf } from '../support.js'
 
 /** Files of the releases after other programs or people have handled them. */
 
 const copy = fixtureCopies()
 
-describe.each(RELEASES)('the files of %s', (release) => {
+/** These files have the same format as those of 7b6623d, so only the campaigns open them. */
+const OPENED = RELEASES.filter((release) => isLong || !['7129efe', '5a07349'].includes(release))
+
+describe.each(OPENED)('the files of %s', (release) => {
   const at = copy(release)
   const sorted = (path: string): string => canonicalText(jsonOf(at(path)))
   const check = (command: string, text: string) => {

@@ -5,6 +5,7 @@ import { startNode } from '../../../src/node/create-node.js'
 import { freePorts } from '../../../src/node/local-ports.js'
 import { silent } from '../../support/in-process.js'
 import { eventually } from '../../support/processes.js'
+import { isLong } from '../../support/search.js'
 import { resume } from '../resume.js'
 import { changeJson, etalon, fixtureCopies, jsonOf, type Place, textOf } from '../support.js'
 
@@ -20,7 +21,10 @@ function startObserver(at: Place, folder: string) {
   return startNode({ ...config, api: { ...config.api, port: 0 } }, { logger: silent })
 }
 
-describe.each(releasesSince('5a07349'))('the observers of %s', (release) => {
+/** The files of 5a07349 have the same format as those of 7b6623d, so only the campaigns open them. */
+const OPENED = releasesSince('5a07349').filter((release) => isLong || release !== '5a07349')
+
+describe.each(OPENED)('the observers of %s', (release) => {
   it('left ledgers that verify as they did, and a receipt of a forwarded transaction', async () => {
     const at = copy(release)
     for (const name of ['observer', 'late']) {

@@ -1,7 +1,9 @@
 import { appendFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { releasesSince } from '../../../scripts/releases.mjs'
-import { etalon, fixtureCopies, jsonOf } from '../support.js'
+import { profileProblem } from '../../../src/node/attestation/profile.js'
+import { resume } from '../resume.js'
+import { changeJson, etalon, fixtureCopies, jsonOf, ORGANIZATIONS } from '../support.js'
 
 /** test/fixtures/README.md describes these files. */
 
@@ -13,6 +15,12 @@ describe.each(releasesSince('5a07349'))('the attested results of %s', (release) 
   it.each([
     ['heat', '10.23'],
     ['fare', '24.17'],
+    ...(release === '5a07349'
+      ? []
+      : [
+          ['calibrated', '10.23'],
+          ['recalibrated', '10.24'],
+        ]),
   ])('verify, and are recomputed offline from their saved files: %s', async (name, amount) => {
     const receipt = `/programs/${name}.json`
     const verified = await etalon(at, `verify ${receipt} G`)
@@ -27,3 +35,44 @@ describe.each(releasesSince('5a07349'))('the attested results of %s', (release) 
     })
   })
 })
+
+describe.each(releasesSince('7b6623d'))('profile 1 of %s', (release) => {
+  const at = copy(release)
+
+  it('accepts exactly the same instructions', () => {
+    const recorded = jsonOf(at('profile/accepted.json'))
+    const verdicts = Object.keys(recorded).map((hex) => [hex, profileProblem(Buffer.from(hex, 'hex')) === undefined])
+    expect(Object.fromEntries(verdicts)).toEqual(recorded)
+    expect(new Set(Object.values(recorded))).toEqual(new Set([true, false]))
+  })
+
+  it('gives a program the same NaNs, clocks, streams and random bytes', async () => {
+    const { timeMs: _timeMs, ...printed } = jsonOf(at('printed/profile-probe.json'))
+    expect(printed.values).toHaveLength(256)
+    expect(await etalon(at, 'code run /profile/probe.wasm /profile/raw-data')).toMatchObject({ exit: 0, json: printed })
+  })
+})
+
+it.each(releasesSince('7b6623d'))(
+  'the recalibrated instrument of %s keeps its log, its values and its counters',
+  async (release) => {
+    const at = copy(release)
+    for (const name of ORGANIZATIONS)
+      changeJson(at(`network/${name}/config.json`), { attestation: { timeMsMax: 300_000 } })
+    await resume(at, 'network', async (_, urls) => {
+      const run = (line: string) => etalon(at, `${line} --url ${urls.join(' --url ')} G`)
+      const { height: _height, ...log } = jsonOf(at('printed/calibrations.json'))
+      expect((await run('measure log house-13')).json).toMatchObject(log)
+
+      const keys = '--instrument-key /programs/hm-13.pem --key /network/utility/admin.key.json'
+      const rawData = `@${at('programs/recalibrated.json.data/raw-data')}`
+      const measure = (counter: number) =>
+        run(`measure run house-13 1.0.0 ${rawData} --counter ${counter} ${keys} --out /${counter}.json`)
+      expect(JSON.stringify(await measure(1))).toContain('measuring/counter-used')
+      expect((await measure(2)).json.result).toMatchObject({
+        calibration: { revision: 2, values: { volumePpm: 1_200 } },
+        finding: { amounts: [{ amount: '10.24' }] },
+      })
+    })
+  },
+)

@@ -13,14 +13,15 @@ const FLEETS = ['nmi', 'utility'] as const
 /** The day after the reports, when their results had not expired. */
 const THEN_MS = Date.UTC(2025, 0, 7)
 
-/** The files of 7129efe have the same format as those of 5a07349, so only the campaigns open them. */
-const RELEASES = releasesSince('26fc2e1').filter((release) => isLong || release !== '7129efe')
+/** These files have the same format and calculation as those of 5a07349, so only the campaigns open them. */
+const RELEASES = releasesSince('26fc2e1').filter((release) => isLong || !['26fc2e1', '7129efe'].includes(release))
 
 describe.each(RELEASES)('the surveys of %s', (release) => {
   it.each(FLEETS)('give the same results for the statement of %s', async (fleet) => {
     const at = copy(release)
     const { files: _files, ...printed } = jsonOf(at(`printed/survey-${fleet}.json`))
-    const { exit, json } = await etalon(at, `fuel survey /surveys/${fleet}/statement.csv --calculation 1`)
+    const calculation = releasesSince('7b6623d').includes(release) ? 3 : 1
+    const { exit, json } = await etalon(at, `fuel survey /surveys/${fleet}/statement.csv --calculation ${calculation}`)
     expect([exit, json]).toMatchObject([0, printed])
     expect(json.stations).toContainEqual(expect.objectContaining({ station: '1004', verdict: 'lead' }))
   })

@@ -25,7 +25,9 @@ async function freshTables(at: Place, options = '') {
 }
 
 /** The exports of 33160e8 lack every table that these lack, so only the campaigns continue them. */
-const RELEASES = releasesSince('33160e8').filter((release) => isLong || !['f2da1a4', '7129efe'].includes(release))
+const RELEASES = releasesSince('33160e8').filter(
+  (release) => isLong || !['f2da1a4', '7129efe', '5a07349'].includes(release),
+)
 
 describe.each(RELEASES)('the tables of %s', (release) => {
   it.each(['parquet', 'csv'])('continue as %s files, and then equal a new export', async (format) => {

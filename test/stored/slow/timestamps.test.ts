@@ -4,6 +4,7 @@ import { hasFaketime, LocalAuthority } from '../../../bench/timestamp/authority.
 import { releasesSince } from '../../../scripts/releases.mjs'
 import { parseGenesis } from '../../../src/protocol/codec/genesis.js'
 import { Stamps } from '../../apps/timestamp/stamps.js'
+import { isLong } from '../../support/search.js'
 import { etalon, fixtureCopies, jsonOf, type Place, sha256Of, textOf } from '../support.js'
 
 /** No test renews these stamps, because that would ask the authority of the recording for its revocation lists. */
@@ -19,7 +20,10 @@ afterEach(() => {
   vi.useRealTimers()
 })
 
-describe.each(releasesSince('f2da1a4'))('the time stamps of %s', (release) => {
+/** These files have the same format as those of 7b6623d, so only the campaigns open them. */
+const OPENED = releasesSince('f2da1a4').filter((release) => isLong || !['7129efe', '5a07349'].includes(release))
+
+describe.each(OPENED)('the time stamps of %s', (release) => {
   it('prove the age as they did, also after the first certificate has expired', async () => {
     const at = copy(release)
     const stamps = '--timestamps /timestamps/attached --tsa-trust /timestamps/root.pem'

@@ -1,0 +1,53 @@
+import { cpSync, rmSync } from 'node:fs'
+import { describe, expect, it } from 'vitest'
+import { releasesSince } from '../../../scripts/releases.mjs'
+import { EtalonClient } from '../../../src/client/index.js'
+import type { NodeStatus } from '../../../src/node/api/responses.js'
+import { eventually } from '../../support/processes.js'
+import { resume } from '../resume.js'
+import { changeJson, etalon, fixtureCopies, formatOf, jsonOf } from '../support.js'
+
+/** test/fixtures/README.md describes these folders. */
+
+const copy = fixtureCopies()
+const CONFIG = '--config /gap/network/utility/config.json'
+const DATA = 'gap/network/utility/data'
+const WHOLE = { holds: true, replayed: true, oldest: 1, problems: [] }
+
+describe.each(releasesSince('7b6623d'))('the ledger with a gap of %s', (release) => {
+  it('verifies as it did, and imports exactly the missing blocks', async () => {
+    const at = copy(release)
+    const verified = await etalon(at, `ledger verify ${CONFIG}`)
+    expect(verified).toMatchObject({ exit: 0, json: jsonOf(at('printed/ledger-gap.json')) })
+    expect(await formatOf(at(`${DATA}/ledger`))).toBe(7)
+    const { gaps } = jsonOf(at('printed/history-gap.json'))
+    expect(gaps).toMatchObject([{ from: expect.toSatisfy((height: number) => height > 1) }])
+    const imported = await etalon(at, `ledger import /gap/network/nmi/data ${CONFIG}`)
+    expect(imported).toMatchObject({ exit: 0, json: { ...jsonOf(at('printed/import.json')), added: gaps } })
+    expect((await etalon(at, `ledger verify ${CONFIG} --replay`)).json).toMatchObject(WHOLE)
+  })
+
+  it('replays after the release has filled it', async () => {
+    const at = copy(release)
+    rmSync(at(DATA), { recursive: true })
+    cpSync(at('gap/filled'), at(DATA), { recursive: true })
+    const { json } = await etalon(at, `ledger verify ${CONFIG} --replay`)
+    expect(json).toMatchObject({ ...jsonOf(at('printed/ledger-filled.json')), ...WHOLE })
+  })
+
+  it('fills itself from the replica that put off pruning, and then serves the old receipts', async () => {
+    const at = copy(release)
+    // The default wait has run out since the recording.
+    changeJson(at('gap/network/nmi/config.json'), { pruneWaitMs: Date.now() })
+    await resume(at, 'gap/network', async ({ light: { genesis } }, [, , , url]) => {
+      const status = async () => (await (await fetch(`${url}/v1/status`)).json()) as NodeStatus
+      await eventually(async () => (await status()).history.gaps.length === 0, 'the gap is filled')
+      const client = new EtalonClient({ genesis, urls: [url], timeoutMs: 200_000 })
+      for (const name of ['below', 'inside']) {
+        const { transaction, height, result } = jsonOf(at(`gap/${name}.json`))
+        expect(await client.receipt(String(transaction)), name).toMatchObject({ height, result })
+      }
+    })
+    expect((await etalon(at, `ledger verify ${CONFIG} --replay`)).json).toMatchObject(WHOLE)
+  })
+})
