@@ -35,6 +35,16 @@ const withoutChannels = {
   load: (id) =>
     id.endsWith('/client/failover.ts') ? 'export const dialersOf = undefined, inTurn = undefined' : undefined,
 }
+/** The pages read from one replica, so they never compare the answers of several. */
+const withoutQuorums = {
+  name: 'without-quorums',
+  load(id) {
+    if (id.endsWith('/client/quorum-read.ts')) return 'export class QuorumReads {}'
+    if (id.endsWith('/client/absence.ts')) return 'export const searchExpired = undefined, timeOf = undefined'
+    const isConfirming = id.endsWith('/client/confirmed-query.ts')
+    return isConfirming ? 'export const confirmFresh = undefined, confirmQuery = undefined' : undefined
+  },
+}
 /** The charts draw only straight lines. uPlot attaches its other shapes to its class, so they would stay. */
 const linearCharts = {
   name: 'linear-charts',
@@ -102,6 +112,7 @@ const common = {
     withoutDevices,
     withoutAttesting,
     withoutChannels,
+    withoutQuorums,
     linearCharts,
     pureTypebox,
     usedMessages(),
