@@ -167,6 +167,7 @@ export class EtalonClient {
         light: this.light,
         suite: this.#suite,
         refreshView: this.#requests.views.refresh,
+        newestHeight: async () => (await this.#blocks.newest())?.height ?? 0,
         ownHeight: this.#ownHeight,
         state: (key, minHeight) => this.state(key, { minHeight }),
         submit: options.submit ?? ((args) => this.submit('measuring', 'measureAttested', args)),

@@ -61,12 +61,13 @@ export interface MeasureModules extends Required<Pick<MeasureOptions, 'submit'>>
   /** The height of the client's newest receipt, which may have registered the system. */
   readonly ownHeight: Height
   refreshView(): Promise<void>
+  newestHeight(): Promise<Height>
   state(key: string, minHeight: Height): Promise<VerifiedState>
 }
 
 /** Collects signatures and submits them, again if the network has moved on in between. */
 export async function measureProgram(
-  { attesters, light, suite, ownHeight, refreshView, state, submit }: MeasureModules,
+  { attesters, light, suite, ownHeight, refreshView, newestHeight, state, submit }: MeasureModules,
   { system, version, rawData, salt = crypto.getRandomValues(new Uint8Array(SALT_BYTES)), signed }: ProgramMeasurement,
   { minHeight = 0, timeoutMs }: MeasureOptions,
 ): Promise<AttestedMeasurement> {
@@ -78,7 +79,11 @@ export async function measureProgram(
   for (let round = 1; ; round++) {
     const setting = await attesters.setting(height, async () => settingIn(await state(SETTINGS_KEY, height)))
     const least = Math.max(setting.height, ownHeight)
-    const parties = await attesters.parties(system, () => partiesOf(system, (key) => state(key, least)))
+    const partiesAt = (atLeast: Height): Promise<readonly string[]> =>
+      attesters.parties(system, () => partiesOf(system, (key) => state(key, atLeast)))
+    const known = await partiesAt(least)
+    // A faulty voter could replay a state from before the registration, to pass for an independent one.
+    const parties = known.length > 0 ? known : await partiesAt(await newestHeight())
     const { view } = light
     const needs: Needs = {
       signatures: attestersNeeded(view.replicas.length, setting.attestersMin),

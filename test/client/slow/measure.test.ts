@@ -19,6 +19,8 @@ const hashOf = (file: Uint8Array) => createHash('sha256').update(file).digest('h
 let cluster: NodeCluster
 let urls: readonly string[]
 let minHeight = 0
+/** Proven answers from before the system's registration, by path. */
+const outdated = new Map<string, string>()
 
 function clientOf(organization: string, options: Partial<ClientOptions> = {}): EtalonClient {
   const identity = readMemberKey(readFileSync(cluster.adminKeyFile(organization), 'utf8'))
@@ -69,6 +71,10 @@ beforeAll(async () => {
   const terms = { parameters: '{}', sourceHash: hashOf(code), vectors, certificate: 'X' }
   const { parametersHash } = await submit('maker', 'proposeProgram', { ...version, ...terms })
   await submit('notified', 'approve', { ...version, parametersHash })
+  for (const key of ['governance/parameters/measuring', 'measuring/systems/flat']) {
+    const path = `/v1/state/${encodeURIComponent(key)}`
+    outdated.set(path, await (await fetch(urls[0] + path)).text())
+  }
   await submit('utility', 'register', { system: 'flat', software: 'heat' })
 })
 afterAll(() => cluster?.stop())
@@ -79,6 +85,19 @@ it('reports a missing calibration, and then asks a voter of neither the operator
   const { measure, saw } = operatorOf([3, 2, 1, 0])
   expect([(await measure()).receipt.result.attestation.independent, saw.sort()]).toEqual([true, [1, 3]])
   expect((await operatorOf([3, 2]).measure()).receipt.result.attestation.independent).toBe(false)
+})
+
+it("does not take the operator's voter for an independent one because it replays an old state", async () => {
+  for (const url of urls) await clientOf('nmi', { urls: [url] }).state('measuring/logs/flat', { minHeight })
+  const client = clientOf('utility', {
+    urls: urls.toReversed(),
+    async fetch(url, init) {
+      const { origin, pathname } = new URL(url)
+      return origin === urls[3] && outdated.has(pathname) ? new Response(outdated.get(pathname)) : fetch(url, init)
+    },
+  })
+  const { receipt } = await client.measure({ ...FLAT, rawData }, { timeoutMs: WAIT_MS_MAX })
+  expect(receipt.result.attestation.independent).toBe(true)
 })
 
 it('records a result after a recalibration that overtakes it', async () => {
