@@ -4,7 +4,6 @@ import { HashSharingReader } from './hash-sharing-reader.js'
 import type { ProvenReceipt } from './proven-receipt.js'
 import type { Sha256 } from './statements.js'
 import { decodeViewLinks, encodeViewLinks } from './view-links.js'
-import { isTooDenseForLinks } from './view-links-density.js'
 import { decodeWire, encodeWire, FIELDS_MAX, wire } from './wire.js'
 
 /**
@@ -107,7 +106,7 @@ export function decodeChannelAnswer(sha256: Sha256, bytes: Uint8Array): ChannelA
     retryAfterMs: retryAfterMs ?? 0,
   }))
   if (carried.views.length === 0) return { blocks, refusals }
-  const views = isTooDenseForLinks(carried.views) ? undefined : decodeViewLinks(sha256, carried.views)
+  const views = decodeViewLinks(sha256, carried.views)
   return views && { blocks, refusals, views }
 }
 

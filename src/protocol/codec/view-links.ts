@@ -19,6 +19,7 @@ import { LIMITS } from '../types/index.js'
 import { decodeHeader } from './block.js'
 import { NO_REGENCY } from './format-2.js'
 import type { Sha256 } from './statements.js'
+import { isTooDenseForLinks } from './view-links-density.js'
 
 /** Certificates and view links as JSON documents, used in receipt files and API answers. */
 
@@ -270,6 +271,7 @@ function parsedList(bytes: Uint8Array): unknown {
 
 /** Decodes links from another party. Returns `undefined` if any is malformed. Nothing is verified yet. */
 export function decodeViewLinks(sha256: Sha256, bytes: Uint8Array): readonly ViewLink[] | undefined {
+  if (isTooDenseForLinks(bytes)) return undefined
   const { links, problem } = readViewLinks(sha256, parsedList(bytes))
   return problem === undefined ? links : undefined
 }

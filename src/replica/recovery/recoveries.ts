@@ -8,7 +8,6 @@ import {
 } from '../../protocol/chain/index.js'
 import { encodeFrame } from '../../protocol/codec/frame.js'
 import { decodeViewLinks, encodeViewLinks } from '../../protocol/codec/view-links.js'
-import { isTooDenseForLinks } from '../../protocol/codec/view-links-density.js'
 import type { PeerStatus, ReplicaId, TimeMs, ViewId } from '../../protocol/types/index.js'
 import type { ReplicaContext, ReplicaModules } from '../context.js'
 import type { Rebase, Report } from '../events.js'
@@ -68,7 +67,7 @@ export class Recoveries {
     if (!health.isRunning || cores.changing !== undefined || this.#nowMs() < (this.#ignoredUntilMs.get(from) ?? 0))
       return
     this.#ignoredUntilMs.set(from, this.#nowMs() + ACCEPT_MS)
-    const links = isTooDenseForLinks(bytes) ? undefined : decodeViewLinks(this.#context.sha256, bytes)
+    const links = decodeViewLinks(this.#context.sha256, bytes)
     const link = links?.[0]
     if (link === undefined || links?.length !== 1 || !isRecovery(link)) return this.#refuse(from, 'malformed')
     const { views } = this.#context

@@ -1,7 +1,6 @@
 import { isCertificateOf } from '../../protocol/chain/index.js'
 import { decodeManifest, type SnapshotManifest } from '../../protocol/codec/snapshot.js'
 import { decodeViewLinks, encodeViewLinks } from '../../protocol/codec/view-links.js'
-import { isTooDenseForLinks } from '../../protocol/codec/view-links-density.js'
 import type { Ledger } from '../../protocol/ports.js'
 import type { ViewId } from '../../protocol/types/index.js'
 import type { ReplicaContext } from '../context.js'
@@ -23,7 +22,6 @@ export function openManifest(
   const { height, stateRoot } = sealed.header
   if (height <= ledger.tip().header.height) return ingress.reject('bad-manifest')
   if (!isCertificateOf(finality, sealed)) return ingress.reject('bad-manifest')
-  if (isTooDenseForLinks(manifest.views)) return ingress.reject('bad-manifest')
   const links = decodeViewLinks(context.sha256, manifest.views)
   const isComplete = links?.length === finality.view && links.every(({ view }, i) => view.id === i + 1)
   const checks = (view: ViewId) => recoveryChecks(context, ingress, view)
