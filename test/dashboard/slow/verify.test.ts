@@ -248,7 +248,7 @@ test.skipIf(!isInstalled)('the page names the same sole signers as the command',
     writeFileSync(path('sole-receipt'), JSON.stringify(receipt))
     await page.goto(ALONE)
     await chooseFiles(path('sole-genesis'), path('sole-receipt'))
-    const note = await page.getByText('Your browser checked this receipt.').innerText()
+    const note = await page.getByText('Your browser checked this receipt.').textContent()
     expect(/only (\w+) certified this/.exec(note)?.[1], name).toBe(expected.soleSigner)
     expect(/only (\w+) certified an earlier/.exec(note)?.[1], name).toBe(expected.soleLinkSigner?.organization)
   }

@@ -4,13 +4,13 @@ import { hasPostgres } from '../../../../bench/feed/postgres.js'
 import { shortOrLong } from '../../../support/search.js'
 import { World } from '../support.js'
 
-const FILES = ['gateway', 'erasure', ...shortOrLong([], ['slow/series', 'slow/recovery', 'time'])]
+const FILES = ['gateway', 'erasure', ...shortOrLong([], ['series', 'recovery', 'time'])]
 
 /** Runs the tests of a single gateway again, with a schema in PostgreSQL in the place of each data folder. */
 describe.skipIf(!hasPostgres).each(FILES)('in PostgreSQL: %s', async (name) => {
   World.inFolders = false
   try {
-    await import(/* @vite-ignore */ `${join(import.meta.dirname, '..', name)}.test.ts?in-postgres`)
+    await import(/* @vite-ignore */ `${join(import.meta.dirname, name)}.test.ts?in-postgres`)
   } finally {
     World.inFolders = true
   }
