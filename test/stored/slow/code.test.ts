@@ -59,6 +59,7 @@ describe.each(releasesSince('7129efe'))('the code files of %s', (release) => {
   it('compute the fare of a receipt again without a network', async () => {
     const files = '--code /code/taximeter.js --parameters /code/tariff.json --genesis /deployed/network/genesis.json'
     const { exit, json } = await etalon(at, `measure reevaluate /deployed/fare.json @${at('code/trip.json')} ${files}`)
-    expect([exit, json]).toMatchObject([0, { ...jsonOf(at('printed/fare.json')), same: true }])
+    // The release read the approval from its network, which deployed.test.ts repeats.
+    expect([exit, json]).toMatchObject([0, { ...jsonOf(at('printed/fare.json')), approval: null, same: true }])
   })
 })

@@ -26,7 +26,11 @@ describe.each(releasesSince('5a07349'))('the attested results of %s', (release) 
     const verified = await etalon(at, `verify ${receipt} G`)
     expect(verified).toMatchObject({ exit: 0, json: { ...jsonOf(at(`printed/attested-${name}.json`)), valid: true } })
     const { exit, json } = await etalon(at, `measure reevaluate ${receipt} G`)
-    expect([exit, json]).toMatchObject([0, jsonOf(at(`printed/recomputed-${name}.json`))])
+    const printed = jsonOf(at(`printed/recomputed-${name}.json`))
+    // The release read the approval from its network. The saved proof is from the block before the result.
+    const knownAtHeight = Number(verified.json.height) - 1
+    const offline = printed.approval === undefined ? {} : { approval: { ...printed.approval, knownAtHeight } }
+    expect([exit, json]).toMatchObject([0, { ...printed, ...offline }])
     expect(json).toMatchObject({ same: true, again: { amounts: [{ amount }] }, attestation: { attesters: [{}, {}] } })
 
     appendFileSync(at(`programs/${name}.json.data/raw-data`), '\n')
