@@ -17,7 +17,8 @@ const genesis = genesisOf({ replicas: founders })
 
 /** The parts that are shown. These tests do not cover the proof. */
 function proven(view: number): ProvenReceipt {
-  const links = [{ view: { id: 1, replicas: [...founders, replica(4, 'late')] } }]
+  const certificate = { view: 0, signatures: [0, 1, 2].map((id) => ({ replica: id })) }
+  const links = [{ view: { id: 1, replicas: [...founders, replica(4, 'late')] }, certificate }]
   return {
     receipt: { transaction: 'a', status: 'done', code: '', detail: '', result: new Uint8Array(0), events: [] },
     sealed: { header: { height: 9, timeMs: 0 } },

@@ -10,6 +10,7 @@ import { SCHEMAS } from '../../node/api/generated/schemas.js'
  * @limit entries: The command shows `client/unexpected-answer` for that replica.
  */
 const ENTRIES_MAX = 2_048
+/** Characters per string in such a status. */
 const TEXT_LENGTH_MAX = 65_536
 
 /** The fields that commands rely on. Every release with the current protocol reports them. */
