@@ -88,15 +88,16 @@ export class Readiness {
     submissions.submit(call, { client: REPLICA_CLIENT }, () => undefined)
   }
 
-  /** Returns whether it hears the newest view, and at most f members, which may lie, are more than a window ahead. */
+  /** Returns whether it hears the newest view, and at most f members, which may lie, are a view or a window ahead. */
   #isLevel(): boolean {
     const { chain, peers } = this.#modules
     const { genesis, self, views } = this.#context
-    const { replicas } = views.current.view
+    const { id: view, replicas } = views.current.view
     const hearsMember = replicas.some(({ id }) => id === self || peers.all.has(id))
     if (views.isOutdated || !hearsMember) return false
     const top = chain.final + genesis.parameters.window
-    const ahead = replicas.filter(({ id }) => (peers.all.get(id)?.status.final ?? 0) > top)
+    const statuses = replicas.flatMap(({ id }) => peers.all.get(id)?.status ?? [])
+    const ahead = statuses.filter((status) => status.final > top || status.view > view)
     return ahead.length <= quorumOf(replicas.length).f
   }
 
