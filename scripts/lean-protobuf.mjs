@@ -7,6 +7,10 @@ const UNUSED_MODULES = /\/protobufjs\/src\/(rpc|util\/aspromise|util\/eventemitt
 const UNUSED_BASE64 = /^base64\.(?:encode|test) = function.*?^\};$/gms
 /** Only required fields raise this error, and proto3 has none. */
 const UNUSED_ERROR = /^util\.(?:newError|ProtocolError) = .*$/gm
+/** Only map fields, signed or unknown fields, and reflection need these. */
+const UNUSED_HELPERS =
+  /^(?:util\.(?:rawField|long(?:To|From)\w+|boolFromKey|lcFirst)|LongBits\.(?:fromHash|prototype\.(?:toHash|zz\w+))) = function.*?^\};$/gms
+const UNUSED_KEY_PATTERNS = /^util\.key\d+Re = .*$/gm
 /** The reader always discards unknown fields, so the generated code that keeps and writes them never runs. */
 const KEEPING_UNKNOWN = /^ *if \(!reader\.discardUnknown\) \{\n.*\n.*\n *\}\n/gm
 const WRITING_UNKNOWN = /^ *if \(message\.\$unknowns != null .*\n *for .*\n *writer\.raw\(.*\n/gm
@@ -19,7 +23,9 @@ export const leanProtobuf = {
   transform(code, id) {
     if (/\/protobufjs\/src\/(reader|writer)\.js$/.test(id)) return code.replace(UNUSED_METHODS, '')
     if (id.endsWith('/protobufjs/src/util/base64.js')) return code.replace(UNUSED_BASE64, '')
-    if (id.endsWith('/protobufjs/src/util/minimal.js')) return code.replace(UNUSED_ERROR, '')
+    if (id.endsWith('/protobufjs/src/util/minimal.js'))
+      return code.replace(UNUSED_ERROR, '').replace(UNUSED_KEY_PATTERNS, '').replace(UNUSED_HELPERS, '')
+    if (id.endsWith('/protobufjs/src/util/longbits.js')) return code.replace(UNUSED_HELPERS, '')
     if (id.endsWith('/codec/generated/wire.js')) return code.replace(KEEPING_UNKNOWN, '').replace(WRITING_UNKNOWN, '')
     return undefined
   },

@@ -45,16 +45,25 @@ async function onlyErrorsOf(output) {
   return { name: 'only-errors-of-client', load }
 }
 
-/** Removes the messages of the protocol between replicas: all that neither a bundle nor one of its messages names. */
+/** Keeps only the messages that a bundle or one of its messages names, and only the encoders and decoders that it calls. */
 function onlyMessagesOf(output) {
   const modules = output.flatMap((chunk) => Object.entries(chunk.modules))
   const generated = readFileSync(WIRE, 'utf8')
   const definition = /^ {4}etalon\.(\w+) = \(function\(\) \{$.*?^ {4}\}\)\(\);$/gms
   const messages = new Map([...generated.matchAll(definition)].map(([code, name]) => [name, code]))
   const namesIn = (code) => [...code.matchAll(/\b(?:wire|etalon)\.([A-Z]\w*)/g)].map(([, name]) => name)
-  const used = new Set(modules.flatMap(([id, { code }]) => (id === WIRE ? [] : namesIn(code ?? ''))))
-  for (const name of used) for (const part of namesIn(messages.get(name) ?? '')) used.add(part)
-  const code = generated.replace(definition, (whole, name) => (used.has(name) ? whole : ''))
+  const callers = modules.flatMap(([id, { code }]) => (id === WIRE ? [] : (code ?? ''))).join('\n')
+  /** @type {(ignored: RegExp) => Set<string>} */
+  const usedExceptIn = (ignored) => {
+    const used = new Set(namesIn(callers.replace(ignored, '')))
+    for (const name of used) for (const part of namesIn(messages.get(name) ?? '')) used.add(part)
+    return used
+  }
+  const used = { encode: usedExceptIn(/\bdecodeWire\([\w.]+/g), decode: usedExceptIn(/\bencodeWire\([\w.]+/g) }
+  const method = /^ {8}(\w+)\.(encode|decode) = function .*?^ {8}\};$/gms
+  const code = generated
+    .replace(definition, (whole, name) => (used.encode.has(name) || used.decode.has(name) ? whole : ''))
+    .replace(method, (whole, name, direction) => (used[direction].has(name) ? whole : ''))
   const load = (id) => (id === WIRE ? code : undefined)
   return { name: 'only-messages-of-client', load }
 }

@@ -85,7 +85,7 @@ describe('the package etalon-client', () => {
     const generated = readFileSync('src/protocol/codec/generated/wire.js', 'utf8')
     const used = new Set(Array.from(generated.matchAll(/(?:\breader|\bwriter|\))\.(\w+)\(/g), ([, method]) => method))
     expect(used).toContain('uint64')
-    expect(generated).not.toMatch(/ProtocolError|base64/)
+    expect(generated).not.toMatch(/ProtocolError|base64|rawField|long(To|From)|boolFromKey/)
     expect([...used].filter((method) => /sfixed|fixed64|sint|float|double|bools|\d+s/.test(method ?? ''))).toEqual([])
   })
 
