@@ -42,8 +42,8 @@ function helpAlong(state: CoreState, { from, status }: Extract<Input, { kind: 's
 
 /** Expects no more blocks from a request than the peer sent, so that the next ones are requested in time. */
 export function noteSentBlocks(state: CoreState, { from, to }: Extract<Input, { kind: 'sent-blocks' }>): void {
-  const blockFetch = state.fetches.blocks
-  if (blockFetch?.peer === from && to < blockFetch.to) state.fetches.noteBlocks({ ...blockFetch, to })
+  const blockFetch = state.blockFetches.blocks
+  if (blockFetch?.peer === from && to < blockFetch.to) state.blockFetches.noteBlocks({ ...blockFetch, to })
 }
 
 /** Returns the highest final height that a certificate proves or a peer claims. A claim only triggers a fetch. */
@@ -61,7 +61,7 @@ function claimed(state: CoreState): number {
 export function fetchBlocks(state: CoreState, out: Effect[]): void {
   const { options } = state
   const { nowMs } = state.time
-  const blockFetch = state.fetches.blocks
+  const blockFetch = state.blockFetches.blocks
   const { executedFinal } = state.heights
   const target = claimed(state)
   // More blocks would only fill the memory if the disk is too slow.
@@ -72,8 +72,8 @@ export function fetchBlocks(state: CoreState, out: Effect[]): void {
   const pending = following ? undefined : blockFetch
   const waiting = pending !== undefined && nowMs - pending.sentMs < patienceMs
   const observes = options.observes === true
-  if (observes && pending !== undefined && !waiting) state.fetches.avoid(pending.peer, nowMs + AVOID_MS)
-  const isAvoided = (peer: ReplicaId): boolean => state.fetches.isAvoided(peer, nowMs)
+  if (observes && pending !== undefined && !waiting) state.blockFetches.avoid(pending.peer, nowMs + AVOID_MS)
+  const isAvoided = (peer: ReplicaId): boolean => state.blockFetches.isAvoided(peer, nowMs)
   if (waiting && !isAvoided(pending.peer)) return
   const farBehind = target > executedFinal + options.window
   const stuck = nowMs - state.heights.advancedMs >= STUCK_PERIODS * periodMs
@@ -89,7 +89,7 @@ export function fetchBlocks(state: CoreState, out: Effect[]): void {
   const last = blockFetch === undefined ? -1 : choices.indexOf(blockFetch.peer)
   const peer = choices[(last + 1) % Math.max(1, choices.length)]
   if (peer === undefined) return
-  state.fetches.noteBlocks({ to, sentMs: nowMs, peer })
+  state.blockFetches.noteBlocks({ to, sentMs: nowMs, peer })
   out.push({ kind: 'fetch', what: { batches: [], values: [], blocks: { from, to } }, from: [peer] })
 }
 

@@ -1,11 +1,4 @@
-import type { Digest, Height, ReplicaId } from '../../protocol/types/index.js'
-
-/** A request for blocks. */
-export interface BlockFetch {
-  readonly to: Height
-  readonly sentMs: number
-  readonly peer: ReplicaId
-}
+import type { Digest, ReplicaId } from '../../protocol/types/index.js'
 
 /** The search for one missing batch. */
 interface Search {
@@ -29,26 +22,10 @@ const BACKOFF_MS_MAX = 500
  * - Tries are counted only for batches that were missing at the last timeout.
  */
 export class Fetches {
-  /** The last request for blocks. */
-  blocks: BlockFetch | undefined
   /** Number of fetches of values so far. */
   turn = 0
   #isTimerSet = false
   readonly #searches = new Map<Digest, Search>()
-  readonly #avoidedUntilMs = new Map<ReplicaId, number>()
-
-  /** Notes that a peer has not sent the blocks that it advertised. */
-  avoid(peer: ReplicaId, untilMs: number): void {
-    this.#avoidedUntilMs.set(peer, untilMs)
-  }
-
-  isAvoided(peer: ReplicaId, nowMs: number): boolean {
-    return nowMs < (this.#avoidedUntilMs.get(peer) ?? Number.NEGATIVE_INFINITY)
-  }
-
-  noteBlocks(fetch: BlockFetch): void {
-    this.blocks = fetch
-  }
 
   /** @returns false if the timer is set already */
   setTimer(): boolean {

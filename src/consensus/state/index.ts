@@ -3,6 +3,7 @@ import type { CoreOptions } from '../interface.js'
 import type { BatchPool } from '../pool.js'
 import { leaderOf, type Quorum } from '../quorum.js'
 import type { Abstaining } from './abstaining.js'
+import type { BlockFetches } from './block-fetches.js'
 import type { Fetches } from './fetches.js'
 import type { Heights } from './heights.js'
 import type { Instances } from './instances.js'
@@ -39,6 +40,7 @@ export interface CoreState {
   readonly watch: Shared<LeaderWatch>
   readonly peers: Shared<Peers>
   readonly fetches: Shared<Fetches>
+  readonly blockFetches: Shared<BlockFetches>
   readonly standings: Standings
 }
 

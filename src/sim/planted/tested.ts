@@ -49,7 +49,7 @@ export const TESTED: readonly Mutant[] = [
     name: 'withholder-is-awaited',
     rule: 'O2',
     about: 'An observer waits each time for a voter that withholds blocks.',
-    in: 'Fetches.isAvoided',
+    in: 'BlockFetches.isAvoided',
     replace: 'return false',
     test: 'consensus/catch-up.test.ts',
   },
