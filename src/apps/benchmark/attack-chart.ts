@@ -1,33 +1,71 @@
 import { median } from '../../base/median.js'
 import type { Bar, BarChart } from './bars.js'
-import { CONTROL } from './behaviours.js'
 import { marksOf } from './marks.js'
-import type { Figures, Run } from './results.js'
+import { type Figures, type Run, round, servedPercentOf } from './results.js'
 import { commonLabelOf, groupsOf, labelOf, varyingIn } from './sweep-plots.js'
 
-const medianOf = (runs: readonly Run[], valueIn: (figures: Figures) => number | null | undefined): number =>
-  median(runs.map(({ figures }) => valueIn(figures) ?? 0))
+/** What clients saw during a whole attack, in a real or a simulated network. */
+export interface AttackOutcome extends Pick<Figures, 'tps' | 'p50Ms' | 'p99Ms' | 'gapMs'> {
+  readonly name: string
+  /** `null` in a closed loop, whose chart shows the throughput instead. */
+  readonly servedPercent: number | null
+  /** The letters of its marks. */
+  readonly letters?: string
+}
 
-const throughputOf = (runs: readonly Run[]): number => medianOf(runs, (it) => it.tpsAfter10s ?? it.tps)
-const whole = (value: number): string => Math.round(value).toLocaleString('en')
+interface AttackGroup {
+  readonly name: string
+  readonly outcomes: readonly AttackOutcome[]
+}
 
-/** One bar for each behaviour, with the median of its repetitions. */
-function barsOf(runs: readonly Run[]): readonly Bar[] {
-  const behaviours = groupsOf(runs, ({ byzantine }) => `${byzantine}`)
-  const control = behaviours.find(([name]) => name === CONTROL)?.[1]
-  const reference = control ? throughputOf(control) : Math.max(...behaviours.map(([, own]) => throughputOf(own)))
-  return behaviours.map(([name, own]) => {
-    const share = throughputOf(own) / Math.max(reference, 1)
-    const letters = marksOf(own.map(({ figures }) => figures)).map(({ letter }) => letter)
-    const parts = [
-      `${whole(throughputOf(own))}/s${control ? ` (${whole(100 * share)} %)` : ''}`,
-      `median ${whole(medianOf(own, (it) => it.p50Ms))} ms`,
-      `gap ${(medianOf(own, (it) => it.gapMs) / 1_000).toFixed(1)} s`,
-      `CPU ${whole(medianOf(own, (it) => it.faultyCorePercent))} %`,
-      ...(letters.length === 0 ? [] : [letters.join('')]),
-    ]
-    return { name, share, caption: parts.join(', ') }
-  })
+const formatted = (value: number): string => round(value).toLocaleString('en')
+
+/** Charts the share served, the latency and the longest stall of each attack. All groups share their scales. */
+export function attackChart(title: string, groups: readonly AttackGroup[], notes: readonly string[]): BarChart {
+  const all = groups.flatMap(({ outcomes }) => outcomes)
+  const barOf = (outcome: AttackOutcome, figure: 'tps' | 'p50Ms' | 'p99Ms' | 'gapMs', unit: string): Bar => {
+    const value = outcome[figure]
+    if (value === null) return { share: 0, caption: '-' }
+    return { share: value / Math.max(1, ...all.map((it) => it[figure] ?? 0)), caption: `${formatted(value)}${unit}` }
+  }
+  const barsOf = (outcome: AttackOutcome): readonly Bar[] => {
+    const { servedPercent, letters } = outcome
+    const served =
+      servedPercent === null
+        ? barOf(outcome, 'tps', '/s')
+        : { share: servedPercent / 100, caption: `${formatted(servedPercent)} %` }
+    const stall = barOf(outcome, 'gapMs', letters ? ` ms (${letters})` : ' ms')
+    return [served, barOf(outcome, 'p50Ms', ' ms'), barOf(outcome, 'p99Ms', ' ms'), stall]
+  }
+  return {
+    title,
+    columns: ['served', 'median latency', '99th percentile', 'longest stall'],
+    groups: groups.map(({ name, outcomes }) => ({
+      name,
+      rows: outcomes.map((it) => ({ name: it.name, bars: barsOf(it) })),
+    })),
+    notes,
+  }
+}
+
+/** Returns the median of each figure over the repetitions that have it. */
+function outcomeOf(name: string, repetitions: readonly Run[]): AttackOutcome {
+  const medianOf = (valueIn: (run: Run) => number | null): number | null => {
+    const values = repetitions.flatMap((run) => valueIn(run) ?? [])
+    return values.length === 0 ? null : median(values)
+  }
+  const figures = repetitions.map((run) => run.figures)
+  return {
+    name,
+    servedPercent: medianOf(servedPercentOf),
+    tps: median(figures.map(({ tps }) => tps)),
+    p50Ms: medianOf((run) => run.figures.p50Ms),
+    p99Ms: medianOf((run) => run.figures.p99Ms),
+    gapMs: median(figures.map(({ gapMs }) => gapMs)),
+    letters: marksOf(figures)
+      .map(({ letter }) => letter)
+      .join(''),
+  }
 }
 
 /** Returns the chart of the runs with `--byzantine`, if there are any. */
@@ -40,13 +78,15 @@ export function attackChartOf(all: readonly Run[]): readonly BarChart[] {
   )
   const groups = groupsOf(runs, (settings) => labelOf(settings, names)).map(([name, own]) => ({
     name,
-    bars: barsOf(own),
+    outcomes: groupsOf(own, ({ byzantine }) => `${byzantine}`).map((it) => outcomeOf(...it)),
   }))
+  const repetitions = Math.max(...runs.map(({ settings }) => settings.repetition))
   const notes = [
-    'Throughput counts from 10 s after the attack began, if the run was longer. The gap is the longest time without a receipt.',
-    'CPU is what the faulty replicas used together, in percent of a core.',
+    'Figures cover the whole attack. A stall is a time without any receipt.',
+    'Served: the share of the offered load that got a receipt, or the rate of a closed loop.',
+    ...(repetitions > 1 ? [`Each figure is the median of up to ${repetitions} runs.`] : []),
     `All runs: ${commonLabelOf(runs)}.`,
     ...marksOf(runs.map(({ figures }) => figures)).map(({ letter, text }) => `${letter}: ${text}`),
   ]
-  return [{ title: 'Throughput with f Byzantine replicas', groups, notes }]
+  return [attackChart('Service with f Byzantine replicas', groups, notes)]
 }

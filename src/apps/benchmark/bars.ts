@@ -1,43 +1,75 @@
 import { CHARACTER_WIDTH, COLOURS, NOTE_ROW, NOTE_ROWS, svgOf, text } from './plot.js'
 
 export interface Bar {
-  readonly name: string
-  /** 1 is the length of the group's reference. */
+  /** From 0 to 1, which fills the column. */
   readonly share: number
   readonly caption: string
 }
 
+interface Row {
+  readonly name: string
+  /** One for each column. */
+  readonly bars: readonly Bar[]
+}
+
 export interface BarChart {
   readonly title: string
-  readonly groups: readonly { readonly name: string; readonly bars: readonly Bar[] }[]
+  readonly columns: readonly string[]
+  readonly groups: readonly { readonly name: string; readonly rows: readonly Row[] }[]
   readonly notes: readonly string[]
 }
 
-const [LEFT, BAR_X, FULL_LENGTH, ROW] = [16, 112, 200, 18]
-/** A longer bar is cut off. Its caption has the value. */
-const SHARE_MAX = 1.25
-const CAPTION_X = BAR_X + SHARE_MAX * FULL_LENGTH + 8
+const [MARGIN, GAP, FULL_LENGTH, ROW] = [16, 8, 100, 18]
 
-/** Draws groups of horizontal bars as an SVG image that needs nothing else. */
-export function drawBars({ title, groups, notes }: BarChart): string {
-  const parts = [text(LEFT, 22, title, 'font-weight="bold"')]
-  let y = 26
-  for (const [index, { name, bars }] of groups.entries()) {
-    y += 1.5 * ROW
-    parts.push(text(LEFT, y, name, 'font-weight="bold"'))
-    parts.push(`<path d="M${BAR_X + FULL_LENGTH} ${y + 4}v${bars.length * ROW}" stroke="#999"/>`)
-    for (const { name, share, caption } of bars) {
+const widthOf = (texts: readonly string[]): number =>
+  Math.ceil(CHARACTER_WIDTH * Math.max(...texts.map(({ length }) => length)))
+
+/** Returns the left edge of each column, followed by the right edge of the last. */
+function edgesOf({ columns, groups }: BarChart): readonly number[] {
+  const rows = groups.flatMap((group) => group.rows)
+  let x = MARGIN + widthOf(rows.map(({ name }) => name)) + GAP
+  const edges = [x]
+  for (const [column, heading] of columns.entries()) {
+    const captions = rows.map(({ bars }) => bars[column]?.caption ?? '')
+    x += Math.max(widthOf([heading]), FULL_LENGTH + GAP + widthOf(captions)) + MARGIN
+    edges.push(x)
+  }
+  return edges
+}
+
+function drawBar({ share, caption }: Bar, x: number, y: number, colour: string): readonly string[] {
+  const rectangle = (width: number, fill: string): string =>
+    `<rect x="${x}" y="${y - 11}" width="${width}" height="13" fill="${fill}"/>`
+  return [
+    rectangle(FULL_LENGTH, '#eee'),
+    rectangle(Math.round(share * FULL_LENGTH), colour),
+    text(x + FULL_LENGTH + GAP, y, caption),
+  ]
+}
+
+/** Draws a table of horizontal bars as a self-contained SVG image. */
+export function drawBars(chart: BarChart): string {
+  const { title, columns, groups, notes } = chart
+  const edges = edgesOf(chart)
+  let y = 46
+  const parts = [
+    text(MARGIN, 22, title, 'font-weight="bold"'),
+    ...columns.map((heading, i) => text(edges[i] as number, y, heading)),
+  ]
+  for (const group of groups) {
+    y += ROW
+    parts.push(text(MARGIN, y, group.name, 'font-weight="bold"'))
+    for (const { name, bars } of group.rows) {
       y += ROW
-      const length = Math.round(Math.min(share, SHARE_MAX) * FULL_LENGTH)
       parts.push(
-        text(BAR_X - 8, y, name, 'text-anchor="end"'),
-        `<rect x="${BAR_X}" y="${y - 11}" width="${length}" height="13" fill="${COLOURS[index % COLOURS.length]}"/>`,
-        text(CAPTION_X, y, caption),
+        text(MARGIN, y, name),
+        ...bars.flatMap((bar, i) => drawBar(bar, edges[i] as number, y, COLOURS[i % COLOURS.length] as string)),
       )
     }
+    y += GAP
   }
-  const rows = notes.flatMap((note) => note.match(NOTE_ROWS) ?? [])
-  parts.push(...rows.map((row, i) => text(LEFT, y + 28 + i * NOTE_ROW, row, 'font-size="11" fill="#555"')))
-  const longest = Math.max(...groups.flatMap(({ bars }) => bars.map(({ caption }) => caption.length)))
-  return svgOf(Math.ceil(CAPTION_X + 0.9 * CHARACTER_WIDTH * longest), y + 28 + rows.length * NOTE_ROW, parts)
+  y += ROW
+  const lines = notes.flatMap((note) => note.match(NOTE_ROWS) ?? [])
+  parts.push(...lines.map((line, i) => text(MARGIN, y + i * NOTE_ROW, line, 'font-size="11" fill="#555"')))
+  return svgOf(Math.max(...edges, 2 * MARGIN + widthOf([title])), y + lines.length * NOTE_ROW, parts)
 }

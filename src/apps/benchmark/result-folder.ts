@@ -8,7 +8,7 @@ import { replaceFile } from '../../node/files/replace-file.js'
 import { attackChartOf } from './attack-chart.js'
 import { drawBars } from './bars.js'
 import { drawPlot } from './plot.js'
-import type { Run, Settings } from './results.js'
+import { type Run, rowOf, type Settings } from './results.js'
 import type { Placement } from './run.js'
 import { plotsOf } from './sweep-plots.js'
 
@@ -95,11 +95,12 @@ const COLUMNS =
   leaderChanges backlog costFalling inMemory warmedUpMs untilSteady delays slowLeaderAtMs pauseMs module cold
   observers observerLagP99Ms
   refusedByContract bytesPerTxLeader bytesPerTxFollower bandwidthMbit byzantine faultActions faultyCorePercent tpsAfter10s
-  faults catchUpMs queriesPerSecond queryP50Ms queryP99Ms queriesFailed`.split(/\s+/)
+  faults catchUpMs queriesPerSecond queryP50Ms queryP99Ms queriesFailed
+  servedPercent`.split(/\s+/)
 
 /** No cell has a comma, a quote or a formula, so none needs quotes. */
 function csvOf(runs: readonly Run[]): string {
-  const rows = runs.map(({ settings, figures }): Readonly<Record<string, unknown>> => ({ ...settings, ...figures }))
+  const rows = runs.map(rowOf)
   const lines = [COLUMNS, ...rows.map((row) => COLUMNS.map((name) => row[name]))]
   return `${lines.map((cells) => cells.join(',')).join('\n')}\n`
 }

@@ -148,6 +148,22 @@ export const round = (value: number, digits = 1): number => Number(value.toFixed
 export const sumOf = (values: readonly number[]): number => values.reduce((sum, it) => sum + it, 0)
 const ratio = (a: number, b: number): number | null => (b === 0 ? null : round(a / b))
 
+/**
+ * Returns the share of the offered transactions that got a receipt, rounded down so that 100 means all. A closed loop
+ * offers less when the network slows down, so it has no such share.
+ */
+export function servedPercentOf({ settings, figures }: Run): number | null {
+  const offered = figures.done + figures.refused + figures.unanswered
+  return settings.rate === null || offered === 0 ? null : Math.floor((1_000 * figures.done) / offered) / 10
+}
+
+/** Returns a run's row in results.csv and in the command's JSON output. */
+export const rowOf = (run: Run): Readonly<Record<string, unknown>> => ({
+  ...run.settings,
+  ...run.figures,
+  servedPercent: servedPercentOf(run),
+})
+
 function backlogOf({ rate, forMs }: Settings, growth: number): NonNullable<Figures['backlog']> {
   // A closed loop always has one transaction for each client.
   if (rate === null) return 'level'

@@ -1,6 +1,6 @@
 import { CONTROL } from '../../../apps/benchmark/behaviours.js'
 import { marksOf } from '../../../apps/benchmark/marks.js'
-import { type Figures, type Run, round } from '../../../apps/benchmark/results.js'
+import { type Figures, hasFaults, type Run, round, servedPercentOf } from '../../../apps/benchmark/results.js'
 
 /** What `etalon bench run` says about a run. */
 
@@ -21,10 +21,13 @@ export function remarksOn(run: Run): readonly string[] {
   const { figures, refusal, contractRefusal, queryFailure } = run
   const { refused, unanswered, leaderChanges = 0, divergent, refusedByContract = 0, faultActions = 0 } = figures
   const { catchUpMs, queriesPerSecond = 0, queryP50Ms, queriesFailed = 0 } = figures
+  const servedPercent = servedPercentOf(run)
   const remarks = [
     [divergent > 0, `the ledgers of ${divergent} replicas DIFFER or could not be read`],
     [isIdle(figures), 'nothing was finalized'],
     [hasIdleAttack(run), 'the faulty replicas NEVER misbehaved'],
+    [hasFaults(run.settings) && servedPercent !== null, `${servedPercent} % served`],
+    [hasFaults(run.settings), `longest stall ${figures.gapMs} ms`],
     [faultActions > 0, `${faultActions} faulty actions`],
     [refused > 0, `${refused} refused (${refusal})`],
     [refusedByContract > 0, `the contract refused ${round(100 * refusedByContract, 2)} % (${contractRefusal})`],

@@ -8,7 +8,7 @@ import type { Place } from '../../../apps/benchmark/host.js'
 import { USUAL_CLIENTS } from '../../../apps/benchmark/load.js'
 import { readWorkload } from '../../../apps/benchmark/own-workload.js'
 import { ResultFolder } from '../../../apps/benchmark/result-folder.js'
-import type { Run, Settings } from '../../../apps/benchmark/results.js'
+import { type Run, rowOf, type Settings } from '../../../apps/benchmark/results.js'
 import type { Placement } from '../../../apps/benchmark/run.js'
 import { canFinish, combinationsOf, type Progress, runSweep, type Sweep } from '../../../apps/benchmark/sweep.js'
 import { labelOf, varyingIn } from '../../../apps/benchmark/sweep-plots.js'
@@ -149,7 +149,7 @@ export const run = declared.action(async (options) => {
     remarksOn(it).join('; '),
   ])
   const table = columns([['run', 'per second', 'median, ms', '99 %, ms', ''], ...rows])
-  const result = { runs: runs.map(({ settings, figures }) => ({ ...settings, ...figures })), files }
+  const result = { runs: runs.map(rowOf), files }
   printResult(options.json, result, `${table}\n\n${files.join('\n')}`)
   failUnless(runs.every(hasPassed))
 })

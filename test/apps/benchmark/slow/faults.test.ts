@@ -1,6 +1,4 @@
 import { describe, expect, it } from 'vitest'
-import { attackChartOf } from '../../../../src/apps/benchmark/attack-chart.js'
-import { drawBars } from '../../../../src/apps/benchmark/bars.js'
 import { faultyOf } from '../../../../src/apps/benchmark/behaviours.js'
 import { overloadWarnings } from '../../../../src/apps/benchmark/capacity.js'
 import { FaultRunner } from '../../../../src/apps/benchmark/fault-runner.js'
@@ -46,7 +44,10 @@ describe('Byzantine replicas', () => {
 
   it('fail a run in which they never misbehaved, unless it is the control', () => {
     const idle = run({ byzantine: 'withhold' }, load(100, 5))
-    expect([hasPassed(idle), remarksOn(idle)]).toEqual([false, ['the faulty replicas NEVER misbehaved']])
+    expect([hasPassed(idle), remarksOn(idle)]).toEqual([
+      false,
+      ['the faulty replicas NEVER misbehaved', '100 % served', 'longest stall 7 ms'],
+    ])
     expect(hasPassed(run({ byzantine: 'withhold' }, load(100, 5), { faultActions: 1 }))).toBe(true)
     expect(hasPassed(run({ byzantine: 'none' }, load(100, 5)))).toBe(true)
   })
@@ -54,27 +55,6 @@ describe('Byzantine replicas', () => {
   it('have their CPU time apart from that of the correct ones', () => {
     const { figures } = run({ byzantine: 'flood' }, load(100, 5), { faultyMicros: 250_000 })
     expect(figures).toMatchObject({ faultyCorePercent: 25, cpuMicrosPerTxReplica: 100 })
-  })
-
-  it('are charted against the control, by the throughput from 10 s on', () => {
-    const timeline = (late: number) => [...Array(40).fill(1), ...Array(8).fill(late)]
-    const runs = [
-      run({ byzantine: 'silent' }, load(100, 7, { timeline: timeline(50), gapMs: 2_100 })),
-      run({ byzantine: 'none' }, load(100, 5, { timeline: timeline(100) })),
-      run({}, load(100, 5)),
-    ]
-    const [chart] = attackChartOf(runs)
-    expect(chart.groups).toEqual([
-      {
-        name: '4 replicas',
-        bars: [
-          { name: 'silent', share: 0.5, caption: '200/s (50 %), median 7 ms, gap 2.1 s, CPU 0 %' },
-          { name: 'none', share: 1, caption: '400/s (100 %), median 5 ms, gap 0.0 s, CPU 0 %' },
-        ],
-      },
-    ])
-    expect(drawBars(chart)).toContain('width="100" height="13"')
-    expect(attackChartOf(runs.slice(2))).toEqual([])
   })
 })
 
