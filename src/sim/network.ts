@@ -2,6 +2,7 @@ import type { Random } from '../base/random.js'
 import { DEFAULT_LIMITS, OUTBOX_FRAME_OVERHEAD_BYTES, type PerClass, TRAFFIC_CLASSES } from '../p2p/limits.js'
 import type { FrameHandler, TrafficClass, Transport } from '../protocol/ports.js'
 import type { ReplicaId, ReplicaInfo } from '../protocol/types/index.js'
+import { Bandwidth } from './bandwidth.js'
 import { describeFrame } from './describe.js'
 import type { SimProcess } from './process.js'
 import type { Scheduler } from './scheduler.js'
@@ -53,9 +54,10 @@ const RECONNECT_MS_MAX = 300
 
 /** The network between all addresses. The seed determines every delay, loss and reordering. */
 export class SimNetwork {
+  readonly bandwidth: Bandwidth
   readonly #scheduler: Scheduler
   readonly #random: Random
-  readonly #trace: Trace
+  readonly #trace: Trace | undefined
   readonly #endpoints = new Map<Address, SimEndpoint>()
   readonly #links = new Map<number, Link>()
   /** Quality of undisturbed links. */
@@ -66,10 +68,9 @@ export class SimNetwork {
   withhold: ((from: Address, to: Address, frame: Uint8Array) => boolean) | undefined
   /** Existing addresses, from 0 on. */
   machines = 0
-  /** Maximum number of bytes in flight on one link and class. */
-  outboxBytesSeen = 0
 
-  constructor(scheduler: Scheduler, random: Random, trace: Trace, usual: LinkQuality) {
+  constructor(scheduler: Scheduler, random: Random, trace: Trace | undefined, usual: LinkQuality) {
+    this.bandwidth = new Bandwidth(scheduler)
     this.#scheduler = scheduler
     this.#random = random
     this.#trace = trace
@@ -147,6 +148,8 @@ export class SimNetwork {
   }
 
   #close(a: Address, b: Address): void {
+    this.bandwidth.discard(a, b)
+    this.bandwidth.discard(b, a)
     for (const link of [this.link(a, b), this.link(b, a)]) {
       link.open = false
       link.epoch += 1
@@ -181,12 +184,25 @@ export class SimNetwork {
     if (!link.open || frame.length > DEFAULT_LIMITS.frameBytesMax[traffic]) return false
     const bound = Math.min(quality.outboxBytesMax, DEFAULT_LIMITS.outboxBytesMax[traffic])
     if (bytes[traffic] > 0 && bytes[traffic] + cost > bound) return false
-    if (quality.cut || this.#random.chance(quality.lossRate)) return true
-    if (this.withhold?.(from.address, to, frame) === true) return true
+    if (this.bandwidth.isInUse) {
+      bytes[traffic] += cost
+      this.bandwidth.send(from.address, to, traffic, cost, () => {
+        bytes[traffic] -= cost
+        this.#propagate(link, from, to, traffic, frame)
+      })
+    } else this.#propagate(link, from, to, traffic, frame)
+    return true
+  }
+
+  /** Carries a frame that has left its sender. */
+  #propagate(link: Link, from: SimEndpoint, to: Address, traffic: TrafficClass, frame: Uint8Array): void {
+    const cost = frame.length + OUTBOX_FRAME_OVERHEAD_BYTES
+    const { quality, bytes } = link
+    if (quality.cut || this.#random.chance(quality.lossRate)) return
+    if (this.withhold?.(from.address, to, frame) === true) return
     const copies = quality.duplicateRate > 0 && this.#random.chance(quality.duplicateRate) ? 2 : 1
     for (let copy = 0; copy < copies; copy++) {
       bytes[traffic] += cost
-      this.outboxBytesSeen = Math.max(this.outboxBytesSeen, bytes[traffic])
       const { epoch } = link
       const free = (): void => {
         if (link.epoch === epoch) bytes[traffic] -= cost
@@ -198,7 +214,6 @@ export class SimNetwork {
         else this.#arrive(from, to, traffic, frame, free)
       })
     }
-    return true
   }
 
   #delayMs({ delayMs, jitterMs, tailRate, tailMs }: LinkQuality): number {
@@ -212,7 +227,7 @@ export class SimNetwork {
     const target = this.#endpoints.get(to)
     if (target === undefined) return
     const what = (): string => `from r${from.address} ${describeFrame(frame)}`
-    this.#trace.note(this.#scheduler.nowMs, to, 'receive', digestOf(frame), what)
+    this.#trace?.note(this.#scheduler.nowMs, to, 'receive', digestOf(frame), what)
     target.process.run(() => target.receive(from.replica, traffic, frame, free))
   }
 }

@@ -15,6 +15,7 @@ const USAGE = `usage: npm run sim -- --seeds N [--hours H] [--first-seed S] [--j
        npm run sim -- --seed S [--hours H] [--plan FILE] [--json]
        npm run sim -- --planted [--only NAME] [--json]
        npm run sim -- --twins ROUNDS [--disjoint] [--sample N] [--first-seed S] [--json]
+       npm run sim -- --wide-area --help     measure throughput and latency on limited links
 
   --seeds N       run N histories, one per seed
   --hours H       simulated hours of each history (default 1)

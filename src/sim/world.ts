@@ -72,6 +72,10 @@ export interface WorldOptions {
   readonly hasWorkers?: BootOptions['hasWorkers']
   /** Versions with which contracts start; the first ones by default. */
   readonly contracts?: Genesis['contracts']
+  /** Saves CPU time in measurements: messages are neither traced nor checked against the specification. */
+  readonly skipsMessageChecks?: boolean
+  /** Builds a replica in place of `boot`, for example from a released build. */
+  readonly bootReplica?: typeof boot | undefined
 }
 
 /**
@@ -92,6 +96,8 @@ export class World {
   events: WorldEvents = NOTHING_LISTENS
   readonly random: Random
   readonly #boot: BootOptions
+  readonly #bootReplica: typeof boot
+  readonly #skipsMessageChecks: boolean
   readonly conformance = new Conformance(this)
 
   constructor({
@@ -109,15 +115,19 @@ export class World {
     transactionMs,
     hasWorkers,
     contracts,
+    skipsMessageChecks = false,
+    bootReplica = boot,
   }: WorldOptions) {
+    this.#bootReplica = bootReplica
+    this.#skipsMessageChecks = skipsMessageChecks
     this.random = random
     this.genesis = { ...simGenesis(this.crypto, n, organizations, parameters), ...(contracts && { contracts }) }
-    this.network = new SimNetwork(this.scheduler, random, this.trace, link)
+    this.network = new SimNetwork(this.scheduler, random, skipsMessageChecks ? undefined : this.trace, link)
     const { sha256 } = this.crypto.suite
     const { window } = this.genesis.parameters
     this.promises = new Promises(sha256, window)
     this.tap = new MessageTap({ sha256, networkId: networkIdOf(sha256, this.genesis) })
-    this.network.onConsensus = (from, frame) => this.tap.heard(from, frame)
+    if (!skipsMessageChecks) this.network.onConsensus = (from, frame) => this.tap.heard(from, frame)
     this.tap.listen((from, signed) => this.#onSent(from, signed))
     this.#boot = {
       genesis: this.genesis,
@@ -197,13 +207,13 @@ export class World {
     const start = machine.starts
     if (!votesLost) machine.startsOnDisk = start
     const transport = this.network.transport(machine.address, machine.id, process, !mayVote(machine))
-    const running = await boot(this.#boot, {
+    const running = await this.#bootReplica(this.#boot, {
       machine,
       process,
       transport: machine.adversary?.wrap(transport, process.clock) ?? transport,
       start,
       votesLost,
-      monitor: this.conformance.monitorOf(machine),
+      monitor: this.#skipsMessageChecks ? undefined : this.conformance.monitorOf(machine),
       onWritten: (block) => this.#onWritten(machine, block),
       onHeld: (held) => this.#onHeld(machine, process, held),
       onHalt: (error) => this.#onHalt(machine, process, error),

@@ -1,0 +1,146 @@
+import { Random } from '../../base/random.js'
+import { DEFAULT_TIMINGS } from '../../consensus/index.js'
+import type { Height, ReplicaId } from '../../protocol/types/index.js'
+import { WAL_BYTES_MAX } from '../../replica/ordering/effect-runner.js'
+import { Coalition } from '../adversary/coalition.js'
+import { corrupt } from '../adversary/corrupt.js'
+import { BYTES_PER_MS_PER_MBIT } from '../bandwidth.js'
+import { Agreement } from '../checkers.js'
+import { isByzantine, type Machine } from '../machine.js'
+import { GOOD_LINK } from '../network.js'
+import { World, type WorldOptions } from '../world.js'
+import { type Figures, limitOf, serviceOf, sum } from './figures.js'
+import { Load } from './load.js'
+import { faultyOf, lineOf, loadedOf, type Settings, settingsOf, settingsProblem } from './settings.js'
+import { placeSites } from './sites.js'
+
+/** Time for the replicas to start, connect and install their first leader, ms. */
+const SETTLE_MS = 7_000
+/** Closed-loop clients start within this time, ms. */
+const RAMP_MS = 200
+const BULK_PAYLOAD_BYTES = 4_000
+/** Transactions per second at each attacker, which needs batches of its own to withhold. */
+const ATTACKER_RATE = 10
+
+/** Running totals, which are read at both ends of the measurement. */
+interface Totals {
+  readonly atMs: number
+  readonly height: Height
+  readonly voteBytes: number
+  readonly dataBytes: number
+}
+
+/**
+ * Runs production replicas with production timings on limited links. CPU time is free, so the figures show what the
+ * protocol and the links allow. Equal settings give equal figures.
+ */
+export async function runExperiment(
+  given: Partial<Settings>,
+  bootReplica?: WorldOptions['bootReplica'],
+): Promise<Figures> {
+  const settings = settingsOf(given)
+  const problem = settingsProblem(settings)
+  if (problem !== undefined) throw new RangeError(problem)
+  const { rate, clients, payloadBytes, late, warmUpSeconds, seconds } = settings
+  const world = createWorld(settings, bootReplica)
+  const { scheduler } = world
+  for (const machine of world.machines) if (!late.includes(machine.id)) world.start(machine)
+  // With no event pending, time would jump to the end before the replicas have booted.
+  scheduler.after(1, () => undefined)
+  await scheduler.runUntil(SETTLE_MS)
+
+  const random = new Random(settings.seed + 1)
+  const load = new Load(world, random, payloadBytes)
+  const loaded = loadedOf(settings)
+  const loadMs = 1_000 * (warmUpSeconds + seconds)
+  for (let i = 0; i < clients; i++) {
+    scheduler.after(random.below(RAMP_MS), () => load.closedLoop(loaded[i % loaded.length] as ReplicaId))
+  }
+  load.openLoop(loaded, rate, loadMs)
+  if (settings.attack !== undefined) {
+    for (const id of faultyOf(settings)) new Load(world, random, payloadBytes).openLoop([id], ATTACKER_RATE, loadMs)
+  }
+  await scheduler.runUntil(SETTLE_MS + 1_000 * warmUpSeconds)
+
+  const before = totalsOf(world)
+  if (settings.dead > 0) for (const id of faultyOf(settings)) world.kill(world.machine(id))
+  for (const id of late) world.start(world.machine(id))
+  const upload = new Load(world, random, BULK_PAYLOAD_BYTES)
+  for (const id of settings.bulkAt) for (let i = 0; i < settings.bulk; i++) upload.closedLoop(id)
+  await scheduler.runUntil(SETTLE_MS + loadMs)
+  return figuresOf(settings, world, before, load, upload)
+}
+
+function createWorld(settings: Settings, bootReplica: WorldOptions['bootReplica']): World {
+  const { replicas, seed, sites, cut, attack } = settings
+  const world = new World({
+    n: replicas,
+    random: new Random(seed),
+    link: GOOD_LINK,
+    timings: DEFAULT_TIMINGS,
+    logBytesMax: WAL_BYTES_MAX,
+    skipsMessageChecks: true,
+    bootReplica,
+  })
+  const { network } = world
+  placeSites(network, sites, new Random(seed))
+  for (const { id } of world.machines) network.bandwidth.limit(id, lineOf(settings, id))
+  network.cutUnless((a, b) => !cut.some((ends) => ends.includes(a) && ends.includes(b)))
+  if (attack !== undefined && attack !== 'none') {
+    const coalition = new Coalition()
+    for (const id of faultyOf(settings)) corrupt(world, id, attack, seed, coalition)
+  }
+  const agreement = new Agreement()
+  world.events = {
+    ...world.events,
+    written: (machine, { height, hash }) => {
+      const problem = isByzantine(machine) ? undefined : agreement.check(height, hash)
+      if (problem !== undefined) world.violate('agreement', machine.address, problem)
+    },
+  }
+  return world
+}
+
+const heightOf = ({ running }: Machine): Height => running?.replica.status().finalized ?? 0
+
+function totalsOf(world: World): Totals {
+  const sent = world.machines.map(({ address }) => world.network.bandwidth.sentBy(address))
+  return {
+    atMs: world.scheduler.nowMs,
+    height: Math.max(...world.correct().map(heightOf)),
+    voteBytes: sum(sent.map(({ consensus }) => consensus)),
+    dataBytes: sum(sent.map(({ batch, transfer }) => batch + transfer)),
+  }
+}
+
+function figuresOf(settings: Settings, world: World, before: Totals, load: Load, upload: Load): Figures {
+  const { seconds, bulk, bulkAt, late, attack } = settings
+  const after = totalsOf(world)
+  const live = settings.replicas - settings.dead
+  const mbitOf = (bytesPerSecond: number): number => bytesPerSecond / (1_000 * BYTES_PER_MS_PER_MBIT)
+  const service = serviceOf(load.calls, before.atMs, after.atMs)
+  const uploaded = bulk > 0 ? serviceOf(upload.calls, before.atMs, after.atMs) : undefined
+  const uploadMbit = mbitOf((uploaded?.tps ?? 0) * upload.transactionBytes * (live - 1))
+  const neededMbit = mbitOf(service.tps * load.transactionBytes * (live - 1)) + uploadMbit
+  const limitTps = limitOf(settings, load.transactionBytes)
+  const regency = Math.max(1, ...world.correct().map(({ running }) => running?.replica.status().regency ?? 0))
+  const actions = [...world.counts].filter(([name]) => name.startsWith('adversary.')).map(([, count]) => count)
+  const [violation] = world.violations
+  return {
+    ...service,
+    limitTps,
+    shareOfLimit: service.tps / limitTps,
+    transactionBytes: load.transactionBytes,
+    leaderChanges: regency - 1,
+    blocksPerSecond: (after.height - before.height) / seconds,
+    dataPerNeeded: neededMbit > 0 ? mbitOf((after.dataBytes - before.dataBytes) / seconds) / neededMbit : undefined,
+    voteMbit: mbitOf((after.voteBytes - before.voteBytes) / seconds) / live,
+    uploadShareOfUplink: uploaded && uploadMbit / sum(bulkAt.map((id) => lineOf(settings, id).upMbit)),
+    uploadRefused: uploaded?.refused,
+    uploadExpired: uploaded?.expired,
+    blocksBehind:
+      late.length > 0 ? after.height - Math.min(...late.map((id) => heightOf(world.machine(id)))) : undefined,
+    faultActions: attack === undefined ? undefined : sum(actions),
+    violation: violation && `${violation.kind} at replica ${violation.replica}: ${violation.detail}`,
+  }
+}

@@ -1,0 +1,86 @@
+import { BYTES_PER_MS_PER_MBIT } from '../bandwidth.js'
+import type { SimMs } from '../scheduler.js'
+import type { Call } from './load.js'
+import { faultyOf, lineOf, loadedOf, replicasOf, type Settings } from './settings.js'
+
+/** What the clients saw. */
+export interface Service {
+  readonly tps: number
+  /** Share of the calls sent during the measurement that were final by its end. A backlog cannot raise it. */
+  readonly servedShare: number | undefined
+  /** Latency of those calls, unless they were refused. An open or expired call counts with the time it waited. */
+  readonly p50Ms: number | undefined
+  readonly p99Ms: number | undefined
+  /** The longest stall: the longest time without a receipt. */
+  readonly gapMs: number
+  /** These two include the warm-up. */
+  readonly refused: number
+  readonly expired: number
+}
+
+/** The result of an experiment. A figure that does not apply is undefined. */
+export interface Figures extends Service {
+  readonly limitTps: number
+  readonly shareOfLimit: number
+  readonly transactionBytes: number
+  /** Includes the warm-up. */
+  readonly leaderChanges: number
+  readonly blocksPerSecond: number
+  /** Bytes of batches and transfers, relative to sending each final transaction once to each peer. */
+  readonly dataPerNeeded: number | undefined
+  /** Consensus traffic that the average live replica sent. */
+  readonly voteMbit: number
+  /** Share of the bulk uploaders' uplinks that carried their final transactions. */
+  readonly uploadShareOfUplink: number | undefined
+  readonly uploadRefused: number | undefined
+  readonly uploadExpired: number | undefined
+  /** How far the slowest late replica was behind at the end. */
+  readonly blocksBehind: number | undefined
+  readonly faultActions: number | undefined
+  /** The first disagreement, crash or false accusation. */
+  readonly violation: string | undefined
+}
+
+export const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0)
+
+/** Summarizes the calls of a measurement that has just ended. */
+export function serviceOf(calls: readonly Call[], fromMs: SimMs, toMs: SimMs): Service {
+  const ascending = (a: number, b: number): number => a - b
+  const count = (some: readonly Call[], state: Call['state']): number => some.filter((it) => it.state === state).length
+  const receipts = calls
+    .filter(({ state, endMs }) => state === 'final' && endMs >= fromMs)
+    .map(({ endMs }) => endMs)
+    .sort(ascending)
+  const sent = calls.filter(({ sentMs }) => sentMs >= fromMs)
+  const waits = sent
+    .filter(({ state }) => state !== 'refused')
+    .map(({ sentMs, endMs }) => Math.min(endMs, toMs) - sentMs)
+    .sort(ascending)
+  return {
+    tps: (1_000 * receipts.length) / (toMs - fromMs),
+    servedShare: sent.length === 0 ? undefined : count(sent, 'final') / sent.length,
+    p50Ms: waits[Math.floor(0.5 * waits.length)],
+    p99Ms: waits[Math.floor(0.99 * waits.length)],
+    gapMs: [...receipts, toMs].reduce((gap, endMs, i) => Math.max(gap, endMs - (receipts[i - 1] ?? fromMs)), 0),
+    refused: count(calls, 'refused'),
+    expired: count(calls, 'expired'),
+  }
+}
+
+/** Returns the transactions per second that the lines carry if each goes once to each live peer, and nothing else does. */
+export function limitOf(settings: Settings, transactionBytes: number): number {
+  const loaded = loadedOf(settings)
+  const live = replicasOf(settings).filter((id) => settings.dead === 0 || !faultyOf(settings).includes(id))
+  const lines = live.map((id) => {
+    const { upMbit, downMbit = Infinity } = lineOf(settings, id)
+    return { laneMbit: loaded.includes(id) ? upMbit / (live.length - 1) : 0, downMbit }
+  })
+  // A replica downloads every lane but its own, so any k replicas together download the load at least k - 1 times.
+  const downlinks = lines.map(({ downMbit }) => downMbit).sort((a, b) => a - b)
+  const mbit = Math.min(
+    sum(lines.map(({ laneMbit }) => laneMbit)),
+    ...lines.map(({ laneMbit, downMbit }) => laneMbit + downMbit),
+    ...downlinks.map((_, i) => sum(downlinks.slice(0, i + 1)) / i),
+  )
+  return (1_000 * BYTES_PER_MS_PER_MBIT * mbit) / transactionBytes
+}

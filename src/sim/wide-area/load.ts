@@ -1,0 +1,83 @@
+import type { Random } from '../../base/random.js'
+import type { ReplicaId } from '../../protocol/types/index.js'
+import type { Outcome } from '../../replica/index.js'
+import { EPOCH_MS } from '../process.js'
+import type { SimMs } from '../scheduler.js'
+import { type MadeTransaction, TransactionMaker } from '../transactions.js'
+import type { World } from '../world.js'
+
+/** One submission. A retry is a new one. */
+export interface Call {
+  readonly sentMs: SimMs
+  state: 'open' | 'final' | 'refused' | 'expired'
+  /** Infinite while it is open. */
+  endMs: SimMs
+}
+
+const VALID_MS = 45_000
+/** Pause of a closed-loop client after a failure, ms. */
+const RETRY_MS = 100
+/** The second code means that it expired while the network was stalled. */
+const EXPIRY_CODES = ['transaction/expired', 'transaction/outcome-unknown']
+
+function stateOf(outcome: Outcome): Call['state'] {
+  if (outcome.kind === 'final') return 'final'
+  return EXPIRY_CODES.includes(outcome.code) ? 'expired' : 'refused'
+}
+
+/** Clients that append logbook entries of one size. They sit next to their replica, and do not use its line. */
+export class Load {
+  readonly calls: Call[] = []
+  /** Encoded size of the first transaction. The others differ by a byte at most. */
+  transactionBytes = 0
+  readonly #world: World
+  readonly #random: Random
+  readonly #maker: TransactionMaker
+  readonly #payload: string
+
+  constructor(world: World, random: Random, payloadBytes: number) {
+    this.#world = world
+    this.#random = random
+    this.#maker = new TransactionMaker(world.crypto, world.genesis, random)
+    this.#payload = 'x'.repeat(payloadBytes)
+  }
+
+  /** Submits at a fixed rate per second, each time to a random one of the replicas. */
+  openLoop(replicas: readonly ReplicaId[], rate: number, forMs: number): void {
+    for (let i = 0; i < (rate * forMs) / 1_000; i++) {
+      this.#world.scheduler.after((1_000 * i) / rate, () => this.#submit(this.#random.pick(replicas)))
+    }
+  }
+
+  /** Starts a client that submits its next transaction when the previous one has ended. */
+  closedLoop(replica: ReplicaId): void {
+    this.#submit(replica, ({ state }) =>
+      this.#world.scheduler.after(state === 'final' ? 1 : RETRY_MS, () => this.closedLoop(replica)),
+    )
+  }
+
+  #submit(replica: ReplicaId, onEnd?: (call: Call) => void): void {
+    const world = this.#world
+    const { bytes, client } = this.#make(replica)
+    this.transactionBytes ||= bytes.length
+    const call: Call = { sentMs: world.scheduler.nowMs, state: 'open', endMs: Infinity }
+    this.calls.push(call)
+    const end = (state: Call['state']): void => {
+      call.state = state
+      call.endMs = world.scheduler.nowMs
+      onEnd?.(call)
+    }
+    const submitter = client === undefined ? {} : { client }
+    const isRunning = world.submit(world.machine(replica), bytes, submitter, (outcome) => end(stateOf(outcome)))
+    if (!isRunning) end('refused')
+  }
+
+  #make(organization: number): MadeTransaction {
+    const args = { category: 'bench', subject: 's', payload: this.#payload }
+    const validUntilMs = EPOCH_MS + this.#world.scheduler.nowMs + VALID_MS
+    return this.#maker.encode(
+      { organization, who: 'vouched', contract: 'logbook', method: 'append', args },
+      validUntilMs,
+    )
+  }
+}

@@ -1,0 +1,98 @@
+import type { Strategy } from '../adversary/strategies.js'
+import type { Figures } from './figures.js'
+import type { Settings } from './settings.js'
+
+type Figure = Exclude<keyof Figures, 'violation'>
+type Bounds = { readonly [Name in Figure]?: number }
+
+/** An experiment, and the targets that the protocol must meet in it. */
+export interface Scenario {
+  readonly settings: Partial<Settings>
+  readonly atLeast?: Bounds
+  readonly atMost: Bounds
+}
+
+const STEADY: Bounds = { leaderChanges: 0, gapMs: 1_000 }
+
+const saturated = (shareOfLimit: number, settings: Partial<Settings>): Scenario => ({
+  settings,
+  atLeast: { shareOfLimit },
+  atMost: STEADY,
+})
+
+const uploading = (settings: Partial<Settings>): Scenario => ({
+  settings: { uplinkMbit: 20, rate: 20, bulk: 1_000, warmUpSeconds: 2, ...settings },
+  atLeast: { uploadShareOfUplink: 0.85 },
+  atMost: { ...STEADY, p99Ms: 300 },
+})
+
+/** Half of what the five correct replicas' uplinks carry. */
+export const HALF_LOAD_OF_SEVEN = { replicas: 7, uplinkMbit: 10, rate: 120, payloadBytes: 4_000 } as const
+
+const attacked = (attack: Strategy): Scenario => ({
+  settings: { ...HALF_LOAD_OF_SEVEN, attack },
+  atLeast: { faultActions: 1, tps: 114 },
+  atMost: { p50Ms: 400 },
+})
+
+export const WIDE_AREA_SCENARIOS = {
+  'full-4': saturated(0.85, { replicas: 4, uplinkMbit: 10, clients: 2_000, payloadBytes: 4_000 }),
+  'full-7': saturated(0.8, { replicas: 7, uplinkMbit: 5, clients: 3_000 }),
+  'full-28': saturated(0.75, {
+    replicas: 28,
+    uplinkMbit: 10,
+    clients: 2_800,
+    payloadBytes: 4_000,
+    warmUpSeconds: 4,
+    seconds: 8,
+  }),
+  'two-upload': uploading({ replicas: 4, bulkAt: [0, 2], at: [1, 3] }),
+  'leader-uploads': uploading({ replicas: 7, bulkAt: [1], at: [2, 3, 4, 5] }),
+  'far-apart': {
+    settings: {
+      sites: 'world',
+      uplinkMbit: 50,
+      clients: 1_000,
+      at: [0],
+      payloadBytes: 4_000,
+      warmUpSeconds: 0,
+      seconds: 10,
+    },
+    atLeast: { shareOfLimit: 0.8 },
+    atMost: { leaderChanges: 0 },
+  },
+  'catch-up': {
+    settings: { uplinkMbit: 10, rate: 150, payloadBytes: 4_000, late: [0], warmUpSeconds: 20, seconds: 40 },
+    atMost: { ...STEADY, p99Ms: 500, blocksBehind: 16 },
+  },
+  'broken-link': { settings: { replicas: 7, rate: 20, cut: [[0, 1]], at: [0] }, atMost: { p50Ms: 250 } },
+  'broken-link-one-dead': {
+    settings: { rate: 20, cut: [[0, 2]], dead: 1, seconds: 30 },
+    atMost: { gapMs: 5_000, p50Ms: 400 },
+  },
+  'nine-dead': { settings: { replicas: 28, rate: 2, warmUpSeconds: 1, dead: 9 }, atMost: { gapMs: 4_000 } },
+  'light-28': { settings: { replicas: 28, rate: 50, warmUpSeconds: 2, seconds: 4 }, atMost: { ...STEADY, p50Ms: 110 } },
+  silent: attacked('silent'),
+  censor: attacked('censor-lane'),
+  withhold: attacked('withhold'),
+  'leader-alone': attacked('lane-to-leader-alone'),
+} satisfies Record<string, Scenario>
+
+export type ScenarioName = keyof typeof WIDE_AREA_SCENARIOS
+
+export const SCENARIO_NAMES = Object.keys(WIDE_AREA_SCENARIOS) as readonly ScenarioName[]
+
+/** Describes each missed target. A violation is always a miss, and so is a figure that could not be measured. */
+export function missesOf(figures: Figures, scenario?: Scenario): readonly string[] {
+  const check = (relation: string, holds: (value: number, bound: number) => boolean, bounds: Bounds = {}): string[] =>
+    Object.entries(bounds).flatMap(([name, bound]) => {
+      const value = figures[name as Figure]
+      if (value === undefined) return `${name} could not be measured`
+      return holds(value, bound) ? [] : `${name} is ${Number(value.toFixed(4))}, but must be ${relation} ${bound}`
+    })
+  return [
+    ...(figures.violation === undefined ? [] : [figures.violation]),
+    ...check('at least', (value, bound) => value >= bound, scenario?.atLeast),
+    ...check('at most', (value, bound) => value <= bound, scenario?.atMost),
+  ]
+}
