@@ -118,14 +118,19 @@ function settingsOf(options: ClusterBenchOptions): Settings {
 /** The version that runs the replicas writes their files, unless a kept folder has them already. */
 async function found(options: ClusterBenchOptions, network: DevelopmentOptions): Promise<string> {
   const { checkout = OWN_CHECKOUT, keep: folder = network.folder, workload, auth, clients } = options
-  const module = pathToFileURL(resolve(checkout, 'dist/src/node/local-cluster.js'))
-  const version = (await import(module.href)) as { LocalCluster: typeof LocalCluster }
   // A refuel needs a signature of the organization that enrolled the vehicle and one of the owner of the dispenser.
   const keysOf = (id: string) => Array.from({ length: clients }, (_, client) => [id, client] as const)
   const signers = workload === 'refuel' &&
     auth === 'signed' && { members: membersOf(Object.values(REFUEL_PARTIES).flatMap(keysOf)) }
-  await version.LocalCluster.prepare({ ...network, folder, ...signers })
-  return folder
+  return await foundWith(checkout, { ...network, folder, ...signers })
+}
+
+/** Writes a network's files with the code of a built checkout, and returns their folder. */
+export async function foundWith(checkout: string, network: DevelopmentOptions): Promise<string> {
+  const module = pathToFileURL(resolve(checkout, 'dist/src/node/local-cluster.js'))
+  const version = (await import(module.href)) as { LocalCluster: typeof LocalCluster }
+  await version.LocalCluster.prepare(network)
+  return network.folder
 }
 
 function resultOf(options: ClusterBenchOptions, observed: Observed, watched: Watched): ClusterBenchResult {

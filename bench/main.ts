@@ -10,6 +10,7 @@ import type { BackfillOptions } from './feed/backfill.js'
 import { FLOODS } from './flood-names.js'
 import type { GatewayBenchOptions } from './gateway.js'
 import type { LedgerBenchOptions } from './ledger.js'
+import type { LinksOptions } from './links/links.js'
 import { restrictToCores } from './process-family.js'
 import { BenchError } from './report/bench-error.js'
 import type { Scenario } from './report/scenarios.js'
@@ -23,6 +24,13 @@ function number(min: number, max: number) {
       throw new InvalidArgumentError(`a number from ${min} to ${max}`)
     }
     return value
+  }
+}
+
+function integer(min: number, max: number) {
+  return (text: string): number => {
+    if (!/^\d+$/.test(text)) throw new InvalidArgumentError(`an integer from ${min} to ${max}`)
+    return number(min, max)(text)
   }
 }
 
@@ -484,6 +492,34 @@ program
       process.stdout.write(`${await benchProfile(version, scenario, { seconds, warmUpSeconds: flags.warmUp }, say)}\n`)
     },
   )
+
+program
+  .command('links')
+  .description('real replicas that saturate shaped uplinks, in their own network namespaces')
+  .option('--replicas <n>', 'replica processes', integer(2, 31), 4)
+  .option('--mbit <n>', 'speed of each uplink, in Mbit/s', number(0.1, 10_000), 10)
+  .option('--callers <n>', 'closed-loop callers at each replica', integer(1, 10_000), 500)
+  .option('--payload <bytes>', 'payload of a log entry', integer(1, 4_096), 4_000)
+  .option('--seconds <s>', 'measured time', number(1, 3_600), 30)
+  .option('--warm-up <s>', 'time under the same load before that', number(0, 600), 10)
+  .option('--repeat <n>', 'runs, each on a new network', integer(1, 100), 1)
+  .addOption(
+    new Option('--congestion <name>', 'TCP congestion control').choices(['bbr', 'cubic', 'reno']).default('bbr'),
+  )
+  .option('--greedy', 'a bulk TCP flow competes on each uplink', false)
+  .option('--other <version>', 'run the replicas of an older commit, or of the folder of a checkout')
+  .option('--other-replicas <list>', 'only these run that version, such as 0,2', (list) =>
+    list.split(',').map(integer(0, 30)),
+  )
+  .option('--out <file>', 'where to save the result', 'bench-results/links.json')
+  .option('--logs <folder>', "save the replicas' logs, and their status and metrics halfway through")
+  .option('--json', 'the result as one line of JSON')
+  .action(async ({ json, ...options }: LinksOptions & { readonly json?: boolean }) => {
+    const { benchLinks } = await import('./links/links.js')
+    const result = await benchLinks(options, say)
+    if (json === true) printJson(result)
+    if ('failures' in result && result.failures.length > 0) process.exitCode = 1
+  })
 
 program
   .command('ledger')

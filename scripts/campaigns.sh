@@ -3,7 +3,7 @@
 # `npm run test:campaigns -- PART...` runs only some parts.
 set -euo pipefail
 
-PARTS=(proof searches node20 releases chaos storage postgres cpu simulations)
+PARTS=(proof searches node20 releases chaos storage postgres links cpu simulations)
 [ $# -gt 0 ] || set -- "${PARTS[@]}"
 for part in "$@"; do
   if ! printf '%s\n' "${PARTS[@]}" | grep -Fx -- "$part" >/dev/null; then
@@ -131,6 +131,16 @@ postgres() {
   step 'gateways that share PostgreSQL'
   node dist/bench/main.js gateway --failover --minutes 2 --meters 100 --json
   node dist/bench/main.js gateway --inbox --postgres --gateways 2 --json
+}
+
+# Only disagreement, failed transactions and leader changes fail these. Each run outlasts a transaction's validity.
+links() {
+  command -v tc >/dev/null || apt-get install -y --no-install-recommends iproute2 >&2
+  step 'shaped links (target: 75 % of the limit, no stall over 2 s)'
+  node dist/bench/main.js links --seconds 60 --out "$work/links.json"
+
+  step 'shaped links beside greedy TCP flows (target: 25 % of the limit)'
+  node dist/bench/main.js links --seconds 60 --greedy --out "$work/links.json"
 }
 
 cpu() {

@@ -1,0 +1,60 @@
+import '../../src/base/polyfill.js'
+import { type ChildProcess, fork } from 'node:child_process'
+import { join } from 'node:path'
+import { Agent } from '../../src/apps/benchmark/agent.js'
+import { serveAgent } from '../../src/apps/benchmark/host.js'
+import type { Workload } from '../../src/apps/benchmark/load.js'
+import { randomText, type Senders, textWorkload } from '../../src/apps/benchmark/workloads.js'
+import { PROGRAM } from '../../src/base/compiled-file.js'
+import type { NodeConfigFile } from '../../src/node/config/config.js'
+import { verifyWorkersDefault } from '../../src/node/config/config-defaults.js'
+import type { LinkLoad, LinkOrder } from './figures.js'
+import { inNamespaceOf } from './namespaces.js'
+
+const { replicas, other, payload } = JSON.parse(process.argv[2] as string) as LinkOrder
+
+/** The agent of `etalon bench run`, which starts replicas in their namespaces and counts expired transactions. */
+class LinkAgent extends Agent {
+  readonly #counts = { transactions: 0, bytes: 0, expired: 0, failed: 0 }
+
+  protected override configOf(config: NodeConfigFile): NodeConfigFile {
+    return { ...config, contracts: [], verifyWorkers: verifyWorkersDefault(replicas) }
+  }
+
+  protected override fork(id: number, configPath: string, log: number): ChildProcess {
+    const program = other?.replicas.includes(id) ? join(other.root, 'dist/bundle/cli/main.js') : PROGRAM
+    return fork(program, ['start', configPath], {
+      ...inNamespaceOf(id),
+      stdio: ['ignore', log, log, 'ipc'],
+      detached: true,
+    })
+  }
+
+  protected override async workloadOf(senders: Senders): Promise<Workload> {
+    const counts = this.#counts
+    const entries = textWorkload(senders, 'log', () => randomText(payload))
+    return {
+      // The load starts once every replica has finalized an entry of its own.
+      preparation: [{ count: replicas, at: entries.next }],
+      next: (client) => {
+        const next = entries.next(client)
+        counts.transactions += 1
+        counts.bytes += next.transaction.bytes.length
+        return next
+      },
+      failed: (_, submitted) => {
+        const hasExpired = submitted.kind === 'refused' && submitted.code === 'transaction/expired'
+        counts[hasExpired ? 'expired' : 'failed'] += 1
+      },
+    }
+  }
+
+  override async measure(forMs: number): Promise<LinkLoad> {
+    const result = await super.measure(forMs)
+    const { transactions, bytes, expired, failed } = this.#counts
+    return { ...result, transactionBytes: bytes / transactions, expired, failed }
+  }
+}
+
+await serveAgent(new LinkAgent())
+process.exit()

@@ -1,0 +1,51 @@
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
+import { failuresOf, linkFiguresOf } from '../../bench/links/figures.js'
+import { benchLinks } from '../../bench/links/links.js'
+
+const SETTINGS = { replicas: 4, mbit: 12, congestion: 'cubic' }
+
+function figuresOf(figures = {}, load = {}) {
+  return linkFiguresOf(
+    SETTINGS,
+    { tps: 250, gapMs: 9_000, divergent: 0, retries: 7, leaderChanges: 0, ...figures },
+    { transactionBytes: 4_000, expired: 0, failed: 0, ...load },
+    [
+      { seconds: 2, transactions: 100, messages: 9e6, greedy: 1e6, wire: 10e6 },
+      { seconds: 12, transactions: 2_500, messages: 36e6, greedy: 16e6, wire: 64e6 },
+    ],
+  )
+}
+
+describe('the benchmark of shaped links', () => {
+  it('compares the traffic with one copy of each transaction per peer', () => {
+    expect(figuresOf()).toMatchObject({ limitTps: 500, limitPercent: 50, sentPerNeeded: 1.2, busy: 7 })
+    expect(figuresOf()).toMatchObject({ wirePercent: 90, greedyPercent: 25 })
+  })
+
+  it('passes a slow run with busy replicas', () => {
+    expect(failuresOf(figuresOf())).toEqual([])
+  })
+
+  it.each([
+    ['ledgers differed or could not be read', { divergent: 1 }, {}],
+    ['nothing was finalized', { tps: 0 }, {}],
+    ['transactions expired', {}, { expired: 1 }],
+    ['transactions were refused or lost', {}, { failed: 1 }],
+    ['a correct leader was replaced', { leaderChanges: 1 }, {}],
+  ])('fails if %s', (failure, figures, load) => {
+    expect(failuresOf(figuresOf(figures, load))).toEqual([failure])
+  })
+
+  it('rejects a mix of versions that it cannot run', async () => {
+    await expect(benchLinks({ ...SETTINGS, otherReplicas: [1] }, vi.fn())).rejects.toThrow('needs --other')
+    await expect(benchLinks({ ...SETTINGS, other: 'HEAD', otherReplicas: [4] }, vi.fn())).rejects.toThrow('0 to 3')
+  })
+
+  it('says that it skipped if it cannot create namespaces', async () => {
+    vi.stubEnv('PATH', import.meta.dirname)
+    onTestFinished(() => void vi.unstubAllEnvs())
+    const say = vi.fn()
+    expect(await benchLinks(SETTINGS, say)).toEqual({ skipped: expect.stringContaining('unshare') })
+    expect(say).toHaveBeenCalledWith(expect.stringMatching(/^skipped: /))
+  })
+})
