@@ -11,6 +11,8 @@ export const FAULT_KINDS = [
   'reorder',
   /** Outboxes overflow. */
   'narrow',
+  /** Lines slow down while their clients upload in bulk. */
+  'congestion',
   'partition',
   'one-way',
   /** One replica alone gets the votes of a height, and is then isolated. */

@@ -16,6 +16,7 @@ import {
   leftoverProblem,
   type Problem,
 } from './checkers.js'
+import { Congestion } from './congestion.js'
 import { Coverage } from './coverage.js'
 import { Deployer } from './deployer.js'
 import { type Fault, faultText, type LeftBehind, type Round } from './fault.js'
@@ -75,6 +76,7 @@ export class History {
   readonly #random: Random
   readonly #workload: Workload
   readonly #faults: Faults
+  readonly #congestion: Congestion
   readonly #reconfiguration: Reconfiguration
   readonly #deployer: Deployer | undefined
   readonly #programs: Programs | undefined
@@ -104,6 +106,7 @@ export class History {
     const { crypto, genesis } = this.world
     this.#workload = new Workload(this.world, this.#random, (_, machine, block) => this.#onReceipt(machine, block))
     this.#faults = new Faults(this.world)
+    this.#congestion = new Congestion(this.world, this.#workload, plan.lines)
     this.#reconfiguration = new Reconfiguration(this.world, this.#random, this.#workload, plan.changePauseMs)
     this.#deployer = plan.deploysCode === true ? new Deployer(this.world, this.#random, this.#workload) : undefined
     this.#programs = plan.embeds === true ? new Programs(this.world, this.#random, this.#agreement) : undefined
@@ -205,6 +208,7 @@ export class History {
     this.world.note(-1, 'fault', `${faultText(fault)} for ${until - at} ms`)
     this.#faultCounts.set(kind, (this.#faultCounts.get(kind) ?? 0) + 1)
     this.#faults.begin(fault)
+    if (kind === 'congestion') this.#congestion.begin(fault)
     if (kind === 'split' || kind === 'ambush') this.#workload.runAtSides(targets)
     if (kind === 'blackout' || kind === 'stalled-ledger') this.#workload.stream(STREAM_TRANSACTIONS, STREAM_PAUSE_MS)
   }
@@ -215,6 +219,7 @@ export class History {
     const { scheduler } = world
     world.note(-1, 'heal', '')
     this.#faults.heal()
+    this.#congestion.heal()
     const healedMs = scheduler.nowMs
     const probes: Submission[] = []
     const alive = (): boolean => probes.some((probe) => this.#everybodyHas(probe))

@@ -2,6 +2,7 @@ import { Random } from '../base/random.js'
 import { quorumOf } from '../consensus/index.js'
 import type { NetworkParameters, ReplicaId } from '../protocol/types/index.js'
 import { DRAWN_STRATEGIES, type Strategy } from './adversary/strategies.js'
+import type { LineSpeed } from './bandwidth.js'
 import type { SimSnapshots } from './boot.js'
 import { type Fault, LASTING, type Round } from './fault.js'
 import { type Address, GOOD_LINK, type LinkQuality } from './network.js'
@@ -40,6 +41,8 @@ export interface Plan {
   readonly twins?: readonly ReplicaId[]
   /** Byzantine replicas for the whole history: at most f, including machines with other lasting faults. */
   readonly adversaries?: readonly { readonly target: Address; readonly strategy: Strategy }[]
+  /** The line of each address; unlimited by default. */
+  readonly lines?: readonly LineSpeed[]
   readonly link: LinkQuality
   readonly rounds: readonly Round[]
 }
@@ -65,6 +68,12 @@ const UNWRITTEN_CHANCE = 0.15
 const STALL_MS = [300, 1_500, 5_000] as const
 /** Share of histories with a fixed view that deploy code. */
 const CODE_CHANCE = 0.2
+/** Share of histories with limited links, and their speeds normally and during congestion, Mbit/s. */
+const LIMITED_LINKS_CHANCE = 0.25
+const LINE_MBIT = [1, 2, 10, 50] as const
+const CONGESTED_MBIT = [0.05, 0.25, 1, 2] as const
+/** Number of large entries that each congested replica receives. */
+const UPLOADS = [0, 10, 40, 120] as const
 /** These keep the plans of the seeds that reveal planted bugs unchanged. */
 const FULL_DISKS_SALT = 0xd1c9
 const BUSY_SALT = 0xb7ce
@@ -73,6 +82,7 @@ const SHORT_ANSWERS_SALT = 0x2f0b
 const UNWRITTEN_SALT = 0x51a7
 const SCENARIO_SALT = 0x3c5d
 const CODE_SALT = 0x10825
+const LIMITED_LINKS_SALT = 0x11e5
 const OBSERVERS_SALT = 0x0b5e
 
 /** Histories that need a certain network, and that leave no room for other lasting faults. */
@@ -132,6 +142,8 @@ export interface PlanOptions {
   readonly scenario?: Scenario
   /** Almost no rest between faults. */
   readonly dense?: boolean
+  /** Every network has limited links. */
+  readonly limitedLinks?: boolean
   /** Every network begins with this number of voters. */
   readonly voters?: number
   /** Every network has this number of observers. */
@@ -192,8 +204,29 @@ export function makePlan(seed: number, hours: number, options: PlanOptions = {})
   const recovered = withRecovery(withBusyReplicas(full, new Random(seed ^ BUSY_SALT)), new Random(seed ^ RECOVERY_SALT))
   const short = withShortAnswers(recovered, new Random(seed ^ SHORT_ANSWERS_SALT))
   const unwritten = withUnwrittenBlocks(short, new Random(seed ^ UNWRITTEN_SALT))
-  if (observers !== undefined) return withObservers(unwritten, new Random(seed ^ OBSERVERS_SALT), observers)
-  return isPlain ? withCode(unwritten, new Random(seed ^ CODE_SALT)) : unwritten
+  const limited = withLimitedLinks(unwritten, new Random(seed ^ LIMITED_LINKS_SALT), options)
+  if (observers !== undefined) return withObservers(limited, new Random(seed ^ OBSERVERS_SALT), observers)
+  return isPlain ? withCode(limited, new Random(seed ^ CODE_SALT)) : limited
+}
+
+/**
+ * In some histories, voters have limited lines, some of which are congested in most rounds. Dense histories have them
+ * only on request, because their seeds reveal the planted bugs.
+ */
+function withLimitedLinks(plan: Plan, random: Random, { dense = false, limitedLinks = false }: PlanOptions): Plan {
+  const isDrawn = random.chance(LIMITED_LINKS_CHANCE) && !dense
+  if (!isDrawn && !limitedLinks) return plan
+  const drawLine = (speeds: readonly number[]) => ({ upMbit: random.pick(speeds), downMbit: random.pick(speeds) })
+  const lines = Array.from({ length: plan.organizations ?? plan.n }, () => drawLine(LINE_MBIT))
+  const rounds = plan.rounds.map((round): Round => {
+    // An ambush depends on exact timing.
+    if (round.faults.some(({ kind }) => kind === 'ambush')) return round
+    const at = random.below(round.lastsMs / 2)
+    const parameters = { ...drawLine(CONGESTED_MBIT), uploads: random.pick(UPLOADS) }
+    const fault: Fault = { kind: 'congestion', at, until: round.lastsMs, targets: someOf(plan.n, random), parameters }
+    return { ...round, faults: [...round.faults, fault].sort((a, b) => a.at - b.at) }
+  })
+  return { ...plan, lines, rounds }
 }
 
 /** In every round, observers suffer faults of their own, of the kinds that a heal repairs. */

@@ -32,7 +32,7 @@ const SERVED_CHANCE = 0.4
 const SERVED = [3, 3, 3, 20] as const
 
 /** Faults that need a certain replica or time, or rounds of their own. */
-const SPECIAL: readonly FaultKind[] = [...LASTING, 'ambush', 'blackout', 'disk-full', 'stalled-ledger']
+const SPECIAL: readonly FaultKind[] = ['congestion', ...LASTING, 'ambush', 'blackout', 'disk-full', 'stalled-ledger']
 
 /** One-way delays of long links, ms. */
 const FAR_MS = [1, 50, 150, 400, 1_500] as const

@@ -24,6 +24,7 @@ const USAGE = `usage: npm run sim -- --seeds N [--hours H] [--first-seed S] [--j
   --plan FILE     with --seed: take the faults from a file, as a failure prints them
   --dense         faults with hardly any rest between them
   --grows         every network of four grows to seven and shrinks, again and again
+  --limited-links every network has limited uplinks and downlinks, which become congested
   --voters N      every network begins with N voters; with --grows, its view changes often
   --observers N   every network has N observers, which votes admit, and which suffer faults too
   --strategy NAME every network of four and more has a Byzantine replica of this kind
@@ -50,6 +51,7 @@ const OPTIONS = {
   brief: { type: 'boolean', default: false },
   dense: { type: 'boolean', default: false },
   grows: { type: 'boolean', default: false },
+  'limited-links': { type: 'boolean', default: false },
   voters: { type: 'string' },
   observers: { type: 'string' },
   strategy: { type: 'string' },
@@ -108,6 +110,7 @@ async function explain(hours: number, of: PlanOptions, { seed, kind, plan }: Fai
   const flags = [...(dense === true ? ['--dense'] : []), ...(grows === true ? ['--grows'] : [])]
   const options = [...flags, ...(strategy === undefined ? [] : ['--strategy', strategy])]
   if (scenario !== undefined) options.push('--scenario', scenario)
+  if (of.limitedLinks === true) options.push('--limited-links')
   if (of.voters !== undefined) options.push('--voters', `${of.voters}`)
   if (of.observers !== undefined) options.push('--observers', `${of.observers}`)
   const from = isOwn ? options : ['--plan FILE, with the plan below']
@@ -264,7 +267,7 @@ async function command(args: string[]): Promise<number> {
   }
   if (values.sample !== undefined || values.disjoint) throw new WrongUsage('--sample and --disjoint go with --twins')
   const hours = count('hours', values.hours, false)
-  const plan = { ...planOptions(values), ...sizeOptions(values) }
+  const plan = { ...planOptions(values), ...sizeOptions(values), limitedLinks: values['limited-links'] }
   if ((values.seed === undefined) === (values.seeds === undefined)) throw new WrongUsage('give --seeds or --seed')
   if (values.seeds !== undefined) {
     if (values.plan !== undefined) throw new WrongUsage('--plan goes with --seed')

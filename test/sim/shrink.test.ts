@@ -31,7 +31,7 @@ it('a plan is reduced to the relevant faults, within a limited number of runs', 
 it('generated plans are valid and contain every kind of fault', () => {
   const kinds = new Set<string>()
   for (let seed = 1; seed <= 200; seed++) {
-    const plan = makePlan(seed, 1, { dense: true })
+    const plan = makePlan(seed, 1, { dense: true, limitedLinks: seed % 4 === 0 })
     const f = Math.floor((plan.n - 1) / 3)
     const faults = plan.rounds.flatMap((round) => round.faults.map((fault) => ({ ...fault, lastsMs: round.lastsMs })))
     const bad = new Set<number>()
