@@ -77,7 +77,10 @@ const CHECKS = [
 /** Each command returns the arguments of one program. */
 const COMMANDS = {
   up: () => [join(root, 'dist/bundle/cli/main.js'), 'up', ...rest],
-  sim: () => [join(root, 'dist/src/sim/main.js'), ...rest],
+  sim: () => [
+    join(root, rest.includes('--wide-area') ? 'dist/bench/wide-area/main.js' : 'dist/src/sim/main.js'),
+    ...rest,
+  ],
   model: () => [join(root, 'scripts/model.mjs'), ...rest],
   prove: () => [join(root, 'scripts/prove.mjs'), ...rest],
   hostile: () => (rest.includes('--answers') ? hostileAnswers() : [join(root, 'scripts/hostile.mjs'), ...rest]),

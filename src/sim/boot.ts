@@ -68,6 +68,8 @@ export interface BootOptions {
   readonly genesis: Genesis
   readonly crypto: SimCrypto
   readonly random: Random
+  /** Whether the core checks its expensive invariants after every step. */
+  readonly audits: boolean
   readonly timings?: Partial<CoreTimings>
   readonly snapshots?: SimSnapshots
   /** Log growth that triggers a compaction, bytes. */
@@ -153,8 +155,8 @@ export async function boot(options: BootOptions, life: Life): Promise<Running | 
       snapshots: { careMs: CARE_MS, ...snapshotsOf(machine.id, snapshots) },
       start,
       instance: machine.address * INSTANCES_OF_MACHINE + start,
+      audits: options.audits,
       // A Byzantine replica must continue to lie even when peers prove its earlier votes to it.
-      audits: true,
       ignoresOwnVotes: machine.twin || machine.adversary !== undefined,
       abstains: votesLost,
       // Voters that take snapshots also prune.

@@ -72,8 +72,8 @@ export interface WorldOptions {
   readonly hasWorkers?: BootOptions['hasWorkers']
   /** Versions with which contracts start; the first ones by default. */
   readonly contracts?: Genesis['contracts']
-  /** Saves CPU time in measurements: messages are neither traced nor checked against the specification. */
-  readonly skipsMessageChecks?: boolean
+  /** Saves CPU time in measurements: no audits of the core, no conformance checks, and no trace of messages. */
+  readonly skipsCostlyChecks?: boolean
   /** Builds a replica in place of `boot`, for example from a released build. */
   readonly bootReplica?: typeof boot | undefined
 }
@@ -97,7 +97,7 @@ export class World {
   readonly random: Random
   readonly #boot: BootOptions
   readonly #bootReplica: typeof boot
-  readonly #skipsMessageChecks: boolean
+  readonly #skipsCostlyChecks: boolean
   readonly conformance = new Conformance(this)
 
   constructor({
@@ -115,24 +115,25 @@ export class World {
     transactionMs,
     hasWorkers,
     contracts,
-    skipsMessageChecks = false,
+    skipsCostlyChecks = false,
     bootReplica = boot,
   }: WorldOptions) {
     this.#bootReplica = bootReplica
-    this.#skipsMessageChecks = skipsMessageChecks
+    this.#skipsCostlyChecks = skipsCostlyChecks
     this.random = random
     this.genesis = { ...simGenesis(this.crypto, n, organizations, parameters), ...(contracts && { contracts }) }
-    this.network = new SimNetwork(this.scheduler, random, skipsMessageChecks ? undefined : this.trace, link)
+    this.network = new SimNetwork(this.scheduler, random, skipsCostlyChecks ? undefined : this.trace, link)
     const { sha256 } = this.crypto.suite
     const { window } = this.genesis.parameters
     this.promises = new Promises(sha256, window)
     this.tap = new MessageTap({ sha256, networkId: networkIdOf(sha256, this.genesis) })
-    if (!skipsMessageChecks) this.network.onConsensus = (from, frame) => this.tap.heard(from, frame)
+    if (!skipsCostlyChecks) this.network.onConsensus = (from, frame) => this.tap.heard(from, frame)
     this.tap.listen((from, signed) => this.#onSent(from, signed))
     this.#boot = {
       genesis: this.genesis,
       crypto: this.crypto,
       random,
+      audits: !skipsCostlyChecks,
       ...(timings === undefined ? {} : { timings }),
       ...(snapshots === undefined ? {} : { snapshots }),
       ...(logBytesMax === undefined ? {} : { logBytesMax }),
@@ -213,7 +214,7 @@ export class World {
       transport: machine.adversary?.wrap(transport, process.clock) ?? transport,
       start,
       votesLost,
-      monitor: this.#skipsMessageChecks ? undefined : this.conformance.monitorOf(machine),
+      monitor: this.#skipsCostlyChecks ? undefined : this.conformance.monitorOf(machine),
       onWritten: (block) => this.#onWritten(machine, block),
       onHeld: (held) => this.#onHeld(machine, process, held),
       onHalt: (error) => this.#onHalt(machine, process, error),

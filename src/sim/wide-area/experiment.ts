@@ -79,7 +79,7 @@ function createWorld(settings: Settings, bootReplica: WorldOptions['bootReplica'
     link: GOOD_LINK,
     timings: DEFAULT_TIMINGS,
     logBytesMax: WAL_BYTES_MAX,
-    skipsMessageChecks: true,
+    skipsCostlyChecks: true,
     bootReplica,
   })
   const { network } = world

@@ -26,7 +26,7 @@ export interface Figures extends Service {
   /** Includes the warm-up. */
   readonly leaderChanges: number
   readonly blocksPerSecond: number
-  /** Bytes of batches and transfers, relative to sending each final transaction once to each peer. */
+  /** Bytes of batches and transfers, relative to sending each final transaction of correct clients once to each peer. */
   readonly dataPerNeeded: number | undefined
   /** Consensus traffic that the average live replica sent. */
   readonly voteMbit: number

@@ -1,0 +1,142 @@
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { parseArgs } from 'node:util'
+import { runExperiment } from '../../src/sim/wide-area/experiment.js'
+import { missesOf, SCENARIO_NAMES } from '../../src/sim/wide-area/scenarios.js'
+import { DEFAULT_SETTINGS, settingsProblem } from '../../src/sim/wide-area/settings.js'
+import { memoryProblem } from './memory.js'
+import {
+  OPTIONS,
+  oneOf,
+  parseList,
+  SETTING_NAMES,
+  settingText,
+  sweepOf,
+  unusedFlagProblem,
+  WrongUsage,
+} from './options.js'
+import { csvOf, LABEL, labelOf, type Run, rowOf, summaryOf, varyingIn } from './results.js'
+import { publishedStudy, type Study, scenarioStudy, sweepStudy } from './studies.js'
+
+export interface Terminal {
+  log(line: string): void
+  error(line: string): void
+}
+
+interface Invocation {
+  readonly study: Study
+  readonly folder: string | undefined
+  readonly json: boolean
+}
+
+const PUBLISHED_FOLDER = fileURLToPath(new URL('../../../bench/results/wide-area', import.meta.url))
+
+const SETTINGS_HELP = SETTING_NAMES.map((name) => {
+  const { flag, placeholder, help } = OPTIONS[name]
+  const usual = settingText(DEFAULT_SETTINGS[name] || undefined)
+  return `  ${`--${flag} ${placeholder}`.padEnd(22)}${help}${usual === '' ? '' : ` (default ${usual})`}`
+})
+
+const USAGE = `usage: npm run sim -- --wide-area (--rate N | --clients N) [SETTING...] [--out FOLDER] [--json]
+       npm run sim -- --wide-area --scenario NAMES [SETTING...] [--out FOLDER] [--json]
+       npm run sim -- --wide-area --publish [--out FOLDER] [--json]
+
+Measures production replicas on limited links. All figures are ${LABEL}.
+
+  --scenario NAMES      run these scenarios, or all, and exit with 1 if one misses a target
+  --publish             regenerate bench/results/wide-area
+  --out FOLDER          write results.csv and SVG plots
+  --json                print one JSON object, and send progress to standard error
+
+Each setting takes a comma-separated list, and every combination runs. Replica 1 leads first.
+
+${SETTINGS_HELP.join('\n')}
+
+Scenarios: ${SCENARIO_NAMES.join(', ')}`
+
+const FLAGS = {
+  ...Object.fromEntries(Object.values(OPTIONS).map(({ flag }) => [flag, { type: 'string' } as const])),
+  'wide-area': { type: 'boolean' },
+  scenario: { type: 'string' },
+  publish: { type: 'boolean' },
+  out: { type: 'string' },
+  json: { type: 'boolean' },
+} as const
+
+function studyOf(flags: { readonly scenario?: string; readonly publish?: boolean }): Study {
+  const { scenario, publish } = flags
+  const sweep = sweepOf(flags)
+  if (publish === true) {
+    const hasSettings = sweep.some((given) => Object.keys(given).length > 0)
+    if (scenario !== undefined || hasSettings) throw new WrongUsage('--publish takes no scenario and no settings')
+    return publishedStudy()
+  }
+  if (scenario === undefined) return sweepStudy(sweep)
+  return scenarioStudy(
+    scenario === 'all' ? SCENARIO_NAMES : parseList('scenario', scenario, oneOf(SCENARIO_NAMES)),
+    sweep,
+  )
+}
+
+/** Validates the whole command line and creates the folder, so that a mistake cannot waste a long sweep. */
+function prepare(args: readonly string[]): Invocation {
+  const { values } = parseArgs({ args: [...args], options: FLAGS })
+  const { out, publish = false, json = false } = values
+  const study = studyOf(values)
+  for (const { settings } of study.jobs) {
+    const problem = settingsProblem(settings) ?? unusedFlagProblem(values, settings) ?? memoryProblem(settings)
+    if (problem !== undefined) throw new WrongUsage(problem)
+  }
+  if (out !== undefined && existsSync(join(out, 'results.csv'))) {
+    throw new WrongUsage(`${out} already has a results.csv; choose another folder`)
+  }
+  const folder = out ?? (publish ? PUBLISHED_FOLDER : undefined)
+  try {
+    if (folder !== undefined) mkdirSync(folder, { recursive: true })
+  } catch (error) {
+    throw new WrongUsage(`cannot create the folder "${folder}": ${(error as Error).message}`)
+  }
+  return { study, folder, json }
+}
+
+async function execute({ study, folder, json }: Invocation, terminal: Terminal): Promise<number> {
+  const print = (line: string): void => (json ? terminal.error(line) : terminal.log(line))
+  const runs: Run[] = []
+  print(`All figures are ${LABEL}.`)
+  for (const { name, settings, scenario } of study.jobs) {
+    const figures = await runExperiment(settings)
+    const done = { name, settings, figures, misses: missesOf(figures, scenario) }
+    runs.push(done)
+    const label = labelOf(settings, varyingIn(study.jobs.filter((job) => job.name === name)))
+    print([name, label, summaryOf(done)].filter((part) => part !== '').join(': '))
+    for (const miss of done.misses) print(`  MISSED: ${miss}`)
+    // An interrupted sweep keeps its rows.
+    if (folder !== undefined) writeFileSync(join(folder, 'results.csv'), csvOf(runs))
+  }
+  if (folder !== undefined) {
+    const plots = study.draw(runs)
+    for (const [file, svg] of Object.entries(plots)) writeFileSync(join(folder, file), svg)
+    print(`Wrote results.csv, ${Object.keys(plots).join(', ')} to ${folder}`)
+  }
+  const missed = runs.filter(({ misses }) => misses.length > 0).length
+  if (study.jobs.some((job) => job.scenario !== undefined)) print(`${runs.length - missed} of ${runs.length} met`)
+  if (json) terminal.log(JSON.stringify({ method: LABEL, missed, runs: runs.map(rowOf) }))
+  return missed === 0 ? 0 : 1
+}
+
+/** Runs a command line. Returns the exit status: 1 after a missed target or a violation, 2 for wrong usage. */
+export async function run(args: readonly string[], terminal: Terminal): Promise<number> {
+  if (args.includes('--help')) {
+    terminal.log(USAGE)
+    return 0
+  }
+  try {
+    return await execute(prepare(args), terminal)
+  } catch (error) {
+    const { code, message } = error as NodeJS.ErrnoException
+    if (!(error instanceof WrongUsage) && code?.startsWith('ERR_PARSE_ARGS') !== true) throw error
+    terminal.error(`${message}\nSee npm run sim -- --wide-area --help`)
+    return 2
+  }
+}

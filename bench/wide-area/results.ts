@@ -1,0 +1,63 @@
+import { round } from '../../src/apps/benchmark/results.js'
+import type { Figures } from '../../src/sim/wide-area/figures.js'
+import type { Settings } from '../../src/sim/wide-area/settings.js'
+import { OPTIONS, SETTING_NAMES, settingText } from './options.js'
+
+/** Every table, row and plot carries this label. */
+export const LABEL = 'simulated, without CPU time'
+
+export interface Run {
+  /** Its scenario or published plot; empty in a sweep. */
+  readonly name: string
+  readonly settings: Settings
+  readonly figures: Figures
+  readonly misses: readonly string[]
+}
+
+/** Returns the settings that differ between runs. */
+export const varyingIn = (runs: readonly Pick<Run, 'settings'>[]): readonly (keyof Settings)[] =>
+  SETTING_NAMES.filter((name) => new Set(runs.map(({ settings }) => settingText(settings[name]))).size > 1)
+
+/** Describes some settings, such as "replicas 4, uplink 10 Mbit/s". */
+export function labelOf(settings: Settings, names: readonly (keyof Settings)[]): string {
+  const unitOf = (name: string): string => (name.endsWith('Mbit') ? ' Mbit/s' : '')
+  return names.map((name) => `${OPTIONS[name].flag} ${settingText(settings[name])}${unitOf(name)}`).join(', ')
+}
+
+/** Returns a run's row in results.csv and in the JSON output. */
+export function rowOf({ name, settings, figures, misses }: Run): Readonly<Record<string, string | number | null>> {
+  const given = SETTING_NAMES.map((key) => {
+    const value = settings[key]
+    return [key, typeof value === 'number' ? value : settingText(value) || null]
+  })
+  const measured = Object.entries(figures).map(([key, value]) => [
+    key,
+    typeof value === 'number' ? round(value, 3) : (value ?? null),
+  ])
+  return { name, ...Object.fromEntries([...given, ...measured]), misses: misses.join('; '), method: LABEL }
+}
+
+/** Serializes runs as CSV, with RFC 4180 quoting. */
+export function csvOf(runs: readonly Run[]): string {
+  const rows = runs.map(rowOf)
+  const quoted = (text: string): string => (/[",\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text)
+  const lines = [Object.keys(rows[0] ?? {}), ...rows.map(Object.values)]
+  return lines.map((cells) => `${cells.map((cell) => quoted(`${cell ?? ''}`)).join(',')}\n`).join('')
+}
+
+/** Returns the main figures as one line of text. */
+export function summaryOf({ settings, figures }: Run): string {
+  const { tps, shareOfLimit, servedShare = 0, p50Ms, p99Ms, gapMs, uploadShareOfUplink, blocksBehind } = figures
+  const percent = (share: number): string => `${round(100 * share)} %`
+  return [
+    `${round(tps)}/s (${percent(shareOfLimit)} of the limit)`,
+    ...(settings.rate > 0 ? [`${percent(servedShare)} served`] : []),
+    ...(p50Ms === undefined ? [] : [`median ${p50Ms} ms`, `p99 ${p99Ms} ms`]),
+    `stall ${gapMs} ms`,
+    `leader changes ${figures.leaderChanges}`,
+    `refused ${figures.refused}`,
+    `expired ${figures.expired}`,
+    ...(uploadShareOfUplink === undefined ? [] : [`upload ${percent(uploadShareOfUplink)} of the uplink`]),
+    ...(blocksBehind === undefined ? [] : [`blocks behind ${blocksBehind}`]),
+  ].join(', ')
+}

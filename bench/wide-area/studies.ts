@@ -1,0 +1,87 @@
+import {
+  HALF_LOAD_OF_SEVEN,
+  type Scenario,
+  type ScenarioName,
+  WIDE_AREA_SCENARIOS,
+} from '../../src/sim/wide-area/scenarios.js'
+import { type Settings, settingsOf } from '../../src/sim/wide-area/settings.js'
+import { drawAttacks, drawLatency, drawScenarios, drawThroughput } from './plots.js'
+import type { Run } from './results.js'
+
+export interface Job extends Pick<Run, 'name' | 'settings'> {
+  readonly scenario?: Scenario
+}
+
+/** The experiments of one invocation, and their plots. */
+export interface Study {
+  readonly jobs: readonly Job[]
+  /** Returns SVG images by file name. */
+  draw(runs: readonly Run[]): Readonly<Record<string, string>>
+}
+
+const jobOf = (name: string, given: Partial<Settings>): Job => ({ name, settings: settingsOf(given) })
+
+export function sweepStudy(sweep: readonly Partial<Settings>[]): Study {
+  return {
+    jobs: sweep.map((given) => jobOf('', given)),
+    draw: (runs) => ({
+      'throughput.svg': drawThroughput(runs),
+      'latency.svg': drawLatency(runs),
+      ...(sweep.some(({ attack }) => attack !== undefined) && { 'attacks.svg': drawAttacks(runs) }),
+    }),
+  }
+}
+
+/** The sweep overrides settings of the scenarios, whose targets still apply. */
+export function scenarioStudy(names: readonly ScenarioName[], sweep: readonly Partial<Settings>[]): Study {
+  const jobs = names.flatMap((name) => {
+    const scenario = WIDE_AREA_SCENARIOS[name]
+    return sweep.map((given) => ({ ...jobOf(name, { ...scenario.settings, ...given }), scenario }))
+  })
+  const swept = Object.keys(sweep[0] ?? {}) as (keyof Settings)[]
+  return { jobs, draw: (runs) => ({ 'scenarios.svg': drawScenarios(runs, swept) }) }
+}
+
+const SIZES = [4, 7, 16, 28]
+const ATTACKS = [
+  'none',
+  'silent',
+  'equivocate',
+  'paced-leader',
+  'censor-lane',
+  'withhold',
+  'lane-to-leader-alone',
+] as const
+/** Several seconds' worth of the limit, so that the uplinks are always saturated. */
+const CLIENTS_PER_MBIT = 140
+
+/** The figures of docs/performance.md. Floods are left out, because they attack the CPU. */
+export function publishedStudy(): Study {
+  const throughput = [20, 10, 5].flatMap((uplinkMbit) =>
+    SIZES.map((replicas) =>
+      jobOf('throughput', {
+        replicas,
+        uplinkMbit,
+        clients: CLIENTS_PER_MBIT * uplinkMbit,
+        payloadBytes: 4_000,
+        warmUpSeconds: 4,
+        seconds: 8,
+      }),
+    ),
+  )
+  const latency = (['world', 'europe', 'lan'] as const).flatMap((sites) =>
+    SIZES.map((replicas) => jobOf('latency', { replicas, sites, rate: 10, warmUpSeconds: 1, seconds: 10 })),
+  )
+  const attacks = ATTACKS.map((attack) => jobOf('attacks', { ...HALF_LOAD_OF_SEVEN, attack }))
+  return {
+    jobs: [...throughput, ...latency, ...attacks],
+    draw(runs) {
+      const named = (name: string): readonly Run[] => runs.filter((run) => run.name === name)
+      return {
+        'throughput.svg': drawThroughput(named('throughput'), ['clients']),
+        'latency.svg': drawLatency(named('latency')),
+        'attacks.svg': drawAttacks(named('attacks')),
+      }
+    },
+  }
+}

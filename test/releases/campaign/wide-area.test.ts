@@ -1,0 +1,63 @@
+import { beforeAll, describe, expect, it } from 'vitest'
+import { releasedBuild } from '../../../scripts/releases.mjs'
+import { boot } from '../../../src/sim/boot.js'
+import { runExperiment } from '../../../src/sim/wide-area/experiment.js'
+import type { Figures } from '../../../src/sim/wide-area/figures.js'
+import type { Settings } from '../../../src/sim/wide-area/settings.js'
+import { importReleased } from '../builds.js'
+
+/** 0.7.0, the last release without flow control. */
+const RELEASE = '7b6623d'
+/** The replicas that run it. Replica 1 leads. */
+const MIXES = [[1], [0, 2], [0, 2, 3], [1, 2, 3]].map((old) => ({ old }))
+
+/** Runs four replicas, and checks that all of them understood every frame. */
+async function runMixed(settings: Partial<Settings>, old: readonly number[]): Promise<Figures> {
+  const released = await importReleased<{ boot: typeof boot }>(RELEASE, 'src/sim/boot.js')
+  const counted = new Set<string>()
+  const figures = await runExperiment(settings, (options, life) => {
+    const onCount = (name: string, amount: number): void => {
+      counted.add(name)
+      life.onCount(name, amount)
+    }
+    return (old.includes(life.machine.id) ? released.boot : boot)(options, { ...life, onCount })
+  })
+  expect(counted.size).toBeGreaterThan(0)
+  expect([...counted].filter((name) => name.includes('malformed'))).toEqual([])
+  expect(figures.violation).toBeUndefined()
+  return figures
+}
+
+beforeAll(() => {
+  releasedBuild(RELEASE)
+})
+
+describe.each([
+  ['light load', { rate: 20, seconds: 10 }],
+  ['half load on long links', { sites: 'world', uplinkMbit: 10, rate: 200, payloadBytes: 4_000, seconds: 10 }],
+] as const)('%s', (_, settings) => {
+  let allOld: Figures
+  beforeAll(async () => {
+    allOld = await runMixed(settings, [0, 1, 2, 3])
+  })
+
+  it.each(MIXES)('is as fast with 0.7.0 at $old as with 0.7.0 everywhere, within 5 %', async ({ old }) => {
+    const { p50Ms, tps, leaderChanges } = await runMixed(settings, old)
+    expect(p50Ms).toBeLessThanOrEqual(1.05 * (allOld.p50Ms ?? 0))
+    expect(tps).toBeGreaterThanOrEqual(0.95 * allOld.tps)
+    expect(leaderChanges).toBe(0)
+  })
+})
+
+describe('saturated uplinks', () => {
+  // 0.7.0 finalizes in bursts between long stalls, so a short run would be a matter of luck.
+  const settings = { uplinkMbit: 10, clients: 2_000, payloadBytes: 4_000, warmUpSeconds: 0, seconds: 60 }
+  let allOld: Figures
+  beforeAll(async () => {
+    allOld = await runMixed(settings, [0, 1, 2, 3])
+  })
+
+  it.each(MIXES)('finalize no less with 0.7.0 at $old than with 0.7.0 everywhere', async ({ old }) => {
+    expect((await runMixed(settings, old)).tps).toBeGreaterThanOrEqual(allOld.tps)
+  })
+})

@@ -1,0 +1,19 @@
+import { expect, it } from 'vitest'
+import { runExperiment } from '../../../../src/sim/wide-area/experiment.js'
+import { missesOf, WIDE_AREA_SCENARIOS } from '../../../../src/sim/wide-area/scenarios.js'
+
+it.each(Object.entries(WIDE_AREA_SCENARIOS))('meets the targets of %s', async (_, scenario) => {
+  expect(missesOf(await runExperiment(scenario.settings), scenario)).toEqual([])
+})
+
+it('refuses a long overload instead of letting transactions expire', async () => {
+  const figures = await runExperiment({ uplinkMbit: 1, rate: 200, payloadBytes: 4_000, seconds: 100 })
+  expect(figures).toMatchObject({ expired: 0, leaderChanges: 0, violation: undefined })
+  expect(figures.refused).toBeGreaterThan(0)
+})
+
+it('counts transactions that expire without a quorum separately from refusals', async () => {
+  const figures = await runExperiment({ replicas: 2, cut: [[0, 1]], rate: 1, seconds: 120 })
+  expect(figures).toMatchObject({ tps: 0, gapMs: 120_000 })
+  expect(figures.expired).toBeGreaterThan(0)
+})

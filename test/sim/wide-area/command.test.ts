@@ -1,0 +1,61 @@
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { expect, it, onTestFinished } from 'vitest'
+import { run } from '../../../bench/wide-area/program.js'
+
+async function wideArea(line: string, ...more: string[]) {
+  const out: string[] = []
+  const errors: string[] = []
+  const status = await run([...line.split(' '), ...more], { log: (it) => out.push(it), error: (it) => errors.push(it) })
+  return { status, out: out.join('\n'), errors: errors.join('\n') }
+}
+
+it('sweeps lists, writes the same labelled files every time, and overwrites no results', async () => {
+  const root = mkdtempSync(join(tmpdir(), 'etalon-wide-area-'))
+  onTestFinished(() => rmSync(root, { recursive: true }))
+  const sweep = (name: string) =>
+    wideArea('--rate 4 --downlink 1,50 --attack none --seconds 1 --json --out', join(root, name))
+  const filesIn = (name: string) =>
+    Object.fromEntries(
+      readdirSync(join(root, name)).map((file) => [file, readFileSync(join(root, name, file), 'utf8')]),
+    )
+  const { status, out } = await sweep('a')
+  const [slow, fast] = JSON.parse(out).runs
+  expect(status).toBe(0)
+  expect(fast).toMatchObject({ downlinkMbit: 50, tps: 4, servedShare: 1, refused: 0, expired: 0, warmUpSeconds: 0 })
+  expect(slow.p50Ms).toBeGreaterThan(fast.p50Ms)
+  await sweep('b')
+  const files = filesIn('a')
+  expect(filesIn('b')).toEqual(files)
+  expect(Object.keys(files).sort()).toEqual(['attacks.svg', 'latency.svg', 'results.csv', 'throughput.svg'])
+  for (const text of Object.values(files)) {
+    expect(text).toContain('simulated, without CPU time')
+    expect(text).not.toMatch(/NaN|undefined|Infinity/)
+  }
+  expect(await sweep('a')).toMatchObject({ status: 2, errors: expect.stringContaining('already has a results.csv') })
+})
+
+it('exits with 1 if a scenario misses its target', async () => {
+  const { status, out } = await wideArea('--scenario full-4 --clients 1 --warm-up 0 --seconds 1')
+  expect(status).toBe(1)
+  expect(out).toMatch(/MISSED: shareOfLimit is 0\.0\d+, but must be at least 0\.85\n0 of 1 met/)
+})
+
+it.each([
+  ['--replicas 4', 'either a rate or a number of clients'],
+  ['--rate 1 --clients 1', 'either a rate or a number of clients'],
+  ['--rate 1 --uplink 0', '--uplink "0": expected a number from 0.01'],
+  ['--rate 1 --replicas 4,4.5', '--replicas "4.5": expected a whole number'],
+  ['--rate 1 --replicas 7,4 --cut 0-4', 'there is no replica 4'],
+  ['--rate 1 --cut 1-1', 'pairs of different replicas'],
+  ['--rate 1 --dead 2', 'at most 1 dead'],
+  ['--rate 1 --dead 1 --attack silent', 'none may be dead'],
+  ['--rate 1 --slow-uplink 1', '--slow-uplink needs --slow'],
+  ['--rate 100000 --seconds 3600 --uplink 100000 --replicas 100', 'would keep about'],
+  ['--scenario full', 'expected one of full-4'],
+  ['--publish --seed 2', '--publish takes no'],
+  ['--hours 1', "Unknown option '--hours'"],
+])('rejects %s before it runs anything', async (line, message) => {
+  expect(await wideArea(line)).toEqual({ status: 2, out: '', errors: expect.stringContaining(message) })
+})

@@ -1,0 +1,48 @@
+import { expect, it } from 'vitest'
+import { type Figures, limitOf, serviceOf } from '../../../src/sim/wide-area/figures.js'
+import type { Call } from '../../../src/sim/wide-area/load.js'
+import { missesOf, WIDE_AREA_SCENARIOS } from '../../../src/sim/wide-area/scenarios.js'
+import { settingsOf } from '../../../src/sim/wide-area/settings.js'
+
+const call = (state: Call['state'], sentMs: number, endMs = Infinity): Call => ({ state, sentMs, endMs })
+
+it('does not count a drained backlog as served, nor hide open and expired calls from the latency', () => {
+  const warmUp = [call('final', 0, 500), call('final', 0, 1_100), call('refused', 0, 0)]
+  const measured = [
+    call('final', 1_200, 1_300),
+    call('refused', 1_200, 1_200),
+    call('expired', 1_200, 2_000),
+    call('open', 1_500),
+  ]
+  expect(serviceOf([...warmUp, ...measured], 1_000, 3_000)).toEqual({
+    tps: 1,
+    servedShare: 0.25,
+    p50Ms: 800,
+    p99Ms: 1_500,
+    gapMs: 1_700,
+    refused: 2,
+    expired: 1,
+  })
+})
+
+it.each([
+  [{}, 4_000],
+  [{ at: [0] }, 1_000],
+  [{ dead: 1 }, 4_500],
+  [{ slow: [0], slowUplinkMbit: 12 }, 3_500],
+  [{ downlinkMbit: 6 }, 1_000],
+  [{ downlinkMbit: 6, at: [0, 1] }, 750],
+])('derives the limit from the lines: %j', (given, tps) => {
+  expect(limitOf(settingsOf({ uplinkMbit: 24, ...given }), 1_000)).toBeCloseTo(tps)
+})
+
+it('reports missed targets, unmeasured figures and violations', () => {
+  const misses = (figures: Partial<Figures>) => missesOf(figures as Figures, WIDE_AREA_SCENARIOS['full-4'])
+  expect(misses({ shareOfLimit: 0.85, leaderChanges: 0, gapMs: 1_000 })).toEqual([])
+  expect(misses({ shareOfLimit: 0.849, gapMs: 1_001, violation: 'a fork' })).toEqual([
+    'a fork',
+    'shareOfLimit is 0.849, but must be at least 0.85',
+    'leaderChanges could not be measured',
+    'gapMs is 1001, but must be at most 1000',
+  ])
+})

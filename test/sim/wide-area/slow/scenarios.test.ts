@@ -1,0 +1,14 @@
+import { expect, it } from 'vitest'
+import { runExperiment } from '../../../../src/sim/wide-area/experiment.js'
+import { missesOf, type ScenarioName, WIDE_AREA_SCENARIOS } from '../../../../src/sim/wide-area/scenarios.js'
+import type { Settings } from '../../../../src/sim/wide-area/settings.js'
+
+it.each<[ScenarioName, Partial<Settings>]>([
+  ['full-4', { warmUpSeconds: 2, seconds: 4 }],
+  ['two-upload', { warmUpSeconds: 0, seconds: 5 }],
+  ['broken-link', { rate: 5, warmUpSeconds: 3, seconds: 3 }],
+  ['nine-dead', { replicas: 10, dead: 3, seconds: 6 }],
+])('meets the targets of %s in a smaller run: %j', async (name, smaller) => {
+  const scenario = WIDE_AREA_SCENARIOS[name]
+  expect(missesOf(await runExperiment({ ...scenario.settings, ...smaller }), scenario)).toEqual([])
+})
