@@ -13,6 +13,7 @@ import type { LedgerBenchOptions } from './ledger.js'
 import type { LinksOptions } from './links/links.js'
 import { restrictToCores } from './process-family.js'
 import { BenchError } from './report/bench-error.js'
+import type { BurstOptions } from './report/bursts.js'
 import type { Scenario } from './report/scenarios.js'
 import { LOADS, PAIRS, ROUNDS, readingsOf } from './steady/loads.js'
 import type { SteadyOptions } from './steady/steady.js'
@@ -408,6 +409,20 @@ interface SteadyFlags extends SteadyOptions, Pick<WorkloadFlags, 'meters'> {
   readonly load: keyof typeof LOADS
   readonly json?: boolean
 }
+
+program
+  .command('bursts <version>')
+  .description('throughput and CPU time against another version, in alternating bursts on two warm networks')
+  .option('--clients <list>', 'closed-loop clients', (list) => list.split(',').map(integer(1, 50_000)), [1, 1_000])
+  .option('--pairs <n>', 'pairs of bursts for each load', integer(1, 1_000), 16)
+  .option('--seconds <s>', 'measured time of a burst', number(0.5, 60), 2)
+  .option('--warm-up <s>', 'longest warm-up of each network', number(0, 600), 120)
+  .option('--json', 'the result as one line of JSON')
+  .action(async (version: string, { json, ...options }: BurstOptions & { readonly json?: boolean }) => {
+    const { compareInBursts } = await import('./report/bursts.js')
+    const result = await compareInBursts(version, options, say)
+    if (json === true) printJson(result)
+  })
 
 program
   .command('steady [version]')

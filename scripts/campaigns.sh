@@ -148,6 +148,10 @@ links() {
 cpu() {
   step 'CPU time against the last report'
   node dist/bench/main.js check
+
+  step 'alternating bursts against this same build'
+  expect 'loads.length === 2 && loads.every(({ cpuMicros }) => cpuMicros.ratio > 0)' \
+    dist/bench/main.js bursts . --pairs 2 --warm-up 1 --json
 }
 
 simulations() {

@@ -72,7 +72,7 @@ export async function observe(
     const network = await startNetwork(settings, sites.slice(0, places.length), placement.modulePath, variation)
     const running = { ...network, settings, variation, generators: sites.slice(places.length).map(({ host }) => host) }
     await variation.watch?.('started', () => correctOf(running))
-    await prepare(running, placement.modulePath)
+    await prepareLoad(running, placement.modulePath)
     const warmedUp = await warmUp(running)
     const machines = Object.fromEntries(sites.map(({ host, machine }) => [host.name, machine]))
     return { ...(await measure(running)), warmUp: warmedUp, machines }
@@ -95,7 +95,8 @@ function partOf({ generators }: Running, total: number | null, index: number): {
   return { first: upTo(index), count: upTo(index + 1) - upTo(index) }
 }
 
-async function prepare(running: Running, modulePath: string | undefined): Promise<void> {
+/** Connects the load generators, and finalizes what their workload needs first. */
+export async function prepareLoad(running: Running, modulePath: string | undefined): Promise<void> {
   const { settings, genesis, generators, variation } = running
   const { auth, workload, clients, meters } = settings
   const order = {
