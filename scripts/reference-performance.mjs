@@ -1,0 +1,112 @@
+// Fills the marked parts of docs/performance.md from bench/results, so that its text and charts cannot differ.
+import { existsSync, readFileSync } from 'node:fs'
+import { parse } from 'csv-parse/sync'
+import { attackChartOf } from '../dist/src/apps/benchmark/attack-chart.js'
+import { median } from '../dist/src/base/median.js'
+
+const RESULTS = new URL('../bench/results/', import.meta.url)
+
+/** @param {URL} url */
+function read(url) {
+  const text = readFileSync(url, 'utf8')
+  return url.pathname.endsWith('.csv') ? parse(text, { columns: true, cast: true }) : JSON.parse(text)
+}
+
+const number = (value, digits = 0) =>
+  value.toLocaleString('en', { minimumFractionDigits: digits, maximumFractionDigits: digits })
+
+/** Formats the median, followed by the range if the values differ. */
+function spread(values, digits = 0) {
+  const [middle, min, max] = [median(values), Math.min(...values), Math.max(...values)].map((it) => number(it, digits))
+  return min === max ? middle : `${middle} (${min}–${max})`
+}
+
+function table(headings, rows) {
+  const line = (cells) => `| ${cells.join(' | ')} |`
+  return [line(headings), `${'|---'.repeat(headings.length)}|`, ...rows.map(line)].join('\n')
+}
+
+/** Tabulates the simulated runs of one plot, with a column for each network size. */
+function bySize(all, plot, heading, labelOf, cellOf) {
+  const runs = all.filter(({ name }) => name === plot)
+  const sizes = [...new Set(runs.map(({ replicas }) => replicas))]
+  const rows = [...new Set(runs.map(labelOf))].map((label) => [
+    label,
+    ...sizes.map((size) => cellOf(runs.find((run) => labelOf(run) === label && run.replicas === size))),
+  ])
+  return table([heading, ...sizes.map((size) => `${size} replicas`)], rows)
+}
+
+function throughput(runs) {
+  const cellOf = ({ shareOfLimit }) => `${number(100 * shareOfLimit)} %`
+  return bySize(runs, 'throughput', 'simulated share of the limit', (run) => `${run.uplinkMbit} Mbit/s`, cellOf)
+}
+
+function latency(runs) {
+  const cellOf = ({ p50Ms, p99Ms }) => `${number(p50Ms)} / ${number(p99Ms)}`
+  return bySize(runs, 'latency', 'simulated median / 99th percentile, ms', (run) => run.sites, cellOf)
+}
+
+function links([simulated], plain, greedy) {
+  const figures = ['limitPercent', 'gapMs', 'leaderChanges']
+  const rowOf = (name, runs) => [name, ...figures.map((figure) => spread(runs.map((run) => run[figure])))]
+  const simulatedPercent = Math.round(100 * simulated.shareOfLimit)
+  const error = simulatedPercent - Math.round(median(plain.runs.map((run) => run.limitPercent)))
+  const rows = [
+    rowOf('simulated, without CPU time', [{ ...simulated, limitPercent: simulatedPercent }]),
+    rowOf('real TCP', plain.runs),
+    rowOf('real TCP, beside a greedy flow on each uplink', greedy.runs),
+  ]
+  const { seconds, warmUp, congestion } = plain.settings
+  return [
+    table(['network', 'share of the limit, %', 'longest stall, ms', 'leader changes'], rows),
+    `The simulation ${error < 0 ? 'understated' : 'overstated'} throughput by ${Math.abs(error)} % of the limit. ` +
+      `Real figures are the median and range of ${plain.runs.length} runs with ${congestion.toUpperCase()}, ` +
+      `each measured for ${seconds} s after ${warmUp} s under the same load.`,
+  ].join('\n\n')
+}
+
+function attacks({ runs }) {
+  const [{ columns, groups, notes }] = attackChartOf(runs)
+  const rows = groups[0].rows.map(({ name, bars }) => [`\`${name}\``, ...bars.map(({ caption }) => caption)])
+  const { rate, forMs, warmUpMs } = runs[0].settings
+  const repetitions = Math.floor(runs.length / rows.length)
+  const marks = notes.filter((note) => /^\w: /.test(note)).map((note) => ` Mark ${note}.`)
+  return [
+    table(['attack', ...columns], rows),
+    `Each figure is the median of [${repetitions} runs](../bench/results/attacks) at ${number(rate)} no-op transactions ` +
+      `per second, with ${warmUpMs / 1_000} s of warm-up and ${forMs / 1_000} s of attack.${marks.join('')}`,
+  ].join('\n\n')
+}
+
+function loopback({ loads, options, cold }) {
+  const ratioOf = ({ ratio, low, high }) => `${number(ratio, 2)} (${number(low, 2)}–${number(high, 2)})`
+  const rows = loads.map(({ clients, tps, cpuMicros }) => [number(clients), ratioOf(tps), ratioOf(cpuMicros)])
+  return [
+    table(['clients', 'relative throughput', 'relative CPU time per transaction'], rows),
+    `Each ratio is the median of [${options.pairs} pairs of alternating bursts](../bench/results/loopback.json) ` +
+      `on ${cold ? 'cold' : 'warm'} replicas, with its quartiles.`,
+  ].join('\n\n')
+}
+
+/** The function that writes each part, and the files that it takes. */
+const PARTS = {
+  throughput: [throughput, 'wide-area/results.csv'],
+  latency: [latency, 'wide-area/results.csv'],
+  links: [links, 'links/simulated.csv', 'links/plain.json', 'links/greedy.json'],
+  attacks: [attacks, 'attacks/results.json'],
+  loopback: [loopback, 'loopback.json'],
+}
+
+/**
+ * @param {string} page its current text
+ * @param {URL} folder the results
+ */
+export function performancePage(page, folder = RESULTS) {
+  return page.replace(/<!-- generated: (\w+) -->.*?<!-- end -->/gs, (_, name) => {
+    const [write, ...files] = PARTS[name]
+    const urls = files.map((file) => new URL(file, folder))
+    const text = urls.every((url) => existsSync(url)) ? write(...urls.map(read)) : 'TBD: not measured yet.'
+    return `<!-- generated: ${name} -->\n\n${text}\n\n<!-- end -->`
+  })
+}
