@@ -5,6 +5,8 @@ import { beginDuties } from './duty.js'
 import { UNWRITTEN_MAX } from './execution.js'
 import type { Effect, Input } from './interface.js'
 import { noteAbstainingPeer } from './propose.js'
+import { noteLinks } from './relay.js'
+import { repairRound } from './repair-turn.js'
 import { type CoreState, leader } from './state/index.js'
 
 /** Minimum time to wait for requested blocks, in resend periods, without and with the round trip in them. */
@@ -19,9 +21,12 @@ const AVOID_MS = 10_000
 export function onStatus(state: CoreState, input: Extract<Input, { kind: 'status' }>, out: Effect[]): void {
   const { from, status } = input
   state.peers.hear(from, status, input.votesLater)
-  if (state.members.has(from)) state.watch.hear(from)
+  if (state.members.has(from)) {
+    state.watch.hear(from)
+    noteLinks(state, from, status)
+  }
   if (state.members.has(from) && status.view === state.options.view.id) {
-    helpAlong(state, input, out)
+    resendRegencyProof(state, input, out)
     if (from === leader(state)) beginDuties(state)
     if (status.abstention === 'barred' || status.abstention === 'lost')
       noteAbstainingPeer(state, from, status.abstainsUntil)
@@ -31,13 +36,20 @@ export function onStatus(state: CoreState, input: Extract<Input, { kind: 'status
 }
 
 /** Sends the STOPs of the current regency to a peer in a lower one, and the SYNC to a peer that lacks it. */
-function helpAlong(state: CoreState, { from, status }: Extract<Input, { kind: 'status' }>, out: Effect[]): void {
+function resendRegencyProof(
+  state: CoreState,
+  { from, status }: Extract<Input, { kind: 'status' }>,
+  out: Effect[],
+): void {
   const { installedBy, number: regency, signedSync } = state.regency
+  const lacksSync = status.regency < regency || (status.regency === regency && status.awaitsSync)
+  if (!lacksSync) return
+  const round = state.peers.noteNeed(from, 'regency', regency)
+  if (round < repairRound(state, from, regency)) return
   if (status.regency < regency && installedBy.length > 0) {
     out.push({ kind: 'send-installation', to: [from], stops: installedBy })
   }
-  const lacksSync = status.regency < regency || (status.regency === regency && status.awaitsSync)
-  if (lacksSync && signedSync !== undefined) out.push({ kind: 'relay', to: [from], message: signedSync })
+  if (signedSync !== undefined) out.push({ kind: 'relay', to: [from], message: signedSync })
 }
 
 /** Expects no more blocks from a request than the peer sent, so that the next ones are requested in time. */

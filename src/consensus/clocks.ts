@@ -6,7 +6,7 @@ import { eligibleDigest, windowTop } from './instances.js'
 import type { RequestCause } from './interface.js'
 import { isLate, isTooSlow } from './pace.js'
 import { headsAreWaiting } from './propose.js'
-import { baseOf, type CoreState, leader, leads } from './state/index.js'
+import { baseOf, type CoreState, leader, leads, others } from './state/index.js'
 
 /**
  * The clocks that judge a leader (rule L4). They use the patience clock, which stops while this process is paused, so a
@@ -31,8 +31,21 @@ export const finishTimeoutMs = (state: CoreState): number =>
  */
 function syncTimeoutMs(state: CoreState): number {
   if (leads(state)) return finishTimeoutMs(state)
+  if (isLeaderOffline(state)) return 0
   const ms = Math.max(state.options.timings.finishMs, 8 * state.peers.roundTripMs)
   return state.watch.heard.has(leader(state)) ? scaled(state, ms) : ms
+}
+
+/**
+ * Returns whether the awaited leader has been silent for several status periods, and took no part in this leader change.
+ * A replica that misses more than f members may be cut off itself, so it draws no conclusion.
+ */
+export function isLeaderOffline(state: CoreState): boolean {
+  const { links, quorum, regency, requests, watch } = state
+  const id = leader(state)
+  if (regency.phase !== 'syncing' || leads(state) || watch.heard.has(id) || !links.isUnheard(id)) return false
+  if ((requests.heard.get(id)?.signed.message.regency ?? 0) >= regency.number) return false
+  return others(state).filter((peer) => links.isUnheard(peer)).length <= quorum.f
 }
 
 /** Time without news after which messages are sent again, ms (rule L6). */

@@ -1,10 +1,12 @@
-import type { Digest, ReplicaId } from '../protocol/types/index.js'
+import type { Digest, Lock, ReplicaId } from '../protocol/types/index.js'
 import { LIMITS } from '../protocol/types/index.js'
 import { isRefusedValue } from './bounds.js'
+import { resendAfterMs } from './clocks.js'
 import { eligibleDigest } from './instances.js'
 import type { Effect } from './interface.js'
-import { type CoreState, type Instance, leader, leads, others } from './state/index.js'
+import { type CoreState, type Instance, leader, others } from './state/index.js'
 import { wantedLocks } from './stop-data.js'
+import { scheduleFetch } from './write.js'
 
 /** Returns missing values and batches of open instances. */
 function missing(state: CoreState): { readonly batches: readonly Digest[]; readonly values: readonly Digest[] } {
@@ -28,41 +30,43 @@ function missing(state: CoreState): { readonly batches: readonly Digest[]; reado
   return { batches: [...batches].slice(0, fetchItemsMax), values: [...values].slice(0, fetchItemsMax) }
 }
 
-/** Fetches missing data from one peer at a time, and after 2 R from another one. Small values are fetched from two. */
+/** Fetches missing data from one peer at a time, and after 2 R from another one (rule L6). */
 export function fetchMissing(state: CoreState, out: Effect[]): void {
-  const { batches, values } = missing(state)
-  state.fetches.noteTimeout(batches)
-  if (batches.length + values.length === 0) return
-  state.fetches.setTimer()
-  const againMs = Math.max(state.options.timings.fetchAfterMs, 2 * state.peers.roundTripMs)
-  out.push({ kind: 'set-timer', timer: 'fetch', afterMs: againMs })
-  for (const [from, digests] of holdersOf(state, batches, againMs)) {
-    out.push({ kind: 'fetch', what: { batches: digests, values: [] }, from: [from] })
+  const { fetches, options, peers, time } = state
+  const wanted = missing(state)
+  fetches.noteTimeout([...wanted.batches, ...wanted.values])
+  if (wanted.batches.length + wanted.values.length === 0) return
+  scheduleFetch(state, out)
+  const answerMs = Math.max(options.timings.fetchAfterMs, 2 * peers.roundTripMs)
+  const requests = new Map<ReplicaId, { batches: Digest[]; values: Digest[] }>()
+  for (const kind of ['batches', 'values'] as const) {
+    for (const digest of wanted[kind]) {
+      const missingMs = options.timings.fetchAfterMs + fetches.noteMissing(digest, time.patienceMs)
+      if (kind === 'batches' && isOnItsWay(state, missingMs)) continue
+      const from = fetches.nextHolder(digest, likelyHolders(state, digest), answerMs, time.patienceMs)
+      if (from === undefined) continue
+      const request = requests.get(from) ?? { batches: [], values: [] }
+      request[kind].push(digest)
+      requests.set(from, request)
+    }
   }
-  if (values.length === 0) return
-  const peers = state.fetches.inTurn(others(state))
-  const first = state.fetches.turn % 2 === 1 && !leads(state) ? leader(state) : peers[0]
-  const second = peers.find((id) => id !== first)
-  const from = [first, second].filter((id) => id !== undefined)
-  out.push({ kind: 'fetch', what: { batches: [], values }, from })
-}
-
-/** Selects the next peer for each missing batch. */
-function holdersOf(
-  state: CoreState,
-  batches: readonly Digest[],
-  periodMs: number,
-): ReadonlyMap<ReplicaId, readonly Digest[]> {
-  const byPeer = new Map<ReplicaId, Digest[]>()
-  for (const digest of batches) {
-    const from = state.fetches.nextHolder(digest, likelyHolders(state, digest), periodMs, state.time.patienceMs)
-    if (from !== undefined) byPeer.set(from, [...(byPeer.get(from) ?? []), digest])
-  }
-  return byPeer
+  for (const [from, what] of requests) out.push({ kind: 'fetch', what, from: [from] })
 }
 
 /**
- * Returns the peers to ask for a batch, likely holders first. The leader comes first, because it named the batch and
+ * A proposal can overtake its batches by about R. If the others go ahead without this replica while late batches keep
+ * arriving, the links to this replica are slow, and a second copy would only slow them further.
+ */
+function isOnItsWay(state: CoreState, missingMs: number): boolean {
+  const { fetches, heights, options, peers, time } = state
+  if (missingMs < peers.roundTripMs) return true
+  const isLeftOut = heights.final > heights.executedFinal || state.instances.get(heights.final + 1)?.lock !== undefined
+  const isArriving = time.patienceMs - fetches.lateArrivalMs < resendAfterMs(state)
+  return isLeftOut && isArriving && missingMs < options.timings.paceFinishMs
+}
+
+/**
+ * Returns the peers to ask, likely holders first and unheard ones last. The leader comes first, because it named the batch and
  * judges its author by the fetches (rule L5). Members that voted for a value with the batch hold it, so they come next.
  * Held vectors do not help: a proposal names digests, and without the batch its lane is unknown.
  */
@@ -70,10 +74,15 @@ function likelyHolders(state: CoreState, digest: Digest): readonly ReplicaId[] {
   const holders = new Set<ReplicaId>([leader(state)])
   for (const { values, writes, accepts } of state.instances.values()) {
     for (const { message, sender } of [...writes.of(state.regency.number), ...accepts.of(state.regency.number)]) {
-      if (values.get(message.digest)?.batches.includes(digest) === true) holders.add(sender)
+      if (message.digest === digest || values.get(message.digest)?.batches.includes(digest)) holders.add(sender)
     }
+  }
+  for (const { message, sender } of state.regency.stopData.values()) {
+    const isLocked = ({ digest: value, height }: Lock): boolean =>
+      value === digest || state.instances.get(height)?.values.get(value)?.batches.includes(digest) === true
+    if (message.locks.some(isLocked)) holders.add(sender)
   }
   for (const id of others(state)) holders.add(id)
   holders.delete(state.options.self)
-  return [...holders]
+  return [...holders].sort((a, b) => Number(state.links.isUnheard(a)) - Number(state.links.isUnheard(b)))
 }

@@ -5,6 +5,7 @@ import type {
   Message,
   Propose,
   Regency,
+  ReplicaId,
   Signed,
   Stop,
   StopData,
@@ -19,7 +20,6 @@ import { fetchBlocks, noteSentBlocks, onStatus } from './catch-up.js'
 import { onEvidence } from './evidence.js'
 import { noteExecuted } from './execution.js'
 import { noteAdopted, noteWritten } from './finality.js'
-import { handOver } from './hand-over.js'
 import { eligibleDigest, instanceAt, isNamed } from './instances.js'
 import type { Effect, Input } from './interface.js'
 import { headOf } from './lanes.js'
@@ -28,7 +28,8 @@ import { onTimeout } from './on-timeout.js'
 import { judgeDelivery } from './pace.js'
 import { propose } from './propose.js'
 import { enterByCertificate, onInstallation, onStop, reviewRequest } from './regency.js'
-import { onFetched, withoutStanding } from './standing.js'
+import { relay, relayTargets } from './relay.js'
+import { onFetched } from './standing.js'
 import type { CoreState, Instance } from './state/index.js'
 import { onStopData, sendStopData, wantedLocks } from './stop-data.js'
 import { onSync } from './sync.js'
@@ -37,9 +38,11 @@ import { onSync } from './sync.js'
 export function take(state: CoreState, input: Input, out: Effect[]): void {
   switch (input.kind) {
     case 'message':
+      noteDelivery(state, input.message.sender, input.from)
       onMessage(state, input.message, out)
       break
     case 'batch':
+      noteDelivery(state, input.batch.lane, input.from)
       onBatch(state, input, out)
       break
     case 'value':
@@ -72,7 +75,7 @@ export function take(state: CoreState, input: Input, out: Effect[]): void {
       onTimeout(state, input.timer, out)
       break
     case 'measured':
-      state.peers.measure(input.roundTripMs, input.proposalMs)
+      state.peers.measure(input.roundTripMs, input.proposalMs, input.windowBytes)
       break
     case 'awaited':
       state.proposer.await(input.height)
@@ -100,6 +103,10 @@ export function take(state: CoreState, input: Input, out: Effect[]): void {
     default:
       unreachable(input)
   }
+}
+
+function noteDelivery(state: CoreState, source: ReplicaId, from: ReplicaId | undefined): void {
+  if (from !== undefined && state.members.has(from)) state.links.noteDelivery(source, from)
 }
 
 /** Continues after the others have answered: sends what had to wait. */
@@ -139,7 +146,9 @@ function onMessage(state: CoreState, signed: Signed<Message>, out: Effect[]): vo
       onStopData(state, signed as Signed<StopData>, out)
       break
     case 'sync':
-      if (onSync(state, signed as Signed<Sync>, out)) advance(state, out)
+      if (!onSync(state, signed as Signed<Sync>, out)) break
+      relay(state, signed, out)
+      advance(state, out)
       break
     default:
       unreachable(signed.message)
@@ -162,7 +171,10 @@ function onBatch(state: CoreState, { batch, from, ...costs }: Extract<Input, { k
   const dropped = isTaken ? state.pool.takeEvicted() : [batch.digest]
   if (dropped.length > 0) out.push({ kind: 'drop-batches', digests: dropped })
   if (!isTaken) return
+  const to = from === batch.lane ? relayTargets(state, from) : []
+  if (to.length > 0) out.push({ kind: 'send-batch', to, digest: batch.digest })
   if (wanted(batch.digest)) {
+    if (from === batch.lane) state.fetches.noteLateArrival(state.time.patienceMs)
     if (from !== undefined) judgeDelivery(state, batch, from)
     const pooled = state.pool.get(batch.digest)
     if (pooled !== undefined) pooled.proposedIn = namedIn(state, batch.digest)
@@ -170,7 +182,6 @@ function onBatch(state: CoreState, { batch, from, ...costs }: Extract<Input, { k
     advance(state, out)
     return
   }
-  if (withoutStanding(state).includes(batch.lane)) handOver(state, out)
   propose(state, out)
 }
 

@@ -75,7 +75,8 @@ export type RequestCause =
 
 /** All inputs of the core. */
 export type Input =
-  | { readonly kind: 'message'; readonly message: Verified<Signed<Message>> }
+  /** `from` is the peer that delivered the message, if any. */
+  | { readonly kind: 'message'; readonly message: Verified<Signed<Message>>; readonly from?: ReplicaId }
   /** `from` is the peer that delivered the batch first, if any. */
   | ({ readonly kind: 'batch'; readonly batch: Verified<Batch>; readonly from?: ReplicaId | undefined } & BatchCosts)
   /** A fetched value. Its digest was computed from the received bytes. */
@@ -102,8 +103,13 @@ export type Input =
   /** Enough members report that another process uses this replica's key (rule T5). */
   | { readonly kind: 'twin' }
   | { readonly kind: 'timeout'; readonly timer: Timer }
-  /** Measurements of this replica: the (Q - 1)-th smallest round trip, and the time for a full proposal, ms. */
-  | { readonly kind: 'measured'; readonly roundTripMs: number; readonly proposalMs: number }
+  /** Measurements of this replica: the (Q - 1)-th smallest round trip, the time for a full proposal, and the send window per peer. */
+  | {
+      readonly kind: 'measured'
+      readonly roundTripMs: number
+      readonly proposalMs: number
+      readonly windowBytes?: number
+    }
   /** A change of contracts takes effect at this height, so an idle network should reach it (rule V1). */
   | { readonly kind: 'awaited'; readonly height: Height }
   /** A peer sent a vote for a height that no longer needs votes. */
@@ -218,7 +224,7 @@ export interface CoreTimings {
   readonly lateMsMax: number
   /** Maximum of the doubled timeouts, ms. */
   readonly timeoutMsMax: number
-  /** Time after which missing batches of a proposal are fetched, ms. */
+  /** Minimum time after which missing batches of a proposal are fetched, ms. */
   readonly fetchAfterMs: number
   /** Time that a leader with open instances waits for a fuller proposal, ms. */
   readonly proposeAfterMs: number

@@ -12,6 +12,8 @@ import type { Effect } from './interface.js'
 import { propose } from './propose.js'
 import { leaderOf } from './quorum.js'
 import { enterByCertificate, reviewRequest } from './regency.js'
+import { relay } from './relay.js'
+import { repairRound } from './repair-turn.js'
 import type { CoreState, Instance } from './state/index.js'
 import { trySync } from './stop-data.js'
 import { certificateOf, choiceOf } from './votes.js'
@@ -49,6 +51,7 @@ export function onPropose(state: CoreState, signed: Signed<Propose>, out: Effect
     return timely
   }
   instance.noteNews(state.time.nowMs)
+  relay(state, signed, out)
   // A proposal above a gap brings no progress, so it earns the leader no time.
   if (regency === state.regency.number && height === nextUnproposed(state)) state.watch.endTurn()
   instance.noteProposal(regency, { digest: value.digest, carried: signed.bytes, timely })
@@ -102,6 +105,7 @@ function isNew(
   }
   if (outcome.kind === 'added' && signed.sender !== state.options.self) {
     instance.noteVote(state.time.nowMs)
+    relay(state, signed, out)
   }
   return outcome.kind === 'added'
 }
@@ -130,6 +134,8 @@ export function answer(state: CoreState, from: ReplicaId, height: Height, out: E
   )
     return
   state.peers.noteAnswered(from, state.time.nowMs)
+  const round = state.peers.noteNeed(from, 'certificate', height)
+  if (round < repairRound(state, from, height)) return
   out.push({ kind: 'send-certificate', to: [from], certificate: state.heights.certificate })
 }
 

@@ -11,6 +11,8 @@ import { eligibleDigest, windowTop } from './instances.js'
 import type { Effect, Timer } from './interface.js'
 import { propose } from './propose.js'
 import { reviewRequest } from './regency.js'
+import { reviewLinks } from './relay.js'
+import { repairRound } from './repair-turn.js'
 import { periods } from './rest.js'
 import { type CoreState, type Instance, leads, others } from './state/index.js'
 import { sendStopData, trySync } from './stop-data.js'
@@ -98,8 +100,9 @@ function ownMessages(state: CoreState, instance: Instance): readonly Message[] {
  * The lowest open height is stuck. Forwarding the votes of others helps if some replicas cannot reach each other
  * directly.
  */
-function relayOthers(state: CoreState, { lock, accepts }: Instance, out: Effect[]): void {
-  const to = others(state)
+function relayOthers(state: CoreState, { height, lock, accepts, resends }: Instance, out: Effect[]): void {
+  const to = others(state).filter((peer) => repairRound(state, peer, height) <= resends - 2)
+  if (to.length === 0) return
   if (lock?.regency === state.regency.number) out.push({ kind: 'send-certificate', to, certificate: lock })
   for (const message of accepts.of(state.regency.number)) {
     if (message.sender !== state.options.self) out.push({ kind: 'relay', to, message })
@@ -127,6 +130,7 @@ function sendStatus(state: CoreState, out: Effect[]): void {
       abstainsUntil: abstention === undefined ? 0 : abstainsUntil(state),
       awaitsSync: state.regency.phase === 'syncing',
       lanes: state.pool.heldVector(state.heights.heads),
+      links: { broken: reviewLinks(state) },
       roundTripMs: Math.round(state.peers.ownRoundTripMs),
       ...(abstention === undefined ? {} : { abstention: abstention }),
     },

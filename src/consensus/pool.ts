@@ -12,6 +12,8 @@ export interface PooledBatch extends LanePlace, Required<BatchCosts> {
   readonly receivedMs: number
   /** The newest regency with a known proposal that names it. */
   proposedIn: Regency
+  /** When this replica, as leader, forwarded it for a lane without standing (rule L5). */
+  forwardedMs: number | undefined
   /** Number of times that it was sent to others again, and the time of the last one. */
   handed: number
   handedMs: number
@@ -85,6 +87,7 @@ export class BatchPool {
       codeCost: costs.codeCost ?? 0,
       receivedMs: nowMs,
       proposedIn: 0,
+      forwardedMs: undefined,
       handed: 0,
       handedMs: nowMs,
       fetchedBy: new Set(),
@@ -102,7 +105,7 @@ export class BatchPool {
    * the lane needs next. The held part stays, because voters expect a leader to propose what it has shown (rule L3).
    */
   #makeRoom(lane: Lane, batch: Batch, head: LanePlace, wanted: (digest: Digest) => boolean): boolean {
-    const held = this.#gapless(batch.lane, head)
+    const held = this.gapless(batch.lane, head)
     const isNext = continues(held.at(-1) ?? head, batch)
     for (const other of lane.batches) {
       if ((!isNext && other.incarnation >= batch.incarnation) || held.includes(other) || wanted(other.digest)) continue
@@ -118,7 +121,7 @@ export class BatchPool {
   surplus(lane: ReplicaId, head: LanePlace, wanted: (digest: Digest) => boolean): readonly PooledBatch[] {
     const batches = this.#lanes.get(lane)?.batches
     if (batches === undefined || batches.size <= this.#laneMax) return []
-    const heldFirst = new Set([...this.#gapless(lane, head), ...batches])
+    const heldFirst = new Set([...this.gapless(lane, head), ...batches])
     return [...heldFirst].filter(({ digest }) => !wanted(digest)).slice(this.#laneMax)
   }
 
@@ -168,12 +171,12 @@ export class BatchPool {
 
   /** Returns the place up to which the lane is held without a gap (rule L2), or the head itself. */
   held(lane: ReplicaId, head: LanePlace): LanePlace {
-    const { incarnation, number } = this.#gapless(lane, head).at(-1) ?? head
+    const { incarnation, number } = this.gapless(lane, head).at(-1) ?? head
     return { incarnation, number }
   }
 
   /** Returns the batches that continue a lane from this head, in order. */
-  #gapless(lane: ReplicaId, head: LanePlace): readonly PooledBatch[] {
+  gapless(lane: ReplicaId, head: LanePlace): readonly PooledBatch[] {
     const batches: PooledBatch[] = []
     for (let next = this.next(lane, head); next !== undefined; next = this.next(lane, next)) batches.push(next)
     return batches

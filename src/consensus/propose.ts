@@ -7,7 +7,7 @@ import { instanceAt, windowTop } from './instances.js'
 import type { Effect } from './interface.js'
 import { headsBelow } from './lanes.js'
 import type { PooledBatch } from './pool.js'
-import { withheldMs, withoutStanding } from './standing.js'
+import { forwardWithheld, withheldMs, withoutStanding } from './standing.js'
 import { baseOf, type CoreState, leads } from './state/index.js'
 import { logRegency } from './write.js'
 
@@ -31,6 +31,7 @@ export function propose(state: CoreState, out: Effect[], waited = false): void {
   const { options, pool } = state
   const regency = state.regency.number
   if (state.regency.phase !== 'normal' || !leads(state) || !mayVote(state)) return
+  forwardWithheld(state, out)
   let mayWait = !waited
   while (state.proposer.nextFree <= windowTop(state) && !isFullOfCode(state)) {
     const isWork = headsAreWaiting(state)

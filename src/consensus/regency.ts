@@ -1,9 +1,10 @@
 import type { Regency, ReplicaId, Signed, Stop, StopReason } from '../protocol/types/index.js'
 import { abstentionOf, mayPromise } from './abstention.js'
-import { causeToStop, doHeadersDiffer, resendAfterMs } from './clocks.js'
+import { causeToStop, doHeadersDiffer, isLeaderOffline, resendAfterMs } from './clocks.js'
 import type { Effect, Input } from './interface.js'
 import { isTooSlow } from './pace.js'
-import { type CoreState, leader, leads } from './state/index.js'
+import { isCutOff, reportsLinks } from './relay.js'
+import { type CoreState, leader, leads, others } from './state/index.js'
 import type { RegencyRequest } from './state/requests.js'
 import { sendStopData } from './stop-data.js'
 import { logRegency } from './write.js'
@@ -167,7 +168,7 @@ export function enterRegency(state: CoreState, regency: Regency, stops: readonly
   const stated = stops.map(({ message }) => message.reason).find((reason) => reason !== 'unserved')
   const cause = own === undefined || own === 'join' ? (stated ?? own) : own
   requests.request(undefined)
-  state.watch.beginRegency(isTooSlow(state))
+  state.watch.beginRegency(isTooSlow(state), isLeaderOffline(state))
   state.proposer.beginRegency(heights.final)
   // The SYNC may bind proposals of the regency that ends. Keeping them saves a fetch.
   for (const instance of state.instances.values()) instance.forgetProposals(state.regency.number)
@@ -180,9 +181,17 @@ function installRegency(state: CoreState, regency: Regency, stops: readonly Sign
   const installing = stops.filter(({ message }) => message.regency >= regency).slice(0, state.quorum.votes)
   const change = enterRegency(state, regency, installing)
   logRegency(state, out)
-  out.push({ kind: 'send-installation', to: 'view', stops: installing })
+  out.push({ kind: 'send-installation', to: installationTargets(state, installing), stops: installing })
   out.push(change)
   if (mayPromise(state, regency)) sendStopData(state, out)
+}
+
+/** The new leader tells everyone. Others tell the leader, and the peers that may not hear all these STOPs (rule R3). */
+function installationTargets(state: CoreState, stops: readonly Signed<Stop>[]): 'view' | readonly ReplicaId[] {
+  const mayMiss = (peer: ReplicaId): boolean =>
+    !reportsLinks(state, peer) || stops.some(({ sender }) => isCutOff(state, peer, sender))
+  const targets = others(state).filter((peer) => leads(state) || peer === leader(state) || mayMiss(peer))
+  return targets.length === others(state).length ? 'view' : targets
 }
 
 /**

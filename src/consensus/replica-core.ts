@@ -107,6 +107,11 @@ export class ReplicaCore {
     return isNamed(this.#state, digest)
   }
 
+  /** Returns the peer that was asked to relay a member's messages (rule L10). */
+  relayOf(source: ReplicaId): ReplicaId | undefined {
+    return this.#state.links.relays.get(source)?.via
+  }
+
   /** Returns whether a message can still be useful. If not, its signature is not verified. */
   wants({ sender, view, message }: Signed<Message>): boolean {
     const state = this.#state

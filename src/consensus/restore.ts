@@ -11,6 +11,7 @@ import { Heights } from './state/heights.js'
 import { baseOf, type CoreState, leads } from './state/index.js'
 import type { OwnAccept } from './state/instance.js'
 import { Instances } from './state/instances.js'
+import { Links } from './state/links.js'
 import { Peers } from './state/peers.js'
 import { Proposer } from './state/proposer.js'
 import { type Mark, RegencyInForce } from './state/regency.js'
@@ -47,6 +48,7 @@ export function restore(options: CoreOptions, restored: Restored): CoreState {
     requests: new Requests(highestIn(records, 'stop')),
     pool: new BatchPool(options.laneBatchesMax),
     watch: new LeaderWatch(),
+    links: new Links(),
     peers: new Peers(options),
     fetches: new Fetches(),
     blockFetches: new BlockFetches(),

@@ -1,8 +1,10 @@
 import { isBehind } from '../protocol/chain/index.js'
 import type { Digest, ReplicaId } from '../protocol/types/index.js'
+import type { Effect } from './interface.js'
+import { headOf } from './lanes.js'
 import type { PooledBatch } from './pool.js'
 import { punctualMs } from './punctual.js'
-import { type CoreState, leads } from './state/index.js'
+import { type CoreState, leads, others } from './state/index.js'
 
 /**
  * The standing of a lane (rule L5). A leader counts the named batches that others had to fetch. A lane with many of them
@@ -44,26 +46,44 @@ export function withoutStanding(state: CoreState): readonly ReplicaId[] {
 }
 
 /**
- * Returns how long this leader still waits before it names a batch, ms. It waits until a quorum without the author
- * holds the batch, but at most half of the time that a punctual leader has. Voters tolerate free proposals without the
- * batch for twice as long (rule L3).
+ * Forwards the batches of the lanes without standing. Until they are final, they take up at most one batch per lane, or
+ * else half of this leader's send window, so an author cannot fill the leader's uplink instead of its own.
  */
-export function withheldMs(state: CoreState, batch: PooledBatch): number {
-  const { options, quorum } = state
-  const { nowMs } = state.time
-  const peers = state.peers.statuses
-  const leftMs = batch.receivedMs + punctualMs(state) / 2 - nowMs
-  if (leftMs <= 0 || !withoutStanding(state).includes(batch.lane)) return 0
-  const holders = options.view.replicas.filter(
-    ({ id }) => id !== batch.lane && (id === options.self || shows(peers.get(id)?.lanes, batch)),
-  )
-  return holders.length < quorum.votes ? leftMs : 0
+export function forwardWithheld(state: CoreState, out: Effect[]): void {
+  const lanes = withoutStanding(state)
+  for (const lane of lanes) {
+    let bytes = 0
+    for (const batch of state.pool.gapless(lane, headOf(state, lane))) {
+      if (bytes > 0 && bytes + batch.bytes > state.peers.windowBytes / 2 / lanes.length) break
+      bytes += batch.bytes
+      if (batch.forwardedMs !== undefined || batch.proposedIn === state.regency.number) continue
+      batch.forwardedMs = state.time.nowMs
+      const to = lacking(state, batch)
+      if (to.length > 0) out.push({ kind: 'send-batch', to, digest: batch.digest })
+    }
+  }
 }
 
-type Lanes = readonly { readonly lane: ReplicaId; readonly incarnation: number; readonly number: number }[]
+/**
+ * Returns how long this leader still waits before it names a batch, ms. It waits until a quorum without the author
+ * holds the batch, but after forwarding it at most half of the time that a punctual leader has. Voters tolerate free
+ * proposals without the batch for twice as long (rule L3).
+ */
+export function withheldMs(state: CoreState, batch: PooledBatch): number {
+  const { quorum } = state
+  const { nowMs } = state.time
+  const leftMs = (batch.forwardedMs ?? nowMs) + punctualMs(state) / 2 - nowMs
+  if (leftMs <= 0 || !withoutStanding(state).includes(batch.lane)) return 0
+  const holders = quorum.n - 1 - lacking(state, batch).length
+  return holders < quorum.votes ? leftMs : 0
+}
 
-/** Returns whether a held vector includes the batch. */
-export function shows(lanes: Lanes | undefined, batch: PooledBatch): boolean {
-  const held = lanes?.find(({ lane }) => lane === batch.lane)
+/** Returns the peers, other than its author, whose held vectors lack a batch. */
+export const lacking = (state: CoreState, batch: PooledBatch): readonly ReplicaId[] =>
+  others(state).filter((id) => id !== batch.lane && !holds(state, id, batch))
+
+/** Returns whether a peer's held vector includes the batch. */
+export function holds(state: CoreState, peer: ReplicaId, batch: PooledBatch): boolean {
+  const held = state.peers.statuses.get(peer)?.lanes.find(({ lane }) => lane === batch.lane)
   return held !== undefined && isBehind(held, batch)
 }

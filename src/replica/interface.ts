@@ -15,7 +15,7 @@ import type { HealthState } from './status/health.js'
 import type { Latency } from './status/latencies.js'
 import type { LeaderChange } from './status/leader-changes.js'
 import type { ForwardingTarget, ObserverStatus, ObserverSummary } from './status/observer-status.js'
-import type { ScrubStatus } from './status/status-types.js'
+import type { ScrubStatus, UplinkStatus } from './status/status-types.js'
 
 /** A replica as the API and other programs use it. */
 
@@ -101,6 +101,8 @@ export interface ReplicaStatus extends CoreStatus, OperatedReplica {
   readonly waiting: number
   /** Number of transactions queued behind those. Absent unless the replica is overloaded. */
   readonly queued?: number
+  /** Whether the uplink is the bottleneck. Absent up to release 0.7.0. */
+  readonly uplink?: UplinkStatus
   /**
    * Median and 99th percentile latency of recent receipts, in ms. Absent if there were none in the last minute.
    */

@@ -20,7 +20,6 @@ import type { FinalBlock } from './execution/final-block.js'
 import type { StagedBlock } from './execution/staged-block.js'
 import type { OrderedCall, Place } from './intake/ordered-calls.js'
 import type { PeerTime } from './intake/peer-time.js'
-import { publishBatch } from './intake/publish-batch.js'
 import { diskFull, halted } from './intake/refusals.js'
 import type { OnEachOutcome, OnOutcome, ReplicaInterface, ReplicaStatus, Submitter } from './interface.js'
 import { Housekeeping } from './maintenance/housekeeping.js'
@@ -230,7 +229,8 @@ export class Replica implements ReplicaInterface {
         this.#onEffect(event.effect)
         break
       case 'batch-packed':
-        publishBatch(this.#parts, event.batch)
+        this.#parts.counters.add('signatures-made')
+        this.#parts.uplink.publish(event.batch)
         this.#onBatch(ingress.ownBatch(event.batch))
         break
       case 'batch-verified':

@@ -10,18 +10,18 @@ interface Modules {
 
 const counterOf = memoize((kind: Frame['kind']) => `frames.${kind}`)
 
-/** Sends a frame to peers. A full outbox drops it, and the protocol sends it again. */
+/** Sends a frame to peers. A full outbox drops it, and the protocol sends it again. @returns the peers for which it was queued */
 export function sendFrame(
   { counters, transport }: Modules,
   to: readonly ReplicaId[],
   traffic: TrafficClass,
   frame: Frame,
-): void {
-  if (to.length === 0) return
+): readonly ReplicaId[] {
+  if (to.length === 0) return to
   const bytes = encodeFrame(frame)
   counters.add(counterOf(frame.kind), to.length)
   counters.add('bytes.sent', bytes.length * to.length)
-  for (const replica of to) transport.send(replica, traffic, bytes)
+  return to.filter((replica) => transport.send(replica, traffic, bytes))
 }
 
 /** Sends a frame to one peer. @returns the number of bytes, or 0 if the outbox of the peer is full */

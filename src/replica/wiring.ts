@@ -5,6 +5,7 @@ import type { Rebase, Report } from './events.js'
 import { Executor } from './execution/executor.js'
 import { HeaderComparison } from './execution/header-comparison.js'
 import { Chain } from './execution/staged-chain.js'
+import { Uplink } from './flow/uplink.js'
 import { Backfill } from './history/backfill.js'
 import { HistoryWatch } from './history/history-watch.js'
 import { PruneWait } from './history/prune-wait.js'
@@ -92,12 +93,14 @@ export function wire(
   const isFull = maintenanceOptions.retainBlocks === undefined
   const pruneWait = new PruneWait(context, { ...base, roles }, maintenanceOptions.pruneWaitMs)
   const backfill = new Backfill(context, { ...base, roles }, isFull)
+  const uplink = new Uplink(context, base)
   const ordering = {
     ...executing,
     chain,
     roles,
     observing: new Observing(context, { ...base, chain, roles }, options),
-    lane: new Lane(context, { ...base, chain }, options.lane, options.start),
+    uplink,
+    lane: new Lane(context, { ...base, chain, uplink }, options.lane, options.start),
     dailyBudget: new DailyBudget({ ...modules, chain }, options.today),
     intake: new BatchIntake(context, base),
     ownVotes: new OwnVotes(context, base),

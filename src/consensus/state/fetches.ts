@@ -1,17 +1,18 @@
+import { assert } from '../../base/assert.js'
 import type { Digest, ReplicaId } from '../../protocol/types/index.js'
 
-/** The search for one missing batch. */
+/** The search for one missing batch or value. */
 interface Search {
-  /** Time of the first try, on the patience clock. */
+  /** When the batch was first found missing, on the patience clock. */
   readonly sinceMs: number
   /** In the order of their first tries. */
   readonly asked: Set<ReplicaId>
   tries: number
-  /** Time until the next try, ms. */
-  waitMs: number
+  /** Earliest time of the next try. */
+  dueMs: number
 }
 
-/** The pause between tries doubles after the third try, up to this limit, ms. */
+/** The pause between tries doubles after the second try, up to this limit or two round trips, ms. */
 const BACKOFF_MS_MAX = 500
 
 /**
@@ -22,8 +23,8 @@ const BACKOFF_MS_MAX = 500
  * - Tries are counted only for batches that were missing at the last timeout.
  */
 export class Fetches {
-  /** Number of fetches of values so far. */
-  turn = 0
+  /** When an author last delivered a batch after a proposal had named it, on the patience clock. */
+  lateArrivalMs = Number.NEGATIVE_INFINITY
   #isTimerSet = false
   readonly #searches = new Map<Digest, Search>()
 
@@ -40,42 +41,43 @@ export class Fetches {
     for (const digest of this.#searches.keys()) if (!missing.includes(digest)) this.#searches.delete(digest)
   }
 
+  noteLateArrival(patienceMs: number): void {
+    this.lateArrivalMs = patienceMs
+  }
+
+  /** Notes that a batch or value is missing, and returns for how long that has been known, ms. */
+  noteMissing(digest: Digest, patienceMs: number): number {
+    const search: Search = this.#searches.get(digest) ?? { sinceMs: patienceMs, asked: new Set(), tries: 0, dueMs: 0 }
+    this.#searches.set(digest, search)
+    return patienceMs - search.sinceMs
+  }
+
   /**
-   * Returns the holder to ask for a batch: another one with each try. Returns nothing while it backs off, because on a
-   * congested link the earlier answers are still on their way.
-   * @param periodMs interval at which this is called
+   * Returns the holder to ask: another one with each try. Returns `undefined` while the last answer may be on its way.
+   * @param answerMs time that an answer normally takes at most
    */
   nextHolder(
-    batch: Digest,
+    digest: Digest,
     holders: readonly ReplicaId[],
-    periodMs: number,
+    answerMs: number,
     patienceMs: number,
   ): ReplicaId | undefined {
-    const search: Search = this.#searches.get(batch) ?? { sinceMs: patienceMs, asked: new Set(), tries: 0, waitMs: 0 }
-    this.#searches.set(batch, search)
-    search.waitMs -= periodMs
-    if (search.waitMs > 0) return undefined
+    const search = this.#searches.get(digest)
+    assert(search !== undefined, 'only missing data is fetched')
+    if (patienceMs < search.dueMs) return undefined
     const { tries } = search
-    search.waitMs = Math.min(periodMs * 2 ** (tries - 1), BACKOFF_MS_MAX)
+    search.dueMs = patienceMs + Math.max(answerMs, Math.min(answerMs * 2 ** (tries - 1), BACKOFF_MS_MAX))
     search.tries += 1
-    const holder = holders[tries % holders.length]
+    const holder = holders.find((id) => !search.asked.has(id)) ?? holders[tries % holders.length]
     if (holder !== undefined) search.asked.add(holder)
     return holder
   }
 
-  /** Returns when `first` was asked for a batch, if the search began with it and later moved on to `other`. */
+  /** Returns since when a batch was missing, if the search began with `first` and later moved on to `other`. */
   askedBeforeMs(batch: Digest, first: ReplicaId, other: ReplicaId): number | undefined {
     const search = this.#searches.get(batch)
     if (search === undefined) return undefined
     const [askedFirst, ...askedLater] = search.asked
     return askedFirst === first && askedLater.includes(other) ? search.sinceMs : undefined
-  }
-
-  /** Returns the peers, beginning with another one each time. */
-  inTurn(peers: readonly ReplicaId[]): readonly ReplicaId[] {
-    if (peers.length === 0) return peers
-    const first = this.turn % peers.length
-    this.turn += 1
-    return [...peers.slice(first), ...peers.slice(0, first)]
   }
 }

@@ -7,6 +7,7 @@ import type { BlockFetches } from './block-fetches.js'
 import type { Fetches } from './fetches.js'
 import type { Heights } from './heights.js'
 import type { Instances } from './instances.js'
+import type { Links } from './links.js'
 import type { Peers } from './peers.js'
 import type { Proposer } from './proposer.js'
 import type { RegencyInForce } from './regency.js'
@@ -38,6 +39,7 @@ export interface CoreState {
   // Progress rests on these.
   readonly pool: BatchPool
   readonly watch: Shared<LeaderWatch>
+  readonly links: Shared<Links>
   readonly peers: Shared<Peers>
   readonly fetches: Shared<Fetches>
   readonly blockFetches: Shared<BlockFetches>

@@ -4,6 +4,12 @@ import { LIMITS, type PeerStatus, type ReplicaId } from '../../protocol/types/in
 import type { CoreOptions } from '../interface.js'
 import { quorumOf } from '../quorum.js'
 
+/** A height or regency whose proof a member lacks, and how often it has shown that before. */
+interface Need {
+  readonly subject: number
+  readonly round: number
+}
+
 /**
  * What the peers report, what this replica measures, and when it last told them something.
  *
@@ -18,11 +24,14 @@ export class Peers {
   /** Measurements of this replica: its round trip to a quorum, and its time for a full proposal (rule L4). */
   ownRoundTripMs = 0
   proposalMs = 0
+  /** This replica's send window per peer (rule L9). */
+  windowBytes = Number.POSITIVE_INFINITY
   /** R, on which the members agree. */
   roundTripMs = 0
   statusSentMs = Number.NEGATIVE_INFINITY
   /** Times at which votes were answered with a certificate, by peer. */
   readonly answeredMs = new Map<ReplicaId, number>()
+  readonly #needs = { certificate: new Map<ReplicaId, Need>(), regency: new Map<ReplicaId, Need>() }
   readonly #options: CoreOptions
 
   constructor(options: CoreOptions) {
@@ -37,7 +46,8 @@ export class Peers {
     this.#agreeOnRoundTrip()
   }
 
-  measure(roundTripMs: number, proposalMs: number): void {
+  measure(roundTripMs: number, proposalMs: number, windowBytes = Number.POSITIVE_INFINITY): void {
+    this.windowBytes = windowBytes
     this.ownRoundTripMs = roundTripMs
     this.proposalMs = proposalMs
     this.#agreeOnRoundTrip()
@@ -78,6 +88,15 @@ export class Peers {
 
   noteAnswered(peer: ReplicaId, nowMs: number): void {
     this.answeredMs.set(peer, nowMs)
+  }
+
+  /** Notes that a member lacks a proof, and returns the round of its repair (rule L6). */
+  noteNeed(member: ReplicaId, kind: 'certificate' | 'regency', subject: number): number {
+    const last = this.#needs[kind].get(member)
+    const need =
+      last !== undefined && subject <= last.subject ? { ...last, round: last.round + 1 } : { subject, round: 0 }
+    this.#needs[kind].set(member, need)
+    return need.round
   }
 
   audit(): void {

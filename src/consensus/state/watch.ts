@@ -43,12 +43,12 @@ export class LeaderWatch {
   #lastLateMs = 0
 
   /**
-   * Begins to watch the next leader. A regency without a final height has failed. After a leader that was too slow, the
-   * next one has twice the time, because the machines may be slow.
+   * Begins to watch the next leader. A regency without a final height has failed, unless its leader was offline. After
+   * a leader that was too slow, the next one has twice the time, because the machines may be slow.
    */
-  beginRegency(wasTooSlow: boolean): void {
+  beginRegency(wasTooSlow: boolean, wasOffline = false): void {
     if (this.hasServed) this.heard.clear()
-    else this.timeoutScale = Math.min(this.timeoutScale * 2, SCALE_MAX)
+    else if (!wasOffline) this.timeoutScale = Math.min(this.timeoutScale * 2, SCALE_MAX)
     if (wasTooSlow) this.paceScale = Math.min(this.paceScale * 2, SCALE_MAX)
     this.hasServed = false
     this.lateMs = 0

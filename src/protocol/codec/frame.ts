@@ -61,7 +61,10 @@ export interface SnapshotReply {
  */
 export type Frame =
   | { readonly kind: 'envelope'; readonly bytes: Uint8Array }
-  | { readonly kind: 'batch'; readonly bytes: Uint8Array }
+  /** @property sequence requests an acknowledgement (rule L9) */
+  | { readonly kind: 'batch'; readonly bytes: Uint8Array; readonly sequence?: number }
+  /** @property receivedMs monotonic clock of the batch's receiver */
+  | { readonly kind: 'acknowledgement'; readonly sequence: number; readonly receivedMs: number }
   | { readonly kind: 'status'; readonly status: Status }
   | { readonly kind: 'fetch'; readonly request: FetchRequest }
   | { readonly kind: 'reply'; readonly reply: FetchReply }
@@ -99,7 +102,9 @@ export function encodeFrame(frame: Frame): Uint8Array {
     case 'envelope':
       return encodeWire(wire.Frame, { envelope: frame.bytes })
     case 'batch':
-      return encodeWire(wire.Frame, { batch: frame.bytes })
+      return encodeWire(wire.Frame, { batch: frame.bytes, batchSequence: frame.sequence ?? null })
+    case 'acknowledgement':
+      return encodeWire(wire.Frame, { acknowledgement: frame })
     case 'status':
       return encodeWire(wire.Frame, { status: statusToWire(frame.status) })
     case 'fetch':
@@ -159,7 +164,8 @@ export function decodeFrame(sha256: Sha256, bytes: Uint8Array): Frame | undefine
   const carried = decodeWire(wire.Frame, bytes, FIELDS_MAX.lists)
   if (carried === undefined) return undefined
   if (carried.envelope) return { kind: 'envelope', bytes: carried.envelope }
-  if (carried.batch) return { kind: 'batch', bytes: carried.batch }
+  if (carried.batch) return decodeBatchFrame(carried.batch, carried.batchSequence)
+  if (carried.acknowledgement) return decodeAcknowledgement(carried.acknowledgement as wire.Acknowledgement)
   if (carried.status) {
     const status = statusFromWire(carried.status as wire.Status)
     return status && { kind: 'status', status }
@@ -195,6 +201,15 @@ export function decodeFrame(sha256: Sha256, bytes: Uint8Array): Frame | undefine
 }
 
 const EMPTY = new Uint8Array()
+
+function decodeBatchFrame(bytes: Uint8Array, sequence: number): Frame | undefined {
+  if (!isCount(sequence)) return undefined
+  return sequence === 0 ? { kind: 'batch', bytes } : { kind: 'batch', bytes, sequence }
+}
+
+function decodeAcknowledgement({ sequence, receivedMs }: wire.Acknowledgement): Frame | undefined {
+  return isCount(sequence) && isCount(receivedMs) ? { kind: 'acknowledgement', sequence, receivedMs } : undefined
+}
 
 function decodeInstallation({ stops }: wire.Installation.$Properties): Frame | undefined {
   return (stops?.length ?? 0) > LIMITS.replicasMax ? undefined : { kind: 'installation', stops: stops ?? [] }

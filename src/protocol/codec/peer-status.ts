@@ -2,6 +2,7 @@ import type { Writable } from '../../base/writable.js'
 import {
   type Abstention,
   areHeightRanges,
+  type BrokenLink,
   type FinalityCertificate,
   type Height,
   type HeightRange,
@@ -72,7 +73,7 @@ const ABSTENTIONS: readonly (Abstention | undefined)[] = [undefined, 'barred', '
 
 /** A replica that names no oldest block holds all blocks; one that names no snapshot serves none. */
 export function statusToWire(status: Status): wire.Status.$Properties {
-  const { finality, history, ready, release } = status
+  const { finality, history, links, ready, release } = status
   return {
     view: status.view,
     regency: status.regency,
@@ -88,6 +89,7 @@ export function statusToWire(status: Status): wire.Status.$Properties {
     ping: status.ping ?? null,
     release: release === undefined ? null : releaseToWire(release),
     history: history === undefined ? null : { ...history, gaps: history.gaps as HeightRange[] },
+    links: links === undefined ? null : { broken: links.broken as BrokenLink[] },
     instance: status.instance,
     lanes: status.lanes as HeldLane[],
     twins: status.twins as Twin[],
@@ -127,6 +129,8 @@ export function statusFromWire(carried: wire.Status): Status | undefined {
   if (carried.release && release === undefined) return undefined
   const history = carried.history ? decodeHistory(carried.history as wire.History) : undefined
   if (carried.history && history === undefined) return undefined
+  const broken = (carried.links?.broken ?? []) as readonly BrokenLink[]
+  if (broken.length > LIMITS.replicasMax) return undefined
   const status: Writable<Status> = {
     view,
     regency,
@@ -150,6 +154,7 @@ export function statusFromWire(carried: wire.Status): Status | undefined {
   if (ready !== undefined) status.ready = ready
   if (release !== undefined) status.release = release
   if (history !== undefined) status.history = history
+  if (carried.links) status.links = { broken: broken.map(({ replica, via }) => ({ replica, via })) }
   return status
 }
 

@@ -39,6 +39,15 @@ export interface PeerStatus {
   readonly roundTripMs: number
   /** First height whose whole block the replica holds; 1 if it does not say. */
   readonly oldest?: Height
+  /** Absent up to release 0.7.0, which neither acknowledges batches nor relays (rules L9 and L10). */
+  readonly links?: { readonly broken: readonly BrokenLink[] }
+}
+
+/** A member that a replica does not hear (rule L10). */
+export interface BrokenLink {
+  readonly replica: ReplicaId
+  /** The peer that should relay its messages, or the member itself if there is none. */
+  readonly via: ReplicaId
 }
 
 /** The round-trip time to another replica. */

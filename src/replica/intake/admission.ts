@@ -84,12 +84,13 @@ export class Admission {
 
   /**
    * @param waiting number of transactions that clients await here
+   * @param uplinkShare their size, as a share of what the uplink can send in time
    * @returns the time after which the client may retry, ms, or nothing if the transaction is accepted
    */
-  refusal(id: Digest, waiting: number): number | undefined {
+  refusal(id: Digest, waiting: number, uplinkShare = 0): number | undefined {
     const isReturning = this.#returning.delete(id)
     const hasPriority = isReturning || this.#returning.size === 0
-    if (waiting < (hasPriority ? 1 : NEW_SHARE) * this.capacity) return undefined
+    if (Math.max(waiting / this.capacity, uplinkShare) < (hasPriority ? 1 : NEW_SHARE)) return undefined
     this.#returning.add(id)
     if (this.#returning.size > REFUSED_MAX) {
       const [oldest] = this.#returning

@@ -1,5 +1,6 @@
 import { assert } from '../../base/assert.js'
 import type { ReplicaModules } from '../context.js'
+import type { Uplink } from '../flow/uplink.js'
 import type { OnEachOutcome, Submitter } from '../interface.js'
 import type { Admission } from './admission.js'
 import { FairQueue } from './fair-queue.js'
@@ -30,7 +31,9 @@ export interface Submission {
 /** A submission whose turn is denied is still answered if the replica knows its transaction. */
 export type Turn = 'granted' | 'denied'
 
-type BacklogModules = Pick<ReplicaModules, 'clock' | 'counters' | 'logger'>
+interface BacklogModules extends Pick<ReplicaModules, 'clock' | 'counters' | 'logger'> {
+  readonly uplink: Pick<Uplink, 'capacityBytes'>
+}
 
 /**
  * Makes clients wait for their turn under overload. If they were refused instead, their retries would compete with new
@@ -42,10 +45,11 @@ export class Backlog {
   readonly #pass: (submissions: readonly Submission[], turn: Turn) => void
   readonly #queue = new FairQueue<Submission>(BACKLOG_BYTES_MAX)
   #granted = 0
+  #grantedBytes = 0
   #isDrainScheduled = false
   #warnedMs = Number.NEGATIVE_INFINITY
 
-  /** @param pass receives each submission once. For each granted one, it must call `release` once. */
+  /** @param pass receives each submission once. For each granted one, it must call `release` once, with its size. */
   constructor(
     modules: BacklogModules,
     admission: Pick<Admission, 'capacity'>,
@@ -67,7 +71,14 @@ export class Backlog {
   }
 
   add(submissions: readonly Submission[]): void {
-    const room = this.#queue.size === 0 ? this.#room() : 0
+    const count = this.#queue.size === 0 ? this.#room() : 0
+    let bytesLeft = this.#roomBytes()
+    let room = 0
+    for (const { bytes } of submissions) {
+      if (room === count || bytesLeft <= 0) break
+      room += 1
+      bytesLeft -= bytes.length
+    }
     const denied = submissions.slice(room).filter((submission) => !this.#enqueue(submission))
     this.#grant(submissions.slice(0, room))
     this.#deny(denied)
@@ -84,14 +95,15 @@ export class Backlog {
   }
 
   /** Frees the place of a granted submission. */
-  release(): void {
+  release(bytes: number): void {
     assert(this.#granted > 0, 'only a granted submission may be released')
     this.#granted -= 1
+    this.#grantedBytes -= bytes
     if (this.#queue.size === 0 || this.#isDrainScheduled) return
     this.#isDrainScheduled = true
     this.#modules.clock.soon(() => {
       this.#isDrainScheduled = false
-      this.#grant(this.#queue.take(this.#room()))
+      this.#grant(this.#queue.take(this.#room(), this.#roomBytes(), ({ bytes }) => bytes.length))
     })
   }
 
@@ -115,7 +127,13 @@ export class Backlog {
     return Math.max(0, this.#admission.capacity - this.#granted)
   }
 
+  /** The last submission may exceed it, so even the largest one gets its turn. */
+  #roomBytes(): number {
+    return this.#modules.uplink.capacityBytes - this.#grantedBytes
+  }
+
   #grant(submissions: readonly Submission[]): void {
+    for (const { bytes } of submissions) this.#grantedBytes += bytes.length
     this.#granted += submissions.length
     if (submissions.length > 0) this.#pass(submissions, 'granted')
   }

@@ -60,13 +60,16 @@ export class FairQueue<T> {
     return true
   }
 
-  /** Removes and returns up to `count` items, one per turn. */
-  take(count: number): T[] {
+  /** Removes and returns up to `count` items, one per turn. Stops once their sizes add up to `sizeMax`. */
+  take(count: number, sizeMax = Number.POSITIVE_INFINITY, sizeOf: (item: T) => number = () => 0): T[] {
+    let size = 0
     const items: T[] = []
-    while (items.length < count && this.#size > 0) {
+    while (items.length < count && size < sizeMax && this.#size > 0) {
       const [name, client] = rotate(this.#clients)
       const [number] = rotate(client.connections)
-      items.push(this.#shift(name, number))
+      const item = this.#shift(name, number)
+      items.push(item)
+      size += sizeOf(item)
     }
     return items
   }

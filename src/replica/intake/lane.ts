@@ -3,11 +3,12 @@ import { renewed } from '../../base/renewed.js'
 import { batchStatement } from '../../protocol/chain/index.js'
 import { batchDigest } from '../../protocol/codec/statements.js'
 import { encodeBatch, encodeBatchBody } from '../../protocol/codec/transaction.js'
-import { type Batch, type LanePlace, LIMITS, type Transaction } from '../../protocol/types/index.js'
+import { type Batch, type LanePlace, LIMITS, type TimeMs, type Transaction } from '../../protocol/types/index.js'
 import type { ReplicaContext, ReplicaModules } from '../context.js'
 import type { Report } from '../events.js'
 import { readHead } from '../execution/lane-heads.js'
 import type { Chain } from '../execution/staged-chain.js'
+import type { Uplink } from '../flow/uplink.js'
 import type { LaneOptions } from '../options.js'
 import type { CurrentCore } from '../ordering/current-core.js'
 
@@ -21,12 +22,13 @@ export interface LaneModules extends Pick<ReplicaModules, 'clock' | 'ledger' | '
   readonly chain: Pick<Chain, 'codeCostOf'>
   readonly cores: Pick<CurrentCore, 'signer'>
   readonly report: Report
+  readonly uplink: Pick<Uplink, 'finalized' | 'reset' | 'room' | 'unblocked'>
 }
 
 /**
  * Packs transactions of this replica's clients into batches, numbered without gaps (rule L1). Packs at once if no batch
- * of the lane is pending, otherwise when a batch is full or the time to gather is over. A restart and a new view begin
- * a new incarnation.
+ * of the lane is pending, otherwise when a batch is full or the time to gather is over. The uplink decides how much
+ * may leave (rule L9). A restart and a new view begin a new incarnation.
  */
 export class Lane {
   readonly #context: ReplicaContext
@@ -38,6 +40,9 @@ export class Lane {
   #gatheredBytes = 0
   #incarnation: number
   #number = 0
+  /** Number of transactions at the front of `#gathered` that an earlier incarnation has sent. */
+  #repacked = 0
+  #isBlocked = false
   #flushSoon = false
   #cancelGather: (() => void) | undefined
 
@@ -70,6 +75,24 @@ export class Lane {
     return this.#gathered.length
   }
 
+  get gatheredBytes(): number {
+    return this.#gatheredBytes
+  }
+
+  /** Continues if the lane was waiting for the uplink. */
+  resume(): void {
+    if (this.#isBlocked) this.#flushInThisTurn()
+  }
+
+  /** Removes and returns the transactions that expire before this time, and that no peer has seen. */
+  withdraw(beforeMs: TimeMs): readonly Transaction[] {
+    const isDue = ({ validUntilMs }: Transaction, i: number): boolean => i >= this.#repacked && validUntilMs < beforeMs
+    const due = this.#gathered.filter(isDue)
+    this.#gathered = this.#gathered.filter((transaction, i) => !isDue(transaction, i))
+    for (const { bytes } of due) this.#gatheredBytes -= bytes.length + BATCH_OVERHEAD_BYTES
+    return due
+  }
+
   /** Removes the batches up to the new head of the lane. */
   taken({ incarnation, number }: LanePlace): void {
     if (incarnation > this.#incarnation || (incarnation === this.#incarnation && number > this.#number)) {
@@ -80,6 +103,8 @@ export class Lane {
     if (incarnation < this.#incarnation) return
     for (const known of this.#inFlight.keys()) if (known <= number) this.#inFlight.delete(known)
     this.#inFlight = renewed(this.#inFlight)
+    this.#modules.uplink.finalized(number)
+    this.resume()
     this.#schedule()
   }
 
@@ -98,9 +123,12 @@ export class Lane {
     this.#number = 0
     const again = [...this.#inFlight.values()].flatMap(({ transactions }) => transactions)
     this.#inFlight.clear()
+    this.#modules.uplink.reset()
+    this.#repacked += again.length
     this.#gathered = [...again, ...this.#gathered]
     for (const { bytes } of again) this.#gatheredBytes += bytes.length + BATCH_OVERHEAD_BYTES
     if (this.#modules.cores.signer === undefined) this.#dropGathered()
+    this.resume()
     this.#schedule()
   }
 
@@ -113,50 +141,63 @@ export class Lane {
   #dropGathered(): void {
     this.#gathered = []
     this.#gatheredBytes = 0
+    this.#repacked = 0
   }
 
   #schedule(): void {
-    if (this.#gathered.length === 0 || this.#inFlight.size >= this.#options.batchesInFlightMax) return
+    if (this.#isBlocked || this.#gathered.length === 0 || !this.#mayPack()) return
     const full = this.#gathered.length >= LIMITS.batchTransactionsMax || this.#gatheredBytes >= GATHERED_BYTES_FULL
-    const { clock } = this.#modules
-    if (full || this.#inFlight.size === 0) {
-      if (this.#flushSoon) return
-      this.#flushSoon = true
-      // Includes the other transactions of this turn of the event loop.
-      clock.soon(() => {
-        this.#flushSoon = false
-        this.#flush()
-      })
-      return
-    }
-    this.#cancelGather ??= clock.after(this.#options.gatherMs, () => this.#flush())
+    if (full || this.#inFlight.size === 0) this.#flushInThisTurn()
+    else this.#cancelGather ??= this.#modules.clock.after(this.#options.gatherMs, () => this.#flush())
+  }
+
+  #mayPack(): boolean {
+    return this.#inFlight.size < this.#options.batchesInFlightMax
+  }
+
+  /** Includes the other transactions of this turn of the event loop. */
+  #flushInThisTurn(): void {
+    if (this.#flushSoon) return
+    this.#flushSoon = true
+    this.#modules.clock.soon(() => {
+      this.#flushSoon = false
+      this.#flush()
+    })
   }
 
   #flush(): void {
+    const { report, uplink } = this.#modules
     this.#cancelGather?.()
     this.#cancelGather = undefined
-    while (this.#gathered.length > 0 && this.#inFlight.size < this.#options.batchesInFlightMax) {
-      this.#modules.report({ kind: 'batch-packed', batch: this.#seal(this.#take()) })
+    for (let [next] = this.#gathered; next !== undefined; [next] = this.#gathered) {
+      if (!this.#mayPack()) return
+      const room = uplink.room(next.bytes.length, this.#gatheredBytes)
+      this.#isBlocked = room === 0
+      if (this.#isBlocked) return
+      report({ kind: 'batch-packed', batch: this.#seal(this.#take(Math.min(room, GATHERED_BYTES_FULL))) })
     }
+    this.#isBlocked = false
+    uplink.unblocked()
   }
 
   /**
    * Takes the transactions of the next batch. Keeps it within the cost of a block, so that execution skips none of them
    * (rule N1).
    */
-  #take(): Transaction[] {
+  #take(bytesMax: number): Transaction[] {
     const { costMax } = this.#context.views.current.bounds
     const { chain, runtime } = this.#modules
     let [count, bytes, cost] = [0, 0, 0]
     for (const transaction of this.#gathered) {
       bytes += transaction.bytes.length + BATCH_OVERHEAD_BYTES
       cost += Math.max(runtime.highestCostOf(transaction), chain.codeCostOf(transaction))
-      const isFull = count >= LIMITS.batchTransactionsMax || bytes > GATHERED_BYTES_FULL || cost > costMax
+      const isFull = count >= LIMITS.batchTransactionsMax || bytes > bytesMax || cost > costMax
       if (count > 0 && isFull) break
       count += 1
     }
     const taken = this.#gathered.slice(0, count)
     this.#gathered = this.#gathered.slice(count)
+    this.#repacked = Math.max(0, this.#repacked - count)
     for (const { bytes: own } of taken) this.#gatheredBytes -= own.length + BATCH_OVERHEAD_BYTES
     assert(this.#gathered.length > 0 || this.#gatheredBytes === 0, 'an empty lane must count no bytes')
     return taken

@@ -24,15 +24,18 @@ export interface PeerEnvelopesModules extends Pick<PeerRequestsModules, 'budgets
   readonly peers: PeerStatuses
 }
 
+const heightMarks = (_: ReplicaId): Record<'propose' | 'write' | 'accept', HighWaterMark> => ({
+  propose: new HighWaterMark(),
+  write: new HighWaterMark(),
+  accept: new HighWaterMark(),
+})
+
 /** Verifies the signed consensus messages of peers, and passes them to the core. */
 export class PeerEnvelopes {
   readonly #context: ReplicaContext
   readonly #modules: PeerEnvelopesModules
-  readonly #votedHeights = memoize((_: ReplicaId) => ({
-    propose: new HighWaterMark(),
-    write: new HighWaterMark(),
-    accept: new HighWaterMark(),
-  }))
+  readonly #votedHeights = memoize(heightMarks)
+  readonly #relayedHeights = memoize(heightMarks)
   readonly #early = new Map<ReplicaId, { readonly envelopes: Uint8Array[]; bytes: number }>()
 
   constructor(context: ReplicaContext, modules: PeerEnvelopesModules) {
@@ -45,12 +48,14 @@ export class PeerEnvelopes {
     return this.#modules.ingress.open(copy(bytes))
   }
 
-  /** Returns whether this is the peer's first vote of its kind at a height, which is free (rule P3). */
+  /** Returns whether this is the peer's first vote of its kind at a height, or the first that it relays on request. Those are free (rule P3). */
   noteVote(from: ReplicaId, carried: CarriedMessage | undefined): boolean {
     const { message, sender } = carried?.signed ?? {}
-    if (message === undefined || sender !== from || !('height' in message)) return false
+    if (message === undefined || sender === undefined || !('height' in message)) return false
+    if (sender !== from && this.#modules.cores.core.relayOf(sender) !== from) return false
+    const marks = sender === from ? this.#votedHeights(from) : this.#relayedHeights(from)
     const isNear = Math.abs(message.height - this.#modules.chain.final) <= 2 * this.#context.genesis.parameters.window
-    return isNear && this.#votedHeights(from)[message.kind].advance(message.height)
+    return isNear && marks[message.kind].advance(message.height)
   }
 
   /** Handles the messages of the current view that arrived before it began. */
@@ -74,7 +79,7 @@ export class PeerEnvelopes {
     })
     if (message !== undefined) {
       ownVotes.newest.note(message)
-      this.#feed({ kind: 'message', message })
+      this.#feed({ kind: 'message', message, from })
     } else if (carried?.signed.view === this.#context.views.current.view.id + 1)
       this.#keepEarly(from, carried.signed.bytes)
   }

@@ -16,10 +16,12 @@ import type { OwnVotes } from '../ordering/own-votes.js'
 import type { TwinWatch } from '../ordering/twin-watch.js'
 import type { FreshReads } from '../reads/fresh-reads.js'
 import type { Recoveries } from '../recovery/recoveries.js'
+import { sendFrame } from '../send-frame.js'
 import type { PeerStatuses } from '../status/peer-statuses.js'
 import type { SnapshotTransfer } from '../transfer/snapshot-transfer.js'
 import type { BatchIntake } from './batch-intake.js'
 import type { Ingress } from './ingress.js'
+import type { Lane } from './lane.js'
 import { PeerEnvelopes } from './peer-envelopes.js'
 import { PeerReplies } from './peer-replies.js'
 import { PeerRequests, type PeerRequestsModules } from './peer-requests.js'
@@ -42,6 +44,7 @@ export interface PeerFramesModules extends PeerRequestsModules, Pick<ReplicaModu
   readonly clocks: ClockWatch
   readonly ingress: Ingress
   readonly intake: BatchIntake
+  readonly lane: Lane
   readonly transfer: SnapshotTransfer
   readonly maintenance: LedgerMaintenance
   readonly recoveries: Recoveries
@@ -57,6 +60,7 @@ export interface PeerFramesModules extends PeerRequestsModules, Pick<ReplicaModu
 /** Budget class of each kind of frame. Envelopes are charged by their message, malformed frames by their stream. */
 const CLASSES: Readonly<Record<Exclude<Frame['kind'], 'envelope'>, FrameClass>> = {
   batch: 'batches',
+  acknowledgement: 'votes',
   status: 'status',
   pong: 'status',
   fetch: 'pulls',
@@ -189,6 +193,10 @@ export class PeerFrames {
         arrival.isFirst = this.#envelopes.noteVote(from, carried)
         return this.#envelopes.take(from, carried)
       case 'batch':
+        return this.#acknowledge(from, frame)
+      case 'acknowledgement':
+        arrival.isFirst = this.#modules.uplink.acknowledged(from, frame.sequence, frame.receivedMs)
+        if (arrival.isFirst) this.#modules.lane.resume()
         return
       case 'status':
         return this.#onStatus(from, frame.status)
@@ -246,11 +254,20 @@ export class PeerFrames {
     this.#modules.report({ kind: 'input', input })
   }
 
+  /** Confirms the arrival of a batch, not its validity (rule L9). */
+  #acknowledge(from: ReplicaId, { sequence }: Extract<Frame, { kind: 'batch' }>): void {
+    if (sequence === undefined || !this.#context.views.isVoter(from)) return
+    const receivedMs = Math.round(this.#modules.clock.monotonicMs())
+    sendFrame(this.#modules, [from], 'consensus', { kind: 'acknowledgement', sequence, receivedMs })
+  }
+
   /** One organization can have many candidates, which would outnumber the voters in every median. */
   #onPong(from: ReplicaId, { ping, timeMs }: Extract<Frame, { kind: 'pong' }>): void {
-    const { clocks, measures } = this.#modules
+    const { clocks, measures, uplink } = this.#modules
     if (this.#isNewestVoter(from)) clocks.pong(from, ping, timeMs)
-    if (this.#context.views.current.members.has(from)) measures.pong(from, ping)
+    if (!this.#context.views.current.members.has(from)) return
+    measures.pong(from, ping)
+    uplink.pong(from, ping)
   }
 
   /** Claims are counted against the newest proven view, because the ledger's view may tolerate no liar (rule V5). */

@@ -1,10 +1,11 @@
 import { memoize } from '../../base/memoize.js'
 import { encodeFrame, type Frame } from '../../protocol/codec/frame.js'
 import type { TrafficClass } from '../../protocol/ports.js'
-import type { ReplicaId } from '../../protocol/types/index.js'
+import type { Digest, ReplicaId } from '../../protocol/types/index.js'
 import type { ReplicaContext, ReplicaModules } from '../context.js'
 import type { Report } from '../events.js'
 import type { Chain } from '../execution/staged-chain.js'
+import type { Uplink } from '../flow/uplink.js'
 import type { CurrentCore } from '../ordering/current-core.js'
 import type { PeerRoles } from '../ordering/peer-roles.js'
 import type { Health } from '../status/health.js'
@@ -28,6 +29,7 @@ export interface PeerRequestsModules extends Pick<ReplicaModules, 'transport'> {
   readonly statuses: StatusSender
   readonly store: BatchStore
   readonly time: PeerTime
+  readonly uplink: Uplink
   readonly health: Health
   readonly snapshots: SnapshotServer
 }
@@ -52,7 +54,7 @@ export class PeerRequests {
     const lastHeight = roles.lastHeightFor(from)
     const allowed =
       lastHeight === undefined
-        ? request
+        ? { ...request, batches: this.#batchesToSend(from, request.batches) }
         : { ...request, batches: [], values: [], toHeight: Math.min(request.toHeight, lastHeight) }
     const bytesMax = Math.min(this.#answerBytesMax, time.sharesBudget(from) ? NON_VOTER_ANSWER_BYTES_MAX : Infinity)
     const answered = answerFetch(allowed, { store, core: cores.core, chain }, this.#context.sha256, bytesMax)
@@ -68,9 +70,16 @@ export class PeerRequests {
       last !== undefined && batches.length === 0 && this.#servedBlocks(from).advance(request.fromHeight, last)
     if (isFirst) time.chargeUseful(from, transportMs(handled))
     else time.charge(from, 'pulls', transportMs(handled))
-    transport.send(from, traffic, bytes)
+    const isSent = transport.send(from, traffic, bytes)
+    if (isSent) this.#modules.uplink.served(from, allowed.batches.slice(0, batches.length))
     if (last !== undefined) statuses.served(from, last)
     return isFirst
+  }
+
+  /** Returns the batches that this replica holds, except those on their way to the peer (rule L9). */
+  #batchesToSend(peer: ReplicaId, requested: readonly Digest[]): readonly Digest[] {
+    const { store, uplink } = this.#modules
+    return [...new Set(requested)].filter((digest) => store.has(digest) && !uplink.isInTransit(peer, digest))
   }
 
   /**

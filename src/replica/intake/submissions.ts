@@ -8,6 +8,7 @@ import type { ReplicaContext, ReplicaModules } from '../context.js'
 import type { Report } from '../events.js'
 import type { FinalBlock } from '../execution/final-block.js'
 import type { Chain } from '../execution/staged-chain.js'
+import type { Uplink } from '../flow/uplink.js'
 import type { Forwarder, OnEachOutcome, Outcome, Refusal, Submitter } from '../interface.js'
 import type { ClockWatch } from '../maintenance/clock-watch.js'
 import { Latencies, type Latency } from '../status/latencies.js'
@@ -22,12 +23,15 @@ import type { Lane } from './lane.js'
 import { type PrecheckModules, precheck } from './precheck.js'
 import { badSignature, busy, type OwnRefusal, stopping } from './refusals.js'
 import { SignatureChecks } from './signature-checks.js'
+import { Tally } from './tally.js'
 
 /**
  * Forwarded transactions whose outcome an observer awaits.
  * @limit bytes: `replica/busy`
  */
 export const FORWARDED_BYTES_MAX = 32 * 1024 * 1024
+/** Validity that a transaction needs to keep waiting for a full uplink, plus four round trips, ms. */
+const SHED_BEFORE_EXPIRY_MS = 2_000
 
 export interface SubmissionModules
   extends PrecheckModules,
@@ -38,19 +42,21 @@ export interface SubmissionModules
   readonly ingress: Ingress
   readonly lane: Lane
   readonly report: Report
+  readonly uplink: Uplink
 }
 
 /** Where the outcome of one submission goes. */
 interface Listener extends Pick<Submission, 'onOutcome' | 'position' | 'sinceMs'> {
   /** The queue in which it holds a place until it is answered. */
-  readonly queue: Pick<Backlog, 'release'> | undefined
+  readonly queue: Pick<Backlog, 'release'>
+  readonly bytes: number
   isAnswered: boolean
 }
 
 function answer(listener: Listener, outcome: Outcome): void {
   if (listener.isAnswered) return
   listener.isAnswered = true
-  listener.queue?.release()
+  listener.queue.release(listener.bytes)
   listener.onOutcome(outcome, listener.position)
 }
 
@@ -81,9 +87,10 @@ export class Submissions {
   readonly #quota = new CodeQuota()
   readonly #latencies: Latencies
   readonly #checks: SignatureChecks<Incoming>
-  /** Number of transactions that came through `offer`, and have no outcome yet. */
-  #offered = 0
-  readonly #offers = { release: (): number => this.#offered-- }
+  /** Transactions that came through `offer`. */
+  readonly #offered = new Tally()
+  /** Transactions that have had no turn in any queue. */
+  readonly #direct = new Tally()
   #forwardedBytes = 0
   #stopped: OwnRefusal | undefined
 
@@ -117,21 +124,26 @@ export class Submissions {
    * @returns false, without an outcome, if it must wait
    */
   offer(transaction: Transaction, submitter: Submitter, sinceMs: number, onOutcome: OnEachOutcome): boolean {
-    const listener: Listener = { onOutcome, position: 0, sinceMs, queue: this.#offers, isAnswered: false }
+    const bytes = transaction.bytes.length
+    const listener: Listener = { onOutcome, position: 0, sinceMs, queue: this.#offered, bytes, isAnswered: false }
     let isTaken = true
-    this.#offered += 1
+    this.#offered.add(bytes)
     try {
       isTaken = this.#answerEarly(transaction, submitter, listener) || this.#admit(transaction, listener)
     } catch (error) {
       this.#refuseFailed(listener, error)
     }
-    if (!isTaken) this.#offers.release()
+    if (!isTaken) this.#offered.release(bytes)
     return isTaken
   }
 
   /** Number of further transactions that may be offered now. They have a capacity of their own. */
   get room(): number {
-    return Math.min(this.#admission.capacity - this.#offered, WAITING_MAX - this.#waiting.size - this.#checks.size)
+    if (this.#offered.bytes >= this.#modules.uplink.capacityBytes) return 0
+    return Math.min(
+      this.#admission.capacity - this.#offered.count,
+      WAITING_MAX - this.#waiting.size - this.#checks.size,
+    )
   }
 
   /** The refusal for all clients, once this replica accepts nothing more. */
@@ -140,11 +152,12 @@ export class Submissions {
   }
 
   #takeAll(submissions: readonly Submission[], turn?: Turn): void {
-    const queue = turn === 'granted' ? this.#backlog : undefined
+    const queue = turn === 'granted' ? this.#backlog : this.#direct
     const encoded = submissions.map(({ bytes }) => bytes)
     let decoded: readonly Decoded[] | undefined
-    submissions.forEach(({ submitter, onOutcome, position, sinceMs }, i) => {
-      const listener: Listener = { onOutcome, position, sinceMs, queue, isAnswered: false }
+    submissions.forEach(({ bytes, submitter, onOutcome, position, sinceMs }, i) => {
+      if (turn !== 'granted') this.#direct.add(bytes.length)
+      const listener: Listener = { onOutcome, position, sinceMs, queue, bytes: bytes.length, isAnswered: false }
       try {
         decoded ??= decodeTransactions(this.#context, encoded)
         this.#take(decoded[i] as Decoded, submitter, listener, turn)
@@ -167,7 +180,7 @@ export class Submissions {
     }
     // A repeated submission is answered even by a busy replica, because its first one may have been accepted.
     if (this.#answerEarly(transaction, submitter, listener)) return
-    const retryAfterMs = this.#retryAfterMs(transaction.id, submitter, turn)
+    const retryAfterMs = this.#retryAfterMs(transaction, submitter, turn)
     if (retryAfterMs !== undefined) this.#refuse(listener, { ...busy(), retryAfterMs })
     else if (transaction.authentication.mode === 'signed')
       this.#checks.add({ transaction, listener, settles: submitter.settles === true })
@@ -206,14 +219,14 @@ export class Submissions {
   }
 
   /** Returns when a client must retry because this replica is busy. Its own calls keep the network working. */
-  #retryAfterMs(id: Digest, { client }: Submitter, turn: Turn | undefined): number | undefined {
+  #retryAfterMs({ id, bytes }: Transaction, { client }: Submitter, turn: Turn | undefined): number | undefined {
     if (client === REPLICA_CLIENT) return undefined
     const accepted = this.#waiting.size + this.#checks.size
     if (turn === 'denied' || accepted >= WAITING_MAX) return this.#admission.refuse()
+    if (turn === 'granted') return undefined
     // Callers that do not queue have a capacity of their own, so neither kind can starve the other.
-    return turn === 'granted'
-      ? undefined
-      : this.#admission.refusal(id, accepted - this.#backlog.granted - this.#offered)
+    const uplinkShare = (this.#direct.bytes - bytes.length) / this.#modules.uplink.burstBytes
+    return this.#admission.refusal(id, accepted - this.#backlog.granted - this.#offered.count, uplinkShare)
   }
 
   /** Answers a repeated submission: with the first receipt, or together with the pending one. */
@@ -377,6 +390,7 @@ export class Submissions {
    */
   sweep(): void {
     this.#backlog.sweep()
+    this.#shed()
     const { clockDriftMsMax } = this.#context.genesis.parameters
     const finalMs = this.#modules.ledger.tip().header.timeMs
     const latest: TimeMs = this.timeMs - 2 * clockDriftMsMax
@@ -391,6 +405,14 @@ export class Submissions {
         this.#abandon(id, { code: 'transaction/outcome-unknown', detail })
       }
     }
+  }
+
+  /** Refuses unsent transactions that would expire behind a full uplink, so that their clients can try another replica. */
+  #shed(): void {
+    const { lane, uplink } = this.#modules
+    if (!uplink.isLimited) return
+    const beforeMs = this.timeMs + SHED_BEFORE_EXPIRY_MS + 4 * uplink.roundTripMs
+    for (const { id } of lane.withdraw(beforeMs)) this.#abandon(id, busy())
   }
 
   /**

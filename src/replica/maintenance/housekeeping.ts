@@ -44,6 +44,7 @@ export class Housekeeping {
     // A replica that only follows may know an old view, whose members tell nothing about the network.
     const seesNetwork = cores.signer !== undefined || this.#parts.observing.status()?.lagMs === 0
     if (health.isRunning && seesNetwork && !this.#parts.context.views.isOutdated) quorums.check(networkOf(this.#parts))
+    this.#parts.uplink.check()
     submissions.sweep()
     this.#parts.calls.sweep()
     announcer.check()
@@ -78,13 +79,14 @@ export class Housekeeping {
 
   /** Tells the core how long a round trip and a full proposal take (rule L4). */
   #measure(): void {
-    const { context, measures, report } = this.#parts
+    const { context, measures, report, uplink } = this.#parts
     const { view, bounds } = context.views.current
     const { replicas } = view
     const peers = replicas.map(({ id }) => id).filter((id) => id !== context.self)
-    const roundTripMs = measures.roundTripMs(peers, quorumOf(replicas.length).votes)
+    // Batches reveal a full link sooner than the median of the pings does.
+    const roundTripMs = Math.max(measures.roundTripMs(peers, quorumOf(replicas.length).votes), uplink.roundTripMs)
     const proposalMs = measures.proposalMs(bounds.transactionsMax)
-    report({ kind: 'input', input: { kind: 'measured', roundTripMs, proposalMs } })
+    report({ kind: 'input', input: { kind: 'measured', roundTripMs, proposalMs, windowBytes: uplink.windowBytes } })
   }
 
   /** Looks for the difference between headers. A halted replica compares the block for which it halted (rule N8). */

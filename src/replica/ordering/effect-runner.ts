@@ -9,6 +9,7 @@ import type { TrafficClass } from '../../protocol/ports.js'
 import type { ReplicaId, WalRecord } from '../../protocol/types/index.js'
 import type { ReplicaContext, ReplicaModules } from '../context.js'
 import type { Report } from '../events.js'
+import type { Uplink } from '../flow/uplink.js'
 import type { BatchIntake } from '../intake/batch-intake.js'
 import type { BatchStore } from '../intake/batch-store.js'
 import type { Ingress } from '../intake/ingress.js'
@@ -28,6 +29,7 @@ export interface EffectRunnerModules extends Pick<ReplicaModules, 'clock' | 'cou
   readonly report: Report
   readonly statuses: StatusSender
   readonly store: BatchStore
+  readonly uplink: Uplink
 }
 
 /** Growth after which the log is compacted, bytes. */
@@ -200,7 +202,7 @@ export class EffectRunner {
         return
       case 'send-batch': {
         const batch = this.#modules.store.get(effect.digest)
-        if (batch !== undefined) this.#post(effect.to, 'batch', { kind: 'batch', bytes: batch.bytes })
+        if (batch !== undefined) this.#modules.uplink.forward(effect.to, batch)
         return
       }
       case 'send-status':

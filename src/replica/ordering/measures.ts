@@ -7,7 +7,7 @@ import type { ReplicaId, RoundTrip } from '../../protocol/types/index.js'
 const SAMPLES_MS = 30_000
 /** Number of latest round trips per peer that count. */
 const SAMPLES_MAX = 16
-/** Minimum interval between two pings, ms. */
+/** Minimum interval between two pings of an idle replica, ms. */
 const PING_MS = 3_000
 /** Weight of a new measurement in the moving average of the cost of a proposal. */
 const NEW_SHARE = 0.1
@@ -35,10 +35,10 @@ export class Measures {
     this.#clock = clock
   }
 
-  /** Returns a number for peers to echo at once. Returns nothing if the last ping was recent. */
-  ping(): number | undefined {
+  /** Returns a number for peers to echo at once, or `undefined` if an idle replica has pinged recently. */
+  ping(isBusy = false): number | undefined {
     const nowMs = this.#clock.monotonicMs()
-    if (nowMs - this.#pingedMs < PING_MS) return undefined
+    if (!isBusy && nowMs - this.#pingedMs < PING_MS) return undefined
     this.#pingedMs = nowMs
     return Math.max(1, Math.round(nowMs))
   }

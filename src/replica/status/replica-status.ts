@@ -45,6 +45,7 @@ export function statusOf(parts: ReplicaParts): ReplicaStatus {
     twins: parts.twins.replicas(measures.nowMs()),
     waiting: submissions.size,
     ...(queued === 0 ? {} : { queued }),
+    uplink: parts.uplink.status(parts.lane.gatheredBytes),
     leaderChanges: parts.leaderChanges.all,
     heldBatches: store.size,
     heldBytes: store.bytes,

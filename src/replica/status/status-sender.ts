@@ -97,7 +97,8 @@ export class StatusSender {
   #complete(core: PeerStatus): Status {
     const { history, ledger, measures, readiness, snapshots, twins } = this.#modules
     const ready = readiness.statement()
-    const ping = measures.ping()
+    // Pongs also show that batches are no longer on their way (rule L9).
+    const ping = measures.ping(core.lanes.length > 0)
     return {
       oldest: ledger.oldest(),
       history: history.claim(),

@@ -133,3 +133,17 @@ export interface SnapshotSummary {
   /** Size of the state, without the blocks that come with it. */
   readonly bytes: number
 }
+
+/** How this replica's lane uses the links to the other voters. */
+export interface UplinkStatus {
+  /** Transactions keep waiting because the links to a quorum are full. */
+  readonly limited: boolean
+  /** Recent rate of the lane to all peers together. It is 0 under a load too light to measure. */
+  readonly bytesPerS: number
+  /** Size of the accepted transactions that have not been sent yet. */
+  readonly queuedBytes: number
+  /** What may be in flight to all peers together. */
+  readonly windowBytes: number
+  /** How long recent batches queued on their way to a quorum. */
+  readonly queueingDelayMs: number
+}

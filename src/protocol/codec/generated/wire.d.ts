@@ -1220,6 +1220,9 @@ export namespace etalon {
         /** Status history. */
         history?: (etalon.History.$Properties|null);
 
+        /** Status links. */
+        links?: (etalon.Links.$Properties|null);
+
         /**
          * Encodes the specified Status message. Does not implicitly {@link etalon.Status.verify|verify} messages.
          * @param message Status message or plain object to encode
@@ -1304,12 +1307,135 @@ export namespace etalon {
             /** Status history */
             history?: (etalon.History.$Properties|null);
 
+            /** Status links */
+            links?: (etalon.Links.$Properties|null);
+
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];
         }
 
         /** Shape of a Status. */
         type $Shape = etalon.Status.$Properties;
+    }
+
+    /**
+     * Properties of a Links.
+     * @deprecated Use etalon.Links.$Properties instead.
+     */
+    interface ILinks extends etalon.Links.$Properties {
+    }
+
+    /** Represents a Links. */
+    class Links {
+
+        /**
+         * Constructs a new Links.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etalon.Links.$Properties);
+
+        /** Unknown fields preserved while decoding when enabled */
+        $unknowns?: Uint8Array[];
+
+        /** Links broken. */
+        broken: etalon.BrokenLink.$Properties[];
+
+        /**
+         * Encodes the specified Links message. Does not implicitly {@link etalon.Links.verify|verify} messages.
+         * @param message Links message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        static encode(message: etalon.Links.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a Links message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns {etalon.Links & etalon.Links.$Shape} Links
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etalon.Links & etalon.Links.$Shape;
+    }
+
+    namespace Links {
+
+        /** Properties of a Links. */
+        interface $Properties {
+
+            /** Links broken */
+            broken?: (etalon.BrokenLink.$Properties[]|null);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+        }
+
+        /** Shape of a Links. */
+        type $Shape = etalon.Links.$Properties;
+    }
+
+    /**
+     * Properties of a BrokenLink.
+     * @deprecated Use etalon.BrokenLink.$Properties instead.
+     */
+    interface IBrokenLink extends etalon.BrokenLink.$Properties {
+    }
+
+    /** Represents a BrokenLink. */
+    class BrokenLink {
+
+        /**
+         * Constructs a new BrokenLink.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etalon.BrokenLink.$Properties);
+
+        /** Unknown fields preserved while decoding when enabled */
+        $unknowns?: Uint8Array[];
+
+        /** BrokenLink replica. */
+        replica: number;
+
+        /** BrokenLink via. */
+        via: number;
+
+        /**
+         * Encodes the specified BrokenLink message. Does not implicitly {@link etalon.BrokenLink.verify|verify} messages.
+         * @param message BrokenLink message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        static encode(message: etalon.BrokenLink.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a BrokenLink message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns {etalon.BrokenLink & etalon.BrokenLink.$Shape} BrokenLink
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etalon.BrokenLink & etalon.BrokenLink.$Shape;
+    }
+
+    namespace BrokenLink {
+
+        /** Properties of a BrokenLink. */
+        interface $Properties {
+
+            /** BrokenLink replica */
+            replica?: (number|null);
+
+            /** BrokenLink via */
+            via?: (number|null);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+        }
+
+        /** Shape of a BrokenLink. */
+        type $Shape = etalon.BrokenLink.$Properties;
     }
 
     /**
@@ -2297,6 +2423,12 @@ export namespace etalon {
         /** Frame readIndex. */
         readIndex?: (etalon.ReadIndex.$Properties|null);
 
+        /** Frame batchSequence. */
+        batchSequence: number;
+
+        /** Frame acknowledgement. */
+        acknowledgement?: (etalon.Acknowledgement.$Properties|null);
+
         /**
          * Encodes the specified Frame message. Does not implicitly {@link etalon.Frame.verify|verify} messages.
          * @param message Frame message or plain object to encode
@@ -2378,12 +2510,81 @@ export namespace etalon {
             /** Frame readIndex */
             readIndex?: (etalon.ReadIndex.$Properties|null);
 
+            /** Frame batchSequence */
+            batchSequence?: (number|null);
+
+            /** Frame acknowledgement */
+            acknowledgement?: (etalon.Acknowledgement.$Properties|null);
+
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];
         }
 
         /** Shape of a Frame. */
         type $Shape = etalon.Frame.$Properties;
+    }
+
+    /**
+     * Properties of an Acknowledgement.
+     * @deprecated Use etalon.Acknowledgement.$Properties instead.
+     */
+    interface IAcknowledgement extends etalon.Acknowledgement.$Properties {
+    }
+
+    /** Represents an Acknowledgement. */
+    class Acknowledgement {
+
+        /**
+         * Constructs a new Acknowledgement.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etalon.Acknowledgement.$Properties);
+
+        /** Unknown fields preserved while decoding when enabled */
+        $unknowns?: Uint8Array[];
+
+        /** Acknowledgement sequence. */
+        sequence: number;
+
+        /** Acknowledgement receivedMs. */
+        receivedMs: number;
+
+        /**
+         * Encodes the specified Acknowledgement message. Does not implicitly {@link etalon.Acknowledgement.verify|verify} messages.
+         * @param message Acknowledgement message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        static encode(message: etalon.Acknowledgement.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes an Acknowledgement message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns {etalon.Acknowledgement & etalon.Acknowledgement.$Shape} Acknowledgement
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etalon.Acknowledgement & etalon.Acknowledgement.$Shape;
+    }
+
+    namespace Acknowledgement {
+
+        /** Properties of an Acknowledgement. */
+        interface $Properties {
+
+            /** Acknowledgement sequence */
+            sequence?: (number|null);
+
+            /** Acknowledgement receivedMs */
+            receivedMs?: (number|null);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+        }
+
+        /** Shape of an Acknowledgement. */
+        type $Shape = etalon.Acknowledgement.$Properties;
     }
 
     /**

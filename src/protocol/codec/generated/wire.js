@@ -1843,6 +1843,7 @@ export const etalon = $root.etalon = (() => {
         Status.prototype.ready = null;
         Status.prototype.release = null;
         Status.prototype.history = null;
+        Status.prototype.links = null;
 
         Status.encode = function (message, writer, _depth) {
             if (!writer)
@@ -1894,6 +1895,8 @@ export const etalon = $root.etalon = (() => {
                 $root.etalon.Release.encode(message.release, writer.uint32(170).fork(), _depth + 1).ldelim();
             if (message.history != null && $Object.hasOwnProperty.call(message, "history"))
                 $root.etalon.History.encode(message.history, writer.uint32(178).fork(), _depth + 1).ldelim();
+            if (message.links != null && $Object.hasOwnProperty.call(message, "links"))
+                $root.etalon.Links.encode(message.links, writer.uint32(186).fork(), _depth + 1).ldelim();
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -2092,6 +2095,12 @@ export const etalon = $root.etalon = (() => {
                         message.history = $root.etalon.History.decode(reader, reader.size(), $undefined, _depth + 1, message.history);
                         continue;
                     }
+                case 23: {
+                        if (wireType !== 2)
+                            break;
+                        message.links = $root.etalon.Links.decode(reader, reader.size(), $undefined, _depth + 1, message.links);
+                        continue;
+                    }
                 }
                 reader.skipType(wireType, _depth, tag);
                 if (!reader.discardUnknown) {
@@ -2110,6 +2119,183 @@ export const etalon = $root.etalon = (() => {
         };
 
         return Status;
+    })();
+
+    etalon.Links = (function() {
+
+        const Links = function (properties) {
+            this.broken = [];
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        Links.prototype.broken = $util.emptyArray;
+
+        Links.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.broken != null && message.broken.length)
+                for (let i = 0; i < message.broken.length; ++i)
+                    $root.etalon.BrokenLink.encode(message.broken[i], writer.uint32(10).fork(), _depth + 1).ldelim();
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        Links.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.etalon.Links();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.broken && message.broken.length))
+                            message.broken = [];
+                        message.broken.push($root.etalon.BrokenLink.decode(reader, reader.size(), $undefined, _depth + 1));
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return Links;
+    })();
+
+    etalon.BrokenLink = (function() {
+
+        const BrokenLink = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        BrokenLink.prototype.replica = 0;
+        BrokenLink.prototype.via = 0;
+
+        BrokenLink.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.replica != null && $Object.hasOwnProperty.call(message, "replica") && message.replica !== 0)
+                writer.uint32(8).uint32(message.replica);
+            if (message.via != null && $Object.hasOwnProperty.call(message, "via") && message.via !== 0)
+                writer.uint32(16).uint32(message.via);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        BrokenLink.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.etalon.BrokenLink();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 0)
+                            break;
+                        if (value = reader.uint32())
+                            message.replica = value;
+                        else
+                            delete message.replica;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 0)
+                            break;
+                        if (value = reader.uint32())
+                            message.via = value;
+                        else
+                            delete message.via;
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return BrokenLink;
     })();
 
     etalon.History = (function() {
@@ -3554,6 +3740,8 @@ export const etalon = $root.etalon = (() => {
         Frame.prototype.pongTimeMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
         Frame.prototype.readQuestion = null;
         Frame.prototype.readIndex = null;
+        Frame.prototype.batchSequence = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+        Frame.prototype.acknowledgement = null;
 
         let $oneOfFields;
 
@@ -3620,6 +3808,10 @@ export const etalon = $root.etalon = (() => {
                 $root.etalon.ReadIndex.encode(message.readQuestion, writer.uint32(146).fork(), _depth + 1).ldelim();
             if (message.readIndex != null && $Object.hasOwnProperty.call(message, "readIndex"))
                 $root.etalon.ReadIndex.encode(message.readIndex, writer.uint32(154).fork(), _depth + 1).ldelim();
+            if (message.batchSequence != null && $Object.hasOwnProperty.call(message, "batchSequence") && (typeof message.batchSequence === "object" ? message.batchSequence.low || message.batchSequence.high : message.batchSequence !== 0))
+                writer.uint32(160).uint64(message.batchSequence);
+            if (message.acknowledgement != null && $Object.hasOwnProperty.call(message, "acknowledgement"))
+                $root.etalon.Acknowledgement.encode(message.acknowledgement, writer.uint32(170).fork(), _depth + 1).ldelim();
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -3776,6 +3968,21 @@ export const etalon = $root.etalon = (() => {
                         message.readIndex = $root.etalon.ReadIndex.decode(reader, reader.size(), $undefined, _depth + 1, message.readIndex);
                         continue;
                     }
+                case 20: {
+                        if (wireType !== 0)
+                            break;
+                        if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            message.batchSequence = value;
+                        else
+                            delete message.batchSequence;
+                        continue;
+                    }
+                case 21: {
+                        if (wireType !== 2)
+                            break;
+                        message.acknowledgement = $root.etalon.Acknowledgement.decode(reader, reader.size(), $undefined, _depth + 1, message.acknowledgement);
+                        continue;
+                    }
                 }
                 reader.skipType(wireType, _depth, tag);
                 if (!reader.discardUnknown) {
@@ -3794,6 +4001,100 @@ export const etalon = $root.etalon = (() => {
         };
 
         return Frame;
+    })();
+
+    etalon.Acknowledgement = (function() {
+
+        const Acknowledgement = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        Acknowledgement.prototype.sequence = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+        Acknowledgement.prototype.receivedMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+        Acknowledgement.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.sequence != null && $Object.hasOwnProperty.call(message, "sequence") && (typeof message.sequence === "object" ? message.sequence.low || message.sequence.high : message.sequence !== 0))
+                writer.uint32(8).uint64(message.sequence);
+            if (message.receivedMs != null && $Object.hasOwnProperty.call(message, "receivedMs") && (typeof message.receivedMs === "object" ? message.receivedMs.low || message.receivedMs.high : message.receivedMs !== 0))
+                writer.uint32(16).uint64(message.receivedMs);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        Acknowledgement.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.etalon.Acknowledgement();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 0)
+                            break;
+                        if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            message.sequence = value;
+                        else
+                            delete message.sequence;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 0)
+                            break;
+                        if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            message.receivedMs = value;
+                        else
+                            delete message.receivedMs;
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return Acknowledgement;
     })();
 
     etalon.ReadIndex = (function() {

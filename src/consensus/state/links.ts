@@ -1,0 +1,77 @@
+import { assert } from '../../base/assert.js'
+import type { BrokenLink, ReplicaId } from '../../protocol/types/index.js'
+
+/** A member counts as unheard once this replica has sent this many statuses without receiving anything from it. */
+const UNHEARD_PERIODS = 3
+/** A relay is replaced after this many status periods without anything useful from its source. */
+const RELAY_PERIODS = 3
+
+interface Relay {
+  readonly via: ReplicaId
+  idlePeriods: number
+}
+
+/**
+ * Which members this replica hears, and who relays for whom (rule L10). Time is counted in this replica's own statuses, so
+ * neither a pause nor an idle network makes a peer look offline.
+ *
+ * Invariant: a replica relays at most one source to each peer, and asks each peer for at most one.
+ */
+export class Links {
+  /** The source that each peer has asked this replica to relay. */
+  readonly requested = new Map<ReplicaId, ReplicaId>()
+  /** This replica's relays, by source. */
+  relays = new Map<ReplicaId, Relay>()
+  #period = 0
+  readonly #heardIn = new Map<ReplicaId, number>()
+
+  hear(member: ReplicaId): void {
+    this.#heardIn.set(member, this.#period)
+  }
+
+  isUnheard(member: ReplicaId): boolean {
+    return this.#period - (this.#heardIn.get(member) ?? 0) >= UNHEARD_PERIODS
+  }
+
+  /** Notes that a member delivered a useful message or batch of a source, which may be the member itself. */
+  noteDelivery(source: ReplicaId, from: ReplicaId): void {
+    this.hear(from)
+    const relay = this.relays.get(source)
+    if (relay?.via === from) relay.idlePeriods = 0
+  }
+
+  noteRequest(peer: ReplicaId, source: ReplicaId | undefined): void {
+    if (source === undefined) this.requested.delete(peer)
+    else this.requested.set(peer, source)
+  }
+
+  /**
+   * Begins the next status period, and returns the broken links to report.
+   * @param hears whether a peer reports that it hears a source
+   */
+  review(peers: readonly ReplicaId[], hears: (peer: ReplicaId, source: ReplicaId) => boolean): readonly BrokenLink[] {
+    this.#period += 1
+    const before = this.relays
+    const taken = new Set<ReplicaId>()
+    this.relays = new Map()
+    const unheard = peers.filter((peer) => this.isUnheard(peer))
+    for (const source of unheard) {
+      const able = peers.filter((peer) => !unheard.includes(peer) && !taken.has(peer) && hears(peer, source))
+      const relay = nextRelay(before.get(source), able)
+      if (relay === undefined) continue
+      taken.add(relay.via)
+      this.relays.set(source, relay)
+    }
+    assert(taken.size === this.relays.size, 'each relay carries one source')
+    return unheard.map((replica) => ({ replica, via: this.relays.get(replica)?.via ?? replica }))
+  }
+}
+
+/** Keeps a relay that delivers, and otherwise tries the next one. */
+function nextRelay(current: Relay | undefined, able: readonly ReplicaId[]): Relay | undefined {
+  const index = current === undefined ? -1 : able.indexOf(current.via)
+  if (current !== undefined && index >= 0 && current.idlePeriods < RELAY_PERIODS)
+    return { via: current.via, idlePeriods: current.idlePeriods + 1 }
+  const via = able[(index + 1) % able.length]
+  return via === undefined ? undefined : { via, idlePeriods: 0 }
+}

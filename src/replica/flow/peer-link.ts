@@ -1,0 +1,65 @@
+import type { Digest } from '../../protocol/types/index.js'
+
+/**
+ * Time for which an unconfirmed batch counts as being on its way to a peer.
+ * @limit ms: It may be sent again.
+ */
+export const IN_TRANSIT_MS_MAX = 10_000
+/** Unconfirmed batches that are remembered per peer. */
+const IN_TRANSIT_MAX = 256
+
+/** One transmission of a batch. Sequence numbers count the transmissions of this process. */
+export interface Transmission {
+  readonly sequence: number
+  readonly sentMs: number
+}
+
+/**
+ * What is on its way to one peer, and how long it queues (rule L9). A connection delivers in order, so an acknowledgement
+ * or a pong shows that everything sent before has either arrived or been lost.
+ */
+export class PeerLink {
+  /** The highest acknowledged sequence number. */
+  acknowledged = 0
+  /** The latest one-way delay above the base delay, and when it was measured, ms. */
+  queuedMs = 0
+  measuredMs = Number.NEGATIVE_INFINITY
+  /** The lowest one-way delay since the last probe, ms. It includes the offset between the two clocks. */
+  #baseMs = Number.POSITIVE_INFINITY
+  readonly #inTransit = new Map<Digest, Transmission & { readonly isProbe: boolean }>()
+
+  /** @param isProbe the lane had nothing else in flight, so the batch measures the base delay */
+  sent(batch: Digest, { sequence, sentMs }: Transmission, isProbe = false): void {
+    this.#inTransit.delete(batch)
+    this.#inTransit.set(batch, { sequence, sentMs, isProbe })
+    const [oldest] = this.#inTransit.keys()
+    if (this.#inTransit.size > IN_TRANSIT_MAX && oldest !== undefined) this.#inTransit.delete(oldest)
+  }
+
+  isInTransit(batch: Digest, nowMs: number): boolean {
+    const transmission = this.#inTransit.get(batch)
+    return transmission !== undefined && nowMs - transmission.sentMs < IN_TRANSIT_MS_MAX
+  }
+
+  /** @param receivedMs on the peer's monotonic clock */
+  acknowledge(sequence: number, receivedMs: number, nowMs: number): void {
+    this.acknowledged = sequence
+    for (const [batch, transmission] of this.#inTransit) {
+      if (transmission.sequence > sequence) return
+      this.#inTransit.delete(batch)
+      if (transmission.sequence < sequence) continue
+      const delayMs = receivedMs - transmission.sentMs
+      this.#baseMs = transmission.isProbe ? delayMs : Math.min(this.#baseMs, delayMs)
+      this.queuedMs = delayMs - this.#baseMs
+      this.measuredMs = nowMs
+    }
+  }
+
+  /** @param pingMs when the answered ping was sent */
+  pong(pingMs: number): void {
+    for (const [batch, { sentMs }] of this.#inTransit) {
+      if (sentMs >= pingMs) return
+      this.#inTransit.delete(batch)
+    }
+  }
+}

@@ -1,0 +1,47 @@
+import { sortNumbers } from '../../base/sort-numbers.js'
+import type { ReplicaModules } from '../context.js'
+import type { Delivery } from './send-window.js'
+
+/** Deliveries of this period describe the line, ms. The period is longer if a single delivery takes longer. */
+const RECENT_MS = 2_000
+/** Time for which transactions must keep waiting for the window before the uplink counts as the bottleneck, ms. */
+const LIMITED_AFTER_MS = 1_000
+const WARNING_INTERVAL_MS = 60_000
+
+/** Summarizes recent deliveries for the status, the log and the timeouts. */
+export class UplinkWatch {
+  /** Whether transactions keep waiting for the window although a quorum receives the lane. */
+  isLimited = false
+  bytesPerS = 0
+  /** Medians of the recent deliveries, or 0 if there are none, ms. */
+  roundTripMs = 0
+  queuedMs = 0
+  readonly #modules: Pick<ReplicaModules, 'logger'>
+  #recent: (Delivery & { readonly batchBytes: number; readonly atMs: number })[] = []
+  #warnedMs = Number.NEGATIVE_INFINITY
+
+  constructor(modules: Pick<ReplicaModules, 'logger'>) {
+    this.#modules = modules
+  }
+
+  note(delivery: Delivery, batchBytes: number, atMs: number): void {
+    this.#recent.push({ batchBytes, atMs, ...delivery })
+  }
+
+  /** Called periodically. @param blockedMs how long transactions have been waiting for the window without a break */
+  check(blockedMs: number, nowMs: number): void {
+    const lastMs = blockedMs > 0 ? (this.#recent.at(-1)?.roundTripMs ?? 0) : 0
+    const periodMs = Math.max(RECENT_MS, 2 * lastMs)
+    const recent = this.#recent.filter(({ atMs }) => nowMs - atMs < periodMs)
+    this.#recent = recent
+    this.bytesPerS = Math.round((1_000 * recent.reduce((sum, { batchBytes }) => sum + batchBytes, 0)) / periodMs)
+    this.roundTripMs = median(recent.map(({ roundTripMs }) => roundTripMs))
+    this.queuedMs = median(recent.map(({ queuedMs }) => queuedMs))
+    this.isLimited = blockedMs >= LIMITED_AFTER_MS && recent.length > 0
+    if (!this.isLimited || nowMs - this.#warnedMs < WARNING_INTERVAL_MS) return
+    this.#warnedMs = nowMs
+    this.#modules.logger.warn({ bytesPerS: this.bytesPerS }, 'the uplink is the bottleneck, so transactions wait')
+  }
+}
+
+const median = (values: number[]): number => Math.round(sortNumbers(values)[values.length >> 1] ?? 0)

@@ -1,0 +1,264 @@
+import { assert } from '../../base/assert.js'
+import { memoize } from '../../base/memoize.js'
+import { sortNumbers } from '../../base/sort-numbers.js'
+import { MIB } from '../../base/units.js'
+import { quorumOf } from '../../consensus/index.js'
+import type { Batch, Digest, ReplicaId } from '../../protocol/types/index.js'
+import type { ReplicaContext, ReplicaModules } from '../context.js'
+import { sendFrame } from '../send-frame.js'
+import type { PeerStatuses } from '../status/peer-statuses.js'
+import type { UplinkStatus } from '../status/status-types.js'
+import { PeerLink, type Transmission } from './peer-link.js'
+import { SendWindow, TARGET_DELAY_MS, WINDOW_BYTES_MIN } from './send-window.js'
+import { UplinkWatch } from './uplink-watch.js'
+
+/** Age at which the base delays are measured again, ms. */
+const PROBE_INTERVAL_MS = 10_000
+/** Congestion that outlasts a shrinking window for this long comes from other traffic, and causes an early probe, ms. */
+const PROBE_CONGESTED_MS = 1_000
+/**
+ * Time that the uplink would need to send a replica's accepted transactions to all voters, plus three round trips.
+ * @limit ms: Further ones are queued.
+ */
+const SENDING_MS_MAX = 2_000
+/**
+ * The same time for `replica.submit` and `wait=accepted`, which cannot wait in the overload queue.
+ * @limit ms: `replica/busy`
+ */
+const UNQUEUED_SENDING_MS_MAX = 6_000
+/**
+ * A burst through `replica.submit` or `wait=accepted` while the uplink is not the bottleneck, counting one copy per peer. A fast line takes more.
+ * @limit bytes: `replica/busy`
+ */
+const BURST_BYTES_MAX = 16 * MIB
+
+export interface UplinkModules extends Pick<ReplicaModules, 'clock' | 'counters' | 'logger' | 'transport'> {
+  readonly peers: Pick<PeerStatuses, 'all'>
+}
+
+/** A batch of this replica's lane that no quorum has received yet. Sizes count the copies for all peers. */
+interface Flight extends Transmission {
+  readonly number: number
+  readonly bytes: number
+  /** What was in flight once it was sent. */
+  readonly totalBytes: number
+}
+
+/** Sends batches no faster than the links to a quorum carry them, and none while a copy is on its way (rule L9). */
+export class Uplink {
+  readonly #context: ReplicaContext
+  readonly #modules: UplinkModules
+  readonly #linkTo = memoize((_: ReplicaId) => new PeerLink())
+  readonly #window = new SendWindow()
+  readonly #watch: UplinkWatch
+  #flights: Flight[] = []
+  #flightBytes = 0
+  #sequence = 0
+  #probedMs = Number.NEGATIVE_INFINITY
+  #congestedSinceMs: number | undefined
+  #blockedSinceMs: number | undefined
+
+  constructor(context: ReplicaContext, modules: UplinkModules) {
+    this.#context = context
+    this.#modules = modules
+    this.#watch = new UplinkWatch(modules)
+  }
+
+  /**
+   * Returns the size limit of the lane's next batch, or 0 if the lane must wait.
+   * @param firstBytes size of the next transaction, which a batch takes even if it exceeds the limit
+   * @param waitingBytes size of all waiting transactions
+   */
+  room(firstBytes: number, waitingBytes: number): number {
+    if (this.#acknowledgementsNeeded() <= 0) return Number.POSITIVE_INFINITY
+    const nowMs = this.#modules.clock.monotonicMs()
+    const copies = this.#copies()
+    const isProbeDue = this.#isProbeDue(nowMs)
+    const batchBytes = this.#window.batchBytes / copies
+    if (this.#isDrained()) return isProbeDue ? WINDOW_BYTES_MIN / copies : batchBytes
+    const nextBytes = copies * Math.max(firstBytes, Math.min(batchBytes, waitingBytes))
+    // Only a lane that the window holds back pauses for a probe.
+    const isDraining = isProbeDue && this.#blockedSinceMs !== undefined
+    if (!isDraining && this.#flightBytes + nextBytes / 2 <= this.#window.bytes) return batchBytes
+    this.#blockedSinceMs ??= nowMs
+    return 0
+  }
+
+  /** Notes that no transaction is waiting for the window. */
+  unblocked(): void {
+    this.#blockedSinceMs = undefined
+  }
+
+  /** Sends a new batch of this replica's lane to the other members. */
+  publish(batch: Batch): void {
+    const transmission = this.#nextTransmission()
+    const bytes = batch.bytes.length * this.#copies()
+    const wasDrained = this.#isDrained()
+    this.#flightBytes += bytes
+    this.#flights.push({ number: batch.number, bytes, totalBytes: this.#flightBytes, ...transmission })
+    // A light load fits any window, so it needs no acknowledgements.
+    if (this.#isDrained()) {
+      sendFrame(this.#modules, this.#others(), 'batch', { kind: 'batch', bytes: batch.bytes })
+      return
+    }
+    const isProbe = wasDrained && this.#isProbeDue(transmission.sentMs)
+    if (isProbe) {
+      this.#probedMs = transmission.sentMs
+      this.#congestedSinceMs = undefined
+    }
+    this.#transmit(this.#others(), batch, transmission, isProbe)
+  }
+
+  /** Resends or forwards a batch, except to peers to which a copy is on its way. */
+  forward(to: readonly ReplicaId[], batch: Batch): void {
+    const lacking = to.filter((peer) => !this.isInTransit(peer, batch.digest))
+    this.#transmit(lacking, batch, this.#nextTransmission(), false)
+  }
+
+  /** Notes batches that were sent in reply to a member's fetch. */
+  served(peer: ReplicaId, batches: readonly Digest[]): void {
+    if (!this.#context.views.current.members.has(peer)) return
+    for (const batch of batches) this.#linkTo(peer).sent(batch, this.#nextTransmission())
+  }
+
+  isInTransit(peer: ReplicaId, batch: Digest): boolean {
+    const isMember = this.#context.views.current.members.has(peer)
+    return isMember && this.#linkTo(peer).isInTransit(batch, this.#modules.clock.monotonicMs())
+  }
+
+  /** Handles a peer's acknowledgement. Returns whether it was new. */
+  acknowledged(from: ReplicaId, sequence: number, receivedMs: number): boolean {
+    if (!this.#context.views.current.members.has(from)) return false
+    const link = this.#linkTo(from)
+    if (sequence <= link.acknowledged || sequence > this.#sequence) return false
+    link.acknowledge(sequence, receivedMs, this.#modules.clock.monotonicMs())
+    const sequences = sortNumbers(this.#others().map((peer) => this.#linkTo(peer).acknowledged))
+    const delivered = sequences[sequences.length - this.#acknowledgementsNeeded()] ?? 0
+    this.#land((flight) => flight.sequence <= delivered)
+    return true
+  }
+
+  /** Handles a member's answer to the ping that was sent at `pingMs`. */
+  pong(from: ReplicaId, pingMs: number): void {
+    this.#linkTo(from).pong(pingMs)
+  }
+
+  /** A final batch has reached a quorum, even if acknowledgements were lost or withheld. */
+  finalized(number: number): void {
+    this.#land((flight) => flight.number <= number)
+  }
+
+  /** Forgets the batches in flight, because the lane begins a new incarnation. */
+  reset(): void {
+    this.#flights = []
+    this.#flightBytes = 0
+  }
+
+  /** Called periodically. */
+  check(): void {
+    const nowMs = this.#modules.clock.monotonicMs()
+    this.#window.decay(nowMs)
+    this.#watch.check(nowMs - (this.#blockedSinceMs ?? nowMs), nowMs)
+  }
+
+  get isLimited(): boolean {
+    return this.#watch.isLimited
+  }
+
+  /** How long a quorum has recently taken to acknowledge a batch, or 0 if there was none, ms. */
+  get roundTripMs(): number {
+    return this.#watch.roundTripMs
+  }
+
+  /** The window per peer. */
+  get windowBytes(): number {
+    return this.#acknowledgementsNeeded() <= 0 ? Number.POSITIVE_INFINITY : this.#window.bytes / this.#copies()
+  }
+
+  /** Size of the transactions that the lane can send in time. */
+  get capacityBytes(): number {
+    return this.#bytesWithin(SENDING_MS_MAX)
+  }
+
+  /** The same for callers that cannot wait until the line has been measured. */
+  get burstBytes(): number {
+    return Math.max(this.#bytesWithin(UNQUEUED_SENDING_MS_MAX), this.isLimited ? 0 : BURST_BYTES_MAX / this.#copies())
+  }
+
+  /** @param queuedBytes size of the transactions that wait in the lane */
+  status(queuedBytes: number): UplinkStatus {
+    const { isLimited: limited, bytesPerS, queuedMs: queueingDelayMs } = this.#watch
+    return { limited, bytesPerS, queuedBytes, windowBytes: Math.round(this.#window.bytes), queueingDelayMs }
+  }
+
+  #bytesWithin(ms: number): number {
+    return 3 * this.windowBytes + (this.#window.bytesPerMs * ms) / this.#copies()
+  }
+
+  #transmit(to: readonly ReplicaId[], { bytes, digest }: Batch, transmission: Transmission, isProbe: boolean): void {
+    const queued = sendFrame(this.#modules, to, 'batch', { kind: 'batch', bytes, sequence: transmission.sequence })
+    for (const peer of queued) this.#linkTo(peer).sent(digest, transmission, isProbe)
+  }
+
+  /** Removes the batches that a quorum has received, and adjusts the window by the newest of them. */
+  #land(hasArrived: (flight: Flight) => boolean): void {
+    const arrived = this.#flights.splice(0, this.#flights.findLastIndex(hasArrived) + 1)
+    const bytes = arrived.reduce((sum, flight) => sum + flight.bytes, 0)
+    this.#flightBytes -= bytes
+    assert(this.#flights.length > 0 || this.#flightBytes === 0, 'an idle lane has no bytes in flight')
+    const newest = arrived.at(-1)
+    if (newest === undefined || newest.totalBytes < WINDOW_BYTES_MIN / 2) return
+    const nowMs = this.#modules.clock.monotonicMs()
+    const roundTripMs = Math.max(0, nowMs - newest.sentMs)
+    const queuedMs = this.#queuedMs(newest.sentMs)
+    if (queuedMs === undefined) return
+    const delivery = { bytes: newest.totalBytes, roundTripMs, queuedMs: Math.min(queuedMs, roundTripMs) }
+    this.#window.update(delivery, nowMs)
+    this.#watch.note(delivery, bytes, nowMs)
+    if (delivery.queuedMs > TARGET_DELAY_MS) this.#congestedSinceMs ??= nowMs
+    else this.#congestedSinceMs = undefined
+  }
+
+  /** Returns the queueing delay to the fastest quorum. The f highest claims do not count, so liars cannot slow the lane. */
+  #queuedMs(sentMs: number): number | undefined {
+    const links = this.#others().map((peer) => this.#linkTo(peer))
+    const recent = links.filter(({ measuredMs }) => measuredMs >= sentMs - PROBE_CONGESTED_MS)
+    const delays = sortNumbers(recent.map(({ queuedMs }) => queuedMs))
+    return delays[Math.min(this.#acknowledgementsNeeded(), delays.length) - 1]
+  }
+
+  /** A peer whose release does not acknowledge counts as having received everything. A non-member has no lane. */
+  #acknowledgementsNeeded(): number {
+    const { self, views } = this.#context
+    const { members } = views.current
+    if (!members.has(self)) return 0
+    let needed = quorumOf(members.size).votes - 1
+    for (const [peer, { status }] of this.#modules.peers.all) {
+      if (status.links === undefined && members.has(peer)) needed -= 1
+    }
+    return needed
+  }
+
+  #isDrained(): boolean {
+    return this.#flightBytes < WINDOW_BYTES_MIN / 2
+  }
+
+  #isProbeDue(nowMs: number): boolean {
+    const congestedMs = nowMs - (this.#congestedSinceMs ?? nowMs)
+    return nowMs - this.#probedMs >= PROBE_INTERVAL_MS || congestedMs >= PROBE_CONGESTED_MS
+  }
+
+  #nextTransmission(): Transmission {
+    this.#sequence += 1
+    return { sequence: this.#sequence, sentMs: this.#modules.clock.monotonicMs() }
+  }
+
+  #copies(): number {
+    return Math.max(1, this.#context.views.current.members.size - 1)
+  }
+
+  #others(): readonly ReplicaId[] {
+    const { self, views } = this.#context
+    return views.current.view.replicas.map(({ id }) => id).filter((id) => id !== self)
+  }
+}

@@ -1,0 +1,18 @@
+import { assert } from '../../base/assert.js'
+
+/** Counts the transactions of one kind of caller that have no outcome yet. */
+export class Tally {
+  count = 0
+  bytes = 0
+
+  add(bytes: number): void {
+    this.count += 1
+    this.bytes += bytes
+  }
+
+  release(bytes: number): void {
+    this.count -= 1
+    this.bytes -= bytes
+    assert(this.count > 0 || this.bytes === 0, 'an empty tally must count no bytes')
+  }
+}
