@@ -6,6 +6,9 @@ import { OPTIONS, SETTING_NAMES, settingText } from './options.js'
 /** Every table, row and plot carries this label. */
 export const LABEL = 'simulated, without CPU time'
 
+/** Units by the suffix of a setting's name. */
+const UNITS = { Mbit: ' Mbit/s', Bytes: ' B', Seconds: ' s', rate: '/s' }
+
 export interface Run {
   /** Its scenario or published plot; empty in a sweep. */
   readonly name: string
@@ -20,7 +23,7 @@ export const varyingIn = (runs: readonly Pick<Run, 'settings'>[]): readonly (key
 
 /** Describes some settings, such as "replicas 4, uplink 10 Mbit/s". */
 export function labelOf(settings: Settings, names: readonly (keyof Settings)[]): string {
-  const unitOf = (name: string): string => (name.endsWith('Mbit') ? ' Mbit/s' : '')
+  const unitOf = (name: string): string => Object.entries(UNITS).find(([suffix]) => name.endsWith(suffix))?.[1] ?? ''
   return names.map((name) => `${OPTIONS[name].flag} ${settingText(settings[name])}${unitOf(name)}`).join(', ')
 }
 

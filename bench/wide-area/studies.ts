@@ -42,7 +42,8 @@ export function scenarioStudy(names: readonly ScenarioName[], sweep: readonly Pa
   return { jobs, draw: (runs) => ({ 'scenarios.svg': drawScenarios(runs, swept) }) }
 }
 
-const SIZES = [4, 7, 16, 28]
+/** A run's CPU time grows with the square of its size, and with the bytes that its links carry. */
+const SIZES = [4, 7, 13, 28]
 const ATTACKS = [
   'none',
   'silent',
@@ -52,12 +53,12 @@ const ATTACKS = [
   'withhold',
   'lane-to-leader-alone',
 ] as const
-/** Several seconds' worth of the limit, so that the uplinks are always saturated. */
-const CLIENTS_PER_MBIT = 140
+/** About two seconds' worth of the limit, so that the uplinks are always saturated. */
+const CLIENTS_PER_MBIT = 70
 
 /** The figures of docs/performance.md. Floods are left out, because they attack the CPU. */
 export function publishedStudy(): Study {
-  const throughput = [20, 10, 5].flatMap((uplinkMbit) =>
+  const throughput = [10, 5].flatMap((uplinkMbit) =>
     SIZES.map((replicas) =>
       jobOf('throughput', {
         replicas,
@@ -65,12 +66,12 @@ export function publishedStudy(): Study {
         clients: CLIENTS_PER_MBIT * uplinkMbit,
         payloadBytes: 4_000,
         warmUpSeconds: 4,
-        seconds: 8,
+        seconds: 5,
       }),
     ),
   )
   const latency = (['world', 'europe', 'lan'] as const).flatMap((sites) =>
-    SIZES.map((replicas) => jobOf('latency', { replicas, sites, rate: 10, warmUpSeconds: 1, seconds: 10 })),
+    SIZES.map((replicas) => jobOf('latency', { replicas, sites, rate: 10, warmUpSeconds: 1, seconds: 5 })),
   )
   const attacks = ATTACKS.map((attack) => jobOf('attacks', { ...HALF_LOAD_OF_SEVEN, attack }))
   return {

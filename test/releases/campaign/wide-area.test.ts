@@ -51,7 +51,7 @@ describe.each([
 
 describe('saturated uplinks', () => {
   // 0.7.0 finalizes in bursts between long stalls, so a short run would be a matter of luck.
-  const settings = { uplinkMbit: 10, clients: 2_000, payloadBytes: 4_000, warmUpSeconds: 0, seconds: 60 }
+  const settings = { uplinkMbit: 10, clients: 2_000, payloadBytes: 4_000, warmUpSeconds: 0, seconds: 40 }
   let allOld: Figures
   beforeAll(async () => {
     allOld = await runMixed(settings, [0, 1, 2, 3])

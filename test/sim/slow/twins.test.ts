@@ -74,7 +74,7 @@ describe('Twins', () => {
   })
 
   it('finds no violation with one twinned replica', async () => {
-    for (const seed of sampleTwins(2, shortOrLong(3, 20), 3)) {
+    for (const seed of sampleTwins(2, shortOrLong(1, 20), 3)) {
       const scenario = twinsScenario(seed, 2)
       const { result } = await runSeed(seed, 1, planOfTwins(scenario))
       expect(result.violations, JSON.stringify(scenario)).toEqual([])

@@ -4,8 +4,8 @@ import { missesOf, type ScenarioName, WIDE_AREA_SCENARIOS } from '../../../../sr
 import type { Settings } from '../../../../src/sim/wide-area/settings.js'
 
 it.each<[ScenarioName, Partial<Settings>]>([
-  ['full-4', { warmUpSeconds: 2, seconds: 4 }],
-  ['two-upload', { warmUpSeconds: 0, seconds: 5 }],
+  ['full-4', { clients: 600, warmUpSeconds: 2, seconds: 3 }],
+  ['two-upload', { bulk: 250, warmUpSeconds: 0, seconds: 5 }],
   ['broken-link', { rate: 5, warmUpSeconds: 3, seconds: 3 }],
   ['nine-dead', { replicas: 10, dead: 3, seconds: 6 }],
 ])('meets the targets of %s in a smaller run: %j', async (name, smaller) => {
