@@ -1,21 +1,21 @@
-import { type Height, LIMITS, type ReplicaId } from '../protocol/types/index.js'
+import type { Height, ReplicaId } from '../protocol/types/index.js'
 import { onAnswer } from './abstention.js'
 import { resendAfterMs } from './clocks.js'
 import { beginDuties } from './duty.js'
 import { UNWRITTEN_MAX } from './execution.js'
+import { eligibleDigest } from './instances.js'
 import type { Effect, Input } from './interface.js'
 import { noteAbstainingPeer } from './propose.js'
 import { noteLinks } from './relay.js'
 import { repairRound } from './repair-turn.js'
 import { type CoreState, leader } from './state/index.js'
 
-/** Minimum time to wait for requested blocks, in resend periods, without and with the round trip in them. */
-const FETCH_PERIODS = 8
-const FETCH_TRIPS = 3
 /** Number of resend periods without a new final block after which blocks are requested from peers. */
 const STUCK_PERIODS = 4
-/** Time for which an observer avoids a peer that has left a request unanswered, ms. */
-const AVOID_MS = 10_000
+/** Time to wait for the next batch of a known proposal, before its block is downloaded instead, ms. */
+const BATCH_WAIT_MS = 2_000
+/** The same for all its batches together, because their author may trickle them, ms. */
+const BATCHES_WAIT_MS_MAX = 10_000
 
 /** Handles the status of a peer of any view. Helps a peer that is behind, and fetches from one that is ahead. */
 export function onStatus(state: CoreState, input: Extract<Input, { kind: 'status' }>, out: Effect[]): void {
@@ -52,57 +52,49 @@ function resendRegencyProof(
   if (signedSync !== undefined) out.push({ kind: 'relay', to: [from], message: signedSync })
 }
 
-/** Expects no more blocks from a request than the peer sent, so that the next ones are requested in time. */
-export function noteSentBlocks(state: CoreState, { from, to }: Extract<Input, { kind: 'sent-blocks' }>): void {
-  const blockFetch = state.blockFetches.blocks
-  if (blockFetch?.peer === from && to < blockFetch.to) state.blockFetches.noteBlocks({ ...blockFetch, to })
-}
-
-/** Returns the highest final height that a certificate proves or a peer claims. A claim only triggers a fetch. */
-function claimed(state: CoreState): number {
-  let height = state.heights.final
-  for (const status of state.peers.statuses.values()) height = Math.max(height, status.final)
-  return height
-}
-
 /**
- * Fetches blocks if votes no longer help. This is the case if this replica is behind by more than the window, if its
- * execution contradicts a certificate, or if it has not advanced for a while and a peer has more final blocks. An
- * observer gets no votes, so it does not wait.
+ * Requests blocks if votes no longer help. The effect repeats until this replica has caught up, and names all possible
+ * sources. The runtime divides the heights among them, and knows what is already on its way.
  */
 export function fetchBlocks(state: CoreState, out: Effect[]): void {
-  const { options } = state
-  const { nowMs } = state.time
-  const blockFetch = state.blockFetches.blocks
-  const { executedFinal } = state.heights
-  const target = claimed(state)
+  const { durable, executedFinal, final } = state.heights
+  // A claim only triggers a fetch, so it needs no proof.
+  let to = final
+  for (const status of state.peers.statuses.values()) to = Math.max(to, status.final)
   // More blocks would only fill the memory if the disk is too slow.
-  if (target <= executedFinal || executedFinal >= state.heights.durable + UNWRITTEN_MAX) return
-  const periodMs = resendAfterMs(state)
-  const following = blockFetch !== undefined && executedFinal >= blockFetch.to
-  const patienceMs = Math.max(FETCH_PERIODS * options.timings.resendMs, FETCH_TRIPS * periodMs)
-  const pending = following ? undefined : blockFetch
-  const waiting = pending !== undefined && nowMs - pending.sentMs < patienceMs
-  const observes = options.observes === true
-  if (observes && pending !== undefined && !waiting) state.blockFetches.avoid(pending.peer, nowMs + AVOID_MS)
-  const isAvoided = (peer: ReplicaId): boolean => state.blockFetches.isAvoided(peer, nowMs)
-  if (waiting && !isAvoided(pending.peer)) return
-  const farBehind = target > executedFinal + options.window
-  const stuck = nowMs - state.heights.advancedMs >= STUCK_PERIODS * periodMs
-  if (!observes && !farBehind && !stuck && !state.heights.contradicted) return
+  if (to <= executedFinal || executedFinal >= durable + UNWRITTEN_MAX || !needsBlocks(state, to)) return
   const from = executedFinal + 1
-  const to = Math.min(target, from + LIMITS.fetchBlocksMax - 1)
-  const ahead = peersWith(state, from)
-  const reliable = ahead.filter((id) => !isAvoided(id))
-  // A peer that advertises blocks and withholds them must not delay the request to another one (rule O2).
-  if (waiting && reliable.length === 0) return
-  const choices = reliable.length > 0 ? reliable : ahead
-  // Selects another peer each time, because the last one may not answer.
-  const last = blockFetch === undefined ? -1 : choices.indexOf(blockFetch.peer)
-  const peer = choices[(last + 1) % Math.max(1, choices.length)]
-  if (peer === undefined) return
-  state.blockFetches.noteBlocks({ to, sentMs: nowMs, peer })
-  out.push({ kind: 'fetch', what: { batches: [], values: [], blocks: { from, to } }, from: [peer] })
+  const sources = peersWith(state, from)
+  if (sources.length > 0)
+    out.push({ kind: 'fetch', what: { batches: [], values: [], blocks: { from, to } }, from: sources })
+}
+
+function needsBlocks(state: CoreState, claimed: Height): boolean {
+  const { heights, options, time } = state
+  // An observer gets no votes, and only the certified blocks resolve a contradiction.
+  if (options.observes === true || heights.contradicted) return true
+  const top = heights.executedFinal + options.window
+  // Catch-up has begun, or this replica has just started.
+  if (!heights.followsVotes && claimed > top) return true
+  if (heights.followsVotes && awaitsBatches(state)) return false
+  if (time.nowMs - heights.advancedMs >= STUCK_PERIODS * resendAfterMs(state)) return true
+  // One false claim must not make a voter that keeps up download every block.
+  const ahead = [...state.peers.statuses].filter(([id, { final }]) => final > top && state.members.has(id))
+  return heights.final > top || ahead.length > state.quorum.f
+}
+
+/** Returns whether the next block lacks only batches that are probably on their way. The block would carry them again. */
+function awaitsBatches(state: CoreState): boolean {
+  const { advancedMs, executedFinal, finalMs } = state.heights
+  const instance = state.instances.get(executedFinal + 1)
+  const digest = instance && (instance.certificate?.digest ?? eligibleDigest(state, instance))
+  const value = digest === undefined ? undefined : instance?.values.get(digest)
+  if (instance === undefined || value === undefined) return false
+  const arrivals = value.batches.flatMap((batch) => state.pool.get(batch)?.receivedMs ?? [])
+  if (arrivals.length === value.batches.length) return false
+  const sinceMs = Math.max(advancedMs, finalMs.get(instance.height) ?? 0)
+  const { nowMs } = state.time
+  return nowMs - Math.max(sinceMs, ...arrivals) < BATCH_WAIT_MS && nowMs - sinceMs < BATCHES_WAIT_MS_MAX
 }
 
 /** Returns the peers that claim to have a block. */

@@ -1,4 +1,5 @@
 export type { CoreStatus } from './core-status.js'
+export { UNWRITTEN_MAX } from './execution.js'
 export type { AcceptedHeader, HeaderConflict } from './header-conflict.js'
 export * from './interface.js'
 export { type Quorum, quorumOf } from './quorum.js'

@@ -16,7 +16,7 @@ import type {
 import { mayPromise } from './abstention.js'
 import { noteOwn, noteOwnIn, noteTwin, onTold } from './asking.js'
 import { markOversized } from './bounds.js'
-import { fetchBlocks, noteSentBlocks, onStatus } from './catch-up.js'
+import { fetchBlocks, onStatus } from './catch-up.js'
 import { onEvidence } from './evidence.js'
 import { noteExecuted } from './execution.js'
 import { noteAdopted, noteWritten } from './finality.js'
@@ -88,7 +88,7 @@ export function take(state: CoreState, input: Input, out: Effect[]): void {
       onFetched(state, input.from, input.batches)
       break
     case 'sent-blocks':
-      noteSentBlocks(state, input)
+      fetchBlocks(state, out)
       break
     case 'executed':
       if (noteExecuted(state, input)) advance(state, out)
@@ -99,6 +99,8 @@ export function take(state: CoreState, input: Input, out: Effect[]): void {
     case 'written':
       noteWritten(state, input.certificate, out)
       advance(state, out)
+      // A download may have waited for the disk.
+      if (!state.heights.followsVotes) fetchBlocks(state, out)
       break
     default:
       unreachable(input)

@@ -116,8 +116,8 @@ export type Input =
   | { readonly kind: 'outdated'; readonly from: ReplicaId; readonly height: Height }
   /** A peer fetches batches from this replica. */
   | { readonly kind: 'fetched'; readonly from: ReplicaId; readonly batches: readonly Digest[] }
-  /** A peer answered a request for blocks, up to this height. The answer may end below the requested one. */
-  | { readonly kind: 'sent-blocks'; readonly from: ReplicaId; readonly to: Height }
+  /** A peer has answered a request for blocks, so it can take the next one. */
+  | { readonly kind: 'sent-blocks' }
   /** A value was executed speculatively. `token` identifies the request. */
   | { readonly kind: 'executed'; readonly token: number; readonly block: ExecutedHeight }
   /**
@@ -200,7 +200,7 @@ export interface ChangedExecution {
 export interface Fetch {
   readonly batches: readonly Digest[]
   readonly values: readonly Digest[]
-  /** Blocks of these heights, inclusive. */
+  /** Blocks of these heights, inclusive. The runtime requests each from only one of the peers. */
   readonly blocks?: { readonly from: Height; readonly to: Height }
 }
 

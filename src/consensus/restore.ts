@@ -5,7 +5,6 @@ import type { CoreOptions, Restored } from './interface.js'
 import { BatchPool } from './pool.js'
 import { quorumOf } from './quorum.js'
 import { Abstaining, type Lost } from './state/abstaining.js'
-import { BlockFetches } from './state/block-fetches.js'
 import { Fetches } from './state/fetches.js'
 import { Heights } from './state/heights.js'
 import { baseOf, type CoreState, leads } from './state/index.js'
@@ -51,7 +50,6 @@ export function restore(options: CoreOptions, restored: Restored): CoreState {
     links: new Links(),
     peers: new Peers(options),
     fetches: new Fetches(),
-    blockFetches: new BlockFetches(),
     standings: new Standings(),
   }
 }

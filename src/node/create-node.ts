@@ -1,4 +1,4 @@
-import { randomInt } from 'node:crypto'
+import { randomInt, randomUUID } from 'node:crypto'
 import { chmodSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { assert } from '../base/assert.js'
@@ -219,6 +219,7 @@ export async function startNode(given: NodeConfig, tuned: TunedOptions): Promise
         start,
         // Random, so that two processes with one key never share the number.
         instance: randomInt(1, 2 ** 47),
+        probeSecret: randomUUID(),
         timings: { ...DEFAULT_TIMINGS, ...options.timings },
         lane: { ...DEFAULT_LANE, ...options.lane },
         ...DEFAULT_PROPOSALS,

@@ -25,6 +25,9 @@ export function libp2pSendEnd(stream: Stream): SendEnd {
   }
 }
 
+/** Returns the bytes that have arrived on a stream's connection. */
+export const connectionBytes = (stream: Stream): number => (stream instanceof MuxedStream ? stream.connectionBytes : 0)
+
 /** The reading end of a libp2p stream. */
 export function libp2pReceiveEnd(stream: Stream): ReceiveEnd {
   let resuming = false

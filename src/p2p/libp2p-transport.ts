@@ -104,6 +104,7 @@ class HostTransport implements Libp2pTransport {
   readonly #connectors = new Map<ReplicaId, PeerConnector>()
   /** Open connections, with the replica that each was admitted as. */
   readonly #connections = new Map<Connection, ReplicaId>()
+  readonly #transferReaders = new Map<ReplicaId, FrameReader>()
   /** Connections on which the peer has opened a stream. */
   readonly #used = new WeakSet<Connection>()
   /**
@@ -173,6 +174,10 @@ class HostTransport implements Libp2pTransport {
 
   #isBarred(peer: ReplicaId): boolean {
     return performance.now() < (this.#barredUntilMs.get(peer) ?? 0)
+  }
+
+  arrivingBytes(peer: ReplicaId): number {
+    return this.#transferReaders.get(peer)?.undeliveredBytes ?? 0
   }
 
   connected(): readonly ReplicaId[] {
@@ -355,8 +360,10 @@ class HostTransport implements Libp2pTransport {
       },
     }
     const reader = new FrameReader(libp2pReceiveEnd(stream), options, this.#counters)
+    if (traffic === 'transfer') this.#transferReaders.set(from, reader)
     stream.addEventListener('close', () => {
       reader.stop()
+      if (this.#transferReaders.get(from) === reader) this.#transferReaders.delete(from)
       this.#chargeChurn(from, (reader.undeliveredBytes + stream.readBufferLength) * PRICES_MS.lostByte)
     })
   }

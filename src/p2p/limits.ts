@@ -31,7 +31,7 @@ export interface TransportLimits {
   readonly unreachableMsMax: number
   /** Interval between pings to a silent peer. */
   readonly pingIntervalMs: number
-  /** A connection without an answer to a ping for this long is closed, so that it can be re-established. */
+  /** A connection that receives nothing for this long after a ping is closed, so that it can be re-established. */
   readonly pingMsMax: number
   /** How long a peer is banned after a framing error. */
   readonly barMs: number

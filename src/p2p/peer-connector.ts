@@ -5,7 +5,7 @@ import { hasObserverId } from '../protocol/types/observer.js'
 import { backoffMs, Wait } from './backoff.js'
 import type { TransportCounters } from './counters.js'
 import { cutConnection, dialledAddress } from './libp2p-host.js'
-import { libp2pSendEnd } from './libp2p-stream-ends.js'
+import { connectionBytes, libp2pSendEnd } from './libp2p-stream-ends.js'
 import { OBSERVER_OUTBOX_BYTES_MAX, type PerClass, perClass, TRAFFIC_CLASSES, type TransportLimits } from './limits.js'
 import { watchLiveness } from './liveness.js'
 import { OutgoingLink } from './outgoing-link.js'
@@ -259,7 +259,8 @@ export class PeerConnector {
       if (route !== 'inbound') clock.soon(() => cutConnection(connection, 'link closed'))
       onLost()
     }
-    const endWatch = watchLiveness(connection, protocols.ping, this.#modules, lose)
+    const receivedBytes = (): number => connectionBytes(streams.consensus)
+    const endWatch = watchLiveness(connection, protocols.ping, this.#modules, receivedBytes, lose)
     this.#route = route
     this.link.open(perClass((traffic) => libp2pSendEnd(streams[traffic])))
     cut.addEventListener('abort', lose)

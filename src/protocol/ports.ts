@@ -123,6 +123,8 @@ export interface Transport {
    * Frames that were sent to it may still arrive.
    */
   bar(peer: ReplicaId, forMs: number): void
+  /** Bytes that have arrived of a peer's next `transfer` frame. They distinguish a long reply from silence. */
+  arrivingBytes?(peer: ReplicaId): number
   /** Peers with an open connection. */
   connected(): readonly ReplicaId[]
   /** Peers that answer, but run another network or protocol version. */

@@ -14,6 +14,8 @@ export interface ReplicaOptions {
   readonly start: number
   /** Random number of this process, from 1 (rule T5). */
   readonly instance: number
+  /** Random text that never leaves this process. Without it, peers can predict the probes that pace replies (rule O3). */
+  readonly probeSecret?: string
   /** Of its transport key, by which votes name observers. */
   readonly peerId?: string
   /** Present if its operator runs it as an observer. It has no effect while the replica votes. */

@@ -43,6 +43,10 @@ import { Observing } from './status/observing.js'
 import { PeerStatuses } from './status/peer-statuses.js'
 import { QuorumWatch } from './status/quorum-watch.js'
 import { StatusSender } from './status/status-sender.js'
+import { BlockAdopter } from './transfer/block-adopter.js'
+import { BlockDownload } from './transfer/block-download.js'
+import { PeerSpeeds } from './transfer/peer-speeds.js'
+import { ReplyPacer } from './transfer/reply-pacer.js'
 import { SnapshotServer } from './transfer/snapshot-server.js'
 import { SnapshotTransfer } from './transfer/snapshot-transfer.js'
 
@@ -92,8 +96,9 @@ export function wire(
   const roles = new PeerRoles(context, { ...modules, chain }, options.peerId)
   const isFull = maintenanceOptions.retainBlocks === undefined
   const pruneWait = new PruneWait(context, { ...base, roles }, maintenanceOptions.pruneWaitMs)
-  const backfill = new Backfill(context, { ...base, roles }, isFull)
   const uplink = new Uplink(context, base)
+  const speeds = new PeerSpeeds(base)
+  const backfill = new Backfill(context, { ...base, roles, speeds }, isFull)
   const ordering = {
     ...executing,
     chain,
@@ -105,13 +110,15 @@ export function wire(
     intake: new BatchIntake(context, base),
     ownVotes: new OwnVotes(context, base),
     recoveries: new Recoveries(context, base),
-    transfer: new SnapshotTransfer(context, base, !isFull),
+    speeds,
+    transfer: new SnapshotTransfer(context, { ...base, speeds }, !isFull),
     maintenance: new LedgerMaintenance(context, { ...base, pruneWait, roles }, maintenanceOptions),
     backfill,
     history: new HistoryWatch(context, { ...base, backfill, isFull, pruneWait, roles }),
   }
   const serving = {
     ...ordering,
+    download: new BlockDownload({ ...ordering, adopter: new BlockAdopter(context, ordering) }),
     comparison: new HeaderComparison(context, ordering),
     reads: new FreshReads(context, ordering, options.instance),
     submissions: new Submissions(context, ordering),
@@ -123,7 +130,9 @@ export function wire(
     oldKeys: new OldKeys(context, serving),
     readiness: new Readiness(context, serving),
   }
-  const speaking = { ...governing, statuses: new StatusSender(governing, options.instance) }
+  const statuses = new StatusSender(governing, options.instance)
+  const pacer = new ReplyPacer(context, { ...governing, statuses }, options.probeSecret)
+  const speaking = { ...governing, statuses, pacer }
   return {
     ...speaking,
     runner: new EffectRunner(context, speaking),

@@ -143,6 +143,7 @@ export interface DiskCopy {
 
 /** Several cores over a simulated network and simulated disks. One seed determines every delay and loss. */
 export class Cluster {
+  readonly #downloads = new WeakMap<ReplicaCore, { peer: ReplicaId; to: number; sentMs: number }>()
   nowMs = 1_000_000
   /** Clock errors of single replicas, ms. */
   readonly clockErrorMs = new Map<ReplicaId, number>()
@@ -382,7 +383,20 @@ export class Cluster {
   }
 
   #run(id: ReplicaId, effects: readonly Effect[]): void {
-    for (const effect of effects) this.#carryOut(id, effect)
+    for (const effect of effects) {
+      if (effect.kind === 'fetch' && effect.what.blocks !== undefined) this.#download(id, effect, effect.what.blocks)
+      else this.#carryOut(id, effect)
+    }
+  }
+
+  /** Stands in for `BlockDownload`: one request at a time, and the peers take turns. */
+  #download(id: ReplicaId, effect: Extract<Effect, { kind: 'fetch' }>, { from, to }: { from: number; to: number }): void {
+    const { core } = this.node(id)
+    const last = this.#downloads.get(core)
+    if (last !== undefined && from <= last.to && this.nowMs - last.sentMs < 800) return
+    const peer = effect.from[(effect.from.indexOf(last?.peer ?? -1) + 1) % effect.from.length] as ReplicaId
+    this.#downloads.set(core, { peer, to, sentMs: this.nowMs })
+    this.#carryOut(id, { ...effect, from: [peer] })
   }
 
   #persist(id: ReplicaId, record: WalRecord): void {

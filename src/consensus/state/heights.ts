@@ -26,6 +26,8 @@ export class Heights {
   readonly heads = new Map<ReplicaId, LanePlace>()
   /** Time at which `executedFinal` last grew. */
   advancedMs = 0
+  /** Whether it last grew through consensus, rather than by downloaded blocks. */
+  followsVotes = false
   final: Height
   /** The newest known certificate. Absent at the start of a view. */
   certificate: FinalityCertificate | undefined
@@ -71,6 +73,10 @@ export class Heights {
     }
     this.advancedMs = nowMs
     if (this.executedFinal >= this.final) this.contradicted = false
+  }
+
+  noteSource(source: 'votes' | 'download'): void {
+    this.followsVotes = source === 'votes'
   }
 
   contradict(): void {

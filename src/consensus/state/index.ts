@@ -3,7 +3,6 @@ import type { CoreOptions } from '../interface.js'
 import type { BatchPool } from '../pool.js'
 import { leaderOf, type Quorum } from '../quorum.js'
 import type { Abstaining } from './abstaining.js'
-import type { BlockFetches } from './block-fetches.js'
 import type { Fetches } from './fetches.js'
 import type { Heights } from './heights.js'
 import type { Instances } from './instances.js'
@@ -42,7 +41,6 @@ export interface CoreState {
   readonly links: Shared<Links>
   readonly peers: Shared<Peers>
   readonly fetches: Shared<Fetches>
-  readonly blockFetches: Shared<BlockFetches>
   readonly standings: Standings
 }
 

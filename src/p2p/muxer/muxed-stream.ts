@@ -4,8 +4,14 @@ import type { Uint8ArrayList } from 'uint8arraylist'
 /** Maximum number of chunks that wait for a reader. Each takes more memory than its bytes, which may be one. */
 export const UNREAD_CHUNKS_MAX = 32_768
 
+/** On a slow link, credit is given at this interval, so that the sender sees that its data arrives (liveness.ts), ms. */
+const CREDIT_INTERVAL_MS = 2_000
+/** Smallest credit. An idle connection needs none, because its pings do not queue, bytes. */
+const CREDIT_BYTES_MIN = 8 * 1024
+
 /** What a stream needs of its `Muxer`. */
 interface FrameSender {
+  readonly receivedBytes: number
   sendData(stream: MuxedStream, pieces: readonly Uint8Array[]): boolean
   sendCredit(stream: MuxedStream, bytes: number): void
   sendEnd(stream: MuxedStream): void
@@ -22,6 +28,7 @@ export class MuxedStream extends AbstractStream {
   /** Bytes that arrived since the peer last got credit. */
   #received = 0
   #unreadChunks = 0
+  #creditGivenMs = performance.now()
   #reader: ((chunk: Uint8Array) => void) | undefined
 
   /** @param windowBytes bytes that either side may send before it gets new credit */
@@ -41,6 +48,11 @@ export class MuxedStream extends AbstractStream {
   /** Passes data to `reader` directly, without an event for each chunk. Buffered data still arrives by events. */
   readWith(reader: (chunk: Uint8Array) => void): void {
     this.#reader = reader
+  }
+
+  /** Bytes that have arrived on the whole connection, credit included. */
+  get connectionBytes(): number {
+    return this.#muxer.receivedBytes
   }
 
   get hasReader(): boolean {
@@ -90,7 +102,10 @@ export class MuxedStream extends AbstractStream {
   /** Gives credit for data that was read, in large steps: a message for each chunk would cost as much as the chunk. */
   #giveCredit(): void {
     const read = this.#received - this.readBufferLength
-    if (this.readStatus !== 'readable' || read < this.#windowBytes / 2) return
+    if (this.readStatus !== 'readable') return
+    const isOverdue = read >= CREDIT_BYTES_MIN && performance.now() - this.#creditGivenMs >= CREDIT_INTERVAL_MS
+    if (read < this.#windowBytes / 2 && !isOverdue) return
+    this.#creditGivenMs = performance.now()
     this.#received -= read
     this.#muxer.sendCredit(this, read)
   }

@@ -57,6 +57,7 @@ export class Muxer extends AbstractStreamMuxer<MuxedStream> {
   #target: MuxedStream | undefined
   #missing = 0
   #unsentControls = 0
+  #receivedBytes = 0
 
   constructor(connection: MessageStream, options: MuxerOptions) {
     super(connection, { protocol: Muxer.PROTOCOL, name: 'mux' })
@@ -69,6 +70,10 @@ export class Muxer extends AbstractStreamMuxer<MuxedStream> {
       this.#unsentControls = 0
     })
     if (connection instanceof TlsConnection) connection.readWith((chunk) => this.#readSafely(chunk))
+  }
+
+  get receivedBytes(): number {
+    return this.#receivedBytes
   }
 
   onCreateStream(): MuxedStream {
@@ -152,6 +157,7 @@ export class Muxer extends AbstractStreamMuxer<MuxedStream> {
   }
 
   #read(chunk: Uint8Array): void {
+    this.#receivedBytes += chunk.length
     let costMs = chunk.length < SMALL_CHUNK_BYTES ? PRICES_MS.smallChunk : 0
     for (let at = 0; at < chunk.length; ) {
       if (this.#missing > 0) {

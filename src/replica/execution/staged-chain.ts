@@ -110,6 +110,11 @@ export class Chain {
     this.#push({ kind: 'carried', run })
   }
 
+  /** Settles when no work is queued any more. */
+  async idle(): Promise<void> {
+    await this.#running
+  }
+
   /** Highest final height that is executed here. */
   get final(): Height {
     return this.#blocks.final

@@ -20,6 +20,7 @@ import type { PeerRoles } from '../ordering/peer-roles.js'
 import { sendFrame } from '../send-frame.js'
 import type { Health } from '../status/health.js'
 import { type PeerStatuses, STATUS_MS_MAX } from '../status/peer-statuses.js'
+import type { PeerSpeeds, Pull } from '../transfer/peer-speeds.js'
 import { claimOf, heldBy } from './claims.js'
 import { GapFill } from './gap-fill.js'
 import type { BackfillState } from './history-status.js'
@@ -29,7 +30,7 @@ import type { BackfillState } from './history-status.js'
  * where no snapshot can be, so that it recognizes their replies.
  */
 const REQUEST_ID_MIN = 2 ** 52
-/** Size of the replies that backfill aims at. Small ones keep the serving voter's pauses short, bytes. */
+/** Size of the replies that backfill aims at on a fast link. Small ones keep the serving voter's pauses short, bytes. */
 const REPLY_BYTES = 256 * 1024
 /** Blocks of the first request to a peer, whose size is not known yet. */
 const FIRST_BLOCKS = 4
@@ -37,7 +38,7 @@ const FIRST_BLOCKS = 4
 const WORK_SHARE = 0.2
 /** Time after which verification yields to the event loop, ms. */
 const SLICE_MS = 2
-/** Time that a peer has for a reply, and for which it is skipped after a failure, ms. */
+/** Time that a peer has to begin its reply, and for which it is skipped after a failure, ms. */
 const REPLY_MS_MAX = 10_000
 /** Time after which the next peer gets its turn, because this one may be slow on purpose, ms. */
 const TURN_MS = 20_000
@@ -64,6 +65,7 @@ export interface BackfillModules
   readonly peers: PeerStatuses
   readonly report: Report
   readonly roles: Pick<PeerRoles, 'onlyReads'>
+  readonly speeds: PeerSpeeds
 }
 
 /** A period in which one peer supplies the blocks. */
@@ -73,9 +75,10 @@ interface Turn {
   endsMs: TimeMs
   readonly startedMs: TimeMs
   blocksPerRequest: number
+  request: { readonly id: number; readonly pull: Pull } | undefined
 }
 
-export const isBackfillReply = ({ height }: SnapshotReply): boolean => height >= REQUEST_ID_MIN
+export const isBackfill = ({ height }: Pick<SnapshotReply, 'height'>): boolean => height >= REQUEST_ID_MIN
 
 /** Fetches the blocks that a full replica lacks below its tip, one small request at a time (rule H2). */
 export class Backfill {
@@ -86,7 +89,8 @@ export class Backfill {
   /** When each peer's last turn ended, and whether it failed. */
   readonly #turns = new Map<ReplicaId, { readonly endedMs: TimeMs; readonly failure?: 'no-source' | 'fork' }>()
   #turn: Turn | undefined
-  #request: { readonly id: number; readonly sentMs: TimeMs } | undefined
+  /** Turns that ended with a late request. Its reply still counts, unless another peer's comes first. */
+  readonly #overdue = new Map<ReplicaId, Turn>()
   #requests = 0
   /** Time spent verifying the last reply, ms. */
   #workMs = 0
@@ -112,10 +116,8 @@ export class Backfill {
     const { clock, disk, health } = this.#modules
     if (this.#isStopped || !health.isRunning || this.#taking !== undefined || this.#cancelRest !== undefined) return
     const nowMs = clock.monotonicMs()
-    if (this.#request !== undefined) {
-      if (nowMs - this.#request.sentMs < REPLY_MS_MAX) return
-      this.#endTurn('no-source')
-    }
+    this.#expire(nowMs)
+    if (this.#turn?.request !== undefined) return
     if (this.#turn !== undefined && (this.#turn.fill.isDone || nowMs >= this.#turn.endsMs)) this.#endTurn()
     const wanted = this.#wanted()
     if (wanted.length === 0) this.#enter(undefined, wanted)
@@ -128,6 +130,21 @@ export class Backfill {
     this.#isStopped = true
     this.#cancelRest?.()
     await this.#taking
+  }
+
+  #expire(nowMs: TimeMs): void {
+    const { speeds } = this.#modules
+    for (const [peer, { request }] of this.#overdue) {
+      if (request === undefined || speeds.isLost(request.pull, REPLY_MS_MAX)) this.#overdue.delete(peer)
+    }
+    const turn = this.#turn
+    const pull = turn?.request?.pull
+    if (turn === undefined || pull === undefined) return
+    const isLate = speeds.isLate(pull, this.#overdue.size)
+    // Backfill is not urgent, so it waits longer than other transfers before it causes a second copy.
+    if (!isLate || nowMs - pull.sentMs < REPLY_MS_MAX) return
+    this.#overdue.set(turn.peer, turn)
+    this.#endTurn('no-source')
   }
 
   #wanted(): HeightRanges {
@@ -155,8 +172,9 @@ export class Backfill {
     // A peer that failed before must deliver first, or the state would change with every retry.
     if (this.#state === undefined || this.#turns.get(peer)?.failure === undefined) this.#enter('running', wanted)
     this.#requests += 1
-    this.#request = { id: REQUEST_ID_MIN + this.#requests, sentMs: nowMs }
-    const request = { height: this.#request.id, manifest: false, chunks: [], ...fill.request(blocksPerRequest) }
+    const id = REQUEST_ID_MIN + this.#requests
+    this.#turn.request = { id, pull: this.#modules.speeds.begin(peer) }
+    const request = { height: id, manifest: false, chunks: [], ...fill.request(blocksPerRequest) }
     sendFrame(this.#modules, [peer], 'transfer', { kind: 'snapshot-request', request })
   }
 
@@ -165,13 +183,20 @@ export class Backfill {
     const { peers, roles, transport } = this.#modules
     const endedMs = (peer: ReplicaId): TimeMs => this.#turns.get(peer)?.endedMs ?? -1
     const isSkipped = (peer: ReplicaId): boolean =>
-      this.#turns.get(peer)?.failure !== undefined && nowMs - endedMs(peer) < REPLY_MS_MAX
+      this.#overdue.has(peer) || (this.#turns.get(peer)?.failure !== undefined && nowMs - endedMs(peer) < REPLY_MS_MAX)
     const sources = transport.connected().filter((peer) => !roles.onlyReads(peer) && !isSkipped(peer))
     for (const peer of sources.sort((a, b) => endedMs(a) - endedMs(b))) {
       const status = peers.isHeard(peer, nowMs) ? peers.all.get(peer)?.status : undefined
       const fill = status && this.#fillFrom(heldBy(claimOf(status)), wanted)
       if (fill !== undefined)
-        return { peer, fill, startedMs: nowMs, endsMs: nowMs + TURN_MS_MAX, blocksPerRequest: FIRST_BLOCKS }
+        return {
+          peer,
+          fill,
+          startedMs: nowMs,
+          endsMs: nowMs + TURN_MS_MAX,
+          blocksPerRequest: FIRST_BLOCKS,
+          request: undefined,
+        }
     }
     return undefined
   }
@@ -194,22 +219,26 @@ export class Backfill {
       this.#turns.set(this.#turn.peer, { endedMs: clock.monotonicMs(), ...(failure && { failure }) })
     if (failure !== undefined) counters.add(failure === 'fork' ? 'history.forks' : 'history.peers-skipped')
     this.#turn = undefined
-    this.#request = undefined
   }
 
   /** Verifies a reply in the background, so that the peer's other frames do not wait. @returns whether it was requested */
   onReply(from: ReplicaId, { height, blocks }: SnapshotReply): boolean {
-    const { clock, ingress, report } = this.#modules
-    const turn = this.#turn
-    if (this.#isStopped || turn?.peer !== from || height !== this.#request?.id) {
+    const { clock, ingress, report, speeds } = this.#modules
+    const turn = this.#turn?.peer === from ? this.#turn : this.#overdue.get(from)
+    const request = turn?.request
+    if (this.#isStopped || turn === undefined || request?.id !== height) {
       ingress.reject('unwanted-reply')
       return false
     }
-    const { sentMs } = this.#request
-    this.#request = undefined
+    const { sentMs } = request.pull
+    turn.request = undefined
+    speeds.finish(request.pull, 'block-with-receipts', blocks.length, sizeOf(blocks))
+    const isOutdated = turn !== this.#turn && !hasHeight(this.#wanted(), turn.fill.next)
+    if (isOutdated || this.#taking !== undefined) return true
+    this.#cancelRest?.()
     this.#workMs = 0
     this.#taking = this.#take(turn, blocks)
-      .catch((error: unknown) => (isDamage(error) ? this.#endTurn('no-source') : report({ kind: 'failed', error })))
+      .catch((error: unknown) => (isDamage(error) ? this.#leave(turn, 'no-source') : report({ kind: 'failed', error })))
       .finally(() => {
         this.#taking = undefined
         if (this.#isStopped) return
@@ -223,22 +252,28 @@ export class Backfill {
   }
 
   async #take(turn: Turn, blocks: readonly Uint8Array[]): Promise<void> {
-    const { counters, logger } = this.#modules
+    const { counters, logger, speeds } = this.#modules
     const outcome = await this.#verify(turn.fill, blocks)
     const added = await turn.fill.write()
-    const bytes = blocks.reduce((sum, { length }) => sum + length, 0)
+    const bytes = sizeOf(blocks)
     counters.add('history.blocks-filled', added)
     counters.add('history.bytes-fetched', bytes)
     if (outcome === 'fork')
       logger.error({ peer: turn.peer, height: turn.fill.next + 1 }, 'a certified block contradicts the ledger')
-    if (outcome !== 'taken') return this.#endTurn(outcome === 'fork' ? 'fork' : 'no-source')
+    if (outcome !== 'taken') return this.#leave(turn, outcome === 'fork' ? 'fork' : 'no-source')
     if (added > 0) {
       turn.endsMs = turn.startedMs + TURN_MS
-      this.#turns.delete(turn.peer)
+      if (turn === this.#turn) this.#turns.delete(turn.peer)
     }
     const fitting = Math.floor((REPLY_BYTES * blocks.length) / bytes)
-    // Growing slowly limits the size of a reply when the blocks become larger.
-    turn.blocksPerRequest = Math.max(1, Math.min(fitting, 2 * turn.blocksPerRequest, LIMITS.fetchBlocksMax))
+    const measured = speeds.countFor(turn.peer, 'block-with-receipts') ?? FIRST_BLOCKS
+    turn.blocksPerRequest = Math.max(1, Math.min(fitting, measured, LIMITS.fetchBlocksMax))
+    if (added > 0 && speeds.isSlow(turn.peer)) this.#leave(turn)
+  }
+
+  /** Ends a turn, unless it has already ended because its reply was late. */
+  #leave(turn: Turn, failure?: 'no-source' | 'fork'): void {
+    if (turn === this.#turn) this.#endTurn(failure)
   }
 
   async #verify(fill: GapFill, blocks: readonly Uint8Array[]): Promise<ReturnType<GapFill['take']>> {
@@ -257,6 +292,8 @@ export class Backfill {
     return blocks.length === 0 ? 'invalid' : 'taken'
   }
 }
+
+const sizeOf = (blocks: readonly Uint8Array[]): number => blocks.reduce((sum, { length }) => sum + length, 0)
 
 /** A damaged header beside a gap delays backfill until the scrub has repaired it. */
 const isDamage = (error: unknown): boolean => error instanceof EtalonError && error.code === 'ledger/corrupt'

@@ -6,7 +6,7 @@ import type { TrafficClass } from '../../protocol/ports.js'
 import { type Digest, LIMITS, type ReplicaId } from '../../protocol/types/index.js'
 import type { ReplicaContext, ReplicaModules } from '../context.js'
 import type { HeaderComparison } from '../execution/header-comparison.js'
-import { type Backfill, isBackfillReply } from '../history/backfill.js'
+import { type Backfill, isBackfill } from '../history/backfill.js'
 import type { ClockWatch } from '../maintenance/clock-watch.js'
 import type { LedgerMaintenance } from '../maintenance/ledger-maintenance.js'
 import type { Readiness } from '../maintenance/readiness.js'
@@ -18,6 +18,7 @@ import type { FreshReads } from '../reads/fresh-reads.js'
 import type { Recoveries } from '../recovery/recoveries.js'
 import { sendFrame } from '../send-frame.js'
 import type { PeerStatuses } from '../status/peer-statuses.js'
+import type { BlockDownload } from '../transfer/block-download.js'
 import type { SnapshotTransfer } from '../transfer/snapshot-transfer.js'
 import type { BatchIntake } from './batch-intake.js'
 import type { Ingress } from './ingress.js'
@@ -42,6 +43,7 @@ const READING_FRAMES: ReadonlySet<Frame['kind']> = new Set([
 export interface PeerFramesModules extends PeerRequestsModules, Pick<ReplicaModules, 'clock' | 'counters'> {
   readonly backfill: Backfill
   readonly clocks: ClockWatch
+  readonly download: BlockDownload
   readonly ingress: Ingress
   readonly intake: BatchIntake
   readonly lane: Lane
@@ -162,7 +164,8 @@ export class PeerFrames {
     // Snapshot transfers and backfill work only on answers that they have requested. Repairs, at height 0, decode any.
     const isRequested = frame?.kind === 'snapshot-reply' && frame.reply.height > 0 && pending !== undefined
     if (!isRequested) time.charge(from, of, ms)
-    if (time.sharesBudget(from)) time.chargeUseful(from, NON_VOTER_FRAME_MS + (arrival.isFirst ? elapsedMs(bytes) : 0))
+    if (time.sharesBudget(from))
+      time.chargeUseful(from, NON_VOTER_FRAME_MS + (arrival.isFirst && of === 'votes' ? elapsedMs(bytes) : 0))
     if (arrival.brought !== undefined) time.deposit(from, of, arrival.brought, ms)
     const taking = this.#takeBatches(arrival, batches)
     budgets.chargeFrame(from, of, bytes, ingress.checks - checks, ingress.forgeries - forgeries)
@@ -201,10 +204,11 @@ export class PeerFrames {
       case 'status':
         return this.#onStatus(from, frame.status)
       case 'fetch':
-        arrival.isFirst = this.#requests.fetch(from, arrival.traffic, frame)
-        return
+        // It is charged when it is answered.
+        arrival.isFirst = true
+        return this.#requests.fetch(from, arrival.traffic, frame)
       case 'reply':
-        arrival.brought = this.#replies.take(from, frame.reply)
+        arrival.brought = this.#replies.take(from, frame.reply, arrival.bytes)
         return
       case 'certificate': {
         const certificate = ingress.certificate(frame.certificate)
@@ -218,6 +222,8 @@ export class PeerFrames {
       case 'recovery':
         return recoveries.take(from, frame.link)
       case 'pong':
+        // A reply that this releases is charged separately.
+        arrival.isFirst = this.#modules.pacer.onPong(from, frame.ping)
         return this.#onPong(from, frame)
       case 'ask':
         return ownVotes.answer(from, frame.view)
@@ -243,7 +249,7 @@ export class PeerFrames {
         return this.#requests.snapshot(from, frame)
       case 'snapshot-reply':
         if (!health.isRunning) return
-        if (isBackfillReply(frame.reply))
+        if (isBackfill(frame.reply))
           return this.#modules.backfill.onReply(from, frame.reply) ? Promise.resolve() : undefined
         // Blocks that are fetched for a repair belong to no snapshot.
         return frame.reply.height === 0 ? maintenance.onReply(frame.reply) : transfer.onReply(from, frame.reply)

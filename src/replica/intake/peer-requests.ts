@@ -1,16 +1,18 @@
 import { memoize } from '../../base/memoize.js'
-import { encodeFrame, type Frame } from '../../protocol/codec/frame.js'
+import { encodeFrame, type FetchRequest, type Frame, type SnapshotRequest } from '../../protocol/codec/frame.js'
 import type { TrafficClass } from '../../protocol/ports.js'
 import type { Digest, ReplicaId } from '../../protocol/types/index.js'
 import type { ReplicaContext, ReplicaModules } from '../context.js'
 import type { Report } from '../events.js'
 import type { Chain } from '../execution/staged-chain.js'
 import type { Uplink } from '../flow/uplink.js'
+import { isBackfill } from '../history/backfill.js'
 import type { CurrentCore } from '../ordering/current-core.js'
 import type { PeerRoles } from '../ordering/peer-roles.js'
 import type { Health } from '../status/health.js'
 import type { StatusSender } from '../status/status-sender.js'
 import { answerFetch } from '../transfer/answer-fetch.js'
+import type { Purpose, ReplyPacer } from '../transfer/reply-pacer.js'
 import type { SnapshotServer } from '../transfer/snapshot-server.js'
 import type { BatchStore } from './batch-store.js'
 import { HighWaterMark, ServedParts } from './first-times.js'
@@ -24,6 +26,7 @@ export interface PeerRequestsModules extends Pick<ReplicaModules, 'transport'> {
   readonly budgets: PeerBudgets
   readonly cores: CurrentCore
   readonly chain: Chain
+  readonly pacer: ReplyPacer
   readonly report: Report
   readonly roles: PeerRoles
   readonly statuses: StatusSender
@@ -48,19 +51,34 @@ export class PeerRequests {
     this.#answerBytesMax = answerBytesMax
   }
 
-  /** @returns whether the peer got these blocks for the first time, which costs it nothing (rule P3) */
-  fetch(from: ReplicaId, traffic: TrafficClass, { request }: Extract<Frame, { kind: 'fetch' }>): boolean {
+  fetch(from: ReplicaId, traffic: TrafficClass, { request }: Extract<Frame, { kind: 'fetch' }>): void {
+    const serve = (bytesMax: number): number => this.#serveFetch(from, traffic, request, bytesMax)
+    // A vote may depend on the batches and values that a voter fetches, so they never wait.
+    if (request.fromHeight === 0 && !this.#modules.roles.onlyReads(from)) serve(0)
+    else this.#modules.pacer.submit(from, 'catch-up', serve)
+  }
+
+  /** Blocks cost a voter nothing the first time (rule P3). @returns the size of the reply, bytes */
+  #serveFetch(from: ReplicaId, traffic: TrafficClass, request: FetchRequest, pacedBytes: number): number {
     const { budgets, cores, chain, report, roles, statuses, store, time, transport } = this.#modules
+    const elapsedMs = time.stopwatch()
     const lastHeight = roles.lastHeightFor(from)
     const allowed =
       lastHeight === undefined
         ? { ...request, batches: this.#batchesToSend(from, request.batches) }
         : { ...request, batches: [], values: [], toHeight: Math.min(request.toHeight, lastHeight) }
-    const bytesMax = Math.min(this.#answerBytesMax, time.sharesBudget(from) ? NON_VOTER_ANSWER_BYTES_MAX : Infinity)
+    const bytesMax = Math.min(
+      pacedBytes,
+      this.#answerBytesMax,
+      time.sharesBudget(from) ? NON_VOTER_ANSWER_BYTES_MAX : Infinity,
+    )
     const answered = answerFetch(allowed, { store, core: cores.core, chain }, this.#context.sha256, bytesMax)
     if (request.batches.length > 0)
       report({ kind: 'input', input: { kind: 'fetched', from, batches: request.batches } })
-    if (answered === undefined) return false
+    if (answered === undefined) {
+      time.charge(from, 'pulls', elapsedMs(0))
+      return 0
+    }
     const bytes = encodeFrame({ kind: 'reply', reply: answered.reply })
     const handled = Math.max(bytes.length, answered.readBytes)
     budgets.charge(from, 'pulls', { bytes: handled })
@@ -68,12 +86,13 @@ export class PeerRequests {
     const last = blocks.findLast(({ body }) => body.length > 0)?.sealed.header.height
     const isFirst =
       last !== undefined && batches.length === 0 && this.#servedBlocks(from).advance(request.fromHeight, last)
-    if (isFirst) time.chargeUseful(from, transportMs(handled))
-    else time.charge(from, 'pulls', transportMs(handled))
+    const ms = elapsedMs(handled) + transportMs(handled)
+    if (isFirst) time.chargeUseful(from, ms)
+    else time.charge(from, 'pulls', ms)
     const isSent = transport.send(from, traffic, bytes)
     if (isSent) this.#modules.uplink.served(from, allowed.batches.slice(0, batches.length))
     if (last !== undefined) statuses.served(from, last)
-    return isFirst
+    return bytes.length
   }
 
   /** Returns the batches that this replica holds, except those on their way to the peer (rule L9). */
@@ -87,24 +106,39 @@ export class PeerRequests {
    * answer, so that it cannot take all of these places before it has paid. Only a manifest may take too long for that.
    */
   snapshot(from: ReplicaId, { request }: Extract<Frame, { kind: 'snapshot-request' }>): void | Promise<void> {
-    const { budgets, chain, health, report, snapshots, time, transport } = this.#modules
-    const elapsedMs = time.stopwatch()
-    const answering = snapshots
-      .answer(request)
-      .then((reply) => {
-        if (reply === undefined || !health.isRunning) return
-        const bytes = encodeFrame({ kind: 'snapshot-reply', reply })
-        budgets.charge(from, 'pulls', { bytes: bytes.length })
-        const heights = reply.blocks.map((_, i) => Math.min(request.toHeight, chain.final) - i)
-        const parts = [...heights, ...request.chunks.slice(0, reply.chunks.length)]
-        const isFirst = this.#servedParts(from).add(snapshots.newest(), parts)
-        const ms = elapsedMs(bytes.length) + transportMs(bytes.length)
-        if (isFirst) time.chargeUseful(from, ms)
-        else time.charge(from, 'pulls', ms)
-        transport.send(from, 'transfer', bytes)
+    const { pacer, report, time } = this.#modules
+    let answering: Promise<number> | undefined
+    pacer.submit(from, purposeOf(request), (bytesMax) => {
+      answering = this.#serveSnapshot(from, request, bytesMax).catch((error: unknown) => {
+        report({ kind: 'failed', error })
+        return 0
       })
-      .catch((error: unknown) => report({ kind: 'failed', error }))
+      return answering
+    })
     const isManifest = request.manifest && request.fromHeight === 0 && request.fromReceipt === undefined
-    return time.sharesBudget(from) && !isManifest ? answering : undefined
+    return time.sharesBudget(from) && !isManifest ? answering?.then(() => undefined) : undefined
   }
+
+  /** @returns the size of the reply, bytes */
+  async #serveSnapshot(from: ReplicaId, request: SnapshotRequest, bytesMax: number): Promise<number> {
+    const { budgets, chain, health, snapshots, time, transport } = this.#modules
+    const elapsedMs = time.stopwatch()
+    const reply = await snapshots.answer(request, bytesMax)
+    if (reply === undefined || !health.isRunning) return 0
+    const bytes = encodeFrame({ kind: 'snapshot-reply', reply })
+    budgets.charge(from, 'pulls', { bytes: bytes.length })
+    const heights = reply.blocks.map((_, i) => Math.min(request.toHeight, chain.final) - i)
+    const parts = [...heights, ...request.chunks.slice(0, reply.chunks.length)]
+    const isFirst = this.#servedParts(from).add(snapshots.newest(), parts)
+    const ms = elapsedMs(bytes.length) + transportMs(bytes.length)
+    if (isFirst) time.chargeUseful(from, ms)
+    else time.charge(from, 'pulls', ms)
+    transport.send(from, 'transfer', bytes)
+    return bytes.length
+  }
+}
+
+function purposeOf(request: SnapshotRequest): Purpose {
+  if (isBackfill(request)) return 'backfill'
+  return request.height === 0 && !request.manifest ? `repair ${request.toHeight}` : 'snapshot'
 }

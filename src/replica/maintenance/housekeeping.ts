@@ -97,8 +97,11 @@ export class Housekeeping {
   }
 
   #careForLedger(): void {
-    const { backfill, maintenance, chain, health, observing, transfer } = this.#parts
+    const { backfill, maintenance, chain, download, health, observing, pacer, speeds, transfer } = this.#parts
+    pacer.tick()
     if (!health.isRunning) return
+    speeds.tick()
+    download.tick()
     if (observing.maySkipBlocks) transfer.tick()
     maintenance.tick(chain.length > 0)
     backfill.tick()

@@ -3,7 +3,6 @@ import type { Effect, Input, Timer } from '../../consensus/index.js'
 import { decodeValue } from '../../protocol/codec/block.js'
 import { encodeEnvelope, encodeMessageBody, messageStatement } from '../../protocol/codec/consensus.js'
 import type { Frame } from '../../protocol/codec/frame.js'
-import { FETCH_HELD_MAX } from '../../protocol/codec/frame.js'
 import { encodeLogRecord } from '../../protocol/codec/wal.js'
 import type { TrafficClass } from '../../protocol/ports.js'
 import type { ReplicaId, WalRecord } from '../../protocol/types/index.js'
@@ -16,6 +15,7 @@ import type { Ingress } from '../intake/ingress.js'
 import type { DiskWatch } from '../maintenance/disk-watch.js'
 import { sendFrame } from '../send-frame.js'
 import type { StatusSender } from '../status/status-sender.js'
+import type { BlockDownload } from '../transfer/block-download.js'
 import type { CurrentCore } from './current-core.js'
 import { liveRecords } from './live-records.js'
 
@@ -24,6 +24,7 @@ type Send = Extract<Effect, { kind: 'send' }>
 export interface EffectRunnerModules extends Pick<ReplicaModules, 'clock' | 'counters' | 'transport' | 'wal'> {
   readonly cores: CurrentCore
   readonly disk: DiskWatch
+  readonly download: Pick<BlockDownload, 'request'>
   readonly ingress: Ingress
   readonly intake: BatchIntake
   readonly report: Report
@@ -239,10 +240,10 @@ export class EffectRunner {
 
   #fetch({ what, from }: Extract<Effect, { kind: 'fetch' }>): void {
     const { values, blocks } = what
+    if (blocks !== undefined) this.#modules.download.request(from)
     const batches = what.batches.filter((digest) => !this.#modules.intake.isUnderWay(digest))
-    if (batches.length + values.length === 0 && blocks === undefined) return
-    const held = blocks === undefined ? [] : this.#modules.store.digests(FETCH_HELD_MAX)
-    const request = { batches, values, fromHeight: blocks?.from ?? 0, toHeight: blocks?.to ?? 0, held }
+    if (batches.length + values.length === 0) return
+    const request = { batches, values, fromHeight: 0, toHeight: 0, held: [] }
     this.#post(from, 'transfer', { kind: 'fetch', request })
   }
 

@@ -69,6 +69,11 @@ export class Measures {
     return median(this.#samples.get(id)?.filter(({ atMs }) => nowMs - atMs <= SAMPLES_MS))
   }
 
+  /** The shortest of the latest round trips to a peer, which had the least queueing, ms; 0 if none was measured. */
+  shortestRoundTripTo(id: ReplicaId): number {
+    return sortNumbers((this.#samples.get(id) ?? []).map(({ ms }) => ms))[0] ?? 0
+  }
+
   /** What this replica tells the others of its round trips. */
   roundTrips(): readonly RoundTrip[] {
     const roundTrips: RoundTrip[] = []

@@ -47,6 +47,7 @@ export async function stopParts(parts: ReplicaParts): Promise<void> {
   transfer.stop()
   await attempt(() => runner.stop())
   await attempt(() => parts.transport.stop())
+  parts.pacer.stop()
   await attempt(() => transfer.idle())
   await attempt(() => parts.backfill.stop())
   await attempt(() => maintenance.stop())

@@ -65,6 +65,16 @@ export class StatusSender {
     sendFrame(this.#modules, [...abstaining], 'transfer', { kind: 'status', status: proven })
   }
 
+  /** Repeats the last status to one peer, with a number for it to echo (rule O3). */
+  probe(peer: ReplicaId, ping: number): void {
+    if (this.#last === undefined) return
+    const { chain, roles } = this.#modules
+    // An observer may have been told of later blocks.
+    const final = roles.observers.has(peer) ? chain.final : this.#last.final
+    const status = { ...this.#last, final, executed: Math.max(this.#last.executed, final), ping }
+    sendFrame(this.#modules, [peer], 'transfer', { kind: 'status', status })
+  }
+
   /** Notes that a peer has fetched the blocks up to a height. */
   served(peer: ReplicaId, height: Height): void {
     if (!this.#modules.roles.observers.has(peer)) return

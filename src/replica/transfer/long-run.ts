@@ -11,10 +11,6 @@ interface ProvenRun {
   readonly blocks: Map<Digest, CarriedBlock>
 }
 
-type Progress =
-  | { readonly kind: 'complete'; readonly segment: CarriedSegment }
-  | { readonly kind: 'missing'; readonly fromHeight: Height; readonly toHeight: Height }
-
 /**
  * Collects blocks that share one certificate and do not fit into one answer. The first answer has all their headers and
  * the certificate, so only proven blocks are kept, and any peer may supply the rest.
@@ -30,11 +26,11 @@ export class LongRun {
   }
 
   /**
-   * Takes the answer of a peer. Returns nothing if it has no block of a long run.
+   * Takes the answer of a peer. Returns the run once it is complete.
    * @param records the answer above the final height
    * @param opened those of the records that have a valid body
    */
-  take(records: readonly BlockRecord[], opened: readonly CarriedBlock[], final: Height): Progress | undefined {
+  take(records: readonly BlockRecord[], opened: readonly CarriedBlock[], final: Height): CarriedSegment | undefined {
     if (this.#run === undefined || !this.#isAhead(this.#run.certificate, final)) this.#run = this.#prove(records, final)
     if (this.#run === undefined) return undefined
     const { headers, certificate, blocks } = this.#run
@@ -42,10 +38,17 @@ export class LongRun {
     const useful = opened.filter(({ sealed }) => needed.some(({ hash }) => hash === sealed.hash))
     if (useful.length === 0) return undefined
     for (const block of useful) blocks.set(block.sealed.hash, block)
-    const missing = needed.find(({ hash }) => !blocks.has(hash))
-    if (missing !== undefined) return { kind: 'missing', fromHeight: missing.header.height, toHeight: certificate.cid }
+    if (needed.some(({ hash }) => !blocks.has(hash))) return undefined
     this.#run = undefined
-    return { kind: 'complete', segment: { certificate, blocks: needed.flatMap(({ hash }) => blocks.get(hash) ?? []) } }
+    return { certificate, blocks: needed.flatMap(({ hash }) => blocks.get(hash) ?? []) }
+  }
+
+  /** Returns the first height above `final` whose block has not arrived. */
+  next(final: Height): Height {
+    const run = this.#run
+    if (run === undefined || !this.#isAhead(run.certificate, final)) return final + 1
+    const missing = run.headers.find(({ hash, header }) => header.height > final && !run.blocks.has(hash))
+    return missing?.header.height ?? final + 1
   }
 
   #isAhead({ cid: height, view }: FinalityCertificate, final: Height): boolean {

@@ -36,8 +36,8 @@ export class SnapshotBlocks {
   }
 
   /** Returns the next heights to fetch, or nothing if the blocks are complete. */
-  next(): BlockRequest | undefined {
-    return this.#done ? undefined : this.#descent.request(1)
+  next(blocksMax?: number): BlockRequest | undefined {
+    return this.#done ? undefined : this.#descent.request(1, blocksMax)
   }
 
   /** Skips blocks that an earlier transfer stored after checking them. */

@@ -51,6 +51,12 @@ export class SnapshotPeers {
     this.#peers.set(from, { status, atMs: nowMs })
   }
 
+  /** Keeps a peer's status valid after a reply, because newer ones were queued behind it. */
+  replied(from: ReplicaId, nowMs: TimeMs): void {
+    const status = this.#peers.get(from)?.status
+    if (status !== undefined) this.heard(from, status, nowMs)
+  }
+
   /** @param wastedBytes size of the invalid reply, if there was one */
   skip(peer: ReplicaId, nowMs: TimeMs, wastedBytes = 0): void {
     this.#skippedUntilMs.set(peer, nowMs + SKIP_MS + Math.floor(wastedBytes / MIB) * SKIP_MS_PER_MIB)

@@ -110,11 +110,11 @@ export class SnapshotServer {
   }
 
   /** Answers a request with the parts that are available here. An empty answer tells the peer that there are none. */
-  async answer(request: SnapshotRequest): Promise<SnapshotReply | undefined> {
+  async answer(request: SnapshotRequest, bytesMax: number = this.#answerBytesMax): Promise<SnapshotReply | undefined> {
     if (this.#answers >= ANSWERS_MAX) return undefined
     this.#answers += 1
     try {
-      return await this.#answer(request)
+      return await this.#answer(request, Math.min(bytesMax, this.#answerBytesMax))
     } catch (error) {
       // The snapshot was dropped during the read, or a row is damaged. Other peers have it.
       this.#logger.warn({ height: request.height, problem: String(error) }, 'reading part of a snapshot failed')
@@ -124,7 +124,7 @@ export class SnapshotServer {
     }
   }
 
-  async #answer(request: SnapshotRequest): Promise<SnapshotReply> {
+  async #answer(request: SnapshotRequest, bytesMax: number): Promise<SnapshotReply> {
     const { height, fromHeight, toHeight, fromReceipt } = request
     if (fromReceipt !== undefined) {
       const rest =
@@ -133,12 +133,12 @@ export class SnapshotServer {
           : (this.#ledger.whole(toHeight)?.receipts.slice(fromReceipt - 1) ?? [])
       return { height, ...NOTHING, blocks: rest.length === 0 ? [] : [receiptsPart(rest, this.#answerBytesMax)] }
     }
-    if (fromHeight > 0) return { height, ...NOTHING, blocks: this.#blocks(fromHeight, toHeight) }
+    if (fromHeight > 0) return { height, ...NOTHING, blocks: this.#blocks(fromHeight, toHeight, bytesMax) }
     const served = this.#find(height)
     if (served === undefined) return { height, ...NOTHING }
     const own = served.snapshot.sealed.header.height
     if (request.manifest) return { height: own, ...NOTHING, manifest: await served.manifest() }
-    return { height, ...NOTHING, chunks: await this.#chunks(served.snapshot, request.chunks) }
+    return { height, ...NOTHING, chunks: await this.#chunks(served.snapshot, request.chunks, bytesMax) }
   }
 
   #find(height: Height): Served | undefined {
@@ -155,7 +155,7 @@ export class SnapshotServer {
     return encodeManifest({ sealed, finality, chunks, views })
   }
 
-  async #chunks(snapshot: LedgerSnapshot, paths: readonly string[]): Promise<Uint8Array[]> {
+  async #chunks(snapshot: LedgerSnapshot, paths: readonly string[], bytesMax: number): Promise<Uint8Array[]> {
     const chunks: Uint8Array[] = []
     let bytes = 0
     for (const path of paths) {
@@ -163,14 +163,14 @@ export class SnapshotServer {
       if (chunk === undefined) continue
       const encoded = encodeChunk(chunk)
       bytes += encoded.length
-      if (chunks.length > 0 && bytes > this.#answerBytesMax) break
+      if (chunks.length > 0 && bytes > bytesMax) break
       chunks.push(encoded)
     }
     return chunks
   }
 
   /** Returns blocks from the highest down, as their hashes link them. */
-  #blocks(from: Height, to: Height): Uint8Array[] {
+  #blocks(from: Height, to: Height, bytesMax: number): Uint8Array[] {
     const blocks: Uint8Array[] = []
     let bytes = 0
     const last = Math.min(to, this.#ledger.tip().header.height)
@@ -180,7 +180,7 @@ export class SnapshotServer {
       if (block === undefined) break
       const { bytes: encoded, isWhole } = wholeOrHead(this.#context.sha256, block)
       bytes += encoded.length
-      if (blocks.length > 0 && bytes > this.#answerBytesMax) break
+      if (blocks.length > 0 && bytes > bytesMax) break
       blocks.push(encoded)
       if (!isWhole) break
     }

@@ -1,23 +1,18 @@
 import { encodeFrame, type SnapshotReply, type SnapshotRequest } from '../../protocol/codec/frame.js'
 import type { Status } from '../../protocol/codec/peer-status.js'
 import { type ChunkRoot, decodeChunk, isOversized, type SnapshotManifest } from '../../protocol/codec/snapshot.js'
-import type { Height, ReplicaId, TimeMs } from '../../protocol/types/index.js'
+import { type Height, LIMITS, type ReplicaId, type TimeMs } from '../../protocol/types/index.js'
 import type { ReplicaContext, ReplicaModules } from '../context.js'
 import type { Rebase, Report } from '../events.js'
 import type { Ingress } from '../intake/ingress.js'
+import type { BlockRequest } from './block-descent.js'
 import { openManifest } from './open-manifest.js'
+import { type PeerSpeeds, PULLS_MAX, type Pull } from './peer-speeds.js'
 import { SnapshotBlocks } from './snapshot-blocks.js'
 import { SnapshotPeers } from './snapshot-peers.js'
 
-/** Time after which a peer that does not answer a fetch is skipped, ms. */
+/** Time after which a peer that has not begun its reply is skipped, ms. */
 const FETCH_MS_MAX = 5_000
-/**
- * A request is late after this multiple of another free peer's last answer time. Then that peer is asked too (rule
- * T6).
- */
-const LATE_FACTOR = 4
-/** Time before which no request is late, ms. */
-const LATE_MS_MIN = 1_000
 /** Time to wait for a manifest, ms. The first request makes the peer read its whole state. */
 const MANIFEST_MS_MAX = 60_000
 /**
@@ -25,11 +20,8 @@ const MANIFEST_MS_MAX = 60_000
  * slow on purpose. The time doubles with each change, so that a large snapshot completes too.
  */
 const JOB_MS_MIN = 30_000
-/**
- * Maximum number of pending requests, each to another peer. With the limit of a frame, it bounds the memory of a
- * transfer.
- */
-const FETCHES_MAX = 4
+/** Blocks of the first request to a peer, whose size is not known yet. */
+const FIRST_BLOCKS = 4
 /** Maximum number of chunks per fetch. The answer is limited by `fetchReplyBytesMax` too. */
 const CHUNKS_PER_FETCH_MAX = 16
 
@@ -38,13 +30,16 @@ export interface TransferModules
   readonly ingress: Ingress
   readonly rebase: Rebase
   readonly report: Report
+  readonly speeds: PeerSpeeds
 }
 
-type Fetch = { readonly sentMs: TimeMs } & (
+type Wanted =
   | { readonly kind: 'manifest' }
   | { readonly kind: 'chunks'; readonly roots: readonly ChunkRoot[] }
-  | { readonly kind: 'blocks' }
-)
+  | { readonly kind: 'blocks'; readonly range: BlockRequest }
+
+/** A late fetch stays pending, so that its reply still counts, but other peers are asked for the same parts. */
+type Fetch = Wanted & { readonly pull: Pull; isLate: boolean }
 
 /** A transfer whose manifest was verified. */
 interface Job {
@@ -52,10 +47,12 @@ interface Job {
   readonly height: Height
   readonly startedMs: TimeMs
   readonly blocks: SnapshotBlocks
-  /** Chunks that no pending fetch covers. */
-  missing: ChunkRoot[]
+  /** Chunks that have not arrived, by path. */
+  readonly missing: Map<string, ChunkRoot>
   /** Peers that have no part of the snapshot. */
   readonly without: Set<ReplicaId>
+  /** Sequence number of each peer's last request, so that peers take turns. */
+  readonly turns: Map<ReplicaId, number>
 }
 
 /**
@@ -68,8 +65,6 @@ export class SnapshotTransfer {
   readonly #modules: TransferModules
   readonly #peers: SnapshotPeers
   readonly #manifestAskedMs = new Map<ReplicaId, TimeMs>()
-  /** Duration of the last answer of each peer, ms. */
-  readonly #answerMs = new Map<ReplicaId, number>()
   readonly #fetches = new Map<ReplicaId, Fetch>()
   #job: Job | undefined
   #jobMs = JOB_MS_MIN
@@ -97,7 +92,7 @@ export class SnapshotTransfer {
   tick(): void {
     if (this.#stopped || this.#busy) return
     const nowMs = this.#modules.clock.monotonicMs()
-    this.#expire(nowMs)
+    this.#expire()
     if (this.#job === undefined) {
       if (this.#peers.isNeeded(nowMs)) this.#askManifest(nowMs)
       return
@@ -114,33 +109,26 @@ export class SnapshotTransfer {
     await this.#turn
   }
 
-  #expire(nowMs: TimeMs): void {
+  #expire(): void {
+    const { counters, speeds } = this.#modules
+    const overdue = this.#fetches.size - this.#awaited().length
     for (const [peer, fetch] of this.#fetches) {
-      if (fetch.kind !== 'manifest' && nowMs - fetch.sentMs >= this.#lateAfterMs(peer, nowMs)) {
-        this.#answerMs.set(peer, nowMs - fetch.sentMs)
-        this.#settle(peer, fetch)
-        this.#modules.counters.add('snapshot.pulls-late')
+      const { kind, pull } = fetch
+      if (speeds.isLost(pull, kind === 'manifest' ? MANIFEST_MS_MAX : FETCH_MS_MAX)) {
+        this.#fetches.delete(peer)
+        this.#skip(peer)
         continue
       }
-      const patienceMs = fetch.kind === 'manifest' ? MANIFEST_MS_MAX : FETCH_MS_MAX
-      if (nowMs - fetch.sentMs < patienceMs) continue
-      this.#settle(peer, fetch)
-      this.#skip(peer)
+      // A peer may need some time to build its manifest.
+      const isBuilding = kind === 'manifest' && pull.arrivedBytes === 0 && speeds.silentMs(pull) < FETCH_MS_MAX
+      if (fetch.isLate || isBuilding || !speeds.isLate(pull, overdue)) continue
+      fetch.isLate = true
+      counters.add('snapshot.pulls-late')
     }
   }
 
-  /** Returns when a fetch from this peer is late, ms: never, unless another free peer with the snapshot was faster. */
-  #lateAfterMs(peer: ReplicaId, nowMs: TimeMs): number {
-    const others = this.#free(nowMs)
-      .filter(([id]) => id !== peer && !this.#job?.without.has(id))
-      .flatMap(([id]) => this.#answerMs.get(id) ?? [])
-    return others.length === 0 ? Number.POSITIVE_INFINITY : Math.max(LATE_MS_MIN, LATE_FACTOR * Math.min(...others))
-  }
-
-  /** Ends a fetch. Parts that the peer did not return are requested from others. */
-  #settle(peer: ReplicaId, fetch: Fetch, brought: ReadonlySet<ChunkRoot> = new Set()): void {
-    this.#fetches.delete(peer)
-    if (fetch.kind === 'chunks') this.#job?.missing.push(...fetch.roots.filter((root) => !brought.has(root)))
+  #awaited(): readonly Fetch[] {
+    return [...this.#fetches.values()].filter(({ isLate }) => !isLate)
   }
 
   #skip(peer: ReplicaId, invalid: readonly Uint8Array[] = []): void {
@@ -155,10 +143,7 @@ export class SnapshotTransfer {
   }
 
   #askManifest(nowMs: TimeMs): void {
-    // A peer may take long to build its manifest. Others are asked in the meantime, so that a peer that does not answer
-    // cannot stop the transfer.
-    const sent = [...this.#fetches.values()].map(({ sentMs }) => sentMs)
-    if (sent.length >= FETCHES_MAX || sent.some((sentMs) => nowMs - sentMs < FETCH_MS_MAX)) return
+    if (this.#awaited().length > 0) return
     const { height } = this.#modules.ledger.tip().header
     const askedMs = ([id]: readonly [ReplicaId, Status]): TimeMs => this.#manifestAskedMs.get(id) ?? 0
     // Starts with the peer that was asked longest ago, so that no peer displaces the others.
@@ -167,17 +152,17 @@ export class SnapshotTransfer {
       .sort((one, other) => askedMs(one) - askedMs(other) || other[1].snapshot - one[1].snapshot)
     if (next === undefined) return
     this.#manifestAskedMs.set(next[0], nowMs)
-    this.#fetch(next[0], { kind: 'manifest', sentMs: nowMs }, { manifest: true })
+    this.#fetch(next[0], { kind: 'manifest' }, { manifest: true })
   }
 
-  #fetch(to: ReplicaId, fetch: Fetch, request: Partial<SnapshotRequest>): void {
+  #fetch(to: ReplicaId, wanted: Wanted, request: Partial<SnapshotRequest>): void {
     const height = this.#job?.height ?? 0
     const whole = { height, manifest: false, chunks: [], fromHeight: 0, toHeight: 0, ...request }
-    this.#fetches.set(to, fetch)
+    this.#fetches.set(to, { ...wanted, pull: this.#modules.speeds.begin(to), isLate: false })
     const frame = encodeFrame({ kind: 'snapshot-request', request: whole })
     const isSent = this.#modules.transport.send(to, 'transfer', frame)
     if (isSent) return
-    this.#settle(to, fetch)
+    this.#fetches.delete(to)
     this.#skip(to)
   }
 
@@ -188,7 +173,8 @@ export class SnapshotTransfer {
       return
     }
     const first = job.blocks.first
-    if (job.missing.length === 0 && this.#fetches.size === 0 && first !== undefined) {
+    if (job.missing.size === 0 && first !== undefined) {
+      this.#fetches.clear()
       void this.#exclusive(() => this.#adopt(job, first))
       return
     }
@@ -197,27 +183,36 @@ export class SnapshotTransfer {
       this.#abandon(job, 'another peer may be faster')
       return
     }
-    const speed = ([id]: readonly [ReplicaId, Status]): number => this.#answerMs.get(id) ?? 0
     const holders = this.#free(nowMs)
       .filter(([id, { final: finalized }]) => finalized >= job.height && !job.without.has(id))
-      .sort((one, other) => speed(one) - speed(other))
-    for (const [id] of holders) {
-      if (this.#fetches.size >= FETCHES_MAX) return
-      this.#fetchNext(id, job, nowMs)
+      .map(([id]) => id)
+      .sort((one, other) => (job.turns.get(one) ?? 0) - (job.turns.get(other) ?? 0))
+    const fast = holders.filter((id) => !this.#modules.speeds.isSlow(id))
+    for (const id of fast.length > 0 || this.#awaited().length > 0 ? fast : holders) {
+      if (this.#awaited().length >= PULLS_MAX) return
+      this.#fetchNext(id, job)
+      if (this.#fetches.has(id)) job.turns.set(id, Math.max(0, ...job.turns.values()) + 1)
     }
     if (this.#fetches.size === 0) this.#abandon(job, 'no peer has it any more')
   }
 
-  #fetchNext(peer: ReplicaId, job: Job, nowMs: TimeMs): void {
-    const busyWithBlocks = [...this.#fetches.values()].some(({ kind }) => kind === 'blocks')
-    const range = busyWithBlocks ? undefined : job.blocks.next()
+  #fetchNext(peer: ReplicaId, job: Job): void {
+    const { speeds } = this.#modules
+    const awaited = this.#awaited()
+    const blocksMax = Math.min(speeds.countFor(peer, 'block-with-receipts') ?? FIRST_BLOCKS, LIMITS.fetchBlocksMax)
+    const range = awaited.some(({ kind }) => kind === 'blocks') ? undefined : job.blocks.next(blocksMax)
     if (range !== undefined) {
-      this.#fetch(peer, { kind: 'blocks', sentMs: nowMs }, range)
+      this.#fetch(peer, { kind: 'blocks', range }, range)
       return
     }
-    const roots = job.missing.splice(0, CHUNKS_PER_FETCH_MAX)
-    if (roots.length === 0) return
-    this.#fetch(peer, { kind: 'chunks', roots, sentMs: nowMs }, { chunks: roots.map(({ path }) => path) })
+    const chunksMax = Math.min(speeds.countFor(peer, 'chunk') ?? 1, CHUNKS_PER_FETCH_MAX)
+    const requested = awaited.flatMap((fetch) => (fetch.kind === 'chunks' ? fetch.roots : []))
+    const roots: ChunkRoot[] = []
+    for (const root of job.missing.values()) {
+      if (!requested.includes(root)) roots.push(root)
+      if (roots.length === chunksMax) break
+    }
+    if (roots.length > 0) this.#fetch(peer, { kind: 'chunks', roots }, { chunks: roots.map(({ path }) => path) })
   }
 
   /**
@@ -235,11 +230,17 @@ export class SnapshotTransfer {
   /** @returns a promise if reading from the peer must wait until it settles */
   onReply(from: ReplicaId, reply: SnapshotReply): Promise<void> | undefined {
     const fetch = this.#fetches.get(from)
-    if (fetch === undefined || (this.#job !== undefined && reply.height !== this.#job.height)) {
+    // A second manifest may arrive after its peer has been asked for parts.
+    const isOutdated = this.#job !== undefined && (reply.height !== this.#job.height || reply.manifest.length > 0)
+    if (fetch === undefined || isOutdated) {
       this.#modules.ingress.reject('unwanted-reply')
       return undefined
     }
-    this.#answerMs.set(from, this.#modules.clock.monotonicMs() - fetch.sentMs)
+    const { clock, speeds } = this.#modules
+    const parts = fetch.kind === 'chunks' ? reply.chunks : reply.blocks
+    const bytes = parts.reduce((sum, { length }) => sum + length, 0)
+    speeds.finish(fetch.pull, fetch.kind === 'chunks' ? 'chunk' : 'block-with-receipts', parts.length, bytes)
+    this.#peers.replied(from, clock.monotonicMs())
     return this.#exclusive(() => this.#take(from, fetch, reply))
   }
 
@@ -266,20 +267,27 @@ export class SnapshotTransfer {
   async #take(from: ReplicaId, fetch: Fetch, reply: SnapshotReply): Promise<void> {
     // The fetch may have expired while it waited for its turn.
     if (this.#fetches.get(from) !== fetch) return
+    this.#fetches.delete(from)
     switch (fetch.kind) {
       case 'manifest':
-        this.#settle(from, fetch)
         return await this.#takeManifest(from, reply)
       case 'chunks':
         return await this.#takeChunks(from, fetch, reply)
-      case 'blocks': {
-        this.#settle(from, fetch)
-        const taken = await this.#job?.blocks.take(reply.blocks)
-        if (taken === 'bad') this.#skip(from, reply.blocks)
-        else if (taken === 'none') this.#job?.without.add(from)
-        return
-      }
+      case 'blocks':
+        return await this.#takeBlocks(from, fetch.range, reply)
     }
+  }
+
+  async #takeBlocks(from: ReplicaId, range: BlockRequest, { blocks }: SnapshotReply): Promise<void> {
+    const job = this.#job
+    const next = job?.blocks.next()
+    if (job === undefined || next === undefined) return
+    // Another peer may have answered the same request first.
+    const passed = range.toHeight - next.toHeight
+    if (range.fromReceipt !== next.fromReceipt || (passed > 0 && passed >= blocks.length)) return
+    const taken = await job.blocks.take(blocks.slice(passed))
+    if (taken === 'bad') this.#skip(from, blocks)
+    else if (taken === 'none') job.without.add(from)
   }
 
   async #takeManifest(from: ReplicaId, reply: SnapshotReply): Promise<void> {
@@ -292,10 +300,18 @@ export class SnapshotTransfer {
     // The first valid manifest is used.
     this.#fetches.clear()
     const { height } = manifest.sealed.header
-    const missing = [...(await ledger.staging.missing(manifest.chunks))]
+    const missing = new Map((await ledger.staging.missing(manifest.chunks)).map((root) => [root.path, root]))
     const blocks = new SnapshotBlocks(this.#context, { ledger, ingress }, manifest.sealed)
-    this.#job = { manifest, height, startedMs: clock.monotonicMs(), blocks, missing, without: new Set() }
-    const here = manifest.chunks.length - missing.length
+    this.#job = {
+      manifest,
+      height,
+      startedMs: clock.monotonicMs(),
+      blocks,
+      missing,
+      without: new Set(),
+      turns: new Map(),
+    }
+    const here = manifest.chunks.length - missing.size
     logger.info({ height, chunks: manifest.chunks.length, here, peer: from }, 'snapshot transfer started')
   }
 
@@ -308,15 +324,14 @@ export class SnapshotTransfer {
       const isWanted = chunk !== undefined && root !== undefined && !brought.has(root) && !isOversized(chunk)
       if (!isWanted || !(await ledger.staging.putChunk(root, chunk))) {
         ingress.reject('bad-chunk')
-        this.#settle(from, fetch, brought)
         this.#skip(from, [bytes])
         return
       }
       brought.add(root)
+      this.#job?.missing.delete(root.path)
       counters.add('snapshot.chunks')
       counters.add('snapshot.bytes', bytes.length)
     }
-    this.#settle(from, fetch, brought)
     if (brought.size === 0) this.#job?.without.add(from)
   }
 

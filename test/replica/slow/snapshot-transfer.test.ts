@@ -19,6 +19,8 @@ import {
 import type { NewBase } from '../../../src/replica/events.js'
 import { contextOf, type ReplicaContext } from '../../../src/replica/index.js'
 import type { Ingress } from '../../../src/replica/intake/ingress.js'
+import { PeerStatuses } from '../../../src/replica/status/peer-statuses.js'
+import { PeerSpeeds } from '../../../src/replica/transfer/peer-speeds.js'
 import { SnapshotServer } from '../../../src/replica/transfer/snapshot-server.js'
 import { SnapshotTransfer } from '../../../src/replica/transfer/snapshot-transfer.js'
 import { certificateOf, memoryDatabase, openWith, sha256 } from '../../ledger/support.js'
@@ -82,6 +84,7 @@ class Fetching {
   delayMs: (to: ReplicaId) => number = () => 0
   partsOf: (to: ReplicaId) => number = () => Number.POSITIVE_INFINITY
   #late: { readonly atMs: number; readonly answer: () => Promise<void> }[] = []
+  readonly #peers = new PeerStatuses()
   readonly #replies: Promise<unknown>[] = []
 
   readonly source: LevelLedger
@@ -118,10 +121,17 @@ class Fetching {
           ? (certificate as Verified<FinalityCertificate>)
           : undefined,
     } as unknown as Ingress
+    const clock = { ...fixedClock, monotonicMs: () => this.nowMs }
     return new SnapshotTransfer(
       context,
       {
-        clock: { ...fixedClock, monotonicMs: () => this.nowMs },
+        clock,
+        speeds: new PeerSpeeds({
+          clock,
+          measures: { shortestRoundTripTo: () => 0 },
+          peers: this.#peers,
+          transport: {},
+        }),
         counters: { add: count },
         logger: silent,
         ledger: this.target,
@@ -174,6 +184,7 @@ class Fetching {
   async tick(): Promise<void> {
     this.nowMs += TICK_MS
     this.servers.forEach((_, id) => {
+      this.#peers.note(id, this.#status(id), this.nowMs)
       this.transfer.onStatus(id, this.#status(id))
     })
     this.transfer.tick()

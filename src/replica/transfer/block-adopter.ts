@@ -1,0 +1,69 @@
+import { quorumOf, UNWRITTEN_MAX } from '../../consensus/index.js'
+import type { BlockRecord, Height, ReplicaId } from '../../protocol/types/index.js'
+import type { ReplicaContext, ReplicaModules } from '../context.js'
+import type { Chain } from '../execution/staged-chain.js'
+import type { BatchStore } from '../intake/batch-store.js'
+import type { Ingress } from '../intake/ingress.js'
+import type { PeerBudgets } from '../intake/peer-budgets.js'
+import type { CurrentCore } from '../ordering/current-core.js'
+import type { Health } from '../status/health.js'
+import { cutAtCertificates, openChain } from './block-transfer.js'
+import { LongRun } from './long-run.js'
+
+export interface BlockAdopterModules extends Pick<ReplicaModules, 'ledger'> {
+  readonly budgets: PeerBudgets
+  readonly chain: Chain
+  readonly cores: CurrentCore
+  readonly health: Health
+  readonly ingress: Ingress
+  readonly store: BatchStore
+}
+
+/** Validates downloaded blocks, and queues them for execution. */
+export class BlockAdopter {
+  readonly #context: ReplicaContext
+  readonly #modules: BlockAdopterModules
+  readonly #longRun: LongRun
+  /** The last run that was queued, until the chain has executed or rejected it. */
+  #queued: { readonly to: Height; readonly provenTo: Height } | undefined
+
+  constructor(context: ReplicaContext, modules: BlockAdopterModules) {
+    this.#context = context
+    this.#modules = modules
+    this.#longRun = new LongRun(context, modules.ingress)
+  }
+
+  /** Height of the first block that is neither final here nor part of a proven run. */
+  get next(): Height {
+    return Math.max(this.#longRun.next(this.#modules.chain.final), (this.#queued?.provenTo ?? 0) + 1)
+  }
+
+  /** Whether execution and the disk have room for more blocks. */
+  get isReady(): boolean {
+    const { chain, cores, health, ledger } = this.#modules
+    if (!health.isRunning || cores.changing !== undefined) return false
+    return chain.final >= (this.#queued?.to ?? 0) && chain.final < ledger.tip().header.height + UNWRITTEN_MAX
+  }
+
+  adopt(from: ReplicaId, all: readonly BlockRecord[]): void {
+    const { budgets, chain, cores, ingress, store } = this.#modules
+    const { genesis, views } = this.#context
+    const records = all.filter(({ sealed }) => sealed.header.height > chain.final)
+    if (records.length === 0 || cores.changing !== undefined) return
+    const opened = openChain(this.#context, ingress, records, (digest) => store.get(digest))
+    const long = this.#longRun.take(records, opened, chain.final)
+    const segments = long === undefined ? cutAtCertificates(opened, genesis.parameters.window) : [long]
+    const newest = segments.at(-1)?.certificate
+    if (newest === undefined) return
+    // Their certificates are verified later, when the blocks are executed.
+    budgets.charge(from, 'pulls', { checks: segments.length * quorumOf(views.current.view.replicas.length).votes })
+    chain.adopt({ segments })
+    // Unrequested blocks must not prolong the wait for a run, or cut it short.
+    if (chain.final < (this.#queued?.to ?? 0)) return
+    const queued = { to: newest.cid, provenTo: long?.certificate.cid ?? 0 }
+    this.#queued = queued
+    void chain.idle().then(() => {
+      if (this.#queued === queued) this.#queued = undefined
+    })
+  }
+}

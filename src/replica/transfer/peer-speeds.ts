@@ -1,0 +1,147 @@
+import type { Clock, Transport } from '../../protocol/ports.js'
+import type { ReplicaId, TimeMs } from '../../protocol/types/index.js'
+import type { Measures } from '../ordering/measures.js'
+import type { PeerStatuses } from '../status/peer-statuses.js'
+import { GROWTH, ReplySize } from './reply-size.js'
+
+/** Time before which no request is late, ms. */
+const LATE_MS_MIN = 800
+/** A silent peer is late after this multiple of the fastest peer's last reply time. */
+const LATE_FACTOR = 4
+/** Longest wait for a peer that sends nothing, before another one is asked, ms. */
+const SILENT_MS_MAX = 10_000
+/**
+ * Time for a reply with blocks or snapshot chunks, while its bytes keep arriving.
+ * @limit ms: Another peer is asked too, and the first valid reply counts.
+ */
+const ARRIVING_MS_MAX = 120_000
+/** The same time while no other peer has been measured, ms. */
+const TRIAL_MS = 30_000
+/** Time without a byte or a status after which a request counts as lost, ms. */
+const LOST_MS = 30_000
+/** A peer is slow if another is this many times as fast. It exceeds the number of replies that share the downlink. */
+const SLOW_FACTOR = 8
+/** Shortest time over which a rate is computed, because links let short bursts through at a higher speed, ms. */
+const RATE_MS_MIN = 250
+/** Time after which a measurement is discarded, ms. */
+const SAMPLE_MS = 180_000
+/** Pending requests of one transfer, each to a different peer. Late ones do not count. */
+export const PULLS_MAX = 4
+
+type Item = 'block' | 'block-with-receipts' | 'chunk'
+
+/** The timing of one pending request. Only `PeerSpeeds` changes it. */
+export interface Pull {
+  readonly peer: ReplicaId
+  readonly sentMs: TimeMs
+  /** The most bytes seen of an incomplete frame, and when that number last grew. */
+  arrivedBytes: number
+  progressMs: TimeMs
+}
+
+interface Speed {
+  readonly size: ReplySize
+  readonly counts: Map<Item, number>
+  readonly bytesPerMs: number
+  readonly elapsedMs: number
+  readonly atMs: TimeMs
+}
+
+export interface PeerSpeedsModules {
+  readonly clock: Pick<Clock, 'monotonicMs'>
+  readonly measures: Pick<Measures, 'shortestRoundTripTo'>
+  readonly peers: Pick<PeerStatuses, 'all'>
+  readonly transport: Pick<Transport, 'arrivingBytes'>
+}
+
+/** Tells catch-up, snapshot transfer and backfill how much to request from a peer, and when to stop waiting (rule T6). */
+export class PeerSpeeds {
+  readonly #modules: PeerSpeedsModules
+  readonly #speeds = new Map<ReplicaId, Speed>()
+
+  constructor(modules: PeerSpeedsModules) {
+    this.#modules = modules
+  }
+
+  /** Returns how many items to request, or `undefined` if the peer has sent none recently. */
+  countFor(peer: ReplicaId, item: Item): number | undefined {
+    return this.#speeds.get(peer)?.counts.get(item)
+  }
+
+  begin(peer: ReplicaId): Pull {
+    const nowMs = this.#modules.clock.monotonicMs()
+    return { peer, sentMs: nowMs, arrivedBytes: 0, progressMs: nowMs }
+  }
+
+  /** Measures a reply of `count` items. */
+  finish({ peer, sentMs }: Pull, item: Item, count: number, bytes: number): void {
+    if (count === 0 || bytes === 0) return
+    const atMs = this.#modules.clock.monotonicMs()
+    const elapsedMs = atMs - sentMs
+    const { size, counts } = this.#speeds.get(peer) ?? { size: new ReplySize(), counts: new Map<Item, number>() }
+    size.measure(bytes, elapsedMs, this.#modules.measures.shortestRoundTripTo(peer))
+    const fitting = Math.round((size.bytes * count) / bytes)
+    // Growing gradually limits the size of a reply when the items become larger.
+    const grown = Math.max(GROWTH * count, counts.get(item) ?? 0)
+    counts.set(item, Math.max(1, Math.min(fitting, grown)))
+    this.#speeds.set(peer, { size, counts, bytesPerMs: bytes / Math.max(elapsedMs, RATE_MS_MIN), elapsedMs, atMs })
+  }
+
+  /** Discards old measurements. Called periodically. */
+  tick(): void {
+    const nowMs = this.#modules.clock.monotonicMs()
+    for (const [peer, { atMs }] of this.#speeds) if (nowMs - atMs > SAMPLE_MS) this.#speeds.delete(peer)
+  }
+
+  /** Returns whether a peer's last reply was overdue, and much slower than another peer's. */
+  isSlow(peer: ReplicaId): boolean {
+    const speed = this.#speeds.get(peer)
+    if (speed === undefined || speed.elapsedMs <= LATE_FACTOR * speed.size.targetMs) return false
+    return this.#isOutrun(peer, speed.bytesPerMs)
+  }
+
+  /**
+   * Returns whether to ask another peer too, because this one is silent or trickles.
+   * @param overdue late replies that may still be on their way. Each doubles the wait, because they may fill the downlink
+   */
+  isLate(pull: Pull, overdue = 0): boolean {
+    const silentMs = this.silentMs(pull)
+    const elapsedMs = this.#modules.clock.monotonicMs() - pull.sentMs
+    if (elapsedMs < LATE_MS_MIN) return false
+    const replyTimes = [...this.#speeds.values()].map((speed) => speed.elapsedMs)
+    const fastestMs = replyTimes.length === 0 ? 0 : Math.min(...replyTimes)
+    const patienceMs = Math.min(Math.max(LATE_MS_MIN, LATE_FACTOR * fastestMs) * 2 ** overdue, SILENT_MS_MAX)
+    if (silentMs >= patienceMs || elapsedMs >= ARRIVING_MS_MAX) return true
+    if (elapsedMs < patienceMs) return false
+    // Without a measurement of another peer, only asking one shows whether it is faster.
+    const isUnmatched = [...this.#speeds.keys()].every((peer) => peer === pull.peer)
+    if (isUnmatched) return elapsedMs >= TRIAL_MS * 2 ** overdue
+    return this.#isOutrun(pull.peer, pull.arrivedBytes / elapsedMs)
+  }
+
+  /**
+   * Returns whether no reply is on its way, so that the same peer may be asked again. Statuses share the stream of the
+   * replies, so a later status proves that none had been sent.
+   * @param afterMs time that the peer has to begin its reply
+   */
+  isLost(pull: Pull, afterMs: number = LATE_MS_MIN): boolean {
+    const heardMs = this.#modules.peers.all.get(pull.peer)?.atMs ?? Number.NEGATIVE_INFINITY
+    const silentMs = this.silentMs(pull)
+    return silentMs >= afterMs && (heardMs >= pull.progressMs + afterMs || silentMs >= LOST_MS)
+  }
+
+  /** Polls the transport, and returns for how long no byte of the reply has arrived. */
+  silentMs(pull: Pull): number {
+    const nowMs = this.#modules.clock.monotonicMs()
+    const bytes = this.#modules.transport.arrivingBytes?.(pull.peer) ?? 0
+    if (bytes > pull.arrivedBytes) {
+      pull.arrivedBytes = bytes
+      pull.progressMs = nowMs
+    }
+    return nowMs - pull.progressMs
+  }
+
+  #isOutrun(peer: ReplicaId, bytesPerMs: number): boolean {
+    return [...this.#speeds].some(([other, speed]) => other !== peer && speed.bytesPerMs > SLOW_FACTOR * bytesPerMs)
+  }
+}

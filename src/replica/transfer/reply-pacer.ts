@@ -1,0 +1,199 @@
+import { utf8 } from '../../base/bytes.js'
+import type { Clock, Transport } from '../../protocol/ports.js'
+import type { Height, ReplicaId, TimeMs } from '../../protocol/types/index.js'
+import type { ReplicaContext, ReplicaModules } from '../context.js'
+import type { Chain } from '../execution/staged-chain.js'
+import type { Measures } from '../ordering/measures.js'
+import type { StatusSender } from '../status/status-sender.js'
+import { ReplySize } from './reply-size.js'
+
+/** Probes are numbered from here on, so that their pongs are not taken for those of timestamps. */
+const PROBE_MIN = 2 ** 52
+/** Interval at which a probe is repeated while a request waits, because a reconnect loses frames, ms. */
+const REPROBE_MS = 1_000
+/** Time after a new final block for which the uplink counts as needed for consensus, ms. */
+const ORDERING_MS = 5_000
+/**
+ * Pause between two replies with blocks or snapshot chunks to one peer, which leaves room for votes and batches.
+ * @limit ms: The next reply is sent.
+ */
+const REST_MS_MAX = 10_000
+/** Waiting requests of one peer. Further ones are dropped, and the peer asks again. */
+const WAITING_REQUESTS_MAX = 72
+/** Minimum interval between two log lines, ms. */
+const LOG_INTERVAL_MS = 60_000
+
+/** A peer has at most one waiting request for each purpose. A newer one replaces it. */
+export type Purpose = 'catch-up' | 'snapshot' | 'backfill' | `repair ${Height}`
+
+/** Sends a reply of about the given size, and returns its actual size in bytes. It must not reject. */
+type Serve = (bytesMax: number) => number | Promise<number>
+
+interface Probe {
+  readonly ping: number
+  readonly sentMs: TimeMs
+  /** Size of the reply ahead of it. */
+  readonly bytes: number
+  repeatedMs: TimeMs
+}
+
+interface Requester {
+  readonly peer: ReplicaId
+  readonly size: ReplySize
+  readonly waiting: Map<Purpose, Serve>
+  unprobedBytes: number
+  isServing: boolean
+  probe: Probe | undefined
+  cancelRest: (() => void) | undefined
+}
+
+export interface ReplyPacerModules extends Pick<ReplicaModules, 'counters' | 'logger'> {
+  readonly chain: Pick<Chain, 'final'>
+  readonly clock: Pick<Clock, 'after' | 'monotonicMs'>
+  readonly measures: Pick<Measures, 'shortestRoundTripTo'>
+  readonly transport: Pick<Transport, 'connected'>
+  readonly statuses: Pick<StatusSender, 'probe'>
+}
+
+/**
+ * Keeps bulk replies from filling the uplink, whatever the peers request (rule O3). A probe follows each large reply on
+ * the same stream. It is an ordinary ping, so every release echoes it, and its pong shows that the reply has arrived.
+ */
+export class ReplyPacer {
+  readonly #context: Pick<ReplicaContext, 'sha256' | 'views'>
+  readonly #modules: ReplyPacerModules
+  readonly #secret: string
+  readonly #requesters = new Map<ReplicaId, Requester>()
+  #probes = 0
+  #advanced: { readonly height: Height; readonly atMs: TimeMs }
+  #loggedMs = Number.NEGATIVE_INFINITY
+
+  /** @param secret keeps a peer from answering a probe before it has arrived */
+  constructor(context: Pick<ReplicaContext, 'sha256' | 'views'>, modules: ReplyPacerModules, secret = '') {
+    this.#context = context
+    this.#modules = modules
+    this.#secret = secret
+    this.#advanced = { height: modules.chain.final, atMs: Number.NEGATIVE_INFINITY }
+  }
+
+  /** Serves a request now, or once the peer's previous reply has arrived. */
+  submit(peer: ReplicaId, purpose: Purpose, serve: Serve): void {
+    const requester = this.#requester(peer)
+    if (requester.waiting.size < WAITING_REQUESTS_MAX) requester.waiting.set(purpose, serve)
+    this.#serveNext(requester)
+  }
+
+  /** @returns whether the pong answers the pending probe */
+  onPong(peer: ReplicaId, ping: number): boolean {
+    const { clock, measures } = this.#modules
+    const requester = this.#requesters.get(peer)
+    const probe = requester?.probe
+    if (requester === undefined || probe === undefined || (ping !== probe.ping && ping !== probe.ping + 1)) return false
+    // If only a repetition is answered, the time includes an outage.
+    const elapsedMs = ping === probe.ping ? clock.monotonicMs() - probe.sentMs : REPROBE_MS
+    requester.probe = undefined
+    requester.size.measure(probe.bytes, elapsedMs, measures.shortestRoundTripTo(peer))
+    this.#rest(requester, this.#restMs(requester, elapsedMs))
+    this.#serveNext(requester)
+    return true
+  }
+
+  /** Called periodically. */
+  tick(): void {
+    const { chain, clock, statuses, transport } = this.#modules
+    const connected = transport.connected()
+    const nowMs = clock.monotonicMs()
+    if (chain.final !== this.#advanced.height) this.#advanced = { height: chain.final, atMs: nowMs }
+    for (const { peer, probe, waiting, cancelRest } of this.#requesters.values()) {
+      if (probe !== undefined && waiting.size > 0 && nowMs - probe.repeatedMs >= REPROBE_MS) {
+        probe.repeatedMs = nowMs
+        statuses.probe(peer, probe.ping + 1)
+      }
+      if (connected.includes(peer)) continue
+      waiting.clear()
+      if (cancelRest === undefined) this.#requesters.delete(peer)
+    }
+  }
+
+  stop(): void {
+    for (const { waiting, cancelRest } of this.#requesters.values()) {
+      waiting.clear()
+      cancelRest?.()
+    }
+    this.#requesters.clear()
+  }
+
+  #serveNext(requester: Requester): void {
+    const [next] = requester.waiting
+    const { isServing, probe, cancelRest } = requester
+    if (next === undefined || isServing || probe !== undefined || cancelRest !== undefined) return
+    const [purpose, serve] = next
+    requester.waiting.delete(purpose)
+    const served = serve(requester.size.bytes)
+    requester.isServing = true
+    if (typeof served === 'number') this.#onServed(requester, served)
+    else void served.then((bytes) => this.#onServed(requester, bytes))
+  }
+
+  #onServed(requester: Requester, bytes: number): void {
+    requester.isServing = false
+    requester.unprobedBytes += bytes
+    // Small replies share a probe.
+    if (requester.unprobedBytes >= requester.size.bytes / 2) {
+      const sentMs = this.#modules.clock.monotonicMs()
+      requester.probe = { ping: this.#nextPing(), sentMs, bytes, repeatedMs: sentMs }
+      requester.unprobedBytes = 0
+      this.#modules.statuses.probe(requester.peer, requester.probe.ping)
+    }
+    this.#serveNext(requester)
+  }
+
+  /**
+   * Returns a pause that lets all requesters together use the uplink like a single one. A reply that took too long, such
+   * as one large block, costs the excess again. Voters do not make room for non-voters.
+   */
+  #restMs({ peer, size }: Requester, elapsedMs: number): number {
+    const { views } = this.#context
+    const nowMs = this.#modules.clock.monotonicMs()
+    if (nowMs - this.#advanced.atMs > ORDERING_MS) return 0
+    const isActive = ({ probe, cancelRest }: Requester): boolean =>
+      probe === undefined ? cancelRest !== undefined : nowMs - probe.sentMs < REST_MS_MAX
+    const active = [...this.#requesters.values()].filter(isActive)
+    const others = active.filter((other) => views.isVoter(other.peer) || !views.isVoter(peer)).length
+    const excessMs = Math.max(0, elapsedMs - size.targetMs)
+    return Math.min(others * (elapsedMs - size.baseMs) + (others + 1) * excessMs, REST_MS_MAX)
+  }
+
+  #rest(requester: Requester, restMs: number): void {
+    if (restMs < 1) return
+    const { clock, counters, logger } = this.#modules
+    requester.cancelRest = clock.after(restMs, () => {
+      requester.cancelRest = undefined
+      this.#serveNext(requester)
+    })
+    counters.add('peers.replies-paced')
+    if (requester.waiting.size === 0 || clock.monotonicMs() - this.#loggedMs < LOG_INTERVAL_MS) return
+    this.#loggedMs = clock.monotonicMs()
+    logger.info({ peer: requester.peer, waitMs: Math.ceil(restMs) }, 'reply delayed to leave room on the uplink')
+  }
+
+  #nextPing(): number {
+    this.#probes += 1
+    const hash = this.#context.sha256(utf8(`${this.#secret}/${this.#probes}`))
+    return PROBE_MIN + hash.subarray(0, 6).reduce((number, byte) => number * 256 + byte, 0)
+  }
+
+  #requester(peer: ReplicaId): Requester {
+    const requester: Requester = this.#requesters.get(peer) ?? {
+      peer,
+      size: new ReplySize(),
+      waiting: new Map(),
+      unprobedBytes: 0,
+      isServing: false,
+      probe: undefined,
+      cancelRest: undefined,
+    }
+    this.#requesters.set(peer, requester)
+    return requester
+  }
+}
