@@ -1,3 +1,4 @@
+import { connectionBytes } from '../../src/p2p/libp2p-stream-ends.js'
 import type { MessageStream, Stream } from '@libp2p/interface'
 import { multiaddrConnectionPair } from '@libp2p/utils'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
@@ -99,6 +100,27 @@ describe('the multiplexer', () => {
     expect(kept).toEqual([7])
     for (let i = 0; i < UNREAD_CHUNKS_MAX; i++) mux.onData(message(1, 3, 1, 7))
     expect(() => mux.onData(message(1, 3, 1, 7))).toThrow('too many small chunks')
+  })
+
+  it('returns credit early on a slow link, which the sender counts as a sign of life', async () => {
+    const now = vi.spyOn(performance, 'now').mockReturnValue(0)
+    onTestFinished(() => now.mockRestore())
+    const options = { ...OPTIONS, windowBytes: 1_000_000 }
+    const [a, b] = multiaddrConnectionPair().map((end) => muxer(options)().createStreamMuxer(end))
+    let received = 0
+    b?.addEventListener('stream', ({ detail }) =>
+      detail.addEventListener('message', ({ data }) => {
+        received += data.byteLength
+      }),
+    )
+    const stream = (await a?.createStream()) ?? expect.fail()
+    stream.send(new Uint8Array(10_000))
+    await vi.waitFor(() => expect(received).toBe(10_000), 20_000)
+    await turns()
+    expect(connectionBytes(stream)).toBe(0)
+    now.mockReturnValue(2_000)
+    stream.send(new Uint8Array(1))
+    await vi.waitFor(() => expect(connectionBytes(stream)).toBeGreaterThan(0), 20_000)
   })
 
   /** Opens one stream above the limit each second, which is slow enough for the limit on negotiations. */

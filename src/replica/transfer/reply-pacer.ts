@@ -5,7 +5,7 @@ import type { ReplicaContext, ReplicaModules } from '../context.js'
 import type { Chain } from '../execution/staged-chain.js'
 import type { Measures } from '../ordering/measures.js'
 import type { StatusSender } from '../status/status-sender.js'
-import { ReplySize } from './reply-size.js'
+import { GROWTH, REPLY_BYTES_MIN, ReplySize } from './reply-size.js'
 
 /** Probes are numbered from here on, so that their pongs are not taken for those of timestamps. */
 const PROBE_MIN = 2 ** 52
@@ -129,7 +129,7 @@ export class ReplyPacer {
     if (next === undefined || isServing || probe !== undefined || cancelRest !== undefined) return
     const [purpose, serve] = next
     requester.waiting.delete(purpose)
-    const served = serve(requester.size.bytes)
+    const served = serve(this.#bytesFor(requester))
     requester.isServing = true
     if (typeof served === 'number') this.#onServed(requester, served)
     else void served.then((bytes) => this.#onServed(requester, bytes))
@@ -139,7 +139,7 @@ export class ReplyPacer {
     requester.isServing = false
     requester.unprobedBytes += bytes
     // Small replies share a probe.
-    if (requester.unprobedBytes >= requester.size.bytes / 2) {
+    if (requester.unprobedBytes >= this.#bytesFor(requester) / 2) {
       const sentMs = this.#modules.clock.monotonicMs()
       requester.probe = { ping: this.#nextPing(), sentMs, bytes, repeatedMs: sentMs }
       requester.unprobedBytes = 0
@@ -150,18 +150,28 @@ export class ReplyPacer {
 
   /**
    * Returns a pause that lets all requesters together use the uplink like a single one. A reply that took too long, such
-   * as one large block, costs the excess again. Voters do not make room for non-voters.
+   * as one large block, costs the excess again.
    */
   #restMs({ peer, size }: Requester, elapsedMs: number): number {
+    if (this.#modules.clock.monotonicMs() - this.#advanced.atMs > ORDERING_MS) return 0
+    const others = this.#competitors(peer)
+    const excessMs = Math.max(0, elapsedMs - size.targetMs)
+    return Math.min(others * (elapsedMs - size.baseMs) + (others + 1) * excessMs, REST_MS_MAX)
+  }
+
+  /** Replies to several peers may coincide, so each is smaller, but still large enough for the estimate to grow. */
+  #bytesFor({ peer, size }: Requester): number {
+    return Math.max(REPLY_BYTES_MIN, size.bytes / Math.min(1 + this.#competitors(peer), GROWTH - 1))
+  }
+
+  /** Counts the other peers that are downloading. Voters do not make room for non-voters. */
+  #competitors(peer: ReplicaId): number {
     const { views } = this.#context
     const nowMs = this.#modules.clock.monotonicMs()
-    if (nowMs - this.#advanced.atMs > ORDERING_MS) return 0
     const isActive = ({ probe, cancelRest }: Requester): boolean =>
       probe === undefined ? cancelRest !== undefined : nowMs - probe.sentMs < REST_MS_MAX
     const active = [...this.#requesters.values()].filter(isActive)
-    const others = active.filter((other) => views.isVoter(other.peer) || !views.isVoter(peer)).length
-    const excessMs = Math.max(0, elapsedMs - size.targetMs)
-    return Math.min(others * (elapsedMs - size.baseMs) + (others + 1) * excessMs, REST_MS_MAX)
+    return views.isVoter(peer) ? active.filter((other) => views.isVoter(other.peer)).length : active.length
   }
 
   #rest(requester: Requester, restMs: number): void {

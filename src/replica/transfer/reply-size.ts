@@ -8,7 +8,7 @@ const BASE_MS_MAX = 300
 /** Size of a reply before any measurement, bytes. */
 const FIRST_BYTES = 128 * KIB
 /** Below this size, requests and headers would use too much of the link, bytes. */
-const REPLY_BYTES_MIN = 32 * KIB
+export const REPLY_BYTES_MIN = 32 * KIB
 /** Factor by which a reply may exceed the previous one. */
 export const GROWTH = 4
 

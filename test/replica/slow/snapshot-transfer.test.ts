@@ -298,6 +298,15 @@ describe('the transfer of a snapshot', () => {
     expect(network.nowMs - quick.nowMs).toBeLessThan(3_000)
   })
 
+  it('T6: accepts late replies', async () => {
+    const network = await fetching([honest])
+    network.delayMs = () => (network.asked.length % 2 === 1 ? 4_000 : 0)
+    expect(await network.run()).toBe(true)
+    expect(network.counted.get('snapshot.pulls-late')).toBeGreaterThan(0)
+    const paths = network.asked.flatMap(({ chunks }) => chunks)
+    expect(paths).toEqual([...new Set(paths)])
+  })
+
   it.each(['never sends', 'drips'])('T6: leaves a snapshot that only one peer has, which %s it', async (attack) => {
     const source = await openWith({ database: memoryDatabase() })
     await grow(source, 30, rows(2_500))

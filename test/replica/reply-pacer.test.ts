@@ -1,0 +1,85 @@
+import { describe, expect, it, vi } from 'vitest'
+import { nativeSuite } from '../../src/base/crypto/native.js'
+import { MIB } from '../../src/base/units.js'
+import type { ReplicaId } from '../../src/protocol/types/index.js'
+import { contextOf } from '../../src/replica/index.js'
+import { ReplyPacer } from '../../src/replica/transfer/reply-pacer.js'
+import { silent, testGenesis } from '../support/in-process.js'
+import { ManualClock } from '../support/manual-clock.js'
+
+const genesis = testGenesis(4)
+const context = contextOf(genesis, genesis.replicas[0] ?? expect.fail(), nativeSuite)
+const OBSERVERS = [10, 11, 12, 13]
+
+/** A voter whose uplink is one queue. */
+function voter(bytesPerMs: number) {
+  const clock = new ManualClock()
+  const chain = { final: 0 }
+  const link = { freeMs: 0, losesProbes: false }
+  const queueMs = (): number => Math.max(0, link.freeMs - clock.monotonicMs())
+  const probe = (peer: ReplicaId, ping: number): void => {
+    if (!link.losesProbes) clock.after(queueMs(), () => pacer.onPong(peer, ping))
+  }
+  const pacer: ReplyPacer = new ReplyPacer(context, {
+    chain,
+    clock,
+    counters: { add: () => undefined },
+    logger: silent,
+    measures: { shortestRoundTripTo: () => 0 },
+    statuses: { probe },
+    transport: { connected: () => [1, ...OBSERVERS] },
+  })
+  /** Lets peers request every 10 ms for 30 s. Returns their share of the uplink, and the longest queue. */
+  const flood = (peers: readonly ReplicaId[], blockBytes: number, isOrdering = true) => {
+    const result = { share: 0, queueMs: 0 }
+    const serve = (bytesMax: number): number => {
+      const bytes = Math.max(bytesMax, blockBytes)
+      link.freeMs = clock.monotonicMs() + queueMs() + bytes / bytesPerMs
+      result.share += bytes / bytesPerMs / 30_000
+      result.queueMs = Math.max(result.queueMs, queueMs())
+      return bytes
+    }
+    for (let ms = 0; ms < 30_000; ms += 10) {
+      if (isOrdering) chain.final += 1
+      pacer.tick()
+      for (const peer of peers) pacer.submit(peer, 'catch-up', serve)
+      clock.advance(10)
+    }
+    return result
+  }
+  return { clock, flood, link, pacer }
+}
+
+describe('O3: replies to greedy peers', () => {
+  it.each([[[1]], [OBSERVERS]])('keep the queue short: %j', (peers) => {
+    const { flood } = voter(1_250)
+    flood(peers, 1_000)
+    const { queueMs, share } = flood(peers, 1_000)
+    expect(queueMs).toBeLessThan(250)
+    expect(share).toBeGreaterThan(0.3)
+  })
+
+  it.each([[[1]], [OBSERVERS]])('leave the uplink free between large blocks: %j', (peers) => {
+    expect(voter(1_250).flood(peers, MIB).share).toBeLessThan(0.6)
+  })
+
+  it('use the whole uplink of an idle network, or a fast one', () => {
+    expect(voter(1_250).flood([1], MIB, false).share).toBeGreaterThan(0.95)
+    expect(voter(125_000).flood([1], 1_000).share).toBeGreaterThan(0.95)
+  })
+
+  it('wait for the right pong, survive a lost probe, and answer only the newest request', () => {
+    const { clock, link, pacer } = voter(1_250)
+    const serves = [0, 1, 2, 3].map(() => vi.fn(() => MIB))
+    const calls = (): number[] => serves.map(({ mock }) => mock.calls.length)
+    link.losesProbes = true
+    for (const [i, serve] of serves.entries()) pacer.submit(i < 3 ? 10 : 11, 'catch-up', serve)
+    pacer.onPong(10, 2 ** 52 + 1)
+    clock.advance(60_000)
+    expect(calls()).toEqual([1, 0, 0, 1])
+    link.losesProbes = false
+    pacer.tick()
+    clock.advance(1)
+    expect(calls()).toEqual([1, 0, 1, 1])
+  })
+})
