@@ -7,7 +7,8 @@ import { all, finality, OneReplica } from './specification/one-replica.js'
 
 const PEER = 0
 
-const blocksAsked = (effects: ReturnType<OneReplica['wait']>) => all(effects, 'fetch').flatMap(({ what }) => what.blocks ?? [])
+const blocksAsked = (effects: ReturnType<OneReplica['wait']>) =>
+  all(effects, 'fetch').flatMap(({ what }) => what.blocks ?? [])
 
 function install(one: OneReplica, from: number, to: number) {
   const blocks = Array.from({ length: to - from + 1 }, (_, i) => {

@@ -390,7 +390,11 @@ export class Cluster {
   }
 
   /** Stands in for `BlockDownload`: one request at a time, and the peers take turns. */
-  #download(id: ReplicaId, effect: Extract<Effect, { kind: 'fetch' }>, { from, to }: { from: number; to: number }): void {
+  #download(
+    id: ReplicaId,
+    effect: Extract<Effect, { kind: 'fetch' }>,
+    { from, to }: { from: number; to: number },
+  ): void {
     const { core } = this.node(id)
     const last = this.#downloads.get(core)
     if (last !== undefined && from <= last.to && this.nowMs - last.sentMs < 800) return

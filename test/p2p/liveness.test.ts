@@ -11,7 +11,13 @@ it('keeps a connection with unanswered pings only while other bytes arrive on it
     new Promise((_resolve, reject) => signal.addEventListener('abort', reject))
   const onSilent = vi.fn()
   let received = 0
-  watchLiveness({ newStream } as unknown as Connection, 'ping', { clock, limits: DEFAULT_LIMITS }, () => received, onSilent)
+  watchLiveness(
+    { newStream } as unknown as Connection,
+    'ping',
+    { clock, limits: DEFAULT_LIMITS },
+    () => received,
+    onSilent,
+  )
   const missPing = async (bytes: number): Promise<void> => {
     clock.advance(DEFAULT_LIMITS.pingIntervalMs)
     received += bytes

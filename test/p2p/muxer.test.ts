@@ -1,7 +1,7 @@
-import { connectionBytes } from '../../src/p2p/libp2p-stream-ends.js'
 import type { MessageStream, Stream } from '@libp2p/interface'
 import { multiaddrConnectionPair } from '@libp2p/utils'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
+import { connectionBytes } from '../../src/p2p/libp2p-stream-ends.js'
 import { UNREAD_CHUNKS_MAX } from '../../src/p2p/muxer/muxed-stream.js'
 import { type Muxer, muxer, UNSENT_CONTROLS_MAX } from '../../src/p2p/muxer/muxer.js'
 
