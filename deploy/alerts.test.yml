@@ -52,6 +52,18 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, instance: nmi }
             exp_annotations: { summary: "5 transactions are pending at nmi, and no blocks are being finalized." }
+  - name: one uplink is full most of the time, and another only during an upload
+    interval: 1m
+    input_series:
+      - { series: 'etalon_uplink_limited{instance="nmi"}', values: "1x5 0 1x8" }
+      - { series: 'etalon_uplink_limited{instance="lab"}', values: "0x9 1x5" }
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: EtalonUplinkLimited
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: nmi }
+            exp_annotations:
+              summary: "Transactions keep waiting for the uplink of nmi. Send less, or get a faster line."
   - name: an idle network raises no alert
     interval: 30s
     input_series:

@@ -76,6 +76,12 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The clock of {{ $labels.instance }} differs from most of its peers by {{ $value }} s."
+      - alert: EtalonUplinkLimited
+        expr: avg_over_time(etalon_uplink_limited[5m]) > 0.5
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "Transactions keep waiting for the uplink of {{ $labels.instance }}. Send less, or get a faster line."
       - alert: EtalonDiskSlow
         expr: rate(etalon_wal_sync_seconds_total[5m]) / rate(etalon_wal_syncs_total[5m]) > 0.1
         for: 5m

@@ -2,6 +2,7 @@ import { type ReplicaState, type Row, statesIn, twinsIn } from '../apps/operatio
 import { timeText } from '../base/time-text.js'
 import type { OperatedReplica } from '../protocol/types/index.js'
 import type { AbstainingMember } from '../replica/status/status-types.js'
+import { uplinkSentences } from './uplink-text.js'
 
 /** Why a member does not vote, and what ends this. */
 const SILENCE: Readonly<Record<string, readonly [reason: string, end: string]>> = {
@@ -63,6 +64,7 @@ export function explain(rows: readonly Row[]): Explanation {
     verdict(best, isWell && best.silentMembers.length === 0),
     ...silentMembers.map((member) => silence(member, best)),
     leadership(best),
+    ...uplinkSentences(states),
     ...troubles.filter((text) => !told.includes(text)).flatMap((text) => newIn(text, best)),
   ]
   return { isWell, sentences }

@@ -22,7 +22,9 @@ import { historyLines } from '../history-text.js'
 import { urlsOf } from '../network.js'
 import { takeoverText } from '../org-change.js'
 import { failUnless, printResult, readDuration, say, WaitText } from '../output.js'
+import { sizeText } from '../size-text.js'
 import { columns } from '../table.js'
+import { uplinkSentences } from '../uplink-text.js'
 
 const POLL_MS = 500
 
@@ -58,6 +60,7 @@ export const status = reading('status')
       ...limits,
       ...addedLines(rows),
       ...budgetLines(rows),
+      ...uplinkSentences(statesIn(rows)),
       ...notes,
       ...decided,
     ]
@@ -130,15 +133,6 @@ function budgetLines(rows: readonly Row[]): readonly string[] {
     .flatMap((it) => Object.entries(it.warnings).map(([name, text]) => ({ name, text, bytes: it.bytes[name] ?? 0 })))
     .sort((a, b) => a.bytes - b.bytes)
   return [...new Set(limits), ...new Map(warnings.map(({ name, text }) => [name, `warning: ${text}`])).values()]
-}
-
-function sizeText(bytes: number): string {
-  const units = ['bytes', 'kB', 'MB', 'GB', 'TB']
-  const power = Math.max(
-    0,
-    units.findLastIndex((_, i) => Math.abs(bytes) >= 1_000 ** i),
-  )
-  return `${(bytes / 1_000 ** power).toFixed(power === 0 ? 0 : 1)} ${units[power]}`
 }
 
 /** Returns the advice of the replicas. What only one of several says may be about itself. */

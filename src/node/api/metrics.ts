@@ -3,6 +3,7 @@ import { COUNTER_FAMILIES, familyOf, metricOf } from './counter-families.js'
 import { historyGauges } from './history-metrics.js'
 import type { ApiModules, Metrics } from './modules.js'
 import type { TlsCertificate } from './tls-certificate.js'
+import { uplinkGauges } from './uplink-metrics.js'
 
 type Peer = ReturnType<ApiModules['replica']['peers']>[number]
 
@@ -24,6 +25,7 @@ export function metricsOf(modules: ApiModules, tls?: TlsCertificate): Metrics {
   peerGauges(registry, modules)
   organizationGauges(registry, modules)
   historyGauges(registry, modules)
+  uplinkGauges(registry, modules)
   forwardingGauge(registry, modules)
   certificateGauge(registry, tls)
   for (const [family, help] of Object.entries(COUNTER_FAMILIES)) counter(registry, modules, family, help)

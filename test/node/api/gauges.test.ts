@@ -17,3 +17,15 @@ it.each([
   status = {}
   expect(await samples()).toBeNull()
 })
+
+it.each([
+  ['etalon_uplink_limited', 1],
+  ['etalon_uplink_bytes_per_second', 2_000],
+  ['etalon_uplink_queued_bytes', 3_000],
+  ['etalon_uplink_window_bytes', 4_000],
+  ['etalon_uplink_queueing_delay_seconds', 0.05],
+])('%s reports the status in base units', async (name, shown) => {
+  const uplink = { limited: true, bytesPerS: 2_000, queuedBytes: 3_000, windowBytes: 4_000, queueingDelayMs: 50 }
+  const { registry } = metricsOf({ replica: { status: () => ({ uplink }) } } as unknown as ApiModules)
+  expect((await registry.getSingleMetricAsString(name)).match(/^etalon.*/gm)).toEqual([`${name} ${shown}`])
+})
