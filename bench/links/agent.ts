@@ -13,9 +13,12 @@ import { inNamespaceOf } from './namespaces.js'
 
 const { replicas, other, payload } = JSON.parse(process.argv[2] as string) as LinkOrder
 
+const FAILURES = { lost: 'a closed connection', final: 'a refusal by the contract' }
+
 /** The agent of `etalon bench run`, which starts replicas in their namespaces and counts expired transactions. */
 class LinkAgent extends Agent {
-  readonly #counts = { transactions: 0, bytes: 0, expired: 0, failed: 0 }
+  readonly #counts = { transactions: 0, bytes: 0, expired: 0 }
+  readonly #failed: Record<string, number> = {}
 
   protected override configOf(config: NodeConfigFile): NodeConfigFile {
     return { ...config, contracts: [], verifyWorkers: verifyWorkersDefault(replicas) }
@@ -43,16 +46,17 @@ class LinkAgent extends Agent {
         return next
       },
       failed: (_, submitted) => {
-        const hasExpired = submitted.kind === 'refused' && submitted.code === 'transaction/expired'
-        counts[hasExpired ? 'expired' : 'failed'] += 1
+        const code = submitted.kind === 'refused' ? submitted.code : FAILURES[submitted.kind]
+        if (code === 'transaction/expired') counts.expired += 1
+        else this.#failed[code] = (this.#failed[code] ?? 0) + 1
       },
     }
   }
 
   override async measure(forMs: number): Promise<LinkLoad> {
     const result = await super.measure(forMs)
-    const { transactions, bytes, expired, failed } = this.#counts
-    return { ...result, transactionBytes: bytes / transactions, expired, failed }
+    const { transactions, bytes, expired } = this.#counts
+    return { ...result, transactionBytes: bytes / transactions, expired, failed: this.#failed }
   }
 }
 

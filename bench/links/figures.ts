@@ -28,9 +28,9 @@ export interface LinkOrder extends LinkSettings {
 export interface LinkLoad extends LoadResult {
   /** Mean size of an encoded transaction. */
   readonly transactionBytes: number
-  /** Since the load began: expired transactions, and all other failures except `replica/busy`. */
+  /** Since the load began: expired transactions, and all other failures except `replica/busy`, by code. */
   readonly expired: number
-  readonly failed: number
+  readonly failed: Readonly<Record<string, number>>
 }
 
 /** Totals since the network started. */
@@ -82,11 +82,12 @@ export function linkFiguresOf(
 
 /** Returns what went wrong in a run. Speed depends on the machine, so it never fails one. */
 export function failuresOf({ divergent, tps, expired, failed, leaderChanges }: LinkFigures): readonly string[] {
+  const codes = Object.keys(failed)
   const checks = [
     [divergent > 0, 'ledgers differed or could not be read'],
     [tps === 0, 'nothing was finalized'],
     [expired > 0, 'transactions expired'],
-    [failed > 0, 'transactions were refused or lost'],
+    [codes.length > 0, `transactions failed with ${codes.join(', ')}`],
     [leaderChanges > 0, 'a correct leader was replaced'],
   ] as const
   return checks.filter(([hasFailed]) => hasFailed).map(([, text]) => text)

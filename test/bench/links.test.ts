@@ -8,7 +8,7 @@ function figuresOf(figures = {}, load = {}) {
   return linkFiguresOf(
     SETTINGS,
     { tps: 250, gapMs: 9_000, divergent: 0, retries: 7, leaderChanges: 0, ...figures },
-    { transactionBytes: 4_000, expired: 0, failed: 0, ...load },
+    { transactionBytes: 4_000, expired: 0, failed: {}, ...load },
     [
       { seconds: 2, transactions: 100, messages: 9e6, greedy: 1e6, wire: 10e6 },
       { seconds: 12, transactions: 2_500, messages: 36e6, greedy: 16e6, wire: 64e6 },
@@ -30,7 +30,7 @@ describe('the benchmark of shaped links', () => {
     ['ledgers differed or could not be read', { divergent: 1 }, {}],
     ['nothing was finalized', { tps: 0 }, {}],
     ['transactions expired', {}, { expired: 1 }],
-    ['transactions were refused or lost', {}, { failed: 1 }],
+    ['transactions failed with replica/halted', {}, { failed: { 'replica/halted': 1 } }],
     ['a correct leader was replaced', { leaderChanges: 1 }, {}],
   ])('fails if %s', (failure, figures, load) => {
     expect(failuresOf(figuresOf(figures, load))).toEqual([failure])
