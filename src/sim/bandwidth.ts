@@ -103,6 +103,10 @@ export class Bandwidth {
     this.#fresh.push(connection)
   }
 
+  partialTransferBytes(from: number, to: number): number {
+    return this.#lines[from]?.connections[to]?.queue.partialTransferBytes ?? 0
+  }
+
   /** Discards what a closed connection had not sent. */
   discard(from: number, to: number): void {
     this.#lines[from]?.connections[to]?.queue.clear()

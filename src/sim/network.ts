@@ -166,6 +166,11 @@ export class SimNetwork {
     return peers
   }
 
+  arrivingBytes(from: ReplicaId, to: Address): number {
+    const senders = [...this.#endpoints.values()].filter(({ replica }) => replica === from)
+    return Math.max(0, ...senders.map(({ address }) => this.bandwidth.partialTransferBytes(address, to)))
+  }
+
   /** Sends to every process of this replica. */
   send(from: SimEndpoint, to: ReplicaId, traffic: TrafficClass, frame: Uint8Array): boolean {
     if (traffic === 'consensus') this.onConsensus(from.address, frame)
@@ -283,6 +288,10 @@ class SimEndpoint implements Transport {
 
   bar(peer: ReplicaId, forMs: number): void {
     this.#barredUntilMs.set(peer, this.process.clock.monotonicMs() + forMs)
+  }
+
+  arrivingBytes(peer: ReplicaId): number {
+    return this.#network.arrivingBytes(peer, this.address)
   }
 
   connected(): readonly ReplicaId[] {

@@ -8,6 +8,7 @@ interface Queued {
   /** Position in the connection's bulk data that must be reached before this frame starts. */
   readonly afterBytes: number
   readonly onSent: () => void
+  readonly bytes: number
   leftBytes: number
 }
 
@@ -25,9 +26,15 @@ export class SendQueue {
     return this.#consensus.length === 0 && this.#bulk.length === 0
   }
 
+  /** Bytes that have left of an incomplete transfer frame. */
+  get partialTransferBytes(): number {
+    const [frame] = this.#bulk
+    return frame?.traffic === 'transfer' ? frame.bytes - frame.leftBytes : 0
+  }
+
   push(traffic: TrafficClass, bytes: number, onSent: () => void): void {
     const afterBytes = Math.min(this.#bulkQueuedBytes, this.#bulkSentBytes + DEFAULT_LIMITS.streamWindowBytesMax)
-    const frame = { traffic, afterBytes, onSent, leftBytes: bytes }
+    const frame = { traffic, afterBytes, onSent, bytes, leftBytes: bytes }
     if (traffic === 'consensus') this.#consensus.push(frame)
     else {
       this.#bulk.push(frame)

@@ -19,6 +19,7 @@ import type { Recoveries } from '../recovery/recoveries.js'
 import { sendFrame } from '../send-frame.js'
 import type { PeerStatuses } from '../status/peer-statuses.js'
 import type { BlockDownload } from '../transfer/block-download.js'
+import { isProbe } from '../transfer/reply-pacer.js'
 import type { SnapshotTransfer } from '../transfer/snapshot-transfer.js'
 import type { BatchIntake } from './batch-intake.js'
 import type { Ingress } from './ingress.js'
@@ -222,9 +223,10 @@ export class PeerFrames {
       case 'recovery':
         return recoveries.take(from, frame.link)
       case 'pong':
+        if (!isProbe(frame.ping)) return this.#onPong(from, frame)
         // A reply that this releases is charged separately.
         arrival.isFirst = this.#modules.pacer.onPong(from, frame.ping)
-        return this.#onPong(from, frame)
+        return
       case 'ask':
         return ownVotes.answer(from, frame.view)
       case 'compare':

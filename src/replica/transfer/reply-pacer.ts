@@ -23,6 +23,8 @@ const WAITING_REQUESTS_MAX = 72
 /** Minimum interval between two log lines, ms. */
 const LOG_INTERVAL_MS = 60_000
 
+export const isProbe = (ping: number): boolean => ping >= PROBE_MIN
+
 /** A peer has at most one waiting request for each purpose. A newer one replaces it. */
 export type Purpose = 'catch-up' | 'snapshot' | 'backfill' | `repair ${Height}`
 
