@@ -84,5 +84,8 @@ function likelyHolders(state: CoreState, digest: Digest): readonly ReplicaId[] {
   }
   for (const id of others(state)) holders.add(id)
   holders.delete(state.options.self)
-  return [...holders].sort((a, b) => Number(state.links.isUnheard(a)) - Number(state.links.isUnheard(b)))
+  const { links } = state
+  // A leader cannot escape these requests by falling silent.
+  const isOutOfReach = (id: ReplicaId): boolean => (id === leader(state) ? links.relays.has(id) : links.isUnheard(id))
+  return [...holders].sort((a, b) => Number(isOutOfReach(a)) - Number(isOutOfReach(b)))
 }

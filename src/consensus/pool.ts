@@ -187,13 +187,6 @@ export class BatchPool {
     return this.lanes().map((lane) => ({ lane, ...this.held(lane, heads.get(lane) ?? NO_PLACE) }))
   }
 
-  /** Number of transactions that no proposal of this regency names. */
-  waiting(regency: Regency): number {
-    let count = 0
-    for (const batch of this.#batches.values()) if (batch.proposedIn < regency) count += batch.transactions
-    return count
-  }
-
   /** Returns the batches at or below the heads. */
   behind(heads: Heads): readonly PooledBatch[] {
     return [...this.#batches.values()].filter((batch) => isBehind(heads.get(batch.lane) ?? NO_PLACE, batch))

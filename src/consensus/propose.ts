@@ -5,7 +5,7 @@ import { mayVote } from './abstention.js'
 import { isFullOfCode } from './code-cost.js'
 import { instanceAt, windowTop } from './instances.js'
 import type { Effect } from './interface.js'
-import { headsBelow } from './lanes.js'
+import { headOf, headsBelow } from './lanes.js'
 import type { PooledBatch } from './pool.js'
 import { forwardWithheld, withheldMs, withoutStanding } from './standing.js'
 import { baseOf, type CoreState, leads } from './state/index.js'
@@ -16,7 +16,7 @@ const BUSY_TRANSACTIONS = 32
 const BUSY_MS = 500
 /** Shortest wait for a fuller proposal under load, ms. */
 const GATHER_MS_MIN = 5
-/** Longest wait for a fuller proposal, ms. */
+/** Longest wait for a fuller proposal while the links have room, ms. */
 const GATHER_MS_MAX = 60
 /** Minimum interval between empty blocks for abstaining peers, ms. */
 const EMPTY_EVERY_MS = 100
@@ -28,8 +28,6 @@ const EMPTY_AGAIN_MS = 60_000
  * or the wait for more is over.
  */
 export function propose(state: CoreState, out: Effect[], waited = false): void {
-  const { options, pool } = state
-  const regency = state.regency.number
   if (state.regency.phase !== 'normal' || !leads(state) || !mayVote(state)) return
   forwardWithheld(state, out)
   let mayWait = !waited
@@ -41,14 +39,25 @@ export function propose(state: CoreState, out: Effect[], waited = false): void {
     }
     // Without a value below, the leader does not know which batches continue their lanes. It waits for the value.
     if (isWork && !headsBelow(state, state.proposer.nextFree).complete) return
-    const isSmall = pool.waiting(regency) < options.proposalTransactions
-    if (mayWait && isWork && isSmall && (isOpen(state) || isBusy(state))) {
+    if (mayWait && isWork && !canFillProposal(state) && (isOpen(state) || isBusy(state))) {
       waitForMore(state, out)
       return
     }
     mayWait = true
     proposeNext(state, out)
   }
+}
+
+/** Batches that cannot be proposed yet do not count, or an author could make the leader propose without ever waiting. */
+function canFillProposal(state: CoreState): boolean {
+  const { options, pool, regency } = state
+  const untrusted = withoutStanding(state)
+  const waiting = pool
+    .lanes()
+    .flatMap((lane) => (untrusted.includes(lane) ? [] : pool.gapless(lane, headOf(state, lane))))
+    .filter(({ proposedIn }) => proposedIn < regency.number)
+  const transactions = waiting.reduce((sum, batch) => sum + batch.transactions, 0)
+  return transactions >= options.proposalTransactions || waiting.length >= LIMITS.valueBatchesMax
 }
 
 /** Returns whether a batch continues its lane above all proposals. */
@@ -128,13 +137,13 @@ function proposeAfter(state: CoreState, afterMs: number, out: Effect[]): void {
 
 /**
  * Returns how long to wait for a fuller proposal, ms. Under load, the leader waits until the previous proposal is
- * final, because its clients then submit again. After that, it waits for a share of the current latency. It never waits
- * longer than the maximum.
+ * final, because its clients then submit again. After that, it waits for a share of the current latency. On full links,
+ * votes displace batches, so it waits for as long as a message spends in queues.
  */
 function gatherMs(state: CoreState): number {
   const { proposeAfterMs } = state.options.timings
+  if (isOpen(state)) return Math.max(isBusy(state) ? GATHER_MS_MAX : proposeAfterMs, Math.round(state.peers.queuedMs / 2))
   if (!isBusy(state)) return proposeAfterMs
-  if (isOpen(state)) return GATHER_MS_MAX
   return Math.max(GATHER_MS_MIN, Math.min(Math.round(state.proposer.latencyMs / 4), proposeAfterMs))
 }
 

@@ -18,10 +18,10 @@ function isResting(state: CoreState): boolean {
 
 /**
  * Returns the periods of ticks and statuses. An idle replica saves processor time; its next tick after new work comes at
- * most 200 ms late.
+ * most 200 ms late. Statuses also slow down on full links, where they displace batches and arrive unevenly.
  */
 export function periods(state: CoreState): { readonly tickMs: number; readonly statusMs: number } {
   const { tickMs, statusMs } = state.options.timings
-  if (!isResting(state)) return { tickMs, statusMs }
+  if (!isResting(state)) return { tickMs, statusMs: Math.max(statusMs, Math.min(2 * state.peers.queuedMs, REST_STATUS_MS)) }
   return { tickMs: Math.max(tickMs, REST_TICK_MS), statusMs: Math.max(statusMs, REST_STATUS_MS) }
 }

@@ -232,17 +232,6 @@ describe('L3: hand-over', () => {
     expect(all(author.wait(1_000), 'send-batch')).toHaveLength(1)
   })
 
-  it.each([
-    ['author', 0, 100_000, 1_700],
-    ['author', 0, 1_000_000, 2_500],
-    ['another replica', 2, 1_000_000, 1_500],
-  ])('gives a slow uplink time: the %s (%i) resends %i bytes after %i ms', (_, self, bytes, ms) => {
-    const one = new OneReplica(self)
-    one.take({ ...testBatch(0, 1), bytes: new Uint8Array(bytes) })
-    expect(all(one.wait(ms - 50), 'send-batch')).toEqual([])
-    expect(all(one.wait(50), 'send-batch')).toHaveLength(1)
-  })
-
   it('leaves a proposed batch to be fetched, but hands it to the next leader', () => {
     const author = new OneReplica(0)
     author.giveBatch(1)
@@ -259,10 +248,10 @@ describe('L3: hand-over', () => {
   it('backs off from fetching a proposed batch, because answers may be queued on a slow link', () => {
     const one = new OneReplica(2)
     one.propose(1)
-    // Timers fire at the next tick here, so each pause is a whole number of ticks.
+    // The pauses are 30, 30, 60, 120, 240, 480 and 500 ms, each rounded up to whole ticks.
     const ticks = Array.from({ length: 36 }, (_, i) => i + 1)
     const asked = ticks.filter(() => all(one.wait(DEFAULT_TIMINGS.tickMs), 'fetch').length > 0)
-    expect(asked).toEqual([1, 2, 3, 5, 9, 17, 33])
+    expect(asked).toEqual([1, 2, 3, 5, 8, 13, 23, 33])
   })
 
   it('replaces a leader that never reports a batch, after T_finish and a status', () => {

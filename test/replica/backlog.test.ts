@@ -27,11 +27,12 @@ describe('a fair queue', () => {
 })
 
 describe('the backlog', () => {
-  function backlogOf(capacity) {
+  function backlogOf(capacity, capacityBytes = Infinity) {
     const seen = { nowMs: 0, granted: [], denied: [], warnings: [], soon: [], last: undefined }
     const modules = {
       clock: { monotonicMs: () => seen.nowMs, soon: (callback) => seen.soon.push(callback) },
       counters: { add: () => undefined },
+      uplink: { capacityBytes },
       logger: { warn: (fields) => seen.warnings.push(fields) },
     }
     const backlog = new Backlog(modules, { capacity }, (all, turn) => {
@@ -46,7 +47,7 @@ describe('the backlog', () => {
   it('gives a free place to the longest waiter, not to a newcomer', () => {
     const { backlog, seen, add } = backlogOf(2)
     add([1, 2, 3, 4])
-    backlog.release()
+    backlog.release(10)
     add([5])
     seen.soon.shift()()
     expect([seen.granted, seen.denied, backlog.size]).toEqual([[1, 2, 3], [], 2])
@@ -59,7 +60,7 @@ describe('the backlog', () => {
     add([2], { client: 'x', address: 'b' })
     add([3, 4], { address: 'a' })
     add([5], { address: 'b' })
-    for (let i = 0; i < 3; i++) backlog.release()
+    for (let i = 0; i < 3; i++) backlog.release(10)
     seen.soon.shift()()
     expect(seen.granted.slice(3)).toEqual([1, 3, 5])
   })

@@ -21,6 +21,7 @@ function live(start: number, head: LanePlace): { readonly lane: Lane; pack(): La
     cores: { signer: { sign: () => new Uint8Array(64) } },
     ledger: { get: (key: string) => (key === `${LANES}/0` ? state : undefined) },
     report: ({ batch }: { readonly batch: Batch }) => packed.push(batch),
+    uplink: { room: () => Infinity, unblocked() {}, finalized() {}, reset() {} },
     runtime: { highestCostOf: () => 1 },
   } as unknown as LaneModules
   const lane = new Lane(context, modules, OPTIONS, start)

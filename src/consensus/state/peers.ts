@@ -28,6 +28,7 @@ export class Peers {
   windowBytes = Number.POSITIVE_INFINITY
   /** R, on which the members agree. */
   roundTripMs = 0
+  #lowestRoundTripMs = Number.POSITIVE_INFINITY
   statusSentMs = Number.NEGATIVE_INFINITY
   /** Times at which votes were answered with a certificate, by peer. */
   readonly answeredMs = new Map<ReplicaId, number>()
@@ -75,6 +76,14 @@ export class Peers {
       id === self ? this.ownRoundTripMs : (this.statuses.get(id)?.roundTripMs ?? 0),
     )
     this.roundTripMs = sortNumbers(published).reverse()[quorumOf(published.length).f] ?? 0
+    // R starts too low, while only some members have measured.
+    const isSettled = published.filter((ms) => ms > 0).length >= quorumOf(published.length).votes
+    if (isSettled) this.#lowestRoundTripMs = Math.min(this.#lowestRoundTripMs, this.roundTripMs)
+  }
+
+  /** The part of R that full links cause. */
+  get queuedMs(): number {
+    return Math.max(0, this.roundTripMs - this.#lowestRoundTripMs)
   }
 
   noteStatusSent(nowMs: number): void {

@@ -2,7 +2,7 @@ import { assert } from '../../base/assert.js'
 import { KIB, MIB } from '../../base/units.js'
 
 /** Queueing delay that a lane may cause on the links to a quorum, ms. */
-export const TARGET_DELAY_MS = 60
+const TARGET_DELAY_MS = 60
 /** The window before the first measurement: 50 ms of a 10 Mbit/s line. */
 const INITIAL_BYTES = 64 * KIB
 export const WINDOW_BYTES_MIN = 8 * KIB
@@ -14,11 +14,17 @@ const GROWTH_MAX = 4
 const MEMORY_MS = 400
 /** The window halves each time that it has gone untested for this long, ms. */
 const UNTESTED_MS = 10_000
+/** Age at which the base delays are measured again, because clocks drift and routes change, ms. */
+const PROBE_INTERVAL_MS = 10_000
+/** Share of the window below which lasting congestion causes an early probe. */
+const YIELDED_SHARE = 0.7
 
 /** How a batch reached a quorum. */
 export interface Delivery {
   /** What was in flight once the batch was sent. */
   readonly bytes: number
+  /** Nothing else was in flight. The base delay may then hide the time that the batch took to send. */
+  readonly wasAlone: boolean
   readonly roundTripMs: number
   /** The part of the round trip that the batch spent in queues on its way out. */
   readonly queuedMs: number
@@ -32,7 +38,11 @@ export class SendWindow {
   bytes = INITIAL_BYTES
   #roundTripMs = TARGET_DELAY_MS
   #isSlowStart = true
+  #lowestRoundTripMs = Number.POSITIVE_INFINITY
   #testedMs = 0
+  #probedMs = Number.NEGATIVE_INFINITY
+  /** Since when every delivery has been congested, and the window at that time. */
+  #congestion: { readonly sinceMs: number; readonly bytes: number } | undefined
   /** The windows that recent deliveries suggest, descending in both size and age. */
   #estimates: { readonly bytes: number; readonly atMs: number }[] = []
 
@@ -46,11 +56,15 @@ export class SendWindow {
     return Math.max((this.bytesPerMs * TARGET_DELAY_MS) / 2, this.bytes / 8)
   }
 
-  update({ bytes, roundTripMs, queuedMs }: Delivery, nowMs: number): void {
+  update({ bytes, wasAlone, roundTripMs, queuedMs }: Delivery, nowMs: number): void {
     assert(queuedMs >= 0 && queuedMs <= roundTripMs, 'queueing is a part of the round trip')
     const isCongested = queuedMs > TARGET_DELAY_MS
+    this.#congestion = isCongested ? (this.#congestion ?? { sinceMs: nowMs, bytes: this.bytes }) : undefined
     const idealMs = roundTripMs - queuedMs + TARGET_DELAY_MS
-    const growth = this.#isSlowStart && !isCongested ? TARGET_DELAY_MS / queuedMs : idealMs / roundTripMs
+    this.#lowestRoundTripMs = Math.min(this.#lowestRoundTripMs, roundTripMs)
+    // On a long path, the window would open too slowly. It multiplies while neither direction shows a queue.
+    const headroom = TARGET_DELAY_MS / Math.max(queuedMs, roundTripMs - this.#lowestRoundTripMs)
+    const growth = Math.max(idealMs / roundTripMs, this.#isSlowStart && !wasAlone ? headroom : 0)
     const estimate = bytes * Math.min(growth, GROWTH_MAX)
     this.#estimates = this.#estimates.filter((older) => older.bytes > estimate && nowMs - older.atMs < MEMORY_MS)
     this.#estimates.push({ bytes: estimate, atMs: nowMs })
@@ -63,11 +77,27 @@ export class SendWindow {
     if (2 * estimate >= this.bytes) this.#testedMs = nowMs
   }
 
+  /**
+   * Returns whether the base delays should be measured again. A queue that outlasts a shrinking window comes from other
+   * traffic. It must become part of the base, or the lane would yield the whole line.
+   */
+  isProbeDue(nowMs: number): boolean {
+    if (nowMs - this.#probedMs >= PROBE_INTERVAL_MS) return true
+    if (this.#congestion === undefined) return false
+    return nowMs - this.#congestion.sinceMs >= 2 * MEMORY_MS && this.bytes < YIELDED_SHARE * this.#congestion.bytes
+  }
+
+  probed(nowMs: number): void {
+    this.#probedMs = nowMs
+    this.#congestion = undefined
+  }
+
   /** Forgets old measurements, because the line may have changed. Called periodically. */
   decay(nowMs: number): void {
     if (nowMs - this.#testedMs < UNTESTED_MS) return
     this.#testedMs = nowMs
     this.#isSlowStart = true
+    this.#lowestRoundTripMs = Number.POSITIVE_INFINITY
     this.bytes = Math.max(this.bytes / 2, Math.min(this.bytes, INITIAL_BYTES))
   }
 }

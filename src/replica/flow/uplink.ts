@@ -9,13 +9,11 @@ import { sendFrame } from '../send-frame.js'
 import type { PeerStatuses } from '../status/peer-statuses.js'
 import type { UplinkStatus } from '../status/status-types.js'
 import { PeerLink, type Transmission } from './peer-link.js'
-import { SendWindow, TARGET_DELAY_MS, WINDOW_BYTES_MIN } from './send-window.js'
+import { SendWindow, WINDOW_BYTES_MIN } from './send-window.js'
 import { UplinkWatch } from './uplink-watch.js'
 
-/** Age at which the base delays are measured again, ms. */
-const PROBE_INTERVAL_MS = 10_000
-/** Congestion that outlasts a shrinking window for this long comes from other traffic, and causes an early probe, ms. */
-const PROBE_CONGESTED_MS = 1_000
+/** A peer's queueing delay counts for batches that are sent up to this much later, ms. */
+const DELAY_VALID_MS = 1_000
 /**
  * Time that the uplink would need to send a replica's accepted transactions to all voters, plus three round trips.
  * @limit ms: Further ones are queued.
@@ -33,7 +31,7 @@ const UNQUEUED_SENDING_MS_MAX = 6_000
 const BURST_BYTES_MAX = 16 * MIB
 
 export interface UplinkModules extends Pick<ReplicaModules, 'clock' | 'counters' | 'logger' | 'transport'> {
-  readonly peers: Pick<PeerStatuses, 'all'>
+  readonly peers: Pick<PeerStatuses, 'withoutFlowControl'>
 }
 
 /** A batch of this replica's lane that no quorum has received yet. Sizes count the copies for all peers. */
@@ -54,8 +52,6 @@ export class Uplink {
   #flights: Flight[] = []
   #flightBytes = 0
   #sequence = 0
-  #probedMs = Number.NEGATIVE_INFINITY
-  #congestedSinceMs: number | undefined
   #blockedSinceMs: number | undefined
 
   constructor(context: ReplicaContext, modules: UplinkModules) {
@@ -65,18 +61,17 @@ export class Uplink {
   }
 
   /**
-   * Returns the size limit of the lane's next batch, or 0 if the lane must wait.
-   * @param firstBytes size of the next transaction, which a batch takes even if it exceeds the limit
+   * Returns the size limit of the lane's next batch, or 0 if the lane must wait. A batch always takes one transaction.
    * @param waitingBytes size of all waiting transactions
    */
-  room(firstBytes: number, waitingBytes: number): number {
+  room(waitingBytes: number): number {
     if (this.#acknowledgementsNeeded() <= 0) return Number.POSITIVE_INFINITY
     const nowMs = this.#modules.clock.monotonicMs()
     const copies = this.#copies()
-    const isProbeDue = this.#isProbeDue(nowMs)
+    const isProbeDue = this.#window.isProbeDue(nowMs)
     const batchBytes = this.#window.batchBytes / copies
     if (this.#isDrained()) return isProbeDue ? WINDOW_BYTES_MIN / copies : batchBytes
-    const nextBytes = copies * Math.max(firstBytes, Math.min(batchBytes, waitingBytes))
+    const nextBytes = copies * Math.min(batchBytes, waitingBytes)
     // Only a lane that the window holds back pauses for a probe.
     const isDraining = isProbeDue && this.#blockedSinceMs !== undefined
     if (!isDraining && this.#flightBytes + nextBytes / 2 <= this.#window.bytes) return batchBytes
@@ -101,11 +96,8 @@ export class Uplink {
       sendFrame(this.#modules, this.#others(), 'batch', { kind: 'batch', bytes: batch.bytes })
       return
     }
-    const isProbe = wasDrained && this.#isProbeDue(transmission.sentMs)
-    if (isProbe) {
-      this.#probedMs = transmission.sentMs
-      this.#congestedSinceMs = undefined
-    }
+    const isProbe = wasDrained && this.#window.isProbeDue(transmission.sentMs)
+    if (isProbe) this.#window.probed(transmission.sentMs)
     this.#transmit(this.#others(), batch, transmission, isProbe)
   }
 
@@ -132,6 +124,7 @@ export class Uplink {
     const link = this.#linkTo(from)
     if (sequence <= link.acknowledged || sequence > this.#sequence) return false
     link.acknowledge(sequence, receivedMs, this.#modules.clock.monotonicMs())
+    if (sequence < (this.#flights[0]?.sequence ?? Number.POSITIVE_INFINITY)) return true
     const sequences = sortNumbers(this.#others().map((peer) => this.#linkTo(peer).acknowledged))
     const delivered = sequences[sequences.length - this.#acknowledgementsNeeded()] ?? 0
     this.#land((flight) => flight.sequence <= delivered)
@@ -212,17 +205,16 @@ export class Uplink {
     const roundTripMs = Math.max(0, nowMs - newest.sentMs)
     const queuedMs = this.#queuedMs(newest.sentMs)
     if (queuedMs === undefined) return
-    const delivery = { bytes: newest.totalBytes, roundTripMs, queuedMs: Math.min(queuedMs, roundTripMs) }
+    const wasAlone = newest.totalBytes === newest.bytes
+    const delivery = { bytes: newest.totalBytes, wasAlone, roundTripMs, queuedMs: Math.min(queuedMs, roundTripMs) }
     this.#window.update(delivery, nowMs)
     this.#watch.note(delivery, bytes, nowMs)
-    if (delivery.queuedMs > TARGET_DELAY_MS) this.#congestedSinceMs ??= nowMs
-    else this.#congestedSinceMs = undefined
   }
 
   /** Returns the queueing delay to the fastest quorum. The f highest claims do not count, so liars cannot slow the lane. */
   #queuedMs(sentMs: number): number | undefined {
     const links = this.#others().map((peer) => this.#linkTo(peer))
-    const recent = links.filter(({ measuredMs }) => measuredMs >= sentMs - PROBE_CONGESTED_MS)
+    const recent = links.filter(({ measuredMs }) => measuredMs >= sentMs - DELAY_VALID_MS)
     const delays = sortNumbers(recent.map(({ queuedMs }) => queuedMs))
     return delays[Math.min(this.#acknowledgementsNeeded(), delays.length) - 1]
   }
@@ -233,19 +225,12 @@ export class Uplink {
     const { members } = views.current
     if (!members.has(self)) return 0
     let needed = quorumOf(members.size).votes - 1
-    for (const [peer, { status }] of this.#modules.peers.all) {
-      if (status.links === undefined && members.has(peer)) needed -= 1
-    }
+    for (const peer of this.#modules.peers.withoutFlowControl) if (members.has(peer)) needed -= 1
     return needed
   }
 
   #isDrained(): boolean {
     return this.#flightBytes < WINDOW_BYTES_MIN / 2
-  }
-
-  #isProbeDue(nowMs: number): boolean {
-    const congestedMs = nowMs - (this.#congestedSinceMs ?? nowMs)
-    return nowMs - this.#probedMs >= PROBE_INTERVAL_MS || congestedMs >= PROBE_CONGESTED_MS
   }
 
   #nextTransmission(): Transmission {

@@ -169,9 +169,9 @@ export class Lane {
     const { report, uplink } = this.#modules
     this.#cancelGather?.()
     this.#cancelGather = undefined
-    for (let [next] = this.#gathered; next !== undefined; [next] = this.#gathered) {
+    while (this.#gathered.length > 0) {
       if (!this.#mayPack()) return
-      const room = uplink.room(next.bytes.length, this.#gatheredBytes)
+      const room = uplink.room(this.#gatheredBytes)
       this.#isBlocked = room === 0
       if (this.#isBlocked) return
       report({ kind: 'batch-packed', batch: this.#seal(this.#take(Math.min(room, GATHERED_BYTES_FULL))) })

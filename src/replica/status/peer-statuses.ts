@@ -12,6 +12,8 @@ export interface HeardStatus {
 
 /** The last status of each peer, and the highest height for which its vote arrived. */
 export class PeerStatuses {
+  /** Peers that run a release up to 0.7.0, which sends no acknowledgements (rule L9). */
+  readonly withoutFlowControl = new Set<ReplicaId>()
   readonly #heard = new Map<ReplicaId, HeardStatus>()
   readonly #accepted = new Map<ReplicaId, Height>()
 
@@ -19,8 +21,11 @@ export class PeerStatuses {
     if (!this.#heard.has(from) && this.#heard.size >= LIMITS.replicasMax) {
       // Candidates come and go, each with a new id.
       for (const peer of this.#heard.keys()) if (!this.isHeard(peer, atMs)) this.#heard.delete(peer)
+      for (const peer of this.withoutFlowControl) if (!this.#heard.has(peer)) this.withoutFlowControl.delete(peer)
     }
     this.#heard.set(from, { status, atMs })
+    if (status.links === undefined) this.withoutFlowControl.add(from)
+    else this.withoutFlowControl.delete(from)
   }
 
   /** Notes an ACCEPT that a peer sent about a height, also if it was too late for the certificate. */

@@ -131,7 +131,7 @@ describe('L5: fetches', () => {
     one.propose(1, value)
     one.writes(1, value, 1, [3])
     const asked = Array.from({ length: 9 }, () => all(one.wait(50), 'fetch').flatMap(({ from }) => from))
-    expect(asked).toEqual([[1], [3], [0], [], [1], [], [], [], [3]])
+    expect(asked).toEqual([[1], [3], [0], [], [1], [], [], [3], []])
   })
 })
 

@@ -1,0 +1,61 @@
+import type { Message, ReplicaId } from '../protocol/types/index.js'
+import { mayVote } from './abstention.js'
+import { resendAfterMs } from './clocks.js'
+import { acceptMessage } from './execution.js'
+import { eligibleDigest, windowTop } from './instances.js'
+import type { Effect } from './interface.js'
+import { repairRound } from './repair-turn.js'
+import { type CoreState, type Instance, leads, others } from './state/index.js'
+import { scheduleFetch } from './write.js'
+
+/** Maximum number of times that the pause between repetitions doubles. */
+const DOUBLINGS_MAX = 4
+
+/** Resends messages for an instance that has had no news for a while, because any message may be lost (rule L6). */
+export function resend(state: CoreState, instance: Instance, out: Effect[]): void {
+  if (instance.height <= state.heights.final) return
+  const pauseMs = resendAfterMs(state) * 2 ** Math.min(instance.resends, DOUBLINGS_MAX)
+  if (state.time.nowMs - Math.max(instance.newsMs, instance.resentMs) < pauseMs) return
+  instance.noteResent(state.time.nowMs)
+  if (eligibleDigest(state, instance) !== undefined) scheduleFetch(state, out)
+  // An orderly stop can leave WRITEs above the window, if the blocks that opened it did not reach the ledger (rule N2).
+  if (!mayVote(state) || instance.height > windowTop(state)) return
+  if (leads(state)) resendProposal(state, instance, out)
+  for (const message of ownVotes(state, instance)) out.push({ kind: 'send', to: 'view', message })
+  if (instance.height === state.heights.final + 1 && instance.resends > 1) relayOthers(state, instance, out)
+}
+
+/** A peer that has voted has the proposal. */
+function resendProposal(state: CoreState, { height, proposals, values, writes }: Instance, out: Effect[]): void {
+  const regency = state.regency.number
+  const proposal = proposals.get(regency)
+  const value = proposal && values.get(proposal.digest)
+  const voters = new Set([...writes.of(regency)].map(({ sender }) => sender))
+  const to = others(state).filter((id) => !voters.has(id))
+  if (value === undefined || to.length === 0) return
+  out.push({ kind: 'send', to, message: { kind: 'propose', height, regency, value } })
+}
+
+function ownVotes(state: CoreState, instance: Instance): readonly Message[] {
+  const { height, ownWrite, ownAccept } = instance
+  const regency = state.regency.number
+  const messages: Message[] = []
+  if (ownWrite?.regency === regency) messages.push({ kind: 'write', height, regency, digest: ownWrite.digest })
+  const accept = ownAccept?.regency === regency ? acceptMessage(instance) : undefined
+  if (accept !== undefined) messages.push(accept)
+  return messages
+}
+
+/**
+ * The lowest open height is stuck. Forwarding the votes of others helps if some replicas cannot reach each other
+ * directly.
+ */
+function relayOthers(state: CoreState, { height, lock, accepts, resends }: Instance, out: Effect[]): void {
+  const hasAccepted = (id: ReplicaId): boolean => [...accepts.of(state.regency.number)].some(({ sender }) => sender === id)
+  const to = others(state).filter((peer) => repairRound(state, peer, height, hasAccepted) <= resends - 2)
+  if (to.length === 0) return
+  if (lock?.regency === state.regency.number) out.push({ kind: 'send-certificate', to, certificate: lock })
+  for (const message of accepts.of(state.regency.number)) {
+    if (message.sender !== state.options.self) out.push({ kind: 'relay', to, message })
+  }
+}
