@@ -44,6 +44,15 @@ describe('the backlog', () => {
     return { backlog, seen, add }
   }
 
+  it('L9: grants no more bytes than the uplink can send, except for the last transaction', () => {
+    const { backlog, seen, add } = backlogOf(100, 25)
+    add([1, 2, 3, 4, 5, 6])
+    expect(seen.granted).toEqual([1, 2, 3])
+    backlog.release(10)
+    seen.soon.pop()()
+    expect([seen.granted, seen.denied]).toEqual([[1, 2, 3, 4], []])
+  })
+
   it('gives a free place to the longest waiter, not to a newcomer', () => {
     const { backlog, seen, add } = backlogOf(2)
     add([1, 2, 3, 4])

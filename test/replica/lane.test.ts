@@ -7,10 +7,10 @@ import { Lane, type LaneModules } from '../../src/replica/intake/lane.js'
 
 const { sha256 } = nativeSuite
 const OPTIONS = { gatherMs: 20, gatheredMax: 100, batchesInFlightMax: 4 }
-const TRANSACTION = { bytes: new Uint8Array([1]) } as unknown as Transaction
+const TRANSACTION = { bytes: new Uint8Array([1]), validUntilMs: 5 } as unknown as Transaction
 
 /** One life of an author whose ledger ends with this head. */
-function live(start: number, head: LanePlace): { readonly lane: Lane; pack(): LanePlace } {
+function live(start: number, head: LanePlace, room = () => Infinity): { readonly lane: Lane; pack(): LanePlace } {
   const packed: Batch[] = []
   const views = { current: { view: { id: 0 }, bounds: { costMax: 100 } } }
   const context = { self: 0, networkId: new Uint8Array(32), sha256, views } as unknown as ReplicaContext
@@ -21,7 +21,7 @@ function live(start: number, head: LanePlace): { readonly lane: Lane; pack(): La
     cores: { signer: { sign: () => new Uint8Array(64) } },
     ledger: { get: (key: string) => (key === `${LANES}/0` ? state : undefined) },
     report: ({ batch }: { readonly batch: Batch }) => packed.push(batch),
-    uplink: { room: () => Infinity, unblocked() {}, finalized() {}, reset() {} },
+    uplink: { room, unblocked() {}, finalized() {}, reset() {} },
     runtime: { highestCostOf: () => 1 },
   } as unknown as LaneModules
   const lane = new Lane(context, modules, OPTIONS, start)
@@ -66,4 +66,16 @@ it('leaves an incarnation of an earlier life that it learns of while it catches 
   const { lane, pack } = live(1, NOTHING)
   lane.taken(head)
   expect(pack().incarnation).toBeGreaterThan(head.incarnation)
+})
+
+it('L9: withdraws only transactions that are about to expire, and that no incarnation has sent', () => {
+  let room = Infinity
+  const { lane, pack } = live(1, { incarnation: 0, number: 0 }, () => room)
+  pack()
+  room = 0
+  lane.renew()
+  const [early, late] = [6, 20].map((validUntilMs) => ({ ...TRANSACTION, validUntilMs }))
+  lane.add(early)
+  lane.add(late)
+  expect([lane.withdraw(10), lane.gathered]).toEqual([[early], 2])
 })

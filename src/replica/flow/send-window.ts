@@ -58,7 +58,9 @@ export class SendWindow {
 
   update({ bytes, wasAlone, roundTripMs, queuedMs }: Delivery, nowMs: number): void {
     assert(queuedMs >= 0 && queuedMs <= roundTripMs, 'queueing is a part of the round trip')
-    const isCongested = queuedMs > TARGET_DELAY_MS
+    // After a probe, the whole window leaves at once, and queues although it is not too large.
+    const isRefill = !this.#isSlowStart && nowMs - roundTripMs - this.#probedMs < this.#roundTripMs
+    const isCongested = queuedMs > TARGET_DELAY_MS && !isRefill
     this.#congestion = isCongested ? (this.#congestion ?? { sinceMs: nowMs, bytes: this.bytes }) : undefined
     const idealMs = roundTripMs - queuedMs + TARGET_DELAY_MS
     this.#lowestRoundTripMs = Math.min(this.#lowestRoundTripMs, roundTripMs)

@@ -87,6 +87,22 @@ export const TESTED: readonly Mutant[] = [
     test: 'consensus/slow/pace.test.ts',
   },
   {
+    name: 'copy-in-transit-is-resent',
+    rule: 'L9',
+    about: 'A batch is sent again while its first copy is still on its way.',
+    in: 'PeerLink.isInTransit',
+    replace: 'return false',
+    test: 'replica/flow/uplink.test.ts',
+  },
+  {
+    name: 'relay-forwards-nothing',
+    rule: 'L10',
+    about: 'A replica ignores requests to bridge a broken link.',
+    in: 'relayTargets',
+    replace: 'return []',
+    test: 'consensus/links.test.ts',
+  },
+  {
     name: 'duty-of-any-lane',
     rule: 'L3',
     about: 'A block that serves one lane counts as service to all.',

@@ -71,7 +71,7 @@ export async function runExperiment(
   return figuresOf(settings, world, before, load, upload)
 }
 
-function createWorld(settings: Settings, bootReplica: WorldOptions['bootReplica']): World {
+export function createWorld(settings: Settings, bootReplica?: WorldOptions['bootReplica']): World {
   const { replicas, seed, sites, cut, attack } = settings
   const world = new World({
     n: replicas,

@@ -66,6 +66,16 @@ describe('L5: standing', () => {
     expect(named(one.wait(20, 10))).toContain(digest(4))
   })
 
+  it("forwards no more than a share of the leader's send window, but names at once what a quorum holds", () => {
+    const one = withoutStanding()
+    one.step({ kind: 'measured', roundTripMs: 0, proposalMs: 0, windowBytes: 500 })
+    const give = (number) => one.take({ ...testBatch(AUTHOR, number), bytes: new Uint8Array(100) })
+    const effects = [...[4, 5, 6, 7].flatMap(give), ...one.wait(900)]
+    expect(all(effects, 'send-batch').map((it) => it.digest)).toEqual([digest(4), digest(5)])
+    expect(named(effects)).not.toContain(digest(6))
+    expect(named([...shows(one, 0, 7), ...shows(one, 2, 7), ...one.wait(50)])).toContain(digest(7))
+  })
+
   it('returns after a minute, is lost for twice as long the next time, and then returns again', () => {
     const one = withoutStanding()
     let number = 4

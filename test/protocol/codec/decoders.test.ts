@@ -61,6 +61,7 @@ const FRAMES: readonly Frame[] = [
   { kind: 'compare', height: 42, header: CERTIFICATE.header },
   { kind: 'compared', block: COMPARED },
   { kind: 'read-question', instance: 2 ** 46, round: 9 },
+  { kind: 'acknowledgement', sequence: 7, receivedMs: 2 ** 40 },
   { kind: 'read-index', instance: 2 ** 46, round: 9, view: 3, height: 42 },
   {
     kind: 'status',

@@ -171,6 +171,7 @@ const status: fc.Arbitrary<Status> = fc
       snapshot: count,
       finality,
       ping: regency,
+      links: fc.record({ broken: fc.array(fc.record({ replica: u32, via: u32 }), { maxLength: 4 }) }),
       instance: count,
       twins: fc.array(fc.record({ replica: u32, instance: count }), { maxLength: 4 }),
       roundTrips: fc.uniqueArray(fc.record({ replica: u32, ms: fc.nat(ROUND_TRIP_MS_MAX) }), {
@@ -217,6 +218,8 @@ const frame: fc.Arbitrary<Frame> = fc.oneof(
   fc.record({ kind: fc.constant('installation' as const), stops: fc.array(bytes(), { maxLength: 4 }) }),
   fc.record({ kind: fc.constant('evidence' as const), first: bytes(), second: bytes() }),
   fc.record({ kind: fc.constant('pong' as const), ping: regency, timeMs: count }),
+  fc.record({ kind: fc.constant('batch' as const), bytes: bytes({ minLength: 1 }), sequence: regency }),
+  fc.record({ kind: fc.constant('acknowledgement' as const), sequence: count, receivedMs: count }),
   fc.record({ kind: fc.constant('ask' as const), view: u32 }),
   fc.record({ kind: fc.constant('told' as const), view: u32, envelopes: fc.array(bytes(), { maxLength: 2 }) }),
   fc.record({ kind: fc.constant('read-question' as const), instance: count, round: count }),

@@ -1,0 +1,153 @@
+import { describe, expect, it } from 'vitest'
+import { DEFAULT_TIMINGS } from '../../src/consensus/index.js'
+import { testBatch } from './cluster.js'
+import { all, OneReplica, sent } from './specification/one-replica.js'
+
+const { finishMs, statusMs, tickMs } = DEFAULT_TIMINGS
+const INTACT = { links: { broken: [] } }
+const broken = (...pairs) => ({ links: { broken: pairs.map(([replica, via]) => ({ replica, via })) } })
+
+/** Lets status periods pass in which only these peers are heard. Returns the broken links that the replica last reported. */
+function hearOnly(one, peers, periods, status = () => INTACT) {
+  const effects = Array.from({ length: periods }, () => {
+    for (const peer of peers) one.hear(peer, status(peer))
+    return one.wait(statusMs)
+  })
+  return all(effects.flat(), 'send-status').at(-1).status.links.broken
+}
+
+describe('L10: a replica that does not hear a member', () => {
+  it('asks one peer that does, until the link is back', () => {
+    const one = new OneReplica(0)
+    const status = (peer) => (peer === 2 ? broken([1, 1]) : INTACT)
+    expect(hearOnly(one, [2, 3], 2, status)).toEqual([])
+    expect(hearOnly(one, [2, 3], 1, status)).toEqual([{ replica: 1, via: 3 }])
+    expect(hearOnly(one, [1, 2, 3], 1)).toEqual([])
+  })
+
+  it('keeps a relay that delivers, and replaces one that does not', () => {
+    const one = new OneReplica(0)
+    hearOnly(one, [2, 3], 3)
+    for (let number = 1; number <= 6; number++) {
+      one.take(testBatch(1, number), 1, { from: 2 })
+      expect(hearOnly(one, [2, 3], 1)).toEqual([{ replica: 1, via: 2 }])
+    }
+    expect(hearOnly(one, [2, 3], 3)).toEqual([{ replica: 1, via: 3 }])
+  })
+
+  it('asks no peer on 0.7.0', () => {
+    expect(hearOnly(new OneReplica(0), [2, 3], 3, () => ({}))).toEqual([{ replica: 1, via: 1 }])
+  })
+})
+
+describe('L10: a relay', () => {
+  it("forwards the source's batches, proposals and votes at once, and only once", () => {
+    const one = new OneReplica(2)
+    one.hear(0, broken([1, 2]))
+    expect(all(one.take(testBatch(1, 1), 1, { from: 1 }), 'send-batch')).toMatchObject([{ to: [0] }])
+    const deliver = () => all([...one.propose(1), ...one.writes(1, one.value(1), 1, [1, 3])], 'relay')
+    expect(deliver().map(({ to, message }) => [to, message.sender, message.message.kind])).toEqual([
+      [[0], 1, 'propose'],
+      [[0], 1, 'write'],
+    ])
+    expect(deliver()).toEqual([])
+  })
+
+  it('carries one source per peer, however many a liar requests, and none for a peer that has gone', () => {
+    const one = new OneReplica(2)
+    one.hear(0, broken([1, 2], [3, 2]))
+    expect(all(one.writes(1), 'relay')).toHaveLength(1)
+    hearOnly(one, [1, 3], 3)
+    expect(all(one.writes(2), 'relay')).toEqual([])
+  })
+})
+
+describe('L4: an offline leader', () => {
+  /** Replica 0 of seven installs regency 2. Returns how long it waits for the SYNC of replica 2. */
+  function waitMs(heard, stopping = [1, 3, 4, 5, 6]) {
+    const one = new OneReplica(0, {}, 7)
+    hearOnly(one, heard, 3)
+    expect(sent(one.stops(stopping, 2), 'stop-data')).toHaveLength(1)
+    return one.waitFor('stop', 10_000)
+  }
+
+  it('is skipped with the next tick', () => expect(waitMs([3, 4, 5, 6])).toBe(tickMs))
+
+  it.each([
+    ['it was heard', [2, 3, 4, 5, 6], undefined],
+    ['it has requested the regency itself', [3, 4, 5, 6], [2, 3, 4, 5, 6]],
+    ['more than f members are unheard', [4, 5, 6], undefined],
+  ])('is not assumed if %s', (_, heard, stopping) => expect(waitMs(heard, stopping)).toBe(finishMs))
+
+  it('earns the next leader no extra time', () => {
+    const one = new OneReplica(0, {}, 7)
+    hearOnly(one, [1, 4, 5, 6], 3)
+    for (const regency of [2, 3, 4]) one.stops([0, 1, 4, 5, 6], regency)
+    one.hear(4, INTACT)
+    expect(one.waitFor('stop', 10_000)).toBe(finishMs)
+  })
+})
+
+describe('L6: of the members that could repair a loss', () => {
+  const HOLDS = { ...INTACT, lanes: [{ lane: 0, incarnation: 1, number: 1 }] }
+  const replicas = (ids) => ids.map((id) => new OneReplica(id, {}, 7))
+  const senders = (ones, kind, act) => ones.filter((one) => all(act(one), kind).length > 0).length
+
+  it('one hands a batch to the leader, and more follow only while it lacks the batch', () => {
+    const ones = replicas([2, 3, 4, 5, 6])
+    for (const one of ones) {
+      one.giveBatch(1)
+      for (const peer of one.others) one.hear(peer, peer === 1 ? INTACT : HOLDS)
+    }
+    const after = (ms) => senders(ones, 'send-batch', (one) => one.wait(ms))
+    expect([500, 100, 100].map(after)).toEqual([1, 1, 2])
+    for (const one of ones) one.hear(1, HOLDS)
+    expect(after(5_000)).toBe(0)
+  })
+
+  it.each([
+    ['a current peer', INTACT, [1, 2, 4, 6]],
+    ['a peer on 0.7.0', {}, [6, 6, 6, 6]],
+  ])('R3: as many as needed resend an installation to %s', (_, status, expected) => {
+    const ones = replicas([1, 2, 3, 4, 5, 6])
+    for (const one of ones) one.stops(one.others, 2)
+    expect(expected.map(() => senders(ones, 'send-installation', (one) => one.hear(0, status)))).toEqual(expected)
+  })
+
+  it('R3: only the new leader forwards an installation to peers that hear every STOP', () => {
+    const targets = replicas([2, 3]).map((one) => {
+      hearOnly(one, one.others, 1, (peer) => (peer === 6 ? broken([0, 4]) : INTACT))
+      return all(one.stops(one.others, 2), 'send-installation')[0].to
+    })
+    expect(targets).toEqual(['view', [2, 6]])
+  })
+
+  it('the leader resends its proposal only to those that have not voted', () => {
+    const leader = new OneReplica(1)
+    const [{ value }] = sent(leader.giveBatch(1), 'propose')
+    leader.writes(1, value, 1, [3])
+    expect(all(leader.wait(100), 'send')[0]).toMatchObject({ to: [0, 2], message: { kind: 'propose' } })
+  })
+})
+
+describe('L6: a proposed batch is not fetched', () => {
+  it('for a round trip', () => {
+    const one = new OneReplica(2)
+    for (const peer of one.others) one.hear(peer, { roundTripMs: 300 })
+    one.propose(1)
+    expect([300, 50, 550, 50].map((ms) => all(one.wait(ms), 'fetch').length)).toEqual([0, 1, 0, 1])
+  })
+
+  it.each([
+    ['if the others do not need this vote', [0, 1, 3], 11],
+    ['unless this vote is needed', [1], 1],
+  ])('while late batches keep arriving, %s', (_, voters, tick) => {
+    const one = new OneReplica(2)
+    const batches = Array.from({ length: 15 }, (_, i) => testBatch(0, i + 1))
+    const value = one.valueOf(batches.map(({ digest }) => digest))
+    one.propose(1, value)
+    one.writes(1, value, 1, voters)
+    const fetches = batches.map((batch) => all([...one.take(batch, 1, { from: 0 }), ...one.wait(tickMs)], 'fetch'))
+    expect(fetches.findIndex(({ length }) => length > 0) + 1).toBe(tick)
+  })
+})

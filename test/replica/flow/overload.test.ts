@@ -1,0 +1,50 @@
+import { expect, it } from 'vitest'
+import { Random } from '../../../src/base/random.js'
+import { EPOCH_MS } from '../../../src/sim/process.js'
+import { TransactionMaker } from '../../../src/sim/transactions.js'
+import { createWorld } from '../../../src/sim/wide-area/experiment.js'
+import { settingsOf } from '../../../src/sim/wide-area/settings.js'
+
+/** Four replicas on lines that carry about four entries per second. */
+async function slowNetwork() {
+  const world = createWorld(settingsOf({ uplinkMbit: 0.5 }))
+  const { scheduler } = world
+  const maker = new TransactionMaker(world.crypto, world.genesis, new Random(1))
+  for (const machine of world.machines) world.start(machine)
+  scheduler.after(1, () => undefined)
+  await scheduler.runUntil(2_000)
+  const { replica } = world.machine(0).running
+  const args = { category: 'test', subject: 's', payload: 'x'.repeat(4_000) }
+  const call = { organization: 0, who: 'vouched', contract: 'logbook', method: 'append', args }
+  function submit(count, validMs, submitter = {}) {
+    const outcomes = []
+    for (let i = 0; i < count; i++) {
+      const { bytes, client } = maker.encode(call, EPOCH_MS + scheduler.nowMs + validMs)
+      world.submit(world.machine(0), bytes, { client, ...submitter }, ({ kind, code }) => outcomes.push(code ?? kind))
+    }
+    return outcomes
+  }
+  return { replica, submit, run: (ms) => scheduler.runUntil(scheduler.nowMs + ms) }
+}
+
+it.each([
+  ['queue', { address: '192.0.2.1' }],
+  ['do not queue', {}],
+])('L9: a burst beyond the line neither expires nor replaces the leader, for callers that %s', async (_, submitter) => {
+  const { replica, submit, run } = await slowNetwork()
+  const outcomes = submit(200, 8_000, submitter)
+  await run(9_000)
+  expect([outcomes.length, [...new Set(outcomes)].sort()]).toEqual([200, ['final', 'replica/busy']])
+  expect(replica.status()).toMatchObject({ regency: 1, waiting: 0, uplink: { limited: false, queuedBytes: 0 } })
+})
+
+it('L9: a full uplink admits what it can send in seconds, however few transactions that is', async () => {
+  const { replica, submit, run } = await slowNetwork()
+  submit(25, 45_000)
+  await run(4_000)
+  const outcomes = submit(200, 45_000)
+  await run(1)
+  expect(replica.status().uplink.limited).toBe(true)
+  expect(replica.status().waiting).toBeLessThan(50)
+  expect(new Set(outcomes)).toEqual(new Set(['replica/busy']))
+})

@@ -1,0 +1,200 @@
+import { describe, expect, it } from 'vitest'
+import { nativeSuite } from '../../../src/base/crypto/native.js'
+import { decodeFrame } from '../../../src/protocol/codec/frame.js'
+import { IN_TRANSIT_MS_MAX } from '../../../src/replica/flow/peer-link.js'
+import { Uplink } from '../../../src/replica/flow/uplink.js'
+
+const PEERS = [1, 2, 3]
+const DATA = new Uint8Array(256 * 1024)
+
+/** Replica 0 of four on a first-in, first-out line, in steps of 1 ms. */
+class Line {
+  nowMs = 0
+  bytesPerMs = 1_250
+  oneWayMs = 15
+  /** The queue of other traffic. */
+  crossMs = 0
+  /** Returns the time that a peer reports, or `undefined` to withhold the acknowledgement. */
+  report = (_peer, receivedMs) => receivedMs
+  isOpen = true
+  frames = []
+  warnings = []
+  oldPeers = new Set()
+  #busyUntilMs = 0
+  #acknowledgements = []
+  #number = 0
+
+  constructor(changes = {}) {
+    Object.assign(this, changes)
+    const ids = [0, ...PEERS]
+    const views = { current: { members: new Set(ids), view: { replicas: ids.map((id) => ({ id })) } } }
+    this.uplink = new Uplink(
+      { self: 0, views },
+      {
+        clock: { monotonicMs: () => this.nowMs },
+        counters: { add: () => undefined },
+        logger: { warn: (_, text) => this.warnings.push(text) },
+        peers: { withoutFlowControl: this.oldPeers },
+        transport: { send: (to, _, bytes) => this.isOpen && this.#send(to, bytes) },
+      },
+    )
+  }
+
+  #send(to, bytes) {
+    const { sequence } = decodeFrame(nativeSuite.sha256, bytes)
+    this.frames.push({ to, sequence })
+    this.#busyUntilMs = Math.max(this.#busyUntilMs, this.nowMs) + bytes.length / this.bytesPerMs
+    const receivedMs = this.#busyUntilMs + this.crossMs + this.oneWayMs
+    const claimedMs = this.report(to, receivedMs)
+    if (sequence && claimedMs !== undefined)
+      this.#acknowledgements.push({ to, sequence, claimedMs, atMs: receivedMs + this.oneWayMs })
+    return true
+  }
+
+  publish(bytes) {
+    this.#number += 1
+    const batch = { number: this.#number, digest: `${this.#number}`, bytes: DATA.subarray(0, Math.max(1, bytes)) }
+    this.uplink.publish(batch)
+    return batch
+  }
+
+  /** Sends all that the window allows. Returns the busy share of the line, and its longest queue. */
+  saturate(ms) {
+    let [busyMs, queueMs] = [0, 0]
+    for (const endMs = this.nowMs + ms; this.nowMs < endMs; this.nowMs++) {
+      while (this.#acknowledgements[0]?.atMs <= this.nowMs) {
+        const { to, sequence, claimedMs } = this.#acknowledgements.shift()
+        this.uplink.acknowledged(to, sequence, claimedMs)
+      }
+      for (let i = 0; i < 32 && this.uplink.room(Infinity) > 0; i++) this.publish(this.uplink.room(Infinity))
+      if (this.nowMs % 1_000 === 0) this.uplink.check()
+      if (this.#busyUntilMs > this.nowMs) busyMs += 1
+      queueMs = Math.max(queueMs, this.#busyUntilMs - this.nowMs)
+    }
+    return { share: busyMs / ms, queueMs }
+  }
+}
+
+function expectFullWithShortQueue(line) {
+  line.saturate(4_000)
+  const { share, queueMs } = line.saturate(11_000)
+  expect(share).toBeGreaterThan(0.9)
+  expect(queueMs).toBeLessThan(line.oneWayMs * 2 + 200)
+}
+
+describe('L9: the send window fills the line, and keeps its queue short', () => {
+  it.each([
+    ['at 2 Mbit/s', { bytesPerMs: 250 }],
+    ['at 10 Mbit/s', {}],
+    ['on a long path', { bytesPerMs: 2_500, oneWayMs: 150 }],
+    ['with clocks that drift', { report: (peer, ms) => peer * 1e9 + ms * 1.001 }],
+    ['if a peer withholds its acknowledgements', { report: (peer, ms) => (peer === 1 ? undefined : ms) }],
+    ['if the fastest peer claims a long queue', { report: (peer, ms) => (peer === 1 ? 9 * ms : ms) }],
+    ['if a peer claims that there is no queue', { report: (peer, ms) => (peer === 1 ? 0 : ms) }],
+    ['beside a peer on 0.7.0', { oldPeers: new Set([1]), report: (peer, ms) => (peer === 1 ? undefined : ms) }],
+  ])('%s', (_, changes) => expectFullWithShortQueue(new Line(changes)))
+
+  it.each([
+    ['slows down', { bytesPerMs: 250 }],
+    ['speeds up', { bytesPerMs: 5_000 }],
+    ['takes a longer route', { oneWayMs: 120 }],
+  ])('after the line %s', (_, changes) => {
+    const line = new Line()
+    line.saturate(2_000)
+    expectFullWithShortQueue(Object.assign(line, changes))
+  })
+
+  it("but does not yield to another flow's queue", () => {
+    const line = new Line()
+    line.saturate(1_000)
+    line.crossMs = 200
+    expect(line.saturate(8_000).share).toBeGreaterThan(0.6)
+  })
+})
+
+describe('L9: acknowledgements', () => {
+  it('are not requested for a lone client', () => {
+    const line = new Line()
+    for (let i = 0; i < 50; i++) line.uplink.finalized(line.publish(600).number)
+    expect(line.frames.map(({ sequence }) => sequence)).toEqual(Array(150).fill(undefined))
+  })
+
+  it('open the window only if they come from a quorum of members, for what was sent', () => {
+    const line = new Line()
+    line.publish(100_000)
+    const claims = [[1, 1], [1, 1], [2, 2], [9, 1]]
+    expect(claims.map(([peer, sequence]) => line.uplink.acknowledged(peer, sequence, 0))).toEqual([true, false, false, false])
+    expect(line.uplink.room(1)).toBe(0)
+    line.uplink.acknowledged(2, 1, 0)
+    expect(line.uplink.room(1)).toBeGreaterThan(0)
+  })
+
+  it('are not needed for a final batch, or if a quorum runs 0.7.0', () => {
+    const line = new Line()
+    line.uplink.finalized(line.publish(100_000).number)
+    expect(line.uplink.room(1)).toBeGreaterThan(0)
+    line.publish(100_000)
+    line.oldPeers.add(1).add(2)
+    expect([line.uplink.room(1), line.uplink.capacityBytes]).toEqual([Infinity, Infinity])
+  })
+})
+
+describe('L9: a batch is sent again', () => {
+  function resend(line, batch) {
+    line.frames.length = 0
+    line.uplink.forward(PEERS, batch)
+    return line.frames.map(({ to }) => to)
+  }
+
+  it('once a later batch or ping has reached the peer, or as a last resort', () => {
+    const line = new Line({ nowMs: 10 })
+    const batch = line.publish(100_000)
+    line.publish(100_000)
+    line.nowMs += IN_TRANSIT_MS_MAX - 1
+    line.uplink.pong(3, 9)
+    expect(resend(line, batch)).toEqual([])
+    line.uplink.acknowledged(1, 2, 0)
+    line.uplink.pong(2, 11)
+    expect(resend(line, batch)).toEqual([1, 2])
+    line.nowMs += 1
+    expect(resend(line, batch)).toEqual([3])
+  })
+
+  it('at once if the transport refused it', () => {
+    const line = new Line({ isOpen: false })
+    const batch = line.publish(100_000)
+    line.isOpen = true
+    expect(resend(line, batch)).toEqual(PEERS)
+  })
+})
+
+describe('the uplink', () => {
+  it('is reported as the bottleneck while transactions wait for it, and limits admission', () => {
+    const line = new Line()
+    line.saturate(5_001)
+    const { limited, bytesPerS } = line.uplink.status(0)
+    expect([limited, line.warnings]).toEqual([true, ['the uplink is the bottleneck, so transactions wait']])
+    expect(bytesPerS / 1_250_000).toBeCloseTo(1, 1)
+    const secondsFor = (bytes) => (PEERS.length * bytes) / bytesPerS
+    expect(secondsFor(line.uplink.capacityBytes)).toBeLessThan(3)
+    expect(secondsFor(line.uplink.burstBytes)).toBeLessThan(8)
+    line.uplink.unblocked()
+    line.uplink.check()
+    expect(line.uplink.isLimited).toBe(false)
+  })
+
+  it('is not blamed if no quorum answers', () => {
+    const line = new Line({ report: () => undefined })
+    line.saturate(5_001)
+    expect([line.uplink.isLimited, line.warnings]).toEqual([false, []])
+  })
+
+  it('forgets a window that it has not used for minutes', () => {
+    const line = new Line({ bytesPerMs: 12_500 })
+    const initial = line.uplink.windowBytes
+    line.saturate(1_000)
+    expect(line.uplink.windowBytes).toBeGreaterThan(8 * initial)
+    for (; line.nowMs < 120_000; line.nowMs += 1_000) line.uplink.check()
+    expect(line.uplink.windowBytes).toBe(initial)
+  })
+})
