@@ -1,0 +1,121 @@
+import { randomBytes } from 'node:crypto'
+import { readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { Downlink } from '../../support/downlink.js'
+import { eventually, Processes } from '../../support/processes.js'
+
+/** A replica behind a slow line downloads the same values as blocks, as a snapshot, and by backfill. */
+
+const SPEEDS_MBIT = [2, 20]
+const VALUE_BYTES = 16_000
+/** Transactions that are submitted together, so that the blocks differ in size. */
+const BURSTS = [...Array<number>(40).fill(2), 120, ...Array<number>(20).fill(10)]
+/** Only the values count as needed. Headers, receipts, statuses and encryption count as overhead. */
+const NEEDED_BYTES = VALUE_BYTES * BURSTS.reduce((sum, count) => sum + count)
+const DEDUP_WINDOW_MS = 20_000
+const [PRUNING, FULL, SLOW] = [[0, 1], 2, 3]
+
+const line = new Downlink()
+let processes: Processes
+let height: number
+
+const pathOf = (id: number, name: string): string =>
+  join(processes.cluster.folder, processes.cluster.genesis.organizations[id]?.id ?? '', name)
+const configOf = (id: number): { readonly peers: Record<number, [string]> } =>
+  JSON.parse(readFileSync(pathOf(id, 'config.json'), 'utf8'))
+
+function configure(id: number, changes: object): void {
+  writeFileSync(pathOf(id, 'config.json'), JSON.stringify({ ...configOf(id), ...changes }))
+}
+
+async function restart(id: number, changes: object): Promise<void> {
+  await processes.cluster.stopReplica(id)
+  configure(id, changes)
+  await processes.cluster.startReplica(id)
+}
+
+async function put(count: number, bytes: number): Promise<void> {
+  const client = processes.client(0)
+  const args = () => ({ value: randomBytes(bytes / 2).toString('hex') })
+  await Promise.all(Array.from({ length: count }, () => client.submit('storage', 'put', args())))
+}
+
+async function startEmpty(): Promise<void> {
+  await processes.cluster.stopReplica(SLOW)
+  rmSync(pathOf(SLOW, 'data'), { recursive: true })
+  await processes.cluster.startReplica(SLOW)
+}
+
+async function expectLittleOverhead(name: string, mbit: number, download: () => Promise<void>): Promise<void> {
+  line.mbit = mbit
+  line.receivedBytes = 0
+  const startedMs = performance.now()
+  await download()
+  const seconds = Math.round((performance.now() - startedMs) / 1_000)
+  // Duplicates may still be on their way.
+  for (let before = 0; line.receivedBytes - before > 50_000; await sleep(1_000)) before = line.receivedBytes
+  const ratio = line.receivedBytes / NEEDED_BYTES
+  process.stderr.write(`${name} at ${mbit} Mbit/s: ${ratio.toFixed(2)} times the needed bytes in ${seconds} s\n`)
+  expect.soft(ratio, name).toBeGreaterThan(1)
+  expect.soft(ratio, name).toBeLessThanOrEqual(1.3)
+}
+
+beforeAll(async () => {
+  processes = await Processes.start(4, {
+    modules: ['test/support/storage-contract.mjs'],
+    parameters: { dedupWindowMs: DEDUP_WINDOW_MS },
+  })
+  await processes.cluster.stopReplica(SLOW)
+  const { peers } = configOf(SLOW)
+  const inward = await line.proxy(peers[SLOW]?.[0] ?? expect.fail(), 'listener')
+  const outward = { ...peers }
+  for (const id of [...PRUNING, FULL]) {
+    outward[id] = [await line.proxy(peers[id]?.[0] ?? expect.fail(), 'dialler')]
+    await restart(id, { peers: { ...peers, [SLOW]: [inward] } })
+  }
+  configure(SLOW, { peers: outward })
+  for (const count of BURSTS) await put(count, VALUE_BYTES)
+  height = await processes.height()
+})
+
+afterAll(async () => {
+  await processes?.close(false)
+  line.close()
+})
+
+test.each(SPEEDS_MBIT)('T6: catch-up at %i Mbit/s receives little more than it needs', async (mbit) => {
+  await expectLittleOverhead('catch-up', mbit, async () => {
+    await startEmpty()
+    await processes.reaches(SLOW, height)
+  })
+})
+
+describe('after two voters have pruned', () => {
+  beforeAll(async () => {
+    await processes.cluster.stopReplica(SLOW)
+    // A snapshot comes with the blocks of the deduplication window and two consensus windows, so these must be small.
+    for (let i = 0; i < 20; i++) await put(1, 2)
+    await sleep(DEDUP_WINDOW_MS)
+    await put(1, 2)
+    const tip = await processes.height()
+    for (const id of PRUNING) {
+      await processes.reaches(id, tip)
+      await restart(id, { retainBlocks: 1, pruneWaitMs: 0 })
+      await eventually(async () => (await processes.status(id)).oldest > height, `replica ${id} has pruned`)
+    }
+  })
+
+  test.each(SPEEDS_MBIT)('T6: a snapshot and backfill at %i Mbit/s do the same', async (mbit) => {
+    await processes.cluster.stopReplica(FULL)
+    await expectLittleOverhead('snapshot', mbit, async () => {
+      await startEmpty()
+      await processes.reaches(SLOW, height)
+    })
+    await expectLittleOverhead('backfill', mbit, async () => {
+      await processes.cluster.startReplica(FULL)
+      await eventually(async () => (await processes.status(SLOW)).oldest === 1, 'the gap is filled')
+    })
+  })
+})
