@@ -2,7 +2,7 @@ import { assert } from '../../base/assert.js'
 import { KIB, MIB } from '../../base/units.js'
 
 /** Queueing delay that a lane may cause on the links to a quorum, ms. */
-const TARGET_DELAY_MS = 60
+const TARGET_DELAY_MS = 90
 /** The window before the first measurement: 50 ms of a 10 Mbit/s line. */
 const INITIAL_BYTES = 64 * KIB
 export const WINDOW_BYTES_MIN = 8 * KIB
@@ -23,6 +23,8 @@ const YIELDED_SHARE = 0.7
 export interface Delivery {
   /** What was in flight once the batch was sent. */
   readonly bytes: number
+  /** The part of that whose arrival is now known. */
+  readonly arrivedBytes: number
   /** Nothing else was in flight. The base delay may then hide the time that the batch took to send. */
   readonly wasAlone: boolean
   readonly roundTripMs: number
@@ -51,12 +53,12 @@ export class SendWindow {
     return this.bytes / this.#roundTripMs
   }
 
-  /** A batch takes about half of the target delay to send, so the link stays busy while one is acknowledged. */
+  /** A batch takes about a third of the target delay to send, so the link stays busy while one is acknowledged. */
   get batchBytes(): number {
-    return Math.max((this.bytesPerMs * TARGET_DELAY_MS) / 2, this.bytes / 8)
+    return Math.max((this.bytesPerMs * TARGET_DELAY_MS) / 3, this.bytes / 8)
   }
 
-  update({ bytes, wasAlone, roundTripMs, queuedMs }: Delivery, nowMs: number): void {
+  update({ bytes, arrivedBytes, wasAlone, roundTripMs, queuedMs }: Delivery, nowMs: number): void {
     assert(queuedMs >= 0 && queuedMs <= roundTripMs, 'queueing is a part of the round trip')
     // After a probe, the whole window leaves at once, and queues although it is not too large.
     const isRefill = !this.#isSlowStart && nowMs - roundTripMs - this.#probedMs < this.#roundTripMs
@@ -71,8 +73,9 @@ export class SendWindow {
     this.#estimates = this.#estimates.filter((older) => older.bytes > estimate && nowMs - older.atMs < MEMORY_MS)
     this.#estimates.push({ bytes: estimate, atMs: nowMs })
     const best = this.#estimates[0]?.bytes ?? estimate
-    // A light load proves little, so only congestion shrinks the window.
-    const next = isCongested ? Math.min(this.bytes, best) : Math.max(this.bytes, estimate)
+    // A light load proves little, so only congestion shrinks the window, and by at most half per round trip.
+    const shrunk = Math.max(best, this.bytes - arrivedBytes / 2)
+    const next = isCongested ? Math.min(this.bytes, shrunk) : Math.max(this.bytes, estimate)
     if (next < this.bytes) this.#isSlowStart = false
     this.bytes = Math.min(WINDOW_BYTES_MAX, Math.max(WINDOW_BYTES_MIN, next))
     this.#roundTripMs += (idealMs - this.#roundTripMs) / 4

@@ -17,15 +17,15 @@ export class UplinkWatch {
   roundTripMs = 0
   queuedMs = 0
   readonly #modules: Pick<ReplicaModules, 'logger'>
-  #recent: (Delivery & { readonly batchBytes: number; readonly atMs: number })[] = []
+  #recent: (Delivery & { readonly atMs: number })[] = []
   #warnedMs = Number.NEGATIVE_INFINITY
 
   constructor(modules: Pick<ReplicaModules, 'logger'>) {
     this.#modules = modules
   }
 
-  note(delivery: Delivery, batchBytes: number, atMs: number): void {
-    this.#recent.push({ batchBytes, atMs, ...delivery })
+  note(delivery: Delivery, atMs: number): void {
+    this.#recent.push({ atMs, ...delivery })
   }
 
   /** Called periodically. @param blockedMs how long transactions have been waiting for the window without a break */
@@ -34,7 +34,7 @@ export class UplinkWatch {
     const periodMs = Math.max(RECENT_MS, 2 * lastMs)
     const recent = this.#recent.filter(({ atMs }) => nowMs - atMs < periodMs)
     this.#recent = recent
-    this.bytesPerS = Math.round((1_000 * recent.reduce((sum, { batchBytes }) => sum + batchBytes, 0)) / periodMs)
+    this.bytesPerS = Math.round((1_000 * recent.reduce((sum, { arrivedBytes }) => sum + arrivedBytes, 0)) / periodMs)
     this.roundTripMs = median(recent.map(({ roundTripMs }) => roundTripMs))
     this.queuedMs = median(recent.map(({ queuedMs }) => queuedMs))
     this.isLimited = blockedMs >= LIMITED_AFTER_MS && recent.length > 0

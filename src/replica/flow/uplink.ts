@@ -206,9 +206,9 @@ export class Uplink {
     const queuedMs = this.#queuedMs(newest.sentMs)
     if (queuedMs === undefined) return
     const wasAlone = newest.totalBytes === newest.bytes
-    const delivery = { bytes: newest.totalBytes, wasAlone, roundTripMs, queuedMs: Math.min(queuedMs, roundTripMs) }
+    const delivery = { bytes: newest.totalBytes, arrivedBytes: bytes, wasAlone, roundTripMs, queuedMs: Math.min(queuedMs, roundTripMs) }
     this.#window.update(delivery, nowMs)
-    this.#watch.note(delivery, bytes, nowMs)
+    this.#watch.note(delivery, nowMs)
   }
 
   /** Returns the queueing delay to the fastest quorum. The f highest claims do not count, so liars cannot slow the lane. */
