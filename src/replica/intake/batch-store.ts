@@ -8,6 +8,10 @@ import type { Batch, Digest, ReplicaId, Transaction } from '../../protocol/types
  * decoded again when they are executed (rule N1a). A correct author reaches this only at a replica that is behind.
  */
 const LANE_DECODED_MAX = 8_192
+/** Dropped batches that are still served, because a peer first waits for their author's copy (rule L6). */
+const DROPPED_MAX = 512
+/** The same limit in bytes. */
+const DROPPED_BYTES_MAX = 4 * 1024 * 1024
 
 /** Batches in memory by digest, and which of them are in the log. The core decides which ones are kept. */
 export class BatchStore {
@@ -18,6 +22,8 @@ export class BatchStore {
   readonly #decoded = new Set<Digest>()
   readonly #decodedOf = new Map<ReplicaId, number>()
   #bytes = 0
+  readonly #dropped = new Map<Digest, Uint8Array>()
+  #droppedBytes = 0
 
   constructor(context: CodecContext) {
     this.#context = context
@@ -29,6 +35,11 @@ export class BatchStore {
 
   get(digest: Digest): Batch | undefined {
     return this.#batches.get(digest)
+  }
+
+  /** Returns an encoded batch for a peer, even if it was dropped a moment ago. */
+  encoded(digest: Digest): Uint8Array | undefined {
+    return this.#batches.get(digest)?.bytes ?? this.#dropped.get(digest)
   }
 
   add(batch: Batch): void {
@@ -77,18 +88,33 @@ export class BatchStore {
       const batch = this.#batches.get(digest)
       if (batch === undefined) continue
       this.#batches.delete(digest)
-      this.#logged.delete(digest)
+      // Only accepted batches are logged, so a flood cannot displace those that peers need.
+      const wasLogged = this.#logged.delete(digest)
       const wasDecoded = this.#decoded.delete(digest)
       if (wasDecoded) this.#count(batch, -1)
       this.#bytes -= batch.bytes.length
+      if (wasLogged) this.#keepServing(batch)
     }
     assert(this.#batches.size > 0 || this.#bytes === 0, 'an empty store must count no bytes')
     assert(this.#decoded.size <= this.#batches.size, 'only stored batches may count as decoded')
     this.#batches = renewed(this.#batches)
   }
 
+  #keepServing({ digest, bytes }: Batch): void {
+    if (this.#dropped.has(digest)) return
+    this.#dropped.set(digest, bytes)
+    this.#droppedBytes += bytes.length
+    for (const [oldest, { length }] of this.#dropped) {
+      if (this.#dropped.size <= DROPPED_MAX && this.#droppedBytes <= DROPPED_BYTES_MAX) return
+      this.#dropped.delete(oldest)
+      this.#droppedBytes -= length
+    }
+  }
+
   clear(): void {
     this.drop([...this.#batches.keys()])
+    this.#dropped.clear()
+    this.#droppedBytes = 0
     this.#logged.clear()
   }
 

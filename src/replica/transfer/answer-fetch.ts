@@ -42,8 +42,8 @@ export function answerFetch(
   }
   const batches: Uint8Array[] = []
   for (const digest of request.batches) {
-    const batch = store.get(digest)
-    if (batch !== undefined && fits(batch.bytes.length)) batches.push(batch.bytes)
+    const batch = store.encoded(digest)
+    if (batch !== undefined && fits(batch.length)) batches.push(batch)
   }
   const values: Uint8Array[] = []
   for (const digest of request.values) {

@@ -1,13 +1,14 @@
 import { expect, it } from 'vitest'
 import { Random } from '../../../src/base/random.js'
+import { decodeFrame } from '../../../src/protocol/codec/frame.js'
 import { EPOCH_MS } from '../../../src/sim/process.js'
 import { TransactionMaker } from '../../../src/sim/transactions.js'
 import { createWorld } from '../../../src/sim/wide-area/experiment.js'
 import { settingsOf } from '../../../src/sim/wide-area/settings.js'
 
-/** Four replicas on lines that carry about four entries per second. */
-async function slowNetwork() {
-  const world = createWorld(settingsOf({ uplinkMbit: 0.5 }))
+/** Four replicas. By default, their lines carry about four entries per second. */
+async function slowNetwork(uplinkMbit = 0.5) {
+  const world = createWorld(settingsOf({ uplinkMbit }))
   const { scheduler } = world
   const maker = new TransactionMaker(world.crypto, world.genesis, new Random(1))
   for (const machine of world.machines) world.start(machine)
@@ -24,7 +25,7 @@ async function slowNetwork() {
     }
     return outcomes
   }
-  return { replica, submit, run: (ms) => scheduler.runUntil(scheduler.nowMs + ms) }
+  return { world, replica, submit, run: (ms) => scheduler.runUntil(scheduler.nowMs + ms) }
 }
 
 it.each([
@@ -47,4 +48,13 @@ it('L9: a full uplink admits what it can send in seconds, however few transactio
   expect(replica.status().uplink.limited).toBe(true)
   expect(replica.status().waiting).toBeLessThan(50)
   expect(new Set(outcomes)).toEqual(new Set(['replica/busy']))
+})
+
+it('L6: a voter that an author leaves out still gets the batch after the others have written its block', async () => {
+  const { world, submit, run } = await slowNetwork(100)
+  for (const peer of [0, 1, 2]) world.network.quality(3, peer).delayMs = 400
+  world.network.withhold = (_, to, frame) => to === 3 && decodeFrame(world.crypto.suite.sha256, frame).kind === 'batch'
+  submit(1, 45_000)
+  await run(700)
+  expect(world.machines.map(({ running }) => running.replica.finalHeight)).toEqual([1, 1, 1, 1])
 })
