@@ -79,6 +79,7 @@ export class Adversary {
       setPeers: (peers) => transport.setPeers(peers),
       send: (to, traffic, frame) => this.#send(transport, clock, to, traffic, frame),
       bar: (peer, forMs) => transport.bar(peer, forMs),
+      arrivingBytes: (peer) => transport.arrivingBytes?.(peer) ?? 0,
       connected: () => transport.connected(),
       strangers: () => transport.strangers(),
       addresses: () => transport.addresses(),

@@ -50,6 +50,7 @@ export class AddressBook {
       setPeers: (peers) => this.#update(peers),
       send: (to, traffic, frame) => inner.send(to, traffic, frame),
       bar: (peer, forMs) => inner.bar(peer, forMs),
+      arrivingBytes: (peer) => inner.arrivingBytes?.(peer) ?? 0,
       connected: () => inner.connected(),
       strangers: () => inner.strangers(),
       addresses: () => inner.addresses(),

@@ -2,13 +2,14 @@ import type { Clock, Transport } from '../../protocol/ports.js'
 import type { ReplicaId, TimeMs } from '../../protocol/types/index.js'
 import type { Measures } from '../ordering/measures.js'
 import type { PeerStatuses } from '../status/peer-statuses.js'
+import { REST_MS_MAX } from './reply-pacer.js'
 import { GROWTH, ReplySize } from './reply-size.js'
 
 /** Time before which no request is late, ms. */
 const LATE_MS_MIN = 800
 /** A silent peer is late after this multiple of the fastest peer's last reply time. */
 const LATE_FACTOR = 4
-/** Longest wait for a peer that sends nothing, before another one is asked, ms. */
+/** Longest wait for a peer that sends nothing, on top of its pause between replies, ms. */
 const SILENT_MS_MAX = 10_000
 /**
  * Time for a reply with blocks or snapshot chunks, while its bytes keep arriving.
@@ -111,12 +112,13 @@ export class PeerSpeeds {
     const replyTimes = [...this.#speeds.values()].map((speed) => speed.elapsedMs)
     const fastestMs = replyTimes.length === 0 ? 0 : Math.min(...replyTimes)
     const patienceMs = Math.min(Math.max(LATE_MS_MIN, LATE_FACTOR * fastestMs) * 2 ** overdue, SILENT_MS_MAX)
+    const pauseMs = this.#pauseMs(pull.peer)
+    if (elapsedMs < patienceMs + pauseMs) return false
     if (silentMs >= patienceMs || elapsedMs >= ARRIVING_MS_MAX) return true
-    if (elapsedMs < patienceMs) return false
     // Without a measurement of another peer, only asking one shows whether it is faster.
     const isUnmatched = [...this.#speeds.keys()].every((peer) => peer === pull.peer)
     if (isUnmatched) return elapsedMs >= TRIAL_MS * 2 ** overdue
-    return this.#isOutrun(pull.peer, pull.arrivedBytes / elapsedMs)
+    return this.#isOutrun(pull.peer, pull.arrivedBytes / (elapsedMs - pauseMs))
   }
 
   /**
@@ -127,7 +129,8 @@ export class PeerSpeeds {
   isLost(pull: Pull, afterMs: number = LATE_MS_MIN): boolean {
     const heardMs = this.#modules.peers.all.get(pull.peer)?.atMs ?? Number.NEGATIVE_INFINITY
     const silentMs = this.silentMs(pull)
-    return silentMs >= afterMs && (heardMs >= pull.progressMs + afterMs || silentMs >= LOST_MS)
+    const waitMs = afterMs + this.#pauseMs(pull.peer)
+    return silentMs >= waitMs && (heardMs >= pull.progressMs + waitMs || silentMs >= LOST_MS)
   }
 
   /** Polls the transport, and returns for how long no byte of the reply has arrived. */
@@ -139,6 +142,11 @@ export class PeerSpeeds {
       pull.progressMs = nowMs
     }
     return nowMs - pull.progressMs
+  }
+
+  /** Returns how long a correct peer may pause before it replies, which grows with its last reply's time (rule O3). */
+  #pauseMs(peer: ReplicaId): number {
+    return Math.min(2 * (this.#speeds.get(peer)?.elapsedMs ?? 0), REST_MS_MAX)
   }
 
   #isOutrun(peer: ReplicaId, bytesPerMs: number): boolean {

@@ -17,7 +17,7 @@ const ORDERING_MS = 5_000
  * Pause between two replies with blocks or snapshot chunks to one peer, which leaves room for votes and batches.
  * @limit ms: The next reply is sent.
  */
-const REST_MS_MAX = 10_000
+export const REST_MS_MAX = 10_000
 /** Waiting requests of one peer. Further ones are dropped, and the peer asks again. */
 const WAITING_REQUESTS_MAX = 72
 /** Minimum interval between two log lines, ms. */

@@ -307,6 +307,13 @@ describe('the transfer of a snapshot', () => {
     expect(paths).toEqual([...new Set(paths)])
   })
 
+  it('T6: does not give up on a peer that pauses after a long reply', async () => {
+    const network = await fetching([honest])
+    network.delayMs = () => (network.asked.length <= 2 ? 4_000 : 9_000)
+    expect(await network.run(1_000)).toBe(true)
+    expect(network.counted.get('snapshot.peers-skipped')).toBeUndefined()
+  })
+
   it.each(['never sends', 'drips'])('T6: leaves a snapshot that only one peer has, which %s it', async (attack) => {
     const source = await openWith({ database: memoryDatabase() })
     await grow(source, 30, rows(2_500))

@@ -1,5 +1,7 @@
 import { afterEach, describe, expect, it, vi } from 'vitest'
+import { nativeSuite } from '../../../../src/base/crypto/native.js'
 import { decodeReceipt } from '../../../../src/protocol/codec/block.js'
+import { decodeFrame } from '../../../../src/protocol/codec/frame.js'
 import type { WholeBlock } from '../../../../src/protocol/codec/snapshot.js'
 import { InProcessNetwork, PATIENT, until } from '../../../support/in-process.js'
 import { skippingClock } from '../../../support/skipping-clock.js'
@@ -97,6 +99,28 @@ describe('rules H1 and H2: a full replica whose peers pruned past its tip', () =
     await until(() => history(3).backfill === undefined, 'it has all that it wants')
     expect(history(3)).toMatchObject({ floor: oldest - 2, gaps: [{ to: oldest - 3 }] })
     await verified(network, 3)
+  })
+
+  it('T6: accepts a late reply, and requests nothing twice', async () => {
+    await withGap()
+    await start([2], {})
+    const { transport } = network.get(2)
+    const send = transport.send.bind(transport)
+    // The first reply blocks its stream, as a large block does on a slow line.
+    const queued: Uint8Array[] = []
+    const stalling = vi.spyOn(transport, 'send').mockImplementation((to, traffic, frame) => {
+      const isStalled = queued.length > 0 || decodeFrame(nativeSuite.sha256, frame)?.kind === 'snapshot-reply'
+      if (to !== 3 || traffic !== 'transfer' || !isStalled) return send(to, traffic, frame)
+      queued.push(frame)
+      return true
+    })
+    const skipped = count(3, 'history.peers-skipped')
+    await until(() => queued.length > 0 && count(3, 'history.peers-skipped') > skipped, 'the reply is late')
+    const [filled, requests] = [count(3, 'history.blocks-filled'), count(3, 'frames.snapshot-request')]
+    stalling.mockRestore()
+    for (const frame of queued) send(3, 'transfer', frame)
+    await until(() => count(3, 'history.blocks-filled') > filled, 'blocks are filled')
+    expect(count(3, 'frames.snapshot-request')).toBe(requests)
   })
 
   it('serves the blocks below its gap to a replica that lost its disk, and to clients', async () => {
