@@ -142,7 +142,8 @@ function proposeAfter(state: CoreState, afterMs: number, out: Effect[]): void {
  */
 function gatherMs(state: CoreState): number {
   const { proposeAfterMs } = state.options.timings
-  if (isOpen(state)) return Math.max(isBusy(state) ? GATHER_MS_MAX : proposeAfterMs, Math.round(state.peers.queuedMs / 2))
+  if (isOpen(state))
+    return Math.max(isBusy(state) ? GATHER_MS_MAX : proposeAfterMs, Math.round(state.peers.queuedMs / 2))
   if (!isBusy(state)) return proposeAfterMs
   return Math.max(GATHER_MS_MIN, Math.min(Math.round(state.proposer.latencyMs / 4), proposeAfterMs))
 }

@@ -51,7 +51,8 @@ function ownVotes(state: CoreState, instance: Instance): readonly Message[] {
  * directly.
  */
 function relayOthers(state: CoreState, { height, lock, accepts, resends }: Instance, out: Effect[]): void {
-  const hasAccepted = (id: ReplicaId): boolean => [...accepts.of(state.regency.number)].some(({ sender }) => sender === id)
+  const hasAccepted = (id: ReplicaId): boolean =>
+    [...accepts.of(state.regency.number)].some(({ sender }) => sender === id)
   const to = others(state).filter((peer) => repairRound(state, peer, height, hasAccepted) <= resends - 2)
   if (to.length === 0) return
   if (lock?.regency === state.regency.number) out.push({ kind: 'send-certificate', to, certificate: lock })

@@ -22,6 +22,7 @@ function isResting(state: CoreState): boolean {
  */
 export function periods(state: CoreState): { readonly tickMs: number; readonly statusMs: number } {
   const { tickMs, statusMs } = state.options.timings
-  if (!isResting(state)) return { tickMs, statusMs: Math.max(statusMs, Math.min(2 * state.peers.queuedMs, REST_STATUS_MS)) }
+  if (!isResting(state))
+    return { tickMs, statusMs: Math.max(statusMs, Math.min(2 * state.peers.queuedMs, REST_STATUS_MS)) }
   return { tickMs: Math.max(tickMs, REST_TICK_MS), statusMs: Math.max(statusMs, REST_STATUS_MS) }
 }

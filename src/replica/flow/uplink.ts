@@ -63,13 +63,14 @@ export class Uplink {
   /**
    * Returns the size limit of the lane's next batch, or 0 if the lane must wait. A batch always takes one transaction.
    * @param waitingBytes size of all waiting transactions
+   * @param isBackedUp many batches await finality. Their number is limited, so small ones would leave the line idle
    */
-  room(waitingBytes: number): number {
+  room(waitingBytes: number, isBackedUp = false): number {
     if (this.#acknowledgementsNeeded() <= 0) return Number.POSITIVE_INFINITY
     const nowMs = this.#modules.clock.monotonicMs()
     const copies = this.#copies()
     const isProbeDue = this.#window.isProbeDue(nowMs)
-    const batchBytes = this.#window.batchBytes / copies
+    const batchBytes = (isBackedUp ? this.#window.bytes / 2 : this.#window.batchBytes) / copies
     if (this.#isDrained()) return isProbeDue ? WINDOW_BYTES_MIN / copies : batchBytes
     const nextBytes = copies * Math.min(batchBytes, waitingBytes)
     // Only a lane that the window holds back pauses for a probe.
@@ -206,7 +207,13 @@ export class Uplink {
     const queuedMs = this.#queuedMs(newest.sentMs)
     if (queuedMs === undefined) return
     const wasAlone = newest.totalBytes === newest.bytes
-    const delivery = { bytes: newest.totalBytes, arrivedBytes: bytes, wasAlone, roundTripMs, queuedMs: Math.min(queuedMs, roundTripMs) }
+    const delivery = {
+      bytes: newest.totalBytes,
+      arrivedBytes: bytes,
+      wasAlone,
+      roundTripMs,
+      queuedMs: Math.min(queuedMs, roundTripMs),
+    }
     this.#window.update(delivery, nowMs)
     this.#watch.note(delivery, nowMs)
   }

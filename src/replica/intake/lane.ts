@@ -171,7 +171,7 @@ export class Lane {
     this.#cancelGather = undefined
     while (this.#gathered.length > 0) {
       if (!this.#mayPack()) return
-      const room = uplink.room(this.#gatheredBytes)
+      const room = uplink.room(this.#gatheredBytes, this.#inFlight.size >= (3 / 4) * this.#options.batchesInFlightMax)
       this.#isBlocked = room === 0
       if (this.#isBlocked) return
       report({ kind: 'batch-packed', batch: this.#seal(this.#take(Math.min(room, GATHERED_BYTES_FULL))) })

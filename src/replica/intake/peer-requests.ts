@@ -98,7 +98,9 @@ export class PeerRequests {
   /** Returns the batches that this replica holds, except those on their way to the peer (rule L9). */
   #batchesToSend(peer: ReplicaId, requested: readonly Digest[]): readonly Digest[] {
     const { store, uplink } = this.#modules
-    return [...new Set(requested)].filter((digest) => store.encoded(digest) !== undefined && !uplink.isInTransit(peer, digest))
+    return [...new Set(requested)].filter(
+      (digest) => store.encoded(digest) !== undefined && !uplink.isInTransit(peer, digest),
+    )
   }
 
   /**

@@ -122,8 +122,18 @@ describe('L9: acknowledgements', () => {
   it('open the window only if they come from a quorum of members, for what was sent', () => {
     const line = new Line()
     line.publish(100_000)
-    const claims = [[1, 1], [1, 1], [2, 2], [9, 1]]
-    expect(claims.map(([peer, sequence]) => line.uplink.acknowledged(peer, sequence, 0))).toEqual([true, false, false, false])
+    const claims = [
+      [1, 1],
+      [1, 1],
+      [2, 2],
+      [9, 1],
+    ]
+    expect(claims.map(([peer, sequence]) => line.uplink.acknowledged(peer, sequence, 0))).toEqual([
+      true,
+      false,
+      false,
+      false,
+    ])
     expect(line.uplink.room(1)).toBe(0)
     line.uplink.acknowledged(2, 1, 0)
     expect(line.uplink.room(1)).toBeGreaterThan(0)
