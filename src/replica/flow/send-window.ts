@@ -5,6 +5,7 @@ import { KIB, MIB } from '../../base/units.js'
 const TARGET_DELAY_MS = 90
 /** The window before the first measurement: 50 ms of a 10 Mbit/s line. */
 const INITIAL_BYTES = 64 * KIB
+/** The smallest window, and the size of a probe. */
 export const WINDOW_BYTES_MIN = 8 * KIB
 /** More than any lane can have in flight, so that the window never limits a fast network. */
 const WINDOW_BYTES_MAX = 1_024 * MIB

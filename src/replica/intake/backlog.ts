@@ -28,6 +28,9 @@ export interface Submission {
   readonly sinceMs: number
 }
 
+/** A program in plain JavaScript can submit anything. That is refused later, with an outcome. */
+export const sizeOf = ({ bytes }: Submission): number => (ArrayBuffer.isView(bytes) ? bytes.byteLength : 0)
+
 /** A submission whose turn is denied is still answered if the replica knows its transaction. */
 export type Turn = 'granted' | 'denied'
 
@@ -74,10 +77,10 @@ export class Backlog {
     const count = this.#queue.size === 0 ? this.#room() : 0
     let bytesLeft = this.#roomBytes()
     let room = 0
-    for (const { bytes } of submissions) {
+    for (const submission of submissions) {
       if (room === count || bytesLeft <= 0) break
       room += 1
-      bytesLeft -= bytes.length
+      bytesLeft -= sizeOf(submission)
     }
     const denied = submissions.slice(room).filter((submission) => !this.#enqueue(submission))
     this.#grant(submissions.slice(0, room))
@@ -103,7 +106,7 @@ export class Backlog {
     this.#isDrainScheduled = true
     this.#modules.clock.soon(() => {
       this.#isDrainScheduled = false
-      this.#grant(this.#queue.take(this.#room(), this.#roomBytes(), ({ bytes }) => bytes.length))
+      this.#grant(this.#queue.take(this.#room(), this.#roomBytes(), sizeOf))
     })
   }
 
@@ -133,7 +136,7 @@ export class Backlog {
   }
 
   #grant(submissions: readonly Submission[]): void {
-    for (const { bytes } of submissions) this.#grantedBytes += bytes.length
+    for (const submission of submissions) this.#grantedBytes += sizeOf(submission)
     this.#granted += submissions.length
     if (submissions.length > 0) this.#pass(submissions, 'granted')
   }

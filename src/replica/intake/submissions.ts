@@ -15,7 +15,7 @@ import { Latencies, type Latency } from '../status/latencies.js'
 import { OBSERVER_LAG_MS_MAX } from '../status/observing.js'
 import { problemText } from '../status/problem-text.js'
 import { Admission, WAITING_MAX } from './admission.js'
-import { Backlog, type Submission, type Turn } from './backlog.js'
+import { Backlog, type Submission, sizeOf, type Turn } from './backlog.js'
 import { CodeQuota } from './code-quota.js'
 import type { DailyBudget } from './daily-budget.js'
 import type { Ingress } from './ingress.js'
@@ -155,9 +155,11 @@ export class Submissions {
     const queue = turn === 'granted' ? this.#backlog : this.#direct
     const encoded = submissions.map(({ bytes }) => bytes)
     let decoded: readonly Decoded[] | undefined
-    submissions.forEach(({ bytes, submitter, onOutcome, position, sinceMs }, i) => {
-      if (turn !== 'granted') this.#direct.add(bytes.length)
-      const listener: Listener = { onOutcome, position, sinceMs, queue, bytes: bytes.length, isAnswered: false }
+    submissions.forEach((submission, i) => {
+      const { submitter, onOutcome, position, sinceMs } = submission
+      const bytes = sizeOf(submission)
+      if (turn !== 'granted') this.#direct.add(bytes)
+      const listener: Listener = { onOutcome, position, sinceMs, queue, bytes, isAnswered: false }
       try {
         decoded ??= decodeTransactions(this.#context, encoded)
         this.#take(decoded[i] as Decoded, submitter, listener, turn)
