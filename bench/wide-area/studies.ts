@@ -65,8 +65,8 @@ export function publishedStudy(): Study {
         uplinkMbit,
         clients: CLIENTS_PER_MBIT * uplinkMbit,
         payloadBytes: 4_000,
-        warmUpSeconds: 4,
-        seconds: 5,
+        warmUpSeconds: 6,
+        seconds: 10,
       }),
     ),
   )

@@ -6,11 +6,12 @@ import type {
   Height,
   LanePlace,
   Message,
+  Regency,
   ReplicaId,
   Signed,
   Value,
 } from '../protocol/types/index.js'
-import { abstainsUntil, abstentionOf } from './abstention.js'
+import { abstainsUntil, abstentionOf, requestedRegency } from './abstention.js'
 import { askOthers, isUnknownIn } from './asking.js'
 import { audit, auditCompaction } from './audit.js'
 import { type CoreStatus, statusOf } from './core-status.js'
@@ -69,6 +70,11 @@ export class ReplicaCore {
   /** Returns the height that a fresh read must reach before it may count this replica, or nothing if that is unknown. */
   readIndex(): Height | undefined {
     return readIndexOf(this.#state)
+  }
+
+  /** Returns the highest regency that this replica has requested or installed (rule T2). */
+  requestedRegency(): Regency {
+    return requestedRegency(this.#state)
   }
 
   /** Returns a value of an open instance, for a peer that fetches it. */

@@ -6,6 +6,7 @@ import type { Height, PeerStatus, ReplicaId } from '../../protocol/types/index.j
 import type { Chain } from '../execution/staged-chain.js'
 import type { HistoryWatch } from '../history/history-watch.js'
 import type { Readiness } from '../maintenance/readiness.js'
+import type { CurrentCore } from '../ordering/current-core.js'
 import type { Measures } from '../ordering/measures.js'
 import type { PeerRoles } from '../ordering/peer-roles.js'
 import type { TwinWatch } from '../ordering/twin-watch.js'
@@ -20,6 +21,7 @@ const TELL_MS = 100
 export interface StatusSenderModules {
   readonly chain: Chain
   readonly clock: Clock
+  readonly cores: Pick<CurrentCore, 'core'>
   readonly roles: PeerRoles
   readonly counters: Counters
   readonly history: Pick<HistoryWatch, 'claim'>
@@ -68,10 +70,10 @@ export class StatusSender {
   /** Repeats the last status to one peer, with a number for it to echo (rule O3). */
   probe(peer: ReplicaId, ping: number): void {
     if (this.#last === undefined) return
-    const { chain, roles } = this.#modules
-    // An observer may have been told of later blocks.
-    const final = roles.observers.has(peer) ? chain.final : this.#last.final
-    const status = { ...this.#last, final, executed: Math.max(this.#last.executed, final), ping }
+    const { chain, cores } = this.#modules
+    // A peer that has lost its disk may take its bounds from this status, so they must be current (rule T2).
+    const bounds = { final: chain.final, requested: Math.max(this.#last.requested, cores.core.requestedRegency()) }
+    const status = { ...this.#last, ...bounds, executed: Math.max(this.#last.executed, chain.final), ping }
     sendFrame(this.#modules, [peer], 'transfer', { kind: 'status', status })
   }
 
