@@ -100,6 +100,8 @@ export class Monitor {
 
   /** A compaction is invisible to the specification, so it must keep whatever a guard reads (rule D5). */
   #rewrite(records: readonly LoggedRecord[]): void {
+    // A process that was killed in one compaction may still begin the next. That never reaches the disk.
+    if (this.#core !== undefined && this.#modules.running() === undefined) return
     const next = LogState.of(records)
     if (next.view === this.#logs.logged.view) this.#mustKeep(next, this.#logs.logged, 'D5: a compaction')
     this.#change((state) => state.dropBatches())
