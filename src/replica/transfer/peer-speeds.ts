@@ -2,8 +2,7 @@ import type { Clock, Transport } from '../../protocol/ports.js'
 import type { ReplicaId, TimeMs } from '../../protocol/types/index.js'
 import type { Measures } from '../ordering/measures.js'
 import type { PeerStatuses } from '../status/peer-statuses.js'
-import { REST_MS_MAX } from './reply-pacer.js'
-import { GROWTH, ReplySize } from './reply-size.js'
+import { GROWTH, REST_MS_MAX, ReplySize } from './reply-size.js'
 
 /** Time before which no request is late, ms. */
 const LATE_MS_MIN = 800

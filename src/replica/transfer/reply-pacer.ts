@@ -5,7 +5,7 @@ import type { ReplicaContext, ReplicaModules } from '../context.js'
 import type { Chain } from '../execution/staged-chain.js'
 import type { Measures } from '../ordering/measures.js'
 import type { StatusSender } from '../status/status-sender.js'
-import { GROWTH, REPLY_BYTES_MIN, ReplySize } from './reply-size.js'
+import { GROWTH, REPLY_BYTES_MIN, REST_MS_MAX, ReplySize } from './reply-size.js'
 
 /** Probes are numbered from here on, so that their pongs are not taken for those of timestamps. */
 const PROBE_MIN = 2 ** 52
@@ -13,11 +13,6 @@ const PROBE_MIN = 2 ** 52
 const REPROBE_MS = 1_000
 /** Time after a new final block for which the uplink counts as needed for consensus, ms. */
 const ORDERING_MS = 5_000
-/**
- * Pause between two replies with blocks or snapshot chunks to one peer, which leaves room for votes and batches.
- * @limit ms: The next reply is sent.
- */
-export const REST_MS_MAX = 10_000
 /** Waiting requests of one peer. Further ones are dropped, and the peer asks again. */
 const WAITING_REQUESTS_MAX = 72
 /** Minimum interval between two log lines, ms. */

@@ -11,6 +11,11 @@ const FIRST_BYTES = 128 * KIB
 export const REPLY_BYTES_MIN = 32 * KIB
 /** Factor by which a reply may exceed the previous one. */
 export const GROWTH = 4
+/**
+ * Pause between two replies with blocks or snapshot chunks to one peer, which leaves room for votes and batches.
+ * @limit ms: The next reply is sent.
+ */
+export const REST_MS_MAX = 10_000
 
 /** Estimates how large a reply may be on one link, from the time that the previous replies took (rule T6). */
 export class ReplySize {
