@@ -106,7 +106,7 @@ export function performancePage(page, folder = RESULTS) {
   return page.replace(/<!-- generated: (\w+) -->.*?<!-- end -->/gs, (_, name) => {
     const [write, ...files] = PARTS[name]
     const urls = files.map((file) => new URL(file, folder))
-    const text = urls.every((url) => existsSync(url)) ? write(...urls.map(read)) : 'TBD: not measured yet.'
+    const text = urls.every((url) => existsSync(url)) ? write(...urls.map(read)) : 'No figures are published.'
     return `<!-- generated: ${name} -->\n\n${text}\n\n<!-- end -->`
   })
 }
