@@ -1,7 +1,6 @@
 import { assert } from '../../base/assert.js'
 import { memoize } from '../../base/memoize.js'
 import { sortNumbers } from '../../base/sort-numbers.js'
-import { MIB } from '../../base/units.js'
 import { quorumOf } from '../../consensus/index.js'
 import type { Batch, Digest, ReplicaId } from '../../protocol/types/index.js'
 import type { ReplicaContext, ReplicaModules } from '../context.js'
@@ -20,15 +19,10 @@ const DELAY_VALID_MS = 1_000
  */
 const SENDING_MS_MAX = 2_000
 /**
- * The same time for `replica.submit` and `wait=accepted`, which cannot wait in the overload queue.
+ * The same time for `replica.submit` and `wait=accepted`, which cannot wait in the overload queue. It applies only while the uplink is the bottleneck.
  * @limit ms: `replica/busy`
  */
 const UNQUEUED_SENDING_MS_MAX = 6_000
-/**
- * A burst through `replica.submit` or `wait=accepted` while the uplink is not the bottleneck, counting one copy per peer. A fast line takes more.
- * @limit bytes: `replica/busy`
- */
-const BURST_BYTES_MAX = 16 * MIB
 
 export interface UplinkModules extends Pick<ReplicaModules, 'clock' | 'counters' | 'logger' | 'transport'> {
   readonly peers: Pick<PeerStatuses, 'withoutFlowControl'>
@@ -174,9 +168,9 @@ export class Uplink {
     return this.#bytesWithin(SENDING_MS_MAX)
   }
 
-  /** The same for callers that cannot wait until the line has been measured. */
+  /** The same for callers that cannot wait. Until the line proves too slow, they may send any burst that 0.7.0 took. */
   get burstBytes(): number {
-    return Math.max(this.#bytesWithin(UNQUEUED_SENDING_MS_MAX), this.isLimited ? 0 : BURST_BYTES_MAX / this.#copies())
+    return this.isLimited ? this.#bytesWithin(UNQUEUED_SENDING_MS_MAX) : Number.POSITIVE_INFINITY
   }
 
   /** @param queuedBytes size of the transactions that wait in the lane */

@@ -90,6 +90,7 @@ describe('L9: the send window fills the line, and keeps its queue short', () => 
     ['with clocks that drift', { report: (peer, ms) => peer * 1e9 + ms * 1.001 }],
     ['if a peer withholds its acknowledgements', { report: (peer, ms) => (peer === 1 ? undefined : ms) }],
     ['if the fastest peer claims a long queue', { report: (peer, ms) => (peer === 1 ? 9 * ms : ms) }],
+    ['if it does so on a long path', { oneWayMs: 150, report: (peer, ms) => (peer === 1 ? 9 * ms : ms) }],
     ['if a peer claims that there is no queue', { report: (peer, ms) => (peer === 1 ? 0 : ms) }],
     ['beside a peer on 0.7.0', { oldPeers: new Set([1]), report: (peer, ms) => (peer === 1 ? undefined : ms) }],
   ])('%s', (_, changes) => expectFullWithShortQueue(new Line(changes)))
@@ -190,7 +191,7 @@ describe('the uplink', () => {
     expect(secondsFor(line.uplink.burstBytes)).toBeLessThan(8)
     line.uplink.unblocked()
     line.uplink.check()
-    expect(line.uplink.isLimited).toBe(false)
+    expect([line.uplink.isLimited, line.uplink.burstBytes]).toEqual([false, Infinity])
   })
 
   it('is not blamed if no quorum answers', () => {
