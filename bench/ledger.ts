@@ -52,18 +52,34 @@ export async function benchLedger(options: LedgerBenchOptions) {
     const startMs = performance.now()
     const reopened = await open()
     const openMs = Math.round(performance.now() - startMs)
+    const scrub = await timeScrub(reopened)
     await reopened.close()
     return {
       cpuMicrosPerBlock: perBlock(after.cpuMicros - before.cpuMicros - probe.cpuMicros),
       writtenBytesPerBlock: perBlock(after.writtenBytes - before.writtenBytes),
       diskBytes: filesIn(path).reduce((sum, file) => sum + statSync(join(path, file)).size, 0),
       openMs,
+      scrubMicrosPerBlock: { thorough: perBlock(scrub.thorough), quick: perBlock(scrub.quick) },
       verifyMicros: Math.round(probe.microsPerVerify),
       ...options,
     }
   } finally {
     rmSync(path, { recursive: true, force: true })
   }
+}
+
+/** Returns the median CPU time of three passes of each kind, after one to warm up, in microseconds. */
+async function timeScrub(ledger: Ledger): Promise<{ readonly thorough: number; readonly quick: number }> {
+  const median = async (isQuick: boolean): Promise<number> => {
+    const times: number[] = []
+    for (let pass = 0; pass < 4; pass++) {
+      const before = processUsage(process.pid).cpuMicros
+      while (!(await ledger.scrub(200, { isQuick })).wrapped);
+      times.push(processUsage(process.pid).cpuMicros - before)
+    }
+    return times.slice(1).sort((a, b) => a - b)[1] as number
+  }
+  return { thorough: await median(false), quick: await median(true) }
 }
 
 async function fill(ledger: Ledger, options: LedgerBenchOptions): Promise<void> {

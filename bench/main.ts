@@ -538,7 +538,7 @@ program
 
 program
   .command('ledger')
-  .description('CPU time, writes, disk space and time to open of a large ledger, without a network')
+  .description('CPU time, writes, disk space, and time to open and to scrub a large ledger, without a network')
   .option('--blocks <n>', 'blocks to write', number(1, 1e9), 10_000)
   .option('--transactions <n>', 'transactions in a block', number(0, 4_096), 200)
   .option('--keys <n>', 'new state keys in a block', number(0, 100_000), 0)

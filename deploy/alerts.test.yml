@@ -159,6 +159,26 @@ tests:
           - exp_labels: { severity: warning, instance: nmi, kind: damaged }
             exp_annotations:
               summary: "The disk of nmi returned corrupt data. Blocks are repaired from peers; replace the disk."
+  - name: an overdue scrub, and damage that lasts
+    interval: 1m
+    input_series:
+      - { series: 'etalon_scrub_age_seconds{instance="nmi"}', values: "2588400+60x200" }
+      - { series: 'etalon_scrub_damaged_blocks{instance="nmi"}', values: "3x200" }
+      - { series: 'etalon_scrub_damaged_blocks{instance="lab"}', values: "3 0x200" }
+    alert_rule_test:
+      - { eval_time: 90m, alertname: EtalonScrubOverdue, exp_alerts: [] }
+      - eval_time: 150m
+        alertname: EtalonScrubOverdue
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: nmi }
+            exp_annotations:
+              summary: "nmi has not read its whole ledger for 30 days, so damage may go unnoticed."
+      - eval_time: 40m
+        alertname: EtalonDamageNotRepaired
+        exp_alerts:
+          - exp_labels: { severity: critical, instance: nmi }
+            exp_annotations:
+              summary: "nmi has damaged blocks that no peer has repaired. `etalon status` lists them."
   - name: a process that does not answer, and a disk that fills up
     interval: 30s
     input_series:

@@ -117,6 +117,18 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The disk of {{ $labels.instance }} returned corrupt data. Blocks are repaired from peers; replace the disk."
+      - alert: EtalonDamageNotRepaired
+        expr: etalon_scrub_damaged_blocks > 0
+        for: 30m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} has damaged blocks that no peer has repaired. `etalon status` lists them."
+      - alert: EtalonScrubOverdue
+        expr: etalon_scrub_age_seconds > 30 * 86400
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} has not read its whole ledger for 30 days, so damage may go unnoticed."
       - alert: EtalonPrunedInSpiteOfFullReplica
         expr: >
           increase(etalon_history_total{kind="pruned-in-spite"}[1h]) > 0

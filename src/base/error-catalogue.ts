@@ -20,7 +20,7 @@ interface ErrorGroup {
 }
 
 const REINSTALL_LEDGER =
-  'Stop the replica, move the folders `ledger` and `wal` out of its data folder, keep the keys, and start it. It fetches blocks or a snapshot from its peers. Keep the old ledger until `etalon status` shows no gaps. Check the disk.'
+  'Stop the replica, move the folders `ledger` and `wal` out of its data folder, keep the keys, and start it. It fetches blocks or a snapshot from its peers. Keep the old ledger: if `etalon status` shows gaps that no peer fills, `etalon ledger import` takes its intact blocks. Check the disk.'
 const ASK_LABORATORY = 'Use the file exactly as the laboratory issued it.'
 const ASK_ARCHIVE = 'Use a replica that keeps all blocks. Its status shows `oldest` 1.'
 
@@ -192,7 +192,11 @@ export const ERROR_GROUPS = {
         title: 'The ETALON_SIGNER command did not produce a valid signature',
         remedy: 'Check the device, its PIN and the key id. The command must print only the raw signature.',
       },
-      'keys/encrypted': { title: 'The key file is already encrypted', remedy: 'Use it as it is.' },
+      'keys/encrypted': {
+        title: 'The key file is already encrypted',
+        remedy:
+          'Use it as it is. To change its passphrase, pass --new-passphrase-file, or run the command at a terminal without a passphrase file.',
+      },
       'keys/read-only': {
         title: 'The replica cannot write to the folder that holds its key file',
         remedy: 'Set `stateDir` in the config to a folder that it can write to, and set `firstStartBefore`.',
@@ -268,14 +272,15 @@ export const ERROR_GROUPS = {
         remedy: 'Under `contracts` in the config, list the modules that the network was founded with.',
       },
       'ledger/corrupt': {
+        status: 503,
         title: 'A row is missing or damaged',
-        remedy: `Run \`etalon ledger verify\` to see how much is damaged. ${REINSTALL_LEDGER}`,
+        remedy: `A running replica repairs damaged blocks by itself, and \`etalon ledger verify\` lists them. If it halts or does not start: ${REINSTALL_LEDGER}`,
       },
       'ledger/unreadable': {
         title:
           'The replica crashed with SIGBUS because the disk could not read one of its ledger tables. The exit status is 4',
         remedy:
-          'A restart does not help. Look for I/O errors in the kernel log (`dmesg`), and replace the disk. Keep the key file. Then restore a backup, or start with an empty data folder: the replica fetches the blocks from its peers.',
+          'A restart does not help. Look for I/O errors in the kernel log (`dmesg`), and replace the disk. Keep the key file and the old ledger, whose intact blocks `etalon ledger import` can take. Then restore a backup, or start with an empty data folder: the replica fetches the blocks from its peers.',
       },
       'ledger/lost-blocks': {
         title: 'The ledger is missing its newest blocks, which the write-ahead log shows it once had',
@@ -283,7 +288,7 @@ export const ERROR_GROUPS = {
           'Keep a copy of the data folder if you need it as evidence. Then start the replica, which fetches the missing blocks from its peers. Check the disk.',
       },
       'ledger/state-damaged': {
-        title: 'The scrub found a corrupt state row, so the replica halted rather than compute a wrong result',
+        title: 'The stored state is corrupt, so the replica halted rather than compute a wrong result',
         remedy: REINSTALL_LEDGER,
       },
       'ledger/write-failed': {
@@ -959,7 +964,7 @@ export const ERROR_GROUPS = {
       'block/pruned': { status: 410, title: 'This replica has pruned the block', remedy: ASK_ARCHIVE },
       'transaction/not-held': {
         status: 404,
-        title: 'This replica has pruned older blocks, and the transaction is not in the remaining ones',
+        title: 'This replica has pruned or damaged blocks, and the transaction is not in the remaining ones',
         remedy: ASK_ARCHIVE,
       },
       'state/not-final': {

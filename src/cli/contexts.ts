@@ -3,9 +3,9 @@ import { homedir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { EtalonError } from '../base/errors.js'
 import { parseJson } from '../metrology/formats/containers/json-span.js'
-import { replaceFile } from '../node/files/replace-file.js'
 import { readTextFile } from '../node/files/whole-file.js'
 import { createPrivateFolder } from '../platform/private-files.js'
+import { replaceFile } from '../platform/replace-file.js'
 
 /** A named network, and who submits there. Paths are absolute. */
 export interface Context {

@@ -13,7 +13,12 @@ export interface DataOptions extends NetworkOptions {
 export async function dataFolderOf({ config, data, ...network }: DataOptions): Promise<DataFolder> {
   if (config !== undefined && data === undefined) {
     const read = readStoredConfig(config)
-    return await checkedFolder({ data: read.data, genesis: read.genesisDocument, modules: read.contracts ?? [] })
+    return await checkedFolder({
+      data: read.data,
+      genesis: read.genesisDocument,
+      modules: read.contracts ?? [],
+      isConfigured: true,
+    })
   }
   if (config === undefined && data !== undefined) return await checkedFolder({ data, genesis: genesisOf(network) })
   throw usage('no ledger given', 'Use --config FILE, or --data DIR with --genesis FILE.')

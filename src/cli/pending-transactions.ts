@@ -13,8 +13,8 @@ import {
   OutcomeUnknownError,
   type VerifiedReceipt,
 } from '../client/index.js'
-import { replaceFile } from '../node/files/replace-file.js'
 import { createPrivateFolder } from '../platform/private-files.js'
+import { replaceFile } from '../platform/replace-file.js'
 
 /**
  * Remembers each transaction from before it is sent until its outcome is known. A repeated command continues with the

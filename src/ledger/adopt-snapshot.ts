@@ -12,7 +12,7 @@ import {
 import type { Height } from '../protocol/types/index.js'
 import { BlockStore, putRow, transactionsOf } from './block-store.js'
 import { corrupt } from './corrupt.js'
-import type { Database } from './database.js'
+import { clearSynced, type Database, SYNCED } from './database.js'
 import { Extent } from './extent.js'
 import { chunkName, clearFetched } from './fetched-snapshot.js'
 import {
@@ -30,7 +30,7 @@ import { putFormat } from './ledger-format.js'
 import { putPages } from './page-journal.js'
 import { readRow } from './rows.js'
 import { foldChunks, openChunk } from './snapshot-tree.js'
-import { clearSynced, type Databases, SYNCED } from './storage.js'
+import type { Databases } from './storage.js'
 import { type IndexSizes, TransactionIndex } from './transaction-index.js'
 
 type Sha256 = CryptoSuite['sha256']

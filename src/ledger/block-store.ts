@@ -1,10 +1,11 @@
 import type { CryptoSuite } from '../base/crypto/suite.js'
+import { unlessDamaged } from '../base/damage.js'
 import { decodeFinality, decodeHeader, decodeReceipt, encodeCertificate } from '../protocol/codec/block.js'
 import type { NewBlock } from '../protocol/ports.js'
 import type { Digest, FinalityCertificate, Height, SealedHeader } from '../protocol/types/index.js'
 import { ContentStore } from './content-store.js'
 import { corrupt } from './corrupt.js'
-import type { Database, RowReader, WriteBatch } from './database.js'
+import type { BothDatabases, Database, RowReader, WriteBatch } from './database.js'
 import {
   describeKey,
   type HeightSpace,
@@ -16,7 +17,6 @@ import {
   writeHeight,
 } from './keyspaces.js'
 import { malformed, readRow, sealRow } from './rows.js'
-import type { Databases } from './storage.js'
 
 /** Height and hash of the newest block, as stored in the database. */
 export interface Tip {
@@ -40,7 +40,7 @@ export class BlockStore {
   readonly #reader: () => RowReader
 
   /** @param reader returns where to read single rows of the main database */
-  constructor({ main, contents }: Databases, sha256: CryptoSuite['sha256'], reader: () => RowReader = () => main) {
+  constructor({ main, contents }: BothDatabases, sha256: CryptoSuite['sha256'], reader: () => RowReader = () => main) {
     this.contents = new ContentStore(contents)
     this.#database = main
     this.#sha256 = sha256
@@ -93,6 +93,14 @@ export class BlockStore {
   putBlockRows(batch: WriteBatch, block: Pick<NewBlock, 'sealed' | 'certificate'>): void {
     this.putHeader(batch, block.sealed)
     if (block.certificate !== undefined) this.putCertificate(batch, block.certificate)
+  }
+
+  /** Like `putBlockRows`, but also removes a bad certificate. The replacement may not have one at this height. */
+  replaceBlockRows(batch: WriteBatch, block: Pick<NewBlock, 'sealed' | 'certificate'>): void {
+    const { height } = block.sealed.header
+    if (unlessDamaged(() => this.certificate(height))?.header !== block.sealed.hash)
+      batch.del(heightKey('certificate', height))
+    this.putBlockRows(batch, block)
   }
 
   #decode<T>(space: HeightSpace, height: Height, decode: (bytes: Buffer) => T | undefined): T | undefined {

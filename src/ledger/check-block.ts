@@ -12,6 +12,7 @@ import {
   type SealedHeader,
 } from '../protocol/types/index.js'
 import { type BlockStore, missing, transactionsOf } from './block-store.js'
+import { corrupt } from './corrupt.js'
 import type { RecoveredHeights } from './recoveries.js'
 
 export type ProblemCode =
@@ -35,6 +36,9 @@ export interface Problem {
   readonly height?: Height
   readonly detail: string
 }
+
+export const problemError = ({ code, detail, height }: Problem): EtalonError =>
+  code === 'ledger/corrupt' ? new EtalonError(code, detail) : corrupt(`at height ${height}: ${code}, ${detail}.`)
 
 export interface BlockCheck {
   /** Absent if the header is unreadable. */
@@ -128,7 +132,7 @@ export function endsView(
   return recovered.has(height + 1) || view !== (recovered.get(height) ?? below.header.view)
 }
 
-function* checkReceipts(
+export function* checkReceipts(
   sha256: CryptoSuite['sha256'],
   { header }: SealedHeader,
   receipts: readonly Uint8Array[],

@@ -1,8 +1,7 @@
 import type { Height, SealedHeader } from '../protocol/types/index.js'
-import type { Database } from './database.js'
+import { clearSynced, type Database, SYNCED } from './database.js'
 import { heightKey, heightRange } from './keyspaces.js'
 import { malformed, readRow, sealWritten } from './rows.js'
-import { clearSynced, SYNCED } from './storage.js'
 
 /** The large parts of a block, encoded. */
 interface Content {
@@ -35,9 +34,9 @@ export class ContentStore {
     const key = heightKey('content', height)
     const row = readRow(this.#database, key)
     if (row === undefined) return undefined
-    const [body, ...receipts] = splitParts(row) ?? []
-    if (body === undefined) throw malformed(key)
-    return { body, receipts }
+    const content = decodeContent(row)
+    if (content === undefined) throw malformed(key)
+    return content
   }
 
   async write(blocks: readonly BlockContent[], options: { readonly sync: boolean } = SYNCED): Promise<void> {
@@ -63,6 +62,11 @@ export class ContentStore {
       if (!(error instanceof Error && error.message.startsWith('Corruption: '))) throw error
     })
   }
+}
+
+export function decodeContent(row: Buffer): Content | undefined {
+  const [body, ...receipts] = splitParts(row) ?? []
+  return body && { body, receipts }
 }
 
 function sealParts(key: Buffer, parts: readonly Uint8Array[]): Buffer {

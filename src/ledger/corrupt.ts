@@ -4,3 +4,27 @@ import { EtalonError } from '../base/errors.js'
 export function corrupt(what: string, cause?: unknown): EtalonError {
   return new EtalonError('ledger/corrupt', `The ledger is damaged: ${what}`, { cause })
 }
+
+/** I/O errors that come from the process's limits or permissions, and say nothing about the data. */
+const ENVIRONMENT = /too many open files|no file descriptors|denied|not permitted|memory|no space|quota|read-only/i
+
+/** LevelDB's read errors have no code. The reason follows the path, which may contain any word. */
+function isLevelDamage({ message }: Error): boolean {
+  if (message.startsWith('Corruption: ')) return true
+  return message.startsWith('IO error: ') && !ENVIRONMENT.test(message.slice(message.lastIndexOf(': ')))
+}
+
+/** Converts a LevelDB read error into `ledger/corrupt` if it shows damage. Returns other errors unchanged. */
+export const asDamage = (error: unknown, what = 'its files'): unknown =>
+  error instanceof Error && isLevelDamage(error)
+    ? corrupt(`LevelDB cannot read ${what}: ${error.message}.`, error)
+    : error
+
+/** Returns whether LevelDB refuses all writes because a compaction met a damaged, truncated or missing table. */
+export function isFailedCompaction(error: unknown): boolean {
+  if (!(error instanceof Error)) return false
+  return (
+    /^Corruption: |^IO error: .*\.(ldb|sst): (No such file|Invalid argument)/.test(error.message) ||
+    isFailedCompaction(error.cause)
+  )
+}

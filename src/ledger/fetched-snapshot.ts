@@ -4,11 +4,10 @@ import { type ChunkRoot, encodeChunk, type StateChunk } from '../protocol/codec/
 import type { SnapshotStaging } from '../protocol/ports.js'
 import type { Height } from '../protocol/types/index.js'
 import { putRow } from './block-store.js'
-import type { Database } from './database.js'
+import { clearSynced, type Database, SYNCED } from './database.js'
 import { chunkKey, heightKey, keyText, spaceRange } from './keyspaces.js'
 import { readRow } from './rows.js'
 import { foldChunks, openChunk } from './snapshot-tree.js'
-import { clearSynced, SYNCED } from './storage.js'
 
 /** Runs a write in its turn. If it fails, the ledger writes nothing more. */
 type Write = (task: () => Promise<void>) => Promise<void>

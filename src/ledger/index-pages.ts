@@ -11,7 +11,7 @@ import { readRow } from './rows.js'
 export interface IndexModules {
   /** Returns where to read the rows of the index. */
   readonly reader: () => RowReader
-  readonly blocks: BlockStore
+  readonly blocks: Pick<BlockStore, 'receipts'>
   /** Returns the heights whose transactions belong in the pages. A run may also span others. */
   readonly paged: () => HeightRanges
 }

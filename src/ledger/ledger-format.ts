@@ -10,7 +10,8 @@ import type { Database, WriteBatch } from './database.js'
 import { heightKey, metaKey } from './keyspaces.js'
 import { openCopy } from './linked-copy.js'
 import { readRow } from './rows.js'
-import { CONTENTS_FOLDER, reading } from './storage.js'
+import { reading } from './storage.js'
+import { CONTENTS_FOLDER } from './tables/table-list.js'
 
 /** src/apps/ledger-format-2/ reads format 2. No release wrote the formats 1, 3 and 4. */
 export const LEDGER_FORMAT = 5

@@ -1,13 +1,17 @@
 import { assert } from '../base/assert.js'
 import type { CryptoSuite } from '../base/crypto/suite.js'
+import { unlessDamaged } from '../base/damage.js'
 import { EtalonError } from '../base/errors.js'
 import { isCertificateOf } from '../protocol/chain/index.js'
 import type { SnapshotManifest, WholeBlock } from '../protocol/codec/snapshot.js'
 import type {
+  Damage,
   Ledger,
   NewBlock,
   PinnedState,
+  ScrubOptions,
   ScrubStep,
+  ScrubTimes,
   StagedState,
   StateChange,
   StateProof,
@@ -19,16 +23,22 @@ import {
   type Finality,
   type FinalityCertificate,
   type Height,
+  type HeightRange,
   type HeightRanges,
   hasHeight,
+  heightsFrom,
+  intersection,
   type SealedHeader,
   type ViewLink,
 } from '../protocol/types/index.js'
 import { AccessQueue } from './access-queue.js'
 import { adoptSnapshot } from './adopt-snapshot.js'
-import { BlockStore, missing, putRow, transactionsOf } from './block-store.js'
+import { BlockStore, putRow, transactionsOf } from './block-store.js'
 import { checkRun } from './check-run.js'
 import type { BlockContent } from './content-store.js'
+import { asDamage, isFailedCompaction } from './corrupt.js'
+import { ANY_TABLE } from './damage/marks.js'
+import { Scrubber } from './damage/scrub.js'
 import { type Database, freeze, type RowReader, type WriteBatch } from './database.js'
 import { Extent } from './extent.js'
 import { FetchedSnapshot } from './fetched-snapshot.js'
@@ -38,11 +48,10 @@ import { keyText, metaKey, stateKey, statePrefixRange } from './keyspaces.js'
 import { LiveJournal } from './live-journal.js'
 import type { JournalSizes, PageJournal } from './page-journal.js'
 import { PinnedStates } from './pinned-states.js'
-import { proveKey } from './prove-key.js'
+import { checkValue, proveKey } from './prove-key.js'
 import { pruneBlocks } from './prune.js'
 import { type RecoveredHeights, readRecoveries, recoveredHeights, writeRecovery } from './recoveries.js'
 import { openRow, readRow } from './rows.js'
-import { Scrubber } from './scrub.js'
 import { mergedRows, StagedTree, type StateRows } from './staged-tree.js'
 import { StateSnapshot } from './state-snapshot.js'
 import { StateTree } from './state-tree.js'
@@ -50,9 +59,6 @@ import { putValues, StateValues } from './state-values.js'
 import type { Databases } from './storage.js'
 import { type IndexSizes, TransactionIndex } from './transaction-index.js'
 import { WrittenChain } from './written-chain.js'
-
-/** Blocks and receipts that one scrub step reads to repair the transaction index. */
-const REPAIR_READS_MAX = 2_000
 
 export interface LedgerModules {
   /** The ledger owns them from now on. */
@@ -89,7 +95,7 @@ export class LevelLedger implements Ledger {
   #index: TransactionIndex
   #tree: StateTree
   readonly #journal: LiveJournal
-  #values = new StateValues(() => this.#reader)
+  #values = this.#newValues()
   #chain: WrittenChain
   #recoveries: readonly ViewLink[]
   #recovered: RecoveredHeights
@@ -114,22 +120,35 @@ export class LevelLedger implements Ledger {
     this.staging = new FetchedSnapshot(database, sha256, (task) => this.#inTurn(() => this.#written(task())))
     this.#recoveries = readRecoveries(database, sha256)
     this.#recovered = recoveredHeights(sha256, this.#recoveries)
-    this.#scrubber = new Scrubber(databases, sha256, {
+    this.#scrubber = new Scrubber(databases, {
+      sha256,
+      blocks: this.#blocks,
+      reader: () => this.#reader,
+      reading: (read) => this.#access.read(read),
+      rewrite: (height, block) => this.#rewrite(height, block),
       recovered: () => this.#recovered,
       index: () => this.#index,
-      extent: () => this.#chain.extent,
+      chain: () => this.#chain,
       journal: (height) => (height === this.#chain.tip.header.height ? this.#journal.ofTip : this.#journal.ofRun),
     })
     this.#treeCache = treeCacheBytesMax === undefined ? {} : { cacheBytesMax: treeCacheBytesMax }
     this.#tree = this.#treeOf(tip)
-    this.#chain = new WrittenChain(this.#blocks, tip, extent)
+    this.#chain = new WrittenChain(this.#blocks, databases.marks, tip, extent)
+    this.#scrubber.dropNeedlessMarks()
     this.#indexSizes = indexSizes
     this.#index = this.#indexUpTo(tip)
   }
 
   #indexUpTo({ header }: SealedHeader): TransactionIndex {
-    const modules = { reader: () => this.#reader, blocks: this.#blocks, paged: () => this.#chain.extent.paged }
+    const modules = { reader: () => this.#reader, blocks: this.#chain, paged: () => this.#chain.extent.paged }
     return new TransactionIndex(header.height, modules, this.#indexSizes)
+  }
+
+  #newValues(): StateValues {
+    return new StateValues(
+      () => this.#reader,
+      (key, value) => checkValue(this.#sha256, this.#tree, key, value),
+    )
   }
 
   #treeOf({ header }: SealedHeader): StateTree {
@@ -158,7 +177,7 @@ export class LevelLedger implements Ledger {
   }
 
   get(key: string): Uint8Array | undefined {
-    return this.#values.get(key)
+    return this.#databases.marks.readingState(() => this.#values.get(key))
   }
 
   prefetch(keys: readonly string[]): Promise<void> {
@@ -171,6 +190,8 @@ export class LevelLedger implements Ledger {
    */
   stage(changes: readonly StateChange[], on?: StagedState): StagedState {
     if (this.#broken !== undefined) throw this.#broken
+    // A contract may have caught the error of a failed read.
+    this.#databases.marks.refuseDamagedState()
     assert(on === undefined || on instanceof StagedTree, 'a state is staged on one that was not staged')
     return this.#tree.stage(changes, on)
   }
@@ -231,6 +252,7 @@ export class LevelLedger implements Ledger {
     try {
       await write
     } catch (cause) {
+      if (isFailedCompaction(cause)) this.#databases.marks.markTable(ANY_TABLE, String(cause))
       this.#broken = new EtalonError(
         'ledger/write-failed',
         `The ledger could not be written after height ${this.#chain.tip.header.height}: ${String(cause)}.`,
@@ -260,9 +282,9 @@ export class LevelLedger implements Ledger {
     return this.whole(height)?.record
   }
 
-  locate(transaction: Digest): TransactionLocation | undefined {
+  locate(transaction: Digest, from?: Height): TransactionLocation | undefined {
     const { blocks, filled } = this.#chain.extent
-    let location = this.#index.locate(transaction)
+    let location = this.#index.locate(transaction, from)
     if (filled.length > 0) location ??= locateFilled(this.#reader, transaction)
     return location && this.#chain.has(location.height) && hasHeight(blocks, location.height) ? location : undefined
   }
@@ -280,8 +302,12 @@ export class LevelLedger implements Ledger {
     const { gte, lt } = statePrefixRange(prefix)
     const gt = after === undefined ? undefined : stateKey(after)
     const from = gt === undefined || Buffer.compare(gt, gte) < 0 ? { gte } : { gt }
-    const rows = await this.#access.read(this.#reader.iterator({ ...from, lt, limit }).all())
-    return rows.map(([key, value]) => ({ key: keyText(key), value: openRow(key, value) }))
+    try {
+      const rows = await this.#access.read(this.#reader.iterator({ ...from, lt, limit }).all())
+      return rows.map(([key, value]) => ({ key: keyText(key), value: openRow(key, value) }))
+    } catch (error) {
+      throw this.#databases.marks.stateReadFailed(asDamage(error))
+    }
   }
 
   pin(): PinnedState {
@@ -289,7 +315,7 @@ export class LevelLedger implements Ledger {
   }
 
   prove(key: string): { readonly value: Uint8Array | undefined; readonly proof: StateProof } {
-    return proveKey(this.#sha256, this.#tree, this.#reader, key)
+    return this.#databases.marks.readingState(() => proveKey(this.#sha256, this.#tree, this.#reader, key))
   }
 
   path(keyHash: Uint8Array): ReturnType<Ledger['path']> {
@@ -351,13 +377,13 @@ export class LevelLedger implements Ledger {
   }
 
   #startFrom(sealed: SealedHeader): void {
-    this.#chain = new WrittenChain(this.#blocks, sealed, Extent.read(this.#database))
+    this.#chain = new WrittenChain(this.#blocks, this.#databases.marks, sealed, Extent.read(this.#database))
     this.#reader = this.#database
     this.#isAdopting = false
     this.#pinned.dropAll()
     this.#journal.clear()
     this.#tree = this.#treeOf(sealed)
-    this.#values = new StateValues(() => this.#reader)
+    this.#values = this.#newValues()
     this.#index = this.#indexUpTo(sealed)
     this.#readRecoveries()
   }
@@ -406,32 +432,51 @@ export class LevelLedger implements Ledger {
     })
   }
 
-  async scrub(rows: number): Promise<ScrubStep> {
-    if (this.#isAdopting) return { rows: 0, wrapped: false, damage: [], repaired: 0 }
-    const step = await this.#access.read(this.#scrubber.step(rows))
-    const { unread } = this.#index
-    if (unread !== undefined) step.damage.push({ height: unread, detail: missing('content', unread).message })
-    const { unindexed, ...found } = step
-    for (const [height, block] of unindexed) await this.repair(height, block)
-    return { ...found, repaired: unindexed.size + (this.#index.repair(REPAIR_READS_MAX) ? 1 : 0) }
+  async scrub(rows: number, options: ScrubOptions = {}): Promise<ScrubStep> {
+    return this.#isAdopting
+      ? { rows: 0, wrapped: false, damage: [], repaired: 0 }
+      : await this.#scrubber.step(rows, options)
+  }
+
+  scrubTimes(): ScrubTimes {
+    return this.#scrubber.progress.times
+  }
+
+  damaged(): HeightRanges {
+    return intersection(this.#databases.marks.blocks, heightsFrom(1, this.#chain.tip.header.height))
+  }
+
+  takeDamage(): Promise<readonly Damage[]> {
+    return this.#scrubber.takeDamage()
+  }
+
+  recheck(range: HeightRange): Promise<Height> {
+    return this.#scrubber.recheck(range)
   }
 
   expectedHash(height: Height): Digest | undefined {
     return this.#chain.expectedHash(height)
   }
 
-  async repair(height: Height, { record, receipts }: WholeBlock): Promise<void> {
-    assert(record.sealed.header.height === height, `another block is to repair height ${height}`)
-    await this.#inTurn(async () => {
-      const { headers, filled } = this.#chain.extent
+  async repair(height: Height, block: WholeBlock): Promise<void> {
+    assert(block.record.sealed.header.height === height, `another block is to repair height ${height}`)
+    const wasReadable =
+      unlessDamaged(() => [this.#blocks.header(height), this.#blocks.certificate(height)]) !== undefined
+    await this.#rewrite(height, block)
+    await this.#scrubber.verify(height)
+    if (!wasReadable) await this.#scrubber.verifyBelow(height)
+  }
+
+  #rewrite(height: Height, { record, receipts }: WholeBlock): Promise<void> {
+    return this.#inTurn(async () => {
+      const { blocks, headers, filled } = this.#chain.extent
       if (!hasHeight(headers, height)) return
       const transactions = transactionsOf(receipts)
       const batch = this.#database.batch()
-      this.#blocks.putBlockRows(batch, record)
+      this.#blocks.replaceBlockRows(batch, record)
       if (hasHeight(filled, height)) putFilled(batch, height, transactions)
-      await this.#writeBlocks([{ ...record, receipts }], batch)
+      await this.#writeBlocks(hasHeight(blocks, height) ? [{ ...record, receipts }] : [], batch)
       this.#index.repaired(height, transactions)
-      this.#index.blockProblem(height, transactions)
     })
   }
 
@@ -439,6 +484,8 @@ export class LevelLedger implements Ledger {
     await this.#access.write(async () => {
       // The journal is as good as the pages, so a full disk must not keep the ledger from closing.
       if (this.#broken === undefined) await this.#journal.fold(this.#sync).catch(() => undefined)
+      this.#databases.marks.trySave()
+      await this.#scrubber.progress.save()
       await this.#databases.close()
     })
   }

@@ -1,6 +1,13 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { corrupt } from './corrupt.js'
+import { ByteCursor } from './tables/byte-cursor.js'
+import { userKey } from './tables/table-format.js'
+
+export interface KeyBounds {
+  readonly smallest: Buffer
+  readonly largest: Buffer
+}
 
 /** The list of the tables of a LevelDB, read without opening the database. */
 export interface LevelManifest {
@@ -9,6 +16,7 @@ export interface LevelManifest {
   readonly bytes: Buffer
   /** Sizes of the tables in use, by file name. A table is complete before it is listed, and never changes. */
   readonly tables: ReadonlyMap<string, number>
+  readonly bounds: ReadonlyMap<string, KeyBounds>
 }
 
 /** Layout of a log of LevelDB (its doc/log_format.md). A header has a checksum (4 bytes), a length (2) and a type (1). */
@@ -37,10 +45,11 @@ export function readManifest(folder: string): LevelManifest {
   if (!/^MANIFEST-[0-9]+$/.test(name)) throw corrupt(`${join(folder, 'CURRENT')} does not name a manifest.`)
   const bytes = readFileSync(join(folder, name))
   const tables = new Map<string, number>()
+  const bounds = new Map<string, KeyBounds>()
   for (const record of recordsOf(bytes)) {
-    if (!applyEdit(record, tables)) throw corrupt(`${join(folder, name)} is not a manifest of LevelDB.`)
+    if (!applyEdit(record, tables, bounds)) throw corrupt(`${join(folder, name)} is not a manifest of LevelDB.`)
   }
-  return { name, bytes, tables }
+  return { name, bytes, tables, bounds }
 }
 
 /** Omits a last record that is still being written, as LevelDB does. */
@@ -62,27 +71,27 @@ function* recordsOf(log: Buffer): Generator<Buffer> {
 }
 
 /** An edit lists its removals first, so a table that moves to another level remains. @returns `false` if it is malformed */
-function applyEdit(edit: Buffer, tables: Map<string, number>): boolean {
-  let at = 0
-  const varint = (): number => {
-    for (let value = 0, scale = 1; ; scale *= 128) {
-      const byte = edit[at++] ?? 0
-      value += (byte & 0x7f) * scale
-      if (byte < 0x80) return value
-    }
-  }
-  while (at < edit.length) {
-    const tag = varint()
+function applyEdit(edit: Buffer, tables: Map<string, number>, bounds: Map<string, KeyBounds>): boolean {
+  const cursor = new ByteCursor(edit)
+  while (cursor.left > 0) {
+    const tag = cursor.varint()
     const fields = FIELDS[tag]
     if (fields === undefined) return false
+    const keys: Buffer[] = []
     const [, number = 0, size = 0] = [...fields].map((kind) => {
-      const value = varint()
-      if (kind === 's') at += value
+      const value = cursor.varint()
+      if (kind === 's') keys.push(userKey(cursor.take(value)))
       return value
     })
     const name = `${String(number).padStart(6, '0')}.ldb`
-    if (tag === REMOVED_TABLE) tables.delete(name)
-    if (tag === ADDED_TABLE) tables.set(name, size)
+    const [smallest, largest] = keys
+    if (tag === REMOVED_TABLE) {
+      tables.delete(name)
+      bounds.delete(name)
+    } else if (tag === ADDED_TABLE && smallest !== undefined && largest !== undefined) {
+      tables.set(name, size)
+      bounds.set(name, { smallest, largest })
+    }
   }
-  return at === edit.length
+  return cursor.left === 0
 }

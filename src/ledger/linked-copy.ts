@@ -3,10 +3,15 @@ import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { linkFile } from '../platform/files.js'
 import { CHECKPOINTS_FOLDER, tableLink } from './checkpoint.js'
-import { CONTENTS_FOLDER, type Databases, reading, storageOf, unavailable } from './storage.js'
+import { refuseLocked, unavailable } from './open-level.js'
+import { type Databases, type FolderOptions, reading, storageOf } from './storage.js'
+import { CONTENTS_FOLDER } from './tables/table-list.js'
+import { ORIGINALS_FOLDER } from './tables/table-repair.js'
 
 /** LevelDB writes its own log of events anew at every opening. */
 const EVENTS = /^LOG(\.old)?$/
+/** LevelDB's repair moves the files that it no longer needs to `lost`. */
+const SKIPPED_FOLDERS = [CHECKPOINTS_FOLDER, 'lost']
 
 export interface LinkedCopy {
   readonly path: string
@@ -33,14 +38,31 @@ export function linkedCopy(ledger: string, parent = tmpdir()): LinkedCopy {
 }
 
 /** Opens the databases of a linked copy. Closing them removes the copy. @throws EtalonError as `Storage.open` */
-export async function openCopy(ledger: string): Promise<Databases> {
+export async function openCopy(
+  ledger: string,
+  options: Pick<FolderOptions, 'checksAll' | 'isUntrusted'> = {},
+): Promise<Databases> {
   const { path, remove } = linkedCopy(ledger)
   try {
-    const databases = await reading(() => storageOf({ path, copyOf: ledger }).open())
+    const databases = await reading(() => storageOf({ path, copyOf: ledger, ...options }).open())
     return { ...databases, close: () => databases.close().finally(remove) }
   } catch (error) {
     remove()
     throw error
+  }
+}
+
+/** Returns whether another process has a ledger open. It changes nothing in its folder. */
+export async function isLedgerOpen(ledger: string): Promise<boolean> {
+  const path = mkdtempSync(join(tmpdir(), 'etalon-lock-'))
+  try {
+    linkLock(resolve(ledger, 'LOCK'), join(path, 'LOCK'))
+    return await refuseLocked(path, ledger).then(
+      () => false,
+      () => true,
+    )
+  } finally {
+    rmSync(path, { recursive: true, force: true })
   }
 }
 
@@ -61,7 +83,7 @@ function linkFolder(from: string, to: string): void {
     const table = tableLink(name)
     if (table !== undefined) linkFile(file, join(to, table))
     else if (name === 'LOCK') linkLock(file, join(to, name))
-    else if (name === CONTENTS_FOLDER) linkFolder(file, join(to, name))
-    else if (name !== CHECKPOINTS_FOLDER && !EVENTS.test(name)) copyFileSync(file, join(to, name))
+    else if (name === CONTENTS_FOLDER || name === ORIGINALS_FOLDER) linkFolder(file, join(to, name))
+    else if (!SKIPPED_FOLDERS.includes(name) && !EVENTS.test(name)) copyFileSync(file, join(to, name))
   }
 }

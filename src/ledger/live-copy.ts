@@ -5,8 +5,10 @@ import { createPrivateFolder, writeNewSynced } from '../platform/private-files.j
 import { LOG, tableLink } from './checkpoint.js'
 import { copyBytes } from './copy-bytes.js'
 import { corrupt } from './corrupt.js'
+import { DAMAGE_NOTE, notesIn } from './damage/notes.js'
 import { type LevelManifest, readManifest } from './level-manifest.js'
-import { CONTENTS_FOLDER, MARKER_FILE } from './storage.js'
+import { MARKER_FILE } from './storage.js'
+import { CONTENTS_FOLDER } from './tables/table-list.js'
 
 /** Rounds of copying after which the ledger counts as changing too fast. */
 const COPY_ROUNDS_MAX = 32
@@ -49,6 +51,8 @@ export function copyLiveLedger(from: string, to: string): void {
       contents.finish(ofContents)
       if (existsSync(join(from, MARKER_FILE)))
         writeNewSynced(join(to, MARKER_FILE), readFileSync(join(from, MARKER_FILE)))
+      const marks = notesIn(from).read(DAMAGE_NOTE)
+      if ('blocks' in marks) notesIn(to).write(DAMAGE_NOTE, marks)
       return
     } finally {
       main.release()

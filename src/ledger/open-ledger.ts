@@ -7,9 +7,10 @@ import type { Logger, StateChange } from '../protocol/ports.js'
 import type { Digest, Height, SealedHeader } from '../protocol/types/index.js'
 import { finishAdoption, interruptedAdoption } from './adopt-snapshot.js'
 import { BlockStore, missing, putRow, type Tip } from './block-store.js'
-import { checkBlock } from './check-block.js'
+import { checkBlock, problemError } from './check-block.js'
 import { corrupt } from './corrupt.js'
-import type { Database } from './database.js'
+import type { DamageMarks } from './damage/marks.js'
+import { type Database, SYNCED } from './database.js'
 import { Extent } from './extent.js'
 import { metaKey } from './keyspaces.js'
 import { LevelLedger } from './ledger.js'
@@ -18,7 +19,7 @@ import { openCopy } from './linked-copy.js'
 import { type JournalSizes, PageJournal, putPages } from './page-journal.js'
 import { StateTree } from './state-tree.js'
 import { putValues } from './state-values.js'
-import { type Databases, type LedgerLocation, reading, type Storage, SYNCED, storageOf } from './storage.js'
+import { type Databases, type LedgerLocation, reading, type Storage, storageOf } from './storage.js'
 import type { IndexSizes } from './transaction-index.js'
 
 /** Number of newest blocks checked at every opening. */
@@ -36,8 +37,6 @@ export type LedgerOptions = LedgerLocation & {
   readonly genesis: LedgerGenesis
   /** Also opens a ledger that began with other contracts, so that the caller can tell which. */
   readonly anyContracts?: boolean
-  /** Skips the checks of the newest blocks and of the state, for a caller that only wants the intact blocks. */
-  readonly mayBeDamaged?: boolean
   readonly suite: Pick<CryptoSuite, 'sha256'>
   readonly logger?: Logger
   /** Memory for pages of the state tree, bytes; 32 MiB by default. */
@@ -72,7 +71,7 @@ export async function openLedger(options: LedgerOptions): Promise<LevelLedger> {
  * @throws EtalonError as `openLedger`
  */
 export async function openLedgerCopy(
-  options: Pick<LedgerOptions, 'mayBeDamaged' | 'networkId' | 'suite'> & { readonly path: string },
+  options: Pick<LedgerOptions, 'networkId' | 'suite'> & { readonly path: string },
 ): Promise<LevelLedger> {
   const databases = await openCopy(options.path)
   try {
@@ -120,18 +119,13 @@ async function openIn(databases: Databases, storage: Storage, options: LedgerOpt
     )
   }
   const extent = Extent.read(database)
-  if (options.mayBeDamaged === true) {
-    const { height } = await storedTip(blocks)
-    const tip = blocks.header(height)
-    if (tip === undefined) throw missing('header', height)
-    return new LevelLedger({ tip, extent, journal: PageJournal.EMPTY }, { databases, sha256 })
-  }
-  const tip = checkTail(blocks, sha256, await storedTip(blocks), extent.oldest)
+  const tip = checkTail(blocks, databases.marks, sha256, await storedTip(blocks), extent.oldest)
   await checkCertified(blocks, tip)
   const journal = PageJournal.read(database)
   checkStateRoot(database, journal, sha256, tip)
   // A crash may have interrupted their removal.
   await writing(blocks.contents.clearBelow(extent.lowest))
+  for (const { name, why } of databases.replaced) logger?.warn({ table: name, problem: why }, 'damaged table replaced')
   const { height } = tip.header
   logger?.info({ height, hash: tip.hash }, format ? 'ledger opened' : 'ledger created')
   const cache = treeCacheBytesMax === undefined ? {} : { treeCacheBytesMax }
@@ -149,7 +143,7 @@ async function writing(write: Promise<void>): Promise<void> {
   }
 }
 
-const otherNetwork = (found: Digest, networkId: Digest): EtalonError =>
+export const otherNetwork = (found: Digest, networkId: Digest): EtalonError =>
   new EtalonError('ledger/other-network', `The data folder belongs to network ${found}, this node to ${networkId}.`, {
     remedy: 'Name the data folder of this network, or an empty one, or use the genesis file of the other network.',
   })
@@ -178,13 +172,27 @@ async function storedTip(blocks: BlockStore): Promise<Tip> {
   return tip
 }
 
-function checkTail(blocks: BlockStore, sha256: CryptoSuite['sha256'], tip: Tip, oldest: Height): SealedHeader {
+/** Damaged contents are only marked, but the replica cannot start without these headers and certificates. */
+function checkTail(
+  blocks: BlockStore,
+  marks: DamageMarks,
+  sha256: CryptoSuite['sha256'],
+  tip: Tip,
+  oldest: Height,
+): SealedHeader {
   let sealed: SealedHeader | undefined
   const lowest = oldest > 1 ? oldest : 0
   for (let height = Math.max(lowest, tip.height - TAIL_BLOCKS + 1); height <= tip.height; height++) {
     const check = checkBlock(blocks, sha256, height, sealed?.hash)
     const [problem] = check.problems
-    if (problem !== undefined) throw corrupt(`at height ${height}: ${problem.code}, ${problem.detail}.`)
+    if (problem !== undefined) {
+      const error = problemError(problem)
+      const isOfContent =
+        problem.code === 'ledger/corrupt' &&
+        checkBlock(blocks, sha256, height, sealed?.hash, true).problems.length === 0
+      if (!isOfContent) throw error
+      marks.markBlock(height, error.message)
+    }
     sealed = check.sealed
   }
   if (sealed === undefined) throw missing('header', tip.height)

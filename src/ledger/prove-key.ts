@@ -21,10 +21,27 @@ export function proveKey(
   const keyHash = stateKeyHash(sha256, key)
   const { siblings, leaf } = tree.path(keyHash)
   const value = readRow(reader, stateKey(key))
-  const valueHash = value === undefined ? undefined : stateValueHash(sha256, value)
-  const own = leaf !== undefined && equalBytes(leaf.subarray(0, 32), keyHash)
-  const same = own ? valueHash !== undefined && equalBytes(leaf.subarray(32), valueHash) : valueHash === undefined
-  if (!same) throw corrupt(`the state row "${key}" is not what the state tree has for it.`)
-  if (own || leaf === undefined) return { value, proof: { siblings } }
+  checkValue(sha256, tree, key, value, keyHash)
+  if (value !== undefined || leaf === undefined) return { value, proof: { siblings } }
   return { value, proof: { siblings, other: { keyHash: leaf.slice(0, 32), valueHash: leaf.slice(32) } } }
+}
+
+/**
+ * Checks a value, or its absence, against the tree. If a page of a table is damaged, LevelDB may silently return no row
+ * or an older one, whose checksum is valid.
+ * @throws EtalonError `ledger/corrupt`
+ */
+export function checkValue(
+  sha256: CryptoSuite['sha256'],
+  tree: StateTree,
+  key: string,
+  value: Uint8Array | undefined,
+  keyHash = stateKeyHash(sha256, key),
+): void {
+  const expected = tree.valueHash(keyHash)
+  const isSame =
+    value === undefined || expected === undefined
+      ? value === expected
+      : equalBytes(expected, stateValueHash(sha256, value))
+  if (!isSame) throw corrupt(`the state row "${key}" is not what the state tree has for it.`)
 }

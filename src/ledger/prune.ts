@@ -1,10 +1,9 @@
 import { EtalonError } from '../base/errors.js'
 import { type Digest, difference, type Height } from '../protocol/types/index.js'
 import { type BlockStore, transactionsOf } from './block-store.js'
-import type { Database } from './database.js'
+import { type Database, DELETED_AT_ONCE, SYNCED } from './database.js'
 import type { Extent } from './extent.js'
 import { fillIndexKey } from './keyspaces.js'
-import { DELETED_AT_ONCE, SYNCED } from './storage.js'
 
 interface Pruning {
   readonly before: Extent

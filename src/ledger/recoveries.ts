@@ -5,10 +5,9 @@ import { decodeStoredLinks, encodeViewLinks } from '../protocol/codec/view-links
 import type { Digest, Height, ViewLink } from '../protocol/types/index.js'
 import { putRow } from './block-store.js'
 import { corrupt } from './corrupt.js'
-import type { Database } from './database.js'
+import { type Database, SYNCED } from './database.js'
 import { metaKey } from './keyspaces.js'
 import { readRow } from './rows.js'
-import { SYNCED } from './storage.js'
 
 type Sha256 = CryptoSuite['sha256']
 

@@ -1,5 +1,5 @@
 import { crc32 } from 'node:zlib'
-import { corrupt } from './corrupt.js'
+import { asDamage, corrupt } from './corrupt.js'
 import type { RowReader } from './database.js'
 import { describeKey } from './keyspaces.js'
 
@@ -26,25 +26,31 @@ export function sealWritten(key: Buffer, length: number, write: (payload: Buffer
   return value
 }
 
+/** Returns whether the checksum of a stored value matches. */
+export function isSealed(key: Buffer, value: Buffer): boolean {
+  const length = value.length - CHECKSUM_LENGTH
+  return length >= 0 && value.readUInt32BE(length) === checksum(key, value.subarray(0, length))
+}
+
 /**
  * Returns the payload of a stored value, as a view of it. @throws EtalonError `ledger/corrupt` if the checksum fails
  */
 export function openRow(key: Buffer, value: Buffer): Buffer {
-  const length = value.length - CHECKSUM_LENGTH
-  if (length >= 0) {
-    const payload = value.subarray(0, length)
-    if (value.readUInt32BE(length) === checksum(key, payload)) return payload
-  }
-  throw corrupt(`the checksum of the ${describeKey(key).text} does not hold.`)
+  if (!isSealed(key, value)) throw corrupt(`the checksum of the ${describeKey(key).text} does not hold.`)
+  return value.subarray(0, -CHECKSUM_LENGTH)
 }
 
 /**
  * Returns the payload of a row, or `undefined` if there is none.
- * @throws EtalonError `ledger/corrupt` if the checksum fails
+ * @throws EtalonError `ledger/corrupt` if the checksum fails, or LevelDB reports damage
  */
 export function readRow(reader: RowReader, key: Buffer): Buffer | undefined {
-  const value = reader.getSync(key)
-  return value === undefined ? undefined : openRow(key, value)
+  try {
+    const value = reader.getSync(key)
+    return value === undefined ? undefined : openRow(key, value)
+  } catch (error) {
+    throw asDamage(error, `the ${describeKey(key).text}`)
+  }
 }
 
 /** A row with a valid checksum whose content does not decode: it was written this way. */

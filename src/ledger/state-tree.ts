@@ -172,6 +172,19 @@ export class StateTree {
     }
   }
 
+  /** Returns the hash of a key's value, if it has one. Cheaper than `path`, because it needs no siblings. */
+  valueHash(keyHash: Uint8Array): Uint8Array | undefined {
+    let page = this.#rootPage(this.#root)
+    for (let path = ''; ; ) {
+      const index = slotOf(keyHash, path.length)
+      const slot = page.slot(index)
+      if (slot === undefined) return undefined
+      if (isLeaf(slot)) return keyHash.every((byte, i) => byte === slot[i]) ? slot.slice(HASH_LENGTH) : undefined
+      path += HEX[index]
+      page = this.#page(path, slot)
+    }
+  }
+
   /** Returns the content at a path of whole pages: a leaf, the hash of the subtree, or nothing. */
   slotAt(path: string): Slot {
     let page = this.#rootPage(this.#root)

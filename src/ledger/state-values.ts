@@ -18,15 +18,20 @@ type Packed = string | null
 const pack = (value: Uint8Array | undefined): Packed =>
   value === undefined ? null : Buffer.from(value.buffer, value.byteOffset, value.length).toString('latin1')
 
+/** Throws if a value that was read from the disk is not the current one. */
+type CheckValue = (key: string, value: Uint8Array | undefined) => void
+
 /** The values of the written state, with a cache. */
 export class StateValues {
   readonly #reader: () => RowReader
+  readonly #check: CheckValue
   readonly #cache = new Cache<Packed>(CACHE_BYTES_MAX, (value, key) => ENTRY_BYTES + key.length + (value?.length ?? 0))
   /** Keys that are being read, each with the list of its read. A write removes its keys, because their reads are outdated. */
   readonly #awaited = new Map<string, readonly string[]>()
 
   /** @param reader returns the rows as of the tip */
-  constructor(reader: () => RowReader) {
+  constructor(reader: () => RowReader, check: CheckValue) {
+    this.#check = check
     this.#reader = reader
   }
 
@@ -34,6 +39,7 @@ export class StateValues {
     const cached = this.#cache.get(key)
     if (cached !== undefined) return cached === null ? undefined : Buffer.from(cached, 'latin1')
     const value = readRow(this.#reader(), stateKey(key))
+    this.#check(key, value)
     if (isCacheable(key)) this.#cache.set(key, pack(value))
     return value
   }
@@ -48,8 +54,10 @@ export class StateValues {
       const values = await this.#reader().getMany(rows)
       for (const [i, key] of wanted.entries()) {
         if (this.#awaited.get(key) !== wanted) continue
-        const value = values[i]
-        this.#cache.set(key, pack(value && openRow(rows[i] as Buffer, value)))
+        const stored = values[i]
+        const value = stored && openRow(rows[i] as Buffer, stored)
+        this.#check(key, value)
+        this.#cache.set(key, pack(value))
       }
     } catch {
       // The remaining keys stay unread.

@@ -1,20 +1,29 @@
-import { open, readdir, readFile, rename } from 'node:fs/promises'
+import { open, readFile, rename } from 'node:fs/promises'
 import { join } from 'node:path'
-import { Level } from 'level'
+import { assert } from '../base/assert.js'
 import { EtalonError } from '../base/errors.js'
 import { syncFolderInBackground } from '../platform/files.js'
 import type { Digest, Height } from '../protocol/types/index.js'
-import { type Checkpoint, Checkpoints, tableLink } from './checkpoint.js'
-import { corrupt } from './corrupt.js'
-import { type Database, freeze } from './database.js'
+import { type Checkpoint, Checkpoints } from './checkpoint.js'
+import { asDamage, isFailedCompaction } from './corrupt.js'
+import { ANY_TABLE, DamageMarks } from './damage/marks.js'
+import { type Notes, notesIn, notesOf } from './damage/notes.js'
+import { type BothDatabases, type Database, freeze } from './database.js'
 import { heightRange } from './keyspaces.js'
+import { openLevel, openRepairing, refuseLocked, unavailable } from './open-level.js'
+import { CONTENTS_FOLDER } from './tables/table-list.js'
+import type { TableLoss } from './tables/table-loss.js'
+import { TableRepair } from './tables/table-repair.js'
+import { TableWatch } from './tables/table-watch.js'
 
-/** The open databases of a ledger (ADR 17). Their key spaces are disjoint, so one database can serve as both. */
-export interface Databases {
-  /** Everything except contents. It alone decides which blocks the ledger has. */
-  readonly main: Database
-  /** Bodies and receipts of the blocks. */
-  readonly contents: Database
+/** The open storage of a ledger. */
+export interface Databases extends BothDatabases {
+  readonly marks: DamageMarks
+  readonly notes: Notes
+  /** Absent for a database without files. */
+  readonly tables?: TableWatch
+  /** The damaged tables that were replaced when it opened. */
+  readonly replaced: readonly TableLoss[]
   /** Captures the main database. @throws Error if the disk fails */
   checkpoint(): Checkpoint
   /** Frees the disk space of the removed contents below a height, once it is worth the work. Writes may continue. */
@@ -22,38 +31,19 @@ export interface Databases {
   close(): Promise<void>
 }
 
-/** Location of a ledger: a folder on disk, or a database of the caller with `buffer` encodings. */
-export type LedgerLocation =
-  | {
-      readonly path: string
-      /** Files that both databases keep open together. */
-      readonly openFilesMax?: number
-      /** Named in errors instead of the path. */
-      readonly copyOf?: string
-    }
-  | { readonly database: Database }
-
-/**
- * Option of every write. LevelDB syncs only the file that it currently writes to, so after a power failure a synced
- * write may survive while an earlier unsynced one is lost.
- */
-export const SYNCED = { sync: true } as const
-
-export const DELETED_AT_ONCE = 1_000
-
-/** Removes the rows of a range. LevelDB's own `clear` does not sync. */
-export async function clearSynced(
-  database: Database,
-  range: { readonly gte: Buffer; readonly lt: Buffer },
-): Promise<void> {
-  for (;;) {
-    const keys = await database.keys({ ...range, limit: DELETED_AT_ONCE }).all()
-    if (keys.length === 0) return
-    const batch = database.batch()
-    for (const key of keys) batch.del(key)
-    await batch.write(SYNCED)
-  }
+export interface FolderOptions {
+  /** Files that both databases keep open together. */
+  readonly openFilesMax?: number
+  /** The ledger of which this folder is a temporary copy. Errors name it, and damaged state does not keep a copy from opening. */
+  readonly copyOf?: string
+  /** Verifies the checksums of all tables before they are opened, and not only of the newest. */
+  readonly checksAll?: boolean
+  /** The reader of this copy ignores the state and verifies every block, so revived rows do no harm. */
+  readonly isUntrusted?: boolean
 }
+
+/** Location of a ledger: a folder on disk, or a database of the caller with `buffer` encodings. */
+export type LedgerLocation = ({ readonly path: string } & FolderOptions) | { readonly database: Database }
 
 /** While one buffer is written out, a second one fills. A smaller one causes more compaction. */
 const WRITE_BUFFER_BYTES_MAX = 32 * 1024 * 1024
@@ -80,9 +70,6 @@ const CONTENT_OPTIONS = { writeBufferSize: CONTENT_BUFFER_BYTES_MAX, maxFileSize
 
 /** A checkpoint is only read, and LevelDB keeps no fewer files open. */
 const CHECKPOINT_OPTIONS = { ...MAIN_OPTIONS, cacheSize: 1024 * 1024, maxOpenFiles: 74 }
-
-/** Folder of the database of contents, inside that of the main database. */
-export const CONTENTS_FOLDER = 'contents'
 
 /** Stored beside LevelDB's own files, which LevelDB ignores. Contains the network id in hexadecimal. */
 export const MARKER_FILE = 'NETWORK'
@@ -115,20 +102,27 @@ function givenStorage(database: Database): Storage {
         const frozen = freeze(database)
         return { open: async () => frozen, close: frozen.close }
       }
-      return { main: database, contents: database, checkpoint, reclaim: async () => {}, close: () => database.close() }
+      const notes = notesOf(database)
+      return {
+        main: database,
+        contents: database,
+        marks: new DamageMarks(notes),
+        notes,
+        replaced: [],
+        checkpoint,
+        reclaim: async () => {},
+        close: () => database.close(),
+      }
     },
     network: async () => undefined,
     markCreated: async () => {},
   }
 }
 
-function diskStorage(
-  path: string,
-  { openFilesMax = 1_000, copyOf = path }: { readonly openFilesMax?: number; readonly copyOf?: string },
-): Storage {
+function diskStorage(path: string, options: FolderOptions): Storage {
   const marker = join(path, MARKER_FILE)
   return {
-    open: (check) => openFolder(path, copyOf, Math.floor(openFilesMax / 2), check),
+    open: (check) => openFolder(path, options, check),
     network: () => markedNetwork(path),
     async markCreated(networkId) {
       await writeSynced(`${marker}.new`, `${networkId}\n`)
@@ -138,29 +132,48 @@ function diskStorage(
   }
 }
 
-/** @param name of the folder in errors */
-async function openFolder(
-  path: string,
-  name: string,
-  maxOpenFiles: number,
-  check?: (main: Database) => void,
-): Promise<Databases> {
-  const main = await openLevel(path, name, { ...MAIN_OPTIONS, maxOpenFiles })
+async function openFolder(path: string, options: FolderOptions, check?: (main: Database) => void): Promise<Databases> {
+  const { openFilesMax = 1_000, copyOf, checksAll = false, isUntrusted = false } = options
+  assert(copyOf !== undefined || !isUntrusted, 'only a temporary copy may have its main database repaired')
+  const name = copyOf ?? path
+  const maxOpenFiles = Math.floor(openFilesMax / 2)
+  const orUnavailable = (task: Promise<void>): Promise<void> =>
+    task.catch((error: unknown) => Promise.reject(error instanceof EtalonError ? error : unavailable(name, error)))
+  const notes = notesIn(path)
+  const marks = new DamageMarks(notes)
+  const repair = new TableRepair(path, marks, { checksAll, isCopy: copyOf !== undefined })
+  await orUnavailable(repair.replaceTables('', () => refuseLocked(path, name)))
+  const main = await (isUntrusted ? openRepairing : openLevel)(path, name, { ...MAIN_OPTIONS, maxOpenFiles })
+  const checkpoints = new Checkpoints(path, (folder) => openLevel(folder, folder, CHECKPOINT_OPTIONS))
+  let contents: Database | undefined
+  // The main database closes last, because its lock stands for the whole ledger.
+  const closeBoth = (): Promise<void> => Promise.resolve(contents?.close()).finally(() => main.close())
   try {
     check?.(main)
-    const checkpoints = new Checkpoints(path, (folder) => openLevel(folder, folder, CHECKPOINT_OPTIONS))
-    await checkpoints.clear().catch((error: unknown) => Promise.reject(unavailable(name, error)))
-    const options = { ...CONTENT_OPTIONS, maxOpenFiles }
-    const contents = await openLevel(join(path, CONTENTS_FOLDER), join(name, CONTENTS_FOLDER), options)
-    // The main database closes last, because its lock stands for the whole ledger.
-    const close = () =>
-      checkpoints
-        .clear()
-        .finally(() => contents.close())
-        .finally(() => main.close())
-    return { main, contents, checkpoint: () => checkpoints.take(), reclaim: (below) => reclaim(contents, below), close }
+    await orUnavailable(checkpoints.clear())
+    await orUnavailable(repair.replaceTables(CONTENTS_FOLDER))
+    contents = await openRepairing(
+      join(path, CONTENTS_FOLDER),
+      join(name, CONTENTS_FOLDER),
+      { ...CONTENT_OPTIONS, maxOpenFiles },
+      (error) => repair.noteRebuilt(error),
+    )
+    const both = { main, contents }
+    await orUnavailable(repair.restoreRows(both))
+    marks.clearTables()
+    return {
+      ...both,
+      marks,
+      notes,
+      tables: new TableWatch(path, marks),
+      replaced: repair.replaced,
+      checkpoint: () => checkpoints.take(),
+      reclaim: (below) => reclaim(both.contents, below),
+      close: () => checkpoints.clear().finally(closeBoth),
+    }
   } catch (error) {
-    await main.close()
+    await closeBoth()
+    if (isFailedCompaction(error)) marks.markTable(ANY_TABLE, String(error))
     throw error
   }
 }
@@ -176,21 +189,6 @@ async function reclaim(contents: Database, below: Height): Promise<void> {
   const level = contents as Database & Compactable
   const { gte, lt } = heightRange('content', 0, below)
   if ((await level.approximateSize(gte, lt)) >= RECLAIMED_BYTES_MIN) await level.compactRange(gte, lt)
-}
-
-async function openLevel(path: string, name: string, options: typeof CHECKPOINT_OPTIONS): Promise<Database> {
-  // LevelDB would take the folder for a new one, and delete its tables.
-  const files = await readdir(path).catch((): string[] => [])
-  if (!files.includes('CURRENT') && files.some((file) => tableLink(file) !== undefined)) {
-    throw corrupt(`${name} has tables of LevelDB, but its file CURRENT is missing.`)
-  }
-  const database = new Level<Buffer, Buffer>(path, { ...options, keyEncoding: 'buffer', valueEncoding: 'buffer' })
-  try {
-    await database.open()
-  } catch (error) {
-    throw openingError(name, error)
-  }
-  return database as unknown as Database
 }
 
 /**
@@ -220,26 +218,13 @@ async function writeSynced(path: string, text: string): Promise<void> {
   }
 }
 
-function openingError(path: string, error: unknown): EtalonError {
-  const cause = error instanceof Error && error.cause !== undefined ? error.cause : error
-  const code = (cause as { readonly code?: unknown }).code
-  if (code === 'LEVEL_LOCKED') {
-    return new EtalonError('ledger/locked', `The data folder ${path} is open in another process.`, { cause })
-  }
-  if (code === 'LEVEL_CORRUPTION') return corrupt(`LevelDB cannot read ${path}: ${String(cause)}.`, cause)
-  return unavailable(path, cause)
-}
-
-export const unavailable = (path: string, cause: unknown): EtalonError =>
-  new EtalonError('ledger/unavailable', `The data folder ${path} cannot be opened: ${String(cause)}.`, { cause })
-
 /** Runs a task that reads the database. LevelDB reports a damaged file only when it reads that file. */
 export async function reading<T>(task: () => Promise<T>): Promise<T> {
   try {
     return await task()
-  } catch (error) {
-    // Errors of reads have no code.
-    const isDamage = error instanceof Error && /^(?:IO error|Corruption): /.test(error.message)
-    throw isDamage ? corrupt(`LevelDB cannot read its files: ${error.message}.`, error) : error
+  } catch (cause) {
+    const error = asDamage(cause)
+    if (!(error instanceof Error && error.message.startsWith('IO error: '))) throw error
+    throw new EtalonError('ledger/unavailable', `The ledger cannot be read: ${error.message}.`, { cause })
   }
 }

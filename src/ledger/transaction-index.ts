@@ -94,9 +94,9 @@ export class TransactionIndex {
     return this.#held().reduce((sum, { bits }) => sum + 2 ** bits, 0)
   }
 
-  /** The first held block whose transactions are unknown, because its receipts are damaged. */
-  get unread(): Height | undefined {
-    return [...this.#unread].find((height) => hasHeight(this.#paged(), height))
+  /** The held blocks whose transactions are unknown, because their receipts are damaged. */
+  get unread(): readonly Height[] {
+    return [...this.#unread].filter((height) => hasHeight(this.#paged(), height))
   }
 
   #oldest(): Height {
@@ -110,9 +110,10 @@ export class TransactionIndex {
 
   /**
    * Returns the location of a transaction. Its block may be pruned, or not written yet.
+   * @param from damaged blocks below this height do not matter to the caller
    * @throws EtalonError `ledger/corrupt` if damage may hide the transaction. A wrong "unknown" could execute it twice
    */
-  locate(id: Digest): TransactionLocation | undefined {
+  locate(id: Digest, from: Height = 1): TransactionLocation | undefined {
     const location = findEntry(this.#newest.bytes, id)
     if (location !== undefined) return location
     for (const run of this.#held().toReversed()) {
@@ -123,7 +124,8 @@ export class TransactionIndex {
         if (found !== undefined) return found
       }
     }
-    if (this.unread !== undefined) throw missing('content', this.unread)
+    const unread = this.unread.find((height) => height >= from)
+    if (unread !== undefined) throw missing('content', unread)
     return undefined
   }
 
@@ -192,7 +194,7 @@ export class TransactionIndex {
     const { transactionsMax, blocksMax, pageBits, mergeBits } = this.#sizes
     const last = blocks.at(-1)?.sealed.header.height ?? 0
     const count = last - Math.max(this.end, this.#oldest() - 1)
-    const patience = this.unread === undefined ? 1 : 2 ** mergeBits
+    const patience = this.unread.length === 0 ? 1 : 2 ** mergeBits
     if (this.#newest.size < patience * transactionsMax && count < patience * blocksMax) return undefined
     return { first: this.end + 1, last, bits: pageBits }
   }

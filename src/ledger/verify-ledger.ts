@@ -2,6 +2,7 @@ import { setImmediate } from 'node:timers/promises'
 import { equalBytes, toHex } from '../base/bytes.js'
 import { EMPTY_HASH, stateKeyHash } from '../base/crypto/sparse-merkle.js'
 import type { CryptoSuite } from '../base/crypto/suite.js'
+import { isDamage } from '../base/damage.js'
 import { EtalonError } from '../base/errors.js'
 import type { StateChange, StateReader } from '../protocol/ports.js'
 import {
@@ -17,7 +18,7 @@ import {
 import { interruptedAdoption } from './adopt-snapshot.js'
 import { BlockStore } from './block-store.js'
 import { type BlockCheck, checkBlock, endsView, type Problem } from './check-block.js'
-import { corrupt } from './corrupt.js'
+import { asDamage, corrupt } from './corrupt.js'
 import { Coverage } from './coverage.js'
 import type { Database } from './database.js'
 import { Extent } from './extent.js'
@@ -30,6 +31,7 @@ import { type RecoveredHeights, readRecoveries, recoveredHeights } from './recov
 import { openRow, readRow } from './rows.js'
 import { StateTree } from './state-tree.js'
 import { type Databases, type LedgerLocation, reading, storageOf } from './storage.js'
+import { lossText } from './tables/table-loss.js'
 import { TransactionIndex } from './transaction-index.js'
 
 /**
@@ -86,6 +88,10 @@ export interface LedgerReport {
   readonly stateKeys: number
   /** The first `PROBLEMS_MAX` problems; empty if the ledger is intact. */
   readonly problems: readonly Problem[]
+  /** All blocks with a damaged or missing row. Absent if there are none. */
+  readonly damaged?: HeightRanges
+  /** LevelDB's damaged files, as paths inside the ledger. Absent if there are none. */
+  readonly damagedFiles?: readonly string[]
 }
 
 /**
@@ -127,7 +133,7 @@ interface ChainReport {
 
 class Verification {
   readonly #database: Database
-  readonly #contents: Database
+  readonly #replaced: Databases['replaced']
   readonly #options: VerifyOptions
   readonly #blocks: BlockStore
   readonly #coverage = new Coverage()
@@ -135,15 +141,17 @@ class Verification {
   #recovered: RecoveredHeights = new Map()
   #index: TransactionIndex | undefined
   #extent = Extent.WHOLE
+  readonly #damaged: { from: Height; to: Height }[] = []
 
   constructor(databases: Databases, options: VerifyOptions) {
     this.#database = databases.main
-    this.#contents = databases.contents
+    this.#replaced = databases.replaced
     this.#options = options
     this.#blocks = new BlockStore(databases, options.suite.sha256)
   }
 
   async run(): Promise<LedgerReport> {
+    for (const loss of this.#replaced) this.#report({ code: 'ledger/corrupt', detail: corrupt(lossText(loss)).message })
     this.#attempt(() => {
       if (readFormat(this.#database) === undefined) throw corrupt('there is no ledger.')
     })
@@ -169,7 +177,16 @@ class Verification {
     }
     const { oldest } = this.#extent
     const older = this.#extent.blocks.slice(0, -1)
-    return { blocks, oldest, ...(older.length > 0 && { older }), transactions, stateKeys, problems: this.#problems }
+    return {
+      blocks,
+      oldest,
+      ...(older.length > 0 && { older }),
+      transactions,
+      stateKeys,
+      problems: this.#problems,
+      ...(this.#damaged.length > 0 && { damaged: this.#damaged }),
+      ...(this.#replaced.length > 0 && { damagedFiles: this.#replaced.map(({ name }) => name) }),
+    }
   }
 
   /** Heights at which a recovery replaced a view. Above its base, other replicas order blocks than the headers name. */
@@ -197,8 +214,15 @@ class Verification {
     }
   }
 
-  async *#rows(): AsyncGenerator<[Buffer, Buffer]> {
-    for (const database of new Set([this.#database, this.#contents])) yield* database.iterator()
+  /** Reads rows of the main database, up to one that LevelDB cannot read. Contents are checked with their blocks. */
+  async *#rows(range: { readonly gte?: Buffer; readonly lt?: Buffer } = {}): AsyncGenerator<[Buffer, Buffer]> {
+    try {
+      yield* this.#database.iterator(range)
+    } catch (cause) {
+      const error = asDamage(cause)
+      if (!isDamage(error)) throw error
+      this.#report({ code: 'ledger/corrupt', detail: error.message })
+    }
   }
 
   /** Checks every row's checksum. @returns number of rows by key space */
@@ -260,6 +284,7 @@ class Verification {
     const check = checkBlock(this.#blocks, this.#options.suite.sha256, height, below?.hash, pruned)
     const { sealed, certificate, transactions, problems } = check
     for (const problem of problems) this.#report(problem)
+    if (height > 0 && problems.some(({ code }) => code === 'ledger/corrupt')) this.#noteDamaged(height)
     const unindexed = hasHeight(this.#extent.filled, height)
       ? filledProblem(this.#database, height, transactions)
       : this.#index?.blockProblem(height, transactions)
@@ -278,7 +303,7 @@ class Verification {
     const { lt: end } = index.prunedRange()
     let pages = 0
     let entries = 0
-    for await (const [key, value] of this.#database.iterator({ ...spaceRange('index'), gte: end })) {
+    for await (const [key, value] of this.#rows({ ...spaceRange('index'), gte: end })) {
       const page = index.pageOf(key) && this.#attempt(() => openRow(key, value))
       pages += 1
       entries += page === undefined ? 0 : countEntries(page, this.#extent.paged)
@@ -291,13 +316,19 @@ class Verification {
   /** Counts the index rows of filled blocks, for the same reason. */
   async #fillIndex(transactions: number): Promise<void> {
     let rows = 0
-    for await (const [key, value] of this.#database.iterator(spaceRange('fillIndex'))) {
+    for await (const [key, value] of this.#rows(spaceRange('fillIndex'))) {
       const location = this.#attempt(() => filledLocation(key, openRow(key, value)))
       if (location !== undefined && hasHeight(this.#extent.blocks, location.height)) rows += 1
     }
     if (rows === transactions) return
     const detail = `the index has ${rows} rows for ${transactions} transactions in filled blocks`
     this.#report({ code: 'ledger/wrong-index', detail })
+  }
+
+  #noteDamaged(height: Height): void {
+    const last = this.#damaged.at(-1)
+    if (last?.to === height - 1) last.to = height
+    else this.#damaged.push({ from: height, to: height })
   }
 
   #uncovered(heights: readonly Height[]): void {
@@ -348,7 +379,7 @@ class Verification {
       this.#options.onProgress?.({ phase: 'state', done: stateKeys })
     }
     let changes: StateChange[] = []
-    for await (const [key, value] of this.#database.iterator(spaceRange('state'))) {
+    for await (const [key, value] of this.#rows(spaceRange('state'))) {
       const payload = this.#attempt(() => openRow(key, value))
       const text = keyText(key)
       if (payload === undefined || !stateKey(text).equals(key)) continue
@@ -388,7 +419,7 @@ class Verification {
     const journal = this.#attempt(() => PageJournal.read(this.#database)) ?? PageJournal.EMPTY
     const journaled = journal.pages()
     for (const [path, page] of journaled) if (page !== undefined) compare(path, page.encode())
-    for await (const [key, value] of this.#database.iterator(spaceRange('tree'))) {
+    for await (const [key, value] of this.#rows(spaceRange('tree'))) {
       const payload = this.#attempt(() => openRow(key, value))
       if (payload !== undefined && !journaled.has(keyText(key))) compare(keyText(key), payload)
     }

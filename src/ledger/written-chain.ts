@@ -1,3 +1,4 @@
+import { unlessDamaged } from '../base/damage.js'
 import type { WholeBlock } from '../protocol/codec/snapshot.js'
 import type { NewBlock } from '../protocol/ports.js'
 import {
@@ -10,22 +11,29 @@ import {
   type SealedHeader,
 } from '../protocol/types/index.js'
 import { type BlockStore, missing } from './block-store.js'
+import type { DamageMarks } from './damage/marks.js'
 import type { Extent } from './extent.js'
+import type { HeightSpace } from './keyspaces.js'
 import { Recent } from './recent.js'
 
 /** Maximum number of headers, and of certificates, kept in memory. */
 const RECENT_BLOCKS_MAX = 512
 
-/** Reads the blocks that a ledger shows: those in its extent, up to the newest acknowledged one. */
+/**
+ * Reads the blocks that a ledger shows: those in its extent, up to the newest acknowledged one. A read that meets
+ * damage marks its block (rule H5).
+ */
 export class WrittenChain {
   readonly #blocks: BlockStore
+  readonly #marks: DamageMarks
   readonly #headers = new Recent<SealedHeader>(RECENT_BLOCKS_MAX)
   readonly #certificates = new Recent<FinalityCertificate>(RECENT_BLOCKS_MAX)
   #tip: SealedHeader
   /** Pruning changes it before its write, and filling afterwards, so readers never look for a missing row. */
   extent: Extent
 
-  constructor(blocks: BlockStore, tip: SealedHeader, extent: Extent) {
+  constructor(blocks: BlockStore, marks: DamageMarks, tip: SealedHeader, extent: Extent) {
+    this.#marks = marks
     this.#blocks = blocks
     this.#tip = tip
     this.extent = extent
@@ -47,35 +55,41 @@ export class WrittenChain {
 
   header(height: Height): SealedHeader | undefined {
     if (!this.has(height) || (height > 0 && !hasHeight(this.extent.headers, height))) return undefined
-    const recent = this.#headers.get(height)
-    if (recent !== undefined) return recent
-    const sealed = this.#blocks.header(height)
-    if (sealed === undefined) throw missing('header', height)
-    return sealed
+    return this.#headers.get(height) ?? this.#required('header', height, () => this.#blocks.header(height))
+  }
+
+  #required<T>(space: HeightSpace, height: Height, read: () => T | undefined): T {
+    return this.#marks.readingBlock(height, () => {
+      const value = read()
+      if (value === undefined) throw missing(space, height)
+      return value
+    })
   }
 
   receipts(height: Height): readonly Uint8Array[] | undefined {
     if (!this.has(height)) return undefined
     if (height === 0) return []
     if (!hasHeight(this.extent.blocks, height)) return undefined
-    const receipts = this.#blocks.receipts(height)
-    if (receipts === undefined) throw missing('content', height)
-    return receipts
+    return this.#required('content', height, () => this.#blocks.receipts(height))
   }
 
   certificate(height: Height): FinalityCertificate | undefined {
     if (!this.has(height)) return undefined
-    return this.#certificates.get(height) ?? this.#blocks.certificate(height)
+    return this.#certificates.get(height) ?? this.#marks.readingBlock(height, () => this.#blocks.certificate(height))
   }
 
   finality(height: Height): Finality | undefined {
     if (height < 1 || this.header(height) === undefined) return undefined
+    return this.#required('certificate', height, () => this.#finality(height))
+  }
+
+  #finality(height: Height): Finality | undefined {
     const headers: SealedHeader[] = []
     for (;;) {
       const certificate = this.certificate(height + headers.length)
       if (certificate !== undefined) return { headers, certificate }
       const above = headers.length < LIMITS.windowMax ? this.header(height + headers.length + 1) : undefined
-      if (above === undefined) throw missing('certificate', height)
+      if (above === undefined) return undefined
       headers.push(above)
     }
   }
@@ -83,10 +97,8 @@ export class WrittenChain {
   whole(height: Height): WholeBlock | undefined {
     const sealed = this.header(height)
     if (sealed === undefined || !hasHeight(this.extent.blocks, height)) return undefined
-    const content = this.#blocks.contents.get(height)
-    if (content === undefined) throw missing('content', height)
-    const { body, receipts } = content
-    const certificate = this.certificate(height)
+    const { body, receipts } = this.#required('content', height, () => this.#blocks.contents.get(height))
+    const certificate = unlessDamaged(() => this.certificate(height))
     return { record: { sealed, body, ...(certificate === undefined ? {} : { certificate }) }, receipts }
   }
 
@@ -98,8 +110,10 @@ export class WrittenChain {
   expectedHash(height: Height): Digest | undefined {
     if (!this.has(height)) return undefined
     if (height === this.#tip.header.height) return this.#tip.hash
-    if (hasHeight(this.extent.headers, height + 1)) return this.#blocks.header(height + 1)?.header.previous
-    // No header follows the last one below a gap, but it has its own certificate.
-    return this.#blocks.certificate(height)?.header
+    return (
+      unlessDamaged(() => this.header(height + 1)?.header.previous) ??
+      unlessDamaged(() => this.certificate(height)?.header) ??
+      unlessDamaged(() => this.header(height)?.hash)
+    )
   }
 }

@@ -90,6 +90,8 @@ export interface TunedOptions extends NodeOptions {
   readonly budgets?: Partial<PeerBudgetOptions>
   /** The caller keeps them to reload them. Default: those of the config. */
   readonly live?: LiveOptions
+  /** Called when a restart would replace a damaged table of the ledger. */
+  readonly onDamagedTable?: () => void
   /** Wraps the transport of the replica. */
   readonly wrapTransport?: (transport: Transport, context: ReplicaContext, keys: KeyRing) => Transport
 }
@@ -236,6 +238,7 @@ export async function startNode(given: NodeConfig, tuned: TunedOptions): Promise
           trace?.(event, now, written)
           growth.observe(event, now)
           tip.observe(event)
+          if (event.kind === 'table-damaged') options.onDamagedTable?.()
         },
       },
     )

@@ -1,9 +1,21 @@
 import { setTimeout } from 'node:timers/promises'
 import { isDiskFull } from '../base/disk-full.js'
+import { DAY_MS } from '../base/units.js'
+import { isFailedCompaction } from '../ledger/index.js'
 import { FREE_BYTES_MIN, ROOM_CHECK_MS } from '../replica/index.js'
 import type { NodeConfig } from './config/config.js'
 import { type NodeParts, startNode, type TunedOptions } from './create-node.js'
 import { diskOf } from './machine/disk.js'
+
+/** Time for which a replica runs between two restarts that replace tables, ms. */
+const REPLACEMENT_INTERVAL_MS = 10_000
+/**
+ * Automatic restarts per day after a damaged table made writes fail.
+ * @limit restarts: `ledger/write-failed`
+ */
+const FAILED_COMPACTIONS_MAX = 5
+
+type Cause = 'full-disk' | 'damaged-table'
 
 export interface RestartingNodeOptions extends TunedOptions {
   /** Called when the replica halts and only an operator can help. */
@@ -13,14 +25,19 @@ export interface RestartingNodeOptions extends TunedOptions {
 /**
  * A node that survives a full disk (rule D5). After a failed write, the state of the replica's pending work is unknown.
  * So once there is room, everything is reopened from the disk, as after a crash. Until then, the API shows why the
- * replica has halted.
+ * replica has halted. It also restarts to replace a damaged table, which needs a closed ledger (ADR 23).
  */
 export class RestartingNode {
   readonly #options: RestartingNodeOptions
   #config: NodeConfig
   #node: NodeParts | undefined
-  /** The replica halted on a full disk and has not been restarted yet. */
-  #isFull = false
+  /** Why a restart is pending. */
+  #cause: Cause | undefined
+  #failuresMs: readonly number[] = []
+  #reopenedMs = Number.NEGATIVE_INFINITY
+  #isStarted = false
+  /** Only an operator can help, and the API must keep saying why. */
+  #isHalted = false
   #restarting: Promise<void> | undefined
   #stopped = false
 
@@ -36,6 +53,7 @@ export class RestartingNode {
       const { url } = await restarting.#open()
       // Clients find the API on the same port after a restart.
       restarting.#config = { ...config, api: { ...config.api, port: Number(new URL(url).port) } }
+      restarting.#isStarted = true
       return restarting
     } catch (error) {
       restarting.#stopped = true
@@ -55,17 +73,33 @@ export class RestartingNode {
   }
 
   async #open(): Promise<NodeParts> {
-    const node = await startNode(this.#config, { ...this.#options, onHalt: (error) => this.#onHalt(error) })
+    const node = await startNode(this.#config, {
+      ...this.#options,
+      onHalt: (error) => this.#onHalt(error),
+      onDamagedTable: () => this.#schedule('damaged-table'),
+    })
     this.#node = node
     return node
   }
 
   #onHalt(error: unknown): void {
-    if (!isDiskFull(error)) {
+    if (isDiskFull(error)) this.#schedule('full-disk')
+    else if (isFailedCompaction(error) && this.#countFailure() <= FAILED_COMPACTIONS_MAX)
+      this.#schedule('damaged-table')
+    else {
+      this.#isHalted = true
       this.#options.onHalt(error)
-      return
     }
-    this.#isFull = true
+  }
+
+  #countFailure(): number {
+    const nowMs = performance.now()
+    this.#failuresMs = [...this.#failuresMs.filter((atMs) => nowMs - atMs < DAY_MS), nowMs]
+    return this.#failuresMs.length
+  }
+
+  #schedule(cause: Cause): void {
+    this.#cause = cause
     this.#restarting ??= this.#restart()
   }
 
@@ -73,26 +107,30 @@ export class RestartingNode {
   async #restart(): Promise<void> {
     const { data, diskFreeBytesMin = FREE_BYTES_MIN } = this.#config
     const disk = diskOf(data)
-    while (this.#isFull && !this.#stopped) {
+    const isDue = (): boolean => this.#cause !== undefined && !this.#stopped && !this.#isHalted
+    do {
       await setTimeout(ROOM_CHECK_MS)
-      if (this.#stopped || (await disk.freeBytes()) < diskFreeBytesMin) continue
-      await this.#reopen()
-    }
+      const isTooSoon =
+        this.#cause === 'damaged-table' && performance.now() - this.#reopenedMs < REPLACEMENT_INTERVAL_MS
+      if (this.#isStarted && !isTooSoon && isDue() && (await disk.freeBytes()) >= diskFreeBytesMin) await this.#reopen()
+    } while (isDue())
     this.#restarting = undefined
   }
 
   async #reopen(): Promise<void> {
     const { logger } = this.#options
-    logger.info({}, 'the disk has room again: the replica starts again')
+    if (this.#cause === 'full-disk') logger.info({}, 'the disk has room again: the replica starts again')
+    else logger.warn({}, 'restarting the replica to replace a damaged table')
     // Data that could not be written also prevents an orderly close.
     await this.#node?.stop().catch(() => undefined)
     this.#node = undefined
-    this.#isFull = false
+    this.#cause = undefined
     try {
       await this.#open()
+      this.#reopenedMs = performance.now()
     } catch (error) {
       if (!isDiskFull(error)) throw error
-      this.#isFull = true
+      this.#cause = 'full-disk'
       logger.error({ problem: String(error) }, 'the disk is still too full to start')
     }
   }

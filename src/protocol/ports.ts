@@ -9,6 +9,7 @@ import type {
   Finality,
   FinalityCertificate,
   Height,
+  HeightRange,
   HeightRanges,
   ReplicaId,
   ReplicaInfo,
@@ -241,6 +242,19 @@ export interface SnapshotStaging {
   clear(): Promise<void>
 }
 
+export interface ScrubOptions {
+  readonly nowMs?: TimeMs
+  /** Verifies the checksums and links of blocks, but not each receipt and its index entry. */
+  readonly isQuick?: boolean
+}
+
+export interface ScrubTimes {
+  /** When the current pass began. */
+  readonly startedMs?: TimeMs
+  /** When the last complete pass ended. */
+  readonly completedMs?: TimeMs
+}
+
 /** Result of one step of the scrub. */
 export interface ScrubStep {
   readonly rows: number
@@ -251,12 +265,15 @@ export interface ScrubStep {
   readonly repaired: number
 }
 
+/** Without `height`, `isIndex` or `table`, the state is damaged. */
 export interface Damage {
   readonly detail: string
-  /** Height of a damaged block, which peers can replace; absent if the state or the transaction index is damaged. */
+  /** Height of a damaged block, which peers can replace; absent for any other damage. */
   readonly height?: Height
   /** True if the transaction index is damaged. The ledger repairs it from its blocks. */
   readonly isIndex?: boolean
+  /** A damaged LevelDB table. The ledger replaces it the next time it opens. */
+  readonly table?: string
 }
 
 /**
@@ -306,7 +323,11 @@ export interface Ledger extends StateReader {
   recover(link: ViewLink): Promise<void>
   /** Returns the block with its body, for a replica that catches up. */
   record(height: Height): BlockRecord | undefined
-  locate(transaction: Digest): TransactionLocation | undefined
+  /**
+   * @param from damaged blocks below this height do not matter to the caller
+   * @throws EtalonError `ledger/corrupt` if damage may hide the transaction
+   */
+  locate(transaction: Digest, from?: Height): TransactionLocation | undefined
   /**
    * Returns at most `limit` keys with a prefix, after `after`, in ascending order of their UTF-8 bytes. Reads the
    * newest written block.
@@ -343,11 +364,18 @@ export interface Ledger extends StateReader {
   /** Returns what the replica last saved about its peers. */
   peerNotes(): Uint8Array | undefined
   savePeerNotes(notes: Uint8Array): Promise<void>
-  /** Checks the next rows in key order, and starts over at the end. */
-  scrub(rows: number): Promise<ScrubStep>
+  /** Checks the next rows, and starts over at the end. The position survives restarts. */
+  scrub(rows: number, options?: ScrubOptions): Promise<ScrubStep>
+  scrubTimes(): ScrubTimes
+  /** Blocks that are marked as damaged (rule H5). They still count as held, and a read of one may succeed. */
+  damaged(): HeightRanges
+  /** Returns the damage to blocks, tables and state that any reader has found since the last call. */
+  takeDamage(): Promise<readonly Damage[]>
+  /** Verifies the first marked blocks of a range, and unmarks the intact ones. Returns the next marked height, or `Infinity`. */
+  recheck(range: HeightRange): Promise<Height>
   /** Replaces a damaged block. The caller has verified it; it must have this height. */
   repair(height: Height, block: WholeBlock): Promise<void>
-  /** Returns the hash that the header of a height must have according to the header above it, or to the tip. */
+  /** Returns the hash that the header of a height must have according to the intact rows around it. */
   expectedHash(height: Height): Digest | undefined
   close(): Promise<void>
 }

@@ -42,6 +42,8 @@ export type ReplicaEvent =
   | { readonly kind: 'closing' }
   /** The last height of the view is written. */
   | { readonly kind: 'view-ended' }
+  /** The ledger must be reopened to replace a damaged table. */
+  | { readonly kind: 'table-damaged' }
   /** This replica cannot continue: a failed or full disk, damage, or a divergence. */
   | { readonly kind: 'failed'; readonly error: unknown }
 

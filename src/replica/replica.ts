@@ -252,6 +252,7 @@ export class Replica implements ReplicaInterface {
       case 'decided':
       case 'adopted':
       case 'closing':
+      case 'table-damaged':
         break
     }
   }

@@ -7,6 +7,7 @@ import { HeaderComparison } from './execution/header-comparison.js'
 import { Chain } from './execution/staged-chain.js'
 import { Uplink } from './flow/uplink.js'
 import { Backfill } from './history/backfill.js'
+import { BlockRepair } from './history/block-repair.js'
 import { HistoryWatch } from './history/history-watch.js'
 import { PruneWait } from './history/prune-wait.js'
 import { BatchIntake } from './intake/batch-intake.js'
@@ -22,9 +23,10 @@ import { Submissions } from './intake/submissions.js'
 import { ClockWatch } from './maintenance/clock-watch.js'
 import { DiskWatch } from './maintenance/disk-watch.js'
 import { KeyAnnouncer } from './maintenance/key-announcer.js'
-import { LedgerMaintenance } from './maintenance/ledger-maintenance.js'
 import { OldKeys } from './maintenance/old-keys.js'
+import { Pruning } from './maintenance/pruning.js'
 import { Readiness } from './maintenance/readiness.js'
+import { Scrub } from './maintenance/scrub.js'
 import { type ReplicaOptions, SNAPSHOT_EVERY_BLOCKS } from './options.js'
 import { CurrentCore } from './ordering/current-core.js'
 import { EffectRunner } from './ordering/effect-runner.js'
@@ -99,6 +101,7 @@ export function wire(
   const uplink = new Uplink(context, base)
   const speeds = new PeerSpeeds(base)
   const backfill = new Backfill(context, { ...base, roles, speeds }, isFull)
+  const scrub = new Scrub(base, maintenanceOptions)
   const ordering = {
     ...executing,
     chain,
@@ -112,7 +115,9 @@ export function wire(
     recoveries: new Recoveries(context, base),
     speeds,
     transfer: new SnapshotTransfer(context, { ...base, speeds }, !isFull),
-    maintenance: new LedgerMaintenance(context, { ...base, pruneWait, roles }, maintenanceOptions),
+    pruning: new Pruning(context, { ...base, pruneWait }, maintenanceOptions),
+    scrub,
+    repair: new BlockRepair(context, { ...base, roles, scrub, speeds }),
     backfill,
     history: new HistoryWatch(context, { ...base, backfill, isFull, pruneWait, roles }),
   }

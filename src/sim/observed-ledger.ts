@@ -1,8 +1,9 @@
 import type { SnapshotManifest, WholeBlock } from '../protocol/codec/snapshot.js'
-import type { Ledger, NewBlock, StagedState, StateChange } from '../protocol/ports.js'
+import type { Ledger, NewBlock, ScrubOptions, StagedState, StateChange } from '../protocol/ports.js'
 import {
   type Digest,
   type Height,
+  type HeightRange,
   type HeightRanges,
   heightsFrom,
   intersection,
@@ -39,7 +40,7 @@ export class ObservedLedger implements Ledger {
   finality = (height: Height) => this.#ledger.finality(height)
   certificate = (height: Height) => this.#ledger.certificate(height)
   record = (height: Height) => this.#ledger.record(height)
-  locate = (transaction: Digest) => this.#ledger.locate(transaction)
+  locate = (transaction: Digest, from?: Height) => this.#ledger.locate(transaction, from)
   list = (prefix: string, limit: number, after?: string) => this.#ledger.list(prefix, limit, after)
   pin = () => this.#ledger.pin()
   prove = (key: string) => this.#ledger.prove(key)
@@ -59,7 +60,11 @@ export class ObservedLedger implements Ledger {
   snapshot = () => this.#ledger.snapshot()
   adopt = (manifest: SnapshotManifest, first: Height) => this.#ledger.adopt(manifest, first).then(this.#reportHeld)
   prune = (below: Height) => this.#ledger.prune(below).then(this.#reportHeld)
-  scrub = (rows: number) => this.#ledger.scrub(rows)
+  scrub = (rows: number, options?: ScrubOptions) => this.#ledger.scrub(rows, options)
+  scrubTimes = () => this.#ledger.scrubTimes()
+  damaged = () => this.#ledger.damaged()
+  takeDamage = () => this.#ledger.takeDamage()
+  recheck = (range: HeightRange) => this.#ledger.recheck(range)
   repair = (height: Height, block: WholeBlock) => this.#ledger.repair(height, block)
   expectedHash = (height: Height) => this.#ledger.expectedHash(height)
   close = () => this.#ledger.close()

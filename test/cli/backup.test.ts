@@ -1,5 +1,5 @@
 import { existsSync, readdirSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { readConfig } from '../../src/node/config/config.js'
 import type { NodeParts } from '../../src/node/create-node.js'
 import { readReplicaKeys } from '../../src/node/keys/keystore.js'
@@ -49,6 +49,36 @@ describe('etalon backup', () => {
   })
 })
 
+it.each([
+  ['its newest blocks', /\.log$/, 'not match the manifest'],
+  ['its manifest', /^manifest/, 'manifest.json is missing'],
+])('no command passes a backup that has lost %s', async (what, lost, detail) => {
+  const ofNode = await RealNode.create()
+  onTestFinished(() => ofNode.close())
+  // The second start moves the first block into a table, so the backup opens without its logs.
+  for (const payload of ['one', 'two']) {
+    await ofNode.append(await ofNode.start(), payload)
+    await ofNode.stop()
+  }
+  const [folder, own] = [ofNode.path('backup'), ['--config', ofNode.path('config.json')]]
+  await inProcess('backup', ...own, '--out', folder)
+  const source = ['--data', folder, '--genesis', ofNode.genesisPath, '--json']
+  expect((await inProcess('ledger', 'verify', ...source)).exit).toBe(0)
+  for (const name of readdirSync(folder, { recursive: true })) if (lost.test(name)) rmSync(`${folder}/${name}`)
+  expect(lastJson(await inProcess('ledger', 'verify', ...source))).toMatchObject({
+    holds: false,
+    problems: [{ code: 'backup/damaged', detail: expect.stringContaining(detail) }],
+  })
+  if (what === 'its manifest') return
+  expect(lastJson(await inProcess('export', ...source, '--out', ofNode.path('blocks')))).toMatchObject({
+    error: { code: 'backup/damaged' },
+  })
+  rmSync(ofNode.path('data'), { recursive: true })
+  expect((await inProcess('ledger', 'import', `${folder}/ledger`, ...own)).stderr).toMatch(
+    /imported only blocks 1\n.*backup\/damaged/,
+  )
+})
+
 describe('etalon restore', () => {
   it('refuses to overwrite the data of a replica', async () => {
     const refused = await restore('copy')
@@ -71,6 +101,7 @@ describe('etalon restore', () => {
     rmSync(node.path('keys.json.used'))
     const done = await restore('copy')
     expect([done.exit, lastJson(done)]).toMatchObject([0, { height: 1, keys: 'restored' }])
+    expect(done.stderr).toContain('warning: start this copy only if the original replica is stopped')
     expect((await inProcess('ledger', 'verify', '--config', config)).exit).toBe(0)
     // The only replica of a network cannot learn when its lost votes no longer matter.
     expect(() => areVotesLost(readConfig(config), readReplicaKeys(node.path('keys.json')))).toThrow(

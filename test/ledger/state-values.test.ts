@@ -21,7 +21,10 @@ function slowRows(initial: Record<string, string>) {
       return new Promise((resolve) => ends.push(() => resolve(found)))
     },
   }
-  const values = new StateValues(() => reader as never)
+  const values = new StateValues(
+    () => reader as never,
+    () => undefined,
+  )
   const text = (key: string) => values.get(key) && Buffer.from(values.get(key) as Uint8Array).toString()
   function write(key: string, value: string): void {
     set(key, value)

@@ -54,6 +54,7 @@ beforeEach(async () => {
   const executor = {
     execute,
     locateWritten: nothing,
+    missingAt: nothing,
     noteWritten: nothing,
     lookAhead: nothing,
     stop: nothing,

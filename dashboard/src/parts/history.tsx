@@ -5,9 +5,13 @@ import { Card } from './card.js'
 import { Mark } from './mark.js'
 
 /** Shows who claims to hold every block, and which blocks this replica lacks. */
-export function WholeHistory({ of: { backfill, gaps, holders, warning } }: { readonly of: HistoryStatus }) {
+export function WholeHistory({
+  of: { backfill, damaged = [], gaps, holders, warning },
+}: {
+  readonly of: HistoryStatus
+}) {
   const names = [...new Set(holders.map(({ organization }) => organization))].join(', ')
-  const ranges = gaps.map(({ from, to }) => `${formatNumber(from)}–${formatNumber(to)}`).join('; ')
+  const ranges = [...gaps, ...damaged].map(({ from, to }) => `${formatNumber(from)}–${formatNumber(to)}`).join('; ')
   return (
     <Card title={t('wholeHistory')}>
       {names === '' ? null : <p>{t('heldBy', { names })}</p>}

@@ -1,9 +1,9 @@
 import { existsSync, statSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import { parseSourceMap, type SourceMap } from '../../contracts/debug/stack-trace.js'
-import { replaceFile } from '../../node/files/replace-file.js'
 import { FILE_BYTES_MAX, readTextFile } from '../../node/files/whole-file.js'
 import { portablePath } from '../../platform/files.js'
+import { replaceFile } from '../../platform/replace-file.js'
 import type { Digest } from '../../protocol/types/index.js'
 
 /** The source map beside a code file. It stays with the author, and is not part of the file's hash. */

@@ -1,5 +1,5 @@
 import { existsSync, readFileSync } from 'node:fs'
-import { replaceFile } from '../../node/files/replace-file.js'
+import { replaceFile } from '../../platform/replace-file.js'
 
 /** The finished steps of the demo with their results, in a file. With it, a later run continues the same demo. */
 export class Journal {

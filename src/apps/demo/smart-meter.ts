@@ -2,7 +2,7 @@ import { createPrivateKey, generateKeyPairSync, sign } from 'node:crypto'
 import { join } from 'node:path'
 import { DAY_MS } from '../../base/units.js'
 import { instrumentStateKey } from '../../client/index.js'
-import { replaceFile } from '../../node/files/replace-file.js'
+import { replaceFile } from '../../platform/replace-file.js'
 import { type Meter, makeMeter } from './meter.js'
 import type { Stage } from './stage.js'
 

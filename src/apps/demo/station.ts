@@ -1,7 +1,7 @@
 import { createPrivateKey, sign } from 'node:crypto'
 import { join } from 'node:path'
 import { DAY_MS, HOUR_MS } from '../../base/units.js'
-import { replaceFile } from '../../node/files/replace-file.js'
+import { replaceFile } from '../../platform/replace-file.js'
 import { callDemoGateway } from './households.js'
 import { makeMeter, newKey, proposal } from './meter.js'
 import { ocmfRecord, ocmfTime } from './ocmf.js'

@@ -13,6 +13,7 @@ import { WorkerPool } from '../../node/workers/worker-pool.js'
 import { FirstStage } from '../../replica/index.js'
 import { atMostEvery, type Say } from '../progress.js'
 import { LedgerAudit } from '../verify/ledger-audit.js'
+import { backupDamage, missingManifest } from './backup/manifest-check.js'
 import { type DataProblem, type LogWitness, lostBlocks, readWitness } from './ledger-log.js'
 import type { DataFolder } from './stopped-ledger.js'
 
@@ -27,7 +28,7 @@ export interface Report extends Omit<LedgerReport, 'problems'> {
 
 /** Verifies the whole ledger of a stopped replica. @param replay also executes its transactions again */
 export async function auditLedger(
-  { data, ledger: path, genesis, modules = [] }: DataFolder,
+  { data, ledger: path, genesis, modules = [], isConfigured = false }: DataFolder,
   replay: boolean,
   say: Say,
 ): Promise<Report & { readonly witness: LogWitness }> {
@@ -40,7 +41,7 @@ export async function auditLedger(
   const stages = replay ? await startStages(runtime, modules) : undefined
   const copy = linkedCopy(path)
   const verified = await verifyLedger(
-    { path: copy.path, copyOf: path },
+    { path: copy.path, copyOf: path, checksAll: true },
     {
       suite: nativeSuite,
       refuseOtherFormat: true,
@@ -61,11 +62,16 @@ export async function auditLedger(
   const problems: DataProblem[] = [witness.problem ?? [], lost ?? [], verified.problems].flat()
   if (problems.length === 0 && audit.lacksContracts)
     problems.push(await wrongContractsProblem({ data, genesis }, runtime, audit))
+  const backup = backupDamage(data) ?? (isConfigured ? undefined : missingManifest(data))
+  if (backup !== undefined) {
+    const lacks = (backup.height ?? 0) > verified.blocks ? `; the backup should reach block ${backup.height}` : ''
+    problems.unshift({ code: backup.error.code, detail: backup.error.message + lacks })
+  }
   const report = { ...verified, problems }
   // Execution needs the state before the first block, which a pruned ledger lacks.
   const isPruned = report.oldest !== 1
   if (replay && isPruned) say('skipping the replay, because blocks were pruned')
-  const replayed = replay && !isPruned && !audit.lacksContracts
+  const replayed = replay && !isPruned && !audit.lacksContracts && report.damaged === undefined
   const { certified, attestedResults } = audit
   return { ...report, certified, replayed, ...(replayed && { attestedResults }), witness }
 }

@@ -1,12 +1,13 @@
 import { existsSync, realpathSync } from 'node:fs'
-import { join } from 'node:path'
+import { basename, join, resolve } from 'node:path'
 import { nativeSuite } from '../../base/crypto/native.js'
 import { EtalonError } from '../../base/errors.js'
-import { openLedgerCopy } from '../../ledger/index.js'
+import { type SalvagedLedger, salvageLedger } from '../../ledger/index.js'
 import type { NodeConfig } from '../../node/config/config.js'
 import { networkOf } from '../../node/config/network-id.js'
 import { CounterMap } from '../../node/monitoring/counters.js'
 import { configuredRuntime, openConfiguredLedger } from '../../node/storage/configured-ledger.js'
+import { genesisBlock } from '../../node/storage/genesis-block.js'
 import { addedVersions, noteContracts } from '../../node/storage/missing-contracts.js'
 import { inlineVerifier } from '../../node/workers/inline-verifier.js'
 import { createPrivateFolder } from '../../platform/private-files.js'
@@ -19,9 +20,12 @@ import {
   heightsFrom,
   intersection,
   rangesText,
+  type SealedHeader,
+  union,
 } from '../../protocol/types/index.js'
 import { importBlocks } from '../../replica/index.js'
 import { atMostEvery, type Say } from '../progress.js'
+import { backupDamage } from './backup/manifest-check.js'
 import { contextIn, hasLedger, requireLedger } from './stopped-ledger.js'
 
 const PROGRESS_MS = 1_000
@@ -33,6 +37,9 @@ export interface ImportResult {
   readonly newest: Height
   /** The blocks below the newest one that it still lacks. */
   readonly gaps: HeightRanges
+  /** The damaged blocks that were replaced, and those that remain. */
+  readonly repaired: HeightRanges
+  readonly damaged: HeightRanges
 }
 
 /**
@@ -40,22 +47,41 @@ export interface ImportResult {
  * @throws EtalonError `cli/no-ledger`, `cli/usage`, `ledger/locked`, `ledger/other-network`, and as `importBlocks`
  */
 export async function importLedger(config: NodeConfig, folder: string, say: Say): Promise<ImportResult> {
+  const backup = backupDamage(basename(resolve(folder)) === 'ledger' ? join(folder, '..') : folder, 'ledger/')
+  if (backup !== undefined) say(`warning: ${backup.error.message}; importing its intact blocks`)
   const runtime = await configuredRuntime(config)
-  const source = await openSource(config, folder)
+  const source = await openSource(config, folder, genesisBlock(config.genesisDocument, runtime).sealed)
   try {
     createPrivateFolder(config.data)
-    const ledger = await openConfiguredLedger(config, { runtime })
+    const ledger = await openConfiguredLedger(config, { runtime, checksAll: true })
     const before = blocksOf(ledger)
+    let repaired: HeightRanges = []
+    const onRepaired = (blocks: HeightRanges): void => {
+      repaired = blocks
+    }
     try {
       noteContracts(config.data, addedVersions(runtime))
       const report = atMostEvery(PROGRESS_MS, say)
       const onProgress = (height: Height): void => report(`  imported block ${height}`)
       const modules = { ledger, source, runtime, counters: new CounterMap(), verifier: inlineVerifier(nativeSuite) }
-      await importBlocks(contextIn(config, ledger), { ...modules, onProgress })
+      await importBlocks(contextIn(config, ledger), { ...modules, onProgress, onRepaired })
+      // The source cannot tell that it has lost its newest blocks.
+      if (
+        backup !== undefined &&
+        difference(heightsFrom(source.tip().header.height + 1, backup.height ?? 0), blocksOf(ledger)).length > 0
+      )
+        throw backup.error
       const added = difference(blocksOf(ledger), before)
-      return { added, oldest: ledger.oldest(), newest: ledger.tip().header.height, gaps: complement(ledger.held()) }
+      return {
+        added,
+        oldest: ledger.oldest(),
+        newest: ledger.tip().header.height,
+        gaps: complement(ledger.held()),
+        repaired,
+        damaged: ledger.damaged(),
+      }
     } catch (error) {
-      const added = difference(blocksOf(ledger), before)
+      const added = union(difference(blocksOf(ledger), before), repaired)
       say(added.length === 0 ? 'no blocks were imported' : `imported only blocks ${rangesText(added)}`)
       throw error
     } finally {
@@ -70,9 +96,9 @@ const blocksOf = (ledger: Ledger): HeightRanges =>
   intersection(ledger.held(), heightsFrom(1, ledger.tip().header.height))
 
 /** @param folder contains the folder `ledger`, or is that folder itself */
-async function openSource(config: NodeConfig, folder: string): Promise<Ledger> {
-  const isLedger = existsSync(join(folder, 'CURRENT'))
-  if (!isLedger) requireLedger({ data: folder })
+async function openSource(config: NodeConfig, folder: string, genesis: SealedHeader): Promise<SalvagedLedger> {
+  const isLedger = ['CURRENT', 'NETWORK'].some((name) => existsSync(join(folder, name)))
+  if (!isLedger && !existsSync(join(folder, 'ledger', 'NETWORK'))) requireLedger({ data: folder })
   const path = isLedger ? folder : join(folder, 'ledger')
   if (hasLedger(config.data) && realpathSync(path) === realpathSync(join(config.data, 'ledger'))) {
     const remedy = "Pass another replica's data folder, or a backup."
@@ -80,7 +106,7 @@ async function openSource(config: NodeConfig, folder: string): Promise<Ledger> {
   }
   try {
     const networkId = networkOf(config.genesisDocument)
-    return await openLedgerCopy({ path, networkId, suite: nativeSuite, mayBeDamaged: true })
+    return await salvageLedger({ path, networkId, genesis, suite: nativeSuite })
   } catch (cause) {
     if (!(cause instanceof EtalonError)) throw cause
     // The usual remedies of these errors would have the operator replace the wrong ledger.

@@ -107,6 +107,8 @@ export interface DataFolder {
   /** The folder of the ledger in it. */
   readonly ledger: string
   readonly genesis: Genesis
+  /** A replica's config names it. Any other folder may be a backup or evidence, which must not change. */
+  readonly isConfigured?: boolean
   /** Modules of contracts that the config names. */
   readonly modules?: readonly string[]
 }

@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { EtalonError, usage } from '../../base/errors.js'
-import { replaceFile } from '../../node/files/replace-file.js'
+import { replaceFile } from '../../platform/replace-file.js'
 import type { Digest, Height } from '../../protocol/types/index.js'
 import { encodeRecord } from '../verify/age/record.js'
 import type { StampFolder } from './folder.js'

@@ -22,7 +22,7 @@ The replica may run meanwhile. The command only reads its files.`,
     refuseExisting(options.out)
     const config = readConfig(options.config)
     requireLedger(config)
-    const result = await writeBackup(options.out, () => copyReplica(config, options.out))
+    const result = await writeBackup(options.out, () => copyReplica(config, options.out, say))
     const rows = [
       ['newest block', `${result.height}, header ${result.hash}`],
       ['files', `${result.files}, ${result.bytes} bytes`],

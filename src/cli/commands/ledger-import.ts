@@ -14,16 +14,21 @@ export const ledgerImport = command('import')
     `
 Every block is verified, and those above the ledger's newest block are also executed. Blocks that a known recovery
 abandoned are refused. The source does not change, and its keys and write-ahead log are not read. It is safe to
-interrupt the command and run it again.`,
+interrupt the command and run it again. It also replaces the ledger's damaged blocks, so it reads both copies in full.`,
   )
   .action(async (source, options) => {
     const config = readConfig(options.config)
     const result = await importLedger(config, source, say)
-    const { added, newest, gaps } = result
+    const { added, newest, gaps, repaired, damaged } = result
     const imported = countHeights(added)
-    const title = imported === 0 ? 'the source has no blocks that this ledger lacks' : `imported into ${config.data}`
+    const title =
+      imported + repaired.length === 0
+        ? 'the source has no blocks that this ledger lacks'
+        : `imported into ${config.data}`
     const rows = [
       ...(imported === 0 ? [] : [['blocks', rangesText(added)] as const]),
+      ...(repaired.length === 0 ? [] : [['repaired', rangesText(repaired)] as const]),
+      ...(damaged.length === 0 ? [] : [['still damaged', rangesText(damaged)] as const]),
       ['newest block', String(newest)],
       ['missing', gaps.length === 0 ? 'none' : rangesText(gaps)],
     ] as const

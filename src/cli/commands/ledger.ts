@@ -1,6 +1,10 @@
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
 import { auditLedger, progress, type Report } from '../../apps/operations/audit-ledger.js'
+import { BACKUP } from '../../apps/operations/backup/files.js'
 import type { LogWitness } from '../../apps/operations/ledger-log.js'
 import type { DataFolder } from '../../apps/operations/stopped-ledger.js'
+import { markDamage } from '../../ledger/index.js'
 import { refuseUnreadable } from '../../node/startup/run-note.js'
 import { isFormat2 } from '../../protocol/codec/format-2.js'
 import { type HeightRanges, rangesText } from '../../protocol/types/index.js'
@@ -34,6 +38,8 @@ export async function printLedger(options: DataOptions & VerifyFlags, more: More
   const modules = [...(folder.modules ?? []), ...(options.module ?? [])]
   const { witness, ...report } = await auditLedger({ ...folder, modules }, options.replay === true, say)
   const holds = report.problems.length === 0
+  if (folder.isConfigured === true && !existsSync(join(data, BACKUP.manifest)))
+    markDamage(folder.ledger, report.damaged ?? [], report.damagedFiles ?? [])
   const result = {
     holds,
     ...more(holds),
@@ -99,6 +105,7 @@ function reportText(report: Report, rows: readonly (readonly [string, string])[]
   const text = card(problems.length === 0 ? 'the ledger is valid' : 'the ledger is invalid', [
     ['blocks', `${blocks}, ${certified} with their own certificate`],
     ...(oldest === 1 ? [] : [['kept', keptText(oldest, older)] as const]),
+    ...(report.damaged === undefined ? [] : [['damaged blocks', rangesText(report.damaged)] as const]),
     ...rows,
     ['transactions', `${transactions}${replayed ? ', replayed' : ''}`],
     ...(attestedResults === 0 ? [] : [['attested results', attested] as const]),

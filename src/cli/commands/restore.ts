@@ -24,5 +24,9 @@ more than 2 × \`window\` further blocks are final. Never run it while another p
     ] as const
     const result = { replica, height, hash, data: config.data, keys: kept ? 'kept' : 'restored' }
     printResult(options.json, result, card(`replica ${replica} restored to ${config.data}`, rows))
+    say(
+      'warning: start this copy only if the original replica is stopped for good. Two processes with one key both stop voting',
+    )
+    say(`to test the backup instead: etalon ledger verify --replay --config ${options.config}`)
     say(`start the replica: etalon start ${options.config}`)
   })

@@ -22,6 +22,7 @@ import { historyLines } from '../history-text.js'
 import { urlsOf } from '../network.js'
 import { takeoverText } from '../org-change.js'
 import { failUnless, printResult, readDuration, say, WaitText } from '../output.js'
+import { scrubLines } from '../scrub-text.js'
 import { sizeText } from '../size-text.js'
 import { columns } from '../table.js'
 import { uplinkSentences } from '../uplink-text.js'
@@ -56,6 +57,7 @@ export const status = reading('status')
       table,
       ...observerLines(rows),
       ...historyLines(statesIn(rows)),
+      ...scrubLines(statesIn(rows)),
       ...statesIn(rows).flatMap(connectionWarnings),
       ...limits,
       ...addedLines(rows),

@@ -2,6 +2,7 @@ import { Counter, collectDefaultMetrics, Gauge, Histogram, type Metric, Registry
 import { COUNTER_FAMILIES, familyOf, metricOf } from './counter-families.js'
 import { historyGauges } from './history-metrics.js'
 import type { ApiModules, Metrics } from './modules.js'
+import { scrubGauges } from './scrub-metrics.js'
 import type { TlsCertificate } from './tls-certificate.js'
 import { uplinkGauges } from './uplink-metrics.js'
 
@@ -25,6 +26,7 @@ export function metricsOf(modules: ApiModules, tls?: TlsCertificate): Metrics {
   peerGauges(registry, modules)
   organizationGauges(registry, modules)
   historyGauges(registry, modules)
+  scrubGauges(registry, modules)
   uplinkGauges(registry, modules)
   forwardingGauge(registry, modules)
   certificateGauge(registry, tls)

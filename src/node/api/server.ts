@@ -1,4 +1,5 @@
 import fastify, { type FastifyError, type FastifyReply, type FastifyRequest } from 'fastify'
+import { damageText, isDamage } from '../../base/damage.js'
 import { EtalonError } from '../../base/errors.js'
 import { parseExactJson } from '../../base/exact-json.js'
 import { registerAccess } from './access.js'
@@ -109,6 +110,9 @@ function problemOf(
     const reported = reportedProblem(error.code, error.message, error.retryAfterMs, runtime.explain(error.code))
     return { ...(error.forwarded === true ? asForwarded(reported) : reported), remedy: error.remedy ?? reported.remedy }
   }
+  const thrown: unknown = error
+  if (isDamage(thrown))
+    return { ...problem('ledger/corrupt', damageText(thrown)), remedy: 'Ask another replica, or try again later.' }
   if (error.statusCode === 413) return problem('api/too-large', excessOf(request))
   if (error.statusCode !== undefined && error.statusCode < 500) return problem('api/invalid-request', error.message)
   logger.error({ problem: error.message }, 'a request failed')

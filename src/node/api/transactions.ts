@@ -127,7 +127,7 @@ export function transactionRoutes(app: FastifyInstance, modules: RouteModules): 
       // Texts of entries may name people, so this route is restricted even if reads are open.
       await requireOwnReader(modules, request, `/v1/transactions/${params.id}/content`)
       await modules.gate.written()
-      const location = modules.ledger.locate(params.id)
+      const location = modules.ledger.locate(params.id, Infinity)
       if (location === undefined) throw unknownTransaction(modules, params.id)
       const bytes = transactionIn(modules, location.height, params.id)
       if (bytes === undefined) throw unknownTransaction(modules, params.id)
@@ -147,7 +147,7 @@ export function transactionRoutes(app: FastifyInstance, modules: RouteModules): 
     async (request, reply) => {
       const { params, query } = request
       await atLeast(modules, query)
-      const location = modules.ledger.locate(params.id)
+      const location = modules.ledger.locate(params.id, Infinity)
       if (location === undefined) throw unknownTransaction(modules, params.id)
       await modules.gate.reached(location.height, 'state/not-final')
       const block = loadFinalBlock(modules.ledger, context.sha256, location.height)
@@ -180,9 +180,15 @@ function transactionIn({ context, ledger }: RouteModules, height: Height, id: Di
   return all.find((transaction) => transaction.id === id)?.bytes
 }
 
-/** After pruning, it is unknown whether the transaction ever existed. */
+/** After pruning or damage, it is unknown whether the transaction ever existed. */
 function unknownTransaction({ ledger }: RouteModules, id: string): ProblemError {
   const oldest = ledger.oldest()
+  const damaged = ledger.damaged()[0]?.from
+  if (damaged !== undefined)
+    return new ProblemError(
+      'transaction/not-held',
+      `no transaction ${id} in the intact blocks; block ${damaged} is damaged here`,
+    )
   if (oldest === 1) return new ProblemError('transaction/unknown', `no transaction ${id}`)
   return new ProblemError(
     'transaction/not-held',

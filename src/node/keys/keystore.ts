@@ -7,9 +7,9 @@ import { EtalonError } from '../../base/errors.js'
 import { newerFormat, newerText, refuseNewer } from '../../base/file-formats.js'
 import { fileText } from '../../base/file-text.js'
 import { OWNER_ONLY, remedyIfShared } from '../../platform/private-files.js'
+import { replaceFile } from '../../platform/replace-file.js'
 import { readBounded, reasonOf, SETUP_FILE_BYTES_MAX } from '../files/bounded-file.js'
 import { createFile } from '../files/create-file.js'
-import { replaceFile } from '../files/replace-file.js'
 import { decryptSecret, encryptSecret, isEncrypted } from './encrypted-secret.js'
 import { readPassphrase } from './passphrase.js'
 
@@ -65,6 +65,8 @@ export function writeReplicaKeys(path: string, keys: ReplicaKeys): void {
 export function replaceReplicaKeys(path: string, keys: ReplicaKeys): void {
   const before = existsSync(path) ? parseSecret(path) : undefined
   const document = keyDocument(keys)
+  // If the passphrase was changed, writing with the old one would lock out whoever knows only the new one.
+  if (isEncrypted(before)) decryptSecret(before, readPassphrase())
   const salt = isEncrypted(before) ? before.salt : undefined
   replaceSecretFile(
     path,

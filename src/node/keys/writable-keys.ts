@@ -2,8 +2,8 @@ import { accessSync, constants, existsSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { EtalonError } from '../../base/errors.js'
 import { createPrivateFolder } from '../../platform/private-files.js'
+import { replaceFile } from '../../platform/replace-file.js'
 import type { NodeConfig } from '../config/config.js'
-import { replaceFile } from '../files/replace-file.js'
 import { readSecretText } from './keystore.js'
 
 /** Returns the path of the key file that a replica uses once it has started. */

@@ -6,7 +6,7 @@ import type { Logger } from '../../protocol/ports.js'
 
 /**
  * A replica keeps a note in its data folder while it runs. A note that the next start finds means a crash, and its cause
- * may be a read error of the disk (ledger/table-check.ts). That start then looks for the error before it maps any table.
+ * may be a read error of the disk (ledger/tables/table-check.ts). That start then looks for the error before it maps any table.
  */
 
 /** Time for which a start after a crash reads tables. If that was not enough, the start after the next crash reads all. */

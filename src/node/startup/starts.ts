@@ -1,9 +1,9 @@
 import { existsSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { dirname, join, relative, resolve } from 'node:path'
 import { EtalonError } from '../../base/errors.js'
 import { parseTime } from '../../base/time-text.js'
+import { replaceFile } from '../../platform/replace-file.js'
 import type { NodeConfig } from '../config/config.js'
-import { replaceFile } from '../files/replace-file.js'
 import { type ReplicaKeys, replaceReplicaKeys } from '../keys/keystore.js'
 
 /**
@@ -79,9 +79,19 @@ function count(config: NodeConfig, above = 0): number {
   replaceFile(counterOf(config), `${next}\n`)
   replaceFile(
     markerOf(config),
-    `${next}\nstarts and stops of this key; see docs/reference/errors.md, node/votes-lost\n`,
+    `${next}\nstarts and stops of this key; see docs/reference/errors.md, node/votes-lost\ndata: ${relative(dirname(config.keys), config.data)}\n`,
   )
   return next
+}
+
+/**
+ * Returns the data folder with which a key file last started, if it has. The marker's path is relative, so that it also
+ * holds outside a container. Releases up to 0.7.0 do not record it, so the usual one is assumed.
+ */
+export function lastDataFolder(keys: string): string | undefined {
+  const marker = markerOf({ keys })
+  if (!existsSync(marker)) return undefined
+  return resolve(dirname(keys), /^data: (.*)$/m.exec(readFileSync(marker, 'utf8'))?.[1] ?? 'data')
 }
 
 /** Returns 0 if there is no file. An unreadable marker counts as one start. */

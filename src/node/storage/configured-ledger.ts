@@ -20,6 +20,8 @@ interface Starting {
   readonly runtime?: Runtime
   readonly logger?: Logger
   readonly openFilesMax?: number
+  /** Verifies all of LevelDB's tables first, and not only the newest. */
+  readonly checksAll?: boolean
 }
 
 /**

@@ -2,20 +2,22 @@ import { accessSync, constants, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { EtalonError } from '../../base/errors.js'
-import { copyLiveLedger, linkedCopy } from '../../ledger/index.js'
-import { nextHeight, type SealedHeader } from '../../protocol/types/index.js'
+import { copyLiveLedger, linkedCopy, markedBlocks } from '../../ledger/index.js'
+import { type HeightRanges, hasHeight, nextHeight, type SealedHeader } from '../../protocol/types/index.js'
 import { type LedgerConfig, openConfiguredLedger } from './configured-ledger.js'
 
 /** Copies to make before a missing block counts as damage of the ledger, and not as a block that was just pruned. */
 const BACKUP_ATTEMPTS_MAX = 3
 
+/** The newest block of a copy, and the damaged blocks that were noticed in it. */
+type CheckedCopy = SealedHeader & { readonly damaged: HeightRanges }
+
 /**
  * Copies the ledger of a replica, whether it runs or not, and checks that the copy opens.
  * @param to a folder that does not exist
- * @returns the newest block of the copy
  * @throws EtalonError as `copyLiveLedger` and `openConfiguredLedger`
  */
-export async function backUpLedger(config: LedgerConfig, to: string, copy = copyLiveLedger): Promise<SealedHeader> {
+export async function backUpLedger(config: LedgerConfig, to: string, copy = copyLiveLedger): Promise<CheckedCopy> {
   const from = join(config.data, 'ledger')
   for (let attempt = 1; ; attempt++) {
     try {
@@ -35,14 +37,16 @@ export async function backUpLedger(config: LedgerConfig, to: string, copy = copy
   }
 }
 
-async function checkedTip(config: LedgerConfig, path: string): Promise<SealedHeader> {
+async function checkedTip(config: LedgerConfig, path: string): Promise<CheckedCopy> {
   const copy = linkedCopy(path, isWritable(tmpdir()) ? tmpdir() : dirname(path))
   try {
     const ledger = await openConfiguredLedger(config, { path: copy.path })
     try {
       // Pruning removes contents from the oldest upwards. This read throws if it came between the two databases.
-      ledger.record(nextHeight(ledger.held(), 1))
-      return ledger.tip()
+      const lowest = nextHeight(ledger.held(), 1)
+      if (!hasHeight(markedBlocks(path), lowest)) ledger.record(lowest)
+      for (let from = 1; from < Infinity; ) from = await ledger.recheck({ from, to: Infinity })
+      return { ...ledger.tip(), damaged: ledger.damaged() }
     } finally {
       await ledger.close()
     }

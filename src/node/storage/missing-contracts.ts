@@ -5,6 +5,7 @@ import { isInEveryRelease } from '../../contracts/code-hashes.js'
 import { contractVersions } from '../../contracts/governance/records.js'
 import { deployments } from '../../contracts/governance/v2-4/records.js'
 import type { Runtime } from '../../contracts/index.js'
+import { replaceFile } from '../../platform/replace-file.js'
 import type { Ledger } from '../../protocol/ports.js'
 import {
   CONTRACT_NAME,
@@ -12,7 +13,6 @@ import {
   CONTRACT_VERSIONS_MAX,
   type ContractVersion,
 } from '../../protocol/types/index.js'
-import { replaceFile } from '../files/replace-file.js'
 
 /**
  * A header has only the hash of its contracts. To name one that is missing, this module looks at the state, and at a note

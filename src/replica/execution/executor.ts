@@ -4,7 +4,7 @@ import { MerkleTree } from '../../base/crypto/index.js'
 import { type ErrorOptions, EtalonError } from '../../base/errors.js'
 import type { Block, Runtime } from '../../contracts/index.js'
 import { selectTransactions, takeInOrder, transactionTree } from '../../protocol/chain/index.js'
-import { decodeReceipt, encodeBlockBody, encodeReceipts, sealHeader } from '../../protocol/codec/block.js'
+import { encodeBlockBody, encodeReceipts, sealHeader } from '../../protocol/codec/block.js'
 import type { Ledger, StagedState, StateReader, TransactionLocation } from '../../protocol/ports.js'
 import type {
   Batch,
@@ -14,6 +14,7 @@ import type {
   LanePlace,
   ReplicaId,
   SealedHeader,
+  TimeMs,
   Transaction,
   Value,
 } from '../../protocol/types/index.js'
@@ -21,9 +22,9 @@ import type { ReplicaContext, ReplicaModules } from '../context.js'
 import type { Measures } from '../ordering/measures.js'
 import { mergeChanges, recoveryChanges, withChanges } from '../recovery/recovery-changes.js'
 import { addedBytes, ownBytes } from './added-bytes.js'
+import { DedupWindow } from './dedup-window.js'
 import { FirstStage } from './first-stage.js'
 import { headChange, readHead } from './lane-heads.js'
-import { RecentIds } from './recent-ids.js'
 import type { StagedBlock } from './staged-block.js'
 
 /** Time after which execution yields to the event loop, ms (rule N4). */
@@ -145,7 +146,7 @@ export class Executor {
   readonly #context: ReplicaContext
   readonly #modules: ExecutorModules
   readonly #firstStage: FirstStage | undefined
-  #recent: RecentIds
+  #window: DedupWindow
   #sliceMs: number | undefined
 
   constructor(context: ReplicaContext, modules: ExecutorModules) {
@@ -153,12 +154,12 @@ export class Executor {
     this.#modules = modules
     const { workers, ledger } = modules
     this.#firstStage = workers && new FirstStage({ ...modules, workers, prefetch: (keys) => ledger.prefetch(keys) })
-    this.#recent = this.#readRecent()
+    this.#window = this.#readWindow()
   }
 
   /** Starts over from the ledger as it is. */
   restart(): void {
-    this.#recent = this.#readRecent()
+    this.#window = this.#readWindow()
   }
 
   /** Begins the first stage of transactions that a later block may contain. */
@@ -175,6 +176,7 @@ export class Executor {
     const { clock, measures } = this.#modules
     const startMs = clock.monotonicMs()
     const block = await executeBlock(this.#context, this.#modules, proposed, below, (...args) => this.#run(...args))
+    assert(this.missingAt(block.sealed.header.timeMs) === undefined, 'execution needs every block of the dedup window')
     measures.executed(block.transactions.length, clock.monotonicMs() - startMs)
     return block
   }
@@ -216,30 +218,20 @@ export class Executor {
    * ahead, and would expire ids that are needed again after a rollback.
    */
   noteWritten({ sealed, transactions }: StagedBlock): void {
-    this.#recent.add(transactions, sealed.header.timeMs)
+    this.#window.add(transactions, sealed.header.timeMs)
   }
 
   /** Returns where a written transaction was executed. Knows only the ids of the dedup window. */
   locateWritten(id: Digest): TransactionLocation | undefined {
-    return this.#recent.perhaps(id) ? this.#modules.ledger.locate(id) : undefined
+    return this.#window.locate(id)
   }
 
-  /** Reads the ids of the dedup window from the blocks. */
-  #readRecent(): RecentIds {
-    const recent = new RecentIds(this.#context.genesis.parameters.dedupWindowMs)
-    const { ledger } = this.#modules
-    const tip = ledger.tip().header
-    const sinceMs = tip.timeMs - this.#context.genesis.parameters.dedupWindowMs
-    const heights: Height[] = []
-    for (let height = tip.height; height > 0; height--) {
-      const sealed = ledger.header(height)
-      if (sealed === undefined || sealed.header.timeMs < sinceMs) break
-      heights.push(height)
-    }
-    for (const height of heights.reverse()) {
-      const ids = (ledger.receipts(height) ?? []).map((bytes) => decodeReceipt(bytes)?.transaction ?? '')
-      recent.add(ids, ledger.header(height)?.header.timeMs ?? tip.timeMs)
-    }
-    return recent
+  /** Returns a damaged block that deduplication needs at a block time, if there is one (rule H6). */
+  missingAt(timeMs: TimeMs): Height | undefined {
+    return this.#window.missingAt(timeMs)
+  }
+
+  #readWindow(): DedupWindow {
+    return new DedupWindow(this.#modules.ledger, this.#context.genesis.parameters.dedupWindowMs)
   }
 }

@@ -1,4 +1,5 @@
 import { assert } from '../../base/assert.js'
+import { unlessDamaged } from '../../base/damage.js'
 import type { StateChange, TransactionLocation } from '../../protocol/ports.js'
 import type { BlockRecord, Digest, FinalityCertificate, Height, SealedHeader } from '../../protocol/types/index.js'
 import type { ReplicaContext, ReplicaModules } from '../context.js'
@@ -153,7 +154,7 @@ export class StagedBlocks {
   executed(height: Height): ExecutedBlock | undefined {
     const staged = this.at(height)
     if (staged !== undefined) return staged
-    const written = loadFinalBlock(this.#modules.ledger, this.#context.sha256, height)
+    const written = unlessDamaged(() => loadFinalBlock(this.#modules.ledger, this.#context.sha256, height))
     const changes = this.#changes.get(height)
     return written && { ...written, ...(changes === undefined ? {} : { changes }) }
   }
@@ -178,7 +179,7 @@ export class StagedBlocks {
 
   /** Returns records without bodies, from a final height up to the next certificate. */
   #proof(height: Height): readonly BlockRecord[] {
-    const block = this.finalBlock(height)
+    const block = unlessDamaged(() => this.finalBlock(height))
     if (block === undefined) return []
     const { headers, certificate } = block.finality
     const body = new Uint8Array()
@@ -189,7 +190,7 @@ export class StagedBlocks {
 
   #record(height: Height): BlockRecord | undefined {
     const staged = this.at(height)
-    if (staged === undefined) return this.#modules.ledger.record(height)
+    if (staged === undefined) return unlessDamaged(() => this.#modules.ledger.record(height))
     const certificate = this.#certificates.get(height)
     return { sealed: staged.sealed, body: staged.body, ...(certificate === undefined ? {} : { certificate }) }
   }

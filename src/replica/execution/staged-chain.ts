@@ -9,6 +9,7 @@ import type {
   FinalityCertificate,
   Height,
   SealedHeader,
+  TimeMs,
   Transaction,
 } from '../../protocol/types/index.js'
 import type { Auditor } from '../audit/auditor.js'
@@ -20,11 +21,15 @@ import type { Measures } from '../ordering/measures.js'
 import { otherContracts } from '../status/problem-text.js'
 import type { CarriedBlock, CarriedRun, CarriedSegment } from '../transfer/block-transfer.js'
 import type { ExecutedBlock } from './block-difference.js'
+import { pausedError } from './dedup-window.js'
 import { type Below, Diverged, type Executor } from './executor.js'
 import type { FinalBlock } from './final-block.js'
 import { RunWriter } from './run-writer.js'
 import type { StagedBlock } from './staged-block.js'
 import { StagedBlocks } from './staged-blocks.js'
+
+/** Interval at which paused execution checks whether a damaged block has been repaired, ms. */
+const PAUSE_MS = 100
 
 type Execute = Extract<Effect, { kind: 'execute' }>
 type Job =
@@ -53,6 +58,8 @@ export class Chain {
   #running: Promise<void> | undefined
   /** Execution has ended. Final blocks are still written, because a halted replica answers reads. */
   #stopped = false
+  /** The time of the block that waits for a repair. */
+  #pausedAtMs: TimeMs | undefined
   #state: StateReader
   #finalState: StateReader
 
@@ -105,9 +112,16 @@ export class Chain {
     if (!this.#stopped) this.#modules.executor.lookAhead(transactions, this.#below())
   }
 
-  /** Queues blocks of a peer for execution. */
+  /** Queues blocks of a peer for execution. They are not verified yet, so they are dropped rather than kept waiting. */
   adopt(run: CarriedRun): void {
-    this.#push({ kind: 'carried', run })
+    const times = run.segments.flatMap(({ blocks }) => blocks.map(({ sealed }) => sealed.header.timeMs))
+    if (this.pauseAt(Math.min(...times)) === undefined) this.#push({ kind: 'carried', run })
+  }
+
+  /** Explains why no block with this time can be executed yet (rule H6). */
+  pauseAt(timeMs: TimeMs): EtalonError | undefined {
+    const height = this.#modules.executor.missingAt(Math.min(timeMs, this.#pausedAtMs ?? timeMs))
+    return height === undefined ? undefined : pausedError(height)
   }
 
   /** Settles when no work is queued any more. */
@@ -184,7 +198,13 @@ export class Chain {
 
   async #run(): Promise<void> {
     try {
-      for (let job = this.#jobs.shift(); job !== undefined && !this.#stopped; job = this.#jobs.shift()) {
+      for (let job = this.#jobs[0]; job !== undefined && !this.#stopped; job = this.#jobs[0]) {
+        const pause = job.kind === 'execute' ? this.#pause(job.effect) : undefined
+        if (pause !== undefined) {
+          await pause
+          continue
+        }
+        this.#jobs.shift()
         if (job.kind === 'execute') await this.#execute(job.effect)
         else await this.#adopt(job.run)
       }
@@ -193,6 +213,18 @@ export class Chain {
     } finally {
       this.#running = undefined
     }
+  }
+
+  #pause({ value }: Execute): Promise<void> | undefined {
+    const { clock, executor } = this.#modules
+    if (executor.missingAt(value.timestampMs) === undefined) return undefined
+    this.#pausedAtMs = value.timestampMs
+    return new Promise((resolve) =>
+      clock.after(PAUSE_MS, () => {
+        this.#pausedAtMs = undefined
+        resolve()
+      }),
+    )
   }
 
   #fail(error: unknown): void {

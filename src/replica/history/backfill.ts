@@ -1,4 +1,4 @@
-import { EtalonError } from '../../base/errors.js'
+import { isDamage, unlessDamaged } from '../../base/damage.js'
 import type { SnapshotReply } from '../../protocol/codec/frame.js'
 import {
   difference,
@@ -205,12 +205,8 @@ export class Backfill {
     const held = this.#modules.ledger.held()
     const isAllowed = ({ to }: HeightRange): boolean => held.length < HELD_RANGES_MAX || hasHeight(held, to + 1)
     const gap = intersection(wanted, offered).findLast(isAllowed)
-    try {
-      return gap && new GapFill(this.#context, this.#modules, gap, offered)
-    } catch (error) {
-      if (isDamage(error)) return undefined
-      throw error
-    }
+    // A damaged header beside a gap delays backfill until it is repaired.
+    return gap && unlessDamaged(() => new GapFill(this.#context, this.#modules, gap, offered))
   }
 
   #endTurn(failure?: 'no-source' | 'fork'): void {
@@ -294,6 +290,3 @@ export class Backfill {
 }
 
 const sizeOf = (blocks: readonly Uint8Array[]): number => blocks.reduce((sum, { length }) => sum + length, 0)
-
-/** A damaged header beside a gap delays backfill until the scrub has repaired it. */
-const isDamage = (error: unknown): boolean => error instanceof EtalonError && error.code === 'ledger/corrupt'

@@ -31,6 +31,8 @@ export interface HistoryStatus {
   readonly full: boolean
   /** The blocks below its tip that it lacks. */
   readonly gaps: HeightRanges
+  /** The blocks that are damaged on its disk. It does not claim them, and fetches them again. Absent if there are none. */
+  readonly damaged?: HeightRanges
   /** `etalon ledger prune` removed the blocks below this height, so backfill leaves them out. */
   readonly floor?: Height
   /** Absent if no block is wanted. */

@@ -54,6 +54,7 @@ export class HistoryWatch {
       holders,
       needed,
       ...defined({
+        damaged: ledger.damaged().length > 0 ? ledger.damaged() : undefined,
         floor: isFull && ledger.floor() > 1 ? ledger.floor() : undefined,
         backfill: backfill.state,
         pruneWait: pruneWait.status(),

@@ -4,6 +4,7 @@ import { isCertificateOf, isRecovery, recoveryProblem } from '../../protocol/cha
 import type { NewBlock, StateReader } from '../../protocol/ports.js'
 import { type Digest, type Height, hasHeight, LIMITS } from '../../protocol/types/index.js'
 import type { ReplicaContext } from '../context.js'
+import { DedupWindow, pausedError } from '../execution/dedup-window.js'
 import { Diverged, executeBlock } from '../execution/executor.js'
 import { leftBehindError } from '../ordering/view-schedule.js'
 import { recoveryChecks } from '../recovery/recoveries.js'
@@ -24,6 +25,7 @@ const RUN_BLOCKS = 256
 export class ImportAbove {
   readonly #context: ReplicaContext
   readonly #modules: ImportModules & { readonly runtime: Runtime }
+  readonly #window: DedupWindow
   /** Executed, but not written yet, with their state changes and transactions. */
   #run: NewBlock[] = []
   readonly #changes = new Map<string, Uint8Array | undefined>()
@@ -35,6 +37,7 @@ export class ImportAbove {
   constructor(context: ReplicaContext, modules: ImportModules & { readonly runtime: Runtime }) {
     this.#context = context
     this.#modules = modules
+    this.#window = new DedupWindow(modules.ledger, context.genesis.parameters.dedupWindowMs)
   }
 
   /**
@@ -114,7 +117,7 @@ export class ImportAbove {
           'Import a copy that has this block first, or start the replica so that it catches up from its peers. To skip the missing blocks, move the data folder aside, run `etalon snapshot export` on the source and `etalon snapshot import` here, and then import the old folder.',
       })
     }
-    const record = sourceBlock(source, height)?.record
+    const record = sourceBlock(this.#modules, height)?.record
     const block = record?.sealed.header.height === height ? openBlock(this.#context, ingress, record) : undefined
     if (block === undefined) throw invalidSource(`block ${height}`)
     // In the source, only a certificate that the recovery made void may cover its base.
@@ -131,7 +134,9 @@ export class ImportAbove {
         throw new EtalonError(Diverged.code, `A quorum certified a forged transaction at height ${height}.`)
     }
     const top = this.#run.at(-1)
-    const isExecuted = (id: Digest): boolean => this.#executed.has(id) || ledger.locate(id) !== undefined
+    const damaged = this.#window.missingAt(sealed.header.timeMs)
+    if (damaged !== undefined) throw pausedError(damaged)
+    const isExecuted = (id: Digest): boolean => this.#executed.has(id) || this.#window.locate(id) !== undefined
     const below = { sealed: top?.sealed ?? ledger.tip(), staged: top?.staged, state: this.#state, isExecuted }
     const block = await executeBlock(this.#context, this.#modules, { height, value, batches }, below)
     if (block.sealed.hash !== sealed.hash) throw new Diverged(block, sealed)
@@ -151,6 +156,7 @@ export class ImportAbove {
     this.#executed.clear()
     if (run.length === 0) return
     await ledger.append(run)
+    for (const { transactions, sealed } of run) this.#window.add(transactions, sealed.header.timeMs)
     onProgress(ledger.tip().header.height)
   }
 }

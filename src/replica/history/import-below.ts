@@ -2,7 +2,7 @@ import { encodeWholeBlock } from '../../protocol/codec/snapshot.js'
 import { difference, type Height, heightsFrom, intersection } from '../../protocol/types/index.js'
 import type { ReplicaContext } from '../context.js'
 import { GapFill } from './gap-fill.js'
-import { forkError, IMPORT_WRITE_BYTES, type ImportModules, lastUsable, sourceBlock } from './import-source.js'
+import { forkError, IMPORT_WRITE_BYTES, type ImportModules, offeredBlocks, sourceBlock } from './import-source.js'
 
 /**
  * Fills the gaps below the ledger's tip with the source's blocks (rule H4). One bad block does not cost the others.
@@ -10,8 +10,8 @@ import { forkError, IMPORT_WRITE_BYTES, type ImportModules, lastUsable, sourceBl
  * @throws EtalonError `replica/diverged` if the source has a certified block that contradicts the ledger
  */
 export async function importBelow(context: ReplicaContext, modules: ImportModules): Promise<Height | undefined> {
-  const { ledger, source } = modules
-  const offered = intersection(source.held(), heightsFrom(1, lastUsable(modules)))
+  const { ledger } = modules
+  const offered = offeredBlocks(modules)
   let invalid: Height | undefined
   for (let below = Infinity; ; ) {
     const gap = intersection(difference(offered, ledger.held()), heightsFrom(1, below - 1)).at(-1)
@@ -24,10 +24,10 @@ export async function importBelow(context: ReplicaContext, modules: ImportModule
 }
 
 /** @returns the height of the block that stopped it, if any */
-async function fillGap(fill: GapFill, { source, onProgress }: ImportModules): Promise<Height | undefined> {
+async function fillGap(fill: GapFill, modules: ImportModules): Promise<Height | undefined> {
   for (let bytes = 0; !fill.isDone; ) {
     const height = fill.next
-    const block = sourceBlock(source, height)
+    const block = sourceBlock(modules, height)
     const encoded = block && encodeWholeBlock(block)
     const outcome = encoded === undefined ? 'invalid' : fill.take(encoded)
     if (outcome === 'fork') throw forkError(height)
@@ -35,7 +35,7 @@ async function fillGap(fill: GapFill, { source, onProgress }: ImportModules): Pr
     if (outcome === 'taken' && bytes < IMPORT_WRITE_BYTES && !fill.isDone) continue
     await fill.write()
     if (outcome === 'invalid') return height
-    onProgress(height)
+    modules.onProgress(height)
     bytes = 0
   }
   return undefined

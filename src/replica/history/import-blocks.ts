@@ -1,13 +1,14 @@
+import { unlessDamaged } from '../../base/damage.js'
 import { EtalonError } from '../../base/errors.js'
 import { chainProblem } from '../../protocol/chain/index.js'
-import { difference, type Height, nextHeight } from '../../protocol/types/index.js'
+import { difference, type Height, type HeightRanges, nextHeight } from '../../protocol/types/index.js'
 import type { ReplicaContext, ReplicaModules } from '../context.js'
 import { Ingress } from '../intake/ingress.js'
 import { ImportAbove } from './import-above.js'
 import { importBelow } from './import-below.js'
+import { importRepairs } from './import-repairs.js'
 import {
   forkError,
-  fromSource,
   type ImportModules,
   invalidSource,
   lastUsable,
@@ -16,18 +17,22 @@ import {
 } from './import-source.js'
 
 /**
- * Adds every block of another copy that the ledger of a stopped replica lacks, below and above its tip (rule H4). If it
- * fails, the blocks imported so far stay.
+ * Adds every block of another copy that the ledger of a stopped replica lacks, below and above its tip, and replaces
+ * its damaged ones (rule H4). If it fails, the blocks imported so far stay.
  * @throws EtalonError `backup/damaged`, `block/pruned`, `replica/diverged`, `replica/left-behind`, `runtime/contract-missing`
  */
 export async function importBlocks(
   context: ReplicaContext,
   given: Pick<ImportModules, 'source' | 'onProgress'> &
-    Pick<ReplicaModules, 'counters' | 'ledger' | 'runtime' | 'verifier'>,
+    Pick<ReplicaModules, 'counters' | 'ledger' | 'runtime' | 'verifier'> & {
+      readonly onRepaired?: (blocks: HeightRanges) => void
+    },
 ): Promise<void> {
   const modules = { ...given, ingress: new Ingress(context, given) }
   const { ledger, source } = modules
   refuseFork(modules)
+  const repaired = await importRepairs(context, modules)
+  given.onRepaired?.(repaired)
   const before = ledger.held()
   const invalid = await importBelow(context, modules)
   // The operator has asked for these blocks, so backfill may close the gaps above them.
@@ -57,10 +62,10 @@ function refuseFork(modules: ImportModules): void {
     lastUsable(modules),
     ...bases.map(({ sealed }) => sealed.header.height),
   )
-  const own = ledger.header(height)?.hash ?? ledger.header(height + 1)?.header.previous
-  const theirs = sourceBlock(source, height)?.record.sealed
+  const own = ledger.expectedHash(height)
+  const theirs = sourceBlock(modules, height)?.record.sealed
   if (own === undefined || theirs === undefined || own === theirs.hash) return
-  const proof = fromSource(() => source.finality(height))
+  const proof = unlessDamaged(() => source.finality(height))
   const isProven =
     proof !== undefined && chainProblem(theirs, proof) === undefined && ingress.finality(proof.certificate)
   throw isProven ? forkError(height) : invalidSource(`block ${height}`)

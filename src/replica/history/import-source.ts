@@ -1,14 +1,25 @@
+import { unlessDamaged } from '../../base/damage.js'
 import { EtalonError } from '../../base/errors.js'
 import type { WholeBlock } from '../../protocol/codec/snapshot.js'
 import type { Ledger } from '../../protocol/ports.js'
-import type { Height, ViewLink } from '../../protocol/types/index.js'
+import {
+  type Height,
+  type HeightRanges,
+  heightsFrom,
+  intersection,
+  type SealedHeader,
+  type ViewLink,
+} from '../../protocol/types/index.js'
 import type { Ingress } from '../intake/ingress.js'
 
 /** Size of the blocks that an import writes at once, bytes. */
 export const IMPORT_WRITE_BYTES = 4 * 1024 * 1024
 
 /** Another copy of the ledger. Nothing in it is trusted. */
-export type ImportSource = Pick<Ledger, 'finality' | 'held' | 'recoveries' | 'tip' | 'whole'>
+export interface ImportSource extends Pick<Ledger, 'finality' | 'held' | 'recoveries' | 'tip'> {
+  /** @param sealed stands in for the block's header if the source has lost it */
+  whole(height: Height, sealed?: SealedHeader): WholeBlock | undefined
+}
 
 export interface ImportModules {
   readonly ledger: Ledger
@@ -18,19 +29,20 @@ export interface ImportModules {
   readonly onProgress: (height: Height) => void
 }
 
-export const sourceBlock = (source: ImportSource, height: Height): WholeBlock | undefined =>
-  fromSource(() => source.whole(height))
+/** Returns nothing if the block is missing or damaged. */
+export const sourceBlock = ({ ledger, source }: ImportModules, height: Height): WholeBlock | undefined =>
+  unlessDamaged(() =>
+    source.whole(
+      height,
+      unlessDamaged(() => ledger.header(height)),
+    ),
+  )
 
-/** Reads from the source. Returns nothing if the data is missing or damaged. */
-export function fromSource<T>(read: () => T | undefined): T | undefined {
-  try {
-    return read()
-  } catch (error) {
-    const isDamage =
-      error instanceof EtalonError || (error instanceof Error && /^(?:IO error|Corruption): /.test(error.message))
-    if (isDamage) return undefined
-    throw error
-  }
+/** Returns the source's blocks that may be on the network's chain. If it has lost its newest headers, they exceed its tip. */
+export function offeredBlocks(modules: ImportModules): HeightRanges {
+  const held = modules.source.held()
+  const base = missedRecovery(modules)?.sealed.header.height
+  return intersection(held, heightsFrom(1, held.at(-1)?.to === Infinity ? lastUsable(modules) : base))
 }
 
 /** Returns the first recovery that the source never learned of. Its blocks above that base were abandoned (rule T3). */

@@ -7,8 +7,8 @@ import { type Digest, LIMITS, type ReplicaId } from '../../protocol/types/index.
 import type { ReplicaContext, ReplicaModules } from '../context.js'
 import type { HeaderComparison } from '../execution/header-comparison.js'
 import { type Backfill, isBackfill } from '../history/backfill.js'
+import type { BlockRepair } from '../history/block-repair.js'
 import type { ClockWatch } from '../maintenance/clock-watch.js'
-import type { LedgerMaintenance } from '../maintenance/ledger-maintenance.js'
 import type { Readiness } from '../maintenance/readiness.js'
 import type { FrameClass } from '../options.js'
 import type { Measures } from '../ordering/measures.js'
@@ -49,7 +49,7 @@ export interface PeerFramesModules extends PeerRequestsModules, Pick<ReplicaModu
   readonly intake: BatchIntake
   readonly lane: Lane
   readonly transfer: SnapshotTransfer
-  readonly maintenance: LedgerMaintenance
+  readonly repair: BlockRepair
   readonly recoveries: Recoveries
   readonly measures: Measures
   readonly ownVotes: OwnVotes
@@ -190,7 +190,7 @@ export class PeerFrames {
   /** Handles all of a frame except its batches. */
   #handle(arrival: Arrival): void | Promise<void> {
     const { from, frame, carried } = arrival
-    const { budgets, maintenance, comparison, health, ingress, ownVotes, recoveries, transfer } = this.#modules
+    const { budgets, repair, comparison, health, ingress, ownVotes, recoveries, transfer } = this.#modules
     if (frame === undefined) return ingress.reject('malformed-frame')
     switch (frame.kind) {
       case 'envelope':
@@ -254,7 +254,8 @@ export class PeerFrames {
         if (isBackfill(frame.reply))
           return this.#modules.backfill.onReply(from, frame.reply) ? Promise.resolve() : undefined
         // Blocks that are fetched for a repair belong to no snapshot.
-        return frame.reply.height === 0 ? maintenance.onReply(frame.reply) : transfer.onReply(from, frame.reply)
+        if (frame.reply.height === 0) return repair.onReply(from, frame.reply) ? Promise.resolve() : undefined
+        return transfer.onReply(from, frame.reply)
     }
   }
 

@@ -1,13 +1,15 @@
 import { timeText } from '../../base/time-text.js'
 import type { TimeMs, Transaction } from '../../protocol/types/index.js'
 import type { ReplicaContext, ReplicaModules } from '../context.js'
+import type { Chain } from '../execution/staged-chain.js'
 import type { Submitter } from '../interface.js'
 import type { DiskWatch } from '../maintenance/disk-watch.js'
 import type { CurrentCore } from '../ordering/current-core.js'
 import type { Observing } from '../status/observing.js'
-import { diskFull, type OwnRefusal, RETRY_AFTER_MS } from './refusals.js'
+import { busy, diskFull, type OwnRefusal, RETRY_AFTER_MS } from './refusals.js'
 
 export interface PrecheckModules extends Pick<ReplicaModules, 'forwarder' | 'ledger'> {
+  readonly chain: Pick<Chain, 'pauseAt'>
   readonly cores: Pick<CurrentCore, 'signer'>
   readonly disk: DiskWatch
   readonly observing: Pick<Observing, 'isObserver'>
@@ -24,6 +26,9 @@ export function precheck(
   const { authentication, organization, validUntilMs } = transaction
   const { dedupWindowMs, clockDriftMsMax } = context.genesis.parameters
   if (modules.disk.isShort) return diskFull()
+  // The transaction may be in the damaged block, so it must not be reported as expired either.
+  const pause = modules.chain.pauseAt(Math.min(nowMs, validUntilMs))
+  if (pause !== undefined) return { ...busy(), detail: pause.message }
   if (validUntilMs < (submitter.settles === true ? modules.ledger.tip().header.timeMs : nowMs))
     return {
       code: 'transaction/expired',

@@ -1,4 +1,5 @@
 import { equalBytes } from '../../base/bytes.js'
+import { damageText, isDamage } from '../../base/damage.js'
 import { renewed } from '../../base/renewed.js'
 import { timeText } from '../../base/time-text.js'
 import type { Skipped } from '../../protocol/chain/index.js'
@@ -172,7 +173,10 @@ export class Submissions {
   #refuseFailed(listener: Listener, error: unknown): void {
     this.#modules.logger.error({ problem: problemText(error) }, 'a submission failed')
     const detail = 'the transaction could not be checked; the log of the replica says why'
-    this.#refuse(listener, { code: 'api/internal', detail })
+    this.#refuse(
+      listener,
+      isDamage(error) ? { code: 'ledger/corrupt', detail: damageText(error) } : { code: 'api/internal', detail },
+    )
   }
 
   #take(transaction: Decoded, submitter: Submitter, listener: Listener, turn: Turn | undefined): void {

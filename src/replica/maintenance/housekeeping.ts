@@ -3,10 +3,11 @@ import { FollowingWatch } from '../status/following.js'
 import { awaitedHeight } from '../status/releases.js'
 import { networkOf } from '../status/replica-status.js'
 import type { ReplicaParts } from '../wiring.js'
-import { MAINTENANCE_MS } from './ledger-maintenance.js'
 
 /** Interval at which submissions expire, and disk, keys and round trips are checked, ms. */
 const SWEEP_MS = 1_000
+/** Interval of maintenance steps, ms. */
+const MAINTENANCE_MS = 500
 
 /** Runs the periodic work of a replica. */
 export class Housekeeping {
@@ -97,13 +98,16 @@ export class Housekeeping {
   }
 
   #careForLedger(): void {
-    const { backfill, maintenance, chain, download, health, observing, pacer, speeds, transfer } = this.#parts
+    const { backfill, chain, download, health, observing, pacer, pruning, repair, scrub, speeds, transfer } =
+      this.#parts
     pacer.tick()
     if (!health.isRunning) return
     speeds.tick()
     download.tick()
     if (observing.maySkipBlocks) transfer.tick()
-    maintenance.tick(chain.length > 0)
+    pruning.tick(chain.length > 0)
+    scrub.tick()
+    repair.tick()
     backfill.tick()
   }
 }

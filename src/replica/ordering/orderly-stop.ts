@@ -14,7 +14,7 @@ const HAND_OVER_POLL_MS = 5
 export async function stopParts(parts: ReplicaParts): Promise<void> {
   const {
     budgets,
-    maintenance,
+
     chain,
     cores,
     disk,
@@ -50,7 +50,9 @@ export async function stopParts(parts: ReplicaParts): Promise<void> {
   parts.pacer.stop()
   await attempt(() => transfer.idle())
   await attempt(() => parts.backfill.stop())
-  await attempt(() => maintenance.stop())
+  await attempt(() => parts.repair.stop())
+  await attempt(() => parts.scrub.stop())
+  await attempt(() => parts.pruning.stop())
   await attempt(() => chain.stop())
   snapshots.stop()
   intake.release()

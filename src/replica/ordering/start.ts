@@ -1,3 +1,4 @@
+import { unlessDamaged } from '../../base/damage.js'
 import { encodeLogRecord } from '../../protocol/codec/wal.js'
 import type { ReplicaParts } from '../wiring.js'
 import type { RestoredLog } from './restored-log.js'
@@ -23,5 +24,7 @@ export async function startCore(parts: ReplicaParts, log: RestoredLog): Promise<
 /** Repacks client transactions whose batches belong to a view that has ended. */
 function repack({ cores, lane, ledger }: ReplicaParts, { transactions }: RestoredLog): void {
   if (cores.signer === undefined) return
-  for (const transaction of transactions) if (ledger.locate(transaction.id) === undefined) lane.add(transaction)
+  // Execution skips a duplicate that damage hides here.
+  for (const transaction of transactions)
+    if (unlessDamaged(() => ledger.locate(transaction.id)) === undefined) lane.add(transaction)
 }

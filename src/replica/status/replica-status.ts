@@ -10,7 +10,6 @@ import type { NetworkView } from './status-types.js'
 
 export function statusOf(parts: ReplicaParts): ReplicaStatus {
   const {
-    maintenance,
     chain,
     clocks,
     context,
@@ -52,7 +51,7 @@ export function statusOf(parts: ReplicaParts): ReplicaStatus {
     oldest: ledger.oldest(),
     history: parts.history.status(),
     snapshot: snapshots.newest(),
-    scrub: maintenance.scrubbed(),
+    scrub: parts.scrub.status(),
     ...core,
     delivered: core.executed,
     ...problemOf(parts),
@@ -72,9 +71,16 @@ export function statusOf(parts: ReplicaParts): ReplicaStatus {
   return status
 }
 
-function problemOf({ clocks, comparison, disk, health }: ReplicaParts): Pick<ReplicaStatus, 'problem'> {
+function problemOf({
+  chain,
+  clocks,
+  comparison,
+  disk,
+  health,
+  submissions,
+}: ReplicaParts): Pick<ReplicaStatus, 'problem'> {
   const { difference } = comparison
-  const shortage = disk.isShort ? disk.problem() : clocks.problem
+  const shortage = disk.isShort ? disk.problem() : (chain.pauseAt(submissions.timeMs) ?? clocks.problem)
   const problem = health.problem ?? (shortage === undefined ? undefined : problemText(shortage))
   if (problem === undefined) return {}
   return { problem: difference === undefined ? problem : `${problem} ${differenceText(difference)}` }

@@ -106,12 +106,18 @@ export interface BudgetStatus {
 export interface ScrubStatus {
   /** Rows checked since the replica started. */
   readonly rows: number
-  /** Number of complete passes over the ledger. */
+  /** Number of passes over the ledger that have ended since then. */
   readonly rounds: number
   /** Number of damaged entries found. */
   readonly damaged: number
   /** Blocks repaired by peers. */
   readonly repaired: number
+  /** When the last complete pass ended, even before a restart. Absent until the first one has. */
+  readonly completedMs?: TimeMs
+  /** Time since then, or since the first pass began. */
+  readonly ageMs?: number
+  /** Whether that time exceeds 30 days. */
+  readonly overdue?: boolean
 }
 
 /** Bytes that each organization has added to the ledger in transactions, receipts and state growth. */

@@ -1,4 +1,5 @@
 import { AssertionFailed } from '../../base/assert.js'
+import { unlessDamaged } from '../../base/damage.js'
 import { untilSuccess } from '../../base/until-success.js'
 import type { SnapshotReply, SnapshotRequest } from '../../protocol/codec/frame.js'
 import { encodeChunk, encodeManifest } from '../../protocol/codec/snapshot.js'
@@ -176,7 +177,7 @@ export class SnapshotServer {
     const last = Math.min(to, this.#ledger.tip().header.height)
     const first = Math.max(from, last - LIMITS.fetchBlocksMax + 1, 1)
     for (let height = last; height >= first; height--) {
-      const block = this.#ledger.whole(height)
+      const block = unlessDamaged(() => this.#ledger.whole(height))
       if (block === undefined) break
       const { bytes: encoded, isWhole } = wholeOrHead(this.#context.sha256, block)
       bytes += encoded.length

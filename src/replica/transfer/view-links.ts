@@ -1,3 +1,4 @@
+import { unlessDamaged } from '../../base/damage.js'
 import { decodeStoredLinks } from '../../protocol/codec/view-links.js'
 import type { Ledger } from '../../protocol/ports.js'
 import type { ViewId, ViewLink } from '../../protocol/types/index.js'
@@ -18,8 +19,8 @@ export function viewLinks(
       links.push(next.recovery)
       continue
     }
-    const sealed = next && ledger.header(next.from - 1)
-    const certificate = next && ledger.certificate(next.from - 1)
+    const sealed = next && unlessDamaged(() => ledger.header(next.from - 1))
+    const certificate = next && unlessDamaged(() => ledger.certificate(next.from - 1))
     if (next !== undefined && sealed !== undefined && certificate !== undefined) {
       links.push({ view: next.view, sealed, certificate })
       continue

@@ -38,6 +38,22 @@ export const TESTED: readonly Mutant[] = [
     test: 'replica/history/slow/import.test.ts',
   },
   {
+    name: 'damage-is-not-marked',
+    rule: 'H5',
+    about: 'A failed read does not mark its block.',
+    in: 'DamageMarks.readingBlock',
+    replace: 'return read()',
+    test: 'ledger/damage-marks.test.ts',
+  },
+  {
+    name: 'executes-without-receipts',
+    rule: 'H6',
+    about: 'A replica executes although a block of the dedup window is damaged.',
+    in: 'DedupWindow.missingAt',
+    replace: 'return undefined',
+    test: 'replica/history/slow/repair.test.ts',
+  },
+  {
     name: 'observer-is-believed',
     rule: 'O1',
     about: 'A voter fetches from an observer that claims to be ahead.',

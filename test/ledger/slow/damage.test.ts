@@ -81,6 +81,7 @@ for (const space of LEDGER_SPACES) {
     // All rows except those of the state and of the index are read when the ledger opens.
     if (space === 'state' || space === 'stateHash' || space === 'index')
       expect(() => openRow(key, flipped)).toThrow('ledger is damaged')
+    else if (space === 'content') expect((await openWith({ database })).damaged()).toEqual([{ from: 3, to: 3 }])
     else await expect(openWith({ database })).rejects.toMatchObject({ code: 'ledger/corrupt' })
   })
 

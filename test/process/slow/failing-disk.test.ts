@@ -1,11 +1,11 @@
 import { randomBytes } from 'node:crypto'
-import { copyFileSync, existsSync, readdirSync, renameSync, truncateSync } from 'node:fs'
+import { copyFileSync, existsSync, readdirSync, readFileSync, renameSync, truncateSync } from 'node:fs'
 import { expect, it, onTestFinished } from 'vitest'
 import { inProcess } from '../../cli/support.js'
 import { RealNode } from '../../support/real-node.js'
 import { ReplicaProcess } from '../../support/replica-process.js'
 
-it('after a death by SIGBUS, every start names the table and exits with status 4, until the table is readable', async () => {
+it('after a death by SIGBUS, a start replaces a table of blocks, but names one of the state and exits with status 4', async () => {
   const node = await RealNode.create()
   onTestFinished(() => node.close())
   const first = await node.start()
@@ -15,13 +15,20 @@ it('after a death by SIGBUS, every start names the table and exits with status 4
 
   // The start writes the block into a table, and maps it. A page that the file lacks fails like one on a bad sector.
   const replica = await new ReplicaProcess(node).started()
-  const [name = ''] = readdirSync(node.path('data', 'ledger', 'contents')).filter((file) => file.endsWith('.ldb'))
-  const table = node.path('data', 'ledger', 'contents', name)
-  copyFileSync(table, node.path('whole'))
-  truncateSync(table)
+  const tableIn = (...folder) =>
+    node.path(
+      'data',
+      'ledger',
+      ...folder,
+      readdirSync(node.path('data', 'ledger', ...folder)).find((file) => file.endsWith('.ldb')),
+    )
+  truncateSync(tableIn('contents'))
   await fetch(`${replica.url}/v1/blocks/1`).catch(() => undefined)
   expect(await replica.closed).toEqual([null, 'SIGBUS'])
 
+  const table = tableIn()
+  copyFileSync(table, node.path('whole'))
+  truncateSync(table)
   const next = new ReplicaProcess(node)
   expect(await next.closed).toEqual([4, null])
   expect(next.log).toMatch(/error ledger\/unreadable: .*SIGBUS.*\n +what to do: .*replace the disk/)
@@ -32,5 +39,12 @@ it('after a death by SIGBUS, every start names the table and exits with status 4
   expect((await inProcess('ledger', 'verify', '--config', config)).exit).toBe(4)
 
   renameSync(node.path('whole'), table)
-  expect((await node.start()).ledger.receipts(1)).toHaveLength(1)
+  const marks = node.path('data', 'ledger', 'DAMAGE')
+  const verified = await inProcess('ledger', 'verify', '--config', config)
+  expect([verified.exit, verified.stdout]).toEqual([1, expect.stringMatching(/damaged blocks +1\n/)])
+  expect(JSON.parse(readFileSync(marks, 'utf8')).blocks).toEqual([{ from: 1, to: 1 }])
+  expect((await node.start()).replica.status()).toMatchObject({
+    health: 'running',
+    history: { damaged: [{ from: 1, to: 1 }] },
+  })
 })

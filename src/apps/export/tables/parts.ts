@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { replaceFile } from '../../../node/files/replace-file.js'
+import { replaceFile } from '../../../platform/replace-file.js'
 import type { Height } from '../../../protocol/types/index.js'
 import { csvFile, readCsv } from './csv.js'
 import { cannotContinue, type FileFormat } from './manifest.js'

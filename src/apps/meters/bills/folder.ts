@@ -13,7 +13,7 @@ import {
 import { join } from 'node:path'
 import { usage } from '../../../base/errors.js'
 import { csvLine } from '../../../metrology/formats/spreadsheet.js'
-import { replaceFile } from '../../../node/files/replace-file.js'
+import { replaceFile } from '../../../platform/replace-file.js'
 import type { BillRow, BillTable } from '../../readers/lists/bills.js'
 import type { BillResult, CheckedBill } from './check.js'
 

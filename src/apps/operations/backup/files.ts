@@ -49,22 +49,43 @@ export function filesIn(folder: string): readonly string[] {
 export function describeFiles(folder: string): readonly BackupFile[] {
   return filesIn(folder)
     .filter((path) => path !== BACKUP.manifest)
-    .map((path) => {
-      const content = readBinaryFile(join(folder, path))
-      return { path, bytes: content.length, sha256: createHash('sha256').update(content).digest('hex') }
-    })
+    .map((path) => describeFile(folder, path))
+}
+
+function describeFile(folder: string, path: string): BackupFile {
+  const content = readBinaryFile(join(folder, path))
+  return { path, bytes: content.length, sha256: createHash('sha256').update(content).digest('hex') }
+}
+
+/** Returns the files that are missing, changed or not in the manifest. */
+export function wrongFiles(
+  folder: string,
+  files: readonly BackupFile[],
+  required: readonly string[],
+  within = '',
+): readonly string[] {
+  const expected = new Map(files.map((file) => [String(file?.path), file]))
+  const found = new Set(filesIn(folder).filter((path) => path !== BACKUP.manifest))
+  const isIntact = (path: string): boolean => {
+    const listed = expected.get(path)
+    if (!listed || !found.has(path)) return false
+    try {
+      const { bytes, sha256 } = describeFile(folder, path)
+      return listed.bytes === bytes && listed.sha256 === sha256
+    } catch (error) {
+      if (((error as Error).cause as NodeJS.ErrnoException | undefined)?.code === 'EIO') return false
+      throw error
+    }
+  }
+  return [...new Set([...required, ...found, ...expected.keys()])].filter(
+    (path) => path.startsWith(within) && !isIntact(path),
+  )
 }
 
 /** Compares the files of a backup with its manifest. @throws EtalonError `backup/damaged` */
 export function checkFiles(folder: string, files: readonly BackupFile[], required: readonly string[]): void {
-  const expected = new Map(files.map((file) => [file?.path, file]))
-  const found = new Map(describeFiles(folder).map((file) => [file.path, file]))
-  const wrong = [...required, ...found.keys(), ...expected.keys()].find((path) => {
-    const [a, b] = [expected.get(path), found.get(path)]
-    return a === undefined || b === undefined || a.sha256 !== b.sha256 || a.bytes !== b.bytes
-  })
-  if (wrong === undefined) return
-  throw new EtalonError('backup/damaged', `${join(folder, String(wrong))} does not match the manifest`)
+  const [wrong] = wrongFiles(folder, files, required)
+  if (wrong !== undefined) throw new EtalonError('backup/damaged', `${join(folder, wrong)} does not match the manifest`)
 }
 
 /** Copies a folder file by file. Only the owner can read the copies, and they are synced. */

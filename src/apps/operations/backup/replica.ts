@@ -4,7 +4,6 @@ import { EtalonError } from '../../../base/errors.js'
 import { parseJson } from '../../../metrology/formats/containers/json-span.js'
 import type { NodeConfig } from '../../../node/config/config.js'
 import { networkOf } from '../../../node/config/network-id.js'
-import { replaceFile } from '../../../node/files/replace-file.js'
 import { FILE_BYTES_MAX, readTextFile } from '../../../node/files/whole-file.js'
 import { keyFileOf } from '../../../node/keys/writable-keys.js'
 import { markerOf } from '../../../node/startup/starts.js'
@@ -12,11 +11,14 @@ import { configuredRuntime } from '../../../node/storage/configured-ledger.js'
 import { backUpLedger } from '../../../node/storage/ledger-backup.js'
 import { addedVersions, noteContracts } from '../../../node/storage/missing-contracts.js'
 import { createPrivateFolder } from '../../../platform/private-files.js'
+import { replaceFile } from '../../../platform/replace-file.js'
+import { rangesText } from '../../../protocol/types/index.js'
+import type { Say } from '../../progress.js'
 import { installLedger, refuseData, withLedger } from '../stopped-ledger.js'
 import { BACKUP, checkFiles, copyFolder, copySecret, type Manifest } from './files.js'
 
 /** Copies a replica, which may run. @throws EtalonError `keys/unreadable`, and as `backUpLedger` */
-export async function copyReplica(config: NodeConfig, out: string): Promise<Omit<Manifest, 'files'>> {
+export async function copyReplica(config: NodeConfig, out: string, say: Say): Promise<Omit<Manifest, 'files'>> {
   createPrivateFolder(out)
   const keys = keyFileOf(config)
   const marker = markerOf({ keys })
@@ -26,6 +28,8 @@ export async function copyReplica(config: NodeConfig, out: string): Promise<Omit
     })
   }
   const tip = await backUpLedger(config, join(out, BACKUP.ledger))
+  if (tip.damaged.length > 0)
+    say(`warning: blocks ${rangesText(tip.damaged)} are damaged in this backup; keep an older one`)
   // After the ledger, so that the file has the key of every view that the copy has reached.
   copySecret(keys, join(out, BACKUP.keys))
   copySecret(marker, join(out, BACKUP.marker))

@@ -4,7 +4,7 @@ import { copyGateway, restoreGateway } from '../../../apps/operations/backup/gat
 import { refuseExisting } from '../../../node/files/new-file.js'
 import { command } from '../../command.js'
 import { printResult, say, usage } from '../../output.js'
-import { addressOf, SCHEMA_OPTION } from './data.js'
+import { addressOf, SCHEMA_OPTION, warnOfDamagedBackup } from './data.js'
 
 /** Copies the data folder of a gateway. */
 export const backup = command('backup')
@@ -15,6 +15,7 @@ export const backup = command('backup')
   .addHelpText('after', '\nBack up after each closing: a backup that lacks one cannot continue the archive.')
   .action(async ({ data, schema, out, json }) => {
     refuseExisting(out)
+    warnOfDamagedBackup(data)
     const result = await writeBackup(out, () => copyGateway(addressOf({ data, schema }) ?? data, out))
     printResult(json, result, `backup of the gateway in ${out}: ${result.closing} closings, ${result.bytes} bytes`)
     say('the backup contains customer records, and later erasures do not apply to it')

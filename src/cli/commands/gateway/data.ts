@@ -1,7 +1,8 @@
 import { isDatabase } from '../../../apps/gateway/store/open-store.js'
 import type { Address } from '../../../apps/gateway/store/postgres/database.js'
+import { backupDamage } from '../../../apps/operations/backup/manifest-check.js'
 import { checkDatabase } from '../../database-options.js'
-import { usage } from '../../output.js'
+import { say, usage } from '../../output.js'
 
 /** The options that say where the archive of a gateway is. */
 
@@ -20,4 +21,11 @@ export function addressOf({ data, schema }: DataOptions): Address | undefined {
   }
   checkDatabase(data, schema)
   return { url: data, schema }
+}
+
+/** A gateway can run in a backup's folder, which outdates the manifest. So a difference is only a warning. */
+export function warnOfDamagedBackup(data: string): void {
+  const damage = isDatabase(data) ? undefined : backupDamage(data)
+  if (damage !== undefined)
+    say(`warning: ${damage.error.message}, so this backup is damaged. If a gateway has run in it, delete manifest.json`)
 }

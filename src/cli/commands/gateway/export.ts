@@ -7,7 +7,7 @@ import { command } from '../../command.js'
 import { printResult, say } from '../../output.js'
 import { onceStopped } from '../../signals.js'
 import { readPeriod } from '../../times.js'
-import { addressOf, SCHEMA_OPTION } from './data.js'
+import { addressOf, SCHEMA_OPTION, warnOfDamagedBackup } from './data.js'
 
 /** Adds the records of a gateway's batches to the table `readings`. */
 export const exportReadings = command('export')
@@ -25,6 +25,7 @@ archive, for which the temporary folder (TMPDIR) needs room.`,
   )
   .action(async (options) => {
     const { fromMs = 0, toMs = SERIES_TIME_MS_MAX } = readPeriod(options)
+    warnOfDamagedBackup(options.data)
     const work = mkdtempSync(join(tmpdir(), 'etalon-gateway-export-'))
     // The copy has personal data, so it must not outlive the command.
     const remove = (): void => rmSync(work, { recursive: true, force: true })

@@ -2,7 +2,7 @@ import { isDatabase } from '../../../apps/gateway/store/open-store.js'
 import { atMostEvery } from '../../../apps/progress.js'
 import { command } from '../../command.js'
 import { printResult, say, usage } from '../../output.js'
-import { addressOf, SCHEMA_OPTION } from './data.js'
+import { addressOf, SCHEMA_OPTION, warnOfDamagedBackup } from './data.js'
 
 /** Time between two lines on the progress, ms. */
 const REPORT_MS = 10_000
@@ -20,6 +20,7 @@ export const move = command('move')
       const remedy = 'For the other direction, use `etalon gateway backup` and `etalon gateway restore`.'
       throw usage('--data must be a folder, and --to the URL of a database', remedy)
     }
+    warnOfDamagedBackup(data)
     const { moveToDatabase } = await import('../../../apps/gateway/store/postgres/copy.js')
     const report = atMostEvery(REPORT_MS, say)
     const moved = await moveToDatabase(data, address, (rows) => report(`copied ${rows} rows`))

@@ -19,7 +19,7 @@ import { EXIT, printJson, readDuration, readInteger, say, sayError, usage, whole
 import { handleSignals } from '../../signals.js'
 import { submittingClient } from '../../submit-call.js'
 import { readToken } from '../../submitter.js'
-import { addressOf, SCHEMA_OPTION } from './data.js'
+import { addressOf, SCHEMA_OPTION, warnOfDamagedBackup } from './data.js'
 
 /** Removes all rights of others from new files. */
 const OWNER_ONLY = 0o077
@@ -97,6 +97,7 @@ export const run = declared
 function gatewayOptions(options: Options): GatewayOptions {
   const { data, folder, keep } = options
   if (data === undefined) throw usage("required option '--data <dir>' not specified", "Pass the gateway's data folder.")
+  warnOfDamagedBackup(data)
   const mode = options.single === true ? 'single' : 'batch'
   return {
     data,

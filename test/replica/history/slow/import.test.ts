@@ -5,6 +5,7 @@ import { leafHash } from '../../../../src/base/crypto/index.js'
 import { nativeSuite } from '../../../../src/base/crypto/native.js'
 import { createRuntime, type Runtime } from '../../../../src/contracts/index.js'
 import { corrupt } from '../../../../src/ledger/corrupt.js'
+import { heightKey } from '../../../../src/ledger/keyspaces.js'
 import { CounterMap } from '../../../../src/node/monitoring/counters.js'
 import { inlineVerifier } from '../../../../src/node/workers/inline-verifier.js'
 import type { RecoveryLink } from '../../../../src/protocol/chain/index.js'
@@ -195,6 +196,22 @@ it('rule H2: a source cannot skip a height while its block is arriving in parts'
 })
 
 describe('rule H4: an import below the tip', () => {
+  it('replaces damaged rows that nobody has noticed, but not with forged ones', async () => {
+    await importInto(await emptyLedger(), source)
+    const ledger = await network.openLedger(TARGET)
+    for (const [space, height] of [
+      ['content', 3],
+      ['header', 4],
+      ['header', 5],
+      ['certificate', 5],
+    ])
+      await network.database(TARGET).put(heightKey(space, height), Buffer.from('rot'))
+    await importInto(ledger, withBlock(3, FORGERIES['a changed receipt']))
+    expect(ledger.damaged()).toEqual(heightsFrom(3, 3))
+    await importInto(ledger, source)
+    expect([ledger.damaged(), (await verified(network, TARGET)).blocks]).toEqual([[], tip])
+  })
+
   it('fills a gap from several copies, in any order', async () => {
     const ledger = await fromSnapshot()
     await importInto(ledger, upTo(4))

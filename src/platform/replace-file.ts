@@ -1,6 +1,6 @@
 import { renameSync, rmSync } from 'node:fs'
-import { syncFolderOf } from '../../platform/files.js'
-import { OWNER_ONLY, writeNewSynced } from '../../platform/private-files.js'
+import { syncFolderOf } from './files.js'
+import { OWNER_ONLY, writeNewSynced } from './private-files.js'
 
 /**
  * Creates or replaces a file atomically, and syncs it.

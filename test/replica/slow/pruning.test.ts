@@ -2,14 +2,13 @@ import { afterEach, describe, expect, it } from 'vitest'
 import { nativeSuite } from '../../../src/base/crypto/native.js'
 import { systemClock } from '../../../src/node/machine/system-clock.js'
 import { CounterMap } from '../../../src/node/monitoring/counters.js'
-import type { Ledger, Transport } from '../../../src/protocol/ports.js'
+import type { Ledger } from '../../../src/protocol/ports.js'
 import type { Height } from '../../../src/protocol/types/index.js'
 import type { ReplicaEvent } from '../../../src/replica/events.js'
 import { contextOf } from '../../../src/replica/index.js'
-import type { Ingress } from '../../../src/replica/intake/ingress.js'
-import { LedgerMaintenance } from '../../../src/replica/maintenance/ledger-maintenance.js'
+import { Pruning } from '../../../src/replica/maintenance/pruning.js'
 import { appendBlocks, memoryDatabase, nextRun, openWith } from '../../ledger/support.js'
-import { silent, testGenesis } from '../../support/in-process.js'
+import { testGenesis } from '../../support/in-process.js'
 
 /** Blocks of the ledger tests are 1 ms apart. After a second, all but the window of consensus are old. */
 const genesis = testGenesis(4, { window: 2, dedupWindowMs: 1_000 })
@@ -20,82 +19,79 @@ let ledger: Ledger
 afterEach(() => ledger.close())
 
 /** @param servedFrom first height that the snapshot served here needs, or nothing if there is none */
-async function maintenanceOf(
+async function pruningOf(
   retainBlocks: number | undefined,
   servedFrom: () => Height | undefined = () => BLOCKS,
   blocks = BLOCKS,
-): Promise<LedgerMaintenance> {
+): Promise<Pruning> {
   const opened = await openWith({ database: memoryDatabase() })
   await appendBlocks(opened, blocks, { transactions: 1, changes: [] })
   ledger = opened
   const report = (event: ReplicaEvent) => {
     if (event.kind === 'failed') throw event.error
   }
-  const transport = { connected: () => [] } as unknown as Transport
-  const modules = { clock: systemClock, counters: new CounterMap(), logger: silent, ledger, transport, report }
+  const modules = { clock: systemClock, counters: new CounterMap(), ledger, report }
   const pruneWait = { limit: (_: Height, step: Height) => step, save: async () => undefined }
-  return new LedgerMaintenance(
+  return new Pruning(
     context,
     {
       ...modules,
       pruneWait,
-      ingress: {} as Ingress,
-      roles: { onlyReads: () => false },
       snapshots: { firstHeight: servedFrom },
     },
     retainBlocks === undefined ? {} : { retainBlocks },
   )
 }
 
-async function steps(maintenance: LedgerMaintenance, count: number, busy = false): Promise<Height> {
+async function steps(pruning: Pruning, count: number, busy = false): Promise<Height> {
   for (let i = 0; i < count; i++) {
-    maintenance.tick(busy)
-    await maintenance.stop()
+    pruning.tick(busy)
+    await pruning.stop()
   }
   return ledger.oldest()
 }
 
 describe('pruning', () => {
   it('advances in small steps, down to the dedup window', async () => {
-    const maintenance = await maintenanceOf(1)
-    expect(await steps(maintenance, 1)).toBe(33)
+    const pruning = await pruningOf(1)
+    expect(await steps(pruning, 1)).toBe(33)
     // Heights 300 to 1300 are within the dedup window, and 4 more are kept for peers.
-    expect(await steps(maintenance, 40)).toBe(BLOCKS - 1_000 - 4)
+    expect(await steps(pruning, 40)).toBe(BLOCKS - 1_000 - 4)
   })
 
   it('takes larger steps while it has a large backlog', async () => {
-    const maintenance = await maintenanceOf(1, () => 4_001, 0)
+    const pruning = await pruningOf(1, () => 4_001, 0)
     await ledger.append(nextRun(ledger, Array(5_100).fill({ transactions: 0, changes: [] })))
-    expect(await steps(maintenance, 1)).toBe(41)
+    expect(await steps(pruning, 1)).toBe(41)
   })
 
   it('overrides an earlier `ledger prune`, so that removing the setting brings all blocks back', async () => {
-    const maintenance = await maintenanceOf(1, () => 1, 3)
+    const pruning = await pruningOf(1, () => 1, 3)
     await ledger.setFloor(2)
-    await steps(maintenance, 1)
+    await steps(pruning, 1)
     expect(ledger.floor()).toBe(1)
   })
 
   it('keeps what the configuration retains and what a served snapshot needs, and by default everything', async () => {
-    expect(await steps(await maintenanceOf(1_200), 40)).toBe(BLOCKS - 1_200 + 1)
+    expect(await steps(await pruningOf(1_200), 40)).toBe(BLOCKS - 1_200 + 1)
     await ledger.close()
-    expect(await steps(await maintenanceOf(1, () => 50), 40)).toBe(50)
+    expect(await steps(await pruningOf(1, () => 50), 40)).toBe(50)
     await ledger.close()
-    expect(await steps(await maintenanceOf(undefined), 40)).toBe(1)
+    expect(await steps(await pruningOf(undefined), 40)).toBe(1)
   })
 
   it('keeps everything until there is a snapshot, because a new replica must be able to start', async () => {
     let servedFrom: Height | undefined
-    const maintenance = await maintenanceOf(1, () => servedFrom)
-    expect(await steps(maintenance, 4)).toBe(1)
+    const pruning = await pruningOf(1, () => servedFrom)
+    expect(await steps(pruning, 4)).toBe(1)
     servedFrom = 90
-    expect(await steps(maintenance, 4)).toBe(90)
+    expect(await steps(pruning, 4)).toBe(90)
   })
 
   it('is postponed while blocks wait, but not for ever', async () => {
-    const maintenance = await maintenanceOf(1)
-    expect(await steps(maintenance, 19, true)).toBe(1)
-    expect(await steps(maintenance, 1, true)).toBe(33)
-    expect(await steps(maintenance, 19, true)).toBe(33)
+    const pruning = await pruningOf(1)
+    expect(await steps(pruning, 19, true)).toBe(1)
+    expect(await steps(pruning, 1, true)).toBe(33)
+    expect(await steps(pruning, 19, true)).toBe(33)
   })
 })

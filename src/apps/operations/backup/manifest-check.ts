@@ -1,0 +1,43 @@
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import { EtalonError } from '../../../base/errors.js'
+import { parseJson } from '../../../metrology/formats/containers/json-span.js'
+import { readTextFile } from '../../../node/files/whole-file.js'
+import { BACKUP, type Manifest, wrongFiles } from './files.js'
+
+/** Size of a backup's manifest, which lists every file. */
+const MANIFEST_BYTES_MAX = 2 ** 28
+
+export interface BackupDamage {
+  readonly error: EtalonError
+  /** The newest block that a replica's backup should have, if the manifest can be read. */
+  readonly height?: number | undefined
+}
+
+/**
+ * Compares a folder with its manifest, if it is the backup of a replica or a gateway.
+ * @param within only files whose path begins with this matter
+ */
+export function backupDamage(folder: string, within = ''): BackupDamage | undefined {
+  const has = (name: string): boolean => existsSync(join(folder, name))
+  const damaged = (message: string): EtalonError => new EtalonError('backup/damaged', message)
+  // A replica has been started in it, so it has become a data folder.
+  if (has('starts')) return undefined
+  const path = join(folder, BACKUP.manifest)
+  if (!has(BACKUP.manifest)) return undefined
+  const manifest = parseJson(readTextFile(path, MANIFEST_BYTES_MAX)) as Partial<Manifest> | null | undefined
+  if (!Array.isArray(manifest?.files)) return { error: damaged(`${path} is not a backup manifest`) }
+  const [first, ...others] = wrongFiles(folder, manifest.files, [], within)
+  if (first === undefined) return undefined
+  const more = others.length === 0 ? 'does' : `and ${others.length} more do`
+  return { error: damaged(`${join(folder, first)} ${more} not match the manifest`), height: manifest.height }
+}
+
+/** Recognizes a replica's backup that was interrupted, or has lost its manifest. */
+export function missingManifest(folder: string): BackupDamage | undefined {
+  const [hasMarker, ...others] = [BACKUP.marker, BACKUP.manifest, 'starts'].map((name) =>
+    existsSync(join(folder, name)),
+  )
+  if (hasMarker !== true || others.includes(true)) return undefined
+  return { error: new EtalonError('backup/damaged', `${join(folder, BACKUP.manifest)} is missing`) }
+}

@@ -1,0 +1,18 @@
+import { EtalonError } from './errors.js'
+
+/** Returns whether a read of the ledger failed because stored data is damaged. */
+export const isDamage = (error: unknown): error is EtalonError =>
+  error instanceof EtalonError && error.code === 'ledger/corrupt'
+
+/** Runs a read of the ledger, and returns nothing if it meets damage. The ledger itself starts the repair. */
+export function unlessDamaged<T>(read: () => T): T | undefined {
+  try {
+    return read()
+  } catch (error) {
+    if (isDamage(error)) return undefined
+    throw error
+  }
+}
+
+/** Describes damage to a remote reader. LevelDB's I/O errors contain paths, which stay in the log. */
+export const damageText = ({ message }: EtalonError): string => message.replace(/IO error: .*: /s, '')

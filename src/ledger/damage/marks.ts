@@ -1,0 +1,166 @@
+import { assert } from '../../base/assert.js'
+import { isDamage } from '../../base/damage.js'
+import { EtalonError } from '../../base/errors.js'
+import type { Damage } from '../../protocol/ports.js'
+import {
+  areHeightRanges,
+  difference,
+  type Height,
+  type HeightRanges,
+  hasHeight,
+  heightsFrom,
+  intersection,
+  union,
+} from '../../protocol/types/index.js'
+import { DAMAGE_NOTE, type Notes } from './notes.js'
+
+/**
+ * Separate ranges of blocks that are marked as damaged.
+ * @limit ranges: The highest ones are merged. Their intact blocks stay readable.
+ */
+const MARKED_RANGES_MAX = 1_000
+/** Findings that wait to be logged. Further ones are only marked. */
+const FINDINGS_MAX = 100
+/** After this many marks between two saves, further ones wait for the next, so that a long scan does not sync per block. */
+const IMMEDIATE_SAVES_MAX = 8
+
+/** Stands for a damaged table whose name LevelDB did not report. */
+export const ANY_TABLE = '*'
+/** Stands for the tip, which is not known before the ledger opens. */
+export const HIGHEST = 2 ** 52
+export const ANY_BLOCK = heightsFrom(1, HIGHEST)
+
+/** The durable record of damaged blocks and tables (rule H5). A mark deletes nothing, and hides nothing from readers. */
+export class DamageMarks {
+  readonly #notes: Notes
+  #blocks: HeightRanges
+  readonly #tables: Set<string>
+  #stateDamage: string | undefined
+  readonly #findings: Damage[] = []
+  #isSaved = true
+  #immediateSaves = 0
+
+  constructor(notes: Notes) {
+    this.#notes = notes
+    const { blocks, tables } = notes.read(DAMAGE_NOTE)
+    this.#blocks = Array.isArray(blocks) && blocks.every(Boolean) && areHeightRanges(blocks) ? blocks : []
+    this.#tables = new Set(Array.isArray(tables) ? tables.map(String) : [])
+  }
+
+  get blocks(): HeightRanges {
+    return this.#blocks
+  }
+
+  /** The first damage to the state that was found since the ledger opened. */
+  get stateDamage(): string | undefined {
+    return this.#stateDamage
+  }
+
+  has(height: Height): boolean {
+    return hasHeight(this.#blocks, height)
+  }
+
+  suspects(table: string): boolean {
+    return this.#tables.has(table) || this.#tables.has(ANY_TABLE)
+  }
+
+  /** Runs a read of a block's rows, and marks the block if they are damaged. */
+  readingBlock<T>(height: Height, read: () => T): T {
+    try {
+      return read()
+    } catch (error) {
+      if (isDamage(error)) this.markBlock(height, error.message)
+      throw error
+    }
+  }
+
+  readingState<T>(read: () => T): T {
+    try {
+      return read()
+    } catch (error) {
+      throw this.stateReadFailed(error)
+    }
+  }
+
+  /** @throws EtalonError `ledger/state-damaged` once damage to the state was found */
+  refuseDamagedState(): void {
+    if (this.#stateDamage !== undefined) throw new EtalonError('ledger/state-damaged', this.#stateDamage)
+  }
+
+  /** Records a failed read of the state, and returns its error. */
+  stateReadFailed(error: unknown): unknown {
+    if (isDamage(error)) this.markState(error.message)
+    return error
+  }
+
+  /** No peer serves the genesis header, so it counts as state. */
+  markBlock(height: Height, detail: string): void {
+    if (height === 0) this.markState(detail)
+    else if (!this.has(height)) this.mark(heightsFrom(height, height), detail)
+  }
+
+  mark(heights: HeightRanges, detail: string): void {
+    assert(areHeightRanges(heights), 'marked heights must be finite and ascending')
+    const [added] = difference(heights, this.#blocks)
+    if (added === undefined) return
+    this.#setBlocks(union(this.#blocks, heights))
+    this.#report({ detail, height: added.from })
+    this.#immediateSaves += 1
+    if (this.#immediateSaves <= IMMEDIATE_SAVES_MAX) this.trySave()
+  }
+
+  markTable(table: string, detail: string): void {
+    this.#tables.add(table)
+    this.#isSaved = false
+    this.#findings.push({ detail, table })
+    this.trySave()
+  }
+
+  markState(detail: string): void {
+    if (this.#stateDamage === undefined) this.#findings.push({ detail })
+    this.#stateDamage ??= detail
+  }
+
+  clear(heights: HeightRanges): void {
+    if (intersection(this.#blocks, heights).length > 0) this.#setBlocks(difference(this.#blocks, heights))
+  }
+
+  /** Call this once the suspect tables are verified or replaced. */
+  clearTables(): void {
+    if (this.#tables.size > 0) this.#isSaved = false
+    this.#tables.clear()
+    this.trySave()
+  }
+
+  /** Returns the damage that was found since the last call, and saves the marks. */
+  takeFindings(): readonly Damage[] {
+    this.#immediateSaves = 0
+    this.trySave()
+    return this.#findings.splice(0)
+  }
+
+  /** @throws Error if the disk refuses the write */
+  save(): void {
+    if (this.#isSaved) return
+    const isEmpty = this.#blocks.length + this.#tables.size === 0
+    this.#notes.write(DAMAGE_NOTE, isEmpty ? undefined : { blocks: this.#blocks, tables: [...this.#tables] })
+    this.#isSaved = true
+  }
+
+  trySave(): void {
+    try {
+      this.save()
+    } catch {
+      // The disk may be full. The marks stay in memory, and the next call tries again.
+    }
+  }
+
+  #report(damage: Damage): void {
+    if (this.#findings.length < FINDINGS_MAX) this.#findings.push(damage)
+  }
+
+  #setBlocks(blocks: HeightRanges): void {
+    this.#blocks = union(blocks, heightsFrom(blocks[MARKED_RANGES_MAX - 1]?.from ?? Infinity, blocks.at(-1)?.to ?? 0))
+    this.#isSaved = false
+  }
+}

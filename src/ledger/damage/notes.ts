@@ -1,0 +1,58 @@
+import { readFileSync, rmSync } from 'node:fs'
+import { rename, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { OWNER_ONLY } from '../../platform/private-files.js'
+import { replaceFile } from '../../platform/replace-file.js'
+import type { Database } from '../database.js'
+
+export const DAMAGE_NOTE = 'DAMAGE'
+export const SCRUB_NOTE = 'SCRUB'
+
+type NoteName = typeof DAMAGE_NOTE | typeof SCRUB_NOTE
+
+/**
+ * Small JSON files about the condition of a ledger. They are stored beside LevelDB's files, so they can be written when
+ * LevelDB cannot, and older releases ignore them. A lost note only delays a repair until the damage is found again.
+ */
+export interface Notes {
+  /** Returns no fields if the note is missing or unreadable. */
+  read(name: NoteName): Readonly<Record<string, unknown>>
+  /** Replaces a note durably, or deletes it. */
+  write(name: NoteName, note: object | undefined): void
+  /** Replaces a note without waiting for the disk. */
+  writeUnsynced(name: NoteName, note: object): Promise<void>
+}
+
+export function notesIn(ledger: string): Notes {
+  return {
+    read(name) {
+      try {
+        return { ...JSON.parse(readFileSync(join(ledger, name), 'utf8')) }
+      } catch {
+        return {}
+      }
+    },
+    write(name, note) {
+      if (note === undefined) rmSync(join(ledger, name), { force: true })
+      else replaceFile(join(ledger, name), `${JSON.stringify(note)}\n`)
+    },
+    async writeUnsynced(name, note) {
+      const path = join(ledger, name)
+      await writeFile(`${path}.new`, `${JSON.stringify(note)}\n`, { mode: OWNER_ONLY })
+      await rename(`${path}.new`, path)
+    },
+  }
+}
+
+const inMemory = new WeakMap<Database, Map<NoteName, object | undefined>>()
+
+/** Returns the notes of a database without a folder. They last as long as the database object. */
+export function notesOf(database: Database): Notes {
+  const notes = inMemory.get(database) ?? new Map<NoteName, object | undefined>()
+  inMemory.set(database, notes)
+  return {
+    read: (name) => ({ ...notes.get(name) }),
+    write: (name, note) => void notes.set(name, note),
+    writeUnsynced: async (name, note) => void notes.set(name, note),
+  }
+}

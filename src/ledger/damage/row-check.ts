@@ -1,0 +1,100 @@
+import { stateKeyHash } from '../../base/crypto/sparse-merkle.js'
+import type { CryptoSuite } from '../../base/crypto/suite.js'
+import { isDamage } from '../../base/damage.js'
+import type { Damage } from '../../protocol/ports.js'
+import { BlockStore, missing } from '../block-store.js'
+import { corrupt } from '../corrupt.js'
+import type { RowReader } from '../database.js'
+import { describeKey, keyText, stateHashKey, stateKey } from '../keyspaces.js'
+import { PageJournal } from '../page-journal.js'
+import { checkValue } from '../prove-key.js'
+import { openRow, readRow } from '../rows.js'
+import { StateTree } from '../state-tree.js'
+import type { Databases } from '../storage.js'
+import type { DamageMarks } from './marks.js'
+import type { LiveLedger } from './stored-block.js'
+
+/** Checks the rows that belong to no block, each against the data that it must agree with. */
+export class RowCheck {
+  readonly #damage: Damage[]
+  readonly #marks: DamageMarks
+  readonly #sha256: CryptoSuite['sha256']
+  readonly #snapshot: RowReader
+  readonly #blocks: BlockStore
+  readonly #index: LiveLedger['index']
+  #journal = PageJournal.EMPTY
+  #tree: StateTree | undefined
+
+  /** @param damage receives the findings */
+  constructor(databases: Databases, snapshot: RowReader, { sha256, index, journal }: LiveLedger, damage: Damage[]) {
+    this.#damage = damage
+    this.#marks = databases.marks
+    this.#index = index
+    this.#sha256 = sha256
+    this.#snapshot = snapshot
+    this.#blocks = new BlockStore(databases, sha256, () => snapshot)
+    this.#attempt(() => {
+      this.#journal = journal(this.#blocks.tip()?.height)
+    })
+  }
+
+  row(key: Buffer, value: Buffer): void {
+    switch (describeKey(key).space) {
+      case undefined:
+      // Contents are checked with their block, and fetched blocks when they are used.
+      case 'content':
+      case 'fetched':
+        return
+      case 'index': {
+        const detail = this.#index().rowProblem(key)
+        if (detail !== undefined) this.#damage.push({ detail, isIndex: true })
+        return
+      }
+      case 'state':
+        this.#attempt(() => this.#state(keyText(key), openRow(key, value)))
+        return
+      case 'stateHash':
+        this.#attempt(() => this.#stateHash(openRow(key, value).toString('utf8')))
+        return
+      default:
+        this.#attempt(() => openRow(key, value))
+    }
+  }
+
+  #attempt(check: () => void): void {
+    try {
+      check()
+    } catch (error) {
+      if (!isDamage(error)) throw error
+      this.#marks.markState(error.message)
+      this.#damage.push({ detail: error.message })
+    }
+  }
+
+  #state(key: string, value: Uint8Array): void {
+    const keyHash = stateKeyHash(this.#sha256, key)
+    checkValue(this.#sha256, this.#stateTree(), key, value, keyHash)
+    const indexed = readRow(this.#snapshot, stateHashKey(keyHash))
+    if (indexed?.toString('utf8') !== key) throw corrupt(`the state row "${key}" is not found by its hash.`)
+  }
+
+  #stateHash(key: string): void {
+    if (readRow(this.#snapshot, stateKey(key)) === undefined) {
+      throw corrupt(`the state row "${key}" is missing.`)
+    }
+  }
+
+  /** The tree as of this step. Every page on the path of a row is verified against its hash. */
+  #stateTree(): StateTree {
+    if (this.#tree !== undefined) return this.#tree
+    const tip = this.#blocks.tip()
+    const sealed = tip && this.#blocks.header(tip.height)
+    if (sealed === undefined) throw missing('header', tip?.height ?? 0)
+    this.#tree = new StateTree({
+      sha256: this.#sha256,
+      root: Buffer.from(sealed.header.stateRoot, 'hex'),
+      load: (path) => this.#journal.load(this.#snapshot, path),
+    })
+    return this.#tree
+  }
+}

@@ -1,0 +1,111 @@
+import type { CryptoSuite } from '../../base/crypto/suite.js'
+import { isDamage, unlessDamaged } from '../../base/damage.js'
+import type { WholeBlock } from '../../protocol/codec/snapshot.js'
+import {
+  type Digest,
+  type Finality,
+  type Height,
+  type HeightRanges,
+  heightsFrom,
+  intersection,
+  type SealedHeader,
+  type ViewLink,
+} from '../../protocol/types/index.js'
+import { BlockStore } from '../block-store.js'
+import { asDamage } from '../corrupt.js'
+import type { Database } from '../database.js'
+import { Extent } from '../extent.js'
+import { describeKey, type HeightSpace, spaceRange } from '../keyspaces.js'
+import { readFormat } from '../ledger-format.js'
+import { openCopy } from '../linked-copy.js'
+import { otherNetwork } from '../open-ledger.js'
+import { readRecoveries } from '../recoveries.js'
+import { isSealed } from '../rows.js'
+import { type Databases, markedNetwork, reading } from '../storage.js'
+import { WrittenChain } from '../written-chain.js'
+
+/** The intact blocks of a stopped replica's ledger or a backup, however damaged the rest is. The caller must verify them. */
+export interface SalvagedLedger {
+  /** The highest intact header. */
+  tip(): SealedHeader
+  /** The blocks that it should have. */
+  held(): HeightRanges
+  recoveries(): readonly ViewLink[]
+  finality(height: Height): Finality | undefined
+  /** @param sealed stands in for the block's header if that is lost */
+  whole(height: Height, sealed?: SealedHeader): WholeBlock | undefined
+  close(): Promise<void>
+}
+
+interface SalvageOptions {
+  readonly path: string
+  readonly networkId: Digest
+  /** Stands in for the tip if every header is lost. */
+  readonly genesis: SealedHeader
+  readonly suite: Pick<CryptoSuite, 'sha256'>
+}
+
+/**
+ * Opens a linked copy, so the folder does not change.
+ * @throws EtalonError `ledger/locked`, `ledger/unavailable`, `ledger/format`, `ledger/other-network`, `release/old-protocol`
+ */
+export async function salvageLedger(options: SalvageOptions): Promise<SalvagedLedger> {
+  const databases = await openCopy(options.path, { checksAll: true, isUntrusted: true })
+  try {
+    return await reading(() => salvage(databases, options))
+  } catch (error) {
+    await databases.close()
+    throw error
+  }
+}
+
+async function salvage(
+  databases: Databases,
+  { path, networkId, genesis, suite }: SalvageOptions,
+): Promise<SalvagedLedger> {
+  const { main, contents, marks, replaced } = databases
+  const format = unlessDamaged(() => readFormat(main))
+  const found = format?.networkId ?? (await markedNetwork(path).catch(() => undefined)) ?? networkId
+  if (found !== networkId) throw otherNetwork(found, networkId)
+  const blocks = new BlockStore(databases, suite.sha256)
+  const last = (await edgeHeight(main, 'header', true)) ?? 0
+  const tip = unlessDamaged(() => blocks.header(last)) ?? genesis
+  // The rows that list its blocks may be lost or outdated too.
+  const isListed = format !== undefined && !replaced.some(({ losesState }) => losesState)
+  const listed = isListed ? unlessDamaged(() => Extent.read(main).blocks) : undefined
+  const lowest = listed?.[0]?.from ?? (await edgeHeight(contents, 'content', false)) ?? 1
+  const highest = Math.max(tip.header.height, isListed ? 0 : ((await edgeHeight(contents, 'content', true)) ?? 0))
+  const held = intersection(listed ?? heightsFrom(lowest), heightsFrom(1, highest))
+  const recoveries = unlessDamaged(() => readRecoveries(main, suite.sha256)) ?? []
+  const chain = new WrittenChain(blocks, marks, tip, Extent.WHOLE)
+  return {
+    tip: () => tip,
+    held: () => held,
+    recoveries: () => recoveries,
+    finality: (height) => chain.finality(height),
+    whole(height, known) {
+      const sealed = unlessDamaged(() => blocks.header(height)) ?? known
+      const content = blocks.contents.get(height)
+      const certificate = unlessDamaged(() => blocks.certificate(height))
+      return (
+        sealed &&
+        content && {
+          record: { sealed, body: content.body, ...(certificate && { certificate }) },
+          receipts: content.receipts,
+        }
+      )
+    },
+    close: databases.close,
+  }
+}
+
+/** Returns the height of the first or last intact row of a key space. */
+async function edgeHeight(database: Database, space: HeightSpace, reverse: boolean): Promise<Height | undefined> {
+  try {
+    for await (const [key, value] of database.iterator({ ...spaceRange(space), reverse }))
+      if (isSealed(key, value)) return describeKey(key).height
+  } catch (error) {
+    if (!isDamage(asDamage(error))) throw error
+  }
+  return undefined
+}

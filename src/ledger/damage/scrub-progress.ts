@@ -1,0 +1,74 @@
+import type { ScrubTimes } from '../../protocol/ports.js'
+import type { Height, TimeMs } from '../../protocol/types/index.js'
+import { type Notes, SCRUB_NOTE } from './notes.js'
+
+/** Interval at which the position is saved, and thus the most work that a crash loses, ms. */
+const SAVE_MS = 10_000
+
+/** A pass reads the rows that belong to no block, then the blocks that existed by then, and then LevelDB's tables. */
+export type ScrubPosition =
+  | { readonly phase: 'rows' | 'tables'; readonly after: string }
+  | { readonly phase: 'blocks'; readonly next: Height; readonly last: Height }
+
+const START: ScrubPosition = { phase: 'rows', after: '' }
+
+const isCount = (value: unknown): value is number => Number.isSafeInteger(value) && (value as number) >= 0
+
+function positionIn({ phase, after, next, last }: Readonly<Record<string, unknown>>): ScrubPosition {
+  if (phase === 'blocks' && isCount(next) && isCount(last)) return { phase, next, last }
+  return (phase === 'rows' || phase === 'tables') && typeof after === 'string' ? { phase, after } : START
+}
+
+/** How far the scrub has come. It survives restarts. */
+export class ScrubProgress {
+  readonly #notes: Notes
+  #position: ScrubPosition
+  #times: ScrubTimes
+  #savedMs = 0
+  #isSaved = true
+  #isSaving = true
+
+  constructor(notes: Notes) {
+    this.#notes = notes
+    const note = notes.read(SCRUB_NOTE)
+    const { startedMs, completedMs } = note
+    this.#position = positionIn(note)
+    this.#times = { ...(isCount(startedMs) && { startedMs }), ...(isCount(completedMs) && { completedMs }) }
+  }
+
+  get position(): ScrubPosition {
+    return this.#position
+  }
+
+  get times(): ScrubTimes {
+    return this.#times
+  }
+
+  /** @param position absent at the end of a pass */
+  async advance(position: ScrubPosition | undefined, nowMs: TimeMs): Promise<void> {
+    // A time from a clock that was ahead would suppress the alert.
+    const startedMs = position === undefined ? nowMs : Math.min(this.#times.startedMs ?? nowMs, nowMs)
+    const hasCompleted = position === undefined || this.#times.completedMs !== undefined
+    this.#times = { startedMs, ...(hasCompleted && { completedMs: startedMs }) }
+    this.#position = position ?? START
+    this.#isSaved = false
+    if (Math.abs(nowMs - this.#savedMs) < SAVE_MS) return
+    this.#savedMs = nowMs
+    await this.save()
+  }
+
+  /** Keeps the saved position, so that a restart comes across the same damage. */
+  stopSaving(): void {
+    this.#isSaving = false
+  }
+
+  async save(): Promise<void> {
+    if (this.#isSaved || !this.#isSaving) return
+    try {
+      await this.#notes.writeUnsynced(SCRUB_NOTE, { ...this.#position, ...this.#times })
+      this.#isSaved = true
+    } catch {
+      // The disk may be full. After a restart, the scrub then repeats some work.
+    }
+  }
+}

@@ -1,0 +1,56 @@
+import type { CryptoSuite } from '../../base/crypto/suite.js'
+import { unlessDamaged } from '../../base/damage.js'
+import type { WholeBlock } from '../../protocol/codec/snapshot.js'
+import { type Digest, type Height, hasHeight } from '../../protocol/types/index.js'
+import { type BlockStore, missing } from '../block-store.js'
+import { checkBlock, isCovered, problemError } from '../check-block.js'
+import { corrupt } from '../corrupt.js'
+import type { RowReader } from '../database.js'
+import type { PageJournal } from '../page-journal.js'
+import type { RecoveredHeights } from '../recoveries.js'
+import type { TransactionIndex } from '../transaction-index.js'
+import type { WrittenChain } from '../written-chain.js'
+
+/** The parts of an open ledger. Most of them are replaced over time. */
+export interface LiveLedger {
+  readonly sha256: CryptoSuite['sha256']
+  readonly blocks: BlockStore
+  readonly reader: () => RowReader
+  readonly chain: () => WrittenChain
+  readonly recovered: () => RecoveredHeights
+  readonly index: () => TransactionIndex
+  /** Returns the journal of pages as of a tip: the acknowledged one, or the one that is being written. */
+  readonly journal: (tip: Height | undefined) => PageJournal
+  /** Makes writers wait for a read that opens an iterator. */
+  readonly reading: <T>(read: Promise<T>) => Promise<T>
+  /** Writes all rows of a block again. */
+  readonly rewrite: (height: Height, block: WholeBlock) => Promise<void>
+}
+
+export interface IntactBlock {
+  readonly bodyBytes: number
+  /** Absent if the block is pruned, or the check was quick. */
+  readonly transactions?: readonly Digest[]
+}
+
+/**
+ * Verifies a block on the disk: its header against the one above, and its other rows against the header.
+ * @param isQuick trusts the checksum of the body and receipts, instead of hashing each receipt
+ * @throws EtalonError `ledger/corrupt`
+ */
+export function verifyStoredBlock(live: LiveLedger, height: Height, isQuick: boolean): IntactBlock {
+  const { blocks, sha256 } = live
+  const chain = live.chain()
+  const isHeld = hasHeight(chain.extent.blocks, height)
+  const { problems, record, sealed, transactions } = checkBlock(blocks, sha256, height, undefined, isQuick || !isHeld)
+  if (problems[0] !== undefined) throw problemError(problems[0])
+  if (sealed?.hash !== chain.expectedHash(height))
+    throw corrupt(`the header at height ${height} is not the one that the next names.`)
+  // A damaged row above leaves this open. Its repair verifies the blocks below it again.
+  const isProven = unlessDamaged(() => isCovered(blocks, height, chain.tip.header.height, live.recovered()))
+  if (height > 0 && isProven === false) throw corrupt(`no certificate covers height ${height}.`)
+  if (record !== undefined) return { bodyBytes: record.body.length, transactions }
+  const content = isHeld ? blocks.contents.get(height) : undefined
+  if (isHeld && content === undefined) throw missing('content', height)
+  return { bodyBytes: content?.body.length ?? 0 }
+}

@@ -1,0 +1,46 @@
+import { nativeSuite } from '../../base/crypto/native.js'
+import { unlessDamaged } from '../../base/damage.js'
+import { BlockStore, transactionsOf } from '../block-store.js'
+import { checkReceipts } from '../check-block.js'
+import { decodeContent } from '../content-store.js'
+import { type BothDatabases, SYNCED } from '../database.js'
+import { describeKey } from '../keyspaces.js'
+import { openRow, readRow } from '../rows.js'
+import type { Entry } from './table-format.js'
+
+/**
+ * Writes salvaged rows. A transaction may contain bytes that look like a row, so they never replace a readable one,
+ * receipts must match their header, and two different contents for one height cancel each other out.
+ */
+export async function restoreRows(
+  databases: BothDatabases,
+  into: keyof BothDatabases,
+  rows: readonly Entry[],
+): Promise<void> {
+  const blocks = new BlockStore(databases, nativeSuite.sha256)
+  const chosen = new Map<string, Entry | 'ambiguous'>()
+  for (const row of rows) {
+    const { space, text } = describeKey(row.key)
+    if ((space === 'content') !== (into === 'contents')) continue
+    if (unlessDamaged(() => readRow(databases[into], row.key)) !== undefined) continue
+    if (space === 'content' && !fitsHeader(blocks, row)) continue
+    const earlier = chosen.get(text) ?? row
+    // A block may have several valid certificates.
+    const isSame = earlier !== 'ambiguous' && (space === 'certificate' || earlier.value.equals(row.value))
+    chosen.set(text, isSame ? earlier : 'ambiguous')
+  }
+  const batch = databases[into].batch()
+  for (const row of chosen.values()) if (row !== 'ambiguous') batch.put(row.key, row.value)
+  await batch.write(SYNCED)
+}
+
+/** If the header is lost too, the content is kept. Nothing reads it before the block is repaired. */
+function fitsHeader(blocks: BlockStore, { key, value }: Entry): boolean {
+  const receipts = decodeContent(openRow(key, value))?.receipts
+  if (receipts === undefined) return false
+  const sealed = unlessDamaged(() => blocks.header(describeKey(key).height ?? 0))
+  return (
+    sealed === undefined ||
+    [...checkReceipts(nativeSuite.sha256, sealed, receipts, transactionsOf(receipts))].length === 0
+  )
+}

@@ -1,0 +1,43 @@
+import { describeKey, heightKey } from '../keyspaces.js'
+import { isSealed } from '../rows.js'
+import { ByteCursor } from './byte-cursor.js'
+import { decompress } from './snappy.js'
+import { type Entry, entriesOf, KEY_TAG_LENGTH, userKey } from './table-format.js'
+
+/** Rows that never change, so that copying them cannot revive an outdated value. */
+export const BLOCK_SPACES = ['certificate', 'header', 'content'] as const
+
+const PREFIXES = BLOCK_SPACES.map((space) => heightKey(space, 0)[0])
+/** A page begins with an entry that shares nothing, and the length of its key. */
+const FIRST_ENTRY = Buffer.of(0, heightKey('content', 0).length + KEY_TAG_LENGTH)
+/** In a compressed page, the total length and the tag of a literal come first. These are their possible sizes. */
+const PREAMBLE_LENGTHS = [2, 3, 4, 5, 6, 7, 8]
+
+/** Finds the intact rows of blocks in a damaged part of a table. It needs no index, and trusts only the rows' checksums. */
+export function* salvageRows(bytes: Buffer): Generator<Entry> {
+  for (let at = bytes.indexOf(FIRST_ENTRY); at >= 0; at = bytes.indexOf(FIRST_ENTRY, at + 1)) {
+    const first = new ByteCursor(bytes.subarray(at + FIRST_ENTRY.length))
+    first.varint()
+    if (!PREFIXES.includes(first.fixed(1))) continue
+    yield* intactRows(bytes.subarray(at))
+    for (const length of PREAMBLE_LENGTHS) {
+      if (length <= at && isPreamble(bytes.subarray(at - length, at)))
+        yield* intactRows(decompress(bytes.subarray(at - length)))
+    }
+  }
+}
+
+function isPreamble(bytes: Buffer): boolean {
+  const cursor = new ByteCursor(bytes)
+  cursor.varint()
+  const tag = cursor.fixed(1)
+  return (tag & 3) === 0 && cursor.left === Math.max(0, (tag >>> 2) - 59)
+}
+
+function* intactRows(page: Buffer): Generator<Entry> {
+  for (const entry of entriesOf(new ByteCursor(page))) {
+    const key = userKey(entry.key)
+    const isOfBlock = PREFIXES.includes(key[0]) && describeKey(key).height !== undefined
+    if (isOfBlock && isSealed(key, entry.value)) yield { key, value: Buffer.from(entry.value) }
+  }
+}

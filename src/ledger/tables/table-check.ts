@@ -1,0 +1,52 @@
+import { statSync } from 'node:fs'
+import type { HeightRanges } from '../../protocol/types/index.js'
+import { DamageMarks } from '../damage/marks.js'
+import { notesIn } from '../damage/notes.js'
+import { allTables, pathOf } from './table-list.js'
+import { findDamage } from './table-loss.js'
+
+/**
+ * Looks for the cause of a crash. LevelDB maps its tables into memory, so a page that the disk cannot deliver ends the
+ * process with SIGBUS, which Node cannot handle. A damaged page can also fail one of LevelDB's assertions.
+ */
+
+export interface TableCheck {
+  /** The first table that cannot be read and cannot be replaced, because it holds state. */
+  readonly unreadable?: { readonly path: string; readonly why: string }
+  /** Whether every table was read. */
+  readonly isComplete: boolean
+}
+
+/**
+ * Verifies the tables of a ledger, the newest first, and marks the damaged ones for replacement. It needs no lock.
+ * @param msMax time after which only tables of the wrong size are read
+ * @param suspect path of a table to read in any case
+ */
+export async function checkTables(ledger: string, msMax: number, suspect?: string): Promise<TableCheck> {
+  const deadline = performance.now() + msMax
+  let isComplete = true
+  for (const table of allTables(ledger)) {
+    const path = pathOf(ledger, table)
+    const size = statSync(path, { throwIfNoEntry: false })?.size
+    // The replica may still be running, and have deleted it. Otherwise, opening the ledger deals with it.
+    if (size === undefined) continue
+    const isDue = path === suspect || size < table.size || performance.now() < deadline
+    isComplete &&= isDue
+    // Opening the ledger also reports missing permissions and exhausted limits.
+    const damage = isDue ? await findDamage(ledger, table).catch(() => undefined) : undefined
+    if (damage === undefined || statSync(path, { throwIfNoEntry: false }) === undefined) continue
+    if (damage.isUnreadable && damage.losesState) return { unreadable: { path, why: damage.why }, isComplete: false }
+    markDamage(ledger, [], [table.name])
+  }
+  return { isComplete }
+}
+
+/** Marks damage in the ledger of a stopped replica, whose next start repairs it. A read-only folder stays unmarked. */
+export function markDamage(ledger: string, blocks: HeightRanges, tables: readonly string[]): void {
+  const marks = new DamageMarks(notesIn(ledger))
+  const detail = 'found while the replica was stopped'
+  marks.mark(blocks, detail)
+  for (const table of tables) marks.markTable(table, detail)
+}
+
+export const markedBlocks = (ledger: string): HeightRanges => new DamageMarks(notesIn(ledger)).blocks

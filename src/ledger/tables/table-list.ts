@@ -1,0 +1,42 @@
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import { tableLink } from '../checkpoint.js'
+import { type KeyBounds, readManifest } from '../level-manifest.js'
+
+/** Folder of the database of contents, inside that of the main database. */
+export const CONTENTS_FOLDER = 'contents'
+
+/** The folder of one of a ledger's databases, relative to the ledger's. */
+export type DatabaseFolder = '' | typeof CONTENTS_FOLDER
+
+export interface Table extends KeyBounds {
+  readonly size: number
+  readonly database: DatabaseFolder
+  /** Its path inside the ledger, such as `contents/000005.ldb`. */
+  readonly name: string
+}
+
+/** Lists the tables that a database uses, the newest first. It needs no lock. */
+export function tablesOf(ledger: string, database: DatabaseFolder): readonly Table[] {
+  try {
+    const prefix = database === '' ? '' : `${database}/`
+    const { bounds, tables } = readManifest(join(ledger, database))
+    return [...tables]
+      .map(([file, size]) => ({ ...(bounds.get(file) as KeyBounds), size, database, name: prefix + file }))
+      .reverse()
+  } catch {
+    // There is no database yet, or LevelDB reports the problem: it does verify its manifest.
+    return []
+  }
+}
+
+export const allTables = (ledger: string): readonly Table[] => [
+  ...tablesOf(ledger, ''),
+  ...tablesOf(ledger, CONTENTS_FOLDER),
+]
+
+/** In a linked copy, tables have another extension. */
+export function pathOf(ledger: string, { name, database }: Table): string {
+  const link = join(ledger, database, tableLink(name.slice(name.indexOf('/') + 1)) ?? name)
+  return existsSync(link) ? link : join(ledger, name)
+}

@@ -1,0 +1,82 @@
+import { type HeightRanges, heightsFrom, union } from '../../protocol/types/index.js'
+import { ANY_BLOCK, HIGHEST } from '../damage/marks.js'
+import { type HeightSpace, heightKey, readHeight, spaceRange } from '../keyspaces.js'
+import { inspectTable, type LostPart, readTable, type TableDamage } from './inspect-table.js'
+import { BLOCK_SPACES } from './salvage-rows.js'
+import { pathOf, type Table } from './table-list.js'
+
+/** What a damaged table means for the ledger. */
+export interface TableLoss {
+  /** The table's path inside the ledger. */
+  readonly name: string
+  readonly why: string
+  /** Blocks that may have lost a row. The ranges may reach beyond the tip. */
+  readonly heights: HeightRanges
+  /** Whether it may have lost rows that change. Dropping these would reveal their older values. */
+  readonly losesState: boolean
+}
+
+export interface DamagedTable extends TableLoss, TableDamage {
+  readonly original: Buffer
+  /** Whether LevelDB would crash with SIGBUS, or fail, when it reads the file. */
+  readonly isUnreadable: boolean
+}
+
+interface KeyRange {
+  readonly first: Buffer
+  readonly last: Buffer
+}
+
+export const lossText = ({ name, why, losesState }: TableLoss): string =>
+  `the file ${name}${losesState ? ', which holds state,' : ''} is corrupt: ${why}.`
+
+/** Reads a whole table. Returns nothing if it is intact. @throws Error if it may not be opened, as with EMFILE or EACCES */
+export async function findDamage(ledger: string, table: Table): Promise<DamagedTable | undefined> {
+  const { bytes, problem } = await readTable(pathOf(ledger, table), table.size)
+  const damage = await inspectTable(bytes)
+  const why = problem ?? damage?.why
+  if (why === undefined) return undefined
+  const { lost = [], replacement = bytes } = damage ?? {}
+  const ranges = lost.map((part) => keysOf(table, part))
+  const isMain = table.database === ''
+  return {
+    name: table.name,
+    why,
+    heights: union(
+      ranges.flatMap((keys) => (isMain ? heightsInMain(keys) : heightsIn('content', keys))),
+      [],
+    ),
+    losesState: isMain && !ranges.every(isRestorable),
+    lost,
+    replacement,
+    original: bytes,
+    isUnreadable: problem !== undefined,
+  }
+}
+
+const keysOf = ({ smallest, largest }: Table, { after, upTo = largest }: LostPart): KeyRange => ({
+  first: after ?? smallest,
+  last: upTo.compare(largest) < 0 ? upTo : largest,
+})
+
+/** Peers restore certificates and headers, and the blocks restore both transaction indexes. */
+const isRestorable = ({ first, last }: KeyRange): boolean =>
+  first.compare(spaceRange('fillIndex').gte) >= 0 ||
+  (first.compare(spaceRange('certificate').gte) >= 0 && last.compare(spaceRange('index').lt) < 0)
+
+function heightsInMain(keys: KeyRange): HeightRanges {
+  // The fill index is sorted by transaction id, so any block may be affected.
+  if (keys.last.compare(spaceRange('fillIndex').gte) >= 0) return ANY_BLOCK
+  return BLOCK_SPACES.flatMap((space) => (space === 'content' ? [] : heightsIn(space, keys)))
+}
+
+function heightsIn(space: HeightSpace, { first, last }: KeyRange): HeightRanges {
+  const [lowest, highest] = [heightKey(space, 1), heightKey(space, HIGHEST)]
+  if (last.compare(lowest) < 0 || first.compare(highest) > 0) return []
+  // An index shortens its keys.
+  const heightOf = (key: Buffer): number => readHeight(Buffer.concat([key], lowest.length), 1)
+  return heightsFrom(
+    first.compare(lowest) < 0 ? 1 : heightOf(first),
+    last.compare(highest) > 0 ? HIGHEST : heightOf(last),
+  )
+}

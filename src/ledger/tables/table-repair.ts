@@ -1,0 +1,108 @@
+import { existsSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
+import { basename, join } from 'node:path'
+import { MIB } from '../../base/units.js'
+import { syncFolderOf } from '../../platform/files.js'
+import { createPrivateFolder } from '../../platform/private-files.js'
+import { replaceFile } from '../../platform/replace-file.js'
+import { corrupt } from '../corrupt.js'
+import { ANY_BLOCK, type DamageMarks } from '../damage/marks.js'
+import type { BothDatabases } from '../database.js'
+import { inspectTable } from './inspect-table.js'
+import { restoreRows } from './restore-rows.js'
+import { salvageRows } from './salvage-rows.js'
+import { CONTENTS_FOLDER, type DatabaseFolder, pathOf, type Table, tablesOf } from './table-list.js'
+import { type DamagedTable, findDamage, lossText, type TableLoss } from './table-loss.js'
+
+/**
+ * The newest tables of each database whose checksums every start verifies.
+ * @limit bytes: Of older tables, it checks only the size, unless damage was noticed in them.
+ */
+const CHECKED_AT_START_BYTES_MAX = 32 * MIB
+
+/** Holds the originals of replaced tables until their intact rows are copied. */
+export const ORIGINALS_FOLDER = 'damaged-tables'
+
+export interface TableRepairOptions {
+  /** Verifies the checksums of all tables. */
+  readonly checksAll: boolean
+  /** Also drops damaged pages of the state, which is safe only in a temporary copy. */
+  readonly isCopy: boolean
+}
+
+/**
+ * Replaces the damaged tables of a closed ledger (ADR 23). A compaction that meets one would make all later writes fail.
+ * Each step is durable before the next, and a start after a crash repeats the rest.
+ */
+export class TableRepair {
+  readonly replaced: TableLoss[] = []
+  readonly #ledger: string
+  readonly #marks: DamageMarks
+  readonly #options: TableRepairOptions
+
+  constructor(ledger: string, marks: DamageMarks, options: TableRepairOptions) {
+    this.#ledger = ledger
+    this.#marks = marks
+    this.#options = options
+  }
+
+  /**
+   * Call this before the database opens.
+   * @param beforeChange throws if another process has the database open
+   * @throws EtalonError `ledger/corrupt` if state is lost. That table stays as it is
+   */
+  async replaceTables(database: DatabaseFolder, beforeChange?: () => Promise<void>): Promise<void> {
+    let newerBytes = 0
+    for (const table of tablesOf(this.#ledger, database)) {
+      const isDue = newerBytes < CHECKED_AT_START_BYTES_MAX || this.#isSuspect(table)
+      newerBytes += table.size
+      const damage = isDue ? await findDamage(this.#ledger, table) : undefined
+      if (damage === undefined) continue
+      await beforeChange?.()
+      if (damage.losesState && !this.#options.isCopy) throw corrupt(lossText(damage))
+      this.#replace(table, damage)
+    }
+  }
+
+  /** Call this before LevelDB rebuilds its list of the tables of contents, which may drop any of them. */
+  noteRebuilt({ message }: Error): void {
+    this.#marks.mark(ANY_BLOCK, message)
+    this.replaced.push({
+      name: `${CONTENTS_FOLDER}/MANIFEST`,
+      why: 'LevelDB cannot read it',
+      heights: ANY_BLOCK,
+      losesState: false,
+    })
+  }
+
+  #isSuspect(table: Table): boolean {
+    if (this.#options.checksAll || this.#marks.suspects(table.name)) return true
+    return statSync(pathOf(this.#ledger, table), { throwIfNoEntry: false })?.size !== table.size
+  }
+
+  #replace(table: Table, { name, why, heights, losesState, original, replacement }: DamagedTable): void {
+    const loss = { name, why, heights, losesState }
+    const originals = join(this.#ledger, table.database, ORIGINALS_FOLDER)
+    createPrivateFolder(originals)
+    syncFolderOf(originals)
+    // After a crash, an earlier original of this table may still be there.
+    replaceFile(join(originals, `${readdirSync(originals).length}-${basename(name)}`), original)
+    this.#marks.mark(heights, corrupt(lossText(loss)).message)
+    this.#marks.save()
+    replaceFile(pathOf(this.#ledger, table), replacement)
+    this.replaced.push(loss)
+  }
+
+  /** Copies the intact rows of the dropped pages into the open databases, and then deletes the originals. */
+  async restoreRows(databases: BothDatabases): Promise<void> {
+    for (const database of ['', CONTENTS_FOLDER]) {
+      const originals = join(this.#ledger, database, ORIGINALS_FOLDER)
+      if (!existsSync(originals)) continue
+      for (const file of readdirSync(originals).filter((name) => name.endsWith('.ldb'))) {
+        const { lost = [] } = (await inspectTable(readFileSync(join(originals, file)))) ?? {}
+        const rows = lost.flatMap(({ bytes }) => [...salvageRows(bytes)])
+        await restoreRows(databases, database === '' ? 'main' : 'contents', rows)
+      }
+      rmSync(originals, { recursive: true })
+    }
+  }
+}

@@ -1,0 +1,53 @@
+import type { HeightRanges } from '../../protocol/types/index.js'
+import { corrupt } from '../corrupt.js'
+import type { DamageMarks } from '../damage/marks.js'
+import { heightKey } from '../keyspaces.js'
+import { BLOCK_SPACES } from './salvage-rows.js'
+import { allTables, type Table, tablesOf } from './table-list.js'
+import { findDamage, lossText } from './table-loss.js'
+
+/** Verifies the tables of an open ledger, and marks the damaged ones, which the next start replaces. */
+export class TableWatch {
+  readonly #ledger: string
+  readonly #marks: DamageMarks
+  /** The tables that the current pass has yet to read, descending by name. */
+  #unread: Table[] | undefined
+
+  constructor(ledger: string, marks: DamageMarks) {
+    this.#ledger = ledger
+    this.#marks = marks
+  }
+
+  /** Verifies the table that follows a name. Returns its name, or nothing at the end of a pass. */
+  async checkNext(after: string): Promise<string | undefined> {
+    this.#unread ??= allTables(this.#ledger)
+      .filter(({ name }) => name > after)
+      .sort((a, b) => (a.name < b.name ? 1 : -1))
+    const table = this.#unread.at(-1)
+    if (table !== undefined) await this.#check(table)
+    if (this.#unread.pop() === undefined) this.#unread = undefined
+    return table?.name
+  }
+
+  /** Verifies the tables that may hold rows of these blocks. */
+  async checkBlocks(heights: HeightRanges): Promise<void> {
+    const keys = heights.flatMap(({ from, to }) =>
+      BLOCK_SPACES.map((space) => ({ first: heightKey(space, from), last: heightKey(space, to) })),
+    )
+    for (const table of allTables(this.#ledger)) {
+      if (keys.some(({ first, last }) => first.compare(table.largest) <= 0 && last.compare(table.smallest) >= 0))
+        await this.#check(table)
+    }
+  }
+
+  async #check(table: Table): Promise<void> {
+    if (this.#marks.suspects(table.name)) return
+    const loss = await findDamage(this.#ledger, table)
+    // A compaction may have deleted it in the meantime.
+    if (loss === undefined || !tablesOf(this.#ledger, table.database).some(({ name }) => name === table.name)) return
+    const { message } = corrupt(lossText(loss))
+    this.#marks.markTable(table.name, message)
+    if (loss.losesState) this.#marks.markState(message)
+    else this.#marks.mark(loss.heights, message)
+  }
+}

@@ -1,0 +1,95 @@
+import { isDamage } from '../../base/damage.js'
+import { countHeights, heightsFrom, intersection, nextHeight } from '../../protocol/types/index.js'
+import type { ReplicaContext, ReplicaModules } from '../context.js'
+import type { Report } from '../events.js'
+import type { PruneWait } from '../history/prune-wait.js'
+import type { LedgerMaintenanceOptions } from '../options.js'
+import type { SnapshotServer } from '../transfer/snapshot-server.js'
+import { snapshotFirstHeight } from '../transfer/snapshot-window.js'
+
+/** Blocks per pruning step, unless there is a large backlog. */
+const PRUNE_STEP_BLOCKS_MIN = 32
+/** Maximum number of blocks per pruning step. */
+const PRUNE_STEP_BLOCKS_MAX = 1_000
+/** A step takes this share of the backlog, so that pruning outruns new blocks after waiting for a full replica. */
+const PRUNE_STEP_SHARE = 0.01
+/** Number of times in a row that a step may be postponed while blocks wait for execution. */
+const PUT_OFF_MAX = 20
+
+export interface PruningModules extends Pick<ReplicaModules, 'clock' | 'counters' | 'ledger'> {
+  readonly pruneWait: Pick<PruneWait, 'limit' | 'save'>
+  readonly report: Report
+  readonly snapshots: Pick<SnapshotServer, 'firstHeight'>
+}
+
+/** Prunes old blocks in small steps. */
+export class Pruning {
+  readonly #context: ReplicaContext
+  readonly #modules: PruningModules
+  readonly #retainBlocks: number | undefined
+  readonly #careMs: number
+  #steppedMs = Number.NEGATIVE_INFINITY
+  #putOff = 0
+  #running: Promise<void> | undefined
+
+  constructor(
+    context: ReplicaContext,
+    modules: PruningModules,
+    { retainBlocks, careMs = 0 }: LedgerMaintenanceOptions,
+  ) {
+    this.#context = context
+    this.#modules = modules
+    this.#retainBlocks = retainBlocks
+    this.#careMs = careMs
+  }
+
+  /** @param busy whether blocks wait for execution */
+  tick(busy: boolean): void {
+    if (this.#running !== undefined) return
+    this.#putOff = busy ? this.#putOff + 1 : 0
+    if (busy && this.#putOff < PUT_OFF_MAX) return
+    const nowMs = this.#modules.clock.monotonicMs()
+    if (nowMs - this.#steppedMs < this.#careMs) return
+    this.#steppedMs = nowMs
+    this.#putOff = 0
+    this.#running = this.#prune()
+      .catch((error: unknown) => {
+        // A damaged header only delays pruning until it is repaired.
+        if (!isDamage(error)) this.#modules.report({ kind: 'failed', error })
+      })
+      .finally(() => {
+        this.#running = undefined
+      })
+  }
+
+  /** Waits for the current step. */
+  async stop(): Promise<void> {
+    await this.#running
+    // Outdated notes only make the next run keep more blocks.
+    await this.#modules.pruneWait.save(true).catch(() => undefined)
+  }
+
+  /**
+   * Prunes old blocks. Keeps those that the configuration, the dedup window, a snapshot served here or a full replica
+   * requires. Without a snapshot nothing is pruned, because a new replica could not start.
+   */
+  async #prune(): Promise<void> {
+    const { counters, ledger, pruneWait, snapshots } = this.#modules
+    const sealed = ledger.tip()
+    const { height } = sealed.header
+    const served = snapshots.firstHeight()
+    if (this.#retainBlocks === undefined || served === undefined) return
+    const wanted = Math.min(height - this.#retainBlocks + 1, snapshotFirstHeight(this.#context, ledger, sealed), served)
+    const lowest = nextHeight(ledger.held(), 1)
+    const share = Math.floor((wanted - lowest) * PRUNE_STEP_SHARE)
+    const step = Math.min(Math.max(share, PRUNE_STEP_BLOCKS_MIN), PRUNE_STEP_BLOCKS_MAX)
+    const below = pruneWait.limit(wanted, Math.min(wanted, lowest + step))
+    await pruneWait.save()
+    // The setting now decides what is kept, so removing it brings all blocks back.
+    if (ledger.floor() > 1) await ledger.setFloor(1)
+    const count = countHeights(intersection(ledger.held(), heightsFrom(1, below - 1)))
+    if (count === 0) return
+    await ledger.prune(below)
+    counters.add('blocks-pruned', count)
+  }
+}
