@@ -1,21 +1,16 @@
 import { randomBytes } from 'node:crypto'
 import { publicPart } from '../../apps/operations/founding/public-part.js'
 import { toHex, utf8 } from '../../base/bytes.js'
-import { EtalonError } from '../../base/errors.js'
 import { type MemberKey, readMemberKey } from '../../client/index.js'
 import { generateMemberKey, tokenHash } from '../../node/config/network-files.js'
 import { refuseExisting, writeNewJson } from '../../node/files/new-file.js'
-import { encryptSecret, isEncrypted } from '../../node/keys/encrypted-secret.js'
 import {
   generateReplicaKeys,
-  parseSecret,
   readReplicaKeys,
-  replaceSecretFile,
   writeReplicaKeys,
   writeSecretFile,
   writeSecretText,
 } from '../../node/keys/keystore.js'
-import { readPassphrase } from '../../node/keys/passphrase.js'
 import { publicPartOfReplica } from '../../node/keys/replica-part.js'
 import { takeoverStatement } from '../../protocol/codec/key-statement.js'
 import { command, group, reading } from '../command.js'
@@ -24,6 +19,7 @@ import { printResult, say } from '../output.js'
 import { card } from '../table.js'
 import { votingKey, votingKeyText } from '../voting-key.js'
 import { addKey } from './keys-add.js'
+import { encrypt } from './keys-encrypt.js'
 
 export const replicaKey = command('replica')
   .description("create a replica's private keys, and show the public part")
@@ -135,17 +131,6 @@ export const token = command('token')
     const result = out === undefined ? { ...client, token: secret } : { ...client, file: out }
     printResult(options.json, result, card(`bearer token for client ${name}`, shown))
     say("add the config entry to the replica's `clients`, send the replica SIGHUP, and give the token to the client")
-  })
-
-export const encrypt = command('encrypt')
-  .description('encrypt a key file with a passphrase (scrypt, AES-256-GCM)')
-  .argument('<file>', 'key file of a replica or a member')
-  .action((path, options) => {
-    const document = parseSecret(path)
-    if (isEncrypted(document)) throw new EtalonError('keys/encrypted', `${path} is already encrypted`)
-    replaceSecretFile(path, encryptSecret(JSON.stringify(document), readPassphrase()))
-    printResult(options.json, { file: path }, `${path} is encrypted`)
-    say('store the passphrase separately from the file; without it, the keys are lost')
   })
 
 const UNENCRYPTED = 'the file is not encrypted; use `etalon keys encrypt FILE`'

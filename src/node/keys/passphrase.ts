@@ -14,16 +14,37 @@ const known = new Map<string | undefined, string>()
  */
 export function readPassphrase(): string {
   const source = process.env.ETALON_PASSPHRASE_FILE
-  const passphrase = known.get(source) ?? fromFile() ?? fromTerminal()
+  const passphrase = known.get(source) ?? fromFile(configuredFile()) ?? fromTerminal('Passphrase for the key file: ')
   if (passphrase !== undefined) known.set(source, passphrase)
   if (passphrase !== undefined && passphrase !== '') return passphrase
   throw new EtalonError('keys/no-passphrase', 'a key file is encrypted, but no passphrase was given')
 }
 
-function fromFile(): string | undefined {
+/** Returns whether passphrases are typed at the terminal. */
+export const asksForPassphrase = (): boolean => process.stdin.isTTY && configuredFile() === undefined
+
+/**
+ * Returns a passphrase to encrypt with. A typed one is asked twice, because a typo would destroy the key.
+ * @throws EtalonError `keys/no-passphrase`, `keys/wrong-passphrase`
+ */
+export function readNewPassphrase(file = configuredFile()): string {
+  const passphrase = fromFile(file) ?? fromTerminal('New passphrase: ') ?? ''
+  if (passphrase === '')
+    throw new EtalonError('keys/no-passphrase', 'no passphrase was given, so the file is unchanged')
+  if (file !== undefined || fromTerminal('Repeat the passphrase: ') === passphrase) return passphrase
+  throw new EtalonError('keys/wrong-passphrase', 'the two passphrases differ, so the file is unchanged', {
+    remedy: 'Run the command again.',
+  })
+}
+
+function configuredFile(): string | undefined {
   const { ETALON_PASSPHRASE_FILE: named, CREDENTIALS_DIRECTORY: credentials } = process.env
-  const path = named ?? (credentials === undefined ? undefined : join(credentials, 'etalon-passphrase'))
-  if (path === undefined || (named === undefined && !existsSync(path))) return undefined
+  const credential = credentials === undefined ? undefined : join(credentials, 'etalon-passphrase')
+  return named ?? (credential !== undefined && existsSync(credential) ? credential : undefined)
+}
+
+function fromFile(path: string | undefined): string | undefined {
+  if (path === undefined) return undefined
   try {
     return readBounded(path, SETUP_FILE_BYTES_MAX)
       .toString('utf8')
@@ -34,6 +55,6 @@ function fromFile(): string | undefined {
   }
 }
 
-function fromTerminal(): string | undefined {
-  return process.stdin.isTTY ? readHiddenLine('Passphrase for the key file: ') : undefined
+function fromTerminal(prompt: string): string | undefined {
+  return process.stdin.isTTY ? readHiddenLine(prompt) : undefined
 }

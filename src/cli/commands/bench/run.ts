@@ -1,7 +1,6 @@
 import { createHash } from 'node:crypto'
 import { isIP } from 'node:net'
 import { basename, resolve } from 'node:path'
-import { createInterface } from 'node:readline/promises'
 import { Option } from '@commander-js/extra-typings'
 import { overloadWarnings } from '../../../apps/benchmark/capacity.js'
 import type { Place } from '../../../apps/benchmark/host.js'
@@ -20,6 +19,7 @@ import { loadContracts } from '../../../node/config/contract-modules.js'
 import { readTextFile } from '../../../node/files/whole-file.js'
 import { LIMITS } from '../../../protocol/types/index.js'
 import { command, type OptionsOf } from '../../command.js'
+import { mayContinue } from '../../confirm.js'
 import { CheckFailed, failUnless, printResult, readDuration, readInteger, say, usage } from '../../output.js'
 import { onceStopped } from '../../signals.js'
 import { columns } from '../../table.js'
@@ -160,12 +160,7 @@ const timeLeft = (ms: number): string =>
 /** A script gets only the warning, because overload may be the point of its experiment. */
 async function confirmOverload(warnings: readonly string[]): Promise<void> {
   for (const warning of warnings) say(`warning: ${warning}`)
-  if (warnings.length === 0 || !process.stdin.isTTY || !process.stderr.isTTY) return
-  const terminal = createInterface({ input: process.stdin, output: process.stderr })
-  const ended = new Promise<string>((resolve) => terminal.once('close', () => resolve('')))
-  const answer = await Promise.race([terminal.question('Start them anyway? [y/N] ').catch(() => ''), ended])
-  terminal.close()
-  if (!/^y(es)?$/i.test(answer.trim())) throw new CheckFailed(INTERRUPTED)
+  if (warnings.length > 0 && !(await mayContinue('Start them anyway?'))) throw new CheckFailed(INTERRUPTED)
 }
 
 /** A mistake in the module must show before a network starts. */

@@ -4,6 +4,7 @@ import { type SubmitOptions, submitting } from '../../command.js'
 import { usage } from '../../output.js'
 import { submitCall } from '../../submit-call.js'
 import { submitterOf } from '../../submitter.js'
+import { checkNewKey } from './new-key-check.js'
 
 /** Commands for the members of the organization of the signer. */
 
@@ -24,7 +25,12 @@ export const rotate = submitting('rotate')
   .description("replace a member's key; signed by an admin, or by the member's old key")
   .argument('<name>', 'member name')
   .requiredOption('--public <file>', 'public part of the new key, written by `etalon keys member --public`')
-  .action((name, options) => submitCall('identity', 'rotate', { name, ...newKey(name, options) }, options))
+  .option('--new-key <file>', 'the new key file, to check that you hold the private key')
+  .action(async (name, options) => {
+    const key = newKey(name, options)
+    await checkNewKey(name, key.publicKey, options)
+    await submitCall('identity', 'rotate', { name, ...key }, options)
+  })
 
 const newKey = (name: string, options: SubmitOptions & { readonly public: string }) =>
   readMemberPart(options.public, submitterOf(options).identity.organization, name)

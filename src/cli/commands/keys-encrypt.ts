@@ -1,0 +1,42 @@
+import { realpathSync } from 'node:fs'
+import { join } from 'node:path'
+import { EtalonError } from '../../base/errors.js'
+import { isLedgerOpen } from '../../ledger/index.js'
+import { encryptSecret, isEncrypted } from '../../node/keys/encrypted-secret.js'
+import { parseSecret, readSecretFile, replaceSecretFile } from '../../node/keys/keystore.js'
+import { asksForPassphrase, readNewPassphrase } from '../../node/keys/passphrase.js'
+import { lastDataFolder } from '../../node/startup/starts.js'
+import { command } from '../command.js'
+import { printResult, say } from '../output.js'
+
+export const encrypt = command('encrypt')
+  .description('encrypt a key file with a passphrase (scrypt, AES-256-GCM), or change its passphrase')
+  .argument('<file>', 'key file of a member, or of a stopped replica')
+  .option('--new-passphrase-file <file>', 'read the new passphrase from a file, instead of asking twice')
+  .action(async (path, { json, newPassphraseFile }) => {
+    const stored = parseSecret(path)
+    const isChange = isEncrypted(stored)
+    if (isChange && newPassphraseFile === undefined && !asksForPassphrase())
+      throw new EtalonError('keys/encrypted', `${path} is already encrypted`)
+    await refuseRunning(path)
+    if (isChange) say(`${path} is encrypted; changing its passphrase`)
+    const encrypted = encryptSecret(JSON.stringify(readSecretFile(path)), readNewPassphrase(newPassphraseFile))
+    // The prompts may have been open for a long time.
+    await refuseRunning(path)
+    if (JSON.stringify(parseSecret(path)) !== JSON.stringify(stored))
+      throw new EtalonError('keys/invalid', `${path} was changed in the meantime`, { remedy: 'Run the command again.' })
+    // Replacing a symbolic link would leave its target unencrypted.
+    replaceSecretFile(realpathSync(path), encrypted)
+    printResult(json, { file: path }, `${path} is encrypted`)
+    say('store the passphrase separately from the file; without it, the keys are lost')
+    if (isChange) say('earlier copies and backups still need the old passphrase')
+  })
+
+/** A running replica rewrites its key file, which it could not do without the new passphrase. */
+async function refuseRunning(path: string): Promise<void> {
+  const data = lastDataFolder(path)
+  if (data === undefined || !(await isLedgerOpen(join(data, 'ledger')))) return
+  throw new EtalonError('ledger/locked', `the replica that uses ${path} is running`, {
+    remedy: 'Stop the replica, run this command again, and start it with the new passphrase.',
+  })
+}

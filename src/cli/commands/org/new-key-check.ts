@@ -1,0 +1,46 @@
+import { badPublic, publicPart } from '../../../apps/operations/founding/public-part.js'
+import { membersOf } from '../../../apps/operations/governance.js'
+import { EtalonError } from '../../../base/errors.js'
+import { isEncrypted } from '../../../node/keys/encrypted-secret.js'
+import { parseSecret } from '../../../node/keys/keystore.js'
+import type { SubmitOptions } from '../../command.js'
+import { mayContinue } from '../../confirm.js'
+import { CheckFailed, say } from '../../output.js'
+import { readerOf } from '../../submit-call.js'
+import { submitterOf } from '../../submitter.js'
+
+interface RotateOptions extends SubmitOptions {
+  readonly public: string
+  readonly newKey?: string
+}
+
+/**
+ * Guards against giving the only admin a key that nobody holds, after which only a vote could appoint a new admin.
+ * @throws EtalonError `org/bad-public` if `--new-key` is another key; CheckFailed if the user declines
+ */
+export async function checkNewKey(name: string, publicKey: string, options: RotateOptions): Promise<void> {
+  if (options.newKey !== undefined) {
+    if ((await publicPart(options.newKey)).publicKey === publicKey) return
+    throw badPublic(options.public, `it is not the public part of ${options.newKey}`)
+  }
+  if (await holdsKey(options.public.replace(/(\.json)?$/, '.key.json'), publicKey)) return
+  const { organization } = submitterOf(options).identity
+  const members = await membersOf(readerOf(options), organization).catch(() => undefined)
+  if (members?.some((it) => it.kind === 'admin' && it.retired === null && it.name !== name)) return
+  say(
+    `warning: ${name} ${members === undefined ? 'may be' : 'is'} the only admin of ${organization}, which is locked out if nobody holds the new private key. Pass --new-key FILE to check it`,
+  )
+  if (await mayContinue('Replace the key anyway?')) return
+  say('the key was not replaced')
+  throw new CheckFailed()
+}
+
+/** The user has not named this file, so it must cause neither an error nor a prompt. */
+async function holdsKey(path: string, publicKey: string): Promise<boolean> {
+  try {
+    return !isEncrypted(parseSecret(path)) && (await publicPart(path)).publicKey === publicKey
+  } catch (error) {
+    if (error instanceof EtalonError) return false
+    throw error
+  }
+}
