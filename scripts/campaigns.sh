@@ -3,7 +3,7 @@
 # `npm run test:campaigns -- PART...` runs only some parts.
 set -euo pipefail
 
-PARTS=(proof searches node20 releases chaos storage postgres links cpu simulations)
+PARTS=(proof searches node20 releases chaos storage disks postgres links cpu simulations)
 [ $# -gt 0 ] || set -- "${PARTS[@]}"
 for part in "$@"; do
   if ! printf '%s\n' "${PARTS[@]}" | grep -Fx -- "$part" >/dev/null; then
@@ -120,6 +120,11 @@ storage() {
   done
   for pid in "${pids[@]}"; do wait "$pid" || status=$?; done
   [ "$status" = 0 ]
+}
+
+disks() {
+  step 'damaged tables'
+  expect 'violations.length === 0 && contentsOnly.healedAlone === 20' dist/bench/chaos/main.js disks --seeds 30 --json
 }
 
 postgres() {

@@ -2,6 +2,7 @@ import '../../src/base/polyfill.js'
 import { Command, InvalidArgumentError, Option } from 'commander'
 import { printJson, say, sayError } from '../../src/cli/output.js'
 import { type ChaosOptions, runChaos } from './campaign.js'
+import { runDisks } from './disks/campaign.js'
 import { FAULTS, NAME_FAULTS } from './faults.js'
 import { MODES } from './linearizability/check.js'
 import { isInNamespaces, rerunInNamespaces } from './names.js'
@@ -75,6 +76,16 @@ program
     const result = await runStorage({ ...options, signal: abort.signal }, say)
     print(result, program.opts().json)
     if (result.violations.length > 0 || result.ran === 0 || abort.signal.aborted) process.exitCode = 1
+  })
+
+program
+  .command('disks')
+  .description('damage the tables of four replicas under load, force compactions, and check that they heal')
+  .option('--seeds <n>', 'number of seeds, from --seed on', positive, 1)
+  .action(async ({ seeds }: { readonly seeds: number }) => {
+    const result = await runDisks({ seed: program.opts().seed, seeds, signal: abort.signal }, say)
+    print(result, program.opts().json)
+    if (result.violations.length > 0 || abort.signal.aborted) process.exitCode = 1
   })
 
 try {
