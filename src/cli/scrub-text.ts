@@ -19,12 +19,9 @@ export function scrubLines(states: readonly State[]): readonly string[] {
   // Releases up to 0.7.0 report no age.
   const scrubs = states.flatMap(({ scrub }) => (scrub?.ageMs === undefined ? [] : { ...scrub, ageMs: scrub.ageMs }))
   if (scrubs.length === 0) return []
-  const isComplete = scrubs.every(({ completedMs }) => completedMs !== undefined)
-  const oldest = ageText(Math.max(...scrubs.map(({ ageMs }) => ageMs)))
-  return [
-    `last complete scrub: ${isComplete ? `${oldest} ago` : 'a first pass is still running'}`,
-    ...states.flatMap(warnings),
-  ]
+  const { ageMs, completedMs } = scrubs.reduce((oldest, scrub) => (scrub.ageMs > oldest.ageMs ? scrub : oldest))
+  const since = completedMs === undefined ? ' since its first pass began' : ' since its last complete pass'
+  return [`scrub age: ${ageText(ageMs)}${ageMs < HOUR_MS ? '' : since}`, ...states.flatMap(warnings)]
 }
 
 function warnings(state: State): readonly string[] {

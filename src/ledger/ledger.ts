@@ -484,7 +484,6 @@ export class LevelLedger implements Ledger {
     await this.#access.write(async () => {
       // The journal is as good as the pages, so a full disk must not keep the ledger from closing.
       if (this.#broken === undefined) await this.#journal.fold(this.#sync).catch(() => undefined)
-      this.#databases.marks.trySave()
       await this.#scrubber.progress.save()
       await this.#databases.close()
     })

@@ -8,8 +8,8 @@ import { type Databases, type FolderOptions, reading, storageOf } from './storag
 import { CONTENTS_FOLDER } from './tables/table-list.js'
 import { ORIGINALS_FOLDER } from './tables/table-repair.js'
 
-/** LevelDB writes its own log of events anew at every opening. */
-const EVENTS = /^LOG(\.old)?$/
+/** LevelDB writes its own log of events anew at every opening, and a running replica may rename a note at any time. */
+const SKIPPED_FILES = /^LOG(\.old)?$|\.new$/
 /** LevelDB's repair moves the files that it no longer needs to `lost`. */
 const SKIPPED_FOLDERS = [CHECKPOINTS_FOLDER, 'lost']
 
@@ -84,6 +84,6 @@ function linkFolder(from: string, to: string): void {
     if (table !== undefined) linkFile(file, join(to, table))
     else if (name === 'LOCK') linkLock(file, join(to, name))
     else if (name === CONTENTS_FOLDER || name === ORIGINALS_FOLDER) linkFolder(file, join(to, name))
-    else if (!SKIPPED_FOLDERS.includes(name) && !EVENTS.test(name)) copyFileSync(file, join(to, name))
+    else if (!SKIPPED_FOLDERS.includes(name) && !SKIPPED_FILES.test(name)) copyFileSync(file, join(to, name))
   }
 }

@@ -52,7 +52,7 @@ export function copyLiveLedger(from: string, to: string): void {
       if (existsSync(join(from, MARKER_FILE)))
         writeNewSynced(join(to, MARKER_FILE), readFileSync(join(from, MARKER_FILE)))
       const marks = notesIn(from).read(DAMAGE_NOTE)
-      if ('blocks' in marks) notesIn(to).write(DAMAGE_NOTE, marks)
+      if ('blocks' in marks) writeNewSynced(join(to, DAMAGE_NOTE), `${JSON.stringify(marks)}\n`)
       return
     } finally {
       main.release()

@@ -35,13 +35,13 @@ export async function openRepairing(
   path: string,
   name: string,
   options: LevelOptions,
-  onRepair?: (error: EtalonError) => void,
+  onRepair?: (error: EtalonError) => Promise<void>,
 ): Promise<Database> {
   try {
     return await openLevel(path, name, options)
   } catch (error) {
     if (!isDamage(error)) throw error
-    onRepair?.(error)
+    await onRepair?.(error)
     await (Level as unknown as { repair(path: string): Promise<void> }).repair(path).catch(() => Promise.reject(error))
     return await openLevel(path, name, options)
   }

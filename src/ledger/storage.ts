@@ -103,15 +103,16 @@ function givenStorage(database: Database): Storage {
         return { open: async () => frozen, close: frozen.close }
       }
       const notes = notesOf(database)
+      const marks = new DamageMarks(notes)
       return {
         main: database,
         contents: database,
-        marks: new DamageMarks(notes),
+        marks,
         notes,
         replaced: [],
         checkpoint,
         reclaim: async () => {},
-        close: () => database.close(),
+        close: () => marks.trySave().then(() => database.close()),
       }
     },
     network: async () => undefined,
@@ -147,7 +148,11 @@ async function openFolder(path: string, options: FolderOptions, check?: (main: D
   const checkpoints = new Checkpoints(path, (folder) => openLevel(folder, folder, CHECKPOINT_OPTIONS))
   let contents: Database | undefined
   // The main database closes last, because its lock stands for the whole ledger.
-  const closeBoth = (): Promise<void> => Promise.resolve(contents?.close()).finally(() => main.close())
+  const closeBoth = (): Promise<void> =>
+    marks
+      .trySave()
+      .then(() => contents?.close())
+      .finally(() => main.close())
   try {
     check?.(main)
     await orUnavailable(checkpoints.clear())
@@ -172,8 +177,8 @@ async function openFolder(path: string, options: FolderOptions, check?: (main: D
       close: () => checkpoints.clear().finally(closeBoth),
     }
   } catch (error) {
-    await closeBoth()
     if (isFailedCompaction(error)) marks.markTable(ANY_TABLE, String(error))
+    await closeBoth()
     throw error
   }
 }

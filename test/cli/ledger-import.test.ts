@@ -40,7 +40,7 @@ it('fills a new ledger from a backup and a data folder, and takes nothing else f
   const added = [{ from: first.newest + 1, to: newest }]
   expect([second.exit, lastJson(second)]).toEqual([
     0,
-    { imported: newest - first.newest, added, oldest: 1, newest, gaps: [] },
+    { imported: newest - first.newest, added, oldest: 1, newest, gaps: [], repaired: [], damaged: [] },
   ])
   expect((await importFrom(files.path('copy/ledger'))).stdout).toContain(
     'the source has no blocks that this ledger lacks',

@@ -28,6 +28,7 @@ describe('H5: a mark', () => {
       const block = ledger.whole(3)
       await database.del(heightKey(space, 3))
       expect(() => ledger.whole(3)).toThrow(`${space} row at height 3`)
+      await new Promise(setImmediate)
       const again = await openWith({ database })
       expect([again.damaged(), ownClaim(again, false).gaps]).toEqual([heightsFrom(3, 3), heightsFrom(3, 3)])
       expect([again.oldest(), again.whole(2).record.sealed.header.height]).toEqual([1, 2])

@@ -10,7 +10,7 @@ const BLOCKING = {
   'platform/private-files.ts': ['writeNewSynced'],
   'node/files/create-file.ts': ['createFile'],
   'node/files/new-file.ts': ['writeNewFile', 'writeNewJson'],
-  'node/files/replace-file.ts': ['replaceFile'],
+  'platform/replace-file.ts': ['replaceFile'],
   // The key file
   'node/keys/keystore.ts': [
     'writeReplicaKeys',
@@ -21,6 +21,7 @@ const BLOCKING = {
   ],
   'node/keys/key-ring.ts': [],
   // Before a replica starts, and after it has stopped
+  'ledger/tables/table-repair.ts': [],
   'node/create-node.ts': [],
   'node/keys/writable-keys.ts': ['withWritableKeys'],
   'node/startup/starts.ts': ['countStart', 'countStop'],

@@ -77,7 +77,9 @@ it('shows the age of the last pass and the damaged blocks in the status and the 
     history,
     scrub: (await scrubbing({ days })).status,
   })
-  expect(scrubLines([await stateAfter(29), { scrub: { rows: 1 } }])).toEqual(['last complete scrub: 29 days ago'])
+  expect(scrubLines([await stateAfter(29), { scrub: { rows: 1 } }])).toEqual([
+    'scrub age: 29 days since its last complete pass',
+  ])
   const state = await stateAfter(30, { damaged: [{ from: 4, to: 6 }] })
   expect(scrubLines([state]).slice(1)).toEqual([
     'warning: replica 0 of nmi has not completed a scrub for 30 days',

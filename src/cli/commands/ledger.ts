@@ -39,7 +39,7 @@ export async function printLedger(options: DataOptions & VerifyFlags, more: More
   const { witness, ...report } = await auditLedger({ ...folder, modules }, options.replay === true, say)
   const holds = report.problems.length === 0
   if (folder.isConfigured === true && !existsSync(join(data, BACKUP.manifest)))
-    markDamage(folder.ledger, report.damaged ?? [], report.damagedFiles ?? [])
+    await markDamage(folder.ledger, report.damaged ?? [], report.damagedFiles ?? [])
   const result = {
     holds,
     ...more(holds),

@@ -21,8 +21,6 @@ import { DAMAGE_NOTE, type Notes } from './notes.js'
 const MARKED_RANGES_MAX = 1_000
 /** Findings that wait to be logged. Further ones are only marked. */
 const FINDINGS_MAX = 100
-/** After this many marks between two saves, further ones wait for the next, so that a long scan does not sync per block. */
-const IMMEDIATE_SAVES_MAX = 8
 
 /** Stands for a damaged table whose name LevelDB did not report. */
 export const ANY_TABLE = '*'
@@ -38,7 +36,7 @@ export class DamageMarks {
   #stateDamage: string | undefined
   readonly #findings: Damage[] = []
   #isSaved = true
-  #immediateSaves = 0
+  #writing: Promise<void> = Promise.resolve()
 
   constructor(notes: Notes) {
     this.#notes = notes
@@ -105,15 +103,14 @@ export class DamageMarks {
     if (added === undefined) return
     this.#setBlocks(union(this.#blocks, heights))
     this.#report({ detail, height: added.from })
-    this.#immediateSaves += 1
-    if (this.#immediateSaves <= IMMEDIATE_SAVES_MAX) this.trySave()
+    void this.trySave()
   }
 
   markTable(table: string, detail: string): void {
     this.#tables.add(table)
     this.#isSaved = false
     this.#findings.push({ detail, table })
-    this.trySave()
+    void this.trySave()
   }
 
   markState(detail: string): void {
@@ -129,30 +126,32 @@ export class DamageMarks {
   clearTables(): void {
     if (this.#tables.size > 0) this.#isSaved = false
     this.#tables.clear()
-    this.trySave()
   }
 
-  /** Returns the damage that was found since the last call, and saves the marks. */
+  /** Returns the damage that was found since the last call. */
   takeFindings(): readonly Damage[] {
-    this.#immediateSaves = 0
-    this.trySave()
     return this.#findings.splice(0)
   }
 
-  /** @throws Error if the disk refuses the write */
-  save(): void {
-    if (this.#isSaved) return
-    const isEmpty = this.#blocks.length + this.#tables.size === 0
-    this.#notes.write(DAMAGE_NOTE, isEmpty ? undefined : { blocks: this.#blocks, tables: [...this.#tables] })
-    this.#isSaved = true
+  /** Waits until all changes so far are durable. Those during one write share the next. @throws Error if the disk refuses it */
+  save(): Promise<void> {
+    const saved = this.#writing.then(() => this.#write())
+    this.#writing = saved.catch(() => {
+      this.#isSaved = false
+    })
+    return saved
   }
 
-  trySave(): void {
-    try {
-      this.save()
-    } catch {
-      // The disk may be full. The marks stay in memory, and the next call tries again.
-    }
+  /** The disk may be full. The marks then stay in memory, and the next call tries again. */
+  trySave(): Promise<void> {
+    return this.save().catch(() => undefined)
+  }
+
+  async #write(): Promise<void> {
+    if (this.#isSaved) return
+    this.#isSaved = true
+    const isEmpty = this.#blocks.length + this.#tables.size === 0
+    await this.#notes.write(DAMAGE_NOTE, isEmpty ? undefined : { blocks: this.#blocks, tables: [...this.#tables] })
   }
 
   #report(damage: Damage): void {

@@ -1,8 +1,8 @@
-import { readFileSync, rmSync } from 'node:fs'
-import { rename, writeFile } from 'node:fs/promises'
+import { readFileSync } from 'node:fs'
+import { rename, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { syncFolderInBackground } from '../../platform/files.js'
 import { OWNER_ONLY } from '../../platform/private-files.js'
-import { replaceFile } from '../../platform/replace-file.js'
 import type { Database } from '../database.js'
 
 export const DAMAGE_NOTE = 'DAMAGE'
@@ -18,9 +18,7 @@ export interface Notes {
   /** Returns no fields if the note is missing or unreadable. */
   read(name: NoteName): Readonly<Record<string, unknown>>
   /** Replaces a note durably, or deletes it. */
-  write(name: NoteName, note: object | undefined): void
-  /** Replaces a note without waiting for the disk. */
-  writeUnsynced(name: NoteName, note: object): Promise<void>
+  write(name: NoteName, note: object | undefined): Promise<void>
 }
 
 export function notesIn(ledger: string): Notes {
@@ -32,14 +30,12 @@ export function notesIn(ledger: string): Notes {
         return {}
       }
     },
-    write(name, note) {
-      if (note === undefined) rmSync(join(ledger, name), { force: true })
-      else replaceFile(join(ledger, name), `${JSON.stringify(note)}\n`)
-    },
-    async writeUnsynced(name, note) {
+    async write(name, note) {
       const path = join(ledger, name)
-      await writeFile(`${path}.new`, `${JSON.stringify(note)}\n`, { mode: OWNER_ONLY })
+      if (note === undefined) return await rm(path, { force: true })
+      await writeFile(`${path}.new`, `${JSON.stringify(note)}\n`, { mode: OWNER_ONLY, flush: true })
       await rename(`${path}.new`, path)
+      await syncFolderInBackground(path)
     },
   }
 }
@@ -52,7 +48,6 @@ export function notesOf(database: Database): Notes {
   inMemory.set(database, notes)
   return {
     read: (name) => ({ ...notes.get(name) }),
-    write: (name, note) => void notes.set(name, note),
-    writeUnsynced: async (name, note) => void notes.set(name, note),
+    write: async (name, note) => void notes.set(name, note),
   }
 }

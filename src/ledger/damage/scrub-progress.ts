@@ -3,7 +3,7 @@ import type { Height, TimeMs } from '../../protocol/types/index.js'
 import { type Notes, SCRUB_NOTE } from './notes.js'
 
 /** Interval at which the position is saved, and thus the most work that a crash loses, ms. */
-const SAVE_MS = 10_000
+const SAVE_MS = 30_000
 
 /** A pass reads the rows that belong to no block, then the blocks that existed by then, and then LevelDB's tables. */
 export type ScrubPosition =
@@ -27,6 +27,7 @@ export class ScrubProgress {
   #savedMs = 0
   #isSaved = true
   #isSaving = true
+  #writing: Promise<void> = Promise.resolve()
 
   constructor(notes: Notes) {
     this.#notes = notes
@@ -45,7 +46,7 @@ export class ScrubProgress {
   }
 
   /** @param position absent at the end of a pass */
-  async advance(position: ScrubPosition | undefined, nowMs: TimeMs): Promise<void> {
+  advance(position: ScrubPosition | undefined, nowMs: TimeMs): void {
     // A time from a clock that was ahead would suppress the alert.
     const startedMs = position === undefined ? nowMs : Math.min(this.#times.startedMs ?? nowMs, nowMs)
     const hasCompleted = position === undefined || this.#times.completedMs !== undefined
@@ -54,7 +55,8 @@ export class ScrubProgress {
     this.#isSaved = false
     if (Math.abs(nowMs - this.#savedMs) < SAVE_MS) return
     this.#savedMs = nowMs
-    await this.save()
+    // Waiting for the disk would count as the scrub's work.
+    void this.save()
   }
 
   /** Keeps the saved position, so that a restart comes across the same damage. */
@@ -62,11 +64,16 @@ export class ScrubProgress {
     this.#isSaving = false
   }
 
-  async save(): Promise<void> {
+  save(): Promise<void> {
+    this.#writing = this.#writing.then(() => this.#write())
+    return this.#writing
+  }
+
+  async #write(): Promise<void> {
     if (this.#isSaved || !this.#isSaving) return
+    this.#isSaved = true
     try {
-      await this.#notes.writeUnsynced(SCRUB_NOTE, { ...this.#position, ...this.#times })
-      this.#isSaved = true
+      await this.#notes.write(SCRUB_NOTE, { ...this.#position, ...this.#times })
     } catch {
       // The disk may be full. After a restart, the scrub then repeats some work.
     }

@@ -58,7 +58,7 @@ export class Scrubber {
     else if (position.phase === 'tables') next = await this.#table(position.after)
     else next = await this.#live.reading(this.#rows(position.after, rowsMax, tally))
     if (this.#databases.marks.stateDamage !== undefined) this.progress.stopSaving()
-    await this.progress.advance(next, Math.floor(nowMs))
+    this.progress.advance(next, Math.floor(nowMs))
     const index = this.#live.index()
     for (const height of index.unread.slice(0, 1))
       tally.damage.push({ height, detail: missing('content', height).message })
@@ -102,6 +102,7 @@ export class Scrubber {
     // If a table cannot be opened now, the scrub gets to it later.
     if (heights.length > 0) await tables?.checkBlocks(heights).catch(() => undefined)
     this.dropNeedlessMarks()
+    await marks.trySave()
     return [...found, ...marks.takeFindings()]
   }
 

@@ -36,17 +36,18 @@ export async function checkTables(ledger: string, msMax: number, suspect?: strin
     const damage = isDue ? await findDamage(ledger, table).catch(() => undefined) : undefined
     if (damage === undefined || statSync(path, { throwIfNoEntry: false }) === undefined) continue
     if (damage.isUnreadable && damage.losesState) return { unreadable: { path, why: damage.why }, isComplete: false }
-    markDamage(ledger, [], [table.name])
+    await markDamage(ledger, [], [table.name])
   }
   return { isComplete }
 }
 
 /** Marks damage in the ledger of a stopped replica, whose next start repairs it. A read-only folder stays unmarked. */
-export function markDamage(ledger: string, blocks: HeightRanges, tables: readonly string[]): void {
+export async function markDamage(ledger: string, blocks: HeightRanges, tables: readonly string[]): Promise<void> {
   const marks = new DamageMarks(notesIn(ledger))
   const detail = 'found while the replica was stopped'
   marks.mark(blocks, detail)
   for (const table of tables) marks.markTable(table, detail)
+  await marks.trySave()
 }
 
 export const markedBlocks = (ledger: string): HeightRanges => new DamageMarks(notesIn(ledger)).blocks

@@ -59,13 +59,14 @@ export class TableRepair {
       if (damage === undefined) continue
       await beforeChange?.()
       if (damage.losesState && !this.#options.isCopy) throw corrupt(lossText(damage))
-      this.#replace(table, damage)
+      await this.#replace(table, damage)
     }
   }
 
   /** Call this before LevelDB rebuilds its list of the tables of contents, which may drop any of them. */
-  noteRebuilt({ message }: Error): void {
+  async noteRebuilt({ message }: Error): Promise<void> {
     this.#marks.mark(ANY_BLOCK, message)
+    await this.#marks.trySave()
     this.replaced.push({
       name: `${CONTENTS_FOLDER}/MANIFEST`,
       why: 'LevelDB cannot read it',
@@ -79,7 +80,7 @@ export class TableRepair {
     return statSync(pathOf(this.#ledger, table), { throwIfNoEntry: false })?.size !== table.size
   }
 
-  #replace(table: Table, { name, why, heights, losesState, original, replacement }: DamagedTable): void {
+  async #replace(table: Table, { name, why, heights, losesState, original, replacement }: DamagedTable): Promise<void> {
     const loss = { name, why, heights, losesState }
     const originals = join(this.#ledger, table.database, ORIGINALS_FOLDER)
     createPrivateFolder(originals)
@@ -87,7 +88,7 @@ export class TableRepair {
     // After a crash, an earlier original of this table may still be there.
     replaceFile(join(originals, `${readdirSync(originals).length}-${basename(name)}`), original)
     this.#marks.mark(heights, corrupt(lossText(loss)).message)
-    this.#marks.save()
+    await this.#marks.save()
     replaceFile(pathOf(this.#ledger, table), replacement)
     this.replaced.push(loss)
   }

@@ -16,7 +16,13 @@ function watchOf(self: number, tip: number, statuses: Record<number, Status>, he
   const peers = new PeerStatuses()
   for (const [id, status] of Object.entries(statuses)) peers.note(Number(id), status, systemClock.monotonicMs())
   const oldest = () => held.at(-1)?.from
-  const ledger = { floor: () => 1, held: () => held, oldest, tip: () => ({ header: { height: tip } }) } as Ledger
+  const ledger = {
+    damaged: () => [],
+    floor: () => 1,
+    held: () => held,
+    oldest,
+    tip: () => ({ header: { height: tip } }),
+  } as Ledger
   return new HistoryWatch(contextOf(genesis, { id: self, organization: `org${self}` }, nativeSuite), {
     backfill: { state: undefined },
     clock: systemClock,
