@@ -285,7 +285,8 @@ export class LevelLedger implements Ledger {
   locate(transaction: Digest, from?: Height): TransactionLocation | undefined {
     const { blocks, filled } = this.#chain.extent
     let location = this.#index.locate(transaction, from)
-    if (filled.length > 0) location ??= locateFilled(this.#reader, transaction)
+    if (filled.length > 0)
+      location ??= this.#databases.marks.readingIndex(filled, () => locateFilled(this.#reader, transaction))
     return location && this.#chain.has(location.height) && hasHeight(blocks, location.height) ? location : undefined
   }
 

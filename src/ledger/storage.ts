@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs'
 import { open, readFile, rename } from 'node:fs/promises'
 import { join } from 'node:path'
 import { assert } from '../base/assert.js'
@@ -5,8 +6,8 @@ import { EtalonError } from '../base/errors.js'
 import { syncFolderInBackground } from '../platform/files.js'
 import type { Digest, Height } from '../protocol/types/index.js'
 import { type Checkpoint, Checkpoints } from './checkpoint.js'
-import { asDamage, isFailedCompaction } from './corrupt.js'
-import { ANY_TABLE, DamageMarks } from './damage/marks.js'
+import { asDamage, corrupt, isFailedCompaction } from './corrupt.js'
+import { ANY_BLOCK, ANY_TABLE, DamageMarks } from './damage/marks.js'
 import { type Notes, notesIn, notesOf } from './damage/notes.js'
 import { type BothDatabases, type Database, freeze } from './database.js'
 import { heightRange } from './keyspaces.js'
@@ -156,6 +157,8 @@ async function openFolder(path: string, options: FolderOptions, check?: (main: D
   try {
     check?.(main)
     await orUnavailable(checkpoints.clear())
+    const hasLostContents = existsSync(join(path, MARKER_FILE)) && !existsSync(join(path, CONTENTS_FOLDER, 'CURRENT'))
+    if (hasLostContents) marks.mark(ANY_BLOCK, corrupt('the database of contents is missing.').message)
     await orUnavailable(repair.replaceTables(CONTENTS_FOLDER))
     contents = await openRepairing(
       join(path, CONTENTS_FOLDER),

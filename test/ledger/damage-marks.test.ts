@@ -90,9 +90,9 @@ describe('H5: a mark', () => {
 
   it.each([{ blocks: [null] }, { blocks: 'all', tables: 3 }, { blocks: [{ from: 9, to: 2 }] }])(
     'is not read from the damaged note %j',
-    (note) => {
+    async (note) => {
       const notes = notesOf(memoryDatabase())
-      notes.write('DAMAGE', note)
+      await notes.write('DAMAGE', note)
       expect(new DamageMarks(notes).blocks).toEqual([])
     },
   )

@@ -72,6 +72,16 @@ export class DamageMarks {
     }
   }
 
+  /** A damaged index row does not tell which of these blocks it belongs to. Verifying them restores it. */
+  readingIndex<T>(blocks: HeightRanges, read: () => T): T {
+    try {
+      return read()
+    } catch (error) {
+      if (isDamage(error)) this.mark(blocks, error.message)
+      throw error
+    }
+  }
+
   readingState<T>(read: () => T): T {
     try {
       return read()

@@ -17,7 +17,6 @@ import {
   union,
 } from '../../protocol/types/index.js'
 import type { ReplicaContext, ReplicaModules } from '../context.js'
-import type { Report } from '../events.js'
 import type { Ingress } from '../intake/ingress.js'
 import type { Scrub } from '../maintenance/scrub.js'
 import type { PeerRoles } from '../ordering/peer-roles.js'
@@ -44,9 +43,8 @@ export interface BlockRepairModules
   extends Pick<ReplicaModules, 'clock' | 'counters' | 'ledger' | 'logger' | 'transport'> {
   readonly ingress: Ingress
   readonly peers: Pick<PeerStatuses, 'all'>
-  readonly report: Report
   readonly roles: Pick<PeerRoles, 'onlyReads'>
-  readonly scrub: Pick<Scrub, 'countRepaired'>
+  readonly scrub: Pick<Scrub, 'countRepaired' | 'onError'>
   readonly speeds: PeerSpeeds
 }
 
@@ -113,7 +111,7 @@ export class BlockRepair {
         if (!this.#isStopped) await task()
         if (!this.#isStopped && this.#tasks === 1) await this.#ask()
       } catch (error) {
-        this.#modules.report({ kind: 'failed', error })
+        this.#modules.scrub.onError(error)
       }
       this.#tasks -= 1
     }

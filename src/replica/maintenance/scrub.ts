@@ -59,7 +59,7 @@ export class Scrub {
 
   tick(): void {
     this.#running ??= this.#run()
-      .catch((error: unknown) => this.#onError(error))
+      .catch((error: unknown) => this.onError(error))
       .finally(() => {
         this.#running = undefined
       })
@@ -132,7 +132,8 @@ export class Scrub {
       report({ kind: 'failed', error: new EtalonError('ledger/state-damaged', detail) })
   }
 
-  #onError(error: unknown): void {
+  /** A lack of open files or permissions is no reason to halt. */
+  onError(error: unknown): void {
     const { clock, counters, logger, report } = this.#modules
     if (error instanceof EtalonError || error instanceof AssertionFailed) {
       report({ kind: 'failed', error })

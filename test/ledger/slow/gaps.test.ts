@@ -210,7 +210,9 @@ describe('rule H2: filling a gap', () => {
       expect.objectContaining({ code: 'ledger/wrong-index', height: 7 }),
     )
     expect(() => ledger.locate(digestOf('transaction 8 2'))).toThrow('checksum')
+    expect(ledger.damaged()).toEqual([{ from: 6, to: 11 }])
     expect(await scrub(ledger)).toMatchObject([{ isIndex: true }, { isIndex: true }])
+    expect(ledger.damaged()).toEqual([])
     await expectHolds(ledger, database, span(1, 15))
     const extra = fillIndexKey(digestOf('never executed'))
     await database.put(extra, sealRow(extra, Buffer.from('0000000007000001', 'hex')))

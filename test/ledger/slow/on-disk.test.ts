@@ -195,7 +195,9 @@ describe('the contents of blocks', () => {
       await contents.close()
       expect(await problemsOf(path)).toMatchObject([{ code: 'ledger/corrupt', height: 2 }])
       const ledger = await openWith({ path })
-      expect((await ledger.scrub(1_000)).damage).toMatchObject([{ height: 2 }])
+      const steps = []
+      while (!steps.at(-1)?.wrapped) steps.push(await ledger.scrub(1_000))
+      expect(steps.flatMap(({ damage }) => damage)).toMatchObject([{ height: 2 }])
       await ledger.repair(2, block)
       await ledger.close()
       expect(await problemsOf(path)).toEqual([])
@@ -229,7 +231,8 @@ describe('the contents of blocks', () => {
       const table = await withTable(path)
       const before = await readFile(table)
       await rm(`${path}/contents/CURRENT`)
-      await expect(openWith({ path })).rejects.toMatchObject({ code: 'ledger/corrupt' })
+      await (await openWith({ path })).close()
+      expect(await problemsOf(path)).toEqual([])
       expect(await readFile(table)).toEqual(before)
     }))
 
@@ -242,12 +245,10 @@ describe('the contents of blocks', () => {
       expect(await readdir(path)).not.toContain('contents')
     }))
 
-  it('are needed to open the ledger', () =>
+  it('do not open if the main database has lost its list of tables', () =>
     inFolder(async (path) => {
-      const ledger = await openWith({ path })
-      await appendBlocks(ledger, 1)
-      await ledger.close()
-      await rm(`${path}/contents`, { recursive: true })
+      await withTable(path)
+      await rm(`${path}/CURRENT`)
       await expect(openWith({ path })).rejects.toMatchObject({ code: 'ledger/corrupt' })
     }))
 })

@@ -108,6 +108,7 @@ describe('a table of contents', () => {
     ['a damaged footer', flip((bytes) => bytes.length - 48), []],
     ['truncation', (table) => truncateSync(table, offsetOf(readFileSync(table), 100)), HEIGHTS.slice(99)],
     ['its deletion', (table) => rmSync(table), HEIGHTS],
+    ['the loss of its folder', (table) => rmSync(join(table, '..'), { recursive: true }), HEIGHTS],
     ['the loss of its manifest', (table) => rmSync(join(table, '../CURRENT')), []],
   ])('loses only the blocks that were hit by %s', async (_, damage, lost) => {
     const { path, table } = copy()
