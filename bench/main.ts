@@ -414,6 +414,7 @@ program
   .command('bursts <version>')
   .description('throughput and CPU time against another version, in alternating bursts on two warm networks')
   .option('--clients <list>', 'closed-loop clients', (list) => list.split(',').map(integer(1, 50_000)), [1, 1_000])
+  .option('--websocket', "connect this checkout's replicas by WebSocket")
   .option('--pairs <n>', 'pairs of bursts for each load', integer(1, 1_000), 16)
   .option('--seconds <s>', 'measured time of a burst', number(0.5, 60), 2)
   .option('--warm-up <s>', 'longest warm-up of each network', number(0, 600), 120)

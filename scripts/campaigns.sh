@@ -85,7 +85,7 @@ node20() {
   programs
   step 'tests that CI runs only on Node 24, on the oldest supported Node'
   PATH="$node20:$PATH" npm test
-  PATH="$node20:$PATH" npm run test:long -- --exclude 'test/{dashboard,docs}/**'
+  PATH="$node20:$PATH" npm run test:long -- --exclude 'test/{dashboard,docs}/**' --exclude '**/firewall.test.ts'
   PATH="$node20:$PATH" npm run test:releases -- releases/install
 }
 

@@ -24,6 +24,8 @@ export interface BurstOptions {
   readonly seconds: number
   /** Longest warm-up of each network, in seconds. */
   readonly warmUp: number
+  /** This checkout's replicas connect by WebSocket. */
+  readonly websocket?: boolean
 }
 
 /** Transactions per second, and CPU time per transaction and replica. */
@@ -61,9 +63,9 @@ function hostFor({ root }: Checkout): Host {
   return new Host({ agent: [AGENT, 'bursts', JSON.stringify(options)] }, { ssh: [], remoteEtalon: '' })
 }
 
-async function start({ root }: Checkout, host: Host): Promise<Running> {
+async function start({ root }: Checkout, host: Host, webSocket: boolean): Promise<Running> {
   const site = { host, address: '127.0.0.1', machine: describeMachine() }
-  const network = await startNetwork(SETTINGS, [site], undefined, { found: (files) => foundWith(root, files) })
+  const network = await startNetwork(SETTINGS, [site], undefined, { webSocket, found: (files) => foundWith(root, files) })
   const running = { ...network, settings: SETTINGS, generators: [host], variation: {} }
   await prepareLoad(running, undefined)
   return running
@@ -143,7 +145,7 @@ export async function compareInBursts(
   try {
     const checkouts = [otherCheckout(version, folder, say), ownCheckout()]
     hosts.push(...checkouts.map(hostFor))
-    const networks = await Promise.all(checkouts.map((checkout, i) => start(checkout, hosts[i] as Host)))
+    const networks = await Promise.all(checkouts.map((checkout, i) => start(checkout, hosts[i] as Host, i === 1 && options.websocket === true)))
     say('warming up')
     const cold = !(await warmUp(networks, options))
     if (cold) say('warning: the replicas are not warm yet; raise --warm-up')

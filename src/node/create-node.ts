@@ -27,6 +27,7 @@ import {
 } from '../replica/index.js'
 import { createApi } from './api/index.js'
 import type { Whereabouts } from './api/modules.js'
+import { TrustedProxies } from './api/proxies.js'
 import { viewsAnswer } from './api/views.js'
 import { AttestationService } from './attestation/service.js'
 import { warnOfDeployment } from './checkup/deployment-checkup.js'
@@ -176,7 +177,15 @@ export async function startNode(given: NodeConfig, tuned: TunedOptions): Promise
     const prober = { privateKey, networkId: toHex(context.networkId), security, logger }
     const whereabouts = (): Whereabouts => search.whereabouts()
     const views = (after: number): string => JSON.stringify(viewsAnswer({ context, ledger, whereabouts }, after))
-    const transport = createLibp2pTransport({ ...prober, self: info.id, listen: config.listen, peers: [], views })
+    const proxies = new TrustedProxies(config.api.trustedProxies)
+    const transport = createLibp2pTransport({
+      ...prober,
+      self: info.id,
+      listen: config.listen,
+      peers: [],
+      views,
+      clientOf: (request) => proxies.clientOf(request),
+    })
     const book = new AddressBook(transport, config, systemClock)
     const createProber = (): Prober => new Prober(prober)
     const searching = { book, clock: systemClock, counters, createProber, ledger, live, logger, transport }

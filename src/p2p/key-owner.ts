@@ -1,4 +1,4 @@
-import { multiaddr } from '@multiformats/multiaddr'
+import { CODE_P2P, multiaddr } from '@multiformats/multiaddr'
 import { inForeground } from '../net/names.js'
 import type { Logger } from '../protocol/ports.js'
 import { TransportCounters } from './counters.js'
@@ -28,9 +28,16 @@ export async function findKeyOwner(options: KeyOwnerOptions): Promise<string | u
   return options.addresses.find((_, i) => found[i])
 }
 
-async function isOwnerAt(address: string, { privateKey, logger, security }: KeyOwnerOptions): Promise<boolean> {
-  const own = peerIdOf(privateKey)
-  let proven = false
+const isOwnerAt = async (address: string, options: KeyOwnerOptions): Promise<boolean> =>
+  (await provenKeyAt(address, options, SEARCH_MS_MAX).catch(() => undefined)) === peerIdOf(options.privateKey)
+
+/** Returns the peer id that the other end proves to a stranger. Rejects with the error of the dial if it proves none. */
+export async function provenKeyAt(
+  address: string,
+  { logger, security }: Pick<KeyOwnerOptions, 'logger' | 'security'>,
+  waitMs = 2 * DEFAULT_LIMITS.dialMsMax,
+): Promise<string | undefined> {
+  let proven: string | undefined
   const counters = new TransportCounters()
   const host = await createHost({
     privateKey: await generateTransportKey(),
@@ -40,7 +47,7 @@ async function isOwnerAt(address: string, { privateKey, logger, security }: KeyO
     limits: DEFAULT_LIMITS,
     // Called after the handshake, with the key that the other side has proven.
     refusal(peerId) {
-      proven ||= peerId === own
+      proven = peerId
       return 'unknownPeer'
     },
     gate: new PendingGate(DEFAULT_LIMITS, counters, () => performance.now()),
@@ -48,8 +55,10 @@ async function isOwnerAt(address: string, { privateKey, logger, security }: KeyO
   })
   await host.start()
   try {
-    const signal = AbortSignal.timeout(SEARCH_MS_MAX)
-    await host.dial(multiaddr(address), { signal }).catch(() => undefined)
+    const signal = AbortSignal.timeout(waitMs)
+    await host
+      .dial(multiaddr(address).decapsulateCode(CODE_P2P), { signal })
+      .catch((error: unknown) => proven ?? Promise.reject(error))
     return proven
   } finally {
     await host.stop()

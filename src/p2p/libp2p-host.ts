@@ -15,6 +15,7 @@ import { CODE_P2P, type Multiaddr } from '@multiformats/multiaddr'
 import { createLibp2p } from 'libp2p'
 import { EtalonError } from '../base/errors.js'
 import { type Names, ofFamily, names as processNames, unresolved } from '../net/names.js'
+import { webSocketAddress } from '../net/peer-address.js'
 import type { Logger } from '../protocol/ports.js'
 import type { TransportCounters } from './counters.js'
 import type { TransportKey } from './keys.js'
@@ -23,11 +24,14 @@ import { muxer } from './muxer/muxer.js'
 import { canonicalHost } from './peer-hosts.js'
 import type { PendingGate, PendingSocket } from './pending-gate.js'
 import { nativeTls } from './tls/encrypter.js'
+import { WebSocketConnection } from './websocket/connection.js'
+import { isProxied } from './websocket/proxy-settings.js'
+import { type Callers, WebSocketTransport } from './websocket/transport.js'
 
 /** Supported handshakes. With `both`, TLS is preferred. */
 export type Security = 'tls' | 'noise' | 'both'
 
-export interface HostOptions {
+export interface HostOptions extends Callers {
   readonly privateKey: TransportKey
   readonly listen: readonly string[]
   readonly security: Security
@@ -41,18 +45,22 @@ export interface HostOptions {
 }
 
 /**
- * Creates a libp2p node, not yet started, with TCP, TLS, Noise and only the multiplexer of etalon (ADR 16). The node
+ * Creates a libp2p node, not yet started, with TCP, WebSocket, TLS, Noise and only the multiplexer of etalon (ADR 16). The node
  * has no discovery, routing, relay, identify or gossip. It dials only the addresses that it is given.
  */
 export function createHost(options: HostOptions): Promise<Libp2p> {
-  const { limits, security } = options
+  const { limits, security, names = processNames } = options
   const encrypters = { tls: [nativeTls()], noise: [noise()], both: [nativeTls(), noise()] }
   const onPause = (): void => options.counters.add('connectionsPaused')
   return createLibp2p({
     start: false,
     privateKey: options.privateKey,
     addresses: { listen: [...options.listen] },
-    transports: [tcpWith(options.names ?? processNames)],
+    transports: [
+      tcpWith(names),
+      ({ logger }) =>
+        new WebSocketTransport(logger, { ...options, names, ipVersionOf: (address) => ipVersionOf(address, names) }),
+    ],
     connectionEncrypters: encrypters[security],
     streamMuxers: [
       muxer({ windowBytes: limits.streamWindowBytesMax, inboundStreamsMax: INBOUND_STREAMS_MAX, onPause }),
@@ -100,7 +108,7 @@ function tcpWith(names: Names): (components: TCPComponents) => Transport {
 export async function resolvable(addresses: readonly Multiaddr[], names = processNames): Promise<readonly Multiaddr[]> {
   const resolves = async (address: Multiaddr): Promise<boolean> => {
     const host = hostOf(address)
-    return isIP(host) !== 0 || (await names.find(host)).length > 0
+    return isIP(host) !== 0 || isProxied(webSocketAddress(address)) || (await names.find(host)).length > 0
   }
   const found = await Promise.all(addresses.map(resolves))
   if (!found.includes(true)) throw unresolved(addresses.map(hostOf).join(' or '))
@@ -134,7 +142,11 @@ function createGater({ refusal, gate, counters, logger }: HostOptions): Connecti
   return {
     denyDialPeer: (peerId) => refusal(peerId.toString()) === 'unknownPeer',
     denyInboundConnection(connection) {
-      const socket = { host: hostOf(connection.remoteAddr), abort: (error: Error) => connection.abort(error) }
+      const ticketOf = connection instanceof WebSocketConnection ? connection.ticketOf : undefined
+      const socket = {
+        host: ticketOf ?? hostOf(connection.remoteAddr),
+        abort: (error: Error) => connection.abort(error),
+      }
       sockets.set(connection, socket)
       connection.addEventListener('close', () => gate.closed(socket))
       return !gate.admit(socket)

@@ -4,6 +4,7 @@ import { assert } from '../base/assert.js'
 import { memoize } from '../base/memoize.js'
 import { TokenBucket } from '../base/token-bucket.js'
 import { type Names, names } from '../net/names.js'
+import { webSocketAddress } from '../net/peer-address.js'
 import type { Clock, FrameHandler, Logger, TrafficClass, Transport } from '../protocol/ports.js'
 import type { ReplicaId, ReplicaInfo, ViewId } from '../protocol/types/index.js'
 import { TransportCounters } from './counters.js'
@@ -37,8 +38,9 @@ import { PeerSet } from './peer-set.js'
 import { PendingGate } from './pending-gate.js'
 import { type ProtocolIds, protocolIds } from './protocol-ids.js'
 import { serveViews, sourceOn, type ViewSource } from './view-stream.js'
+import type { Callers } from './websocket/transport.js'
 
-export interface Libp2pTransportOptions {
+export interface Libp2pTransportOptions extends Pick<Callers, 'clientOf'> {
   /** The transport key of this replica. */
   readonly privateKey: TransportKey
   /** Number of this replica. An entry of `peers` with this number is ignored. */
@@ -73,7 +75,7 @@ export interface Libp2pTransport extends Transport {
 }
 
 /**
- * The transport of a replica: libp2p over TCP, encrypted with TLS 1.3 or Noise, and multiplexed (see muxer/). Two replicas
+ * The transport of a replica: libp2p over TCP or WebSocket, encrypted with TLS 1.3 or Noise, and multiplexed (see muxer/). Two replicas
  * share two connections. Each replica dials one of them and writes one stream per traffic class on it.
  *
  * `start` throws EtalonError `p2p/port-in-use` or `p2p/cannot-listen`. A transport cannot be restarted after `stop`.
@@ -126,7 +128,7 @@ class HostTransport implements Libp2pTransport {
     this.#gate = new PendingGate(this.#limits, this.#counters, () => performance.now())
     this.#names = options.names ?? names
     this.#peerHosts = new PeerHosts({
-      onChange: (addresses) => this.#gate.setPeerHosts(addresses),
+      onChange: (addresses) => this.#gate.setPeerHosts(new Set([...addresses, ...this.#peerIds()])),
       resolve: (name) => this.#names.current(name),
       counters: this.#counters,
       logger: options.logger,
@@ -227,6 +229,8 @@ class HostTransport implements Libp2pTransport {
       limits: this.#limits,
       refusal: (peerId) => this.#refusal(peerId),
       gate: this.#gate,
+      clientOf: this.#options.clientOf,
+      peerIds: () => this.#peerIds(),
       names: this.#names,
       counters: this.#counters,
     })
@@ -423,9 +427,14 @@ class HostTransport implements Libp2pTransport {
     return undefined
   }
 
+  #peerIds(): readonly string[] {
+    return Array.from(this.#peers, ({ peerId }) => peerId)
+  }
+
+  /** A WebSocket address usually belongs to a reverse proxy, and may not resolve here. Such peers show tickets instead. */
   #updatePeerHosts(): void {
     const hostsOf = ({ addresses, hints = [] }: HintedPeer): string[] =>
-      parseAddresses([...addresses, ...hints]).map(hostOf)
+      parseAddresses([...addresses, ...hints].filter((it) => webSocketAddress(it) === undefined)).map(hostOf)
     this.#peerHosts.replace([...this.#peers].map(hostsOf))
   }
 }

@@ -193,7 +193,8 @@ export class PeerConnector {
       // A retry beside an open link tells nothing new about who has which address.
       if (!this.link.isOpen) this.#isMistaken = isFailedHandshake(error) || (route === 'hint' && this.#isMistaken)
       counters.add('dialFailures')
-      this.#dialError = String(error)
+      this.#dialError =
+        error instanceof AggregateError && error.errors.length > 0 ? error.errors.join('; ') : String(error)
       logger.debug({ peer: this.#peer.id, error: this.#dialError }, 'dial failed')
       return undefined
     }

@@ -6,7 +6,7 @@ const RATE_WINDOW_MS = 1_000
 
 /** A socket that has not proved a key yet. */
 export interface PendingSocket {
-  /** Remote address without the port. */
+  /** Remote address without the port, or the peer id of a ticket (websocket/tickets.ts). */
   readonly host: string
   abort(error: Error): void
 }

@@ -15,12 +15,14 @@ interface Identity {
 export class Libp2pFabric implements Fabric {
   readonly #security: Security
   readonly #limits: Partial<TransportLimits>
+  readonly #listen: string
   readonly #names: Names
   readonly #nodes: TestNode[] = []
   readonly #identities = new Map<string, Identity>()
   readonly #addresses = new Map<string, string>()
 
-  constructor(security: Security, limits: Partial<TransportLimits> = {}, names = processNames) {
+  constructor(security: Security, limits: Partial<TransportLimits> = {}, names = processNames, suffix = '') {
+    this.#listen = `/ip4/127.0.0.1/tcp/0${suffix}`
     this.#names = names
     this.#security = security
     this.#limits = limits
@@ -28,7 +30,7 @@ export class Libp2pFabric implements Fabric {
 
   async open(id: ReplicaId, options: NodeOptions = {}): Promise<TestNode> {
     const privateKey = await generateTransportKey()
-    return await this.#start(id, { privateKey, networkId: options.networkId ?? NETWORK_ID }, '/ip4/127.0.0.1/tcp/0')
+    return await this.#start(id, { privateKey, networkId: options.networkId ?? NETWORK_ID }, this.#listen)
   }
 
   async reopen(node: TestNode): Promise<TestNode> {

@@ -3,10 +3,11 @@ import { type LinkRelay, startLinkRelay, Uplink } from '../../node/link-relay.js
 export interface Endpoint {
   readonly address: string
   readonly port: number
+  readonly webSocket?: boolean | undefined
 }
 
-export const multiaddrOf = ({ address, port }: Endpoint): string =>
-  `/${address.includes(':') ? 'ip6' : 'ip4'}/${address}/tcp/${port}`
+export const multiaddrOf = ({ address, port, webSocket }: Endpoint): string =>
+  `/${address.includes(':') ? 'ip6' : 'ip4'}/${address}/tcp/${port}${webSocket === true ? '/ws' : ''}`
 
 export interface LinksOrder {
   /** Where each replica of the network listens for the others. */
@@ -41,7 +42,7 @@ export class Links {
       this.#relays.set(key, starting)
       const relay = await starting
       if (isCuttable) this.#cuttable.push({ from, to, relay })
-      return { address: '127.0.0.1', port: relay.port }
+      return { ...peer, address: '127.0.0.1', port: relay.port }
     }
     const endpoints = await Promise.all(peers.map(endpointOf))
     return Object.fromEntries(endpoints.map((endpoint, to) => [to, [multiaddrOf(endpoint)]]))

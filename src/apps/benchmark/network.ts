@@ -42,6 +42,8 @@ export interface Founding {
   readonly attacker?: number | undefined
   /** `warn` by default. */
   readonly logLevel?: 'info' | undefined
+  /** Connects the peers by WebSocket. */
+  readonly webSocket?: boolean
   /** Writes the files of the network, and returns their folder. */
   found?(options: DevelopmentOptions): Promise<string>
 }
@@ -72,13 +74,13 @@ export async function startNetwork(
     placed.push({ id, ...site, p2p, api })
   }
   const { genesis, files, observerFiles, adminKeys } = await found(settings, placed, founding)
-  const { logLevel = 'warn' } = founding
+  const { logLevel = 'warn', webSocket } = founding
   const { byzantine, bandwidthMbit, faults } = settings
   const cuttable = scheduleOf(faults).flatMap(({ kind, replicas }) => (kind === 'partition' ? replicas : []))
-  const peers = placed.map(({ address, p2p }) => ({ address, port: p2p }))
+  const peers = placed.map(({ address, p2p }) => ({ address, port: p2p, webSocket }))
   const living = placed.slice(0, settings.replicas - settings.dead).map(({ id, host, address, p2p, api }) => {
     const { config: usual, keys, organization, token } = files[id] as (typeof files)[number]
-    const listen = [multiaddrOf({ address, port: p2p })]
+    const listen = [multiaddrOf({ address, port: p2p, webSocket })]
     const config: NodeConfigFile = { ...usual, listen, api: { host: address, port: api }, logLevel }
     const behaviour = unloadedOf(settings, founding).includes(id) ? byzantine : undefined
     return { id, host, organization, url: urlOf(address, api), token, order: { config, keys, behaviour } }

@@ -2,7 +2,8 @@ import { runningFindings } from '../../apps/operations/running-checkup.js'
 import type { NodeStatus } from '../../node/api/responses.js'
 import { checkMachine, checkStart } from '../../node/checkup/checkup.js'
 import type { Finding } from '../../node/checkup/finding.js'
-import { ownStatus } from '../../node/checkup/own-api.js'
+import { checkLinks } from '../../node/checkup/link-checkup.js'
+import { ownStatus, ownVoters } from '../../node/checkup/own-api.js'
 import { type NodeConfig, readConfig } from '../../node/config/config.js'
 import { FREE_BYTES_MIN } from '../../replica/index.js'
 import { command } from '../command.js'
@@ -17,7 +18,13 @@ async function checkRunning(
   const machine = await checkMachine(config, freeBytesMin)
   // The replica's own test of the sandbox counts, because its process may be bundled or have other limits than this one.
   const hasOwnTest = status !== 'busy' && status.withoutSandbox !== undefined
-  return [...machine.filter(({ what }) => !hasOwnTest || what !== 'sandbox'), ...runningFindings(status)]
+  // Its own address is included, which tests its reverse proxy.
+  const links = await checkLinks(config, await ownVoters(config))
+  return [
+    ...machine.filter(({ what }) => !hasOwnTest || what !== 'sandbox'),
+    ...runningFindings(status),
+    ...links.findings,
+  ]
 }
 
 /** Checks what a replica needs of its machine, and the replica itself if it runs. */

@@ -66,7 +66,7 @@ export async function checkStart(config: NodeConfig, freeBytesMin: number): Prom
   const machine = await checkMachine(config, freeBytesMin, views, hasCode)
   const { forwardTo = [] } = config.observer ?? {}
   const voters = await Promise.all(forwardTo.map((url) => checkVoter(url, config.genesisDocument.network)))
-  const peers = [await checkPeers(config, views), ...forwardingFindings(voters)]
+  const peers = [...(await checkPeers(config, views)), ...forwardingFindings(voters)]
   // The process that holds the ledger also holds the ports.
   return [...machine, finding, ...peers, ...(isLocked ? [] : [await checkPorts(config)])]
 }

@@ -1,4 +1,5 @@
 import { HOUR_MS, MIB } from '../../base/units.js'
+import { webSocketAddress } from '../../net/peer-address.js'
 import type { Logger } from '../../protocol/ports.js'
 import type { NodeConfig } from '../config/config.js'
 import { memoryLimitBytes, REPLICA_MEMORY_BYTES_MIN } from '../machine/memory.js'
@@ -31,17 +32,25 @@ function mountedKey({ stateDir, firstStartBefore }: NodeConfig): readonly Findin
 }
 
 /** Peers that cannot dial a replica wait until it dials them, so two such replicas never connect. */
-function listening({ genesisDocument, replica, listen, peers }: NodeConfig): readonly Finding[] {
+function listening({ genesisDocument, replica, listen, observer, peers }: NodeConfig): readonly Finding[] {
   const addresses = peers?.[replica] ?? genesisDocument.replicas.find(({ id }) => id === replica)?.addresses ?? []
+  if (listen.length === 0 && observer === undefined && addresses.length > 0)
+    return warning(
+      'config',
+      `peers dial ${addresses[0]}, but \`listen\` is empty`,
+      'Add an address to `listen`, unless this replica can only dial out.',
+    )
   const versionOf = (address: string): string | undefined => /^\/(?:ip|dns)([46])\//.exec(address)?.[1]
   const served = listen.map(versionOf)
-  const missed = addresses.find((address) => versionOf(address) !== undefined && !served.includes(versionOf(address)))
+  // A reverse proxy accepts the others.
+  const direct = addresses.filter((address) => webSocketAddress(address)?.scheme !== 'wss')
+  const missed = direct.find((address) => versionOf(address) !== undefined && !served.includes(versionOf(address)))
   if (missed === undefined || listen.length === 0 || served.includes(undefined)) return []
   const wildcard = versionOf(missed) === '6' ? '/ip6/::' : '/ip4/0.0.0.0'
   return warning(
     'config',
     `peers dial ${missed}, but the replica does not listen on IPv${versionOf(missed)}`,
-    `Add ${wildcard}/tcp/${missed.split('/')[4]} to \`listen\`, unless a router in front translates the address.`,
+    `Add ${wildcard}/tcp/${missed.split('/tcp/')[1]} to \`listen\`, unless a router in front translates the address.`,
   )
 }
 

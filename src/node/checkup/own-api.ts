@@ -1,9 +1,12 @@
 import { get as getPlain, type IncomingMessage } from 'node:http'
 import { get as getSecure } from 'node:https'
 import { isIPv6 } from 'node:net'
-import { json } from 'node:stream/consumers'
+import { buffer, json } from 'node:stream/consumers'
+import { nativeSuite } from '../../base/crypto/native.js'
+import type { ReplicaInfo } from '../../protocol/types/index.js'
 import type { NodeStatus } from '../api/responses.js'
 import type { NodeConfig } from '../config/config.js'
+import { readViewsPage } from '../joining/views-page.js'
 import { readRunNote } from '../startup/run-note.js'
 
 /** Time after which `etalon doctor` counts the local replica as not answering, ms. */
@@ -17,12 +20,8 @@ const LOOPBACK: Readonly<Record<string, string>> = { '0.0.0.0': '127.0.0.1', '::
  * @returns `'busy'` if the API answers, but refuses the request because of its rate limit
  */
 export async function ownStatus(config: NodeConfig): Promise<NodeStatus | 'busy' | undefined> {
-  const { api, data, genesisDocument, replica } = config
-  const host = LOOPBACK[api.host] ?? api.host
-  const configured = `http${api.tls === undefined ? '' : 's'}://${isIPv6(host) ? `[${host}]` : host}:${api.port}`
-  // The config may leave the port open, or may have changed since the start.
-  for (const url of new Set([api.port === 0 ? undefined : configured, readRunNote(data)?.url])) {
-    if (url === undefined) continue
+  const { genesisDocument, replica } = config
+  for (const url of ownUrls(config)) {
     try {
       const response = await get(`${url}/v1/status`)
       const status = (await json(response)) as NodeStatus
@@ -33,6 +32,29 @@ export async function ownStatus(config: NodeConfig): Promise<NodeStatus | 'busy'
     }
   }
   return undefined
+}
+
+/** Returns the newest voters that the running replica knows, or the founders if it does not say. */
+export async function ownVoters(config: NodeConfig): Promise<readonly ReplicaInfo[]> {
+  let view = { id: 0, replicas: config.genesisDocument.replicas }
+  for (const url of ownUrls(config)) {
+    for (;;) {
+      const page = get(`${url}/v1/views?after=${view.id}`)
+        .then(buffer)
+        .then((bytes) => readViewsPage(nativeSuite.sha256, bytes, undefined))
+      const next = (await page.catch(() => undefined))?.links.at(-1)?.view
+      if (next === undefined || next.id <= view.id) break
+      view = next
+    }
+  }
+  return view.replicas
+}
+
+/** The config may leave the port open, or may have changed since the start. */
+function ownUrls({ api, data }: NodeConfig): readonly string[] {
+  const host = LOOPBACK[api.host] ?? api.host
+  const configured = `http${api.tls === undefined ? '' : 's'}://${isIPv6(host) ? `[${host}]` : host}:${api.port}`
+  return [...new Set([api.port === 0 ? [] : configured, readRunNote(data)?.url ?? []].flat())]
 }
 
 /** The certificate is for a public name, and its issuer may be private. The request has no secret, so any is accepted. */

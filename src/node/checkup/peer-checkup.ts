@@ -1,9 +1,9 @@
 import { connect } from 'node:net'
 import { EtalonError } from '../../base/errors.js'
 import { quorumOf } from '../../consensus/index.js'
+import { webSocketAddress } from '../../net/peer-address.js'
 import { findStrangers } from '../../p2p/find-strangers.js'
 import { decodeTransportKey } from '../../p2p/keys.js'
-import type { Logger } from '../../protocol/ports.js'
 import type { ReplicaId, ReplicaInfo } from '../../protocol/types/index.js'
 import type { ViewSchedule } from '../../replica/index.js'
 import type { NodeConfig } from '../config/config.js'
@@ -12,22 +12,30 @@ import { networkOf } from '../config/network-id.js'
 import { readReplicaKeys } from '../keys/keystore.js'
 import { currentKeyFile } from '../keys/writable-keys.js'
 import type { Finding } from './finding.js'
+import { checkLinks, SILENT } from './link-checkup.js'
 
 /** Time after which `etalon doctor` counts an address as not reachable, ms. */
 const CONNECT_MS_MAX = 3_000
-
-const SILENT: Logger = { debug() {}, info() {}, warn() {}, error() {} }
 
 /**
  * Checks that something answers at the addresses of enough members, and that none of them runs another network. Call it
  * only while the replica does not run.
  */
-export async function checkPeers(config: NodeConfig, views: ViewSchedule): Promise<Finding> {
+export async function checkPeers(config: NodeConfig, views: ViewSchedule): Promise<readonly Finding[]> {
+  const { findings, working } = await checkLinks(
+    config,
+    views.current.view.replicas.filter(({ id }) => id !== config.replica),
+  )
+  return [await countPeers(config, views, working), ...findings]
+}
+
+/** @param working the WebSocket addresses that work */
+async function countPeers(config: NodeConfig, views: ViewSchedule, working: readonly string[]): Promise<Finding> {
   const { replicas } = views.current.view
   const others = replicas
     .filter(({ id }) => id !== config.replica)
     .map((info) => ({ ...info, addresses: config.peers?.[info.id] ?? info.addresses }))
-  const reached = await Promise.all(others.map(isReached))
+  const reached = await Promise.all(others.map((peer) => isReached(peer, working)))
   const strangers = await strangersAmong(
     config,
     others.filter((_, i) => reached[i]),
@@ -83,8 +91,9 @@ async function strangersAmong(config: NodeConfig, peers: readonly ReplicaInfo[])
   }
 }
 
-async function isReached({ addresses }: ReplicaInfo): Promise<boolean> {
-  return (await Promise.all(addresses.map(isReachable))).includes(true)
+async function isReached({ addresses }: ReplicaInfo, working: readonly string[]): Promise<boolean> {
+  const results = addresses.map((it) => (webSocketAddress(it) === undefined ? isReachable(it) : working.includes(it)))
+  return (await Promise.all(results)).includes(true)
 }
 
 /** @param address a multiaddr such as `/dns4/replica.example/tcp/4001` */

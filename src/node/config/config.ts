@@ -9,6 +9,7 @@ import { EtalonError } from '../../base/errors.js'
 import { newerFormat, refuseNewer, unknownFieldOptions } from '../../base/file-formats.js'
 import { fileText } from '../../base/file-text.js'
 import { parseTime } from '../../base/time-text.js'
+import { PEER_ADDRESS, webSocketAddress } from '../../net/peer-address.js'
 import { isFormat2, refuseFormat2 } from '../../protocol/codec/format-2.js'
 import { parseGenesis } from '../../protocol/codec/genesis.js'
 import { type Genesis, REPLICA_CLIENT } from '../../protocol/types/index.js'
@@ -17,9 +18,6 @@ import { readBounded, reasonOf, SETUP_FILE_BYTES_MAX } from '../files/bounded-fi
 const Closed = { additionalProperties: false } as const
 
 const RequestsPerSecond = Type.Integer({ minimum: 1, maximum: 1_000_000 })
-
-/** A multiaddr with a port, as in genesis files. */
-const PEER_ADDRESS = '^/(ip4|ip6|dns|dns4|dns6)/[^/\\s]+/tcp/[0-9]{1,5}$'
 
 export const isPeerAddress = (value: unknown): value is string =>
   typeof value === 'string' && value.length <= 300 && new RegExp(PEER_ADDRESS).test(value)
@@ -73,7 +71,7 @@ export interface NodeConfigFile {
     /** Lets the observer skip blocks by adopting a snapshot instead of executing them. Default: `false`. */
     readonly allowSnapshots?: boolean
   }
-  /** Multiaddrs on which to listen for peers. An observer needs none. */
+  /** Multiaddrs on which to listen for peers. A replica that only dials out needs none. */
   readonly listen: readonly string[]
   /** Peer addresses by replica id, if they differ from those in the genesis. */
   readonly peers?: Readonly<Record<string, readonly string[]>>
@@ -268,8 +266,8 @@ export function readStoredConfig(path: string): NodeConfig {
   if (document.clients?.some(({ name }) => name === REPLICA_CLIENT) === true) {
     throw fail(path, `the client name ${REPLICA_CLIENT} is reserved for the replica itself`)
   }
-  if (document.listen.length === 0 && document.observer === undefined) {
-    throw fail(path, 'invalid value at /listen: only an observer may have no address')
+  if (document.listen.some((address) => webSocketAddress(address)?.scheme === 'wss')) {
+    throw fail(path, 'invalid value at /listen: listen on a /ws address, and let a reverse proxy add TLS')
   }
   if (document.firstStartBefore !== undefined && parseTime(document.firstStartBefore) === undefined) {
     throw fail(

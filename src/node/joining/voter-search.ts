@@ -1,5 +1,7 @@
+import { webSocketAddress } from '../../net/peer-address.js'
 import type { Libp2pTransport } from '../../p2p/libp2p-transport.js'
 import { BadAnswer, type ViewSource } from '../../p2p/view-stream.js'
+import { DialError } from '../../p2p/websocket/dial-error.js'
 import type { ReplicaInfo, View } from '../../protocol/types/index.js'
 import { hasObserverId } from '../../protocol/types/observer.js'
 import type { Replica, ReplicaContext, ReplicaModules } from '../../replica/index.js'
@@ -67,9 +69,10 @@ export class VoterSearch {
     const lists = this.#newest.replicas.map((voter) => book.firstHand(voter))
     const working = transport.connections().flatMap(({ dialled }) => dialled ?? [])
     const first = lists.flatMap((addresses) => addresses.find((it) => working.includes(it)) ?? addresses[0] ?? [])
+    const overTcp = transport.addresses().filter((address) => webSocketAddress(address) === undefined)
     return {
       addresses: [...new Set([...first, ...lists.flat()])],
-      peerPorts: [...new Set(transport.addresses().map((address) => Number(address.split('/')[4])))],
+      peerPorts: [...new Set(overTcp.map((address) => Number(address.split('/')[4])))],
     }
   }
 
@@ -227,7 +230,7 @@ export class VoterSearch {
 }
 
 function reasonOf(error: unknown, source: ViewSource | undefined): string {
-  if (error instanceof BadAnswer) return error.message
+  if (error instanceof BadAnswer || error instanceof DialError) return error.message
   if (source === undefined || source.peerId === '') return 'no answer'
   if ((error as Error).name === 'UnsupportedProtocolError') return 'it runs another network, or a release before 0.7.0'
   return 'it closed the connection, probably because no vote has admitted this replica'

@@ -1,4 +1,4 @@
-import { Socket } from 'node:net'
+import { Duplex } from 'node:stream'
 import { setImmediate } from 'node:timers/promises'
 import { connect, type SecureContextOptions, TLSSocket } from 'node:tls'
 import {
@@ -31,7 +31,7 @@ export interface EncrypterComponents {
  * multiplexer, by ALPN.
  *
  * `@libp2p/tls` runs TLS over the stream of the connection, in JavaScript. This encrypter takes over the TCP socket, so
- * that Node reads and writes encrypted data natively.
+ * that Node reads and writes encrypted data natively. Node runs the same TLS over the stream of a WebSocket.
  */
 export const nativeTls = () => (components: EncrypterComponents) => new TlsEncrypter(components)
 
@@ -104,10 +104,10 @@ class TlsEncrypter implements ConnectionEncrypter {
   }
 }
 
-/** Takes the TCP socket out of a connection of `@libp2p/tcp`, which receives nothing more from then on. */
-async function takeSocket(raw: MessageStream): Promise<Socket> {
+/** Takes the socket or stream out of a connection, which receives nothing more from then on. */
+async function takeSocket(raw: MessageStream): Promise<Duplex> {
   const { socket } = raw as { socket?: unknown }
-  assert(socket instanceof Socket, 'expected a connection of @libp2p/tcp, which has a socket')
+  assert(socket instanceof Duplex, 'expected a TCP or WebSocket connection, which has a socket')
   socket.pause()
   if (raw.readBufferLength > 0) {
     const data = await new Promise<Uint8Array>((resolve) => {

@@ -72,7 +72,7 @@ describe('the config', () => {
       { replica: '0' },
       { replica: -1 },
       { replica: 0.5 },
-      { listen: [] },
+      { listen: ['/ip4/127.0.0.1/tcp/0/wss'] },
       { listen: '/ip4/127.0.0.1/tcp/1' },
       { api: { host: '127.0.0.1', port: 65_536 } },
       { api: { host: '127.0.0.1', port: 1, path: '/' } },

@@ -181,11 +181,11 @@ it('counts the members of the current view, not those of the genesis', async () 
   const { genesisDocument: genesis } = config
   const views = new ViewSchedule(nativeSuite.sha256, { ...genesis, replicas: genesis.replicas.slice(0, 4) })
   for (const { p2p } of pairs.slice(1, 3)) await listen(p2p)
-  expect(await checkPeers(config, views)).toMatchObject({ isGood: true })
+  expect(await checkPeers(config, views)).toMatchObject([{ isGood: true }])
   const { replicas } = genesisView(genesis)
   views.put({ id: 1, from: 10, replicas, bounds: genesisBounds(genesis.parameters) })
   views.enter(10)
-  const { isGood, text } = await checkPeers(config, views)
+  const [{ isGood, text }] = await checkPeers(config, views)
   expect([isGood, text]).toEqual([false, expect.stringMatching(/^2 of 4 peers answer \(3 needed\); no answer from/)])
 })
 

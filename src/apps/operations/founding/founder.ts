@@ -2,6 +2,7 @@ import { isIPv4, isIPv6 } from 'node:net'
 import Type, { type Static } from 'typebox'
 import { EtalonError } from '../../../base/errors.js'
 import { keyProblem } from '../../../contracts/identity/keys.js'
+import { parsePeerAddress } from '../../../net/peer-address.js'
 import { readDocument } from '../../../node/files/json-document.js'
 import { isTransportPeerId } from '../../../p2p/keys.js'
 import { ROLES, type Role } from '../../../protocol/types/index.js'
@@ -41,7 +42,7 @@ const FounderSchema = Type.Object(
           id: Type.Integer({ minimum: 0 }),
           consensusKey: Type.String(),
           peerId: Type.String(),
-          addresses: Type.Array(Type.String(), { minItems: 1 }),
+          addresses: Type.Array(Type.String()),
         },
         Closed,
       ),
@@ -78,11 +79,13 @@ function founderProblem({ organization, replica }: Founder): string | undefined 
 
 export const ADDRESS_EXAMPLE = '/dns4/replica.example.org/tcp/4001'
 
+/** Returns the addresses that `--address` gave. `none` stands for a replica that only dials out. */
+export const givenAddresses = (given: readonly string[]): string[] =>
+  given.length === 1 && given[0] === 'none' ? [] : [...given]
+
 /** Returns the TCP port of a multiaddr that peers can dial, or `undefined` if the address is invalid. */
 export function portOfAddress(address: string): number | undefined {
-  const [, protocol, host = '', digits] =
-    /^\/(ip4|ip6|dns|dns4|dns6)\/([^/\s]+)\/tcp\/([0-9]{1,5})$/.exec(address) ?? []
+  const { protocol, host = '', port = 0 } = parsePeerAddress(address) ?? {}
   if ((protocol === 'ip4' && !isIPv4(host)) || (protocol === 'ip6' && !isIPv6(host))) return undefined
-  const port = Number(digits)
   return port >= 1 && port <= 65_535 ? port : undefined
 }

@@ -1,7 +1,10 @@
 import { isIPv6, SocketAddress } from 'node:net'
+import { parsePeerAddress, webSocketAddress } from '../../../net/peer-address.js'
 
 const WILDCARD = { ip4: '0.0.0.0', ip6: '::' } as const
 const LOOPBACK = { ip4: '127.0.0.1', ip6: '::1' } as const
+/** A reverse proxy on the same machine terminates TLS, and connects to this address. */
+const BEHIND_PROXY = '/ip4/127.0.0.1/tcp/4011/ws'
 
 type Family = keyof typeof WILDCARD
 
@@ -12,8 +15,17 @@ type Family = keyof typeof WILDCARD
  */
 export function listenAddresses(addresses: readonly string[]): string[] {
   const sockets = addresses.flatMap((address) => {
-    const [, protocol = '', host = '', , port] = address.split('/')
-    return familiesOf(protocol).map((family) => ({ family, ip: localIp(family, host), port: Number(port) }))
+    const {
+      protocol = '',
+      host = '',
+      port,
+      scheme,
+    } = parsePeerAddress(webSocketAddress(address)?.scheme === 'wss' ? BEHIND_PROXY : address) ?? {}
+    return familiesOf(protocol).map((family) => ({
+      family,
+      ip: localIp(family, host),
+      port: scheme === 'ws' ? `${port}/ws` : `${port}`,
+    }))
   })
   // The system refuses a second socket on a port that a wildcard already covers.
   const wildcards = sockets.filter(({ family, ip }) => ip === WILDCARD[family])

@@ -1,5 +1,6 @@
-import { ADDRESS_EXAMPLE, portOfAddress } from '../../../apps/operations/founding/founder.js'
+import { ADDRESS_EXAMPLE, givenAddresses, portOfAddress } from '../../../apps/operations/founding/founder.js'
 import { createOrganization, type FounderFiles, type Settings } from '../../../apps/operations/founding/organization.js'
+import { webSocketAddress } from '../../../net/peer-address.js'
 import { ROLES, type Role } from '../../../protocol/types/index.js'
 import { collect, command, type OptionsOf } from '../../command.js'
 import { checkName, readRoles } from '../../names.js'
@@ -18,7 +19,7 @@ const declared = command('organization')
   .option('--replica-id <n>', 'replica id agreed with the other founders; omit it to run no replica')
   .option(
     '--address <address>',
-    'address at which peers reach the replica, e.g. /dns4/…/tcp/4001; may be repeated',
+    'address at which peers reach the replica, e.g. /dns4/…/tcp/4001 or /dns4/…/tcp/443/wss; may be repeated. `none` if it only dials out',
     collect,
   )
   .option(
@@ -37,7 +38,11 @@ type Options = OptionsOf<typeof declared>
 export const organization = declared.action(async (options) => {
   const roles = checkOptions(options)
   const settings = readSettings(options)
-  const files = await createOrganization(options, roles, settings)
+  const files = await createOrganization(
+    { ...options, address: givenAddresses(options.address ?? []) },
+    roles,
+    settings,
+  )
   report(options, files, settings !== undefined)
 })
 
@@ -46,9 +51,11 @@ function checkOptions({ id, admin, name, roles: text, replicaId, address = [], l
   checkName('--id', id)
   checkName('--admin', admin)
   if (name.length < 1 || name.length > 200) throw usage('--name', 'Use a name of 1 to 200 characters.')
-  const wrong = [...address, ...listen].find((candidate) => portOfAddress(candidate) === undefined)
+  const wrong = [...givenAddresses(address), ...listen].find((candidate) => portOfAddress(candidate) === undefined)
   if (wrong !== undefined)
     throw usage(`${wrong} is not an address`, `Use an address such as ${ADDRESS_EXAMPLE} or /ip6/2001:db8::1/tcp/4001.`)
+  if (listen.some((it) => webSocketAddress(it)?.scheme === 'wss'))
+    throw usage('--listen cannot use TLS', 'Listen on a /ws address, and let a reverse proxy add TLS.')
   if (replicaId === undefined && address.length + listen.length > 0) {
     throw usage('--address and --listen need --replica-id', 'Add --replica-id with the id that the founders agreed on.')
   }

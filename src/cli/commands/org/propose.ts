@@ -209,7 +209,7 @@ const addReplica = proposing('add-replica')
   )
   .option(
     '--address <address>',
-    'address at which peers reach the replica, e.g. /dns4/…/tcp/4001; may be repeated',
+    'address at which peers reach the replica, e.g. /dns4/…/tcp/4001 or /dns4/…/tcp/443/wss; may be repeated. `none` if it only dials out',
     collect,
   )
   .action((path, options) => submitProposal([replicaAddition(path, options.address ?? [])], options))

@@ -1,0 +1,93 @@
+import { once } from 'node:events'
+import { type IncomingMessage, request } from 'node:http'
+import { connect, isIP, isIPv6, type Socket } from 'node:net'
+import { connect as connectTls } from 'node:tls'
+import WebSocket from 'ws'
+import type { Names } from '../../net/names.js'
+import type { PeerAddress } from '../../net/peer-address.js'
+import { DialError, dialStep } from './dial-error.js'
+import { type ForwardProxy, proxyFor } from './proxy-settings.js'
+import { WEB_SOCKET_OPTIONS, WebSocketStream } from './stream.js'
+
+interface DialOptions {
+  readonly names: Names
+  /** The IP version to which the peer's name is restricted, or 0. */
+  readonly family: number
+  readonly headers: Readonly<Record<string, string>>
+  readonly signal: AbortSignal
+}
+
+const authorityOf = ({ host, port }: Pick<PeerAddress, 'host' | 'port'>): string =>
+  `${isIPv6(host) ? `[${host}]` : host}:${port}`
+
+/** A socket can fail between two steps. The next step then fails too, and reports it. */
+const ignoreError = (): void => undefined
+
+/** Opens a WebSocket, through the forward proxy if one applies. @throws DialError */
+export async function dialWebSocket(
+  address: PeerAddress,
+  { names, family, headers, signal }: DialOptions,
+): Promise<WebSocketStream> {
+  // Other members supply addresses, and this one goes into a URL and a request line.
+  if (!isIPv6(address.host) && !/^[\w.-]+$/.test(address.host))
+    throw new DialError('DNS', 'the host is not a valid name')
+  const proxy = proxyFor(address)
+  const target = authorityOf(address)
+  const { host, port } = proxy ?? address
+  const tcp = connect({
+    host,
+    port,
+    noDelay: true,
+    family: proxy === undefined ? family : 0,
+    ...names.socketOptions(),
+  }).on('error', ignoreError)
+  let socket = tcp
+  try {
+    if (proxy === undefined) await dialStep('connection', target, once(tcp, 'connect', { signal }))
+    else socket = await dialStep('proxy', authorityOf(proxy), tunnel(tcp, proxy, target, signal))
+    if (address.scheme === 'wss') socket = await dialStep('certificate', target, secure(socket, address.host, signal))
+    const webSocket = new WebSocket(`${address.scheme}://${target}/`, {
+      ...WEB_SOCKET_OPTIONS,
+      headers,
+      createConnection: () => socket,
+    })
+    const stream = new WebSocketStream(webSocket)
+    await dialStep('upgrade', target, once(webSocket, 'open', { signal }))
+    return stream
+  } catch (error) {
+    socket.destroy()
+    tcp.destroy()
+    throw error
+  }
+}
+
+/** Uses Node's trusted roots, which include `NODE_EXTRA_CA_CERTS`. */
+async function secure(socket: Socket, host: string, signal: AbortSignal): Promise<Socket> {
+  const secured = connectTls({ socket, host, ...(isIP(host) === 0 && { servername: host }) }).on('error', ignoreError)
+  await once(secured, 'secureConnect', { signal })
+  return secured
+}
+
+/** The proxy resolves the target's name, because a network behind one often has no public DNS. */
+async function tunnel(tcp: Socket, proxy: ForwardProxy, target: string, signal: AbortSignal): Promise<Socket> {
+  await once(tcp, 'connect', { signal })
+  const socket = proxy.isSecure ? await secure(tcp, proxy.host, signal) : tcp
+  const headers = {
+    host: target,
+    ...(proxy.authorization !== undefined && { 'proxy-authorization': proxy.authorization }),
+  }
+  const sent = request({ method: 'CONNECT', path: target, headers, createConnection: () => socket }).on(
+    'error',
+    ignoreError,
+  )
+  const [{ statusCode = 0, headers: answer }] = (await once(sent.end(), 'connect', { signal })) as [IncomingMessage]
+  if (statusCode >= 200 && statusCode < 300) return socket
+  // Squid has its own header, and RFC 9209 defines one for all proxies.
+  if (/dns/i.test(`${answer['x-squid-error']} ${answer['proxy-status']}`))
+    throw new DialError('DNS', `the proxy cannot resolve ${target}`)
+  throw new Error(
+    statusCode === 407
+      ? 'it needs other credentials (status 407)'
+      : `it answered ${statusCode} when asked for ${target}`,
+  )
+}

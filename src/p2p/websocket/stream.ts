@@ -1,0 +1,73 @@
+import { Duplex } from 'node:stream'
+import type WebSocket from 'ws'
+import { TokenBucket } from '../../base/token-bucket.js'
+import { KIB, MIB } from '../../base/units.js'
+
+/** Size of the messages that are sent. A receiver sees no progress within one, so on a slow line they must be small. */
+const SENT_MESSAGE_BYTES = 64 * KIB
+/**
+ * WebSocket message from a peer.
+ * @limit bytes: The connection is closed.
+ */
+const WEB_SOCKET_MESSAGE_BYTES_MAX = 256 * KIB
+/**
+ * WebSocket messages from a peer. A ping, or a message before the handshake has ended, counts as 100.
+ * @limit per second: The connection is closed.
+ */
+const WEB_SOCKET_MESSAGES_MAX = 20_000
+const RARE_MESSAGE_COST = 100
+
+/** The payload is encrypted, so it cannot be compressed. */
+export const WEB_SOCKET_OPTIONS = {
+  maxPayload: WEB_SOCKET_MESSAGE_BYTES_MAX,
+  maxFragments: 64,
+  perMessageDeflate: false,
+  autoPong: false,
+}
+
+/** The bytes of a WebSocket, as a stream that TLS can run over. It bounds the work that no later budget sees (rule P4). */
+export class WebSocketStream extends Duplex {
+  readonly #webSocket: WebSocket
+  readonly #budget = new TokenBucket(WEB_SOCKET_MESSAGES_MAX, WEB_SOCKET_MESSAGES_MAX, performance.now())
+  #messageCost = RARE_MESSAGE_COST
+
+  constructor(webSocket: WebSocket) {
+    super({ writableHighWaterMark: MIB, allowHalfOpen: false })
+    this.#webSocket = webSocket
+    webSocket.on('message', (data: Buffer) => {
+      if (this.#charge(this.#messageCost) && !this.push(data)) webSocket.pause()
+    })
+    webSocket.on('ping', (data) => {
+      if (this.#charge(RARE_MESSAGE_COST) && webSocket.bufferedAmount < MIB) webSocket.pong(data)
+    })
+    webSocket.on('pong', () => this.#charge(RARE_MESSAGE_COST))
+    webSocket.on('error', () => this.destroy()).on('close', () => this.destroy())
+  }
+
+  /** The other end has proven a peer's key. */
+  authenticated(): void {
+    this.#messageCost = 1
+  }
+
+  override _read(): void {
+    if (this.#webSocket.isPaused) this.#webSocket.resume()
+  }
+
+  override _writev(chunks: readonly { readonly chunk: Buffer }[], done: (error?: Error | null) => void): void {
+    const bytes = Buffer.concat(chunks.map(({ chunk }) => chunk))
+    let at = 0
+    for (; bytes.length - at > SENT_MESSAGE_BYTES; at += SENT_MESSAGE_BYTES)
+      this.#webSocket.send(bytes.subarray(at, at + SENT_MESSAGE_BYTES))
+    this.#webSocket.send(bytes.subarray(at), done)
+  }
+
+  override _destroy(error: Error | null, done: (error: Error | null) => void): void {
+    this.#webSocket.terminate()
+    done(error)
+  }
+
+  #charge(messages: number): boolean {
+    if (this.#budget.spend(messages, performance.now()) < 0) this.destroy()
+    return !this.destroyed
+  }
+}
