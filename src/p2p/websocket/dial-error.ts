@@ -17,7 +17,6 @@ export async function dialStep<T>(step: DialStep, subject: string, work: Promise
   } catch (error) {
     if (error instanceof DialError) throw error
     const { name, code, message } = error as NodeJS.ErrnoException
-    if (code === 'ENOTFOUND' && step === 'connection') throw new DialError('DNS', message)
     throw new DialError(
       step,
       name === 'AbortError' ? `${subject} did not answer in time` : `${subject}: ${message.trim() || code}`,

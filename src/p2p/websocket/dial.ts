@@ -3,11 +3,14 @@ import { type IncomingMessage, request } from 'node:http'
 import { connect, isIP, isIPv6, type Socket } from 'node:net'
 import { connect as connectTls } from 'node:tls'
 import WebSocket from 'ws'
-import type { Names } from '../../net/names.js'
+import { type Names, unresolved } from '../../net/names.js'
 import type { PeerAddress } from '../../net/peer-address.js'
 import { DialError, dialStep } from './dial-error.js'
 import { type ForwardProxy, proxyFor } from './proxy-settings.js'
 import { WEB_SOCKET_OPTIONS, WebSocketStream } from './stream.js'
+
+/** Less than the time for a dial, so that a silent resolver is named as the cause, ms. */
+const LOOKUP_WAIT_MS = 3_000
 
 interface DialOptions {
   readonly names: Names
@@ -34,6 +37,7 @@ export async function dialWebSocket(
   const proxy = proxyFor(address)
   const target = authorityOf(address)
   const { host, port } = proxy ?? address
+  if (isIP(host) === 0 && (await names.find(host, LOOKUP_WAIT_MS)).length === 0) throw new DialError('DNS', unresolved(host).message)
   const tcp = connect({
     host,
     port,
