@@ -154,6 +154,11 @@ cpu() {
   step 'CPU time against the last report'
   node dist/bench/main.js check
 
+  step 'benchmarks in a small size'
+  expect 'finalizedTransactions > 0 && divergent === 0' \
+    dist/bench/main.js cluster --auth vouched --clients 20 --workers 1 --warm-up 2 --seconds 2 --json
+  node dist/bench/main.js gateway --meters 200 --wait 0s --json
+
   step 'alternating bursts against this same build'
   expect 'loads.length === 2 && loads.every(({ cpuMicros }) => cpuMicros.ratio > 0)' \
     dist/bench/main.js bursts . --pairs 2 --warm-up 1 --json

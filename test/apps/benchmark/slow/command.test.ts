@@ -37,6 +37,8 @@ it('leaves nothing behind after Ctrl-C, and then continues the sweep', async () 
   expect([processesIn(folder), filesIn(folder)]).toEqual([[], []])
 })
 
+// Too slow for CI.
+if (isLong)
 it('leaves nothing behind if the command is killed', async () => {
   const { child } = bench('--replicas', '1', '--for', '10m')
   await eventually(() => replicasIn(folder) > 0, 'a replica')
@@ -45,6 +47,7 @@ it('leaves nothing behind if the command is killed', async () => {
   expect(filesIn(folder)).toEqual([])
 })
 
+if (isLong)
 it('applies a delay, a dead replica and a size of batches, with signing clients of two generators', async () => {
   const settings = [
     '--delay',
@@ -70,7 +73,6 @@ it('applies a delay, a dead replica and a size of batches, with signing clients 
   expect(Number(row.txPerBlock)).toBeLessThan(5)
 })
 
-// Too slow for CI.
 if (isLong)
   it('anchors the readings of a fleet that two generators share, with an observer', async () => {
     const settings = [

@@ -207,6 +207,7 @@ describe('rule H4: an import below the tip', () => {
     ])
       await network.database(TARGET).put(heightKey(space, height), Buffer.from('rot'))
     await importInto(ledger, withBlock(3, FORGERIES['a changed receipt']))
+    expect(() => ledger.receipts(3)).toThrow('height 3')
     expect(ledger.damaged()).toEqual(heightsFrom(3, 3))
     await importInto(ledger, source)
     expect([ledger.damaged(), (await verified(network, TARGET)).blocks]).toEqual([[], tip])
