@@ -46,6 +46,8 @@ export class LocalCluster {
   readonly genesis: Genesis
   /** The cluster's observers. Their ids can be passed to any method that takes a replica id. */
   readonly observers: readonly ClusterObserver[]
+  /** Called when the process of a running replica ends, with its signal or exit status. @internal */
+  onExit: ((replica: ClusterReplica, cause: string) => void) | undefined
   readonly #slots: readonly Slot[]
   readonly #voterUrls: readonly string[]
   readonly #logTo: number | undefined
@@ -119,7 +121,9 @@ export class LocalCluster {
       const timer = setTimeout(() => fail(`not up within ${START_TIMEOUT_MS} ms`), START_TIMEOUT_MS)
       child.once('exit', (code, signal) => {
         slot.child = undefined
-        fail(`ended with ${signal ?? `status ${code}`}`)
+        const cause = signal ?? `status ${code}`
+        if (slot.started !== undefined && slot.started.pid === child.pid) this.onExit?.(slot.started, cause)
+        fail(`ended with ${cause}`)
       })
       child.once('message', (message) => {
         clearTimeout(timer)

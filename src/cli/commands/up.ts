@@ -75,9 +75,11 @@ export const up = declared.action(async (options) => {
   })
   const ended = endOf(forMs)
   const stopReporting = reportFaults(options.data)
+  cluster.onExit = (replica, cause) => reportExit(cluster, replica, cause)
   try {
     return await run(cluster, options, contracts, built, ended)
   } finally {
+    cluster.onExit = undefined
     await cluster.stop()
     await stopReporting()
   }
@@ -128,7 +130,7 @@ async function run(
   const receiptPath = join(options.data, 'last-receipt.json')
   const report = setInterval(() => {
     writeReceipt(receiptPath, demo)
-    void reportHeights(cluster, demo)
+    void reportHeights([...started, ...observers], demo)
   }, REPORT_MS)
   await ended
   clearInterval(report)
@@ -206,8 +208,14 @@ function endOf(forMs: number | undefined): Promise<void> {
   })
 }
 
-async function reportHeights(cluster: LocalCluster, demo: DemoWorld | undefined): Promise<void> {
-  const heights = await Promise.all(everyReplica(cluster).map(({ url }) => finalizedHeight(url)))
+function reportExit(cluster: LocalCluster, { id, organization }: ClusterReplica, cause: string): void {
+  const role = cluster.observers.some((observer) => observer.id === id) ? 'observer' : 'replica'
+  say(`${role} ${id} of ${organization} exited with ${cause}; see ${logIn(cluster.folder)}`)
+  say('to bring it back, press Ctrl-C and run `etalon up` again')
+}
+
+async function reportHeights(replicas: readonly ClusterReplica[], demo: DemoWorld | undefined): Promise<void> {
+  const heights = await Promise.all(replicas.map(({ url }) => finalizedHeight(url)))
   const shown = heights.map((height) => height ?? 'down').join(' ')
   say(`finalized heights ${shown}${demo === undefined ? '' : `, ${demo.transactions} transactions proven`}`)
 }

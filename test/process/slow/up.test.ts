@@ -170,3 +170,20 @@ test('the commands of README.md print what it shows, in the folder of `etalon up
 test('`etalon up --for` ends by itself', async () => {
   expect(await up('1s')).toMatchObject({ code: 0, result: { replicas: 4, divergent: 0 } })
 })
+
+test('`etalon up` reports a replica that dies, but not those that it stops', async () => {
+  let [before, output] = ['', '']
+  const appears = (part: string): boolean => output.includes(part) && !before.includes(part)
+  const onText = (text: string, pid: number): void => {
+    before = output
+    output = text
+    if (appears('exited')) process.kill(pid, 'SIGINT')
+    if (!appears('  logs ')) return
+    const [replica] = readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').split(' ')
+    process.kill(Number.parseInt(replica, 10), 'SIGKILL')
+  }
+  await up('200s', onText, ['--replicas', '2', '--no-demo'])
+  expect(output.match(/^.*exited.*$/gm)).toEqual([
+    expect.stringMatching(/^replica \d of \w+ exited with SIGKILL; see /),
+  ])
+})
