@@ -64,6 +64,12 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} has not heard from replica {{ $labels.replica }} of {{ $labels.organization }} for {{ $value }} s."
+      - alert: EtalonLinkMissing
+        expr: max without (instance, pod) (etalon_link_missing) == 1
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "Replica {{ $labels.replica }} of {{ $labels.organization }} does not hear replica {{ $labels.peer }} of {{ $labels.peer_organization }}, although both are running."
       - alert: EtalonPeerVotesMissing
         expr: etalon_peer_accepted_height < on (instance) group_left max by (instance) (etalon_peer_accepted_height) - 100
         for: 5m
@@ -88,6 +94,12 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "A disk sync on {{ $labels.instance }} takes {{ $value }} s."
+      - alert: EtalonDiskHung
+        expr: etalon_disk_hung == 1
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "The disk of {{ $labels.instance }} is hung. Check the device and the kernel log."
       - alert: EtalonDiskNearlyFull
         expr: etalon_disk_free_bytes < 1e9
         for: 1m

@@ -15,7 +15,7 @@ import type { HealthState } from './status/health.js'
 import type { Latency } from './status/latencies.js'
 import type { LeaderChange } from './status/leader-changes.js'
 import type { ForwardingTarget, ObserverStatus, ObserverSummary } from './status/observer-status.js'
-import type { ScrubStatus, UplinkStatus } from './status/status-types.js'
+import type { MissingLinks, ScrubStatus, UplinkStatus } from './status/status-types.js'
 
 /** A replica as the API and other programs use it. */
 
@@ -131,6 +131,12 @@ export interface ReplicaStatus extends CoreStatus, OperatedReplica {
   readonly viewSinceMs?: TimeMs
   /** Free space on the data folder's disk. Absent in the first second. */
   readonly diskFreeBytes?: number
+  /** Set while a disk operation has been pending for several seconds. */
+  readonly diskHung?: boolean
+  /** The running voters that have not heard each other for a while. Absent if there are none. */
+  readonly missingLinks?: readonly MissingLinks[]
+  /** Set while a later view is scheduled or has begun, and this replica has not entered it. */
+  readonly viewChanging?: boolean
 }
 
 /** The interface that a replica offers to embedding programs. */

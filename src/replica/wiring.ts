@@ -22,6 +22,7 @@ import { PeerTime } from './intake/peer-time.js'
 import { Submissions } from './intake/submissions.js'
 import { ClockWatch } from './maintenance/clock-watch.js'
 import { DiskWatch } from './maintenance/disk-watch.js'
+import { DiskWatchdog } from './maintenance/disk-watchdog.js'
 import { KeyAnnouncer } from './maintenance/key-announcer.js'
 import { OldKeys } from './maintenance/old-keys.js'
 import { Pruning } from './maintenance/pruning.js'
@@ -41,6 +42,7 @@ import { Recoveries } from './recovery/recoveries.js'
 import { Ages } from './status/ages.js'
 import { Health } from './status/health.js'
 import { LeaderChanges } from './status/leader-changes.js'
+import { LinkWatch } from './status/link-watch.js'
 import { Observing } from './status/observing.js'
 import { PeerStatuses } from './status/peer-statuses.js'
 import { QuorumWatch } from './status/quorum-watch.js'
@@ -85,6 +87,7 @@ export function wire(
     evidence: new EvidenceLog(modules),
     leaderChanges: new LeaderChanges(modules),
     disk: new DiskWatch(modules, options.diskFreeBytesMin),
+    watchdog: new DiskWatchdog(modules),
     budgets: new PeerBudgets(modules, { ...budgets, ...options.budgets }),
     time: new PeerTime(modules, (peer) => views.current.members.has(self) && !views.isVoter(peer)),
     twins: new TwinWatch({ self, instance: options.instance }, modules),
@@ -107,6 +110,7 @@ export function wire(
     chain,
     roles,
     observing: new Observing(context, { ...base, chain, roles }, options),
+    links: new LinkWatch(self, base),
     uplink,
     lane: new Lane(context, { ...base, chain, uplink }, options.lane, options.start),
     dailyBudget: new DailyBudget({ ...modules, chain }, options.today),

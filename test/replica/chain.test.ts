@@ -59,7 +59,14 @@ beforeEach(async () => {
     lookAhead: nothing,
     stop: nothing,
   } as unknown as Executor
-  chain = new Chain(context, { ...modules, auditor: { isActive: () => false }, executor, ingress, report })
+  chain = new Chain(context, {
+    ...modules,
+    auditor: { isActive: () => false },
+    executor,
+    ingress,
+    report,
+    watchdog: { watch: (_, result) => result },
+  })
 })
 
 afterEach(() => chain.stop())

@@ -25,7 +25,13 @@ it('D2: a promise that was logged just before a new core began survives a power 
   const open = () => finish(openWriteAheadLog({ path: 'wal', fileSystem: disk.mount(process), reserveBytes: 0 }))
   // The new core begins in the same turn of the event loop, before the runner has started a sync.
   const clock = { ...process.clock, soon: (_: () => void): void => undefined }
-  const modules = { clock, wal: await open(), cores: {}, report: () => undefined }
+  const modules = {
+    clock,
+    wal: await open(),
+    cores: {},
+    watchdog: { watch: (_, result) => result },
+    report: () => undefined,
+  }
   const runner = new EffectRunner({} as ReplicaContext, modules as EffectRunnerModules)
   const record = { kind: 'stop', regency: 2 } as const
   runner.run([{ kind: 'persist', record }])
@@ -58,6 +64,7 @@ it.each([
     counters: { add: () => undefined },
     store: new BatchStore({} as ReplicaContext),
     disk: { isShort: false },
+    watchdog: { watch: (_, result) => result },
     cores: { core: { liveBatches: () => new Set(), durableRecords: () => [] } },
     report: (event) => event.kind === 'decided' || failures.push(event),
   }

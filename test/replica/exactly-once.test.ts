@@ -38,6 +38,7 @@ it.each(['staged', 'written'])(
       executor,
       ingress: { finality: () => undefined },
       report: () => undefined,
+      watchdog: { watch: (_, result) => result },
     })
     onTestFinished(() => chain.stop())
     const nowMs = ledger.tip().header.timeMs

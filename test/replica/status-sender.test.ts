@@ -19,6 +19,7 @@ it('T2: a probe repeats the last status, but with the current bounds', () => {
     snapshots: { newest: () => 0 },
     transport: { connected: () => [], send: (_, __, bytes) => sent.push(decodeFrame(nativeSuite.sha256, bytes)) },
     twins: { twins: () => [] },
+    watchdog: { isHung: false },
   }
   const sender = new StatusSender(modules, 1)
   sender.send(statusOf({ final: 0, requested: 1 }))

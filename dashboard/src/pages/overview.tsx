@@ -90,6 +90,11 @@ function Headline(properties: { readonly live: Live; readonly status: NodeStatus
       {status.silentMembers.map((member) => (
         <p key={member.replica}>{`${member.organization} ${silenceText(status, member)}`}</p>
       ))}
+      {status.missingLinks?.map(({ replica, organization, unheard }) => (
+        <p key={`link ${replica}`}>
+          {t('missingLink', { organization, peers: unheard.map((peer) => peer.organization).join(', ') })}
+        </p>
+      ))}
       {advice === undefined ? null : <p>{advice}</p>}
     </div>
   )
@@ -119,6 +124,7 @@ function Throughput({ blocks }: { readonly blocks: readonly BlockEvent[] }) {
 
 const REASONS: Readonly<Record<string, TextKey>> = {
   barred: 'barred',
+  'disk-hung': 'diskHung',
   lost: 'lost',
   'other-network': 'otherNetwork',
 }

@@ -188,6 +188,12 @@ export const NETWORK = {
   ],
   otherNetwork: ['runs a different network or release', 'anderes Netz oder Release', 'outra rede ou versão'],
   barred: ['not voting after a restart', 'enthält sich nach einem Neustart', 'abstém-se após reinício'],
+  diskHung: ['has a hung disk', 'hat einen hängenden Datenträger', 'está com o disco travado'],
+  missingLink: [
+    'Missing link: {organization} does not hear {peers}',
+    'Fehlende Verbindung: {organization} hört {peers} nicht',
+    'Conexão ausente: {organization} não ouve {peers}',
+  ],
   abstains: ['not voting', 'enthält sich', 'abstém-se'],
   untilHeight: ['until height {height}', 'bis Höhe {height}', 'até a altura {height}'],
   thisReplica: ['this replica', 'diese Replik', 'esta réplica'],

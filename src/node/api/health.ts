@@ -46,13 +46,14 @@ export function healthRoutes(app: FastifyInstance, modules: ApiModules): void {
 }
 
 function healthOf({ replica, context }: ApiModules): Health {
-  const { health, problem, sandboxProblem, connected, observer, queued, stale } = replica.status()
+  const { health, problem, sandboxProblem, connected, diskHung, observer, queued, stale } = replica.status()
   const { voting, needed, silent, ...more } = replica.network()
   const behind = blocksBehind(replica)
   // Within the window, a replica still votes on the open heights. An observer is judged by its lag instead.
   const isFarBehind = observer === undefined && behind > context.genesis.parameters.window
+  const isCatchingUp = isFarBehind && diskHung !== true
   const advice =
-    more.advice ?? (isFarBehind ? `This replica catches up: it is ${behind} blocks behind the others.` : undefined)
+    more.advice ?? (isCatchingUp ? `This replica catches up: it is ${behind} blocks behind the others.` : undefined)
   return {
     healthy: health === 'running' && more.quorum === 'present' && (problem ?? advice ?? stale) === undefined,
     health,

@@ -1,6 +1,7 @@
 import { Counter, collectDefaultMetrics, Gauge, Histogram, type Metric, Registry } from 'prom-client'
 import { COUNTER_FAMILIES, familyOf, metricOf } from './counter-families.js'
 import { historyGauges } from './history-metrics.js'
+import { linkGauge } from './link-metrics.js'
 import type { ApiModules, Metrics } from './modules.js'
 import { scrubGauges } from './scrub-metrics.js'
 import type { TlsCertificate } from './tls-certificate.js'
@@ -24,6 +25,7 @@ export function metricsOf(modules: ApiModules, tls?: TlsCertificate): Metrics {
   phaseHistogram(registry, modules)
   replicaGauges(registry, modules)
   peerGauges(registry, modules)
+  linkGauge(registry, modules)
   organizationGauges(registry, modules)
   historyGauges(registry, modules)
   scrubGauges(registry, modules)
@@ -164,6 +166,9 @@ function replicaGauges(registry: Registry, { replica }: ApiModules): void {
     () => status().clockAheadMs / 1_000,
   )
   gauge('disk_free_bytes', "Free space on the data folder's disk", () => status().diskFreeBytes)
+  gauge('disk_hung', '1 while a disk operation has been pending for several seconds', () =>
+    Number(status().diskHung === true),
+  )
   gauge('pending_batches', 'Batches not yet ordered', () => status().pendingBatches)
   gauge('waiting_transactions', 'Transactions that clients are waiting for at this replica', () => status().waiting)
   gauge(

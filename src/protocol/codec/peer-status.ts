@@ -41,6 +41,8 @@ export interface Status extends PeerStatus {
   readonly release?: Release
   /** Absent if the sender runs a release up to 0.6.0. */
   readonly history?: HistoryClaim
+  /** A disk operation has not returned. It is for operators, and no protocol rule depends on it. */
+  readonly diskHung?: boolean
 }
 
 /** Maximum number of gaps in a status. */
@@ -90,6 +92,7 @@ export function statusToWire(status: Status): wire.Status.$Properties {
     release: release === undefined ? null : releaseToWire(release),
     history: history === undefined ? null : { ...history, gaps: history.gaps as HeightRange[] },
     links: links === undefined ? null : { broken: links.broken as BrokenLink[] },
+    diskHung: status.diskHung ?? null,
     instance: status.instance,
     lanes: status.lanes as HeldLane[],
     twins: status.twins as Twin[],
@@ -154,6 +157,7 @@ export function statusFromWire(carried: wire.Status): Status | undefined {
   if (ready !== undefined) status.ready = ready
   if (release !== undefined) status.release = release
   if (history !== undefined) status.history = history
+  if (carried.diskHung) status.diskHung = true
   if (carried.links) status.links = { broken: broken.map(({ replica, via }) => ({ replica, via })) }
   return status
 }

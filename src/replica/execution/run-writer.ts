@@ -3,6 +3,7 @@ import type { NewBlock } from '../../protocol/ports.js'
 import type { Height } from '../../protocol/types/index.js'
 import type { ReplicaContext, ReplicaModules } from '../context.js'
 import type { Report } from '../events.js'
+import type { DiskWatchdog } from '../maintenance/disk-watchdog.js'
 import type { Measures } from '../ordering/measures.js'
 import { bytesOf } from './staged-block.js'
 import type { StagedBlocks } from './staged-blocks.js'
@@ -19,6 +20,7 @@ const RUN_GATHER_BYTES_MAX = 1024 * 1024
 export interface WriterModules extends Pick<ReplicaModules, 'clock' | 'counters' | 'ledger'> {
   readonly measures: Measures
   readonly report: Report
+  readonly watchdog: DiskWatchdog
 }
 
 export interface WriterEvents {
@@ -105,13 +107,13 @@ export class RunWriter {
   }
 
   async #append(run: readonly NewBlock[]): Promise<void> {
-    const { clock, ledger, counters, measures } = this.#modules
+    const { clock, ledger, counters, measures, watchdog } = this.#modules
     const before = ledger.tip().header.height
     const certificate = run.at(-1)?.certificate
     assert(run[0]?.sealed.header.height === before + 1, 'a run must follow the tip of the ledger')
     assert(certificate?.cid === before + run.length, 'a run must end with the certificate of its last block')
     const startMs = clock.monotonicMs()
-    await ledger.append(run)
+    await watchdog.watch('ledger-write', ledger.append(run))
     const tookMs = clock.monotonicMs() - startMs
     measures.synced(tookMs)
     counters.add('ledger-syncs')

@@ -17,6 +17,7 @@ import type { ReplicaContext, ReplicaModules } from '../context.js'
 import type { Report } from '../events.js'
 import type { BatchStore } from '../intake/batch-store.js'
 import type { Ingress } from '../intake/ingress.js'
+import type { DiskWatchdog } from '../maintenance/disk-watchdog.js'
 import type { Measures } from '../ordering/measures.js'
 import { otherContracts } from '../status/problem-text.js'
 import type { CarriedBlock, CarriedRun, CarriedSegment } from '../transfer/block-transfer.js'
@@ -43,6 +44,7 @@ export interface ChainModules extends Pick<ReplicaModules, 'clock' | 'counters' 
   readonly measures: Measures
   readonly report: Report
   readonly store: BatchStore
+  readonly watchdog: DiskWatchdog
 }
 
 /**

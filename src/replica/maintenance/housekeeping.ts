@@ -40,8 +40,9 @@ export class Housekeeping {
   }
 
   #sweep(): void {
-    const { announcer, clocks, cores, disk, health, oldKeys, quorums, readiness, report, submissions } = this.#parts
+    const { announcer, clocks, cores, health, oldKeys, quorums, readiness, report, submissions } = this.#parts
     clocks.check()
+    this.#parts.watchdog.check()
     // A replica that only follows may know an old view, whose members tell nothing about the network.
     const seesNetwork = cores.signer !== undefined || this.#parts.observing.status()?.lagMs === 0
     if (health.isRunning && seesNetwork && !this.#parts.context.views.isOutdated) quorums.check(networkOf(this.#parts))
@@ -53,12 +54,20 @@ export class Housekeeping {
     if (health.isRunning) oldKeys.check().catch((error: unknown) => report({ kind: 'failed', error }))
     this.#awaitSwitch()
     this.#checkShadow()
+    this.#parts.links.check(this.#parts.context.views.newest, this.#parts.measures.nowMs())
     this.#parts.roles.check()
     this.#following.check(this.#parts)
     if (health.isRunning) this.#parts.history.check()
     this.#measure()
-    disk.check().catch((error: unknown) => report({ kind: 'failed', error }))
+    this.#checkFreeSpace()
     this.#compareHeaders()
+  }
+
+  #checkFreeSpace(): void {
+    const { disk, report, watchdog } = this.#parts
+    // Further requests would only pile up behind the hung one.
+    if (watchdog.isHung) return
+    watchdog.watch('free-space', disk.check()).catch((error: unknown) => report({ kind: 'failed', error }))
   }
 
   /** Tells the core of the leader which height a change of contracts waits for (rule V1). */

@@ -13,6 +13,7 @@ import type { BatchIntake } from '../intake/batch-intake.js'
 import type { BatchStore } from '../intake/batch-store.js'
 import type { Ingress } from '../intake/ingress.js'
 import type { DiskWatch } from '../maintenance/disk-watch.js'
+import type { DiskWatchdog } from '../maintenance/disk-watchdog.js'
 import { sendFrame } from '../send-frame.js'
 import type { StatusSender } from '../status/status-sender.js'
 import type { BlockDownload } from '../transfer/block-download.js'
@@ -31,6 +32,7 @@ export interface EffectRunnerModules extends Pick<ReplicaModules, 'clock' | 'cou
   readonly statuses: StatusSender
   readonly store: BatchStore
   readonly uplink: Uplink
+  readonly watchdog: DiskWatchdog
 }
 
 /** Growth after which the log is compacted, bytes. */
@@ -124,7 +126,7 @@ export class EffectRunner {
   async reset(): Promise<void> {
     this.#clear()
     await this.#syncing
-    await this.#modules.wal.sync()
+    await this.#modules.watchdog.watch('wal-sync', this.#modules.wal.sync())
     this.#durable = this.#appended
   }
 
@@ -150,11 +152,11 @@ export class EffectRunner {
   }
 
   async #sync(): Promise<void> {
-    const { clock, wal, counters } = this.#modules
+    const { clock, wal, counters, watchdog } = this.#modules
     try {
       const appended = this.#appended
       const startMs = clock.monotonicMs()
-      await wal.sync()
+      await watchdog.watch('wal-sync', wal.sync())
       counters.add('wal-syncs')
       counters.add('wal-sync-seconds', (clock.monotonicMs() - startMs) / 1_000)
       this.#durable = appended
@@ -171,9 +173,9 @@ export class EffectRunner {
 
   /** The new log replaces everything that was appended before. */
   async #compact(): Promise<void> {
-    const { cores, counters, store, wal } = this.#modules
+    const { cores, counters, store, wal, watchdog } = this.#modules
     const appended = this.#appended
-    await wal.rewrite(liveRecords(cores.core, store))
+    await watchdog.watch('wal-rewrite', wal.rewrite(liveRecords(cores.core, store)))
     counters.add('wal-compactions')
     this.#durable = appended
     this.#sizeAfterCompaction = wal.size()

@@ -44,8 +44,8 @@ function recallStatuses({ context, measures, peers, report, roles }: ReplicaPart
  * this replica's clients go into new batches (rule V3).
  */
 async function beginLog(parts: ReplicaParts, records: readonly WalRecord[]): Promise<void> {
-  const { context, keys, lane, runner, store, wal } = parts
-  await wal.rewrite(records.map(encodeLogRecord))
+  const { context, keys, lane, runner, store, wal, watchdog } = parts
+  await watchdog.watch('wal-rewrite', wal.rewrite(records.map(encodeLogRecord)))
   runner.compacted()
   keys.retain(context.views.keysOf(context.self))
   store.clear()

@@ -2,6 +2,7 @@ import type { Ledger, Logger } from '../../protocol/ports.js'
 import type { ReplicaContext } from '../context.js'
 import type { Chain } from '../execution/staged-chain.js'
 import { expulsionOf } from '../expulsion.js'
+import type { DiskWatchdog } from '../maintenance/disk-watchdog.js'
 import type { CurrentCore } from '../ordering/current-core.js'
 import type { Observing } from './observing.js'
 import type { PeerStatuses } from './peer-statuses.js'
@@ -15,6 +16,7 @@ interface FollowingParts {
   readonly logger: Logger
   readonly observing: Observing
   readonly peers: PeerStatuses
+  readonly watchdog: DiskWatchdog
 }
 
 const ADMISSION =
@@ -27,6 +29,7 @@ export function followingText(parts: Omit<FollowingParts, 'logger'>): string | u
   const { chain, context, cores, ledger, observing, peers } = parts
   const { genesis, organization, self, views } = context
   if (cores.signer !== undefined && !views.isOutdated) return undefined
+  if (parts.watchdog.isHung) return 'This replica cannot follow the network while its disk is hung.'
   // The view and the state are those before a recovery, so they say nothing about this replica's role.
   if (views.isLeftBehind && !views.isOutdated) return observing.isObserver ? observing.advice() : undefined
   const expelled = expulsionOf(ledger, organization)

@@ -27,6 +27,7 @@ export interface OwnState {
   readonly isShadowed?: boolean
   /** It has just started, so it may not have heard from all others yet. */
   readonly isStarting?: boolean
+  readonly isDiskHung?: boolean
   readonly conflict?: HeaderConflict
   readonly changed?: ChangedExecution
   /** The first difference between the conflicting headers, once a peer has answered. */
@@ -49,7 +50,7 @@ export function networkView(view: View, own: OwnState, heard: Heard, nowMs: numb
 
 type State = Pick<AbstainingMember, 'why' | 'until'> | undefined
 
-const ownAbstention = ({ silent, silentUntil }: OwnState): State => silent && stateOf(silent, silentUntil)
+const ownAbstention = ({ isDiskHung, silent, silentUntil }: OwnState): State => stateOf(silent, silentUntil, isDiskHung)
 
 function peerAbstention(peer: ReplicaId, { statuses, strangers = [], twins = [] }: Heard, nowMs: number): State {
   if (twins.includes(peer)) return { why: 'twin' }
@@ -57,11 +58,16 @@ function peerAbstention(peer: ReplicaId, { statuses, strangers = [], twins = [] 
   if (last === undefined || nowMs - last.atMs > STATUS_MS_MAX) {
     return { why: strangers.includes(peer) ? 'other-network' : 'away' }
   }
-  const { abstention, abstainsUntil } = last.status
-  return abstention && stateOf(abstention, abstainsUntil)
+  const { abstention, abstainsUntil, diskHung } = last.status
+  return stateOf(abstention, abstainsUntil, diskHung)
 }
 
-const stateOf = (why: Abstention, until: Height): State => (until > 0 ? { why, until } : { why })
+function stateOf(why: Abstention | undefined, until: Height, isDiskHung = false): State {
+  // Lost disks decide whether a recovery is needed, and a twin is more urgent.
+  if (isDiskHung && why !== 'lost' && why !== 'twin') return { why: 'disk-hung' }
+  if (why === undefined) return undefined
+  return until > 0 ? { why, until } : { why }
+}
 
 function adviceOf({ voting, needed, silent, quorum }: NetworkView, own: OwnState): string | undefined {
   const { changed, conflict, difference, following } = own

@@ -6,6 +6,7 @@ import { observerId } from '../../protocol/types/observer.js'
 import type { ReplicaContext, ReplicaModules } from '../context.js'
 import type { Chain } from '../execution/staged-chain.js'
 import type { ClockWatch } from '../maintenance/clock-watch.js'
+import type { DiskWatchdog } from '../maintenance/disk-watchdog.js'
 import type { ReplicaOptions } from '../options.js'
 import type { CurrentCore } from '../ordering/current-core.js'
 import type { PeerRoles } from '../ordering/peer-roles.js'
@@ -28,6 +29,7 @@ interface ObservingModules extends Pick<ReplicaModules, 'clock' | 'ledger' | 'tr
   readonly health: Pick<Health, 'state'>
   readonly peers: PeerStatuses
   readonly roles: PeerRoles
+  readonly watchdog: DiskWatchdog
 }
 
 /** Knows whether this replica is an observer, and how well it keeps up with the voters. */
@@ -85,7 +87,8 @@ export class Observing {
       return views.isLeftBehind || views.isOutdated ? `${cutOff}, and it lacks final blocks` : cutOff
     }
     if (views.isLeftBehind) return 'it is still executing the blocks before a recovery'
-    return views.isOutdated || lagMs > OBSERVER_LAG_MS_MAX ? 'it is catching up' : undefined
+    if (!views.isOutdated && lagMs <= OBSERVER_LAG_MS_MAX) return undefined
+    return this.#modules.watchdog.isHung ? 'its disk is hung' : 'it is catching up'
   }
 
   /** The final heights of the voters that this replica hears, including itself if it is a member. */

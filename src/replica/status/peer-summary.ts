@@ -1,3 +1,4 @@
+import { defined } from '../../base/defined.js'
 import type { ReplicaParts } from '../wiring.js'
 import { releaseIn } from './releases.js'
 import type { PeerSummary } from './status-types.js'
@@ -9,6 +10,7 @@ export function peersOf({ context, measures, peers, transport }: ReplicaParts): 
   return others.map(({ id, organization }) => {
     const heard = peers.all.get(id)
     const roundTripMs = measures.roundTripTo(id)
+    const unheard = heard?.status.links?.broken.map(({ replica }) => replica).filter((peer) => members.has(peer))
     return {
       replica: id,
       organization,
@@ -20,10 +22,11 @@ export function peersOf({ context, measures, peers, transport }: ReplicaParts): 
             silentForMs: measures.nowMs() - heard.atMs,
             release: releaseIn(heard).version,
             finalized: heard.status.final,
+            view: heard.status.view,
             regency: heard.status.regency,
             roundTrips: heard.status.roundTrips.filter(({ replica }) => members.has(replica)),
           }),
-      ...(roundTripMs === undefined ? {} : { roundTripMs }),
+      ...defined({ roundTripMs, unheard, written: heard?.status.history?.written }),
     }
   })
 }

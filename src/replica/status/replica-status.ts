@@ -2,6 +2,7 @@ import { defined } from '../../base/defined.js'
 import type { Writable } from '../../base/writable.js'
 import { differenceText } from '../execution/block-difference.js'
 import type { ReplicaStatus } from '../interface.js'
+import { DISK_HUNG } from '../maintenance/disk-watchdog.js'
 import type { ReplicaParts } from '../wiring.js'
 import { followingText } from './following.js'
 import { networkView } from './network-view.js'
@@ -68,6 +69,9 @@ export function statusOf(parts: ReplicaParts): ReplicaStatus {
   if (keySinceMs !== undefined) status.keySinceMs = keySinceMs
   if (viewSinceMs !== undefined) status.viewSinceMs = viewSinceMs
   if (freeBytes !== undefined) status.diskFreeBytes = freeBytes
+  if (parts.watchdog.isHung) status.diskHung = true
+  if (parts.links.missing.length > 0) status.missingLinks = parts.links.missing
+  if (views.isOutdated || views.lastHeight() !== undefined) status.viewChanging = true
   return status
 }
 
@@ -78,10 +82,12 @@ function problemOf({
   disk,
   health,
   submissions,
+  watchdog,
 }: ReplicaParts): Pick<ReplicaStatus, 'problem'> {
   const { difference } = comparison
   const shortage = disk.isShort ? disk.problem() : (chain.pauseAt(submissions.timeMs) ?? clocks.problem)
-  const problem = health.problem ?? (shortage === undefined ? undefined : problemText(shortage))
+  const hang = watchdog.isHung ? DISK_HUNG : undefined
+  const problem = health.problem ?? hang ?? (shortage === undefined ? undefined : problemText(shortage))
   if (problem === undefined) return {}
   return { problem: difference === undefined ? problem : `${problem} ${differenceText(difference)}` }
 }
@@ -97,6 +103,7 @@ export function networkOf(parts: ReplicaParts): NetworkView {
     id,
     silentUntil,
     isShadowed: twins.isShadowed,
+    isDiskHung: parts.watchdog.isHung,
     isStarting: quorums.isStarting,
     ...(silent === undefined ? {} : { silent }),
     ...(following === undefined ? {} : { following }),

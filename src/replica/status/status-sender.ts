@@ -5,6 +5,7 @@ import type { Clock, Counters, Ledger, Transport } from '../../protocol/ports.js
 import type { Height, PeerStatus, ReplicaId } from '../../protocol/types/index.js'
 import type { Chain } from '../execution/staged-chain.js'
 import type { HistoryWatch } from '../history/history-watch.js'
+import type { DiskWatchdog } from '../maintenance/disk-watchdog.js'
 import type { Readiness } from '../maintenance/readiness.js'
 import type { CurrentCore } from '../ordering/current-core.js'
 import type { Measures } from '../ordering/measures.js'
@@ -34,6 +35,7 @@ export interface StatusSenderModules {
   readonly snapshots: SnapshotServer
   readonly transport: Transport
   readonly twins: TwinWatch
+  readonly watchdog: DiskWatchdog
 }
 
 /** Sends the status of this replica to every connected peer, members or not: followers need it to catch up. */
@@ -107,7 +109,7 @@ export class StatusSender {
   }
 
   #complete(core: PeerStatus): Status {
-    const { history, ledger, measures, readiness, snapshots, twins } = this.#modules
+    const { history, ledger, measures, readiness, snapshots, twins, watchdog } = this.#modules
     const ready = readiness.statement()
     // Pongs also show that batches are no longer on their way (rule L9).
     const ping = measures.ping(core.lanes.length > 0)
@@ -120,6 +122,7 @@ export class StatusSender {
       twins: twins.twins(measures.nowMs()),
       roundTrips: measures.roundTrips(),
       ...core,
+      ...(watchdog.isHung ? { diskHung: true } : {}),
       ...(ready === undefined ? {} : { ready }),
       ...(ping === undefined ? {} : { ping }),
     }

@@ -8,15 +8,17 @@ import type {
   Height,
   OperatedReplica,
   Regency,
+  ReplicaId,
   RoundTrip,
   TimeMs,
+  ViewId,
 } from '../../protocol/types/index.js'
 
 /** The parts of a replica's status. Programs and the dashboard import them, so this file imports no replica code. */
 
 /** A member that is currently not voting, as far as this replica knows. */
 export interface AbstainingMember extends OperatedReplica {
-  readonly why: Abstention | 'away' | 'other-network'
+  readonly why: Abstention | 'away' | 'other-network' | 'disk-hung'
   /** The member votes again once a height above this one is final. Absent if unknown. */
   readonly until?: Height
 }
@@ -48,6 +50,9 @@ export interface PeerSummary extends OperatedReplica {
   /** The release that its last status claims. */
   readonly release?: string
   readonly finalized?: Height
+  /** The height of its ledger on disk, as its last status claims. Absent up to release 0.6.0. */
+  readonly written?: Height
+  readonly view?: ViewId
   readonly regency?: Regency
   /** The highest height that it has accepted since this replica started, or 0. */
   readonly accepted: Height
@@ -55,6 +60,14 @@ export interface PeerSummary extends OperatedReplica {
   readonly roundTripMs?: Fractional
   /** Round trips to the members of the view, as its last status claims. They are as old as `silentForMs`. */
   readonly roundTrips?: readonly RoundTrip[]
+  /** The members that it does not hear directly, as its last status claims. Absent up to release 0.7.0. */
+  readonly unheard?: readonly ReplicaId[]
+}
+
+/** A voter that lacks direct links to other voters. */
+export interface MissingLinks extends OperatedReplica {
+  /** The running voters that it claims not to hear. */
+  readonly unheard: readonly OperatedReplica[]
 }
 
 /** A member that lacks a version, or has not said that it has it. */

@@ -193,7 +193,7 @@ export const SIMULATED: readonly Mutant[] = [
     rule: 'V3',
     about: 'The log of a view does not begin with its view.',
     in: 'beginLog',
-    find: 'await $_.rewrite($_)',
+    find: 'await $_.watch($_, $_.rewrite($_))',
     replace: '',
     plans: { grows: true },
   },

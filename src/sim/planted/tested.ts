@@ -131,7 +131,7 @@ export const TESTED: readonly Mutant[] = [
     rule: 'D2',
     about: 'A new core treats the records of the old one as durable without a sync.',
     in: 'EffectRunner.reset',
-    find: 'await $_.sync()',
+    find: 'await $_.watch($_, $_.sync())',
     replace: '',
     test: 'replica/effect-runner.test.ts',
   },

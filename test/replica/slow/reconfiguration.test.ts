@@ -93,10 +93,13 @@ describe('reconfiguration', () => {
     expect(old).toHaveLength(1)
     await network.start(4)
     const members = [0, 1, 2, 3]
+    const pending = new Set<boolean | undefined>()
+    network.get(0).replica.onFinal(() => pending.add(network.get(0).replica.status().viewChanging))
     // Votes that are faster than the announcement of the next keys would keep the old ones (adr/0005).
     const announced = (id: number) => network.get(0).ledger.get(governanceKeys.nextKey(id)) !== undefined
     await network.changeView([add(4)], [0, 1, 2], () => until(() => members.every(announced), 'all next keys'))
     await until(() => running().every((replica) => viewOf(replica) === 1), 'the new view everywhere')
+    expect([...pending, network.get(0).replica.status().viewChanging]).toEqual([undefined, true, undefined])
     // A key is erased once the log of the new view is on disk, a moment after the replica reports the view.
     const erased = (id: number) => network.keys(id).held().length === 1
     await until(() => members.every(erased), 'the old keys erased')

@@ -1,0 +1,48 @@
+import type { Logger } from '../../protocol/ports.js'
+
+/**
+ * Time that one write or sync may take.
+ * @limit s: The replica reports a hung disk, and is unhealthy until the operation returns.
+ */
+const DISK_WAIT_SECONDS_MAX = 5
+
+export const DISK_HUNG = `The disk is hung: an operation has been pending for ${DISK_WAIT_SECONDS_MAX} s or more. Check the device and the kernel log. The replica resumes when the disk responds.`
+
+type Operation = 'ledger-write' | 'wal-sync' | 'wal-rewrite' | 'free-space'
+
+/** Detects disk operations that neither finish nor fail. It counts its own checks, so a paused process raises no alarm. */
+export class DiskWatchdog {
+  readonly #logger: Logger
+  /** Oldest first. */
+  readonly #pending = new Set<{ readonly operation: Operation; readonly since: number }>()
+  #checks = 0
+  #isHung = false
+
+  constructor({ logger }: { readonly logger: Logger }) {
+    this.#logger = logger
+  }
+
+  get isHung(): boolean {
+    return this.#isHung
+  }
+
+  /** Returns `result` itself, so the caller is not delayed. */
+  watch<T>(operation: Operation, result: Promise<T>): Promise<T> {
+    const entry = { operation, since: this.#checks }
+    const settle = (): void => void this.#pending.delete(entry)
+    this.#pending.add(entry)
+    result.then(settle, settle)
+    return result
+  }
+
+  /** Called once per second. */
+  check(): void {
+    this.#checks += 1
+    const [oldest] = this.#pending
+    const isHung = oldest !== undefined && this.#checks - oldest.since >= DISK_WAIT_SECONDS_MAX
+    if (isHung === this.#isHung) return
+    this.#isHung = isHung
+    if (isHung) this.#logger.error({ operation: oldest.operation }, 'disk hung')
+    else this.#logger.info({}, 'disk responded again')
+  }
+}

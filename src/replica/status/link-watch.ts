@@ -1,0 +1,91 @@
+import type { Status } from '../../protocol/codec/peer-status.js'
+import type { Logger } from '../../protocol/ports.js'
+import type { OperatedReplica, ReplicaId, View } from '../../protocol/types/index.js'
+import type { PeerStatuses } from './peer-statuses.js'
+import type { MissingLinks } from './status-types.js'
+
+/** A link is reported after this many seconds. Statuses disagree for a while whenever a voter starts or stops. */
+const MISSING_SECONDS_MIN = 10
+
+interface LinkWatchModules {
+  readonly logger: Logger
+  readonly peers: PeerStatuses
+}
+
+/** Finds the running voters that do not hear each other directly, from their own unproven reports (rule L10). */
+export class LinkWatch {
+  readonly #self: ReplicaId
+  readonly #modules: LinkWatchModules
+  /** For how many checks each direction of a link has been down. */
+  #seconds = new Map<string, number>()
+  #missing: readonly MissingLinks[] = []
+
+  constructor(self: ReplicaId, modules: LinkWatchModules) {
+    this.#self = self
+    this.#modules = modules
+  }
+
+  get missing(): readonly MissingLinks[] {
+    return this.#missing
+  }
+
+  /** Called once per second. */
+  check(view: View, nowMs: number): void {
+    const voters = view.replicas.map(({ id, organization }) => ({ replica: id, organization }))
+    const reports = voters.flatMap((voter) => {
+      const unheard = this.#unheardBy(voter.replica, view, voters, nowMs)
+      return unheard === undefined ? [] : { ...voter, unheard }
+    })
+    // A voter that nobody hears is down, which the status reports already.
+    const running = new Set(voters.filter((voter) => reports.some(({ unheard }) => !unheard.includes(voter))))
+    const seconds = new Map<string, number>()
+    const missing: MissingLinks[] = []
+    for (const report of reports) {
+      const unheard: OperatedReplica[] = []
+      for (const peer of report.unheard.filter((voter) => running.has(voter))) {
+        const key = `${report.replica} ${peer.replica}`
+        const count = (this.#seconds.get(key) ?? 0) + 1
+        seconds.set(key, count)
+        if (count >= MISSING_SECONDS_MIN) unheard.push(peer)
+      }
+      if (unheard.length > 0) missing.push({ ...report, unheard })
+    }
+    this.#log(missing)
+    this.#seconds = seconds
+    this.#missing = missing
+  }
+
+  /** Returns `undefined` if the voter has sent no recent status for this view. */
+  #unheardBy(
+    voter: ReplicaId,
+    view: View,
+    voters: readonly OperatedReplica[],
+    nowMs: number,
+  ): readonly OperatedReplica[] | undefined {
+    const { peers } = this.#modules
+    const others = voters.filter(({ replica }) => replica !== voter)
+    if (voter === this.#self) return others.filter(({ replica }) => !peers.isHeard(replica, nowMs))
+    const status = peers.all.get(voter)?.status
+    if (status?.view !== view.id || !peers.isHeard(voter, nowMs)) return undefined
+    return others.filter(({ replica }) => !hears(status, replica))
+  }
+
+  /** Logs only the first loss and the last repair, so a lying peer cannot flood the log. */
+  #log(missing: readonly MissingLinks[]): void {
+    const { logger } = this.#modules
+    if (missing.length > 0 && this.#missing.length === 0) {
+      const links = missing.map(
+        ({ replica, unheard }) => `${replica} does not hear ${unheard.map((it) => it.replica).join(', ')}`,
+      )
+      logger.warn({ links: links.join('; ') }, 'links between voters went missing')
+    }
+    if (missing.length === 0 && this.#missing.length > 0)
+      logger.info({}, 'no more links between running voters are missing')
+  }
+}
+
+/** Releases up to 0.7.0 list no broken links, but stop reporting a round trip once a peer no longer answers. */
+const hears = ({ links, roundTrips }: Status, peer: ReplicaId): boolean =>
+  links === undefined
+    ? roundTrips.some(({ replica }) => replica === peer)
+    : !links.broken.some(({ replica }) => replica === peer)

@@ -1,0 +1,38 @@
+import { expect, it } from 'vitest'
+import type { Status } from '../../src/protocol/codec/peer-status.js'
+import { LinkWatch } from '../../src/replica/status/link-watch.js'
+import { PeerStatuses } from '../../src/replica/status/peer-statuses.js'
+import { silent, statusOf, testGenesis } from '../support/in-process.js'
+
+const VIEW = { id: 0, replicas: testGenesis(4).replicas }
+const broken = (...ids: number[]) => ({ links: { broken: ids.map((replica) => ({ replica, via: replica })) } })
+
+/** Returns what replica 0 reports after replicas 1, 2, … have sent these statuses for a while. */
+function missing(statuses: readonly Partial<Status>[], seconds = 10): readonly string[] {
+  const peers = new PeerStatuses()
+  const watch = new LinkWatch(0, { peers, logger: silent })
+  for (let atMs = 0; atMs < seconds * 1_000; atMs += 1_000) {
+    for (const [i, status] of statuses.entries()) peers.note(i + 1, statusOf({ final: 0, ...status }), atMs)
+    watch.check(VIEW, atMs)
+  }
+  return watch.missing.map(({ replica, unheard }) => `${replica} misses ${unheard.map((it) => it.replica)}`)
+}
+
+it('reports a link only once it has been missing for a while', () => {
+  const statuses = [broken(2), broken(), broken()]
+  expect([missing(statuses, 9), missing(statuses)]).toEqual([[], ['1 misses 2']])
+})
+
+it('tells a voter that is down from one that only this replica misses', () => {
+  expect(missing([broken(3), broken(3)])).toEqual([])
+  expect(missing([broken(), broken()])).toEqual(['0 misses 3'])
+})
+
+it('uses the round trips of a 0.7.0 peer', () => {
+  const roundTrips = [0, 3].map((replica) => ({ replica, ms: 1 }))
+  expect(missing([{ roundTrips }, broken(), broken()])).toEqual(['1 misses 2'])
+})
+
+it('ignores claims about non-members, repeated claims and other views', () => {
+  expect(missing([broken(1, 77, 2, 2), { ...broken(3), view: 1 }, broken()])).toEqual(['1 misses 2'])
+})
