@@ -2,6 +2,7 @@ import { type ReplicaState, type Row, statesIn, twinsIn } from '../apps/operatio
 import { timeText } from '../base/time-text.js'
 import type { OperatedReplica } from '../protocol/types/index.js'
 import type { AbstainingMember } from '../replica/status/status-types.js'
+import { linkSentences } from './link-text.js'
 import { uplinkSentences } from './uplink-text.js'
 
 /** Why a member does not vote, and what ends this. */
@@ -12,6 +13,7 @@ const SILENCE: Readonly<Record<string, readonly [reason: string, end: string]>> 
   ],
   away: ['its peers are not hearing from it', 'start it and check that they can reach it'],
   barred: ['it crashed in this regency', 'it will vote again after the next leader change'],
+  'disk-hung': ['its disk is hung', 'it will vote again when the disk responds'],
   following: ['it is catching up, or its key file has no key for this view', 'its own status shows which'],
   lost: ['its disk was lost or replaced', 'it will vote again once its earlier votes no longer matter'],
   'other-network': [
@@ -56,13 +58,17 @@ export function explain(rows: readonly Row[]): Explanation {
   )
   const { advice = [] } = best
   const troubles = [...problems, ...silentUrls, ...reports].concat(advice)
-  if (cannotTell(seen)) return { isWell: false, sentences: [uncertainty(seen), ...troubles] }
+  const links = linkSentences(states)
+  if (cannotTell(seen)) return { isWell: false, sentences: [uncertainty(seen), ...links, ...troubles] }
   const told = areAway(unanswered.length, best, states) ? silentUrls : []
-  const silentMembers = best.silentMembers.filter((member) => !explainsItself(member, states))
+  const silentMembers = best.silentMembers.filter(
+    (member) => !explainsItself(member, states) && !isOnlyUnlinked(member, best),
+  )
   const isWell = best.quorum === 'present' && troubles.length === 0 && twins.length === 0
   const sentences = [
-    verdict(best, isWell && best.silentMembers.length === 0),
+    verdict(best, isWell && best.silentMembers.length === 0 && links.length === 0),
     ...silentMembers.map((member) => silence(member, best)),
+    ...links,
     leadership(best),
     ...uplinkSentences(states),
     ...troubles.filter((text) => !told.includes(text)).flatMap((text) => newIn(text, best)),
@@ -107,6 +113,10 @@ function withTwins(state: ReplicaState, twins: readonly OperatedReplica[]): Repl
 /** Only a replica that follows knows the reason. If it answers, its advice says it. */
 const explainsItself = ({ replica, why }: AbstainingMember, states: readonly ReplicaState[]): boolean =>
   why === 'following' && states.some((state) => state.replica === replica && state.advice !== undefined)
+
+/** A member that other voters still hear is running, so nobody should be told to start it. */
+const isOnlyUnlinked = ({ replica, why }: AbstainingMember, { missingLinks = [] }: ReplicaState): boolean =>
+  why === 'away' && missingLinks.some(({ unheard }) => unheard.some((peer) => peer.replica === replica))
 
 function verdict(
   { finalized, noQuorumSinceMs, observer, peers, queued = 0, quorum, voting, votesNeeded, waiting }: ReplicaState,

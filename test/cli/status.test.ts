@@ -71,3 +71,15 @@ it('does not call a network down that one replica sees working, and names whose 
   expect(stdout).not.toContain('been stalled')
   expect(stdout).toContain('\nutility: This replica catches up.')
 })
+
+it('--safe-to-stop gives its verdict as the exit status, as text and as JSON', async () => {
+  const peers = [stateOf(1).status.peers[0], ...stateOf(0).status.peers]
+  const [voter, observer] = await Promise.all([serve(0), serve(9, { observer: {}, organization: 'lab', peers })])
+  const refused = await inProcess('status', '--safe-to-stop', '--wait', '100ms', '--url', voter)
+  expect(refused).toMatchObject({
+    exit: 1,
+    stdout: expect.stringMatching(/^Not safe to stop replica 0 of nmi\.\n0 of 4/),
+  })
+  const { exit, stdout } = await inProcess('status', '--safe-to-stop', '--json', '--url', observer)
+  expect([exit, JSON.parse(stdout)]).toMatchObject([0, { safeToStop: true, replicas: [{ url: observer }] }])
+})

@@ -13,6 +13,9 @@ export type Row =
   | { readonly url: string; readonly status: ReplicaState }
   | { readonly url: string; readonly error: string }
 
+/** Returns a row as `status --json` prints it. */
+export const rowDocument = (row: Row): object => ('status' in row ? { url: row.url, ...row.status } : row)
+
 export const statesIn = (rows: readonly Row[]): readonly ReplicaState[] =>
   rows.flatMap((row) => ('status' in row ? [row.status] : []))
 
@@ -59,5 +62,5 @@ export function healthOf({ health, observer, silent }: ReplicaState): string {
   return silent === 'following' ? 'follows' : 'abstains'
 }
 
-const isServing = ({ quorum, advice, observer, stale }: ReplicaState): boolean =>
-  quorum === 'present' && (advice ?? stale ?? observer?.forwardingProblem) === undefined
+const isServing = ({ quorum, advice, diskHung, observer, stale }: ReplicaState): boolean =>
+  quorum === 'present' && diskHung !== true && (advice ?? stale ?? observer?.forwardingProblem) === undefined

@@ -5,6 +5,7 @@ import {
   isHealthy,
   type ReplicaState,
   type Row,
+  rowDocument,
   statesIn,
   statusOf,
   twinsIn,
@@ -19,9 +20,11 @@ import { archivesOf } from '../archive-status.js'
 import { boundsText } from '../bounds-text.js'
 import { reading } from '../command.js'
 import { historyLines } from '../history-text.js'
+import { linkSentences } from '../link-text.js'
 import { urlsOf } from '../network.js'
 import { takeoverText } from '../org-change.js'
 import { failUnless, printResult, readDuration, say, WaitText } from '../output.js'
+import { checkSafeToStop } from '../safe-to-stop.js'
 import { scrubLines } from '../scrub-text.js'
 import { sizeText } from '../size-text.js'
 import { columns } from '../table.js'
@@ -31,10 +34,13 @@ const POLL_MS = 500
 
 /** Shows the state of replicas and archives. Succeeds if all replicas answer, vote or observe, and see a quorum that votes. */
 export const status = reading('status')
-  .option('--wait <duration>', 'wait up to this long for all replicas to be voting')
+  .option('--wait <duration>', 'wait up to this long for all replicas to be voting, or until it is safe to stop')
+  .option('--safe-to-stop', 'succeed only if the network keeps its quorum without all the replicas of --url')
   .action(async (options) => {
     const urls = urlsOf(options)
-    const endMs = Date.now() + (options.wait === undefined ? 0 : readDuration(options.wait))
+    const waitMs = options.wait === undefined ? 0 : readDuration(options.wait)
+    if (options.safeToStop === true) return await checkSafeToStop(urls, waitMs, options.json)
+    const endMs = Date.now() + waitMs
     let rows = await Promise.all(urls.map(statusOf))
     const waiting = new WaitText()
     while (!areHealthy(rows) && Date.now() < endMs) {
@@ -44,7 +50,7 @@ export const status = reading('status')
     }
     waiting.end()
     const healthy = areHealthy(rows)
-    const replicas = rows.map((row) => ('status' in row ? { url: row.url, ...row.status } : row))
+    const replicas = rows.map(rowDocument)
     const bounds = [...new Set(rows.flatMap((row) => ('status' in row ? boundsText(row.status.bounds) : [])))]
     const limits = bounds.map((limit) => `proposal limits: ${limit}`)
     const unanswered = unansweredMembers(rows)
@@ -59,6 +65,8 @@ export const status = reading('status')
       ...historyLines(statesIn(rows)),
       ...scrubLines(statesIn(rows)),
       ...statesIn(rows).flatMap(connectionWarnings),
+      ...hungPeerWarnings(statesIn(rows)),
+      ...linkSentences(statesIn(rows)),
       ...limits,
       ...addedLines(rows),
       ...budgetLines(rows),
@@ -111,6 +119,16 @@ function connectionWarnings({ observer, replica, stale }: ReplicaState): readonl
   ]
 }
 
+/** Names the members with a hung disk that have no row of their own in the table. */
+function hungPeerWarnings(states: readonly ReplicaState[]): ReadonlySet<string> {
+  const hung = states
+    .flatMap(({ silentMembers }) => silentMembers)
+    .filter(({ replica, why }) => why === 'disk-hung' && !states.some((state) => state.replica === replica))
+  return new Set(
+    hung.map(({ replica, organization }) => `warning: replica ${replica} of ${organization} has a hung disk`),
+  )
+}
+
 /** Organizations that the text names with their bytes. `--json` has all. */
 const ADDED_SHOWN = 8
 
@@ -158,6 +176,7 @@ function reasons(rows: readonly Row[]): readonly string[] {
       if ('error' in row) return `${shownAddress(row.url)} is not responding`
       const { organization, quorum, voting, votesNeeded } = row.status
       const health = healthOf(row.status)
+      if (row.status.diskHung === true) return `${organization} has a hung disk`
       if (health === 'abstains') return `${organization} is not voting`
       if (row.status.observer?.forwardingProblem !== undefined) return `the observer of ${organization} cannot forward`
       if (health === 'observes') return `the observer of ${organization} is not keeping up`

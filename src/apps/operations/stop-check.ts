@@ -1,0 +1,163 @@
+import { shownAddress } from '../../client/connections.js'
+import { type Height, LIMITS, type OperatedReplica, type ReplicaId } from '../../protocol/types/index.js'
+import { quorumOf } from '../../protocol/types/quorum.js'
+import { STATUS_MS_MAX } from '../../replica/status/peer-statuses.js'
+import type { PeerSummary } from '../../replica/status/status-types.js'
+import { hasClique, type Pair } from './clique.js'
+import { type ReplicaState, type Row, statesIn } from './replica-states.js'
+
+/** A peer lists a link as broken within three status periods, which last up to 2.2 s on an idle network (rule L10). */
+const BROKEN_LINK_DELAY_MS = 7_000
+/** Up to release 0.7.0, the only sign of a broken link is that its round trip expires after 30 s. */
+const ROUND_TRIP_DELAY_MS = 31_000
+/** Missing links that a verdict names. */
+const LINKS_NAMED_MAX = 10
+
+export interface StopVerdict {
+  /** `pending`: no problem is known, but the peers' reports are too old to rule one out. */
+  readonly outcome: 'safe' | 'unsafe' | 'pending'
+  readonly reasons: readonly string[]
+}
+
+interface Baseline {
+  readonly atMs: number
+  /** A peer counts as caught up once it has reached this height. */
+  readonly height: Height
+  /** The replicas that answered, with their views. */
+  readonly subject: string
+}
+
+/**
+ * Decides whether the other voters keep a quorum if all the given replicas stop. One status cannot show that, because
+ * failures take seconds to appear in it. So a peer counts only by a report that is late enough to reflect every failure
+ * from before the check began. After an unsafe verdict, the check starts over.
+ */
+export class StopCheck {
+  #baseline: Baseline | undefined
+
+  /** @param askedMs when the statuses were requested, on a monotonic clock */
+  judge(rows: readonly Row[], askedMs: number): StopVerdict {
+    const states = statesIn(rows)
+    const subject = states.map(({ replica, view }) => `${replica} ${view}`).join()
+    const height = Math.max(...states.map(({ finalized, behind = 0 }) => finalized + behind))
+    const baseline = this.#baseline ?? { atMs: askedMs, height, subject }
+    const obstacles = rows.flatMap(obstaclesIn)
+    if (obstacles.length === 0 && subject !== baseline.subject)
+      obstacles.push('The view changed during the check, or an address serves several replicas.')
+    const stopping = states.map(({ replica }) => replica)
+    const verdict: StopVerdict =
+      obstacles.length > 0
+        ? { outcome: 'unsafe', reasons: [...new Set(obstacles)] }
+        : states.map((state) => verdictOf(state, stopping, baseline.height, askedMs - baseline.atMs)).reduce(worse)
+    this.#baseline = verdict.outcome === 'unsafe' ? undefined : baseline
+    return verdict
+  }
+}
+
+const worse = (a: StopVerdict, b: StopVerdict): StopVerdict => (a.outcome === 'unsafe' || b.outcome === 'safe' ? a : b)
+
+const nameOf = ({ replica, organization }: OperatedReplica): string => `${replica} of ${organization}`
+
+const votersIn = ({ voting, silentMembers }: ReplicaState): number => voting + silentMembers.length
+
+/** Returns what rules out a safe verdict, whatever the peers report. */
+function obstaclesIn(row: Row): readonly string[] {
+  const address = shownAddress(row.url)
+  if ('error' in row) return [`${address} is not responding (${row.error}), so the other voters cannot be checked.`]
+  const { finalized, headersDiffer, peers, viewChanging } = row.status
+  const voters = votersIn(row.status)
+  const isPlausible = voters >= 1 && voters <= LIMITS.replicasMax && [0, 1].includes(voters - peers.length)
+  if (!isPlausible || !Number.isSafeInteger(finalized)) return [`${address} sent an inconsistent status.`]
+  if (viewChanging === true) return ['A view change is pending, so the voters may be about to change.']
+  return headersDiffer ? ['The replicas computed different headers for the next block.'] : []
+}
+
+function verdictOf(
+  state: ReplicaState,
+  stopping: readonly ReplicaId[],
+  height: Height,
+  watchedMs: number,
+): StopVerdict {
+  const others = state.peers.filter(({ replica }) => !stopping.includes(replica))
+  if (state.observer !== undefined && state.quorum === 'present' && others.length === votersIn(state))
+    return { outcome: 'safe', reasons: ['Observers do not vote, and the voters have a quorum.'] }
+  // Replacing the leader takes n - f replicas, which is one more than a quorum if n is a multiple of 3.
+  const { stopData: needed, votes } = quorumOf(votersIn(state))
+  const isCurrent = ({ silentForMs = Infinity, unheard }: PeerSummary): boolean =>
+    watchedMs - silentForMs >= (unheard === undefined ? ROUND_TRIP_DELAY_MS : BROKEN_LINK_DELAY_MS)
+  const regency = medianRegency(others)
+  const problems = others.map((peer) => ({
+    peer,
+    problem: problemOf(peer, state, regency, isCurrent(peer) ? height : 0),
+  }))
+  const ready = problems.filter(({ problem }) => problem === undefined).map(({ peer }) => peer)
+  const unlinked = ready.flatMap((a, i) =>
+    ready.slice(i + 1).flatMap((b) => (mayHear(a, b, watchedMs) && mayHear(b, a, watchedMs) ? [] : { a, b })),
+  )
+  const missing = unlinked.map(({ a, b }): Pair => [a.replica, b.replica])
+  const suffice = (peers: readonly PeerSummary[]): boolean =>
+    hasClique(
+      peers.map(({ replica }) => replica),
+      missing,
+      needed,
+    )
+  const findings = [
+    ...problems.flatMap(({ peer, problem }) => (problem === undefined ? [] : `Replica ${nameOf(peer)} ${problem}.`)),
+    ...unlinked
+      .slice(0, LINKS_NAMED_MAX)
+      .map(({ a, b }) => `Replicas ${nameOf(a)} and ${nameOf(b)} report no direct link.`),
+  ]
+  if (unlinked.length > LINKS_NAMED_MAX) findings.push(`Further missing links: ${unlinked.length - LINKS_NAMED_MAX}.`)
+  if (!suffice(ready)) {
+    const need = `the network needs ${needed}${needed > votes ? ' to replace a leader' : ''}`
+    const linked = ready.length < needed ? '' : ', all linked to each other'
+    return {
+      outcome: 'unsafe',
+      reasons: [`${ready.length} of ${votersIn(state)} voters would remain, and ${need}${linked}.`, ...findings],
+    }
+  }
+  if (suffice(ready.filter(isCurrent)))
+    return {
+      outcome: 'safe',
+      reasons: [`At least ${needed} other replicas are voting, caught up and linked to each other.`, ...findings],
+    }
+  const isSlow = ready.some(({ unheard }) => unheard === undefined)
+  const duration = isSlow ? '35 s with replicas before 0.8.0' : '10 s'
+  return {
+    outcome: 'pending',
+    reasons: [`Collecting fresh reports from the other voters, which takes up to ${duration}.`],
+  }
+}
+
+/** The median, because a lying peer could claim any regency. */
+function medianRegency(peers: readonly PeerSummary[]): number | undefined {
+  const regencies = peers.flatMap(({ connected, regency }) => (connected ? (regency ?? []) : [])).sort((a, b) => a - b)
+  return regencies[Math.floor(regencies.length / 2)]
+}
+
+/** Returns why a peer cannot be counted on, or `undefined` if it can. */
+function problemOf(
+  peer: PeerSummary,
+  state: ReplicaState,
+  regency: number | undefined,
+  height: Height,
+): string | undefined {
+  const { connected, finalized = 0, written = finalized, silentForMs = Infinity, view = state.view } = peer
+  const why = state.silentMembers.find(({ replica }) => replica === peer.replica)?.why
+  if (!connected || silentForMs > STATUS_MS_MAX) return `is down, or cut off from replica ${state.replica}`
+  if (why === 'disk-hung') return 'has a hung disk'
+  if (why !== undefined) return `is not voting (${why})`
+  if (view !== state.view) return `is in view ${view}, not ${state.view}`
+  if (peer.regency !== regency) return `is in regency ${peer.regency}, not ${regency}`
+  // A peer whose disk has stalled still adopts final blocks for a while, but no longer votes (rule N5).
+  return written < height ? `is behind, at height ${written} of ${height}` : undefined
+}
+
+/** A relayed link counts as missing, since a new leader must hear its peers directly. */
+function mayHear(peer: PeerSummary, other: PeerSummary, watchedMs: number): boolean {
+  const { roundTrips = [], silentForMs = Infinity, unheard = [] } = peer
+  if (unheard.includes(other.replica)) return false
+  // A peer that has just started lists no broken links, so it must show a round trip by the time its report counts.
+  const isEarly = watchedMs - silentForMs < BROKEN_LINK_DELAY_MS
+  return isEarly || roundTrips.some(({ replica }) => replica === other.replica)
+}
