@@ -1223,6 +1223,9 @@ export namespace etalon {
         /** Status links. */
         links?: (etalon.Links.$Properties|null);
 
+        /** Status diskHung. */
+        diskHung: boolean;
+
         /**
          * Encodes the specified Status message. Does not implicitly {@link etalon.Status.verify|verify} messages.
          * @param message Status message or plain object to encode
@@ -1309,6 +1312,9 @@ export namespace etalon {
 
             /** Status links */
             links?: (etalon.Links.$Properties|null);
+
+            /** Status diskHung */
+            diskHung?: (boolean|null);
 
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];

@@ -1844,6 +1844,7 @@ export const etalon = $root.etalon = (() => {
         Status.prototype.release = null;
         Status.prototype.history = null;
         Status.prototype.links = null;
+        Status.prototype.diskHung = false;
 
         Status.encode = function (message, writer, _depth) {
             if (!writer)
@@ -1897,6 +1898,8 @@ export const etalon = $root.etalon = (() => {
                 $root.etalon.History.encode(message.history, writer.uint32(178).fork(), _depth + 1).ldelim();
             if (message.links != null && $Object.hasOwnProperty.call(message, "links"))
                 $root.etalon.Links.encode(message.links, writer.uint32(186).fork(), _depth + 1).ldelim();
+            if (message.diskHung != null && $Object.hasOwnProperty.call(message, "diskHung") && message.diskHung !== false)
+                writer.uint32(192).bool(message.diskHung);
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -2099,6 +2102,15 @@ export const etalon = $root.etalon = (() => {
                         if (wireType !== 2)
                             break;
                         message.links = $root.etalon.Links.decode(reader, reader.size(), $undefined, _depth + 1, message.links);
+                        continue;
+                    }
+                case 24: {
+                        if (wireType !== 0)
+                            break;
+                        if (value = reader.bool())
+                            message.diskHung = value;
+                        else
+                            delete message.diskHung;
                         continue;
                     }
                 }
