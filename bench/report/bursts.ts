@@ -65,7 +65,10 @@ function hostFor({ root }: Checkout): Host {
 
 async function start({ root }: Checkout, host: Host, webSocket: boolean): Promise<Running> {
   const site = { host, address: '127.0.0.1', machine: describeMachine() }
-  const network = await startNetwork(SETTINGS, [site], undefined, { webSocket, found: (files) => foundWith(root, files) })
+  const network = await startNetwork(SETTINGS, [site], undefined, {
+    webSocket,
+    found: (files) => foundWith(root, files),
+  })
   const running = { ...network, settings: SETTINGS, generators: [host], variation: {} }
   await prepareLoad(running, undefined)
   return running
@@ -145,7 +148,9 @@ export async function compareInBursts(
   try {
     const checkouts = [otherCheckout(version, folder, say), ownCheckout()]
     hosts.push(...checkouts.map(hostFor))
-    const networks = await Promise.all(checkouts.map((checkout, i) => start(checkout, hosts[i] as Host, i === 1 && options.websocket === true)))
+    const networks = await Promise.all(
+      checkouts.map((checkout, i) => start(checkout, hosts[i] as Host, i === 1 && options.websocket === true)),
+    )
     say('warming up')
     const cold = !(await warmUp(networks, options))
     if (cold) say('warning: the replicas are not warm yet; raise --warm-up')

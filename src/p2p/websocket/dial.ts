@@ -37,7 +37,8 @@ export async function dialWebSocket(
   const proxy = proxyFor(address)
   const target = authorityOf(address)
   const { host, port } = proxy ?? address
-  if (isIP(host) === 0 && (await names.find(host, LOOKUP_WAIT_MS)).length === 0) throw new DialError('DNS', unresolved(host).message)
+  if (isIP(host) === 0 && (await names.find(host, LOOKUP_WAIT_MS)).length === 0)
+    throw new DialError('DNS', unresolved(host).message)
   const tcp = connect({
     host,
     port,

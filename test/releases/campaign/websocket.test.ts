@@ -15,10 +15,24 @@ it('0.7.0 dials the TCP address of a member that lists a WebSocket first, and an
   const local = (port) => `/ip4/127.0.0.1/tcp/${port}`
   const members = Object.entries({ old: [local(tcp)], both: [`${local(ws)}/ws`, local(otherTcp)], hidden: ['none'] })
   for (const [i, [id, addresses]] of members.entries()) {
-    const replica = ['--replica-id', `${i}`, '--api-port', `${apis[i]}`, ...addresses.flatMap((it) => ['--address', it])]
+    const replica = [
+      '--replica-id',
+      `${i}`,
+      '--api-port',
+      `${apis[i]}`,
+      ...addresses.flatMap((it) => ['--address', it]),
+    ]
     await inProcess('init', 'organization', '--id', id, '--name', id, '--roles', 'nmi', ...replica, '--out', at(id))
   }
-  await inProcess('init', 'genesis', '--network', 'mixed', '--out', at('genesis.json'), ...members.map(([id]) => at(id, 'public.json')))
+  await inProcess(
+    'init',
+    'genesis',
+    '--network',
+    'mixed',
+    '--out',
+    at('genesis.json'),
+    ...members.map(([id]) => at(id, 'public.json')),
+  )
   const logs = { old: '', both: '', hidden: '' }
   for (const [id] of members) {
     copyFileSync(at('genesis.json'), at(id, 'genesis.json'))
@@ -33,5 +47,7 @@ it('0.7.0 dials the TCP address of a member that lists a WebSocket first, and an
   const links = [new RegExp(`${local(otherTcp)}.*connected to peer`), /"peer":2.*connected to peer/]
   await eventually(() => links.every((link) => link.test(logs.old)), 'the links of 0.7.0')
   const network = ['--url', `http://127.0.0.1:${apis[0]}`, '--genesis', at('genesis.json')]
-  expect((await inProcess('log', 'append', 'note', 'a', 'b', '--key', at('old', 'admin.key.json'), ...network)).exit).toBe(0)
+  expect(
+    (await inProcess('log', 'append', 'note', 'a', 'b', '--key', at('old', 'admin.key.json'), ...network)).exit,
+  ).toBe(0)
 })

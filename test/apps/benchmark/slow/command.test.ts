@@ -39,39 +39,39 @@ it('leaves nothing behind after Ctrl-C, and then continues the sweep', async () 
 
 // Too slow for CI.
 if (isLong)
-it('leaves nothing behind if the command is killed', async () => {
-  const { child } = bench('--replicas', '1', '--for', '10m')
-  await eventually(() => replicasIn(folder) > 0, 'a replica')
-  child.kill('SIGKILL')
-  await eventually(() => processesIn(folder).length === 0, 'the end of all processes')
-  expect(filesIn(folder)).toEqual([])
-})
+  it('leaves nothing behind if the command is killed', async () => {
+    const { child } = bench('--replicas', '1', '--for', '10m')
+    await eventually(() => replicasIn(folder) > 0, 'a replica')
+    child.kill('SIGKILL')
+    await eventually(() => processesIn(folder).length === 0, 'the end of all processes')
+    expect(filesIn(folder)).toEqual([])
+  })
 
 if (isLong)
-it('applies a delay, a dead replica and a size of batches, with signing clients of two generators', async () => {
-  const settings = [
-    '--delay',
-    '100',
-    '--dead',
-    '1,2',
-    '--batch',
-    '2',
-    '--clients',
-    '41',
-    '--signed',
-    '--generators',
-    '2',
-  ]
-  const { exit, stderr } = await bench(...settings, '--workload', 'log', ...SHORT).ended
-  expect(exit, stderr).toBe(0)
-  expect(stderr).toContain('too many dead replicas')
-  const [row, ...others] = rowsOf(out)
-  expect(others).toEqual([])
-  expect(row).toMatchObject({ dead: '1', refused: '0', divergent: '0' })
-  // A transaction needs three message delays. Receipts and blocks are counted a moment apart.
-  expect(Number(row.p50Ms)).toBeGreaterThan(300)
-  expect(Number(row.txPerBlock)).toBeLessThan(5)
-})
+  it('applies a delay, a dead replica and a size of batches, with signing clients of two generators', async () => {
+    const settings = [
+      '--delay',
+      '100',
+      '--dead',
+      '1,2',
+      '--batch',
+      '2',
+      '--clients',
+      '41',
+      '--signed',
+      '--generators',
+      '2',
+    ]
+    const { exit, stderr } = await bench(...settings, '--workload', 'log', ...SHORT).ended
+    expect(exit, stderr).toBe(0)
+    expect(stderr).toContain('too many dead replicas')
+    const [row, ...others] = rowsOf(out)
+    expect(others).toEqual([])
+    expect(row).toMatchObject({ dead: '1', refused: '0', divergent: '0' })
+    // A transaction needs three message delays. Receipts and blocks are counted a moment apart.
+    expect(Number(row.p50Ms)).toBeGreaterThan(300)
+    expect(Number(row.txPerBlock)).toBeLessThan(5)
+  })
 
 if (isLong)
   it('anchors the readings of a fleet that two generators share, with an observer', async () => {
