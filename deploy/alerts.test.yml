@@ -18,8 +18,14 @@ tests:
   - name: two replicas report the same missing link, and a disk hangs
     interval: 30s
     input_series:
-      - { series: 'etalon_link_missing{instance="nmi",replica="1",organization="lab",peer="2",peer_organization="maker"}', values: "1x8" }
-      - { series: 'etalon_link_missing{instance="lab",replica="1",organization="lab",peer="2",peer_organization="maker"}', values: "1x8" }
+      - {
+          series: 'etalon_link_missing{instance="nmi",replica="1",organization="lab",peer="2",peer_organization="maker"}',
+          values: "1x8",
+        }
+      - {
+          series: 'etalon_link_missing{instance="lab",replica="1",organization="lab",peer="2",peer_organization="maker"}',
+          values: "1x8",
+        }
       - { series: 'etalon_disk_hung{instance="nmi"}', values: "0 1x7" }
       - { series: 'etalon_disk_hung{instance="lab"}', values: "0x5 1 0" }
     alert_rule_test:
@@ -28,7 +34,8 @@ tests:
         alertname: EtalonLinkMissing
         exp_alerts:
           - exp_labels: { severity: warning, replica: "1", organization: lab, peer: "2", peer_organization: maker }
-            exp_annotations: { summary: "Replica 1 of lab does not hear replica 2 of maker, although both are running." }
+            exp_annotations:
+              { summary: "Replica 1 of lab does not hear replica 2 of maker, although both are running." }
       - eval_time: 3m
         alertname: EtalonDiskHung
         exp_alerts:
