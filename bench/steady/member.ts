@@ -158,8 +158,12 @@ export async function startMember(root: string, data: string, origin: Origin): P
   // A replica that hears no status suspects a second process with its key, so the peers repeat its own.
   const statuses: PeerFrame[] = []
   events.on('transfer', (bytes: Uint8Array) => {
-    if (decodeFrame(replica.context.sha256, bytes)?.kind !== 'status') return
-    for (const peer of PEERS) statuses.push([peer, 'transfer', bytes])
+    const frame = decodeFrame(replica.context.sha256, bytes)
+    if (frame?.kind !== 'status') return
+    // Peers that report no links get no flow control, so every build packs a block's transactions into the same batch.
+    const { links: _, ...status } = frame.status
+    const repeated = encodeFrame({ kind: 'status', status })
+    for (const peer of PEERS) statuses.push([peer, 'transfer', repeated])
   })
   await replica.start()
   // A replica votes only after its peers have said which of its votes they hold (rule T1).
