@@ -79,12 +79,12 @@ function attacks({ runs }) {
   ].join('\n\n')
 }
 
-function loopback({ loads, options, cold }) {
+function bursts({ loads, options, cold }, file) {
   const ratioOf = ({ ratio, low, high }) => `${number(ratio, 2)} (${number(low, 2)}–${number(high, 2)})`
   const rows = loads.map(({ clients, tps, cpuMicros }) => [number(clients), ratioOf(tps), ratioOf(cpuMicros)])
   return [
     table(['clients', 'relative throughput', 'relative CPU time per transaction'], rows),
-    `Each ratio is the median of [${options.pairs} pairs of alternating bursts](../bench/results/loopback.json) ` +
+    `Each ratio is the median of [${options.pairs} pairs of alternating bursts](../bench/results/${file}) ` +
       `on ${cold ? 'cold' : 'warm'} replicas, with its quartiles.`,
   ].join('\n\n')
 }
@@ -95,7 +95,8 @@ const PARTS = {
   latency: [latency, 'wide-area/results.csv'],
   links: [links, 'links/simulated.csv', 'links/plain.json', 'links/greedy.json'],
   attacks: [attacks, 'attacks/results.json'],
-  loopback: [loopback, 'loopback.json'],
+  loopback: [(result) => bursts(result, 'loopback.json'), 'loopback.json'],
+  websocket: [(result) => bursts(result, 'websocket.json'), 'websocket.json'],
 }
 
 /**
