@@ -1,4 +1,5 @@
 import { statSync } from 'node:fs'
+import { isOwnFile } from '../../platform/private-files.js'
 import type { HeightRanges } from '../../protocol/types/index.js'
 import { DamageMarks } from '../damage/marks.js'
 import { notesIn } from '../damage/notes.js'
@@ -43,6 +44,8 @@ export async function checkTables(ledger: string, msMax: number, suspect?: strin
 
 /** Marks damage in the ledger of a stopped replica, whose next start repairs it. A read-only folder stays unmarked. */
 export async function markDamage(ledger: string, blocks: HeightRanges, tables: readonly string[]): Promise<void> {
+  // The replica could not read a note that another user has written.
+  if (!isOwnFile(ledger)) return
   const marks = new DamageMarks(notesIn(ledger))
   const detail = 'found while the replica was stopped'
   marks.mark(blocks, detail)
