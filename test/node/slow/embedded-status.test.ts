@@ -24,9 +24,10 @@ afterEach(() => void vi.restoreAllMocks())
 afterAll(() => network?.stop())
 
 /** Only the clock readings always differ between two calls. */
-const withoutClocks = ({ timeMs, peers, ...rest }: NodeStatus) => ({
+const withoutClocks = ({ timeMs, peers, scrub, ...rest }: NodeStatus) => ({
   ...rest,
   timeMs: typeof timeMs,
+  scrub: { ...scrub, ageMs: typeof scrub?.ageMs },
   peers: peers.map((peer) => ({ ...peer, silentForMs: typeof peer.silentForMs })),
 })
 
