@@ -66,7 +66,7 @@ it('two processes with one key: all replicas tell it, and neither process votes'
 })
 
 it('a network of one rotates its key', async () => {
-  await terminal.run('stop nmi; stop notified-2; stop maker; stop utility-2')
+  await terminal.run('stop nmi; stop notified-2; stop maker; stop utility')
   const run = async (command: string, expected: RegExp) =>
     expect(await terminal.run(withPorts(command))).toMatch(expected)
   const address = '--replica-id 0 --address /ip4/127.0.0.1/tcp/4009 --api-port 8009'
