@@ -3,26 +3,32 @@ import type { Effect, Input } from './interface.js'
 import { baseOf, type CoreState } from './state/index.js'
 
 /**
- * Whether a replica must abstain, and until when. After a crash, it may have voted in the regency of its log (rule D3).
- * After the loss of its disk, it may have voted anywhere (rule T2). In both cases it asks the others for their heights,
- * and votes again above all its possible earlier votes. The conditions are evaluated for each vote, because a crash can
- * take back a final height that was only in memory.
+ * Decides whether this replica must abstain from voting, and until when.
+ *
+ * A replica must never contradict a vote that it has forgotten. After a crash, such votes can only be in the last
+ * logged regency (rule D3). After a disk loss, they can be anywhere (rule T2). In both cases the replica collects its
+ * peers' final heights, and resumes voting above any height at which it could have voted.
+ *
+ * The conditions are re-evaluated for every vote, because a crash can lose a final height that was only in memory.
  */
 
-/** Time to wait for more than a quorum of answers, so that a false one can be left out, ms. */
+/** How long to wait for responses beyond a quorum, in ms. Extra responses allow a false one to be discarded. */
 const ANSWERS_MS = 2_000
 /** A member may have lost its disk if it abstains for one of these reasons. */
 const FORGETFUL: readonly (Abstention | undefined)[] = ['lost', 'following', 'twin']
 
 /**
- * Returns whether this replica has reached a height of this view that is more than two windows above another. A
- * certificate without its blocks is not enough, because a status reports only executed heights.
+ * Returns whether `reached` is in this view and more than two windows above `height`. By default it is the executed
+ * final height: a certificate without its blocks is not enough, because statuses report only executed heights.
  */
 function isBeyond(state: CoreState, height: Height, reached: Height = state.heights.executedFinal): boolean {
   return state.heights.certificate !== undefined && reached > height + 2 * state.options.window
 }
 
-/** Returns whether the replica may have forgotten WRITEs of a regency above a height that it has reached (rule D3). */
+/**
+ * Returns whether this replica is barred from voting in `regency`, because it may have sent WRITEs above `reached` and
+ * forgotten them in a crash (rule D3).
+ */
 export function isBarred(state: CoreState, regency: Regency, reached?: Height): boolean {
   const { barredIn, barHeight } = state.abstaining
   const isFreed = barHeight !== undefined && isBeyond(state, barHeight, reached)
@@ -52,7 +58,10 @@ export const abstentionOf = (state: CoreState): Abstention | undefined => absten
 /** Returns whether this replica votes and proposes in the current regency. */
 export const mayVote = (state: CoreState): boolean => abstentionOf(state) === undefined
 
-/** Returns whether a replica with a lost disk abstains only because the current regency is lower than G (rule T2). */
+/**
+ * Returns whether a replica that lost its disk has caught up, and abstains only because the current regency is below G,
+ * the highest regency that its peers reported (rule T2).
+ */
 export function needsRegency(state: CoreState): boolean {
   const bounds = state.abstaining.lost?.bounds
   if (bounds === undefined || abstentionOf(state) !== 'lost' || bounds.view !== state.options.view.id) return false
@@ -60,21 +69,21 @@ export function needsRegency(state: CoreState): boolean {
 }
 
 /**
- * Returns whether this replica may send STOPDATA for a regency. Its locks must be complete, and no earlier promise may
- * contradict.
+ * Returns whether this replica may send STOPDATA for `regency`. It must know all of its locks, and must not risk
+ * contradicting a STOPDATA that it sent earlier.
  */
 export function mayPromise(state: CoreState, regency: Regency): boolean {
   const { asking, barredIn, lost, twin } = state.abstaining
   if (!state.options.votes || twin || asking !== undefined) return false
   if (barredIn !== undefined && regency <= barredIn) return false
-  // After an orderly stop, it may have accepted in this regency. In that case it had already sent its STOPDATA for the
-  // regency, which stays valid.
+  // The replica may have sent an ACCEPT in this regency before a graceful shutdown. It was then already past the
+  // STOPDATA for this regency, and the one it sent remains valid.
   for (const { ownAccept } of state.instances.values())
     if (ownAccept !== undefined && ownAccept.regency >= regency) return false
   if (lost === undefined) return true
   const { bounds } = lost
   if (bounds === undefined || bounds.view !== state.options.view.id || regency <= bounds.regency) return false
-  // STOPDATA counts from the durable height, so that height must lie above all lost votes.
+  // A STOPDATA lists the locks above the durable height, so that height must be above every lost vote.
   return state.heights.durableCertificate !== undefined && isBeyond(state, bounds.height, state.heights.durable)
 }
 
@@ -84,24 +93,31 @@ export function abstainsUntil(state: CoreState): Height {
   const abstention = abstentionOf(state)
   if (abstention === 'asking' || abstention === 'following' || abstention === 'twin') return 0
   if (state.abstaining.lacksBounds()) return 0
-  // This bar ends with the regency, or when the height is final.
+  // A bar caused by changed execution has no target height. It ends with the regency, or once the disputed height is
+  // final.
   if (changedIn === state.regency.number) return 0
   return Math.max(lost?.bounds?.height ?? 0, barHeight ?? 0) + 2 * state.options.window
 }
 
-/** Returns the regency that this replica reports as requested. STOPs from before the loss of its disk still count. */
+/**
+ * Returns the highest regency that this replica has requested or installed, as reported in its status. After a disk
+ * loss, this also covers any STOP that it may have sent before the loss.
+ */
 export function requestedRegency({ requests, regency, abstaining }: CoreState): Regency {
   const bound = abstaining.lost?.bounds?.regency
   return Math.max(requests.highest, regency.number, bound === undefined ? 0 : bound + 1)
 }
 
-/** Handles the status of a member as an answer. Its final height counts only with a proof. */
+/**
+ * Uses a member's status to bound this replica's forgotten votes. The reported final height counts only if a
+ * certificate proves it.
+ */
 export function onAnswer(state: CoreState, input: Extract<Input, { kind: 'status' }>, out: Effect[]): void {
   const { from, status, finality } = input
   const { abstaining, members, options } = state
   if (!abstaining.lacksBounds() || status.view !== options.view.id || !members.has(from) || from === options.self)
     return
-  // A member that has forgotten its own votes may report too little, and disks can be lost one after the other.
+  // A member that lost its own disk may report values that are too low, and several disks can fail in a row.
   if (FORGETFUL.includes(status.abstention)) return
   const height = finality?.cid ?? 0
   if (status.final !== height && status.final !== baseOf(options)) return
@@ -110,15 +126,18 @@ export function onAnswer(state: CoreState, input: Extract<Input, { kind: 'status
   concludeAnswers(state, out)
 }
 
-/** Determines the bounds from the answers of a quorum. Waits a moment for the other members. */
+/**
+ * Computes the bounds on this replica's forgotten votes once a quorum has responded. Waits up to `ANSWERS_MS` for the
+ * remaining members first.
+ */
 export function concludeAnswers(state: CoreState, out: Effect[]): void {
   const { abstaining, quorum, options } = state
   const { nowMs } = state.time
   const { answers, answersSinceMs } = abstaining
   if (!abstaining.lacksBounds() || answers.size < quorum.votes || answersSinceMs === undefined) return
   if (answers.size < quorum.n - 1 && nowMs - answersSinceMs < ANSWERS_MS) return
-  // Any quorum of answers suffices, so the highest claims are left out. Otherwise one false claim could block this
-  // replica for ever.
+  // Any quorum of responses is enough, so discard those with the highest regencies. Otherwise a single false claim
+  // could keep this replica from voting forever.
   const counted = [...answers.values()].sort((a, b) => a.requested - b.requested).slice(0, quorum.votes)
   const bounds: LostBounds = {
     view: options.view.id,

@@ -4,10 +4,13 @@ import type { Effect, Input } from './interface.js'
 import { type CoreState, others } from './state/index.js'
 
 /**
- * Recovery of votes that the log does not have. At every start, and in every view that it enters, a replica asks the
- * others for its newest ACCEPT and STOPDATA (rule T1). Both are synced before they are sent. If a peer returns one that
- * the log lacks, the log is an old copy, or another process uses the key (rule T5). The signature proves this, so it
- * does not matter which peer returns the message. WRITE and STOP do not count.
+ * Detects votes that this replica signed but that are missing from its log.
+ *
+ * On every startup and in every new view, a replica asks its peers for the newest ACCEPT and STOPDATA that it signed
+ * (rule T1). Both are synced to the log before they are sent. So if a peer returns one that the log lacks, either the
+ * log is a stale copy or another process is using the same key (rule T5).
+ *
+ * The signature is proof enough, whichever peer returns the message. WRITE and STOP messages are not checked.
  */
 
 /** Asks all members that have not answered yet. */
@@ -19,8 +22,9 @@ export function askOthers(state: CoreState, out: Effect[]): void {
 }
 
 /**
- * Handles the answer of a peer. Voting waits for Q - 1 answers. With fewer members, nothing could be decided.
- * @returns whether this answer was the last one needed
+ * Handles a peer's response to the request for this replica's earlier votes. Voting starts after Q - 1 responses, which
+ * costs no liveness: with fewer reachable members, nothing could be decided anyway.
+ * @returns whether this was the last response needed
  */
 export function onTold(state: CoreState, { from, messages }: Extract<Input, { kind: 'told' }>, out: Effect[]): boolean {
   const { members, options, quorum, abstaining } = state
@@ -48,14 +52,15 @@ export function noteOwnIn(state: CoreState, certificate: FinalityCertificate, ou
 }
 
 /**
- * Checks a message of this replica that a peer returned. If the log lacks it, the log is old or a second process
- * exists.
+ * Checks a message that carries this replica's own signature. If it is missing from the log, the log is stale or a
+ * second process is using the key.
  */
 export function noteOwn(state: CoreState, message: Accept | StopData, out: Effect[]): void {
   const { abstaining } = state
   if (!isUnknown(state, message)) return
   out.push({ kind: 'unknown-vote', message })
-  // The bounds of the lost disk are known, so no earlier process can have sent this. Another one is running.
+  // The message is beyond the bounds of the lost votes, so no earlier run can have sent it. A second process must be
+  // running with this key.
   if (abstaining.lost !== undefined && abstaining.asking === undefined) noteTwin(state, out)
   else treatDiskAsLost(state, out)
 }
@@ -65,7 +70,7 @@ function treatDiskAsLost(state: CoreState, out: Effect[]): void {
   state.abstaining.loseDisk()
   out.push({ kind: 'persist', record: { kind: 'lost' } })
   out.push({ kind: 'abstention', ...currentAbstention(state) })
-  // Sends a status at once, which asks for the bounds.
+  // Send a status on the next tick. It prompts the peers to report the heights that bound the lost votes.
   state.peers.hurryStatus()
 }
 
@@ -98,16 +103,17 @@ function isKnown(state: CoreState, message: Accept | StopData): boolean {
 }
 
 /**
- * Returns the highest regency for which this replica may have sent STOPDATA. It sends none while it asks, so only the
- * log counts then.
+ * Returns the highest regency for which this replica may have sent STOPDATA. While it is still asking for its earlier
+ * votes it sends none, so only the regency restored at startup counts.
  */
 function givenUp({ abstaining: { asking, begun }, regency }: CoreState): number {
   return asking === undefined ? Math.max(begun.regency, regency.number) : begun.regency
 }
 
 /**
- * Returns whether this replica remembers an ACCEPT. The ledger covers all ACCEPTs up to its tip. While this replica is
- * asking, only the ledger as of its start counts, because it did not vote for the blocks that it fetched since.
+ * Returns whether this replica's ledger or log accounts for an ACCEPT. The ledger accounts for all ACCEPTs up to its
+ * tip. While the replica is still asking for its earlier votes, only the tip at startup counts, because it did not vote
+ * for the blocks that it has fetched since.
  */
 function isOwn(state: CoreState, { height, regency, digest, header }: Accept): boolean {
   const { instances, abstaining } = state

@@ -7,8 +7,8 @@ import { restore } from './restore.js'
 import { type CoreState, type Instance, leads } from './state/index.js'
 
 /**
- * The invariants that cost too much to check in production. The simulator and the tests check them after every step
- * (option `audits`). Each part of the state checks its own, and this file those between the parts.
+ * Invariant checks that are too expensive for production. The simulator and the tests run them after every step (option
+ * `audits`). Each state class checks its own invariants, and this file checks those that span classes.
  */
 
 /** Checks the state after a step, and the effects of that step. @throws AssertionFailed */
@@ -38,7 +38,8 @@ function auditInstance(state: CoreState, instance: Instance): void {
   assert(executed !== undefined || height > heights.executedFinal || !hasVoted(instance), 'final blocks stay executed')
   if (ownWrite?.regency === regency.number) {
     assert(regency.isLogged || regency.mark !== undefined, 'the log names the regency of every WRITE')
-    // After an orderly stop, a Byzantine leader can send another SYNC for the same regency.
+    // Skip the regency restored at startup: after a graceful restart, a Byzantine leader can send a different SYNC for
+    // it.
     const bound = regency.number > state.abstaining.begun.regency ? regency.binding.digests.get(height) : undefined
     assert(bound === undefined || bound === ownWrite.digest, 'a WRITE respects the SYNC')
   }
@@ -74,7 +75,7 @@ function auditMessage(state: CoreState, { message }: Extract<Effect, { kind: 'se
 
 /** The next leader must learn of everything that this replica has accepted (rule R4). */
 function auditStopData(state: CoreState, message: StopData): void {
-  // A block of this regency shows that its SYNC exists. Then the STOPDATA only asks for that SYNC.
+  // If the base was decided in this very regency, its SYNC already exists, and the STOPDATA only serves to request it.
   const isLate = message.base.regency === message.regency
   assert(isLate || stopDataProblem(message, state.options) === undefined, 'a STOPDATA is well-formed')
   assert(state.regency.isLogged || state.regency.number <= state.abstaining.begun.regency, 'a promise is in the log')

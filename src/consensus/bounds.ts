@@ -2,8 +2,8 @@ import { LIMITS, type Value } from '../protocol/types/index.js'
 import type { CoreState, Instance } from './state/index.js'
 
 /**
- * Adds up the batches that have arrived. With all of them, every correct replica reaches the same result, because bounds
- * and batches are the same. A single batch always fits.
+ * Returns whether the batches received so far for a value fit the proposal bounds. Once all have arrived, every correct
+ * replica gets the same result. A value with a single batch always fits.
  */
 export function isWithinBounds({ pool, options }: CoreState, { batches }: Value): boolean {
   if (batches.length > LIMITS.valueBatchesMax) return false
@@ -24,8 +24,9 @@ export function markOversized(state: CoreState, instance: Instance): void {
 }
 
 /**
- * Returns whether the batches of a value are neither kept nor fetched (rule N1a). The votes of a quorum overrule the mark,
- * so that a replica with other costs still follows.
+ * Returns whether a value is rejected as oversized, so that its batches are neither kept nor fetched (rule N1a). A
+ * value is exempt if this replica voted for it, or if a lock, a certificate or the SYNC names it. That lets a replica
+ * follow the quorum even if it computes different costs.
  */
 export function isRefusedValue({ regency }: CoreState, instance: Instance, { digest }: Value): boolean {
   if (!instance.oversized.has(digest)) return false

@@ -14,7 +14,10 @@ import { type CoreState, leader } from './state/index.js'
 const STUCK_PERIODS = 4
 /** Time to wait for the next batch of a known proposal, before its block is downloaded instead, ms. */
 const BATCH_WAIT_MS = 2_000
-/** The same for all its batches together, because their author may trickle them, ms. */
+/**
+ * Maximum total wait for all batches of a proposal, in ms. Without it, an author could send them one at a time to stall
+ * this replica.
+ */
 const BATCHES_WAIT_MS_MAX = 10_000
 
 /** Handles the status of a peer of any view. Helps a peer that is behind, and fetches from one that is ahead. */
@@ -53,15 +56,16 @@ function resendRegencyProof(
 }
 
 /**
- * Requests blocks if votes no longer help. The effect repeats until this replica has caught up, and names all possible
- * sources. The runtime divides the heights among them, and knows what is already on its way.
+ * Requests blocks from peers when this replica cannot catch up through votes. The effect is repeated until it has
+ * caught up, and lists every possible source. The runtime splits the range among them, and skips blocks already in
+ * flight.
  */
 export function fetchBlocks(state: CoreState, out: Effect[]): void {
   const { durable, executedFinal, final } = state.heights
-  // A claim only triggers a fetch, so it needs no proof.
+  // A peer's claimed height only triggers a fetch, so it needs no proof.
   let to = final
   for (const status of state.peers.statuses.values()) to = Math.max(to, status.final)
-  // More blocks would only fill the memory if the disk is too slow.
+  // Stop fetching while the disk is behind, because more blocks would only pile up in memory.
   if (to <= executedFinal || executedFinal >= durable + UNWRITTEN_MAX || !needsBlocks(state, to)) return
   const from = executedFinal + 1
   const sources = peersWith(state, from)
@@ -71,19 +75,23 @@ export function fetchBlocks(state: CoreState, out: Effect[]): void {
 
 function needsBlocks(state: CoreState, claimed: Height): boolean {
   const { heights, options, time } = state
-  // An observer gets no votes, and only the certified blocks resolve a contradiction.
+  // Observers receive no votes. And if a certificate contradicts the local header, only the certified blocks can
+  // resolve that.
   if (options.observes === true || heights.contradicted) return true
   const top = heights.executedFinal + options.window
   // Catch-up has begun, or this replica has just started.
   if (!heights.followsVotes && claimed > top) return true
   if (heights.followsVotes && awaitsBatches(state)) return false
   if (time.nowMs - heights.advancedMs >= STUCK_PERIODS * resendAfterMs(state)) return true
-  // One false claim must not make a voter that keeps up download every block.
+  // Require a certificate or f + 1 members, so that one liar cannot make an up-to-date voter download every block.
   const ahead = [...state.peers.statuses].filter(([id, { final }]) => final > top && state.members.has(id))
   return heights.final > top || ahead.length > state.quorum.f
 }
 
-/** Returns whether the next block lacks only batches that are probably on their way. The block would carry them again. */
+/**
+ * Returns whether the next block is only waiting for batches that are probably in flight. Downloading the block would
+ * transfer them twice.
+ */
 function awaitsBatches(state: CoreState): boolean {
   const { advancedMs, executedFinal, finalMs } = state.heights
   const instance = state.instances.get(executedFinal + 1)
@@ -102,9 +110,11 @@ function peersWith(state: CoreState, height: Height): readonly ReplicaId[] {
   const offering = [...state.peers.statuses]
     .filter(([, { final, oldest = 1 }]) => final >= height && oldest <= height)
     .map(([id]) => id)
-  // One of f + 1 members is correct. Other peers may all belong to one organization.
+  // Prefer members if at least f + 1 have the block, since one of them is correct. Non-members give no such guarantee:
+  // they may all belong to one organization.
   const members = offering.filter((id) => state.members.has(id))
   if (members.length <= state.quorum.f) return offering
-  // If the network has grown since this view, it tolerates more faults, and all these members may be faulty (rule V5).
+  // Include the voters of later views. A network that has grown tolerates more faults, so all of these members could be
+  // faulty (rule V5).
   return offering.filter((id) => state.members.has(id) || state.peers.laterVoters.has(id))
 }

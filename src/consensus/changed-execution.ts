@@ -3,12 +3,17 @@ import type { ChangedExecution, Effect } from './interface.js'
 import type { CoreState, Instance } from './state/index.js'
 
 /**
- * Execution that changed between two starts (rule D3). A replica accepted header A for a value, and now computes header
- * B from the same value on the same chain. It does not accept B on its own, because A may be certified. It waits until
- * so many others accept B that fewer than a quorum can have accepted A.
+ * Handles execution results that change across a restart, for example after an upgrade (rule D3).
+ *
+ * Suppose a replica accepted header A, and now computes header B from the same value on the same chain. It cannot
+ * simply accept B, because A may already be certified. It waits until enough other replicas accept B to show that A
+ * cannot have a quorum.
  */
 
-/** Returns the header of the block below an instance. Together with the value, it determines a correct execution. */
+/**
+ * Returns the header hash of the block before `height`. That header and the value fully determine the result of a
+ * correct execution.
+ */
 export function headerBelow(state: CoreState, height: Height): Digest | undefined {
   return height === state.heights.durable + 1
     ? state.heights.durableCertificate?.header
@@ -34,7 +39,10 @@ export function isHeldBack(state: CoreState, instance: Instance): boolean {
   return !isFinal && !isAbandoned && supporters(state, instance) < needed(state)
 }
 
-/** Returns the lowest height that is held back. The heights above depend on it. */
+/**
+ * Describes the changed execution result at the next height, if that keeps this replica from accepting it. All higher
+ * heights wait for that one.
+ */
 export function changedExecution(state: CoreState): ChangedExecution | undefined {
   const instance = state.instances.get(state.heights.executedFinal + 1)
   const { ownAccept, executed } = instance ?? {}
@@ -45,8 +53,8 @@ export function changedExecution(state: CoreState): ChangedExecution | undefined
 }
 
 /**
- * Reports a change, and bars this replica in the regency in which it accepted the old header. It cannot accept twice
- * there.
+ * Reports a changed execution result. If this replica accepted the old header in the current regency, it is barred for
+ * that regency, because it may not accept a height twice in one regency.
  */
 export function noteChangedExecution(state: CoreState, out: Effect[]): void {
   const change = changedExecution(state)

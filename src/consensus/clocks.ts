@@ -9,8 +9,8 @@ import { headsAreWaiting } from './propose.js'
 import { baseOf, type CoreState, leader, leads, others } from './state/index.js'
 
 /**
- * The clocks that judge a leader (rule L4). They use the patience clock, which stops while this process is paused, so a
- * leader is never blamed for such a pause.
+ * The timeouts after which a leader is replaced (rule L4). They run on the patience clock, which stops while this
+ * process is paused, so the leader is never blamed for a local pause.
  */
 
 const scaled = (state: CoreState, ms: number): number =>
@@ -25,9 +25,11 @@ export const finishTimeoutMs = (state: CoreState): number =>
   scaled(state, Math.max(state.options.timings.finishMs, 8 * state.peers.roundTripMs + 4 * state.peers.proposalMs))
 
 /**
- * Time in which a new leader must send its SYNC, ms. A SYNC needs no execution, so the cost of a proposal does not count.
- * More time would not help a leader that is offline, so the time doubles only for one that has been heard. However slow a
- * correct leader is, that happens before one of its later turns.
+ * Returns how long a new leader has to send its SYNC, in ms. A SYNC needs no execution, so the proposal cost is not
+ * included.
+ *
+ * Extra time would not help an offline leader, so backoff applies only if this replica has heard from the leader. Even
+ * a very slow correct leader is heard eventually, and gets the longer timeout on a later turn.
  */
 function syncTimeoutMs(state: CoreState): number {
   if (leads(state)) return finishTimeoutMs(state)
@@ -37,8 +39,9 @@ function syncTimeoutMs(state: CoreState): number {
 }
 
 /**
- * Returns whether the awaited leader has been silent for several status periods, and took no part in this leader change.
- * A replica that misses more than f members may be cut off itself, so it draws no conclusion.
+ * Returns whether the new leader appears to be offline: it has been silent for several status periods, and did not
+ * request this regency. If more than f members are silent, this replica may be the one that is cut off, so it returns
+ * false.
  */
 export function isLeaderOffline(state: CoreState): boolean {
   const { links, quorum, regency, requests, watch } = state
@@ -48,11 +51,11 @@ export function isLeaderOffline(state: CoreState): boolean {
   return others(state).filter((peer) => links.isUnheard(peer)).length <= quorum.f
 }
 
-/** Time without news after which messages are sent again, ms (rule L6). */
+/** Returns how long to wait without progress before resending messages, in ms (rule L6). */
 export const resendAfterMs = (state: CoreState): number =>
   Math.max(state.options.timings.resendMs, 2 * state.peers.roundTripMs)
 
-/** Returns whether there is work that no proposal of this regency names, and room for another proposal. */
+/** Returns whether a proposal is due: there is work that this regency has not proposed yet, and the window has room. */
 function isLeadersTurn(state: CoreState): boolean {
   if (state.regency.phase !== 'normal' || nextUnproposed(state) > windowTop(state) || isFullOfCode(state)) return false
   const isViewToEnd = state.heights.last !== undefined
@@ -69,12 +72,12 @@ export function nextUnproposed(state: CoreState): number {
   return height
 }
 
-/** Returns the lowest height that is not final, if it is proposed or bound. */
+/** Returns the lowest non-final height, provided that the leader has proposed a value for it or the SYNC binds one. */
 function lowestOpen(state: CoreState): number | undefined {
   const height = state.heights.final + 1
   const instance = state.instances.get(height)
   if (state.regency.phase !== 'normal' || instance === undefined) return undefined
-  // After an orderly restart, a leader knows only the digest of its last proposals (rule D4).
+  // After a graceful restart, a leader knows its last proposals only by the digests in its own WRITEs (rule D4).
   const isOwn = leads(state) && instance.ownWrite?.regency === state.regency.number
   return isOwn || eligibleDigest(state, instance) !== undefined ? height : undefined
 }
@@ -86,7 +89,7 @@ export function windClocks(state: CoreState): void {
   watch.judge(isLate(state), time.patienceMs)
 }
 
-/** Returns why this replica wants another leader now, or nothing. */
+/** Returns the reason to request a leader change, or `undefined` if there is none. */
 export function causeToStop(state: CoreState): Exclude<RequestCause, 'join'> | undefined {
   const abstention = abstentionOf(state)
   if (abstention === 'barred' || needsRegency(state)) return 'barred'
@@ -96,7 +99,8 @@ export function causeToStop(state: CoreState): Exclude<RequestCause, 'join'> | u
   const { phaseSinceMs } = state.regency
   if (state.regency.phase === 'syncing') return patienceMs - phaseSinceMs >= syncTimeoutMs(state) ? 'sync' : undefined
   const cause = clockThatRanOut(state)
-  // If headers differ, no leader can make the height final or serve anything above it (rule N8).
+  // If replicas compute different headers, a new leader could not finalize this height or any later one either (rule
+  // N8).
   return cause !== undefined && cause !== 'turn' && doHeadersDiffer(state) ? undefined : cause
 }
 
@@ -109,7 +113,7 @@ function clockThatRanOut(state: CoreState): 'turn' | 'finish' | 'duty' | 'pace' 
   if (isOver(turnSinceMs, patienceMs, turnTimeoutMs(state))) return 'turn'
   if (isDutyNeglected(state)) return 'duty'
   if (isTooSlow(state)) return 'pace'
-  // The leader reports its batches only with its next status.
+  // Allow one extra status period, because the leader confirms a batch only in its next status.
   const toldMs = finishTimeoutMs(state) + state.options.timings.statusMs
   return unshownMs(state) >= toldMs ? 'hand-over' : undefined
 }

@@ -3,29 +3,34 @@ import { eligibleDigest } from './instances.js'
 import type { CoreState } from './state/index.js'
 
 /**
- * Code from the ledger may really use all the time that its cost buys (rule L4). Each replica takes these costs from its
- * own newest state, so they decide only when to propose and how long to wait, and never a vote.
+ * Extends the leader's time limits for deployed contract code, which may run for as long as its cost allows (rule L4).
+ * Each replica reads these costs from its own latest state, so replicas may disagree on them. They therefore affect
+ * only timing, never a vote.
  */
 
-/** Time for each cost unit of such code, ms. That is ten times the usual, and covers the dearest kind of fuel. */
+/**
+ * Time allowed per cost unit of deployed code, in ms. This is ten times the typical time, enough for the slowest
+ * metered operations.
+ */
 const UNIT_MS = 1
 
-/** Returns the cost of code in the proposal of a height. Ignores missing batches. */
+/** Returns the total cost of the deployed-code calls proposed at `height`. Missing batches are ignored. */
 function codeCostAt(state: CoreState, height: Height): number {
   const instance = state.instances.get(height)
   const digest = instance && eligibleDigest(state, instance)
   const batches = digest === undefined ? [] : (instance?.values.get(digest)?.batches ?? [])
   const cost = batches.reduce((sum, batch) => sum + (state.pool.get(batch)?.codeCost ?? 0), 0)
-  // Execution skips what is beyond the bound.
+  // Execution skips any transactions beyond the cost limit.
   return Math.min(cost, state.options.bounds.costMax)
 }
 
-/** Returns the time that a height gets on top of its timeout and its pace, ms. */
+/** Returns the extra time that deployed code adds to a height's finish timeout and pace limit, in ms. */
 export const codeTimeMs = (state: CoreState, height: Height): number => codeCostAt(state, height) * UNIT_MS
 
 /**
- * Returns whether the open heights have more than half a block of code. The leader then waits, and nobody blames it for that.
- * Otherwise every other call would queue behind a whole window of such blocks.
+ * Returns whether the deployed-code calls in the open heights cost more than half of a block's limit. If so, the leader
+ * stops proposing and its turn clock is paused. Otherwise all other calls would queue behind a full window of slow
+ * blocks.
  */
 export function isFullOfCode(state: CoreState): boolean {
   if (!state.pool.hasSeenCode) return false

@@ -31,11 +31,14 @@ export interface CoreStatus {
   readonly headersDiffer: boolean
   /** The conflicting headers with the replicas that accepted them (rule N8). */
   readonly headerConflict?: HeaderConflict
-  /** The next height, if this replica accepted another header than it computes now (rule D3). */
+  /** Set if this replica now computes a different header for the next height than the one it accepted (rule D3). */
   readonly changedExecution?: ChangedExecution
-  /** R: the round trip to a quorum on which the members agree, ms. */
+  /** R: the agreed round-trip time to a quorum, in ms. */
   readonly roundTripMs: number
-  /** Lanes whose authors send their batches to few replicas, as this leader sees it (rule L5). */
+  /**
+   * Lanes that have lost their standing with this leader, because their authors send batches to too few replicas (rule
+   * L5).
+   */
   readonly withoutStanding: readonly ReplicaId[]
 }
 

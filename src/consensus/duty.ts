@@ -6,31 +6,37 @@ import { punctualMs } from './punctual.js'
 import { type CoreState, leader, leads } from './state/index.js'
 
 /**
- * The duty of the leader towards each lane (rule L3). It begins when the leader's own held vector shows the next batch
- * of the lane. It ends when a batch of the lane is executed.
+ * Detects a leader that starves a lane (rule L3). The leader has a duty to serve a lane from the moment its status
+ * shows that it holds the lane's next batch, until a batch from that lane is executed.
  */
 
-/** Returns the lanes of which the leader reports the next batch. */
+/** Returns the lanes whose next batch the leader holds, according to its status. */
 function shown(state: CoreState): readonly HeldLane[] {
   const lanes = state.peers.statuses.get(leader(state))?.lanes ?? []
   return lanes.filter((held) => state.members.has(held.lane) && !isBehind(headOf(state, held.lane), held))
 }
 
-/** Updates the duties. Called when the leader reports its batches. */
+/** Starts the duty clock for each lane whose next batch the leader holds. Called when the leader's status arrives. */
 export function beginDuties(state: CoreState): void {
   if (leads(state) || state.regency.phase !== 'normal') return
   for (const { lane } of shown(state)) state.watch.beginDuty(lane, state.time.patienceMs)
 }
 
-/** Counts a final block of the current regency against the lanes that it did not serve. */
+/**
+ * Updates the duties for a final block: ends them for the lanes that it served, and counts a missed proposal for the
+ * others.
+ */
 export function countServed(state: CoreState, { height, heads }: ExecutedHeight): void {
   for (const { lane } of heads) state.watch.endDuty(lane)
   if (state.regency.phase !== 'normal' || height <= state.regency.binding.top) return
-  // The leader may first forward a batch that its author sends to few replicas (rule L5).
+  // Allow a grace period, in which the leader may forward a batch that its author sent to too few replicas (rule L5).
   state.watch.countProposal(state.time.patienceMs, punctualMs(state))
 }
 
-/** Returns whether a lane waited for K free proposals, or for a third of the dedup window, without being served. */
+/**
+ * Returns whether the leader has starved a lane for more than n + W proposals of its own choosing, or for a third of
+ * the deduplication window.
+ */
 export function isDutyNeglected({ options, quorum, time, watch }: CoreState): boolean {
   const proposalsMax = quorum.n + options.window
   const waitsMax = options.dedupWindowMs / 3
@@ -39,7 +45,9 @@ export function isDutyNeglected({ options, quorum, time, watch }: CoreState): bo
   )
 }
 
-/** Tracks how long the leader has not reported a batch that this replica holds and keeps sending to it. */
+/**
+ * Tracks the lanes whose next batch this replica holds but the leader has not confirmed in its status, despite resends.
+ */
 export function noteUnshown(state: CoreState): void {
   if (leads(state) || state.regency.phase !== 'normal') return
   const shows = new Set(shown(state).map(({ lane }) => lane))
@@ -50,6 +58,6 @@ export function noteUnshown(state: CoreState): void {
   )
 }
 
-/** Returns the longest such time, ms. */
+/** Returns the longest time that any lane has waited for the leader to confirm its next batch, in ms. */
 export const unshownMs = ({ time, watch }: CoreState): number =>
   Math.max(0, ...[...watch.unshown.values()].map((sinceMs) => time.patienceMs - sinceMs))

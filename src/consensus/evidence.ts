@@ -2,7 +2,10 @@ import type { Message, Regency, ReplicaId, Signed } from '../protocol/types/inde
 import type { Effect, Input } from './interface.js'
 import { type CoreState, leader } from './state/index.js'
 
-/** Returns whether two messages prove misbehaviour (rule R10). A repeated STOPDATA or PROPOSE is no contradiction. */
+/**
+ * Returns whether two messages from one replica prove equivocation (rule R10). Two STOPDATA never do, and neither does
+ * a repeat of the same PROPOSE.
+ */
 export function contradicts(a: Message, b: Message): boolean {
   if (a.kind === 'write' && b.kind === 'write') return samePlace(a, b) && a.digest !== b.digest
   if (a.kind === 'accept' && b.kind === 'accept') {
@@ -17,7 +20,10 @@ const samePlace = (
   b: { readonly height: number; readonly regency: Regency },
 ): boolean => a.height === b.height && a.regency === b.regency
 
-/** Reports an equivocating replica to all, and votes to replace it if it leads. */
+/**
+ * Reports an equivocating replica. If it is the current leader, also broadcasts the evidence and marks the leader for
+ * replacement.
+ */
 export function accuse(
   state: CoreState,
   replica: ReplicaId,

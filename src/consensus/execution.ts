@@ -8,16 +8,18 @@ import type { OwnAccept } from './state/instance.js'
 import { scheduleFetch } from './write.js'
 
 /**
- * Returns the digest to execute at an instance. In this order: the certified value; the locked one, if a certificate
- * above covers the height; the one prepared in the current regency; the one for which this replica sent WRITE, which
- * may still be replaced.
+ * Returns the digest of the value to execute at an instance. In order of preference:
+ * 1. the certified value;
+ * 2. the locked value, if a higher certificate covers this height;
+ * 3. the value prepared in the current regency;
+ * 4. the value for which this replica sent WRITE, which may still be replaced.
  */
 function targetOf(state: CoreState, { height, certificate, lock, ownWrite }: Instance): Digest | undefined {
   const { final } = state.heights
   const { phase, number: regency } = state.regency
   if (certificate !== undefined) return certificate.digest
-  // A certificate above covers this height, and its signers had a lock here. If it was another value, the headers will
-  // show it.
+  // A higher certificate covers this height, so its signers held a lock here. Assume that it matches ours. If it does
+  // not, the headers will differ.
   if (height < final && lock !== undefined) return lock.digest
   if (phase !== 'normal') return undefined
   if (lock?.regency === regency) return lock.digest
@@ -25,14 +27,14 @@ function targetOf(state: CoreState, { height, certificate, lock, ownWrite }: Ins
 }
 
 /**
- * Maximum number of executed heights above the ledger, beyond a window: one run of the ledger (rule N7). Without this
- * limit, a slow disk would let blocks fill the memory.
+ * How many heights execution may run ahead of the ledger, in addition to the window. This equals one ledger write (rule
+ * N7). Without the limit, a slow disk would let blocks pile up in memory.
  */
 export const UNWRITTEN_MAX = 64
 
 /**
- * Requests speculative execution, in order (rule N4). Results stay valid while the value and everything below are the
- * same.
+ * Requests speculative execution in height order (rule N4). A result stays valid as long as its value and all earlier
+ * blocks are unchanged.
  */
 export function advanceExecution(state: CoreState, out: Effect[]): void {
   const top = state.heights.durable + state.options.window + UNWRITTEN_MAX
@@ -58,7 +60,7 @@ export function advanceExecution(state: CoreState, out: Effect[]): void {
   }
 }
 
-/** @returns false if the request was superseded */
+/** Stores an execution result. @returns false if a newer request has superseded it */
 export function noteExecuted(state: CoreState, { token, block }: Extract<Input, { kind: 'executed' }>): boolean {
   const instance = state.instances.get(block.height)
   if (instance?.executing?.token !== token) return false

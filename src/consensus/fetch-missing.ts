@@ -54,8 +54,10 @@ export function fetchMissing(state: CoreState, out: Effect[]): void {
 }
 
 /**
- * A proposal can overtake its batches by about R. If the others go ahead without this replica while late batches keep
- * arriving, the links to this replica are slow, and a second copy would only slow them further.
+ * Returns whether to keep waiting for a missing batch instead of fetching it.
+ *
+ * A proposal can arrive about one round trip before its batches. Also, if the quorum is making progress without this
+ * replica while late batches keep arriving, its inbound links are slow, and a second copy would only slow them further.
  */
 function isOnItsWay(state: CoreState, missingMs: number): boolean {
   const { fetches, heights, options, peers, time } = state
@@ -66,9 +68,11 @@ function isOnItsWay(state: CoreState, missingMs: number): boolean {
 }
 
 /**
- * Returns the peers to ask, likely holders first and unheard ones last. The leader comes first, because it named the batch and
- * judges its author by the fetches (rule L5). Members that voted for a value with the batch hold it, so they come next.
- * Held vectors do not help: a proposal names digests, and without the batch its lane is unknown.
+ * Returns the peers to fetch from, with likely holders first and unreachable peers last.
+ *
+ * The leader comes first, because it proposed the batch and uses fetches to rate the author (rule L5). Next come the
+ * members that voted for a value containing the batch, since they must hold it. Held vectors are no help here: a
+ * proposal lists only digests, so the lane of a missing batch is unknown.
  */
 function likelyHolders(state: CoreState, digest: Digest): readonly ReplicaId[] {
   const holders = new Set<ReplicaId>([leader(state)])
@@ -85,7 +89,7 @@ function likelyHolders(state: CoreState, digest: Digest): readonly ReplicaId[] {
   for (const id of others(state)) holders.add(id)
   holders.delete(state.options.self)
   const { links } = state
-  // A leader cannot escape these requests by falling silent.
+  // The leader counts as unreachable only once it has a relay, so it cannot avoid these requests just by going silent.
   const isOutOfReach = (id: ReplicaId): boolean => (id === leader(state) ? links.relays.has(id) : links.isUnheard(id))
   return [...holders].sort((a, b) => Number(isOutOfReach(a)) - Number(isOutOfReach(b)))
 }

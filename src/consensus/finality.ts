@@ -34,7 +34,8 @@ export function advanceFinal(state: CoreState, out: Effect[]): void {
     run.push(instance.executed)
     if (instance.certificate === undefined) continue
     if (instance.certificate.header !== instance.executed.header) {
-      // If the value is the same, an earlier block differs. Only the certified blocks show which one.
+      // The same value with a different header means that an earlier block differs. Only the certified blocks can show
+      // which one.
       if (instance.certificate.digest === instance.executed.digest) state.heights.contradict()
       break
     }
@@ -99,7 +100,10 @@ export function noteWritten(state: CoreState, certificate: FinalityCertificate, 
   if (digests.length > 0) out.push({ kind: 'drop-batches', digests })
 }
 
-/** Returns whether a height became final so long ago that a new vote for it must be a repetition. */
+/**
+ * Returns whether `height` has been final for at least `afterMs`. A vote that arrives that late is taken for a
+ * retransmission.
+ */
 export function isLongFinal(state: CoreState, height: Height, afterMs: number): boolean {
   if (height > state.heights.final) return false
   const sinceMs = state.heights.finalMs.get(height)

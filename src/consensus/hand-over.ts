@@ -13,8 +13,8 @@ import { type CoreState, leader, others } from './state/index.js'
 const BATCHES_MAX = 8
 
 /**
- * Resends unproposed batches to peers whose held vector lacks them (rule L3). A proposed batch is not resent, because
- * whoever lacks it fetches it. The runtime skips a peer to which a copy is still on its way (rule L9).
+ * Resends unproposed batches to peers whose held vector lacks them (rule L3). Proposed batches are not resent, because
+ * a replica that lacks one fetches it. The runtime skips peers that already have a copy in flight (rule L9).
  */
 export function handOver(state: CoreState, out: Effect[]): void {
   const pauseMs = state.options.timings.statusMs + 2 * state.peers.roundTripMs
@@ -34,7 +34,10 @@ export function handOver(state: CoreState, out: Effect[]): void {
   }
 }
 
-/** The author serves every peer. Other holders take turns to serve the leader, and try other paths if that keeps failing. */
+/**
+ * Returns the peers to resend a batch to. Its author resends to every peer that lacks it. Other holders take turns
+ * resending to the leader, and include the remaining peers if that keeps failing.
+ */
 function recipients(state: CoreState, batch: PooledBatch, overdueMs: number): readonly ReplicaId[] {
   const peers = lacking(state, batch)
   if (batch.lane === state.options.self) return peers
@@ -46,13 +49,17 @@ function recipients(state: CoreState, batch: PooledBatch, overdueMs: number): re
   return [...targets].filter((id) => overdueMs >= repairRound(state, id, batch.lane, isHolder) * resendAfterMs(state))
 }
 
-/** Returns whether an open height of the current regency names the batch. A later leader may never have received it. */
+/**
+ * Returns whether the batch is proposed at an open height in the current regency. Older proposals do not count, because
+ * the current leader may never have received the batch.
+ */
 const isProposed = (state: CoreState, { digest, proposedIn }: PooledBatch): boolean =>
   proposedIn === state.regency.number && isNamed(state, digest)
 
 /**
- * Drops batches that can never be executed, because the author lost an earlier one. All their transactions expire
- * within the dedup window. Also cuts the lanes of others back to their limit.
+ * Drops batches that are stuck behind a gap because their author lost an earlier one. They are kept for one
+ * deduplication window, after which all their transactions have expired. Also trims other replicas' lanes to the size
+ * limit.
  */
 export function dropDead(state: CoreState, out: Effect[]): void {
   if (state.pool.size === 0) return

@@ -6,7 +6,7 @@ import type { CoreState } from './state/index.js'
 /** The replicas that accepted one particular header for a value. */
 export interface AcceptedHeader {
   readonly header: Digest
-  /** Ascending. */
+  /** In ascending order of id. */
   readonly replicas: readonly ReplicaId[]
 }
 
@@ -15,7 +15,7 @@ export interface HeaderConflict {
   readonly height: Height
   /** The header that this replica computed. Absent if it has not executed the value. */
   readonly own?: Digest
-  /** The header with the most replicas comes first. */
+  /** The accepted headers, sorted by the number of replicas, highest first. */
   readonly accepted: readonly AcceptedHeader[]
 }
 
@@ -38,8 +38,9 @@ export function headerConflict(state: CoreState): HeaderConflict | undefined {
 }
 
 /**
- * Returns whether replicas computed different headers from one value. Then no quorum of equal ACCEPTs can form, or the
- * others agree on another header than this replica's (rule N8). No leader is to blame for that.
+ * Returns whether replicas computed different headers from the same value (rule N8). That is the case if no header can
+ * reach a quorum of ACCEPTs any more, or if f + 1 replicas accepted a header other than this replica's. It is not the
+ * leader's fault.
  */
 export function headersDiffer(state: CoreState, height: Height): boolean {
   const { quorum } = state

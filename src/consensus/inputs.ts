@@ -34,7 +34,7 @@ import type { CoreState, Instance } from './state/index.js'
 import { onStopData, sendStopData, wantedLocks } from './stop-data.js'
 import { onSync } from './sync.js'
 
-/** Hands an input to the rule that handles it. */
+/** Dispatches an input to its handler. */
 export function take(state: CoreState, input: Input, out: Effect[]): void {
   switch (input.kind) {
     case 'message':
@@ -99,7 +99,7 @@ export function take(state: CoreState, input: Input, out: Effect[]): void {
     case 'written':
       noteWritten(state, input.certificate, out)
       advance(state, out)
-      // A download may have waited for the disk.
+      // Resume any block download that was paused until the disk caught up.
       if (!state.heights.followsVotes) fetchBlocks(state, out)
       break
     default:
@@ -111,13 +111,16 @@ function noteDelivery(state: CoreState, source: ReplicaId, from: ReplicaId | und
   if (from !== undefined && state.members.has(from)) state.links.noteDelivery(source, from)
 }
 
-/** Continues after the others have answered: sends what had to wait. */
+/** Sends the messages that were held back while this replica was asking its peers for its earlier votes. */
 function beginToVote(state: CoreState, out: Effect[]): void {
   if (state.regency.phase === 'syncing' && mayPromise(state, state.regency.number)) sendStopData(state, out)
   advance(state, out)
 }
 
-/** Checks received messages that this replica signed itself, nested ones included. */
+/**
+ * Checks any ACCEPT or STOPDATA that carries this replica's own signature against its log, including those inside a
+ * SYNC.
+ */
 function noteOwnAmong(state: CoreState, signed: Signed<Message>, out: Effect[]): void {
   const { sender, message } = signed
   if (message.kind === 'sync') for (const nested of message.stopData) noteOwnAmong(state, nested, out)
@@ -166,7 +169,7 @@ function onAdopted(state: CoreState, input: Extract<Input, { kind: 'adopted' }>,
 }
 
 function onBatch(state: CoreState, { batch, from, ...costs }: Extract<Input, { kind: 'batch' }>, out: Effect[]): void {
-  // The own lane has its own limit, and no other replica could fill a gap in it.
+  // Always keep this replica's own batches. Its lane is limited elsewhere, and no peer could fill a gap in it.
   const wanted = (digest: Digest): boolean => isNamed(state, digest)
   const kept = (digest: Digest): boolean => batch.lane === state.options.self || wanted(digest)
   const isTaken = state.pool.add(batch, costs, state.time.nowMs, headOf(state, batch.lane), kept)
@@ -188,7 +191,8 @@ function onBatch(state: CoreState, { batch, from, ...costs }: Extract<Input, { k
 }
 
 /**
- * Returns the newest regency in which a proposal or the SYNC names the batch. Older proposals no longer get it ordered.
+ * Returns the newest regency in which a proposal or the SYNC includes the batch, or 0 if there is none. A proposal from
+ * a past regency will not get the batch ordered.
  */
 function namedIn(state: CoreState, batch: Digest): Regency {
   let newest: Regency = 0
@@ -211,7 +215,7 @@ function onValue(state: CoreState, value: Value, out: Effect[]): void {
   advance(state, out)
 }
 
-/** Returns whether the instance names the value, available or not. */
+/** Returns whether the instance refers to the value, even if the value itself has not arrived. */
 export function names(state: CoreState, instance: Instance, digest: Digest): boolean {
   const { lock, certificate, proposals } = instance
   if (lock?.digest === digest || certificate?.digest === digest || eligibleDigest(state, instance) === digest)

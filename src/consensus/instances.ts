@@ -2,17 +2,26 @@ import type { Digest, Height, Value } from '../protocol/types/index.js'
 import { isRefusedValue } from './bounds.js'
 import type { CoreState, Instance } from './state/index.js'
 
-/** Returns the highest height at which this replica proposes, sends WRITE and locks (rule N2), within the view. */
+/**
+ * Returns the highest height at which this replica may propose, send WRITE or lock (rule N2). It never exceeds the
+ * view's last height.
+ */
 export function windowTop({ heights, options }: CoreState): Height {
   return Math.min(heights.executedFinal + options.window, heights.last ?? Number.POSITIVE_INFINITY)
 }
 
-/** Returns the highest height that this replica accepts, counted from the durable height (rule N5). */
+/**
+ * Returns the highest height for which this replica may send ACCEPT: at most one window above the durable height (rule
+ * N5).
+ */
 export function acceptTop({ heights, options }: CoreState): Height {
   return Math.min(heights.durable + options.window, heights.last ?? Number.POSITIVE_INFINITY)
 }
 
-/** Returns whether messages of an instance are kept. A peer that is ahead may already be in it. */
+/**
+ * Returns whether messages for `height` are stored. The range spans two windows, because peers that are ahead may
+ * already be voting there.
+ */
 export function inReach(state: CoreState, height: Height): boolean {
   if (height <= state.heights.durable || height > state.heights.executedFinal + 2 * state.options.window) return false
   return state.heights.last === undefined || height <= state.heights.last
@@ -25,7 +34,9 @@ export function isHeld(state: CoreState, value: Value | undefined): value is Val
   return value?.batches.every((digest) => state.pool.has(digest)) ?? false
 }
 
-/** Returns whether a value of an open instance names the batch. Then it must be kept, even if its lane is full. */
+/**
+ * Returns whether a value in an open instance refers to the batch. Such a batch must be kept even if its lane is full.
+ */
 export function isNamed(state: CoreState, digest: Digest): boolean {
   for (const instance of state.instances.values()) {
     for (const value of instance.values.values()) {
@@ -36,8 +47,8 @@ export function isNamed(state: CoreState, digest: Digest): boolean {
 }
 
 /**
- * Returns the digest for which this replica may send WRITE in the current regency: the bound one, or else the leader's
- * proposal.
+ * Returns the digest for which this replica may send WRITE in the current regency: the one that the SYNC binds, or else
+ * the leader's proposal.
  */
 export function eligibleDigest(state: CoreState, { height, proposals }: Instance): Digest | undefined {
   const { binding, number: regency } = state.regency

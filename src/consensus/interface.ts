@@ -34,7 +34,7 @@ export interface Now {
   readonly wallMs: TimeMs
 }
 
-/** An executed height with its effects on the core. */
+/** The parts of a block's execution result that the core needs. */
 export interface ExecutedHeight {
   readonly height: Height
   /** Digest of the value. */
@@ -42,34 +42,34 @@ export interface ExecutedHeight {
   readonly header: Digest
   /** New heads of the lanes that it advanced. */
   readonly heads: readonly HeldLane[]
-  /** Last height of this view, if the block determines it. */
+  /** The view's last height, if this block schedules a view change. */
   readonly lastHeight?: Height
 }
 
 /**
- * Why a replica requests another leader. The request ends with its cause (rule R2). `join`: others request it, with
- * unknown reasons.
+ * Why a replica requests a leader change. The request is withdrawn when its cause goes away (rule R2). `join` means
+ * that the replica only supports other replicas' requests, whose causes it does not know.
  */
 export type RequestCause =
-  /** Work waits, and the leader proposes nothing. */
+  /** Work is pending, but the leader has not proposed it in time. */
   | 'turn'
-  /** A proposed height does not become final. */
+  /** A proposed height did not become final in time. */
   | 'finish'
-  /** The leader leaves out the batches of a replica. */
+  /** The leader keeps omitting one replica's batches. */
   | 'duty'
   /** The leader was late too often. */
   | 'pace'
-  /** The leader does not take the batches that it lacks. */
+  /** The leader has not confirmed a batch, despite resends. */
   | 'hand-over'
   /** The leader contradicted itself. */
   | 'evidence'
   /** The leader proposed an invalid value. */
   | 'refused'
-  /** The leader did not begin its regency. */
+  /** The new leader did not send its SYNC in time. */
   | 'sync'
   /** A replica may vote only in a later regency. */
   | 'barred'
-  /** The leader stops in order. */
+  /** The leader is shutting down gracefully. */
   | 'resign'
   | 'join'
 
@@ -85,12 +85,14 @@ export type Input =
   /** STOPs of a quorum, forwarded by a replica that installed the regency. */
   | { readonly kind: 'installation'; readonly stops: readonly Verified<Signed<Stop>>[] }
   | { readonly kind: 'evidence'; readonly first: Verified<Signed<Message>>; readonly second: Verified<Signed<Message>> }
-  /** @param finality proves `finalized`, if the peer sent a proof */
+  /** A peer's status. @param finality proves `status.final`, if the peer sent a certificate */
   | {
       readonly kind: 'status'
       readonly from: ReplicaId
       readonly status: PeerStatus
-      /** The peer is no member of this view, but of a later one that blocks or links have proven (rule V5). */
+      /**
+       * Whether the peer is outside this view, but a member of a later view proven by blocks or view links (rule V5).
+       */
       readonly votesLater?: boolean
       readonly finality?: Verified<FinalityCertificate>
     }
@@ -103,26 +105,31 @@ export type Input =
   /** Enough members report that another process uses this replica's key (rule T5). */
   | { readonly kind: 'twin' }
   | { readonly kind: 'timeout'; readonly timer: Timer }
-  /** Measurements of this replica: the (Q - 1)-th smallest round trip, the time for a full proposal, and the send window per peer. */
+  /**
+   * Local measurements: the round-trip time to a quorum (the (Q - 1)-th fastest peer), the time to process a full
+   * proposal, and the send window per peer.
+   */
   | {
       readonly kind: 'measured'
       readonly roundTripMs: number
       readonly proposalMs: number
       readonly windowBytes?: number
     }
-  /** A change of contracts takes effect at this height, so an idle network should reach it (rule V1). */
+  /**
+   * A contract change takes effect at this height, so an idle network should advance to it with empty blocks (rule V1).
+   */
   | { readonly kind: 'awaited'; readonly height: Height }
   /** A peer sent a vote for a height that no longer needs votes. */
   | { readonly kind: 'outdated'; readonly from: ReplicaId; readonly height: Height }
   /** A peer fetches batches from this replica. */
   | { readonly kind: 'fetched'; readonly from: ReplicaId; readonly batches: readonly Digest[] }
-  /** A peer has answered a request for blocks, so it can take the next one. */
+  /** A peer has answered a block request, and is ready for another. */
   | { readonly kind: 'sent-blocks' }
   /** A value was executed speculatively. `token` identifies the request. */
   | { readonly kind: 'executed'; readonly token: number; readonly block: ExecutedHeight }
   /**
-   * Final blocks of a peer were executed, up to the height of the certificate.
-   * @param kept whether the speculative blocks above stay valid
+   * Final blocks fetched from a peer have been executed, up to the certificate's height.
+   * @param kept whether the speculative blocks above them are still valid
    */
   | {
       readonly kind: 'adopted'
@@ -139,7 +146,7 @@ export type Input =
  */
 export type Effect =
   | { readonly kind: 'persist'; readonly record: WalRecord }
-  /** Signs and sends a message. `view` includes this replica: its own votes return as messages. */
+  /** Signs and sends a message. `to: 'view'` includes this replica, which receives its own votes as ordinary inputs. */
   | {
       readonly kind: 'send'
       readonly to: 'view' | readonly ReplicaId[]
@@ -163,13 +170,13 @@ export type Effect =
   | { readonly kind: 'ask'; readonly to: readonly ReplicaId[] }
   /** This replica signed a message that its log lacks (rules T1 and T5). */
   | { readonly kind: 'unknown-vote'; readonly message: Accept | StopData }
-  /** Executes the value on the block below. Earlier results for this height and those above are void. */
+  /** Executes the value on top of the previous block. Invalidates earlier results for this height and above. */
   | { readonly kind: 'execute'; readonly token: number; readonly height: Height; readonly value: Value }
-  /** The block is final as executed here, with all blocks below. */
+  /** The locally executed blocks up to the certificate's height are final. */
   | { readonly kind: 'final'; readonly certificate: FinalityCertificate }
   | { readonly kind: 'set-timer'; readonly timer: Timer; readonly afterMs: number }
   | { readonly kind: 'fetch'; readonly what: Fetch; readonly from: readonly ReplicaId[] }
-  /** The batches are no longer needed: no room, or at or below the head of their lane. */
+  /** Frees batches that the pool has dropped, for example because their lane is full or has advanced past them. */
   | { readonly kind: 'drop-batches'; readonly digests: readonly Digest[] }
   /** @property cause why this replica requested the change. Absent if it only learned of it */
   | {
@@ -179,9 +186,12 @@ export type Effect =
       readonly cause?: RequestCause
     }
   | { readonly kind: 'misbehaviour'; readonly evidence: Evidence }
-  /** This replica accepted another header for a value than it computes now (rule D3). */
+  /** This replica now computes a different header for a value than the one it accepted (rule D3). */
   | { readonly kind: 'execution-changed'; readonly change: ChangedExecution }
-  /** Why this replica abstains, and the final height above which it votes again. Without a reason, it votes. */
+  /**
+   * Reports why this replica abstains, and the final height above which it votes again. `reason` is absent if it is
+   * voting.
+   */
   | { readonly kind: 'abstention'; readonly reason?: Abstention; readonly until?: Height }
 
 /** A height for which this replica now computes a different header than the one it accepted. */
@@ -200,7 +210,7 @@ export interface ChangedExecution {
 export interface Fetch {
   readonly batches: readonly Digest[]
   readonly values: readonly Digest[]
-  /** Blocks of these heights, inclusive. The runtime requests each from only one of the peers. */
+  /** An inclusive range of block heights. The runtime requests each block from only one peer. */
   readonly blocks?: { readonly from: Height; readonly to: Height }
 }
 
@@ -208,21 +218,21 @@ export interface CoreTimings {
   /** Period of `tick`, ms. */
   readonly tickMs: number
   readonly statusMs: number
-  /** Minimum time after which messages are sent again, and period of STOPs, ms. */
+  /** Minimum delay before messages are resent, in ms. The interval between repeated STOPs is derived from it. */
   readonly resendMs: number
-  /** Minimum of T_turn, ms: work waits and the leader proposes nothing (rule L4). */
+  /** Lower bound of T_turn, the time that a leader has to propose pending work, in ms (rule L4). */
   readonly turnMs: number
-  /** Minimum of T_finish, ms: the lowest open height is proposed and does not become final (rule L4). */
+  /** Lower bound of T_finish, the time that the lowest proposed height has to become final, in ms (rule L4). */
   readonly finishMs: number
   /**
-   * Minimums of T_pace, ms: a proposal that takes longer is late, and so is a height that takes longer from proposal to
-   * finality (rule L4).
+   * Lower bounds of the pace limits, in ms (rule L4). A leader counts as late if it takes longer than `paceTurnMs` to
+   * propose, or if a proposal takes longer than `paceFinishMs` to become final.
    */
   readonly paceTurnMs: number
   readonly paceFinishMs: number
   /** Maximum lateness that a leader may accumulate, ms (rule L4). */
   readonly lateMsMax: number
-  /** Maximum of the doubled timeouts, ms. */
+  /** Upper bound on the exponential backoff of timeouts, in ms. */
   readonly timeoutMsMax: number
   /** Minimum time after which missing batches of a proposal are fetched, ms. */
   readonly fetchAfterMs: number
@@ -230,13 +240,19 @@ export interface CoreTimings {
   readonly proposeAfterMs: number
 }
 
-/** Cost units of the transactions of a batch. */
+/** Total cost of a batch's transactions, in cost units. */
 export interface BatchCosts {
-  /** By the initial versions of the contracts. All replicas agree on it, so voters use it (rule N1). */
+  /**
+   * Cost under the initial contract versions. It is the same on all replicas, so voters use it to check proposals (rule
+   * N1).
+   */
   readonly cost: number
-  /** What execution may charge, by the newest state of this replica. A leader keeps a proposal within it. Default: `cost`. */
+  /**
+   * The cost that execution may charge, according to this replica's latest state. The leader uses it to size proposals.
+   * Default: `cost`.
+   */
   readonly expectedCost?: number
-  /** The part of that for code from the ledger. Default: 0. */
+  /** The part of `expectedCost` that is due to deployed code. Default: 0. */
   readonly codeCost?: number
 }
 
@@ -256,25 +272,30 @@ export const DEFAULT_TIMINGS: CoreTimings = {
 
 export interface CoreOptions {
   readonly self: ReplicaId
-  /** Start counter of this replica's key. Grows with every start (rule R2). */
+  /** Counter that increases each time a replica starts with this key. It orders STOPs across restarts (rule R2). */
   readonly start: number
   readonly view: View
-  /** First height that the view orders. Every replica in the view has the blocks below as final. */
+  /** First height that this view orders. All earlier blocks are final on every replica that has entered the view. */
   readonly firstHeight: Height
   /** Last height that the view orders, if already known. */
   readonly lastHeight?: Height
   /** False for a replica that only follows: it is not in the view, or lacks its key. */
   readonly votes: boolean
-  /** It is an observer. No votes reach it, so it fetches each block as soon as a peer has it (rule O2). */
+  /**
+   * Whether this replica is an observer. Observers receive no votes, so they fetch each block as soon as a peer has it
+   * (rule O2).
+   */
   readonly observes?: boolean
   /**
-   * Handling of messages that this replica signed and its log lacks (rules T1 and T5). `ask`: asks the others before
-   * the first vote. `watch`: checks those that arrive. Absent: ignores them, as in a simulated twin.
+   * How to detect messages that this replica signed but that are missing from its log (rules T1 and T5).
+   * - `ask`: query the peers before the first vote, and check incoming messages.
+   * - `watch`: only check incoming messages.
+   * - absent: no detection, as for the simulator's twins.
    */
   readonly ownVotes?: 'ask' | 'watch'
   /**
-   * A header that this replica accepted and its operator abandoned. It may accept another one for the same value
-   * without the support of others (rule D3).
+   * A header that this replica accepted, but that its operator has declared abandoned. The replica may accept a
+   * different header for the same value without waiting for other replicas' support (rule D3).
    */
   readonly abandonedHeader?: Digest
   /** Checks all invariants after every step, which is slow. For the simulator and for tests. */
@@ -285,7 +306,7 @@ export interface CoreOptions {
   /** Dedup window, ms. A lane waits at most a third of it (rule L3). */
   readonly dedupWindowMs: number
   readonly timings: CoreTimings
-  /** Number of transactions that make a proposal full. With so many waiting, a leader proposes at once. */
+  /** Number of pending transactions at which the leader proposes immediately instead of waiting for more. */
   readonly proposalTransactions: number
   readonly bounds: ProposalBounds
   /** Maximum number of batches per lane in the pool. */
@@ -300,10 +321,10 @@ export interface CoreOptions {
 export interface Restored {
   /** Height of the ledger. */
   readonly height: Height
-  /** Certificate of that height. Not needed if it lies below the view. */
+  /** Certificate for `height`. Not needed if that height precedes the view. */
   readonly certificate?: FinalityCertificate
-  /** Lane heads at that height. */
+  /** Lane heads at `height`. */
   readonly heads: readonly HeldLane[]
-  /** Records of this view, in order. */
+  /** This view's write-ahead log records, in order. */
   readonly records: readonly WalRecord[]
 }

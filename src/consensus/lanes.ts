@@ -3,7 +3,7 @@ import type { LanePlace, ReplicaId, Value } from '../protocol/types/index.js'
 import { eligibleDigest } from './instances.js'
 import type { CoreState } from './state/index.js'
 
-/** Returns the head of a lane after the newest final block that is executed here. */
+/** Returns a lane's head as of the newest final block that this replica has executed. */
 export const headOf = (state: CoreState, lane: ReplicaId): LanePlace => state.heights.heads.get(lane) ?? NO_PLACE
 
 /** Advances the heads in the same way as execution. Skips missing batches. Returns how many batches take effect. */
@@ -14,8 +14,8 @@ export const takeBatches = (state: CoreState, heads: Map<ReplicaId, LanePlace>, 
   ).length
 
 /**
- * Returns the lane heads below an instance, as far as this replica can tell: from executed blocks, and from the bound
- * or proposed values above them. `complete` is false if a value in between is missing.
+ * Predicts the lane heads just before height `below`, from the executed blocks and the bound or proposed values that
+ * follow them. `complete` is false if one of those values or its batches is missing.
  */
 export function headsBelow(
   state: CoreState,
@@ -30,7 +30,7 @@ export function headsBelow(
     if (height !== next) complete = false
     next = height + 1
     const digest = instance.certificate?.digest ?? eligibleDigest(state, instance)
-    // A value that was executed in an older regency, and is neither bound nor proposed again, has no effect.
+    // Ignore a result from an older regency unless its height is final, or its value has been bound or proposed again.
     if (executed !== undefined && (height <= state.heights.final || executed.digest === digest)) {
       for (const { lane, incarnation, number } of executed.heads) heads.set(lane, { incarnation, number })
       continue

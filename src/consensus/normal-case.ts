@@ -24,9 +24,11 @@ import { prepareEarly, tryPrepare, tryWrite } from './write.js'
  * final. Each message may permit further steps, which `advance` takes.
  */
 
-/** Number of regencies ahead for which proposals are kept until their SYNC arrives. */
+/**
+ * How many regencies ahead of the current one a proposal may be. Such proposals are stored until their SYNC arrives.
+ */
 const REGENCIES_AHEAD_MAX = 2
-/** Maximum of the drift bound, ms. */
+/** Upper bound on the clock drift tolerated in a proposal's timestamp, in ms. */
 const DRIFT_MS_MAX = 60_000
 
 /**
@@ -52,7 +54,7 @@ export function onPropose(state: CoreState, signed: Signed<Propose>, out: Effect
   }
   instance.noteNews(state.time.nowMs)
   relay(state, signed, out)
-  // A proposal above a gap brings no progress, so it earns the leader no time.
+  // Only a proposal for the next height resets the turn clock. One that skips a height makes no progress.
   if (regency === state.regency.number && height === nextUnproposed(state)) state.watch.endTurn()
   instance.noteProposal(regency, { digest: value.digest, carried: signed.bytes, timely })
   instance.hold(value)
@@ -111,7 +113,8 @@ function isNew(
 }
 
 /**
- * Returns whether a vote is useful. After a quorum, a vote is useful only as evidence: if it contradicts a known vote.
+ * Returns whether a vote is still worth verifying. Once a value is prepared, further WRITEs for it add nothing, but a
+ * conflicting one may be evidence of equivocation.
  */
 export function wantsVote(state: CoreState, sender: ReplicaId, vote: Write | Accept): boolean {
   const { height, regency } = vote

@@ -6,12 +6,14 @@ import { punctualMs } from './punctual.js'
 import { type CoreState, leader, leads } from './state/index.js'
 
 /**
- * The pace (rule L4). Lateness of a leader accumulates, and punctual time reduces it. So a leader that stays just below
- * each timeout is replaced, while a single pause of a correct one is forgiven. Like Aardvark (Clement et al., NSDI
- * 2009), this judges a leader by its service over time.
+ * Tracks the leader's pace (rule L4). Lateness accumulates while the leader is slow, and drains while it is on time. A
+ * leader that stays just under every timeout is therefore replaced, while a single pause is forgiven. Like Aardvark
+ * (Clement et al., NSDI 2009), this judges a leader by its performance over time.
  */
 
-/** Returns the factor that relaxes the pace. It grows after slow leaders were replaced and after failed regencies. */
+/**
+ * Returns the multiplier for the pace limits. It grows when a leader is replaced for being slow, or a regency fails.
+ */
 const scale = ({ watch }: CoreState): number => watch.paceScale * watch.timeoutScale
 
 /** Time after which a proposal is late, ms. */
@@ -28,7 +30,9 @@ function finishPaceMs(state: CoreState, height: Height): number {
   )
 }
 
-/** Returns the share of the transaction limit that the proposal of a height uses. Ignores missing batches. */
+/**
+ * Returns how full the proposal at `height` is, as a fraction of the transaction limit. Missing batches are ignored.
+ */
 function shareOfFull(state: CoreState, height: Height): number {
   const instance = instanceAt(state, height)
   const digest = eligibleDigest(state, instance)
@@ -37,7 +41,7 @@ function shareOfFull(state: CoreState, height: Height): number {
   return transactions / state.options.bounds.transactionsMax
 }
 
-/** A leader without a final height has no pace: only the timeouts judge it. */
+/** Returns whether the pace limits apply. Until a leader has finalized a height, only the timeouts do. */
 const hasPace = (state: CoreState): boolean =>
   state.regency.phase === 'normal' && state.watch.hasServed && !leads(state)
 
@@ -53,9 +57,9 @@ export function isLate(state: CoreState): boolean {
 }
 
 /**
- * A correct leader holds the batches that it proposes, and is asked for them first. If a peer that was asked later
- * delivers one sooner, the whole wait counts as lateness. The author's copy proves nothing, because it may just have been
- * slow.
+ * Penalizes a leader that withholds a batch it has proposed. A correct leader holds the batch and is asked first, so if
+ * a peer that was asked later delivers it sooner, the whole wait counts as lateness. A copy from the author proves
+ * nothing, because the original broadcast may simply have been slow.
  */
 export function judgeDelivery(state: CoreState, { digest, lane }: Batch, from: ReplicaId): void {
   const { fetches, options, quorum, time, watch } = state

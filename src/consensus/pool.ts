@@ -2,7 +2,7 @@ import { continues, isBehind, NO_PLACE } from '../protocol/chain/index.js'
 import type { Batch, Digest, HeldLane, LanePlace, Regency, ReplicaId } from '../protocol/types/index.js'
 import type { BatchCosts } from './interface.js'
 
-/** A batch as the core knows it. The runtime holds its bytes. */
+/** The core's metadata for a batch. The runtime holds the bytes. */
 export interface PooledBatch extends LanePlace, Required<BatchCosts> {
   readonly digest: Digest
   readonly lane: ReplicaId
@@ -10,14 +10,14 @@ export interface PooledBatch extends LanePlace, Required<BatchCosts> {
   /** Encoded size. */
   readonly bytes: number
   readonly receivedMs: number
-  /** The newest regency with a known proposal that names it. */
+  /** The newest regency in which the batch is known to have been proposed, or 0. */
   proposedIn: Regency
   /** When this replica, as leader, forwarded it for a lane without standing (rule L5). */
   forwardedMs: number | undefined
-  /** Number of times that it was sent to others again, and the time of the last one. */
+  /** How many times this replica has resent the batch, and when it last did. */
   handed: number
   handedMs: number
-  /** Members that fetched it from this replica, which named it as leader (rule L5). */
+  /** Members that had to fetch the batch after this replica proposed it as leader (rule L5). */
   readonly fetchedBy: Set<ReplicaId>
 }
 
@@ -25,15 +25,23 @@ export type Heads = ReadonlyMap<ReplicaId, LanePlace>
 
 interface Lane {
   readonly batches: Set<PooledBatch>
-  /** By incarnation and number. If an author used a place twice, the first batch counts. */
+  /** Batches by incarnation and number. If an author reuses a position, the first batch wins. */
   readonly places: Map<string, PooledBatch>
 }
 
 const keyOf = ({ incarnation, number }: LanePlace): string => `${incarnation}/${number}`
 
-/** The available batches, by lane and place. */
+/**
+ * Indexes the verified batches that this replica holds, by digest and by lane position. The leader builds proposals
+ * from the pool, and voters use it to check that they have a proposal's data.
+ *
+ * Invariants:
+ * - Every batch is in both the digest index and its lane, and no lane is empty.
+ * - A lane grows beyond `laneMax` only for a batch that is `wanted`, or that directly follows the head.
+ * - Making room never evicts a wanted batch, or one from the gapless run that follows the head.
+ */
 export class BatchPool {
-  /** Stays false in a network without code on its ledger, which then adds up no costs of code. */
+  /** Whether any batch has ever called deployed code. While false, callers can skip summing code costs. */
   hasSeenCode = false
   readonly #laneMax: number
   readonly #batches = new Map<Digest, PooledBatch>()
@@ -63,9 +71,9 @@ export class BatchPool {
 
   /**
    * Adds a batch.
-   * @param head of its lane, as of the written ledger
-   * @param wanted returns whether an open instance names a batch. Such a batch is accepted even if its lane is full,
-   *   and is never evicted
+   * @param head the current head of the batch's lane
+   * @param wanted returns whether an open instance refers to a batch. Such a batch is accepted even if its lane is
+   * full, and is never evicted
    * @returns false if the lane is full, or the batch is at or below the head
    */
   add(batch: Batch, costs: BatchCosts, nowMs: number, head: LanePlace, wanted: (digest: Digest) => boolean): boolean {
@@ -101,8 +109,9 @@ export class BatchPool {
   }
 
   /**
-   * Evicts a batch that lies behind a gap. It makes room for a newer incarnation, or for a batch that the held part of
-   * the lane needs next. The held part stays, because voters expect a leader to propose what it has shown (rule L3).
+   * Tries to make room in a full lane by evicting a batch that is stuck behind a gap. This is done only for a batch
+   * that extends the gapless run, or that has a newer incarnation. The gapless run itself is never evicted, because
+   * voters expect a leader to propose every batch that it has reported (rule L3).
    */
   #makeRoom(lane: Lane, batch: Batch, head: LanePlace, wanted: (digest: Digest) => boolean): boolean {
     const held = this.gapless(batch.lane, head)
@@ -113,11 +122,15 @@ export class BatchPool {
       this.#evicted.push(other.digest)
       return true
     }
-    // Proposals may name every batch of a full lane. Its next batch must still get in.
+    // Nothing can be evicted if proposals refer to every batch in the lane. Admit the batch that follows the head
+    // anyway.
     return isNext && held.length === 0
   }
 
-  /** Returns the batches beyond the limit of a lane, which got in because a proposal named them and are no longer wanted. */
+  /**
+   * Returns the batches that exceed a lane's limit. They were admitted because a proposal referred to them, but none
+   * does now.
+   */
   surplus(lane: ReplicaId, head: LanePlace, wanted: (digest: Digest) => boolean): readonly PooledBatch[] {
     const batches = this.#lanes.get(lane)?.batches
     if (batches === undefined || batches.size <= this.#laneMax) return []
@@ -139,7 +152,8 @@ export class BatchPool {
     const lane = this.#lanes.get(batch.lane)
     if (lane === undefined) return
     lane.batches.delete(batch)
-    // Another batch at the same place takes over. It would never be sent again, because it is held already.
+    // If another batch has the same position, index that one instead. Nobody would resend it, since it is already in
+    // the pool.
     const heir = [...lane.batches].find(
       ({ incarnation, number }) => number === batch.number && incarnation === batch.incarnation,
     )
@@ -169,7 +183,10 @@ export class BatchPool {
     return first
   }
 
-  /** Returns the place up to which the lane is held without a gap (rule L2), or the head itself. */
+  /**
+   * Returns the last position up to which the pool holds the lane without gaps (rule L2), or `head` if the next batch
+   * is missing.
+   */
   held(lane: ReplicaId, head: LanePlace): LanePlace {
     const { incarnation, number } = this.gapless(lane, head).at(-1) ?? head
     return { incarnation, number }

@@ -11,12 +11,12 @@ import { forwardWithheld, withheldMs, withoutStanding } from './standing.js'
 import { baseOf, type CoreState, leads } from './state/index.js'
 import { logRegency } from './write.js'
 
-/** Number of transactions in a proposal that indicates load, and the time for which it does, ms. */
+/** A proposal with at least this many transactions marks the network as busy for the next `BUSY_MS` ms. */
 const BUSY_TRANSACTIONS = 32
 const BUSY_MS = 500
 /** Shortest wait for a fuller proposal under load, ms. */
 const GATHER_MS_MIN = 5
-/** Longest wait for a fuller proposal while the links have room, ms. */
+/** Longest wait for a fuller proposal on uncongested links, in ms. */
 const GATHER_MS_MAX = 60
 /** Minimum interval between empty blocks for abstaining peers, ms. */
 const EMPTY_EVERY_MS = 100
@@ -24,8 +24,8 @@ const EMPTY_EVERY_MS = 100
 const EMPTY_AGAIN_MS = 60_000
 
 /**
- * Sends PROPOSE until the window is full. Proposes at once if no instance is open, otherwise when the proposal is full
- * or the wait for more is over.
+ * Sends proposals until the window is full. An idle leader proposes immediately. If a proposal is still open or the
+ * network is busy, it waits until the next proposal is full or the timer fires.
  */
 export function propose(state: CoreState, out: Effect[], waited = false): void {
   if (state.regency.phase !== 'normal' || !leads(state) || !mayVote(state)) return
@@ -37,7 +37,7 @@ export function propose(state: CoreState, out: Effect[], waited = false): void {
       waitForOthers(state, out)
       return
     }
-    // Without a value below, the leader does not know which batches continue their lanes. It waits for the value.
+    // If the value of an earlier height is missing, the leader cannot tell which batches come next. Wait for it.
     if (isWork && !headsBelow(state, state.proposer.nextFree).complete) return
     if (mayWait && isWork && !canFillProposal(state) && (isOpen(state) || isBusy(state))) {
       waitForMore(state, out)
@@ -48,7 +48,10 @@ export function propose(state: CoreState, out: Effect[], waited = false): void {
   }
 }
 
-/** Batches that cannot be proposed yet do not count, or an author could make the leader propose without ever waiting. */
+/**
+ * Returns whether enough work is pending to fill a proposal. Batches that cannot be proposed yet are excluded, or an
+ * author could use them to make the leader skip every wait.
+ */
 function canFillProposal(state: CoreState): boolean {
   const { options, pool, regency } = state
   const untrusted = withoutStanding(state)
@@ -60,22 +63,23 @@ function canFillProposal(state: CoreState): boolean {
   return transactions >= options.proposalTransactions || waiting.length >= LIMITS.valueBatchesMax
 }
 
-/** Returns whether a batch continues its lane above all proposals. */
+/** Returns whether any lane has a next batch ready, beyond those already proposed. */
 export function headsAreWaiting(state: CoreState): boolean {
   if (state.pool.size === 0) return false
   const { heads } = headsBelow(state, Number.POSITIVE_INFINITY)
   return state.pool.lanes().some((lane) => nextOf(state, lane, heads.get(lane) ?? NO_PLACE) !== undefined)
 }
 
-/** Returns the batch that continues a lane, unless this leader waits until others hold it too (rule L5). */
+/** Returns a lane's next batch, unless the leader is holding it back until other replicas have it too (rule L5). */
 function nextOf(state: CoreState, lane: ReplicaId, head: LanePlace): PooledBatch | undefined {
   const batch = state.pool.next(lane, head)
   return batch === undefined || withheldMs(state, batch) > 0 ? undefined : batch
 }
 
 /**
- * Returns whether an empty block is needed. They complete a view that ends, and begin a new one (rule V3). In an idle
- * network, they also lead up to a change of contracts (rule V1), and help peers that may vote only above some height (rule T2).
+ * Returns whether the leader should propose an empty block. Empty blocks fill the remaining heights of an ending view,
+ * and open a new one (rule V3). They also advance an idle network to a scheduled contract change (rule V1), or to the
+ * height at which an abstaining peer may vote again (rule T2).
  */
 function isEmptyBlockDue(state: CoreState): boolean {
   const { options } = state
@@ -104,15 +108,19 @@ export function noteAbstainingPeer(state: CoreState, from: ReplicaId, until: num
 const isOpen = ({ heights, proposer }: CoreState): boolean => heights.final < proposer.nextFree - 1
 
 /**
- * Under load, a block costs about the same with few transactions as with many. So the leader waits a moment for lanes
- * that are about to send. Without load, it does not wait. A small proposal does not end the load, or one author could
- * keep all blocks small with a trickle of transactions.
+ * Returns whether the network is under load, meaning that a large proposal was made recently.
+ *
+ * A block has about the same overhead whatever its size, so a busy leader waits briefly for more batches. A small
+ * proposal does not clear the busy state, or one author could keep every block small with a trickle of transactions.
  */
 function isBusy({ proposer, time }: CoreState): boolean {
   return time.nowMs - proposer.lastLargeMs < BUSY_MS
 }
 
-/** If all work belongs to lanes without standing, the leader checks again when the wait for them is over (rule L5). */
+/**
+ * Sets a timer to retry when the only pending batches are held back because their lanes have lost their standing (rule
+ * L5).
+ */
 function waitForOthers(state: CoreState, out: Effect[]): void {
   const lanes = withoutStanding(state)
   if (lanes.length === 0) return
@@ -120,7 +128,7 @@ function waitForOthers(state: CoreState, out: Effect[]): void {
   const batches = lanes.flatMap((lane) => state.pool.next(lane, heads.get(lane) ?? NO_PLACE) ?? [])
   if (batches.length === 0) return
   const leftMs = Math.ceil(Math.min(...batches.map((batch) => withheldMs(state, batch))))
-  // This timer also ends the wait for a fuller proposal.
+  // The same timer ends the wait for a fuller proposal, so under load it must not fire before that wait is over.
   proposeAfter(state, isBusy(state) ? Math.max(leftMs, gatherMs(state)) : leftMs, out)
 }
 
@@ -136,9 +144,11 @@ function proposeAfter(state: CoreState, afterMs: number, out: Effect[]): void {
 }
 
 /**
- * Returns how long to wait for a fuller proposal, ms. Under load, the leader waits until the previous proposal is
- * final, because its clients then submit again. After that, it waits for a share of the current latency. On full links,
- * votes displace batches, so it waits for as long as a message spends in queues.
+ * Returns how long to wait for a fuller proposal, in ms.
+ *
+ * Under load, the leader first waits for the previous proposal to become final, because its clients will then submit
+ * again. After that, it waits for a fraction of the current latency. On congested links, votes compete with batches for
+ * bandwidth, so the wait grows to the one-way queueing delay.
  */
 function gatherMs(state: CoreState): number {
   const { proposeAfterMs } = state.options.timings
@@ -168,8 +178,8 @@ function proposeNext(state: CoreState, out: Effect[]): void {
 }
 
 /**
- * Selects the batches of a proposal within the bounds that voters enforce. The lanes take turns in a fixed circle,
- * whose pointer only moves forward (rule L3).
+ * Selects the batches for a proposal, within the bounds that voters enforce. Lanes are served round-robin, continuing
+ * where the previous proposal stopped (rule L3).
  */
 function choose(state: CoreState): readonly PooledBatch[] {
   const { heads } = headsBelow(state, state.proposer.nextFree)
@@ -190,7 +200,7 @@ function choose(state: CoreState): readonly PooledBatch[] {
   return chosen
 }
 
-/** Iterates over the lanes after the pointer, round by round, while one of them has more batches. */
+/** Yields the lanes round-robin, starting after `lanePointer`, until none has another batch. */
 function* rounds(state: CoreState, heads: ReadonlyMap<ReplicaId, LanePlace>): Generator<ReplicaId> {
   const all = state.pool.lanes()
   const after = all.filter((lane) => lane > state.proposer.lanePointer)

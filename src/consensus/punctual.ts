@@ -1,5 +1,5 @@
 import type { CoreState } from './state/index.js'
 
-/** Time in which a punctual leader proposes, ms, without any relaxation of pace or timeouts (rule L4). */
+/** Returns how long a leader may take to propose without being late, before any backoff is applied, in ms (rule L4). */
 export const punctualMs = ({ options, peers }: CoreState): number =>
   Math.max(options.timings.paceTurnMs, 4 * peers.roundTripMs)

@@ -3,19 +3,20 @@ import { abstentionOf } from './abstention.js'
 import type { CoreState } from './state/index.js'
 
 /**
- * Returns the highest height that is final here, or that may be final elsewhere with this replica's ACCEPT (rule F1).
- * Returns nothing if this member may have cast votes that it does not know of.
+ * Returns the read index: the highest height that is final locally, or that this replica has accepted and may therefore
+ * be final elsewhere (rule F1). Returns `undefined` if this member may have cast votes that it has forgotten.
  */
 export function readIndexOf(state: CoreState): Height | undefined {
   const { abstaining, heights, instances, members, options, regency } = state
   const abstention = abstentionOf(state)
-  // A crash bars a replica, but its log has every ACCEPT.
+  // A replica that is barred after a crash still knows its ACCEPTs, because all of them are logged.
   const knowsItsVotes = abstention === undefined || (abstention === 'barred' && abstaining.asking === undefined)
   if (members.has(options.self) && !knowsItsVotes) return undefined
   let index = heights.executedFinal
   for (const { height, ownAccept } of instances.values()) {
     if (ownAccept === undefined || height <= index) continue
-    // The SYNC proves that no earlier regency decided this height (rule R7). An idle network would never fill it.
+    // Ignore an old ACCEPT if the SYNC proves that its height was not decided (rule R7). In an idle network, a read
+    // would wait for that height forever.
     const isVoid = regency.phase === 'normal' && ownAccept.regency < regency.number && height > regency.binding.top
     if (!isVoid) index = height
   }

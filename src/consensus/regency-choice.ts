@@ -11,13 +11,13 @@ import type {
 } from '../protocol/types/index.js'
 
 /**
- * The choice of a regency change (rules R4 to R7), as pure functions. Every replica computes the same result from the
- * same SYNC.
+ * Pure functions that determine which values a new regency must re-propose (rules R4 to R7). Every replica computes the
+ * same result from the same SYNC.
  */
 
-/** Properties of the view that the choice needs. */
+/** The view parameters needed to validate a STOPDATA. */
 export interface ViewRules {
-  /** W. */
+  /** W: the maximum number of open heights. */
   readonly window: number
   /** First height that the view orders. */
   readonly firstHeight: Height
@@ -27,7 +27,7 @@ export interface ViewRules {
 export interface RegencyChoice {
   /** Highest height that is proven final. */
   readonly base: Height
-  /** Certificate of the base. Absent for the height below the view, which needs no proof in it. */
+  /** Certificate for `base`. Absent if `base` is the height just before the view, which needs no proof. */
   readonly certificate?: FinalityCertificate
   /** Highest instance that must be proposed again. Equals `base` if there is none. */
   readonly top: Height
@@ -35,7 +35,7 @@ export interface RegencyChoice {
   readonly bindings: ReadonlyMap<Height, Digest>
 }
 
-/** Explains why the form of a STOPDATA is invalid. Returns nothing if it is valid. Does not verify its claims. */
+/** Returns why a STOPDATA is malformed, or `undefined` if it is well-formed. Does not verify its claims. */
 export function stopDataProblem(
   { regency, base, locks }: StopData,
   { window, firstHeight }: ViewRules,
@@ -67,7 +67,9 @@ export const provesLock = (certificate: Certificate, { height, regency, digest }
   certificate.regency === regency &&
   certificate.digest === digest
 
-/** Returns whether the accompanying certificates prove every statement of a STOPDATA. Only then a leader uses it. */
+/**
+ * Returns whether the attached certificates prove a STOPDATA's base and all its locks. The leader ignores it otherwise.
+ */
 export function isProven({ base, locks }: StopData, proofs: readonly Certificate[], firstHeight: Height): boolean {
   if (base.height >= firstHeight && !proofs.some((proof) => provesBase(proof, base))) return false
   return locks.every((lock) => proofs.some((proof) => provesLock(proof, lock)))
@@ -93,7 +95,8 @@ export function chooseForRegency(
     if (proof === undefined) return `lock ${height} of regency ${candidates[0]?.regency} is not proven`
     bindings.set(height, proof.digest)
   }
-  // A replica that accepted a height has locks for all heights below. So nothing above a gap was decided.
+  // A replica that accepted a height holds locks for all open heights below it, so nothing above a gap can have been
+  // decided.
   let top = base
   while (bindings.has(top + 1)) top += 1
   for (const height of bindings.keys()) if (height > top) bindings.delete(height)

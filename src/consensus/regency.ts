@@ -9,12 +9,14 @@ import type { RegencyRequest } from './state/requests.js'
 import { sendStopData } from './stop-data.js'
 import { logRegency } from './write.js'
 
-/** Period of STOPs, in resend periods, and the number of periods for which a STOP stays valid (rule R2). */
+/**
+ * A STOP is repeated every `STOP_RESENDS` resend periods, and expires after `FRESH_PERIODS` such intervals (rule R2).
+ */
 const STOP_RESENDS = 4
 const FRESH_PERIODS = 3
 /**
- * Time for which a granted change of regency stays valid, and the minimum interval between two grants, ms. A replica
- * that cannot vote in the current regency gets such a grant (rule T2).
+ * A replica that lost its disk may need a new regency before it can vote, and its peers grant it one (rule T2). A grant
+ * lasts for `GRANTED_MS`, and each replica gets at most one per `GRANT_AGAIN_MS`.
  */
 const GRANTED_MS = 5_000
 const GRANT_AGAIN_MS = 60_000
@@ -63,7 +65,7 @@ function reasonOf(state: CoreState): StopReason {
   return abstentionOf(state) === 'barred' || state.requests.own?.cause === 'barred' ? 'barred' : 'unserved'
 }
 
-/** Resigns as leader before an orderly stop, so that the others need not wait for a timeout (rule D4). */
+/** Resigns as leader before a graceful shutdown, so that the other replicas need not wait for a timeout (rule D4). */
 export function resign(state: CoreState, out: Effect[]): void {
   const abstention = abstentionOf(state)
   if ((abstention !== undefined && abstention !== 'asking') || state.quorum.n === 1) return
@@ -71,7 +73,7 @@ export function resign(state: CoreState, out: Effect[]): void {
   reviewRequest(state, out)
 }
 
-/** Returns the valid STOPs that request a higher regency than the current one. */
+/** Returns the unexpired STOPs that request a regency above the current one. */
 function freshStops(state: CoreState): readonly Signed<Stop>[] {
   const freshMs = FRESH_PERIODS * stopPeriodMs(state)
   const fresh: Signed<Stop>[] = []
@@ -82,8 +84,8 @@ function freshStops(state: CoreState): readonly Signed<Stop>[] {
 }
 
 /**
- * Returns the regency that this replica joins: one that f + 1 members request, or the next one if the current regency
- * cannot continue (rule D4).
+ * Returns the regency whose request this replica should join, or 0. That is the highest one that f + 1 members request,
+ * or the next one if the current regency cannot continue (rule D4).
  */
 function joinable(state: CoreState): Regency {
   const { quorum } = state
@@ -93,8 +95,8 @@ function joinable(state: CoreState): Regency {
   const requested = descending(stops)[quorum.join - 1] ?? 0
   const leaving = stops.filter(({ message }) => message.reason !== 'unserved')
   const isLeaderLeaving = leaving.some(({ sender }) => sender === leader(state))
-  // A height whose headers differ can become final only in another regency, after a replica has changed its release
-  // (rule D3).
+  // If headers differ, a replica has to restart with a different release, and can accept the new header only in a later
+  // regency (rule D3).
   const isStuck = leaving.length > 0 && doHeadersDiffer(state)
   const isNextNeeded =
     isStuck ||
@@ -105,9 +107,11 @@ function joinable(state: CoreState): Regency {
 }
 
 /**
- * After the loss of its disk, a replica may vote only in a regency above all its lost promises (rule T2). Once it has
- * caught up, it needs such a regency, and an idle network would never change. The change is granted rarely, so that a
- * false request costs little.
+ * Decides whether to support a single replica's request for a regency change.
+ *
+ * A replica that lost its disk may not vote in a regency that it may have promised to leave (rule T2). Once it has
+ * caught up it needs a new regency, which an idle network would never start. Grants are rate-limited, so a false
+ * request does little harm.
  */
 function grant(state: CoreState, { sender, message }: Signed<Stop>): void {
   const status = state.peers.statuses.get(sender)
@@ -124,8 +128,8 @@ const isGranted = (state: CoreState, { sender }: Signed<Stop>): boolean =>
   hasHadItsTurn(state) && sinceGrantMs(state, sender) < GRANTED_MS
 
 /**
- * A grant ends only a regency that has lasted as long as a grant does. Otherwise a liar could skip all correct leaders,
- * with one grant or with the grants of one member after another.
+ * Returns whether the current leader has served for at least `GRANTED_MS`. Grants apply only after that. Otherwise a
+ * liar could skip every correct leader, using one grant or several members' grants in turn.
  */
 const hasHadItsTurn = ({ regency, time }: CoreState): boolean =>
   regency.phase === 'normal' && time.patienceMs - regency.phaseSinceMs >= GRANTED_MS
@@ -170,13 +174,16 @@ export function enterRegency(state: CoreState, regency: Regency, stops: readonly
   requests.request(undefined)
   state.watch.beginRegency(isTooSlow(state), isLeaderOffline(state))
   state.proposer.beginRegency(heights.final)
-  // The SYNC may bind proposals of the regency that ends. Keeping them saves a fetch.
+  // Keep the outgoing regency's proposals. The SYNC may bind them, and they would then have to be fetched again.
   for (const instance of state.instances.values()) instance.forgetProposals(state.regency.number)
   state.regency.enter(regency, stops, heights.final, state.time.patienceMs)
   return { kind: 'regency-installed', regency, leader: leader(state), ...(cause === undefined ? {} : { cause }) }
 }
 
-/** The new leader needs the locks of this replica, because the old one is gone. */
+/**
+ * Installs a regency that a quorum has requested: logs it, forwards the STOPs, and sends this replica's locks to the
+ * new leader.
+ */
 function installRegency(state: CoreState, regency: Regency, stops: readonly Signed<Stop>[], out: Effect[]): void {
   const installing = stops.filter(({ message }) => message.regency >= regency).slice(0, state.quorum.votes)
   const change = enterRegency(state, regency, installing)
@@ -186,7 +193,10 @@ function installRegency(state: CoreState, regency: Regency, stops: readonly Sign
   if (mayPromise(state, regency)) sendStopData(state, out)
 }
 
-/** The new leader tells everyone. Others tell the leader, and the peers that may not hear all these STOPs (rule R3). */
+/**
+ * Returns the peers to forward the installing STOPs to. The new leader forwards them to everyone. Other replicas
+ * forward them to the leader, and to peers that may be cut off from one of the senders (rule R3).
+ */
 function installationTargets(state: CoreState, stops: readonly Signed<Stop>[]): 'view' | readonly ReplicaId[] {
   const mayMiss = (peer: ReplicaId): boolean =>
     !reportsLinks(state, peer) || stops.some(({ sender }) => isCutOff(state, peer, sender))
@@ -195,14 +205,14 @@ function installationTargets(state: CoreState, stops: readonly Signed<Stop>[]): 
 }
 
 /**
- * Enters the regency of a certificate, which proves that it was installed. This replica votes in no lower one, and
- * needs the SYNC (rule N6).
+ * Enters the regency in which a certificate was formed, since that proves the regency was installed. This replica stops
+ * voting in lower regencies, and waits for the SYNC (rule N6).
  */
 export function enterByCertificate(state: CoreState, regency: Regency, out: Effect[]): void {
   if (regency <= state.regency.number) return
   const change = enterRegency(state, regency)
   logRegency(state, out)
   out.push(change)
-  // Sends a status at once, which asks for the SYNC.
+  // Send a status on the next tick, so that peers see that the SYNC is missing and resend it.
   state.peers.hurryStatus()
 }

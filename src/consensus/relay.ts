@@ -2,24 +2,36 @@ import type { BrokenLink, Message, PeerStatus, ReplicaId, Signed } from '../prot
 import type { Effect } from './interface.js'
 import { type CoreState, others } from './state/index.js'
 
-/** Bridges broken links (rule L10). A replica that does not hear a member asks one peer to relay that member's messages. */
+/**
+ * Routes around broken links (rule L10). A replica that receives nothing from a member asks one peer to relay that
+ * member's messages.
+ */
 
-/** Returns whether a peer reports that it does not hear a member. */
+/** Returns whether `peer` reports that it receives nothing from the member `from`. */
 export const isCutOff = (state: CoreState, peer: ReplicaId, from: ReplicaId): boolean =>
   state.peers.statuses.get(peer)?.links?.broken.some(({ replica }) => replica === from) === true
 
-/** Releases up to 0.7.0 report no links, and neither does a peer whose status has never arrived. */
+/**
+ * Returns whether a peer's link state is known. It is not if the peer runs release 0.7.0 or older, or has not sent a
+ * status yet.
+ */
 export const reportsLinks = (state: CoreState, peer: ReplicaId): boolean =>
   state.peers.statuses.get(peer)?.links !== undefined
 
-/** Chooses the relays for the next status. Each replica tries its successors first, which spreads the load. */
+/**
+ * Chooses the relays to request in the next status. Each replica starts with the ids after its own, which spreads the
+ * load.
+ */
 export function reviewLinks(state: CoreState): readonly BrokenLink[] {
   const { self } = state.options
   const peers = [...others(state).filter((id) => id > self), ...others(state).filter((id) => id < self)]
   return state.links.review(peers, (peer, source) => reportsLinks(state, peer) && !isCutOff(state, peer, source))
 }
 
-/** Takes at most one request from a member's status, so a liar can add only one lane to this replica's uplink. */
+/**
+ * Records the relay request in a member's status. Only one is honoured per member, so a liar can add at most one lane's
+ * traffic to this replica's uplink.
+ */
 export function noteLinks(state: CoreState, from: ReplicaId, status: PeerStatus): void {
   const { self, view } = state.options
   const request = status.links?.broken.find(({ replica, via }) => via === self && replica !== self && replica !== from)
@@ -27,13 +39,16 @@ export function noteLinks(state: CoreState, from: ReplicaId, status: PeerStatus)
   state.links.noteRequest(from, status.view === view.id ? request?.replica : undefined)
 }
 
-/** Returns the peers to which this replica relays a source. */
+/** Returns the reachable peers that have asked this replica to relay messages from `source`. */
 export function relayTargets({ links }: CoreState, source: ReplicaId): readonly ReplicaId[] {
   if (links.requested.size === 0) return []
   return [...links.requested.keys()].filter((peer) => links.requested.get(peer) === source && !links.isUnheard(peer))
 }
 
-/** Callers pass only messages that are new to this replica, so a source cannot flood a peer through its relay. */
+/**
+ * Forwards a message to the peers that asked for its sender to be relayed. Callers pass only messages seen for the
+ * first time, so the sender cannot flood a peer through the relay.
+ */
 export function relay(state: CoreState, message: Signed<Message>, out: Effect[]): void {
   const to = relayTargets(state, message.sender)
   if (to.length > 0 && message.message.regency === state.regency.number) out.push({ kind: 'relay', to, message })

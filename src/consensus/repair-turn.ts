@@ -3,11 +3,13 @@ import { isCutOff, reportsLinks } from './relay.js'
 import type { CoreState } from './state/index.js'
 
 /**
- * Returns the round, from 0, in which this replica starts to send a peer something that many could send (rule L6). One
- * member goes first, and each round doubles their number, so faulty ones cause few rounds. All help a peer that reports no
- * links, because nobody knows whom it hears.
- * @param subject a number that the members agree on, such as a height. It rotates their order
- * @param isAble whether another member could send it too
+ * Staggers retransmissions that many members could make, so that a peer is not flooded with copies (rule L6). Returns
+ * the zero-based retry round from which this replica takes part.
+ *
+ * One member sends in round 0, and the number of senders doubles each round, so faulty members add only a few rounds.
+ * If the peer does not report its links, everyone sends at once, because nobody knows who can reach it.
+ * @param subject a number that all members agree on, such as a height. It rotates the order of senders
+ * @param isAble whether another member also has the data
  */
 export function repairRound(
   state: CoreState,

@@ -29,8 +29,15 @@ import type { Mark } from './state/regency.js'
 import { wantedLocks } from './stop-data.js'
 
 /**
- * The ordering protocol of one replica, as a deterministic function of its inputs. It has no clock, network, disk,
- * randomness or key. The runtime verifies messages before, and persists, signs, executes and sends afterwards.
+ * One replica's ordering protocol for one view, as a deterministic state machine: `step` takes an input and returns
+ * effects. The runtime verifies messages before passing them in, and does all persisting, signing, executing and
+ * sending.
+ *
+ * Invariants:
+ * - The core never touches a clock, network, disk, random source or key, so the same inputs always give the same
+ *   effects.
+ * - A log record comes before any message that depends on it in the returned effects.
+ * - After every step, the state satisfies the invariants listed in state/ and checked in audit.ts.
  */
 export class ReplicaCore {
   readonly #state: CoreState
@@ -67,7 +74,10 @@ export class ReplicaCore {
     return statusOf(this.#state)
   }
 
-  /** Returns the height that a fresh read must reach before it may count this replica, or nothing if that is unknown. */
+  /**
+   * Returns the height that a fresh read must wait for before counting this replica towards its quorum, or `undefined`
+   * if it is unknown.
+   */
   readIndex(): Height | undefined {
     return readIndexOf(this.#state)
   }
@@ -98,12 +108,15 @@ export class ReplicaCore {
     return this.#state.pool.has(digest)
   }
 
-  /** Returns whether the batch can still be ordered, or a proposal names it. Others are not verified. */
+  /**
+   * Returns whether the batch can still be ordered, or is part of a proposal. The runtime does not verify other
+   * batches.
+   */
   wantsBatch(batch: Batch): boolean {
     return !isBehind(headOf(this.#state, batch.lane), batch) || isNamed(this.#state, batch.digest)
   }
 
-  /** Returns the place up to which this replica holds a lane without a gap (rule L2). */
+  /** Returns the position up to which this replica holds a lane without gaps (rule L2). */
   heldPlace(lane: ReplicaId): LanePlace {
     return this.#state.pool.held(lane, headOf(this.#state, lane))
   }
@@ -150,7 +163,7 @@ export class ReplicaCore {
     return records
   }
 
-  /** Returns the batches that the ACCEPTs of a compacted log need. */
+  /** Returns the batches that log compaction must keep, because an open ACCEPT refers to them. */
   liveBatches(): ReadonlySet<Digest> {
     const live = new Set<Digest>()
     for (const { ownAccept, values } of this.#state.instances.values()) {
@@ -160,7 +173,7 @@ export class ReplicaCore {
     return live
   }
 
-  /** Returns whether this replica still waits for its votes from others (rule T1). */
+  /** Returns whether this replica is still waiting for its peers to report its earlier votes (rule T1). */
   asks(): boolean {
     return this.#state.abstaining.asking !== undefined
   }
@@ -171,14 +184,14 @@ export class ReplicaCore {
   }
 
   /**
-   * Returns the last record of an orderly stop (rule D4), or nothing if this replica may not vote. It must not send
-   * anything after it.
+   * Returns the clean-shutdown record (rule D4), or `undefined` if this replica may not vote. Nothing may be sent after
+   * this record is logged.
    */
   mark(): Mark | undefined {
     return markOf(this.#state)
   }
 
-  /** Hands the regency over before an announced stop, if this replica leads. */
+  /** If this replica is the leader, requests a leader change ahead of a graceful shutdown. */
   resign(): readonly Effect[] {
     const out: Effect[] = []
     if (leader(this.#state) === this.#state.options.self) resign(this.#state, out)

@@ -8,24 +8,25 @@ import { repairRound } from './repair-turn.js'
 import { type CoreState, type Instance, leads, others } from './state/index.js'
 import { scheduleFetch } from './write.js'
 
-/** Maximum number of times that the pause between repetitions doubles. */
+/** Maximum number of times that the resend interval doubles. */
 const DOUBLINGS_MAX = 4
 
-/** Resends messages for an instance that has had no news for a while, because any message may be lost (rule L6). */
+/** Resends this replica's messages for an instance that has stalled, since any message may have been lost (rule L6). */
 export function resend(state: CoreState, instance: Instance, out: Effect[]): void {
   if (instance.height <= state.heights.final) return
   const pauseMs = resendAfterMs(state) * 2 ** Math.min(instance.resends, DOUBLINGS_MAX)
   if (state.time.nowMs - Math.max(instance.newsMs, instance.resentMs) < pauseMs) return
   instance.noteResent(state.time.nowMs)
   if (eligibleDigest(state, instance) !== undefined) scheduleFetch(state, out)
-  // An orderly stop can leave WRITEs above the window, if the blocks that opened it did not reach the ledger (rule N2).
+  // After a graceful restart, restored WRITEs can be above the window if the blocks that advanced it never reached the
+  // ledger. They must not be resent yet (rule N2).
   if (!mayVote(state) || instance.height > windowTop(state)) return
   if (leads(state)) resendProposal(state, instance, out)
   for (const message of ownVotes(state, instance)) out.push({ kind: 'send', to: 'view', message })
   if (instance.height === state.heights.final + 1 && instance.resends > 1) relayOthers(state, instance, out)
 }
 
-/** A peer that has voted has the proposal. */
+/** Resends the proposal to the peers that have not sent a WRITE. The others already have it. */
 function resendProposal(state: CoreState, { height, proposals, values, writes }: Instance, out: Effect[]): void {
   const regency = state.regency.number
   const proposal = proposals.get(regency)
@@ -47,8 +48,8 @@ function ownVotes(state: CoreState, instance: Instance): readonly Message[] {
 }
 
 /**
- * The lowest open height is stuck. Forwarding the votes of others helps if some replicas cannot reach each other
- * directly.
+ * Forwards the lock and other replicas' ACCEPTs for a stalled height. This helps when some replicas cannot reach each
+ * other directly.
  */
 function relayOthers(state: CoreState, { height, lock, accepts, resends }: Instance, out: Effect[]): void {
   const hasAccepted = (id: ReplicaId): boolean =>

@@ -1,9 +1,9 @@
 import { abstentionOf } from './abstention.js'
 import type { CoreState } from './state/index.js'
 
-/** Time without a final block and without work after which a replica rests, ms. */
+/** Time without work or a new final block after which a replica counts as idle, in ms. */
 const REST_AFTER_MS = 5_000
-/** Minimum periods of a resting replica, ms. */
+/** Minimum tick and status intervals while idle, in ms. */
 const REST_TICK_MS = 200
 const REST_STATUS_MS = 2_000
 
@@ -17,8 +17,9 @@ function isResting(state: CoreState): boolean {
 }
 
 /**
- * Returns the periods of ticks and statuses. An idle replica saves processor time; its next tick after new work comes at
- * most 200 ms late. Statuses also slow down on full links, where they displace batches and arrive unevenly.
+ * Returns the current tick and status intervals. An idle replica lengthens both to save CPU, which delays the first
+ * tick after new work by at most 200 ms. Statuses are also sent less often on congested links, where they compete with
+ * batches and arrive unevenly.
  */
 export function periods(state: CoreState): { readonly tickMs: number; readonly statusMs: number } {
   const { tickMs, statusMs } = state.options.timings

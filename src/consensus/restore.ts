@@ -20,8 +20,9 @@ import { Time } from './state/time.js'
 import { LeaderWatch } from './state/watch.js'
 
 /**
- * Rebuilds the state from ledger and log. After a crash, a replica may have voted in the regency of its log, so it is
- * barred there (rule D3). After an orderly stop, the log is complete (rule D4).
+ * Rebuilds the core's state from the ledger and the write-ahead log. After a crash, the replica may have sent unlogged
+ * votes in the last logged regency, so it is barred from voting there (rule D3). After a graceful shutdown, the log is
+ * complete (rule D4).
  */
 export function restore(options: CoreOptions, restored: Restored): CoreState {
   const { height, records } = restored
@@ -54,7 +55,7 @@ export function restore(options: CoreOptions, restored: Restored): CoreState {
   }
 }
 
-/** A mark counts only as the last record. */
+/** Returns the clean-shutdown record, which is valid only if it is the last record in the log. */
 function markIn(records: readonly WalRecord[]): Mark | undefined {
   const last = records.at(-1)
   return last?.kind === 'mark' ? last : undefined
@@ -64,7 +65,7 @@ function markIn(records: readonly WalRecord[]): Mark | undefined {
 const highestIn = (records: readonly WalRecord[], kind: 'regency' | 'stop'): Regency =>
   records.reduce((highest, record) => (record.kind === kind ? Math.max(highest, record.regency) : highest), 0)
 
-/** The bounds of a lost disk count only in their view. */
+/** Restores the lost-disk state from the log. Bounds that were computed in another view are discarded. */
 function lostIn({ view }: CoreOptions, records: readonly WalRecord[]): Lost | undefined {
   const last = records.findLast((record) => record.kind === 'lost')
   return last && { bounds: last.bounds?.view === view.id ? last.bounds : undefined }
@@ -92,15 +93,16 @@ const acceptsOf = (instances: Instances): ReadonlyMap<Height, OwnAccept> =>
   )
 
 /**
- * Returns the last record of an orderly stop, with the messages of the current regency that were not logged. A barred
- * replica writes none, because the record would lift the bar at the next start.
+ * Builds the clean-shutdown record, which covers the messages sent in this regency that are not otherwise logged. A
+ * barred replica gets none, because the record would lift the bar on the next startup.
  */
 export function markOf(state: CoreState): Mark | undefined {
   const abstention = abstentionOf(state)
-  // A replica that still asks has not voted since its start.
+  // `asking` is harmless: a replica that is still asking for its earlier votes has not voted since startup.
   if (abstention !== undefined && abstention !== 'asking') return undefined
   const regency = state.regency.number
-  // The next start has only the ledger, so a height that is final in memory does not lift the bar for it.
+  // Check the bar against the durable height, because heights that are final only in memory will be gone after the
+  // restart.
   if (isBarred(state, regency, state.heights.durable)) return undefined
   const writes = state.instances
     .ascending()
@@ -123,7 +125,7 @@ export function durableRecords(state: CoreState): readonly WalRecord[] {
     const { bounds } = abstaining.lost
     records.push({ kind: 'lost', ...(bounds === undefined ? {} : { bounds }) })
   }
-  // The regency of a bar is at most the current one, so no vote of this replica lies above it.
+  // A barred regency is never above the current one, so logging the current regency covers all of this replica's votes.
   const isBinding = state.regency.isLogged || abstaining.barredIn !== undefined || mark !== undefined
   if (isBinding) records.push({ kind: 'regency', regency })
   if (requested > 0) records.push({ kind: 'stop', regency: requested })

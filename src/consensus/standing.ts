@@ -7,12 +7,15 @@ import { punctualMs } from './punctual.js'
 import { type CoreState, leads, others } from './state/index.js'
 
 /**
- * The standing of a lane (rule L5). A leader counts the named batches that others had to fetch. A lane with many of them
- * loses its standing for a while: the leader forwards its batches itself, and names them only when a quorum holds them.
- * Otherwise an author that sends its batches only to the leader would delay every block that names one.
+ * Defends against an author that sends its batches only to the leader, which would delay every block that includes one
+ * (rule L5).
+ *
+ * The leader counts the proposed batches that other replicas had to fetch. A lane with too many temporarily loses its
+ * "standing": the leader then forwards the lane's batches itself, and gives them time to reach a quorum before
+ * proposing them.
  */
 
-/** Counts fetches of batches that this leader named in the current regency. */
+/** Counts a member's fetches of batches that this leader proposed in the current regency. */
 export function onFetched(state: CoreState, from: ReplicaId, batches: readonly Digest[]): void {
   const { members, options, pool } = state
   const regency = state.regency.number
@@ -26,10 +29,14 @@ export function onFetched(state: CoreState, from: ReplicaId, batches: readonly D
   }
 }
 
-/** f + 1 members fetched the batch, so at least one of them is correct. */
+/**
+ * Returns whether the number of members that fetched the batch has just reached f + 1, so that at least one is correct.
+ */
 const isFetched = ({ quorum }: CoreState, { fetchedBy }: PooledBatch): boolean => fetchedBy.size === quorum.f + 1
 
-/** Credits the author if a named batch leaves the pool and nobody had to fetch it. */
+/**
+ * Removes a strike from a lane when one of its proposed batches leaves the pool, and at most f members had to fetch it.
+ */
 export function noteTaken(state: CoreState, { lane, proposedIn, fetchedBy }: PooledBatch): void {
   if (!leads(state) || proposedIn !== state.regency.number) return
   if (fetchedBy.size <= state.quorum.f) state.standings.credit(lane)
@@ -46,8 +53,9 @@ export function withoutStanding(state: CoreState): readonly ReplicaId[] {
 }
 
 /**
- * Forwards the batches of the lanes without standing. Until they are final, they take up at most one batch per lane, or
- * else half of this leader's send window, so an author cannot fill the leader's uplink instead of its own.
+ * Forwards the batches of lanes that have lost their standing. Forwarded batches that are not yet final may use half of
+ * the leader's send window, though each lane always gets one batch. The cap stops an author from shifting its traffic
+ * onto the leader's uplink.
  */
 export function forwardWithheld(state: CoreState, out: Effect[]): void {
   const lanes = withoutStanding(state)
@@ -65,9 +73,9 @@ export function forwardWithheld(state: CoreState, out: Effect[]): void {
 }
 
 /**
- * Returns how long this leader still waits before it names a batch, ms. It waits until a quorum without the author
- * holds the batch, but after forwarding it at most half of the time that a punctual leader has. Voters tolerate free
- * proposals without the batch for twice as long (rule L3).
+ * Returns how much longer the leader holds back a batch from a lane without standing, in ms. The wait ends once a
+ * quorum, excluding the author, holds the batch, or half of `punctualMs` after it was forwarded. Voters tolerate
+ * proposals that omit the batch for twice that long (rule L3).
  */
 export function withheldMs(state: CoreState, batch: PooledBatch): number {
   const { quorum } = state

@@ -10,8 +10,8 @@ import { logRegency, scheduleFetch } from './write.js'
 const NO_DIGEST = '00'.repeat(32)
 
 /**
- * Sends the STOPDATA for the current regency: the base of this replica, and every lock whose data it holds (rules R4
- * and R5).
+ * Sends the new leader this replica's STOPDATA: its ledger tip, and every lock whose value and batches it holds (rules
+ * R4 and R5).
  */
 export function sendStopData(state: CoreState, out: Effect[]): void {
   const regency = state.regency.number
@@ -33,7 +33,7 @@ export function sendStopData(state: CoreState, out: Effect[]): void {
   out.push({ kind: 'send', to: [leader(state)], message, proofs })
 }
 
-/** Returns certificates of the locks within a window above the durable height, of regencies below the current one. */
+/** Returns the locks to report in STOPDATA: those from earlier regencies, up to one window above the durable height. */
 function lockedInstances(state: CoreState): readonly PreparedCertificate[] {
   const { instances, options } = state
   const { durable } = state.heights
@@ -46,7 +46,10 @@ function lockedInstances(state: CoreState): readonly PreparedCertificate[] {
   return locks
 }
 
-/** Returns the newest lock whose data this replica holds. The data of an accepted lock is on its disk. */
+/**
+ * Returns the newest lock from an earlier regency whose value and batches this replica holds. The data of a lock that
+ * it accepted is always available, because it was logged.
+ */
 function lockWithData(state: CoreState, { lock, ownAccept, values }: Instance): PreparedCertificate | undefined {
   return [lock, ownAccept?.lock].find(
     (one) => one !== undefined && one.regency < state.regency.number && isHeld(state, values.get(one.digest)),
@@ -73,7 +76,7 @@ export function onStopData(state: CoreState, signed: Signed<StopData>, out: Effe
   trySync(state, out)
 }
 
-/** Returns the locks that STOPDATA of the current regency name and whose data this leader lacks. */
+/** Returns the locks reported in this regency's STOPDATA whose value or batches the leader still has to fetch. */
 export function wantedLocks(state: CoreState): readonly Lock[] {
   if (state.regency.phase !== 'syncing' || !leads(state)) return []
   return [...state.regency.stopData.values()]
@@ -83,15 +86,16 @@ export function wantedLocks(state: CoreState): readonly Lock[] {
 }
 
 function isLockHeld(state: CoreState, { height, digest }: Lock): boolean {
-  // The base of this leader is its durable height, and its own STOPDATA is always included.
+  // A lock at or below the durable height needs no data. The SYNC always includes the leader's own STOPDATA, so its
+  // base is at least that high.
   if (height <= state.heights.durable) return true
   const instance: Instance | undefined = state.instances.get(height)
   return isHeld(state, instance?.values.get(digest))
 }
 
 /**
- * Sends a SYNC once n - f STOPDATA, including its own, are ready. A STOPDATA is ready if this leader holds the data of
- * all its locks. So it can provide everything that it binds (rule R5).
+ * Sends the SYNC once n - f STOPDATA are ready, including the leader's own. A STOPDATA is ready when the leader holds
+ * the data for all its locks, which guarantees that the leader can serve every value that the SYNC binds (rule R5).
  */
 export function trySync(state: CoreState, out: Effect[]): void {
   const { options, quorum } = state

@@ -7,7 +7,7 @@ import { chooseForRegency, type RegencyChoice, stopDataProblem } from './regency
 import type { CoreState } from './state/index.js'
 import { logRegency, prepareEarly } from './write.js'
 
-/** Computes what a SYNC binds, or explains why it is void. */
+/** Returns the values that a SYNC binds, or the reason why it is invalid. */
 function choiceOf(state: CoreState, { regency, stopData, proofs }: Sync): RegencyChoice | string {
   const { options, quorum, members } = state
   if (stopData.length !== quorum.stopData) return `${stopData.length} STOPDATA, not ${quorum.stopData}`
@@ -49,9 +49,9 @@ function open(state: CoreState, signed: Signed<Sync>, choice: RegencyChoice, out
   state.regency.open(signed, { base: choice.base, top: choice.top, digests: choice.bindings }, state.time.patienceMs)
   logRegency(state, out)
   if (choice.certificate !== undefined) noteCertificate(state, choice.certificate)
-  // Before an orderly stop, this leader may have proposed in this regency.
+  // Only ever skip forward: this leader may already have proposed in this regency before a graceful restart.
   state.proposer.skipTo(Math.max(choice.top, state.heights.final) + 1)
-  // If the base lies below a certified height, the SYNC omits that certificate (rule R9).
+  // This replica knows a certificate above the SYNC's base. Broadcast it, since the others may not (rule R9).
   if (choice.base < state.heights.final && state.heights.certificate !== undefined) {
     out.push({ kind: 'send-certificate', to: 'view', certificate: state.heights.certificate })
   }
@@ -59,7 +59,7 @@ function open(state: CoreState, signed: Signed<Sync>, choice: RegencyChoice, out
   for (const instance of state.instances.ascending()) prepareEarly(state, instance)
 }
 
-/** Batches of bound values count as proposed. */
+/** Marks the batches of the values that the SYNC binds as proposed in this regency. */
 function markBound(state: CoreState): void {
   for (const [height, digest] of state.regency.binding.digests) {
     for (const name of state.instances.get(height)?.values.get(digest)?.batches ?? []) {

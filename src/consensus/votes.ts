@@ -12,10 +12,10 @@ import type {
   Write,
 } from '../protocol/types/index.js'
 
-/** Maximum number of regencies per replica, instance and kind whose votes are kept. Newer ones displace older ones. */
+/** Maximum number of regencies for which a vote table keeps each replica's votes. The oldest is evicted first. */
 const REGENCIES_KEPT_MAX = 4
 
-/** The subject of a vote. Only equal votes of one regency count together (rule R8). */
+/** What a vote is for. Votes count towards the same quorum only if all these fields match (rule R8). */
 export interface Choice {
   readonly regency: Regency
   readonly digest: Digest
@@ -36,7 +36,14 @@ export function choiceOf(vote: Vote): Choice {
   return vote.kind === 'accept' ? { regency, digest, header: vote.header } : { regency, digest }
 }
 
-/** The votes of one kind for one instance. The first vote of each replica and regency counts. */
+/**
+ * Collects and tallies either the WRITEs or the ACCEPTs for one height, and detects equivocation.
+ *
+ * Invariants:
+ * - The table holds at most one vote per replica and regency. A conflicting vote never replaces it.
+ * - It holds at most `REGENCIES_KEPT_MAX` votes per replica.
+ * - The tallies count exactly the stored votes.
+ */
 export class VoteTable<V extends Vote> {
   readonly #votes = new Map<ReplicaId, Signed<V>[]>()
   /** Number of replicas that voted for each choice. Nearly always, there is one choice. */
@@ -63,7 +70,7 @@ export class VoteTable<V extends Vote> {
     const tally = this.#tallies.find(({ choice }) => isSame(choice, vote))
     if (tally === undefined) this.#tallies.push({ choice: choiceOf(vote), count: by })
     else tally.count += by
-    // A Byzantine replica can vote in any number of regencies.
+    // Remove empty tallies, or a Byzantine replica could grow the list by voting in ever more regencies.
     if (tally?.count === 0) this.#tallies.splice(this.#tallies.indexOf(tally), 1)
   }
 

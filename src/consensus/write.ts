@@ -8,8 +8,8 @@ import { type CoreState, type Instance, leads } from './state/index.js'
 import { type Choice, certificateOf } from './votes.js'
 
 /**
- * Sends WRITE (rule N2a): once per regency, within the window, for the eligible digest, with all data available. It
- * does not wait for the disk, except that the log must name the current regency first.
+ * Sends WRITE for an instance if all conditions of rule N2a hold. The WRITE itself is not logged, so it waits for the
+ * disk only if the current regency has not been logged yet.
  */
 export function tryWrite(state: CoreState, instance: Instance, out: Effect[]): void {
   const { number: regency, phase } = state.regency
@@ -18,7 +18,7 @@ export function tryWrite(state: CoreState, instance: Instance, out: Effect[]): v
   if (phase !== 'normal') return
   // A final height needs no vote, and one above the window may belong to the next view (rule N2).
   if (height <= state.heights.final || height > windowTop(state)) return
-  // A second WRITE in a regency could help two values to a quorum.
+  // A second WRITE in the same regency could let two different values reach a quorum.
   if (ownWrite !== undefined && ownWrite.regency >= regency) return
   const digest = eligibleDigest(state, instance)
   // The SYNC binds no value, and the leader has not proposed one yet.
@@ -38,21 +38,22 @@ export function tryWrite(state: CoreState, instance: Instance, out: Effect[]): v
     scheduleFetch(state, out)
     return
   }
-  // A bound value may be final elsewhere, so only a free proposal can be refused for its time, size or lanes.
+  // A value bound by the SYNC may already be final elsewhere, so only a new proposal can be rejected for its time, size
+  // or lanes.
   if (!isBound(state, height) && !isAcceptable(state, instance, value)) return
   instance.noteOwnWrite({ regency, digest })
   logRegency(state, out)
   out.push({ kind: 'send', to: 'view', message: { kind: 'write', height, regency, digest } })
 }
 
-/** Logs the regency before the first message in it that binds this replica. */
+/** Logs the current regency, once. This must happen before the replica sends any vote, proposal or promise in it. */
 export function logRegency(state: CoreState, out: Effect[]): void {
   if (state.regency.isLogged) return
   state.regency.noteLogged()
   out.push({ kind: 'persist', record: { kind: 'regency', regency: state.regency.number } })
 }
 
-/** Checks the free proposal of a leader: its time (rule L7), size (rule N1) and lanes (rule L1). */
+/** Validates a proposal that the SYNC does not bind: its timestamp (rule L7), size (rule N1) and lanes (rule L1). */
 function isAcceptable(state: CoreState, instance: Instance, value: Value): boolean {
   if (leads(state)) return true
   const { quorum } = state
@@ -64,7 +65,10 @@ function isAcceptable(state: CoreState, instance: Instance, value: Value): boole
   return false
 }
 
-/** At least one named batch must continue its lane, as far as this replica can tell. */
+/**
+ * Returns whether at least one of the value's batches advances its lane. Also true for an empty value, or if missing
+ * data makes it impossible to tell.
+ */
 function hasLiveBatch(state: CoreState, { height }: Instance, value: Value): boolean {
   if (value.batches.length === 0) return true
   const { heads, complete } = headsBelow(state, height)
@@ -72,8 +76,8 @@ function hasLiveBatch(state: CoreState, { height }: Instance, value: Value): boo
 }
 
 /**
- * Locks a value (rule N3) after a quorum of WRITEs of the current regency, within the window. WRITEs of a regency
- * without its SYNC make no lock: they could displace a lower lock that the STOPDATA must name.
+ * Locks a value once it has a quorum of WRITEs in the current regency, within the window (rule N3). No lock is formed
+ * before the regency's SYNC arrives, because it could replace an older lock that the STOPDATA must report.
  */
 export function tryPrepare(state: CoreState, instance: Instance, choice: Choice): boolean {
   const { height, lock, writes } = instance

@@ -2,45 +2,55 @@ import { assert } from '../../base/assert.js'
 import type { Digest, Height, LostBounds, Regency, ReplicaId } from '../../protocol/types/index.js'
 import type { OwnAccept } from './instance.js'
 
-/** Heights and regencies that a member reported to a replica which locates its earlier votes (rules D3 and T2). */
+/**
+ * A member's final height and highest requested regency, used to bound this replica's forgotten votes (rules D3 and
+ * T2).
+ */
 export interface Answer {
   readonly height: Height
   readonly requested: Regency
 }
 
-/** This replica's own votes at the start, from ledger and log. */
+/** What the ledger and the log showed about this replica's votes at startup. */
 export interface Begun {
   /** Height of the ledger. */
   readonly height: Height
   /** Highest regency in the log or in the certificate at the tip. This replica may have sent STOPDATA up to it. */
   readonly regency: Regency
-  /** ACCEPTs above the height. */
+  /** The logged ACCEPTs above `height`. */
   readonly accepts: ReadonlyMap<Height, OwnAccept>
 }
 
-/** The disk with earlier votes is lost. `bounds` is known after answers from a quorum of this view. */
+/**
+ * Records that the disk holding this replica's earlier votes was lost. `bounds` is set once a quorum of this view has
+ * responded.
+ */
 export interface Lost {
   readonly bounds: LostBounds | undefined
 }
 
 /**
- * Why this replica may have to abstain (rules D3, T1, T2 and T5). abstention.ts draws the conclusions.
+ * Records the events that can keep this replica from voting: a crash (which "bars" it for a regency), a lost disk, or a
+ * second process with the same key (rules D3, T1, T2 and T5). abstention.ts turns them into a decision.
  *
  * Invariants:
- * - A bar, a lost disk and a twin are never forgotten. Whether they still matter is decided for each vote.
- * - `barHeight` belongs to a bar, and is determined once.
- * - Answers are collected only while a bound is missing.
- * - A replica asks for its earlier votes or for the bounds of a lost disk, but not for both.
+ * - `barredIn`, `lost` and `twin` are never cleared. Whether they still apply is re-evaluated for each vote.
+ * - `barHeight` is set at most once, and only if `barredIn` is set.
+ * - `answers` is empty unless a bound is still unknown.
+ * - The replica never asks for its earlier votes while it is waiting for lost-disk bounds.
  */
 export class Abstaining {
   readonly begun: Begun
-  /** After a restart: the regency in which this replica may have voted before. */
+  /** After a crash: the regency in which this replica may have sent votes that it did not log. */
   readonly barredIn: Regency | undefined
-  /** H of a barred replica: the highest final height that this replica and a quorum of others reported. */
+  /**
+   * The highest final height among this replica and a quorum of its peers (H in the specification). The bar ends two
+   * windows above it.
+   */
   barHeight: Height | undefined
-  /** The regency in which this replica accepted a header that it no longer computes (rule D3). */
+  /** The regency in which this replica accepted a header that its execution no longer produces (rule D3). */
   changedIn: Regency | undefined
-  /** Header of the last changed execution that was reported. */
+  /** The new header in the last `execution-changed` report, kept to avoid reporting it twice. */
   reportedChange: Digest | undefined
   lost: Lost | undefined
   readonly answers = new Map<ReplicaId, Answer>()
@@ -62,7 +72,7 @@ export class Abstaining {
     return this.lost !== undefined && this.lost.bounds === undefined
   }
 
-  /** Returns whether answers of others are still needed to locate earlier votes. */
+  /** Returns whether this replica still needs its peers' responses to bound its forgotten votes. */
   lacksBounds(): boolean {
     return this.#lacksLostBounds() || (this.barredIn !== undefined && this.barHeight === undefined)
   }
@@ -73,8 +83,8 @@ export class Abstaining {
   }
 
   /**
-   * Takes the bounds that the answers have shown.
-   * @returns whether they are the bounds of a lost disk, which the log must keep
+   * Stores the bounds computed from the peers' responses.
+   * @returns whether they apply to a lost disk, in which case the caller must log them
    */
   bound(bounds: LostBounds): boolean {
     this.#forgetAnswers()
@@ -93,7 +103,7 @@ export class Abstaining {
     if (this.asking !== undefined) this.asking = { ...this.asking, sentMs: nowMs }
   }
 
-  /** @returns whether this answer was the last one needed */
+  /** Counts a peer's response to the request for earlier votes. @returns whether it was the last one needed */
   noteTold(from: ReplicaId, needed: number): boolean {
     if (this.asking === undefined) return false
     const told = new Set([...this.asking.told, from])

@@ -1,34 +1,36 @@
 import { assert } from '../../base/assert.js'
 import type { Digest, ReplicaId } from '../../protocol/types/index.js'
 
-/** The search for one missing batch or value. */
+/** Retry state for one missing batch or value. */
 interface Search {
   /** When the batch was first found missing, on the patience clock. */
   readonly sinceMs: number
-  /** In the order of their first tries. */
+  /** The peers asked so far, in the order in which they were first asked. */
   readonly asked: Set<ReplicaId>
   tries: number
   /** Earliest time of the next try. */
   dueMs: number
 }
 
-/** The pause between tries doubles after the second try, up to this limit or two round trips, ms. */
+/**
+ * Cap on the exponential backoff between fetch attempts, in ms. The pause is still never shorter than two round trips.
+ */
 const BACKOFF_MS_MAX = 500
 
 /**
- * What this replica fetches from its peers, and from whom.
+ * Tracks the fetches of missing batches and values, so that retries back off and rotate through the peers.
  *
  * Invariants:
- * - At most one timer for fetches is pending.
- * - Tries are counted only for batches that were missing at the last timeout.
+ * - At most one fetch timer is pending.
+ * - Retry state is kept only for data that was still missing when the timer last fired.
  */
 export class Fetches {
-  /** When an author last delivered a batch after a proposal had named it, on the patience clock. */
+  /** When a batch last arrived from its author later than the proposal that includes it, on the patience clock. */
   lateArrivalMs = Number.NEGATIVE_INFINITY
   #isTimerSet = false
   readonly #searches = new Map<Digest, Search>()
 
-  /** @returns false if the timer is set already */
+  /** Marks the fetch timer as pending. @returns false if it already was */
   setTimer(): boolean {
     const wasSet = this.#isTimerSet
     this.#isTimerSet = true
@@ -53,8 +55,9 @@ export class Fetches {
   }
 
   /**
-   * Returns the holder to ask: another one with each try. Returns `undefined` while the last answer may be on its way.
-   * @param answerMs time that an answer normally takes at most
+   * Returns the next peer to ask, rotating with each attempt, or `undefined` while the previous response may still be
+   * in flight.
+   * @param answerMs the longest time that a response normally takes
    */
   nextHolder(
     digest: Digest,
@@ -73,7 +76,9 @@ export class Fetches {
     return holder
   }
 
-  /** Returns since when a batch was missing, if the search began with `first` and later moved on to `other`. */
+  /**
+   * Returns when the batch was first found missing, provided that `first` was asked first and `other` was asked later.
+   */
   askedBeforeMs(batch: Digest, first: ReplicaId, other: ReplicaId): number | undefined {
     const search = this.#searches.get(batch)
     if (search === undefined) return undefined

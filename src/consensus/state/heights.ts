@@ -2,36 +2,37 @@ import { assert } from '../../base/assert.js'
 import type { FinalityCertificate, Height, LanePlace, ReplicaId } from '../../protocol/types/index.js'
 import type { CoreOptions, ExecutedHeight, Restored } from '../interface.js'
 
-/** Number of windows for which the time of finality is remembered. */
+/** How many windows of recent heights `finalMs` keeps. */
 const TIMES_KEPT_WINDOWS = 4
 
-/** Returns the height below the view. It is final for every member and needs no proof. */
+/** Returns the height just before the view's first. It is final for every member and needs no proof. */
 export const baseOf = ({ firstHeight }: Pick<CoreOptions, 'firstHeight'>): Height => firstHeight - 1
 
 /**
- * How far the chain has come at this replica.
+ * Tracks this replica's progress along the chain: which heights are certified (`final`), also executed
+ * (`executedFinal`), and also on disk (`durable`).
  *
  * Invariants:
- * - base of the view <= `durable` <= `executedFinal` <= `final`, and none of them ever decreases.
- * - `executedFinal` grows block by block, and never beyond `last`.
+ * - `baseOf(options)` <= `durable` <= `executedFinal` <= `final`, and none of them ever decreases.
+ * - `executedFinal` advances one block at a time, and never beyond `last`.
  * - `certificate` proves `final`, and `durableCertificate` proves `durable`. Both belong to this view.
  */
 export class Heights {
-  /** Highest height in the ledger, synced. ACCEPTs, locks and STOPDATA count from it (rule D1). */
+  /** Highest height synced to the ledger. The ACCEPT window, the locks and STOPDATA are relative to it (rule D1). */
   durable: Height
   durableCertificate: FinalityCertificate | undefined
-  /** Highest final height that is executed here, with all below. */
+  /** Highest final height up to which this replica has executed every block. */
   executedFinal: Height
   /** Lane heads at `executedFinal`. */
   readonly heads = new Map<ReplicaId, LanePlace>()
   /** Time at which `executedFinal` last grew. */
   advancedMs = 0
-  /** Whether it last grew through consensus, rather than by downloaded blocks. */
+  /** Whether `executedFinal` last advanced through votes rather than downloaded blocks. */
   followsVotes = false
   final: Height
   /** The newest known certificate. Absent at the start of a view. */
   certificate: FinalityCertificate | undefined
-  /** Times at which heights became final here. They distinguish repeated votes from late ones. */
+  /** When each recent height became final locally. Used to tell retransmitted votes from merely late ones. */
   readonly finalMs = new Map<Height, number>()
   /** Last height of the view, once a final block has determined it. */
   last: Height | undefined
@@ -51,7 +52,7 @@ export class Heights {
     this.durableCertificate = this.certificate
   }
 
-  /** Takes a certificate above `final`. */
+  /** Advances `final` to the height of a newer certificate. */
   certify(certificate: FinalityCertificate, nowMs: number): void {
     const { cid: height } = certificate
     assert(height > this.final, 'the final height only grows')
@@ -62,7 +63,7 @@ export class Heights {
     this.final = height
   }
 
-  /** Takes the next final blocks, which were executed here. */
+  /** Advances `executedFinal` over the given executed, final blocks. */
   advance(blocks: readonly ExecutedHeight[], nowMs: number): void {
     for (const { height, heads, lastHeight } of blocks) {
       assert(height === this.executedFinal + 1, 'blocks become final without a gap')
@@ -83,7 +84,7 @@ export class Heights {
     this.contradicted = true
   }
 
-  /** Takes the certificate of the new tip of the ledger. */
+  /** Advances `durable` after a ledger write, given the new tip's certificate. */
   write(certificate: FinalityCertificate): void {
     assert(certificate.cid > this.durable, 'the ledger only grows')
     assert(certificate.cid <= this.executedFinal, 'the ledger holds only blocks that are final here')

@@ -20,22 +20,23 @@ export { baseOf } from './heights.js'
 export type { Instance } from './instance.js'
 
 /**
- * The state of the core, in parts. Each part is a class that states its invariants, and only its own methods change it.
- * They assert what is cheap to check. ../audit.ts checks the rest, and the invariants between the parts.
+ * The core's state. Each part is a class that documents its invariants, and is modified only through its own methods.
+ * Those methods assert whatever is cheap to check. ../audit.ts checks the rest, including invariants that span several
+ * parts.
  */
 export interface CoreState {
   readonly options: CoreOptions
   readonly quorum: Quorum
   readonly members: ReadonlySet<ReplicaId>
   readonly time: Shared<Time>
-  // Safety rests on these.
+  // State that safety depends on.
   readonly heights: Shared<Heights>
   readonly regency: Shared<RegencyInForce>
   readonly instances: Instances
   readonly abstaining: Shared<Abstaining>
   readonly proposer: Shared<Proposer>
   readonly requests: Shared<Requests>
-  // Progress rests on these.
+  // State that liveness depends on.
   readonly pool: BatchPool
   readonly watch: Shared<LeaderWatch>
   readonly links: Shared<Links>

@@ -14,16 +14,18 @@ import type { Quorum } from '../quorum.js'
 import { VoteTable } from '../votes.js'
 import type { Shared } from './shared.js'
 
-/** A WRITE of this replica. Kept, so that it never sends another one in the same regency. */
+/**
+ * A WRITE that this replica sent. It is remembered so that the replica never sends a different one in the same regency.
+ */
 export interface OwnWrite {
   readonly regency: Regency
   readonly digest: Digest
 }
 
-/** An ACCEPT of this replica, sent or implied by a higher one. */
+/** An ACCEPT that this replica sent, either explicitly or implied by its ACCEPT for a higher height. */
 export interface OwnAccept extends OwnWrite {
   readonly header: Digest
-  /** Header of the block below. Absent for the first height of a view. */
+  /** Header hash of the previous block. Absent for the first height of a view. */
   readonly previous: Digest | undefined
   readonly lock: PreparedCertificate
 }
@@ -39,15 +41,15 @@ export interface Proposal {
 export type Instance = Shared<OpenInstance>
 
 /**
- * The consensus instance of an open height.
+ * The consensus state of one height that is not yet in the ledger: its proposals, votes, lock and execution result.
  *
  * Invariants:
  * - This replica sends at most one WRITE and one ACCEPT per regency (rules N2a and N5).
- * - `lock` is a quorum of WRITEs for this height, and only one of a higher regency replaces it (rule N3).
- * - `ownAccept` rests on a lock of its regency for its value. `lock` is that one or a newer one.
- * - Neither a vote nor a lock is ahead of the regency in force.
- * - `certificate` never changes.
- * - An instance is executed, or waits for its execution, but not both.
+ * - `lock` is a quorum of WRITEs for this height, and is replaced only by one from a higher regency (rule N3).
+ * - `ownAccept` is backed by a lock with the same regency and value. `lock` is that lock or a newer one.
+ * - Neither this replica's votes nor the lock are ahead of the current regency.
+ * - `certificate` never changes once it is set.
+ * - At most one of `executed` and `executing` is set.
  */
 export class OpenInstance {
   readonly height: Height
@@ -55,7 +57,10 @@ export class OpenInstance {
   readonly proposals = new Map<Regency, Proposal>()
   /** Values by digest: proposed, fetched or restored. */
   readonly values = new Map<Digest, Value>()
-  /** Those of the values whose batches exceeded a bound. The mark stays when the batches are dropped (rule N1a). */
+  /**
+   * Digests of the values whose batches exceeded a proposal bound. An entry remains after the batches are dropped (rule
+   * N1a).
+   */
   readonly oversized = new Set<Digest>()
   readonly writes = new VoteTable<Write>()
   readonly accepts = new VoteTable<Accept>()
@@ -63,13 +68,13 @@ export class OpenInstance {
   ownAccept: OwnAccept | undefined
   /** The prepared certificate of the highest regency. */
   lock: PreparedCertificate | undefined
-  /** Decides this height and all below. */
+  /** The finality certificate, which decides this height and all earlier ones. */
   certificate: FinalityCertificate | undefined
-  /** Result of the execution on the blocks below. */
+  /** The result of executing this height on top of the earlier blocks. */
   executed: ExecutedHeight | undefined
   /** The pending request for execution. */
   executing: { readonly token: number; readonly digest: Digest } | undefined
-  /** Time of the last news about the instance, and time at which this replica last resent its own messages. */
+  /** When the last new proposal, vote or certificate arrived, and when this replica last resent its own messages. */
   newsMs: number
   resentMs: number
   resends = 0
@@ -93,8 +98,8 @@ export class OpenInstance {
   }
 
   /**
-   * Forgets the proposals of the regencies below this one, and their values unless a vote or a result rests on them. In
-   * an idle network no block ends their instances, so a leader could otherwise pin more batches in each of its regencies.
+   * Drops the proposals from regencies before `below`, and any values that no vote, lock or execution refers to. In an
+   * idle network these instances stay open, so a leader could otherwise pin more batches in memory each time it leads.
    */
   forgetProposals(below: Regency): void {
     const { proposals, values, ownWrite, lock, ownAccept, certificate, executed, executing } = this
@@ -115,7 +120,7 @@ export class OpenInstance {
     this.lock = certificate
   }
 
-  /** Accepts the executed value, which is the locked one. */
+  /** Records this replica's ACCEPT. The executed value must be the locked one. */
   accept(previous: Digest | undefined): OwnAccept {
     const { executed, lock } = this
     assert(lock !== undefined && executed?.digest === lock.digest, 'a replica accepts what it has locked and executed')
@@ -124,7 +129,7 @@ export class OpenInstance {
     return this.ownAccept
   }
 
-  /** Takes an ACCEPT from the log, unless a newer one is known. */
+  /** Restores an ACCEPT from the log, unless one from a later regency is already known. */
   restoreAccept(accept: OwnAccept, value: Value | undefined): void {
     if (this.ownAccept !== undefined && this.ownAccept.regency > accept.regency) return
     this.ownAccept = accept
@@ -142,7 +147,7 @@ export class OpenInstance {
     this.executing = { token, digest }
   }
 
-  /** @param block the result, or nothing if the result is void */
+  /** @param block the execution result, or `undefined` to discard it */
   endExecution(block: ExecutedHeight | undefined): void {
     this.executing = undefined
     this.executed = block
@@ -152,7 +157,7 @@ export class OpenInstance {
     this.newsMs = nowMs
   }
 
-  /** A new vote of another replica shows that the instance is alive, so repetitions begin with their shortest pause. */
+  /** Resets the resend backoff, because a new vote from another replica shows that the instance is making progress. */
   noteVote(nowMs: number): void {
     this.newsMs = nowMs
     this.resends = 0

@@ -2,11 +2,12 @@ import type { Height } from '../../protocol/types/index.js'
 import { type Instance, OpenInstance } from './instance.js'
 
 /**
- * The instances of the open heights.
+ * Holds the consensus instance of each open height, creating it on first use and dropping it once its block is in the
+ * ledger.
  *
  * Invariants:
- * - Every instance lies above the durable height.
- * - No two requests for execution have the same token, so a late result is never taken for a newer one.
+ * - Every instance is above the durable height.
+ * - Every execution request has a unique token, so a stale result is never mistaken for a newer one.
  */
 export class Instances {
   readonly #byHeight = new Map<Height, OpenInstance>()
@@ -40,7 +41,7 @@ export class Instances {
     return this.#token
   }
 
-  /** Drops the results from a height on, because the value below changed. */
+  /** Discards the execution results at height `from` and above, because a value that they depend on has changed. */
   dropExecuted(from: Height): void {
     for (const instance of this.#byHeight.values()) if (instance.height >= from) instance.endExecution(undefined)
   }

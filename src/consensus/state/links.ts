@@ -3,7 +3,7 @@ import type { BrokenLink, ReplicaId } from '../../protocol/types/index.js'
 
 /** A member counts as unheard once this replica has sent this many statuses without receiving anything from it. */
 const UNHEARD_PERIODS = 3
-/** A relay is replaced after this many status periods without anything useful from its source. */
+/** A relay is replaced after this many status periods in which it forwarded nothing useful. */
 const RELAY_PERIODS = 3
 
 interface Relay {
@@ -12,15 +12,16 @@ interface Relay {
 }
 
 /**
- * Which members this replica hears, and who relays for whom (rule L10). Time is counted in this replica's own statuses, so
- * neither a pause nor an idle network makes a peer look offline.
+ * Tracks which members this replica receives messages from, and the relays that bridge broken links (rule L10). Time is
+ * measured in statuses sent by this replica, so neither a local pause nor an idle network makes a peer look offline.
  *
- * Invariant: a replica relays at most one source to each peer, and asks each peer for at most one.
+ * Invariant: this replica relays at most one member's messages to each peer, and asks each peer to relay at most one
+ * member's.
  */
 export class Links {
-  /** The source that each peer has asked this replica to relay. */
+  /** For each peer, the member whose messages it has asked this replica to relay. */
   readonly requested = new Map<ReplicaId, ReplicaId>()
-  /** This replica's relays, by source. */
+  /** For each unreachable member, the peer that relays its messages to this replica. */
   relays = new Map<ReplicaId, Relay>()
   #period = 0
   readonly #heardIn = new Map<ReplicaId, number>()
@@ -33,7 +34,10 @@ export class Links {
     return this.#period - (this.#heardIn.get(member) ?? 0) >= UNHEARD_PERIODS
   }
 
-  /** Notes that a member delivered a useful message or batch of a source, which may be the member itself. */
+  /**
+   * Records that `from` delivered a useful message or batch that originated at `source`. The two may be the same
+   * member.
+   */
   noteDelivery(source: ReplicaId, from: ReplicaId): void {
     this.hear(from)
     const relay = this.relays.get(source)

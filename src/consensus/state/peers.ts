@@ -4,29 +4,30 @@ import { LIMITS, type PeerStatus, type ReplicaId } from '../../protocol/types/in
 import type { CoreOptions } from '../interface.js'
 import { quorumOf } from '../quorum.js'
 
-/** A height or regency whose proof a member lacks, and how often it has shown that before. */
+/** A height or regency for which a member lacks the proof (`subject`), and the current retry round for sending it. */
 interface Need {
   readonly subject: number
   readonly round: number
 }
 
 /**
- * What the peers report, what this replica measures, and when it last told them something.
+ * Holds each peer's latest status and this replica's own measurements, and derives from them the round-trip time that
+ * scales the timeouts. Also records when statuses and proofs were sent, to rate-limit them.
  *
  * Invariants:
- * - Statuses of replicas outside the view are bounded in number.
- * - `roundTripMs` follows every change of a status or a measurement.
+ * - The number of statuses kept for replicas outside the view is bounded.
+ * - `roundTripMs` is recomputed whenever a status or a measurement changes.
  */
 export class Peers {
   readonly statuses = new Map<ReplicaId, PeerStatus>()
-  /** Those of them that vote only in a later view. */
+  /** The peers in `statuses` that are voters only in a later view. */
   readonly laterVoters = new Set<ReplicaId>()
-  /** Measurements of this replica: its round trip to a quorum, and its time for a full proposal (rule L4). */
+  /** This replica's measured round-trip time to a quorum, and its time to process a full proposal (rule L4). */
   ownRoundTripMs = 0
   proposalMs = 0
   /** This replica's send window per peer (rule L9). */
   windowBytes = Number.POSITIVE_INFINITY
-  /** R, on which the members agree. */
+  /** R: the agreed round-trip time, derived from the measurements that the members publish. */
   roundTripMs = 0
   #lowestRoundTripMs = Number.POSITIVE_INFINITY
   statusSentMs = Number.NEGATIVE_INFINITY
@@ -54,7 +55,10 @@ export class Peers {
     this.#agreeOnRoundTrip()
   }
 
-  /** Candidates come and go, each with a new id. Those that still exist send another status soon. */
+  /**
+   * Drops all non-members' statuses when the table is full. Every candidate has a new id, so they would accumulate
+   * otherwise. Peers that still exist will soon send another status.
+   */
   #forgetOutsiders(): void {
     if (this.statuses.size < this.#statusesMax()) return
     const { replicas } = this.#options.view
@@ -67,8 +71,8 @@ export class Peers {
   }
 
   /**
-   * Agrees on R, as in Prime (Amir et al., TDSC 2011): the (f + 1)-th largest of the round trips that the members
-   * publish. So no f members can raise it above the measurement of a correct replica.
+   * Computes R as in Prime (Amir et al., TDSC 2011): the (f + 1)-th largest round-trip time that the members publish.
+   * This way, f faulty members cannot raise it above a correct replica's measurement.
    */
   #agreeOnRoundTrip(): void {
     const { self, view } = this.#options
@@ -76,12 +80,12 @@ export class Peers {
       id === self ? this.ownRoundTripMs : (this.statuses.get(id)?.roundTripMs ?? 0),
     )
     this.roundTripMs = sortNumbers(published).reverse()[quorumOf(published.length).f] ?? 0
-    // R starts too low, while only some members have measured.
+    // R is too low until a quorum has published measurements, so do not use it as the baseline before then.
     const isSettled = published.filter((ms) => ms > 0).length >= quorumOf(published.length).votes
     if (isSettled) this.#lowestRoundTripMs = Math.min(this.#lowestRoundTripMs, this.roundTripMs)
   }
 
-  /** The part of R that full links cause. */
+  /** The queueing delay in the round-trip time R, estimated as its excess over the lowest R seen. */
   get queuedMs(): number {
     return Math.max(0, this.roundTripMs - this.#lowestRoundTripMs)
   }
@@ -99,7 +103,7 @@ export class Peers {
     this.answeredMs.set(peer, nowMs)
   }
 
-  /** Notes that a member lacks a proof, and returns the round of its repair (rule L6). */
+  /** Records that a member lacks a proof, and returns the zero-based retry round for sending it (rule L6). */
   noteNeed(member: ReplicaId, kind: 'certificate' | 'regency', subject: number): number {
     const last = this.#needs[kind].get(member)
     const need =

@@ -2,11 +2,11 @@ import { assert } from '../../base/assert.js'
 import type { Height, ReplicaId } from '../../protocol/types/index.js'
 
 /**
- * What this replica needs to propose when it leads.
+ * The leader's state for deciding when to propose, at which height, and which lane to serve first.
  *
  * Invariants:
- * - Within a regency, `nextFree` only grows, so a leader proposes once per height (rule N1).
- * - `nextFree` lies above every bound height and every final block that is executed here.
+ * - Within a regency, `nextFree` only increases, so a leader proposes once per height (rule N1).
+ * - `nextFree` is above every height that the SYNC binds, and above every executed final block.
  */
 export class Proposer {
   /** Height of the next proposal. */
@@ -20,9 +20,9 @@ export class Proposer {
   dueMs: number | undefined
   /** Moving average of the time from the arrival of a batch to its finality, ms. */
   latencyMs = 0
-  /** Heights up to which empty blocks are proposed, by abstaining peer. */
+  /** For each abstaining peer, the height that the leader has agreed to pass with empty blocks. */
   readonly emptyUntil = new Map<ReplicaId, { readonly height: Height; readonly grantedMs: number }>()
-  /** Height up to which empty blocks are proposed for a change of contracts. */
+  /** Height at which a scheduled contract change takes effect. The leader proposes empty blocks up to it. */
   awaited: Height = 0
 
   constructor(nextFree: Height) {
@@ -37,7 +37,9 @@ export class Proposer {
     this.nextFree = Math.max(this.nextFree, height)
   }
 
-  /** Notes a proposal at the next free height, whose last batch belongs to a lane. */
+  /**
+   * Records a proposal at `nextFree`. `lastLane` is the lane of its last batch, after which the round-robin resumes.
+   */
   notePropose(isLarge: boolean, lastLane: ReplicaId | undefined, nowMs: number): void {
     this.nextFree += 1
     this.lanePointer = lastLane ?? this.lanePointer

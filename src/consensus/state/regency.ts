@@ -15,7 +15,7 @@ import type { Quorum } from '../quorum.js'
 /** `syncing`: the regency is installed, and its SYNC is missing. */
 export type Phase = 'normal' | 'syncing'
 
-/** Last record of an orderly stop. */
+/** The clean-shutdown record, which a graceful shutdown appends to the log last. */
 export type Mark = Extract<WalRecord, { kind: 'mark' }>
 
 /** Values that a SYNC binds in the current regency. */
@@ -28,23 +28,24 @@ export interface Binding {
 const nothingAbove = (base: Height): Binding => ({ base, top: base, digests: new Map() })
 
 /**
- * The regency in force, and the change that leads into it.
+ * Tracks the current regency, and the progress of the leader change that starts it (STOP, STOPDATA and SYNC).
  *
  * Invariants:
  * - `number` never decreases, so this replica never votes in an older regency again (rule R1).
- * - Every regency but the first is `normal` only with its SYNC. The SYNC binds every height from its base to its top.
+ * - Except in regency 1, the phase is `normal` only once the SYNC has arrived. It binds every height above its base, up
+ *   to its top.
  * - `installedBy` is a quorum of STOPs for this regency or a higher one, or empty if they are unknown.
- * - `stopData` holds nothing of an older regency.
- * - `mark` is gone once the log names the regency again (rule D4).
+ * - `stopData` holds no message for an older regency.
+ * - `mark` is cleared as soon as a regency is logged (rule D4).
  */
 export class RegencyInForce {
   number: Regency
   phase: Phase
-  /** On the patience clock. */
+  /** When the current phase began, on the patience clock. */
   phaseSinceMs = 0
-  /** Whether the log names this regency. */
+  /** Whether this regency has been recorded in the write-ahead log. */
   isLogged = false
-  /** Record of the orderly stop before this start, until this replica sends anything (rule D4). */
+  /** The previous run's clean-shutdown record. It is kept until this run logs a regency (rule D4). */
   mark: Mark | undefined
   installedBy: readonly Signed<Stop>[] = []
   /** STOPDATA for a regency that this replica leads. */
@@ -54,13 +55,13 @@ export class RegencyInForce {
   /** The SYNC, and its signed form unless this replica just created it. */
   sync: Sync | undefined
   signedSync: Signed<Sync> | undefined
-  /** This replica sent a SYNC of this regency before an orderly stop. */
+  /** Whether this replica already sent this regency's SYNC before a graceful restart. */
   syncedBefore: boolean
   binding: Binding
   /** The leader contradicted itself, or proposed something that a correct leader never proposes. */
   leaderAtFault: 'evidence' | 'refused' | undefined
 
-  /** @param base the height below the view */
+  /** @param base the height just before the view's first */
   constructor(number: Regency, base: Height, mark: Mark | undefined) {
     this.number = number
     this.phase = number > 1 ? 'syncing' : 'normal'

@@ -16,24 +16,24 @@ export interface HeardStop {
 const isLater = (a: Stop, b: Stop): boolean => a.start > b.start || (a.start === b.start && a.number > b.number)
 
 /**
- * Requests for another regency: the STOPs of this replica and of the others (rules R1 and R2).
+ * Tracks the requests for a leader change: this replica's STOP and those of the other members (rules R1 and R2).
  *
  * Invariants:
- * - `own` asks for a regency above the one in force, and `highest` covers it.
- * - Each STOP of this replica has a higher number than the one before.
- * - `heard` holds the latest STOP of each member, and none of anybody else.
+ * - If `own` is set, its regency is above the current one and at most `highest`.
+ * - This replica's STOPs have strictly increasing numbers.
+ * - `heard` holds only members' STOPs, and only the latest from each.
  */
 export class Requests {
   /** What this replica requests now. */
   own: RegencyRequest | undefined
-  /** Highest regency that this replica ever requested. The log names it. */
+  /** Highest regency that this replica has ever requested. It is persisted in the log. */
   highest: Regency
-  /** This leader resigned before an orderly stop (rule D4). */
+  /** Whether this replica has resigned as leader ahead of a graceful shutdown (rule D4). */
   resigns = false
   /** Time of the last STOP of this replica. */
   sentMs = Number.NEGATIVE_INFINITY
   readonly heard = new Map<ReplicaId, HeardStop>()
-  /** Last time that a replica was granted the regency that it needs to vote (rule T2). */
+  /** When each replica was last granted a regency change so that it could vote again (rule T2). */
   readonly grantedMs = new Map<ReplicaId, number>()
   #number = 0
 
@@ -50,8 +50,8 @@ export class Requests {
   }
 
   /**
-   * Notes a STOP of this replica, and returns its number. The clock provides the number, in µs, so that it also grows
-   * from one view to the next.
+   * Records an outgoing STOP, and returns its sequence number. The number is derived from the clock, in µs, so that it
+   * keeps increasing across views.
    */
   nextStop(regency: Regency, nowMs: number): number {
     const number = Math.max(this.#number + 1, Math.floor(nowMs * 1_000))
@@ -62,7 +62,7 @@ export class Requests {
     return number
   }
 
-  /** @returns false if a later STOP of the sender is known */
+  /** Stores a member's STOP. @returns false if it is not newer than the one already stored */
   hear(signed: Signed<Stop>, nowMs: number): boolean {
     const known = this.heard.get(signed.sender)
     if (known !== undefined && !isLater(signed.message, known.signed.message)) return false

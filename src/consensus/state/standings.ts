@@ -1,12 +1,15 @@
 import type { ReplicaId } from '../../protocol/types/index.js'
 
-/** Excess of fetched batches over others at which a lane loses its standing. */
+/**
+ * Number of strikes at which a lane loses its standing. A batch that peers had to fetch adds a strike, and any other
+ * batch removes one.
+ */
 const STRIKES_MAX = 3
-/** Duration of the first loss, ms. */
+/** How long a lane loses its standing the first time, in ms. */
 const LOST_MS = 60_000
-/** Number of further losses that each double it. */
+/** Maximum number of times that `LOST_MS` doubles for a repeat offender. */
 const LOST_DOUBLINGS_MAX = 3
-/** Time with standing after which losses are forgotten, ms. */
+/** Time in good standing after which a lane's earlier penalties are forgotten, in ms. */
 const CLEAN_MS = 600_000
 
 interface Standing {
@@ -16,9 +19,10 @@ interface Standing {
 }
 
 /**
- * How often each lane made others fetch its batches, as the leader sees it (rule L5).
+ * The leader's record of how often peers had to fetch each lane's batches, and of which lanes have lost their standing
+ * as a result (rule L5).
  *
- * Invariant: a lane without standing collects no strikes, so every loss ends.
+ * Invariant: a lane collects no strikes while it is without standing, so every penalty expires.
  */
 export class Standings {
   readonly #byLane = new Map<ReplicaId, Standing>()

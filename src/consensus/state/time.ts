@@ -1,18 +1,21 @@
 import type { TimeMs } from '../../protocol/types/index.js'
 import type { Now } from '../interface.js'
 
-/** Maximum step of the patience clock, ms. Slow ticks and long transactions (rule N4a) slow it down, but never stop it. */
+/**
+ * The most that the patience clock advances per input, in ms. Delayed ticks and long transactions (rule N4a) therefore
+ * slow the clock down, but never stop it.
+ */
 const PATIENCE_STEP_MS_MAX = 500
 
 /**
- * The clocks as of the current input (rule L7).
+ * Holds the clock readings for the current input, so that the core never reads a clock itself (rule L7).
  *
- * Invariant: `nowMs` and `patienceMs` never go back, whatever the runtime reports. `wallMs` may jump.
+ * Invariant: `nowMs` and `patienceMs` never decrease, whatever the runtime reports. `wallMs` may jump.
  */
 export class Time {
   nowMs = 0
   wallMs: TimeMs = 0
-  /** Runs like `nowMs`, but stops while this process is paused. Leaders are judged by it. */
+  /** The patience clock, on which leader timeouts run. It follows `nowMs`, but skips long pauses of this process. */
   patienceMs = 0
 
   begin({ monotonicMs, wallMs }: Now): void {

@@ -1,50 +1,57 @@
 import { assert } from '../../base/assert.js'
 import type { Height, ReplicaId } from '../../protocol/types/index.js'
 
-/** Largest factor by which timeouts and pace are relaxed. */
+/** Maximum backoff multiplier for the timeouts and the pace limits. */
 const SCALE_MAX = 64
-/** Punctual time that compensates one unit of lateness. A leader may be late for a sixth of the time. */
+/** Milliseconds on time needed to cancel one millisecond of lateness. A leader may thus be late a sixth of the time. */
 const PUNCTUAL_PER_LATE = 5
-/** Time without lateness after which a relaxed pace is halved, ms. */
+/** Time without lateness after which `paceScale` is halved, in ms. */
 const RELAXED_MS = 600_000
 
-/** Service of the leader to a lane since it owes the lane a batch (rule L3). */
+/** Since when a lane has been waiting for the leader to serve it, and how many proposals have skipped it (rule L3). */
 export interface Duty {
   readonly sinceMs: number
   readonly proposals: number
 }
 
 /**
- * How the current leader serves this replica (rules L3 and L4). All times are on the patience clock. clocks.ts, pace.ts
- * and duty.ts judge the leader by them.
+ * Measures the current leader's performance (rules L3 and L4). clocks.ts, pace.ts and duty.ts use these measurements to
+ * decide when to replace it. All times are on the patience clock.
  *
  * Invariants:
- * - Both scales lie between 1 and `SCALE_MAX`, and lateness is never negative.
- * - No clock runs while the regency waits for its SYNC, so a leader never inherits the delays of another.
+ * - `paceScale` and `timeoutScale` are between 1 and `SCALE_MAX`, and `lateMs` is never negative.
+ * - None of these timers runs while the regency waits for its SYNC, so a leader never inherits its predecessor's
+ *   delays.
  */
 export class LeaderWatch {
-  /** Start of the wait for a proposal, and for the lowest open height to become final. */
+  /**
+   * When the wait for the next proposal began. `finish` holds the same for the wait until the lowest open height is
+   * final.
+   */
   turnSinceMs: number | undefined
   finish: { readonly height: Height; readonly sinceMs: number } | undefined
   readonly duties = new Map<ReplicaId, Duty>()
-  /** By lane: time since which the leader has not reported a batch that this replica holds. */
+  /** For each lane, since when this replica has held a next batch that is missing from the leader's status. */
   readonly unshown = new Map<ReplicaId, number>()
   /** Accumulated lateness of the leader, ms. */
   lateMs = 0
-  /** Doubles with each leader that is replaced for its pace, and halves with each long period without lateness. */
+  /**
+   * Multiplier for the pace limits. It doubles when a leader is replaced for being slow, and halves after each
+   * `RELAXED_MS` without lateness.
+   */
   paceScale = 1
-  /** Doubles with each failed regency, and halves with every final height. */
+  /** Multiplier for the timeouts. It doubles with each failed regency, and halves with every final height. */
   timeoutScale = 1
   /** Whether a height became final in the current regency. */
   hasServed = true
-  /** Members whose status has arrived since the last regency with a final height ended. */
+  /** Members that have sent a status since the end of the last regency that finalized a block. */
   readonly heard = new Set<ReplicaId>()
   #judgedMs = 0
   #lastLateMs = 0
 
   /**
-   * Begins to watch the next leader. A regency without a final height has failed, unless its leader was offline. After
-   * a leader that was too slow, the next one has twice the time, because the machines may be slow.
+   * Resets the measurements for a new leader. The timeouts double if the previous regency finalized nothing, unless its
+   * leader was offline. The pace limits double if the previous leader was too slow, because all machines may be slow.
    */
   beginRegency(wasTooSlow: boolean, wasOffline = false): void {
     if (this.hasServed) this.heard.clear()
@@ -67,7 +74,10 @@ export class LeaderWatch {
     this.turnSinceMs = undefined
   }
 
-  /** @param open the lowest height that is proposed and not final */
+  /**
+   * Starts or stops the turn and finish timers.
+   * @param open the lowest height that is proposed but not final
+   */
   wind(isLeadersTurn: boolean, open: Height | undefined, patienceMs: number): void {
     if (!isLeadersTurn) this.turnSinceMs = undefined
     else this.turnSinceMs ??= patienceMs
@@ -116,7 +126,7 @@ export class LeaderWatch {
     this.unshown.delete(lane)
   }
 
-  /** Counts a proposal against each duty that is older than the grace period. */
+  /** Counts a missed proposal for each lane that has been waiting for at least the grace period. */
   countProposal(patienceMs: number, graceMs: number): void {
     for (const [lane, { sinceMs, proposals }] of this.duties) {
       if (patienceMs - sinceMs >= graceMs) this.duties.set(lane, { sinceMs, proposals: proposals + 1 })
