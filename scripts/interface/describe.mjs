@@ -40,6 +40,7 @@ function* commandFacts(command, name) {
 
 /** @param {Record<string, any>} document of OpenAPI */
 function* routeFacts({ paths, components }) {
+  const resolved = (schema) => (schema.$ref === undefined ? schema : components.schemas[schema.$ref.split('/').at(-1)])
   for (const [name, schema] of Object.entries(components?.schemas ?? {})) yield* outputFacts(name, schema)
   for (const [path, methods] of Object.entries(paths)) {
     for (const [method, { operationId, parameters = [], requestBody, responses }] of Object.entries(methods)) {
@@ -49,10 +50,10 @@ function* routeFacts({ paths, components }) {
         yield* inputFacts(`${route} ${place}=${name.replace('*', 'key')}`, schema, required && place !== 'path')
       }
       for (const [type, { schema }] of Object.entries(requestBody?.content ?? {}))
-        yield* inputFacts(`${route} body=${type}`, schema, false)
+        yield* inputFacts(`${route} body=${type}`, resolved(schema), false)
       for (const [status, { content = {} }] of Object.entries(responses)) {
         for (const [type, { schema }] of Object.entries(content)) {
-          if (type !== 'application/problem+json') yield* outputFacts(`${route} ${status}=${type}`, schema)
+          if (type !== 'application/problem+json') yield* outputFacts(`${route} ${status}=${type}`, resolved(schema))
         }
       }
     }

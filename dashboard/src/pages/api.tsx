@@ -21,7 +21,7 @@ interface Operation {
   readonly summary: string
   readonly tags: readonly string[]
   readonly parameters?: readonly Parameter[]
-  readonly requestBody?: { readonly description?: string; readonly content: Content }
+  readonly requestBody?: { readonly description?: string; readonly required?: boolean; readonly content: Content }
   readonly responses: Readonly<Record<string, { readonly description: string; readonly content?: Content }>>
   readonly security?: readonly Readonly<Record<string, unknown>>[]
 }
@@ -42,9 +42,16 @@ const routesOf = ({ paths }: Description): readonly Route[] =>
     Object.entries(methods).map(([method, operation]) => ({ method: method.toUpperCase(), path, operation })),
   )
 
+/** Loads the document, and replaces each reference with the schema that it names. */
+async function loadDescription(): Promise<Description> {
+  const text = await (await request('/openapi.json')).text()
+  const { schemas } = JSON.parse(text).components
+  return JSON.parse(text, (_, value) => schemas[value?.$ref?.split('/').at(-1)] ?? value)
+}
+
 /** Describes the HTTP API of the replica from its own OpenAPI document. */
 export function ApiPage() {
-  const description = useData(async () => (await (await request('/openapi.json')).json()) as Description, '')
+  const description = useData(loadDescription, '')
   return (
     <Loaded of={description}>
       {(loaded) => (
@@ -137,14 +144,11 @@ function Answer(properties: { readonly isProblem: boolean; readonly of: Operatio
 function curlOf({ method, path, operation }: Route): string {
   const url = `${BASE}${path.replace(/\{(.+?)\}/g, (_, name: string) => name.toUpperCase())}`
   const [type] = Object.keys(operation.requestBody?.content ?? {})
+  const data = operation.requestBody?.required ? '--data-binary @FILE' : `-d '{}'`
   const isOpen = operation.security?.some((scheme) => Object.keys(scheme).length === 0) ?? true
   return [
     `curl ${method === 'GET' ? '' : `-X ${method} `}'${url}'`,
     ...(isOpen && method === 'GET' && READER === undefined ? [] : [`-H 'authorization: Bearer TOKEN'`]),
-    ...(type === undefined
-      ? method === 'POST'
-        ? [`-H 'content-type: application/json' -d '{}'`]
-        : []
-      : [`-H 'content-type: ${type}' --data-binary @FILE`]),
+    ...(type === undefined ? [] : [`-H 'content-type: ${type}' ${data}`]),
   ].join(' \\\n  ')
 }

@@ -15,7 +15,7 @@ export interface Answer<Tag extends string = string> {
   readonly tag: Tag
   readonly schema: Schema
   readonly type?: string
-  /** Body, if it is not JSON. */
+  /** The request body, unless the route's own schema describes it. */
   readonly body?: Json
   /** Codes of its problems, besides those of every route. */
   readonly problems?: readonly string[]

@@ -1,4 +1,4 @@
-import { type Answer, COMPONENTS, described, type Json, type Operation, text } from './description.js'
+import { type Answer, COMPONENTS, described, type Json, type Operation, type Schema, text } from './description.js'
 import { SCHEMAS } from './generated/schemas.js'
 
 /**
@@ -29,6 +29,25 @@ const SUBMIT = [
   ...['identity/not-authorized', 'identity/unknown-key', 'identity/wrong-organization'],
 ]
 
+const REQUEST_SCHEMAS = {
+  Arguments: {
+    title: 'Arguments',
+    description: 'The arguments of a method or query, by name. `GET /v1/contracts` returns the schema for each.',
+    type: 'object',
+    additionalProperties: true,
+  },
+}
+
+/** Generators name their types after the schemas that are referenced. */
+const ref = (name: keyof typeof SCHEMAS | keyof typeof REQUEST_SCHEMAS): Schema => ({
+  $ref: `#/components/schemas/${name}`,
+})
+
+const ARGUMENTS = {
+  description: 'The arguments as a JSON object; defaults to `{}`',
+  content: { 'application/json': { schema: ref('Arguments') } },
+}
+
 const ENCODED = {
   description: 'An encoded transaction, see `TransactionBody` in src/protocol/codec/etalon.proto',
   required: true,
@@ -39,7 +58,7 @@ const ANSWERS: Readonly<Record<string, Answer<keyof typeof TAGS>>> = {
   'post /v1/transactions': {
     id: 'submitTransaction',
     tag: 'Transactions',
-    schema: SCHEMAS.ReceiptDocument,
+    schema: ref('ReceiptDocument'),
     problems: [...SUBMIT, 'transaction/outcome-unknown'],
     forwarded: true,
     body: ENCODED,
@@ -47,26 +66,27 @@ const ANSWERS: Readonly<Record<string, Answer<keyof typeof TAGS>>> = {
   'post /v1/transactions/batch': {
     id: 'submitTransactions',
     tag: 'Transactions',
-    schema: SCHEMAS.BatchResults,
+    schema: ref('BatchResults'),
     problems: ['api/unauthorized', 'api/too-large', 'replica/busy'],
   },
   'get /v1/transactions/{id}/content': {
     id: 'getTransaction',
     tag: 'Transactions',
-    schema: SCHEMAS.TransactionContent,
+    schema: ref('TransactionContent'),
     problems: ['api/unauthorized', 'state/not-final', 'transaction/unknown', 'transaction/not-held'],
   },
   'post /v1/calls/{contract}/{method}': {
     id: 'submitCall',
     tag: 'Transactions',
-    schema: SCHEMAS.ReceiptDocument,
+    schema: ref('ReceiptDocument'),
     problems: SUBMIT,
-    accepted: SCHEMAS.AcceptedCall,
+    accepted: ref('AcceptedCall'),
+    body: ARGUMENTS,
   },
   'post /v1/attestations/{system}/{version}': {
     id: 'attest',
     tag: 'Transactions',
-    schema: SCHEMAS.AttestationAnswer,
+    schema: ref('AttestationAnswer'),
     problems: [
       ...[...READ, 'api/too-large', 'replica/stopping'],
       ...['measure/not-attesting', 'measure/not-in-force', 'measure/program-failed', 'measuring/bad-input'],
@@ -77,39 +97,40 @@ const ANSWERS: Readonly<Record<string, Answer<keyof typeof TAGS>>> = {
   'get /v1/transactions/{id}': {
     id: 'getReceipt',
     tag: 'Transactions',
-    schema: SCHEMAS.ReceiptDocument,
+    schema: ref('ReceiptDocument'),
     problems: [...READ, 'transaction/unknown', 'transaction/not-held'],
     kept: true,
   },
   'get /v1/state/{key}': {
     id: 'getState',
     tag: 'Reads',
-    schema: SCHEMAS.ProvenValue,
+    schema: ref('ProvenValue'),
     problems: READ,
   },
   'get /v1/entries': {
     id: 'listEntries',
     tag: 'Reads',
-    schema: SCHEMAS.Entries,
+    schema: ref('Entries'),
     problems: READ,
   },
   'post /v1/query/{contract}/{query}': {
     id: 'query',
     tag: 'Reads',
-    schema: SCHEMAS.QueryResult,
+    schema: ref('QueryResult'),
     problems: [...READ, ...CALL, 'runtime/unknown-query', 'runtime/answer-too-large', 'read/overtaken'],
+    body: ARGUMENTS,
   },
   'get /v1/blocks/{height}': {
     id: 'getBlock',
     tag: 'Reads',
-    schema: SCHEMAS.BlockSummary,
+    schema: ref('BlockSummary'),
     problems: [...READ, 'block/unknown', 'block/pruned'],
     kept: true,
   },
   'get /v1/blocks/{height}/receipts': {
     id: 'getBlockReceipts',
     tag: 'Reads',
-    schema: SCHEMAS.ProvenBlockDocument,
+    schema: ref('ProvenBlockDocument'),
     problems: [...READ, 'block/unknown', 'block/pruned'],
     kept: true,
   },
@@ -120,33 +141,33 @@ const ANSWERS: Readonly<Record<string, Answer<keyof typeof TAGS>>> = {
     type: 'text/event-stream',
     problems: ['api/unauthorized', 'replica/busy'],
   },
-  'get /v1/contracts': { id: 'getContracts', tag: 'Network', schema: SCHEMAS.Description },
-  'get /v1/genesis': { id: 'getGenesis', tag: 'Network', schema: SCHEMAS.Genesis },
-  'get /v1/views': { id: 'getViews', tag: 'Network', schema: SCHEMAS.ViewLinks },
+  'get /v1/contracts': { id: 'getContracts', tag: 'Network', schema: ref('Description') },
+  'get /v1/genesis': { id: 'getGenesis', tag: 'Network', schema: ref('Genesis') },
+  'get /v1/views': { id: 'getViews', tag: 'Network', schema: ref('ViewLinks') },
   'get /v1/evidence': {
     id: 'getEvidence',
     tag: 'Network',
-    schema: SCHEMAS.EvidenceList,
+    schema: ref('EvidenceList'),
     problems: ['api/unauthorized'],
   },
-  'get /v1/status': { id: 'getStatus', tag: 'Operation', schema: SCHEMAS.NodeStatus },
-  'get /v1/snapshots': { id: 'getSnapshots', tag: 'Operation', schema: SCHEMAS.Snapshots },
+  'get /v1/status': { id: 'getStatus', tag: 'Operation', schema: ref('NodeStatus') },
+  'get /v1/snapshots': { id: 'getSnapshots', tag: 'Operation', schema: ref('Snapshots') },
   'get /v1/health': {
     id: 'getHealth',
     tag: 'Operation',
-    schema: SCHEMAS.Health,
+    schema: ref('Health'),
     also: { 503: 'The replica does not work, is far behind, or too few replicas vote' },
   },
   'get /v1/live': {
     id: 'getLive',
     tag: 'Operation',
-    schema: SCHEMAS.Liveness,
+    schema: ref('Liveness'),
     also: { 503: 'The replica has halted' },
   },
   'get /v1/ready': {
     id: 'getReady',
     tag: 'Operation',
-    schema: SCHEMAS.Readiness,
+    schema: ref('Readiness'),
     also: { 503: 'The replica cannot serve clients now' },
   },
   'get /metrics': { id: 'getMetrics', tag: 'Operation', schema: text, type: 'text/plain' },
@@ -163,13 +184,12 @@ export function completed(document: Document): Document {
     )
     return [named, Object.fromEntries(operations)] as const
   })
-  const { BlockEvent, Problem } = SCHEMAS
   const tags = Object.entries(TAGS).map(([name, description]) => ({ name, description }))
   return {
     ...document,
     paths: Object.fromEntries(paths),
     tags,
-    components: { ...document.components, ...COMPONENTS, schemas: { Problem, BlockEvent } },
+    components: { ...document.components, ...COMPONENTS, schemas: { ...SCHEMAS, ...REQUEST_SCHEMAS } },
   }
 }
 

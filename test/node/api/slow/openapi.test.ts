@@ -245,13 +245,22 @@ describe('the OpenAPI document', () => {
     expect([...served].filter((route) => !seen.has(`${route} 200`))).toEqual([])
   })
 
+  it('describes the body of every POST route, and names the schema of every JSON response', () => {
+    for (const [path, methods] of Object.entries(document.paths)) {
+      if (methods.post !== undefined) expect(methods.post, path).toHaveProperty('requestBody.content')
+      const responses = Object.values(methods).flatMap((it) => Object.values(it.responses))
+      for (const { schema } of responses.flatMap(({ content }) => content?.['application/json'] ?? []))
+        expect(Object.keys(schema), path).toEqual(['$ref'])
+    }
+  })
+
   it('allows later additions, which only this test rejects', async () => {
-    const schema = document.paths['/v1/status']?.get?.responses[200]?.content?.['application/json']?.schema ?? {}
+    const schema = document.components.schemas.NodeStatus ?? {}
     const status = await call(observer, '/v1/status')
     for (const addition of [{ later: 1 }, { scrub: { ...status.scrub, later: 1 } }, { quorum: 'later' }]) {
       expect(Schema.Check(schema, { ...status, ...addition })).toBe(true)
       expect(errorsOf(schema, { ...status, ...addition })).not.toEqual([])
     }
-    expect(JSON.stringify(document.paths)).not.toContain('"additionalProperties":false')
+    expect(JSON.stringify(document)).not.toContain('"additionalProperties":false')
   })
 })
