@@ -24,11 +24,11 @@ export interface ReplicaModules {
   readonly keys: KeyRing
   readonly verifier: SignatureVerifier
   readonly transport: Transport
-  /** Without them, execution has no first stage. */
+  /** Worker threads for running contract tasks ahead of execution. If absent, the tasks run inline. */
   readonly workers?: TaskWorkers | undefined
-  /** Without it, an observer only serves reads. */
+  /** Forwards an observer's transactions to the voters. If absent, the observer only serves reads. */
   readonly forwarder?: Forwarder | undefined
-  /** Looks for the current voters, and says why it reaches none. */
+  /** The search for the current voters. `problem` explains why none is reachable. */
   readonly search?: { readonly problem: string | undefined }
   readonly disk: Disk
   readonly wal: WriteAheadLog

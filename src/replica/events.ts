@@ -5,7 +5,7 @@ import type { Batch, FinalityCertificate, Height, ReplicaId, Verified } from '..
 import type { FinalBlock } from './execution/final-block.js'
 import type { StagedBlock } from './execution/staged-block.js'
 
-/** Effects of the core that the replica handles itself, when their turn comes. */
+/** The core's effects that the effect runner passes on to `Replica`, in order, instead of performing them itself. */
 export type ForwardedEffect = Extract<
   Effect,
   {
@@ -26,7 +26,7 @@ export type ForwardedEffect = Extract<
 export type ReplicaEvent =
   /** An input for the core. */
   | { readonly kind: 'input'; readonly input: Input }
-  /** A core has returned these effects, and none has been carried out yet. */
+  /** The core has returned these effects. None has been performed yet. */
   | { readonly kind: 'decided'; readonly core: ReplicaCore; readonly effects: readonly Effect[] }
   | { readonly kind: 'effect'; readonly effect: ForwardedEffect }
   /** The lane of this replica packed a batch. */
@@ -49,12 +49,12 @@ export type ReplicaEvent =
 
 export type Report = (event: ReplicaEvent) => void
 
-/** A new base, from which the replica starts over. */
+/** A new starting point from which the replica rebuilds its in-memory state. */
 export type NewBase =
   /** A fetched and verified snapshot. `first` is the height of the lowest block that came with it. */
   | { readonly kind: 'snapshot'; readonly manifest: SnapshotManifest; readonly first: Height }
   /** A valid statement that replaces the current view (rule T3). */
   | { readonly kind: 'recovery'; readonly link: RecoveryLink }
 
-/** Starts over from a new base. Settles when the replica has continued from it. */
+/** Rebuilds the replica from a new starting point. Settles once the replica has resumed. */
 export type Rebase = (base: NewBase) => Promise<void>

@@ -17,7 +17,7 @@ import type { LeaderChange } from './status/leader-changes.js'
 import type { ForwardingTarget, ObserverStatus, ObserverSummary } from './status/observer-status.js'
 import type { MissingLinks, ScrubStatus, UplinkStatus } from './status/status-types.js'
 
-/** A replica as the API and other programs use it. */
+/** The replica's interface to the HTTP API and to embedding programs. */
 
 /** Why a transaction was not executed. */
 export interface Refusal {
@@ -37,21 +37,24 @@ export interface Refusal {
 /** Passes an observer's transactions on to the voters. */
 export interface Forwarder {
   readonly targets: readonly ForwardingTarget[]
-  /** Why it can reach no voter, if it cannot. */
+  /** Why no voter is reachable, or `undefined` if one is. */
   readonly problem: string | undefined
-  /** Resolves to nothing once a voter proves that the transaction is final, or it is no longer awaited. */
+  /**
+   * Forwards a transaction. Resolves to the voters' refusal, or to `undefined` once a voter proves it final or the
+   * client has stopped waiting.
+   */
   forward(transaction: Transaction, settles: boolean, isAwaited: () => boolean): Promise<Refusal | undefined>
 }
 
-/** Outcome of a submitted transaction: its place in a final block, or a refusal. */
+/** Outcome of a submitted transaction: its position in a final block, or a refusal. */
 export type Outcome = { readonly kind: 'final'; readonly block: FinalBlock; readonly index: number } | Refusal
 
 /** The client that submits a transaction. A replica can vouch for its own organization's clients if it knows them by name. */
 export interface Submitter {
   readonly client?: string
   /**
-   * The client wants evidence that its expired transaction was not executed, which is a block with a later time. If
-   * there is none, the transaction is ordered, so that an idle network creates one.
+   * Whether the client wants proof that its expired transaction was not executed. The proof is a block with a later
+   * timestamp. If none exists yet, the transaction is ordered anyway, to make an idle network produce one.
    */
   readonly settles?: boolean
   /** The submitter is an observer. Its transactions are not forwarded again, so they cannot loop. */
@@ -61,7 +64,7 @@ export interface Submitter {
    * once. Clients take turns by name, or else by address.
    */
   readonly address?: string
-  /** Identifies one of the client's connections, which share its turns. */
+  /** Identifies the connection. All connections of one client share that client's turns in the queue. */
   readonly connection?: number
 }
 
@@ -99,7 +102,7 @@ export interface ReplicaStatus extends CoreStatus, OperatedReplica {
   readonly twins: readonly ReplicaId[]
   /** Number of transactions for which this replica's clients are waiting. */
   readonly waiting: number
-  /** Number of transactions queued behind those. Absent unless the replica is overloaded. */
+  /** Number of further transactions in the overload queue. Absent unless the replica is overloaded. */
   readonly queued?: number
   /** Whether the uplink is the bottleneck. Absent up to release 0.7.0. */
   readonly uplink?: UplinkStatus
@@ -111,7 +114,7 @@ export interface ReplicaStatus extends CoreStatus, OperatedReplica {
   readonly leaderChanges: readonly LeaderChange[]
   /** Batches in memory, including those that are ordered but not final. */
   readonly heldBatches: number
-  /** Encoded size of those batches. */
+  /** Encoded size of the batches in memory. */
   readonly heldBytes: number
   /** First height from which every block is held. Older ones may be held below a gap. */
   readonly oldest: Height

@@ -12,25 +12,33 @@ export interface ReplicaOptions {
    * Start counter of this replica's key, from 1. It grows with every start and survives a lost disk (rules R2 and L1).
    */
   readonly start: number
-  /** Random number of this process, from 1 (rule T5). */
+  /** A positive random id for this process, used to detect two processes with the same key (rule T5). */
   readonly instance: number
-  /** Random text that never leaves this process. Without it, peers can predict the probes that pace replies (rule O3). */
+  /**
+   * A random secret that never leaves this process. If absent, peers can predict the probes that pace replies (rule
+   * O3).
+   */
   readonly probeSecret?: string
-  /** Of its transport key, by which votes name observers. */
+  /** The peer id of this replica's transport key. Governance votes identify observers by it. */
   readonly peerId?: string
   /** Present if its operator runs it as an observer. It has no effect while the replica votes. */
   readonly observer?: { readonly allowSnapshots?: boolean } | undefined
-  /** Without it, an observer halts on a divergence but saves no evidence. */
+  /** Where an observer saves evidence of a divergence. If absent, it still halts, but saves nothing. */
   readonly divergence?: DivergenceStore
-  /** Ignores votes of the own key that this process did not cast. For simulated twins. */
+  /**
+   * Ignores votes that carry this replica's signature but were cast by another process. Used for the simulator's twins.
+   */
   readonly ignoresOwnVotes?: boolean
   /** Checks all invariants of the core after every step. For the simulator and for tests. */
   readonly audits?: boolean
   /** Earlier votes of this replica's key are lost. It abstains until none of them can matter (rule T2). */
   readonly abstains?: boolean
-  /** Nothing shows an earlier start with this replica's key, so its ledger may have been seeded (rule T2). */
+  /**
+   * Whether there is no record of an earlier start with this key. If so, existing blocks may have been seeded, and do
+   * not imply lost votes (rule T2).
+   */
   readonly firstStart?: boolean
-  /** Header that this replica accepted and its operator abandons (rule D3). */
+  /** A header that this replica accepted, but that its operator has declared abandoned (rule D3). */
   readonly abandonedHeader?: Digest
   /** Why this process cannot run deployed code. The replica reports it, and tells its peers. */
   readonly sandboxProblem?: string | undefined
@@ -39,9 +47,12 @@ export interface ReplicaOptions {
   readonly diskFreeBytesMin?: number
   /** Maximum size of the blocks, or of the chunks of a snapshot, in an answer to a peer, bytes. Default: `LIMITS.fetchReplyBytesMax`. */
   readonly answerBytesMax?: number
-  /** Deviations from the default budgets of peers (rule P1). */
+  /** Overrides for the default peer budgets (rule P1). */
   readonly budgets?: Partial<PeerBudgetOptions>
-  /** What organizations have added today. The caller keeps it across restarts. Default: nothing. */
+  /**
+   * The bytes that each organization has added to the ledger today. The caller keeps this across restarts. Default:
+   * empty.
+   */
   readonly today?: DayCount
   /** Called once if the replica halts by itself: a failed or full disk, or a divergence. */
   readonly onHalt?: (error: unknown) => void
@@ -50,11 +61,11 @@ export interface ReplicaOptions {
 }
 
 export interface LaneOptions {
-  /** Time that transactions gather while a batch of the lane is pending, ms. */
+  /** How long transactions are buffered while an earlier batch is pending, in ms. */
   readonly gatherMs: number
-  /** Maximum number of pending batches. Further transactions gather. */
+  /** Maximum number of pending batches. Further transactions are buffered. */
   readonly batchesInFlightMax: number
-  /** Maximum number of gathered transactions. Further clients must retry. */
+  /** Maximum number of buffered transactions. Further clients must retry. */
   readonly gatheredMax: number
 }
 
@@ -68,7 +79,7 @@ const FRAME_CLASSES = ['votes', 'proofs', 'batches', 'pulls', 'status'] as const
 
 export type FrameClass = (typeof FRAME_CLASSES)[number]
 
-/** Cost of a peer, or its limit per second. */
+/** An amount of resources: either what a peer has used, or its budget per second. */
 export interface Spending {
   /** Signature checks. */
   readonly checks: number
@@ -76,18 +87,18 @@ export interface Spending {
   readonly bytes: number
 }
 
-/** Limits of what one peer may cost this replica (rule P1). */
+/** Limits on the resources that one peer may consume (rule P1). */
 export interface PeerBudgetOptions {
   /** Budget per second. */
   readonly perSecond: Readonly<Record<FrameClass, Spending>>
-  /** Size of a full budget, in seconds of the rate above. */
+  /** Burst capacity, in seconds' worth of `perSecond`. */
   readonly burstSeconds: number
   /**
    * Number of checks charged for a forged signature or certificate that a peer forwards. Correct peers verify before
    * they forward.
    */
   readonly forgeryChecks: number
-  /** Time for which a peer is ignored that sent an invalid signature under its own name, ms; 0 disables the ban. */
+  /** How long a peer is banned after sending an invalid signature in its own name, in ms. 0 disables the ban. */
   readonly banMs: number
 }
 
@@ -101,7 +112,7 @@ export interface LedgerMaintenanceOptions {
 }
 
 export interface SnapshotServerOptions {
-  /** Height interval of snapshots. One more is taken at the start. */
+  /** Number of blocks between snapshots. An additional one is taken at startup. */
   readonly everyBlocks: number
 }
 
@@ -109,5 +120,5 @@ export interface SnapshotOptions extends LedgerMaintenanceOptions, Partial<Snaps
 
 export const DEFAULT_PROPOSALS = { proposalTransactions: 512 } as const
 
-/** Default height interval of snapshots. */
+/** Default number of blocks between snapshots. */
 export const SNAPSHOT_EVERY_BLOCKS = 10_000

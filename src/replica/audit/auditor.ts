@@ -13,7 +13,7 @@ import { DIVERGENCE_FILE, type DivergenceDocument, type DivergenceStore } from '
 import { executeAgain } from './execute-again.js'
 import { PartialState } from './partial-state.js'
 
-/** The remedy of an observer that has saved evidence. */
+/** The remedy shown when an observer halts after saving its evidence. */
 export const EVIDENCE_SAVED: ErrorOptions = {
   remedy: `The evidence is ${DIVERGENCE_FILE} in the data folder. Check it with \`etalon verify\`. To continue, move the file elsewhere and restart this observer.`,
 }
@@ -22,7 +22,10 @@ interface AuditorModules extends Pick<ReplicaModules, 'ledger' | 'logger'> {
   readonly ingress: Pick<Ingress, 'verifyTransactions'>
 }
 
-/** Checks what other replicas take on a quorum's word, and saves the evidence against a certified block (rule O4). */
+/**
+ * Lets an observer audit the voters. It verifies the client signatures in certified blocks, which other replicas trust
+ * the quorum for, and saves the evidence if a block is wrong (rule O4).
+ */
 export class Auditor {
   /** Returns whether this replica audits the voters. */
   readonly isActive: () => boolean
@@ -37,7 +40,10 @@ export class Auditor {
     this.#store = store
   }
 
-  /** Finds a transaction that its sender did not authorize. The header covers these bytes, so no relay can alter them. */
+  /**
+   * Returns a transaction in the block that its sender did not authorize, if any. The header commits to these bytes, so
+   * the peer that delivered the block cannot have tampered with them.
+   */
   async forgedIn({ sealed, batches }: CarriedBlock): Promise<Transaction | undefined> {
     const { members } = this.#context.views.at(sealed.header.height)
     const forged = batches.map(async (batch) => {
@@ -49,8 +55,8 @@ export class Auditor {
   }
 
   /**
-   * Saves the evidence against a block of a segment that begins just above the ledger's tip.
-   * @returns the remedy for the error with which this observer halts
+   * Saves the evidence against the block at `height`. The segment must start right after the ledger tip.
+   * @returns the remedy to attach to the error that halts this observer
    */
   async save(claim: string, segment: CarriedSegment, height: Height): Promise<ErrorOptions> {
     if (this.#store === undefined) return {}

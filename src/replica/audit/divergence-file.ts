@@ -9,15 +9,15 @@ export const DIVERGENCE_FILE = 'divergence.json'
 export interface DivergenceDocument {
   readonly format: 'etalon-divergence-1'
   readonly network: Digest
-  /** Why the observer halted. It proves nothing. */
+  /** Why the observer halted. This is informational, and not part of the proof. */
   readonly claim: string
   readonly views: readonly ViewLinkDocument[]
   /** The observer's last final header, and then the headers up to the certified one. */
   readonly headers: readonly string[]
   readonly certificate: CertificateDocument
-  /** In a fork, the certificate of the first header, which the second does not follow. */
+  /** Present for a fork: the certificate of the first header, which the second header does not extend. */
   readonly rival?: CertificateDocument
-  /** Of the blocks from the second header up to the disputed one. */
+  /** The block bodies from the second header up to the disputed one. */
   readonly bodies: readonly string[]
   readonly duplicates: readonly Digest[]
   readonly preimages: readonly string[]
@@ -25,9 +25,9 @@ export interface DivergenceDocument {
 
 /** Keeps an observer's evidence across restarts. */
 export interface DivergenceStore {
-  /** The claim of the evidence that an earlier run saved. */
+  /** The `claim` field of the evidence that an earlier run saved, if any. */
   readonly claim: string | undefined
-  /** Returns a runtime without caches, which would hide reads of the state. */
+  /** Returns a runtime with empty caches. Cache hits would hide state reads that the evidence must include. */
   newRuntime(): Runtime
   /** Resolves when the evidence is durable. */
   save(document: DivergenceDocument): Promise<void>

@@ -6,7 +6,7 @@ import { ViewSchedule } from '../ordering/view-schedule.js'
 import type { CarriedBlock } from '../transfer/block-transfer.js'
 import type { PartialState } from './partial-state.js'
 
-/** Consecutive blocks, and what their execution needs from the chain below them. */
+/** A range of consecutive blocks, with everything from the earlier chain that is needed to execute them. */
 export interface Excerpt {
   readonly base: SealedHeader
   readonly blocks: readonly CarriedBlock[]
@@ -17,9 +17,9 @@ export interface Excerpt {
 }
 
 /**
- * Executes blocks without a ledger, up to the first one that yields another header. The observer runs this to collect
- * the state that the verifier needs to run it.
- * @param runtime one that has cached nothing yet
+ * Re-executes blocks without a ledger, and stops at the first whose header differs from the certified one. An observer
+ * runs this to record which state is read, and a verifier later runs it on that recorded state.
+ * @param runtime must have empty caches
  */
 export async function executeAgain(
   { sha256, genesis }: Pick<ReplicaContext, 'sha256' | 'genesis'>,

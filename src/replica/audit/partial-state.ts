@@ -7,15 +7,19 @@ import type { Digest } from '../../protocol/types/index.js'
 const isEmpty = (hash: Uint8Array): boolean => equalBytes(hash, EMPTY_HASH)
 
 /**
- * A part of the state tree, held as the preimages of its hashes: inner nodes, leaves and values. Each is found by its own
- * hash, so a wrong one is never used. Whatever needs a missing one throws.
+ * A subset of the state tree, sufficient to re-execute a few blocks offline. It stores inner nodes, leaves and values
+ * as hash preimages.
+ *
+ * Invariants:
+ * - Every preimage is keyed by its own hash, so a forged one is never used.
+ * - An operation that needs a missing preimage throws and sets `isIncomplete`. It never reports the key as absent.
  */
 export class PartialState implements StateReader {
   /** The preimages that were given, or read from the ledger. */
   readonly preimages = new Map<Digest, Uint8Array>()
-  /** Stays set even if a contract catches the error. */
+  /** Whether a needed preimage was missing. It stays set even if a contract catches the error. */
   isIncomplete = false
-  /** Of the state that is read. It may be set to one that `stage` returned. */
+  /** Root hash of the state that `get` reads. The caller may advance it to a root returned by `stage`. */
   root: Digest
   readonly #computed = new Map<Digest, Uint8Array>()
   readonly #sha256: Sha256
@@ -65,7 +69,7 @@ export class PartialState implements StateReader {
     const isLeft = bitAt(keyHash, depth) === 0
     const own = this.#put(child(isLeft ? 0 : 1), depth + 1, keyHash, leaf)
     const sibling = child(isLeft ? 1 : 0)
-    // A subtree with a single leaf is that leaf.
+    // A subtree with a single leaf collapses into that leaf.
     if (isEmpty(sibling) && this.#node(own, keyHash).isLeaf) return own
     const towardSibling = () => keyHash.map((byte, i) => (i === depth >> 3 ? byte ^ (0x80 >> (depth & 7)) : byte))
     if (isEmpty(own) && this.#node(sibling, towardSibling()).isLeaf) return sibling

@@ -1,17 +1,19 @@
 import type { Batch, Transaction, View } from '../../protocol/types/index.js'
 
-/** The transactions that a block has executed, with what each of them left behind. */
+/** A block's executed transactions, with each one's receipt and state growth. */
 interface Executed {
   readonly transactions: readonly Transaction[]
   readonly receipts: readonly Uint8Array[]
-  /** Bytes by which each has grown the state. Absent for one that did not run for an identified caller. */
+  /** Bytes that each transaction added to the state, or `undefined` if it did not run for an identified caller. */
   readonly stateGrowth: readonly (number | undefined)[]
 }
 
 /**
- * Returns the bytes that each organization adds to the ledger with a block. A transaction counts for its organization only
- * if it ran for an identified caller. Anyone can name an organization or repeat a transaction, so all other bytes of a batch
- * count for the replica that packed it.
+ * Returns the bytes that each organization adds to the ledger in a block.
+ *
+ * A transaction is charged to its organization only if it ran for an identified caller, because anyone can claim an
+ * organization's name or replay a transaction. The rest of a batch is charged to the operator of the replica that
+ * packed it.
  */
 export function addedBytes(view: View, batches: readonly Batch[], executed: Executed): ReadonlyMap<string, number> {
   const added = new Map<string, number>()
@@ -41,8 +43,8 @@ export function addedBytes(view: View, batches: readonly Batch[], executed: Exec
 }
 
 /**
- * Returns what counts against each organization's daily budget: only the transactions that ran for one of its members.
- * Others can make its replica pack duplicates, so those are left out. Deleting state earns no credit.
+ * Returns the bytes charged to each organization's daily budget. Only transactions that ran for one of its members
+ * count. Duplicates do not, because outsiders can make its replica pack them. Deleting state earns no credit.
  */
 export function ownBytes({ transactions, receipts, stateGrowth }: Executed): ReadonlyMap<string, number> {
   const own = new Map<string, number>()

@@ -28,7 +28,10 @@ export interface BlockDifference {
   readonly stateKey?: string
 }
 
-/** Fields of a header. Inputs of execution come first: if one of them differs, the results differ too. */
+/**
+ * Header fields in comparison order. Execution inputs come first, because a differing input explains any differing
+ * result.
+ */
 export const HEADER_FIELDS = [
   'height',
   'previous',
@@ -55,9 +58,9 @@ export function summaryOf(sha256: Sha256, { sealed, receipts, changes = [] }: Ex
 }
 
 /**
- * Compares a block with the summary of a peer's block.
+ * Compares a local block with a peer's summary of the same height.
  * @param expected hash of the peer's header
- * @returns nothing if the summary is of another header, or the headers are equal
+ * @returns `undefined` if the summary does not match `expected`, or the headers are equal
  */
 export function differenceOf(
   sha256: Sha256,
@@ -81,7 +84,7 @@ export function differenceOf(
   }
 }
 
-/** Describes a difference for people. */
+/** Formats a difference as a human-readable sentence. */
 export function differenceText({ field, transaction, stateKey }: BlockDifference): string {
   const parts = [
     `header field ${field}`,
@@ -91,11 +94,14 @@ export function differenceText({ field, transaction, stateKey }: BlockDifference
   return `The first difference is in: ${parts.join(', ')}.`
 }
 
-/** Removes the state key from a text that contains a `differenceText`. */
+/** Redacts the state key in a message built with `differenceText`. */
 export const withoutStateKey = (text: string): string =>
   text.replace(/state key "(?:[^"\\]|\\.)*"/g, 'a state key that the log names')
 
-/** A list may be truncated, so keys beyond the end of the shorter list prove nothing. */
+/**
+ * Returns the first key at which two sorted change lists differ. A key beyond the end of a truncated list does not
+ * count as a difference.
+ */
 function firstKey(own: readonly ChangeHash[], peer: readonly ChangeHash[]): string | undefined {
   const isCut = (list: readonly ChangeHash[]): boolean => list.length >= COMPARED_ITEMS_MAX
   for (let i = 0; i < Math.max(own.length, peer.length); i++) {

@@ -7,7 +7,7 @@ import { RecentIds } from './recent-ids.js'
 
 interface WindowBlock {
   readonly height: Height
-  /** If its header is damaged, the time of a later block. */
+  /** The block's time or, if its header is damaged, the time of the next intact block. */
   readonly timeMs: TimeMs
 }
 
@@ -21,14 +21,20 @@ export const pausedError = (height: Height): EtalonError =>
     },
   )
 
-/** Finds the written transactions that may still be valid, and knows which of their blocks are damaged (rule H6). */
+/**
+ * Detects duplicates among the written transactions that have not expired yet, and tracks which of their blocks are
+ * damaged (rule H6).
+ *
+ * Invariant: each stored block in the deduplication window either has its transaction ids in `#ids` or is listed in
+ * `#unread`. `locate` is therefore complete whenever `missingAt` returns `undefined`.
+ */
 export class DedupWindow {
   readonly #ledger: Ledger
   readonly #windowMs: number
   readonly #ids: RecentIds
-  /** Ascending. */
+  /** The blocks whose receipts are damaged, in ascending order. */
   #unread: readonly WindowBlock[]
-  /** No block below this height matters any more. */
+  /** The lowest height that lookups still need to search. */
   #first: Height
 
   constructor(ledger: Ledger, windowMs: number) {
@@ -43,7 +49,7 @@ export class DedupWindow {
   /** Adds the transactions of a block that was written. */
   add(ids: readonly Digest[], timeMs: TimeMs): void {
     this.#ids.add(ids, timeMs)
-    // That block was executed, so the damaged ones had expired.
+    // This block could only execute because the damaged blocks' transactions had expired, so forget those blocks.
     this.#first = this.#firstAboveDamage()
     this.#unread = []
   }
@@ -52,7 +58,10 @@ export class DedupWindow {
     return this.#ids.perhaps(id) ? this.#ledger.locate(id, this.#firstAboveDamage()) : undefined
   }
 
-  /** Returns a damaged block whose transactions may be valid at a time. A transaction outlives its block by at most the window. */
+  /**
+   * Returns the height of a damaged block whose transactions may still be valid at `timeMs`, if any. A transaction
+   * expires at most one window after its block.
+   */
   missingAt(timeMs: TimeMs): Height | undefined {
     if (this.#unread.length === 0) return undefined
     const damaged = this.#ledger.damaged()
@@ -76,7 +85,7 @@ export class DedupWindow {
     return blocks.reverse()
   }
 
-  /** @returns `false` if the block is damaged */
+  /** Adds a block's transaction ids to the filter. @returns `false` if the block is damaged */
   #read(height: Height, timeMs: TimeMs): boolean {
     const receipts = unlessDamaged(() => this.#ledger.receipts(height) ?? [])
     if (receipts !== undefined)

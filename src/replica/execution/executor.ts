@@ -37,16 +37,19 @@ export interface Proposed {
   readonly batches: readonly Batch[]
 }
 
-/** The chain below a block: the final ledger and the staged blocks above it (rule N4). */
+/** The chain that a block executes on: the ledger plus any staged blocks before it (rule N4). */
 export interface Below {
   readonly sealed: SealedHeader
   readonly staged: StagedState | undefined
   readonly state: StateReader
-  /** Returns whether a transaction was executed. Knows only transactions that may still be valid. */
+  /** Returns whether a transaction has been executed. Only covers transactions that may not have expired yet. */
   readonly isExecuted: (id: Digest) => boolean
 }
 
-/** This replica executed the value of a certified block on the same chain and computed another header (rule N8). */
+/**
+ * Thrown when this replica executes a certified block's value on the same chain, but computes a different header (rule
+ * N8).
+ */
 export class Diverged extends EtalonError {
   static readonly code = 'replica/diverged'
   readonly height: Height
@@ -70,11 +73,14 @@ export interface ExecutorModules extends Pick<ReplicaModules, 'clock' | 'counter
   readonly measures: Measures
 }
 
-/** `flatMap` takes many times as long for each element. */
+/** Flattens the batches with `concat`, which is many times faster than `flatMap`. */
 const transactionsOf = (batches: readonly Batch[]): readonly Transaction[] =>
   ([] as readonly Transaction[]).concat(...batches.map((batch) => batch.transactions))
 
-/** Turns a value into a block: contracts, state, receipts, header. Writes nothing. */
+/**
+ * Builds a block from a value: runs the contracts, and computes the new state, the receipts and the header. Nothing is
+ * written to disk.
+ */
 export async function executeBlock(
   { sha256, genesis, views }: Pick<ReplicaContext, 'sha256' | 'genesis' | 'views'>,
   { runtime, ledger }: { readonly runtime: Runtime; readonly ledger: Pick<Ledger, 'stage'> },
@@ -90,7 +96,8 @@ export async function executeBlock(
   const recovery = views.recoveryAt(height)
   const begun = recovery === undefined ? [] : recoveryChanges(below.state, recovery, views.at(height).bounds)
   const state = withChanges(below.state, begun)
-  // The final blocks are not enough: a certificate may decide a block more than a window above them.
+  // Read the view from the speculative state. The final state may not know it yet, because a certificate can decide a
+  // block more than a window ahead.
   const { bounds, view } = views.inState(height, state)
   const { transactions, positions, skipped } = selectTransactions(transactionsOf(taken), {
     timeMs,
@@ -141,7 +148,14 @@ export async function executeBlock(
   }
 }
 
-/** Executes the blocks of a running replica, with its workers and without blocking its event loop. */
+/**
+ * Executes blocks for a running replica. It wraps `executeBlock` with worker threads, duplicate detection, and time
+ * slicing that keeps the event loop responsive.
+ *
+ * Invariants:
+ * - Execution yields only between transactions.
+ * - The deduplication window contains only written blocks, so a rollback never affects it.
+ */
 export class Executor {
   readonly #context: ReplicaContext
   readonly #modules: ExecutorModules
@@ -157,17 +171,17 @@ export class Executor {
     this.#window = this.#readWindow()
   }
 
-  /** Starts over from the ledger as it is. */
+  /** Reloads the deduplication window from the ledger. */
   restart(): void {
     this.#window = this.#readWindow()
   }
 
-  /** Begins the first stage of transactions that a later block may contain. */
+  /** Starts prefetching state and running tasks for transactions that a later block may contain. */
   lookAhead(transactions: readonly Transaction[], { sealed, state }: Below): void {
     this.#firstStage?.begin(transactions, state, sealed.header.height + 1)
   }
 
-  /** Drops the work of the first stage that has not begun. */
+  /** Drops any look-ahead work that has not started. */
   stop(): void {
     this.#firstStage?.clear()
   }
@@ -182,8 +196,8 @@ export class Executor {
   }
 
   /**
-   * Executes in slices, so that votes are read and written in between. A slice may contain several blocks, because a
-   * replica that catches up executes many short ones in a row.
+   * Executes in time slices, so that votes can be sent and received in between. A slice can span several blocks,
+   * because a replica that is catching up executes many short ones in a row.
    */
   async #run({ height, timeMs }: Block, transactions: readonly Transaction[], state: StateReader) {
     const { clock, runtime } = this.#modules
@@ -214,19 +228,19 @@ export class Executor {
   }
 
   /**
-   * Remembers the transactions of a block that was written. A speculative block must not get here: its time may lie far
-   * ahead, and would expire ids that are needed again after a rollback.
+   * Adds a written block's transactions to the deduplication window. Never pass a speculative block: its timestamp may
+   * be far ahead, and would expire ids that are still needed after a rollback.
    */
   noteWritten({ sealed, transactions }: StagedBlock): void {
     this.#window.add(transactions, sealed.header.timeMs)
   }
 
-  /** Returns where a written transaction was executed. Knows only the ids of the dedup window. */
+  /** Returns the location of a written transaction. Only covers the deduplication window. */
   locateWritten(id: Digest): TransactionLocation | undefined {
     return this.#window.locate(id)
   }
 
-  /** Returns a damaged block that deduplication needs at a block time, if there is one (rule H6). */
+  /** Returns the height of a damaged block that prevents duplicate detection at `timeMs`, if any (rule H6). */
   missingAt(timeMs: TimeMs): Height | undefined {
     return this.#window.missingAt(timeMs)
   }

@@ -7,7 +7,7 @@ import type { Digest, Finality, FinalityCertificate, Height, SealedHeader } from
 export interface FinalBlock {
   readonly sealed: SealedHeader
   readonly finality: Finality
-  /** @deprecated Use `finality`. This is its certificate, which may be that of a higher header. */
+  /** @deprecated Use `finality.certificate`. Note that it may certify a later header than this block's. */
   readonly certificate: FinalityCertificate
   readonly transactions: readonly Digest[]
   /** Encoded receipts, in the order of the transactions. */

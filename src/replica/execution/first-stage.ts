@@ -2,15 +2,18 @@ import type { Runtime, TransactionAhead } from '../../contracts/index.js'
 import type { Clock, Counters, StateReader, TaskWorkers } from '../../protocol/ports.js'
 import type { Height, Transaction } from '../../protocol/types/index.js'
 
-/** Transactions that go to a worker together. Execution of a block begins when its first ones are back. */
+/** Number of transactions sent to a worker at once. A block can start executing as soon as its first chunk is done. */
 const CHUNK_TRANSACTIONS = 32
 /** Number of transactions below which moving them to a worker costs more than it saves. */
 const TRANSACTIONS_MIN = 4
-/** Chunks that one worker has at a time: enough to stay busy, and few enough that client signatures wait briefly. */
+/** Chunks in flight per worker: enough to keep it busy, but few enough not to delay client signature checks. */
 const CHUNKS_PER_WORKER = 4
-/** Chunks that wait for a worker. Further transactions have no first stage. */
+/** Maximum number of chunks queued for the workers. Further transactions skip the first stage. */
 const QUEUED_CHUNKS_MAX = 512
-/** Time for which the execution of one block waits for workers in all, ms. It computes the rest itself. */
+/**
+ * Total time that one block's execution may wait for the workers, in ms. After that, it runs the remaining tasks
+ * inline.
+ */
 const WAIT_MS_MAX = 250
 
 export interface FirstStageModules {
@@ -18,21 +21,25 @@ export interface FirstStageModules {
   readonly counters: Counters
   readonly runtime: Pick<Runtime, 'ahead'>
   readonly workers: TaskWorkers
-  /** Reads these keys of the state together, so that the next reads of them are fast. Never rejects. */
+  /** Loads these state keys in one batch, so that later reads are fast. Never rejects. */
   readonly prefetch: (keys: readonly string[]) => Promise<void>
 }
 
 interface Chunk {
-  /** Empty once its results are in the runtime, or execution has passed it. */
+  /** Cleared once the results have been passed to the runtime, or execution has stopped waiting for them. */
   transactions: readonly TransactionAhead[]
   readonly state: StateReader
   onDone?: () => void
 }
 
 /**
- * The first stage of execution (rule N4). It reads the state keys of transactions that are not ordered yet, and runs
- * their tasks in worker threads. It only saves time: the ordered stage uses a result if it has the same input, and
- * otherwise runs the task itself.
+ * The first, look-ahead stage of execution (rule N4). It prefetches the state that unordered transactions will read,
+ * and runs their tasks in worker threads.
+ *
+ * Invariants:
+ * - It never affects results. Ordered execution reuses a task's output only if the input is the same, and otherwise
+ *   runs the task itself.
+ * - The queue, the chunks in flight and each block's waiting time are all bounded.
  */
 export class FirstStage {
   readonly #modules: FirstStageModules
@@ -45,9 +52,9 @@ export class FirstStage {
   }
 
   /**
-   * Begins with those of the transactions that have a task and were not begun before.
-   * @param state the newest one; it may change in the meantime
-   * @param height of the next block
+   * Queues the transactions that have a task and have not been queued before.
+   * @param state the latest state, which may change while the tasks run
+   * @param height the next block's height
    */
   begin(transactions: readonly Transaction[], state: StateReader, height: Height): void {
     if (transactions.length < TRANSACTIONS_MIN || this.#queue.length >= QUEUED_CHUNKS_MAX) return
@@ -62,7 +69,10 @@ export class FirstStage {
     this.#pump()
   }
 
-  /** Returns the function that the execution of one block calls before each transaction. It must await a promise. */
+  /**
+   * Returns a hook that one block's execution calls before each transaction. If the hook returns a promise, the caller
+   * must await it.
+   */
   waiter(): (transaction: Transaction | undefined) => Promise<void> | undefined {
     const { clock, counters } = this.#modules
     let leftMs = WAIT_MS_MAX

@@ -15,10 +15,10 @@ import {
 import type { Diverged } from './executor.js'
 import type { Chain } from './staged-chain.js'
 
-/** Minimum interval between two questions, and between two answers to one peer, ms. */
+/** Minimum interval between comparison requests, in ms. A peer gets at most one response per half of this interval. */
 const COMPARE_MS_MIN = 1_000
 
-/** Two headers of one value, and the peers that computed the other one. */
+/** The comparison in progress: the local block, the conflicting header, and the peers that computed that header. */
 interface Subject {
   readonly own: ExecutedBlock
   readonly other: Digest
@@ -32,7 +32,12 @@ export interface HeaderComparisonModules extends Pick<ReplicaModules, 'clock' | 
   readonly roles: Pick<PeerRoles, 'observers'>
 }
 
-/** Finds the first difference between the executions of this replica and of others (rule N8). */
+/**
+ * Helps operators diagnose a header mismatch. It exchanges block summaries with a peer that disagrees, and logs the
+ * first difference (rule N8).
+ *
+ * Invariant: one mismatch is compared at a time, and only the peer asked last can supply the response.
+ */
 export class HeaderComparison {
   readonly #context: ReplicaContext
   readonly #modules: HeaderComparisonModules
@@ -69,14 +74,14 @@ export class HeaderComparison {
     this.ask()
   }
 
-  /** Compares the block for which this replica halted. The other members have the certified one. */
+  /** Starts a comparison for the block on which this replica diverged. The other members have the certified version. */
   diverged({ own, certified }: Diverged): void {
     const peers = [...this.#context.views.current.members.keys()].filter((id) => id !== this.#context.self)
     this.#subject = { own, other: certified.hash, peers, asked: 0 }
     this.ask()
   }
 
-  /** Asks the next peer, unless one was asked within the last second or has answered. */
+  /** Asks the next peer, unless the difference is already known or a request was sent within the last second. */
   ask(): void {
     const subject = this.#subject
     const nowMs = this.#modules.clock.monotonicMs()
@@ -89,7 +94,7 @@ export class HeaderComparison {
     if (this.#send(peer, { kind: 'compare', height, header: subject.other })) this.#awaited = peer
   }
 
-  /** @returns the size of the answer in bytes, or 0 if there is none */
+  /** Responds to a peer's comparison request. @returns the bytes sent, or 0 if there was no response */
   answer(from: ReplicaId, { height, header }: Extract<Frame, { kind: 'compare' }>): number {
     const nowMs = this.#modules.clock.monotonicMs()
     const mayAsk = this.#context.views.current.members.has(from) || this.#modules.roles.observers.has(from)
@@ -101,7 +106,7 @@ export class HeaderComparison {
     return this.#send(from, { kind: 'compared', block: summaryOf(this.#context.sha256, block) })
   }
 
-  /** @returns whether this replica had asked for the answer */
+  /** Handles a peer's block summary. @returns whether this replica had requested it */
   take(from: ReplicaId, { block }: Extract<Frame, { kind: 'compared' }>): boolean {
     const subject = this.#subject
     if (this.#awaited !== from || subject === undefined) return false

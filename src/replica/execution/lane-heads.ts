@@ -4,8 +4,8 @@ import type { StateChange, StateReader } from '../../protocol/ports.js'
 import type { HeldLane, LanePlace, ReplicaId, View } from '../../protocol/types/index.js'
 
 /**
- * Lane heads in the state (rule L1): the place of the last executed batch of each lane. Their keys begin with a name
- * that no contract may have.
+ * State key prefix for the lane heads, which record the position of each lane's last executed batch (rule L1). No
+ * contract may use this name.
  */
 export const LANES = 'lanes'
 

@@ -3,15 +3,19 @@ import type { Digest, TimeMs } from '../../protocol/types/index.js'
 
 /** Initial size of the table, in slots of 8 bytes. It doubles when it fills. */
 const SLOTS_MIN = 1 << 12
-/** Hexadecimal digits of an id in one slot. 48 bits fit a number exactly. */
+/** Number of leading hex digits stored per id. These 48 bits fit in a JavaScript number without rounding. */
 const PREFIX_DIGITS = 12
 
-/** A set of id prefixes with open addressing: 8 bytes per slot, at most half full. */
+/**
+ * An open-addressing hash set of transaction id prefixes, using 8 bytes per slot.
+ *
+ * Invariant: the table size is a power of two, and the table is at most half full, so probing always ends.
+ */
 class PrefixSet {
   #slots = new Float64Array(SLOTS_MIN)
   #size = 0
 
-  /** Adds one to each prefix, because zero marks an empty slot. */
+  /** Returns the id's prefix plus one, because zero marks an empty slot. */
   static of(id: Digest): number {
     let prefix = 0
     for (let i = 0; i < PREFIX_DIGITS; i++) prefix = prefix * 16 + hexDigitAt(id, i)
@@ -49,8 +53,12 @@ function slotOf(slots: Float64Array, prefix: number): number {
 }
 
 /**
- * Filter for written transactions. A negative answer is certain and saves a lookup in the ledger. A positive one may
- * be wrong, if two ids share 48 bits. Then the index of the ledger decides, so all replicas agree.
+ * An in-memory filter of recently written transaction ids, which avoids a ledger lookup for most new transactions.
+ * False positives are possible, for example if two ids share their first 48 bits. The caller resolves them with the
+ * ledger's index, so all replicas agree.
+ *
+ * Invariant: an id stays in one of the two generations for at least one window of block time, so there are no false
+ * negatives within the window.
  */
 export class RecentIds {
   readonly #windowMs: number
@@ -70,7 +78,7 @@ export class RecentIds {
       this.#current = new PrefixSet()
       this.#sinceMs = timeMs
     }
-    // With the parsing out of this loop, the processor can wait for several cache misses at once.
+    // Parsing all ids first keeps this loop tight, so the CPU can overlap its cache misses.
     for (const prefix of ids.map(PrefixSet.of)) this.#current.add(prefix)
   }
 

@@ -8,13 +8,13 @@ import type { Measures } from '../ordering/measures.js'
 import { bytesOf } from './staged-block.js'
 import type { StagedBlocks } from './staged-blocks.js'
 
-/** Blocks of one write to the ledger. A run exceeds it only to reach a certificate (rule N7). */
+/** Maximum number of blocks in one ledger write (a run). A run exceeds it only to reach a certificate (rule N7). */
 const RUN_BLOCKS_MAX = 64
-/** The same limit in bytes of bodies and state changes. */
+/** Maximum size of a run's block bodies and state changes. A run exceeds it only to reach a certificate. */
 const RUN_BYTES_MAX = 16 * 1024 * 1024
-/** After a write has begun, final blocks gather for this time, so that they share the next one, ms (rule N7). */
+/** How long final blocks are buffered after a write starts, so that they can share the next write, in ms (rule N7). */
 const RUN_GATHER_MS = 200
-/** Larger blocks are written at once, because their batches take room in the lanes until then. */
+/** Buffering stops at this many bytes, because batches occupy their lanes until their blocks are written. */
 const RUN_GATHER_BYTES_MAX = 1024 * 1024
 
 export interface WriterModules extends Pick<ReplicaModules, 'clock' | 'counters' | 'ledger'> {
@@ -24,22 +24,29 @@ export interface WriterModules extends Pick<ReplicaModules, 'clock' | 'counters'
 }
 
 export interface WriterEvents {
-  /** So many of the oldest staged blocks are in the ledger. They must be removed before this call returns. */
+  /** Called once the oldest `count` staged blocks are in the ledger. It must remove them before it returns. */
   written(count: number): void
-  /** Nothing is written from now on. */
+  /** Called when a write fails. The writer then starts no further writes. */
   failed(error: unknown): void
 }
 
-/** Writes final blocks to the ledger in runs, one at a time. It decides when a run begins and where it ends (rule N7). */
+/**
+ * Writes final blocks to the ledger, grouped into runs that share one sync (rule N7).
+ *
+ * Invariants:
+ * - At most one write is in progress, and none starts after a failure or `stop` until `restart`.
+ * - A run starts right after the ledger tip, contains only final blocks, and ends with a block that has its own
+ *   certificate.
+ */
 export class RunWriter {
   readonly #context: ReplicaContext
   readonly #modules: WriterModules
   readonly #blocks: StagedBlocks
   readonly #events: WriterEvents
   #writing: Promise<void> | undefined
-  /** Present while final blocks gather. */
+  /** Cancels the buffering timer. Set only while that timer is running. */
   #cancelGather: (() => void) | undefined
-  /** Final blocks up to this height do not gather, because somebody waits for them. */
+  /** Final blocks up to this height are written without buffering, because a caller is waiting for them. */
   #awaited: Height = 0
   #mayWrite = true
 
@@ -50,7 +57,7 @@ export class RunWriter {
     this.#events = events
   }
 
-  /** Begins no further write. Returns the one under way. */
+  /** Prevents further writes, and returns the one in progress, if any. */
   stop(): Promise<void> | undefined {
     this.#mayWrite = false
     this.#endGathering()
@@ -89,7 +96,10 @@ export class RunWriter {
     })
   }
 
-  /** ACCEPTs stop a window above the ledger (rule N5), and a view ends with a write. Neither must wait for a timer. */
+  /**
+   * Returns whether final blocks may stay buffered. Buffering must not stall ACCEPTs, which stop one window above the
+   * ledger (rule N5), or a view change, which needs the view's last block on disk.
+   */
   #mayGather(): boolean {
     const { genesis, views } = this.#context
     return (

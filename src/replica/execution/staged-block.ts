@@ -3,7 +3,7 @@ import type { Skipped } from '../../protocol/chain/index.js'
 import type { StagedState, StateChange } from '../../protocol/ports.js'
 import type { Digest, HeldLane, SealedHeader, Value } from '../../protocol/types/index.js'
 
-/** A block that was executed here, on the staged blocks below it, and is not written yet. */
+/** A block that this replica has executed, but not yet written to the ledger. */
 export interface StagedBlock {
   readonly sealed: SealedHeader
   readonly value: Value
@@ -11,7 +11,7 @@ export interface StagedBlock {
   readonly body: Uint8Array
   /** Ids of its transactions, in order. */
   readonly transactions: readonly Digest[]
-  /** The position of each of them, by its id. */
+  /** Maps each transaction id to its index in the block. */
   readonly positions: ReadonlyMap<Digest, number>
   /** Encoded receipts, in the same order. */
   readonly receipts: readonly Uint8Array[]
@@ -27,7 +27,7 @@ export interface StagedBlock {
   readonly heads: readonly HeldLane[]
   /** Bytes that it adds to the ledger, by organization. */
   readonly added: ReadonlyMap<string, number>
-  /** The part of them that counts against the daily budgets. */
+  /** Bytes charged to each organization's daily budget. */
   readonly own: ReadonlyMap<string, number>
 }
 

@@ -9,16 +9,23 @@ import { bytesOf, type StagedBlock } from './staged-block.js'
 
 /** Number of written blocks whose state changes stay in memory, for comparison with other replicas (rule N8). */
 const CHANGES_KEPT_MAX = 64
-/** The changes of a block are not kept if they are larger. Short transactions can rewrite long values. */
+/** A block's state changes are not kept if they exceed this size. Even small transactions can rewrite large values. */
 const CHANGES_KEPT_BYTES_MAX = 1024 * 1024
 
 type Modules = Pick<ReplicaModules, 'counters' | 'ledger'>
 
-/** Holds the blocks above the ledger, and reads the chain that they form together with it. */
+/**
+ * Holds the executed blocks that are not in the ledger yet, and serves reads as an overlay on the ledger.
+ *
+ * Invariants:
+ * - The staged blocks form a hash chain that extends the ledger.
+ * - Blocks up to `final` are never rolled back, and only they may be written.
+ * - Every final staged block is covered by a certificate at its own height or above.
+ */
 export class StagedBlocks {
   readonly #context: ReplicaContext
   readonly #modules: Modules
-  /** Ascending. The first one follows the tip of the ledger. */
+  /** In ascending height order, starting right after the ledger tip. */
   #staged: StagedBlock[] = []
   /** Certificates of staged heights. Not every height has its own. */
   readonly #certificates = new Map<Height, FinalityCertificate>()
@@ -32,7 +39,7 @@ export class StagedBlocks {
     this.#final = modules.ledger.tip().header.height
   }
 
-  /** Starts over from the ledger as it is. */
+  /** Drops all staged blocks, and resets the final height to the ledger tip. */
   clear(): void {
     this.#staged = []
     this.#certificates.clear()
@@ -40,7 +47,7 @@ export class StagedBlocks {
     this.#final = this.#modules.ledger.tip().header.height
   }
 
-  /** Ascending. */
+  /** The staged blocks, in ascending height order. */
   get all(): readonly StagedBlock[] {
     return this.#staged
   }
@@ -55,7 +62,9 @@ export class StagedBlocks {
     this.#staged.push(block)
   }
 
-  /** Marks a block above the final height as final, and all below it. */
+  /**
+   * Marks the certified block and all earlier ones as final. The certificate must be above the current final height.
+   */
   makeFinal(certificate: FinalityCertificate): void {
     const { cid: top, header } = certificate
     assert(top > this.#final, 'the final height must rise')
@@ -83,7 +92,7 @@ export class StagedBlocks {
     this.#changes.delete(height - CHANGES_KEPT_MAX)
   }
 
-  /** Rolls back the blocks from a height on. */
+  /** Rolls back the blocks at height `from` and above. */
   truncate(from: Height): void {
     const first = this.#staged.findIndex(({ sealed }) => sealed.header.height >= from)
     if (first < 0) return
@@ -105,7 +114,7 @@ export class StagedBlocks {
     return this.#staged.at(-1)?.sealed ?? this.#modules.ledger.tip()
   }
 
-  /** Returns where a staged block has a transaction. */
+  /** Returns a transaction's location among the staged blocks. */
   locate(id: Digest): TransactionLocation | undefined {
     for (const { positions, sealed } of this.#staged) {
       const index = positions.get(id)
@@ -119,7 +128,7 @@ export class StagedBlocks {
     return this.#certificates.get(height)
   }
 
-  /** Returns a value of the state after a height, by default after the newest block. */
+  /** Reads a state key as of height `upTo`, which defaults to the newest staged block. */
   get(key: string, upTo = Number.POSITIVE_INFINITY): Uint8Array | undefined {
     for (let i = this.#staged.length - 1; i >= 0; i--) {
       const { sealed, changed } = this.#staged[i] as StagedBlock
@@ -160,8 +169,9 @@ export class StagedBlocks {
   }
 
   /**
-   * Returns final blocks for a peer, up to one with its own certificate. The first block is always whole. If the
-   * blocks up to the first certificate do not fit, the rest of them have no body (long-run.ts).
+   * Returns final blocks to send to a peer, ending with one that has its own certificate. The first block always
+   * includes its body. If the blocks up to the first certificate do not all fit, the remainder are sent as headers only
+   * (see long-run.ts).
    */
   records(from: Height, to: Height, fits: (record: BlockRecord) => boolean): readonly BlockRecord[] {
     const records: BlockRecord[] = []
@@ -195,7 +205,7 @@ export class StagedBlocks {
     return { sealed: staged.sealed, body: staged.body, ...(certificate === undefined ? {} : { certificate }) }
   }
 
-  /** The newest certificate of a final height that is executed here. */
+  /** Returns the certificate of the highest final block that this replica has executed. */
   certificate(): FinalityCertificate | undefined {
     return this.#certificates.get(this.#final) ?? this.#modules.ledger.certificate(this.#final)
   }

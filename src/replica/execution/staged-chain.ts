@@ -48,8 +48,13 @@ export interface ChainModules extends Pick<ReplicaModules, 'clock' | 'counters' 
 }
 
 /**
- * Grows the chain above the ledger. Blocks are executed in order, speculatively (rule N4), and become final by a
- * certificate. A speculative block is rolled back if another value takes its height or one below.
+ * Drives blocks from execution to the ledger. It executes the core's values speculatively (rule N4) as well as blocks
+ * fetched from peers, marks them final when a certificate arrives, and passes them to the writer.
+ *
+ * Invariants:
+ * - Jobs run one at a time, in the order in which they were queued.
+ * - A speculative block is rolled back if a different value wins its height or an earlier one. A final block never is.
+ * - A block becomes final only if the locally computed header is the certified one, and is reported in height order.
  */
 export class Chain {
   readonly #context: ReplicaContext
@@ -58,9 +63,9 @@ export class Chain {
   readonly #blocks: StagedBlocks
   readonly #writer: RunWriter
   #running: Promise<void> | undefined
-  /** Execution has ended. Final blocks are still written, because a halted replica answers reads. */
+  /** Whether execution has stopped. Final blocks are still written, because a halted replica keeps serving reads. */
   #stopped = false
-  /** The time of the block that waits for a repair. */
+  /** While execution waits for a damaged block to be repaired: the timestamp of the value that is blocked. */
   #pausedAtMs: TimeMs | undefined
   #state: StateReader
   #finalState: StateReader
@@ -77,12 +82,12 @@ export class Chain {
     this.#finalState = this.#finalReader()
   }
 
-  /** Starts over from the ledger as it is, after `stop`. */
+  /** Resumes from the ledger's current tip, after `stop`. */
   restart(): void {
     assert(this.#running === undefined, 'execution must have ended before the chain starts over')
     this.#modules.executor.restart()
     this.#blocks.clear()
-    // New objects are needed, because the runtime caches by the reader object.
+    // Create new readers, because the runtime keys its caches by reader identity.
     this.#state = this.#reader()
     this.#finalState = this.#finalReader()
     this.#stopped = false
@@ -99,7 +104,10 @@ export class Chain {
     return this.#finalState
   }
 
-  /** Returns the cost of a transaction that runs code from the ledger, by the newest executed block. Otherwise 0. */
+  /**
+   * Returns the cost of a call to deployed code, according to the latest executed state, or 0 for any other
+   * transaction.
+   */
   codeCostOf(transaction: Transaction): number {
     return this.#modules.runtime.codeCostOf?.(transaction, this.#state) ?? 0
   }
@@ -109,18 +117,21 @@ export class Chain {
     this.#push({ kind: 'execute', effect })
   }
 
-  /** Begins the first stage of a batch that has arrived. */
+  /** Starts the look-ahead work (see `FirstStage`) for a batch that has just arrived. */
   lookAhead({ transactions }: Batch): void {
     if (!this.#stopped) this.#modules.executor.lookAhead(transactions, this.#below())
   }
 
-  /** Queues blocks of a peer for execution. They are not verified yet, so they are dropped rather than kept waiting. */
+  /**
+   * Queues blocks fetched from a peer for execution. If execution is paused, they are dropped instead, because they are
+   * still unverified.
+   */
   adopt(run: CarriedRun): void {
     const times = run.segments.flatMap(({ blocks }) => blocks.map(({ sealed }) => sealed.header.timeMs))
     if (this.pauseAt(Math.min(...times)) === undefined) this.#push({ kind: 'carried', run })
   }
 
-  /** Explains why no block with this time can be executed yet (rule H6). */
+  /** Returns an error if ledger damage prevents executing a block with this timestamp (rule H6). */
   pauseAt(timeMs: TimeMs): EtalonError | undefined {
     const height = this.#modules.executor.missingAt(Math.min(timeMs, this.#pausedAtMs ?? timeMs))
     return height === undefined ? undefined : pausedError(height)
@@ -140,7 +151,10 @@ export class Chain {
     return this.#jobs.length
   }
 
-  /** Returns where a transaction was executed, final or not. Knows only transactions that may still be valid. */
+  /**
+   * Returns the location of an executed transaction, final or not. Only covers transactions that may not have expired
+   * yet.
+   */
   locate(id: Digest): TransactionLocation | undefined {
     return this.#blocks.locate(id) ?? this.#modules.executor.locateWritten(id)
   }
@@ -155,12 +169,12 @@ export class Chain {
     return this.#blocks.executed(height)
   }
 
-  /** Returns final blocks for a peer, up to one with its own certificate. */
+  /** Returns final blocks to send to a peer, ending with one that has its own certificate. */
   records(from: Height, to: Height, fits: (record: BlockRecord) => boolean): readonly BlockRecord[] {
     return this.#blocks.records(from, to, fits)
   }
 
-  /** The newest certificate of a final height that is executed here. */
+  /** Returns the certificate of the highest final block that this replica has executed. */
   certificate(): FinalityCertificate | undefined {
     return this.#blocks.certificate()
   }
@@ -272,13 +286,14 @@ export class Chain {
     const { executor, counters, ledger } = this.#modules
     for (const { blocks, certificate: carried } of segments) {
       if (this.#stopped || carried.cid <= this.final) continue
-      // Blocks of the next view need the core of that view. It requests them again.
+      // Blocks from the next view must wait for that view's core, which will request them again.
       if (carried.view !== this.#context.views.current.view.id) return
       const needed = blocks.filter(({ sealed }) => sealed.header.height > this.final)
       const first = needed[0]?.sealed.header
       const segment = { blocks: needed, certificate: carried }
       if (first?.previous !== this.#blocks.hashAt(this.final)) {
-        // The hash of the genesis header covers the contract set.
+        // The genesis header commits to the contract set, so a certified block 1 with a different parent means that the
+        // network started with other contracts.
         if (first?.height === 1 && this.#modules.ingress.finality(carried) !== undefined)
           throw otherContracts(first.contracts)
         return await this.#checkFork(segment)
@@ -312,7 +327,10 @@ export class Chain {
     }
   }
 
-  /** An observer checks the signatures of clients meanwhile. Other replicas rely on the quorum for them. */
+  /**
+   * Executes a block fetched from a peer. An observer verifies the client signatures in parallel, while other replicas
+   * trust the quorum for them.
+   */
   async #executeCarried(carried: CarriedBlock, segment: CarriedSegment): Promise<StagedBlock> {
     const { auditor, executor } = this.#modules
     const { height } = carried.sealed.header
@@ -323,7 +341,10 @@ export class Chain {
     throw new EtalonError(Diverged.code, claim, await this.#saveEvidence(claim, segment, height))
   }
 
-  /** Halts an observer if a segment that does not continue its chain is certified, and begins at the next height. */
+  /**
+   * Handles a segment that does not extend the local chain. If it starts at the next height and has a valid
+   * certificate, it proves a fork, and an observer halts.
+   */
   async #checkFork(segment: CarriedSegment): Promise<void> {
     const { auditor, ingress } = this.#modules
     const height = this.final + 1

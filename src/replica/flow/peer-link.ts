@@ -1,11 +1,11 @@
 import type { Digest } from '../../protocol/types/index.js'
 
 /**
- * Time for which an unconfirmed batch counts as being on its way to a peer.
+ * Time for which an unacknowledged batch is assumed to be in transit to a peer.
  * @limit ms: It may be sent again.
  */
 export const IN_TRANSIT_MS_MAX = 10_000
-/** Unconfirmed batches that are remembered per peer. */
+/** Maximum number of unacknowledged batches tracked per peer. */
 const IN_TRANSIT_MAX = 256
 
 /** One transmission of a batch. Sequence numbers count the transmissions of this process. */
@@ -15,13 +15,15 @@ export interface Transmission {
 }
 
 /**
- * What is on its way to one peer, and how long it queues (rule L9). A connection delivers in order, so an acknowledgement
- * or a pong shows that everything sent before has either arrived or been lost.
+ * Tracks the batches in transit to one peer, and the link's queueing delay (rule L9). Connections deliver in order, so
+ * an acknowledgement or a pong shows that everything sent earlier has either arrived or been lost.
+ *
+ * Invariant: `#inTransit` is in send order, and holds at most `IN_TRANSIT_MAX` batches.
  */
 export class PeerLink {
   /** The highest acknowledged sequence number. */
   acknowledged = 0
-  /** The latest one-way delay above the base delay, and when it was measured, ms. */
+  /** The latest queueing delay (the one-way delay minus the base delay), and when it was measured, in ms. */
   queuedMs = 0
   measuredMs = Number.NEGATIVE_INFINITY
   /** The lowest one-way delay since the last probe, ms. It includes the offset between the two clocks. */
@@ -41,7 +43,7 @@ export class PeerLink {
     return transmission !== undefined && nowMs - transmission.sentMs < IN_TRANSIT_MS_MAX
   }
 
-  /** @param receivedMs on the peer's monotonic clock */
+  /** @param receivedMs the batch's arrival time, on the peer's monotonic clock */
   acknowledge(sequence: number, receivedMs: number, nowMs: number): void {
     this.acknowledged = sequence
     for (const [batch, transmission] of this.#inTransit) {

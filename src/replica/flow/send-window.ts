@@ -7,26 +7,32 @@ const TARGET_DELAY_MS = 90
 const INITIAL_BYTES = 64 * KIB
 /** The smallest window, and the size of a probe. */
 export const WINDOW_BYTES_MIN = 8 * KIB
-/** More than any lane can have in flight, so that the window never limits a fast network. */
+/** Maximum window. It exceeds what any lane can have in flight, so it never limits a fast network. */
 const WINDOW_BYTES_MAX = 1_024 * MIB
-/** Largest factor by which the window may exceed the load that a measurement has tested. */
+/** Maximum ratio of a window estimate to the bytes that were actually in flight during its measurement. */
 const GROWTH_MAX = 4
-/** How long a good measurement outweighs worse ones, ms. A queue persists, whereas a busy receiver only pauses. */
+/**
+ * How long a good measurement overrides worse ones, in ms. This separates real congestion, which persists, from a
+ * receiver's brief pause.
+ */
 const MEMORY_MS = 400
-/** The window halves each time that it has gone untested for this long, ms. */
+/** The window halves whenever the load has been too light to validate it for this long, in ms. */
 const UNTESTED_MS = 10_000
 /** Age at which the base delays are measured again, because clocks drift and routes change, ms. */
 const PROBE_INTERVAL_MS = 10_000
-/** Share of the window below which lasting congestion causes an early probe. */
+/** Persistent congestion triggers an early probe once it has shrunk the window to this fraction of its former size. */
 const YIELDED_SHARE = 0.7
 
-/** How a batch reached a quorum. */
+/** The measurements taken when a batch reaches a quorum. */
 export interface Delivery {
-  /** What was in flight once the batch was sent. */
+  /** Bytes in flight right after the batch was sent, including the batch itself. */
   readonly bytes: number
-  /** The part of that whose arrival is now known. */
+  /** Bytes newly confirmed by this delivery. */
   readonly arrivedBytes: number
-  /** Nothing else was in flight. The base delay may then hide the time that the batch took to send. */
+  /**
+   * Whether no other batch was in flight. If so, the batch's transmission time may have been absorbed into the base
+   * delay.
+   */
   readonly wasAlone: boolean
   readonly roundTripMs: number
   /** The part of the round trip that the batch spent in queues on its way out. */
@@ -34,8 +40,12 @@ export interface Delivery {
 }
 
 /**
- * The congestion window of a lane (rule L9). As in TCP Vegas, it is the measured delivery rate times the round trip that
- * the links would have at the target delay. All sizes count the copies for all peers together.
+ * A lane's congestion window (rule L9). As in TCP Vegas, it is the measured delivery rate multiplied by the round-trip
+ * time that the links would have at the target queueing delay. All sizes are totals over the copies sent to all peers.
+ *
+ * Invariants:
+ * - `bytes` stays between `WINDOW_BYTES_MIN` and `WINDOW_BYTES_MAX`.
+ * - A measurement shrinks the window only if it shows congestion.
  */
 export class SendWindow {
   bytes = INITIAL_BYTES
@@ -44,37 +54,43 @@ export class SendWindow {
   #lowestRoundTripMs = Number.POSITIVE_INFINITY
   #testedMs = 0
   #probedMs = Number.NEGATIVE_INFINITY
-  /** Since when every delivery has been congested, and the window at that time. */
+  /** When the current period of uninterrupted congestion began, and the window size at that time. */
   #congestion: { readonly sinceMs: number; readonly bytes: number } | undefined
-  /** The windows that recent deliveries suggest, descending in both size and age. */
+  /** Recent window estimates, kept as a sliding-window maximum: the first is both the oldest and the largest. */
   #estimates: { readonly bytes: number; readonly atMs: number }[] = []
 
-  /** The rate that the window allows. */
+  /** The send rate that the window allows. */
   get bytesPerMs(): number {
     return this.bytes / this.#roundTripMs
   }
 
-  /** A batch takes about a third of the target delay to send, so the link stays busy while one is acknowledged. */
+  /**
+   * The target batch size. A batch takes about a third of the target delay to send, which keeps the link busy while
+   * acknowledgements are pending.
+   */
   get batchBytes(): number {
     return Math.max((this.bytesPerMs * TARGET_DELAY_MS) / 3, this.bytes / 8)
   }
 
   update({ bytes, arrivedBytes, wasAlone, roundTripMs, queuedMs }: Delivery, nowMs: number): void {
     assert(queuedMs >= 0 && queuedMs <= roundTripMs, 'queueing is a part of the round trip')
-    // After a probe, the whole window leaves at once, and queues although it is not too large.
+    // After a probe, a full window is sent in one burst. The resulting queue does not mean that the window is too
+    // large.
     const isRefill = !this.#isSlowStart && nowMs - roundTripMs - this.#probedMs < this.#roundTripMs
     const isCongested = queuedMs > TARGET_DELAY_MS && !isRefill
     this.#congestion = isCongested ? (this.#congestion ?? { sinceMs: nowMs, bytes: this.bytes }) : undefined
     const idealMs = roundTripMs - queuedMs + TARGET_DELAY_MS
     this.#lowestRoundTripMs = Math.min(this.#lowestRoundTripMs, roundTripMs)
-    // On a long path, the window would open too slowly. It multiplies while neither direction shows a queue.
+    // Slow start: multiply the window while neither direction shows queueing. It would otherwise grow too slowly on
+    // high-latency paths.
     const headroom = TARGET_DELAY_MS / Math.max(queuedMs, roundTripMs - this.#lowestRoundTripMs)
     const growth = Math.max(idealMs / roundTripMs, this.#isSlowStart && !wasAlone ? headroom : 0)
     const estimate = bytes * Math.min(growth, GROWTH_MAX)
     this.#estimates = this.#estimates.filter((older) => older.bytes > estimate && nowMs - older.atMs < MEMORY_MS)
     this.#estimates.push({ bytes: estimate, atMs: nowMs })
     const best = this.#estimates[0]?.bytes ?? estimate
-    // A light load proves little, so only congestion shrinks the window, and by at most half per round trip.
+    // A low estimate may just reflect a light load, so shrink the window only on congestion, and by at most half per
+    // round trip.
     const shrunk = Math.max(best, this.bytes - arrivedBytes / 2)
     const next = isCongested ? Math.min(this.bytes, shrunk) : Math.max(this.bytes, estimate)
     if (next < this.bytes) this.#isSlowStart = false
@@ -84,8 +100,8 @@ export class SendWindow {
   }
 
   /**
-   * Returns whether the base delays should be measured again. A queue that outlasts a shrinking window comes from other
-   * traffic. It must become part of the base, or the lane would yield the whole line.
+   * Returns whether the base delays should be measured again. If a queue persists while the window shrinks, other
+   * traffic is causing it. That delay must be counted in the base, or the lane would give up all its bandwidth.
    */
   isProbeDue(nowMs: number): boolean {
     if (nowMs - this.#probedMs >= PROBE_INTERVAL_MS) return true

@@ -2,18 +2,25 @@ import { sortNumbers } from '../../base/sort-numbers.js'
 import type { ReplicaModules } from '../context.js'
 import type { Delivery } from './send-window.js'
 
-/** Deliveries of this period describe the line, ms. The period is longer if a single delivery takes longer. */
+/** Length of the sliding window for uplink statistics, in ms. It is extended if a single delivery takes longer. */
 const RECENT_MS = 2_000
 /** Time for which transactions must keep waiting for the window before the uplink counts as the bottleneck, ms. */
 const LIMITED_AFTER_MS = 1_000
 const WARNING_INTERVAL_MS = 60_000
 
-/** Summarizes recent deliveries for the status, the log and the timeouts. */
+/**
+ * Summarizes recent batch deliveries for the status and the timeouts, and warns when the uplink is the bottleneck.
+ *
+ * Invariant: the public fields change only in `check`, so they all describe the same period.
+ */
 export class UplinkWatch {
-  /** Whether transactions keep waiting for the window although a quorum receives the lane. */
+  /**
+   * Whether the uplink is the bottleneck: batches are reaching a quorum, yet transactions keep waiting for the send
+   * window.
+   */
   isLimited = false
   bytesPerS = 0
-  /** Medians of the recent deliveries, or 0 if there are none, ms. */
+  /** Median round-trip time and queueing delay of the recent deliveries, in ms, or 0 if there are none. */
   roundTripMs = 0
   queuedMs = 0
   readonly #modules: Pick<ReplicaModules, 'logger'>

@@ -11,7 +11,7 @@ import { PeerLink, type Transmission } from './peer-link.js'
 import { SendWindow, WINDOW_BYTES_MIN } from './send-window.js'
 import { UplinkWatch } from './uplink-watch.js'
 
-/** A peer's queueing delay counts for batches that are sent up to this much later, ms. */
+/** How long a peer's measured queueing delay remains valid for later batches, in ms. */
 const DELAY_VALID_MS = 1_000
 /**
  * Time that the uplink would need to send a replica's accepted transactions to all voters, plus three round trips.
@@ -19,7 +19,8 @@ const DELAY_VALID_MS = 1_000
  */
 const SENDING_MS_MAX = 2_000
 /**
- * The same time for `replica.submit` and `wait=accepted`, which cannot wait in the overload queue. It applies only while the uplink is the bottleneck.
+ * Time that the uplink would need to send the accepted transactions, for `replica.submit` and `wait=accepted`, which
+ * cannot wait in the overload queue. It applies only while the uplink is the bottleneck.
  * @limit ms: `replica/busy`
  */
 const UNQUEUED_SENDING_MS_MAX = 6_000
@@ -32,11 +33,19 @@ export interface UplinkModules extends Pick<ReplicaModules, 'clock' | 'counters'
 interface Flight extends Transmission {
   readonly number: number
   readonly bytes: number
-  /** What was in flight once it was sent. */
+  /** Total bytes in flight right after this batch was sent. */
   readonly totalBytes: number
 }
 
-/** Sends batches no faster than the links to a quorum carry them, and none while a copy is on its way (rule L9). */
+/**
+ * Flow control for outgoing batches (rule L9). It limits this replica's lane to the rate that the links to a quorum can
+ * carry, so that votes do not queue behind batches.
+ *
+ * Invariants:
+ * - `#flights` is in send order, and `#flightBytes` is the sum of its sizes.
+ * - A batch counts as in flight until a quorum has it, it becomes final, or the lane is reset.
+ * - A batch is not forwarded to a peer while a tracked copy is in transit to it.
+ */
 export class Uplink {
   readonly #context: ReplicaContext
   readonly #modules: UplinkModules
@@ -55,9 +64,11 @@ export class Uplink {
   }
 
   /**
-   * Returns the size limit of the lane's next batch, or 0 if the lane must wait. A batch always takes one transaction.
-   * @param waitingBytes size of all waiting transactions
-   * @param isBackedUp many batches await finality. Their number is limited, so small ones would leave the line idle
+   * Returns the size limit for the lane's next batch, or 0 if the lane must wait. A batch may always hold one
+   * transaction, even a larger one.
+   * @param waitingBytes total size of the waiting transactions
+   * @param isBackedUp whether many batches are awaiting finality. Their number is capped, so they must get larger to
+   * keep the link busy
    */
   room(waitingBytes: number, isBackedUp = false): number {
     if (this.#acknowledgementsNeeded() <= 0) return Number.POSITIVE_INFINITY
@@ -67,7 +78,7 @@ export class Uplink {
     const batchBytes = (isBackedUp ? this.#window.bytes / 2 : this.#window.batchBytes) / copies
     if (this.#isDrained()) return isProbeDue ? WINDOW_BYTES_MIN / copies : batchBytes
     const nextBytes = copies * Math.min(batchBytes, waitingBytes)
-    // Only a lane that the window holds back pauses for a probe.
+    // Drain the lane for a probe only if the window is actually limiting it.
     const isDraining = isProbeDue && this.#blockedSinceMs !== undefined
     if (!isDraining && this.#flightBytes + nextBytes / 2 <= this.#window.bytes) return batchBytes
     this.#blockedSinceMs ??= nowMs
@@ -131,7 +142,10 @@ export class Uplink {
     this.#linkTo(from).pong(pingMs)
   }
 
-  /** A final batch has reached a quorum, even if acknowledgements were lost or withheld. */
+  /**
+   * Treats the batches up to `number` as delivered. A final batch has reached a quorum, even if acknowledgements were
+   * lost or withheld.
+   */
   finalized(number: number): void {
     this.#land((flight) => flight.number <= number)
   }
@@ -142,7 +156,7 @@ export class Uplink {
     this.#flightBytes = 0
   }
 
-  /** Called periodically. */
+  /** Ages the send window and refreshes the statistics. Called periodically. */
   check(): void {
     const nowMs = this.#modules.clock.monotonicMs()
     this.#window.decay(nowMs)
@@ -163,12 +177,18 @@ export class Uplink {
     return this.#acknowledgementsNeeded() <= 0 ? Number.POSITIVE_INFINITY : this.#window.bytes / this.#copies()
   }
 
-  /** Size of the transactions that the lane can send in time. */
+  /**
+   * How many bytes of transactions may be admitted: what the lane can send within `SENDING_MS_MAX` plus three round
+   * trips.
+   */
   get capacityBytes(): number {
     return this.#bytesWithin(SENDING_MS_MAX)
   }
 
-  /** The same for callers that cannot wait. Until the line proves too slow, they may send any burst that 0.7.0 took. */
+  /**
+   * Like `capacityBytes`, for callers that cannot be queued. It is unlimited until the uplink proves to be the
+   * bottleneck, so bursts that release 0.7.0 accepted still succeed.
+   */
   get burstBytes(): number {
     return this.isLimited ? this.#bytesWithin(UNQUEUED_SENDING_MS_MAX) : Number.POSITIVE_INFINITY
   }
@@ -188,7 +208,7 @@ export class Uplink {
     for (const peer of queued) this.#linkTo(peer).sent(digest, transmission, isProbe)
   }
 
-  /** Removes the batches that a quorum has received, and adjusts the window by the newest of them. */
+  /** Removes the batches that a quorum has received, and updates the window from the newest one's measurements. */
   #land(hasArrived: (flight: Flight) => boolean): void {
     const arrived = this.#flights.splice(0, this.#flights.findLastIndex(hasArrived) + 1)
     const bytes = arrived.reduce((sum, flight) => sum + flight.bytes, 0)
@@ -220,7 +240,10 @@ export class Uplink {
     return delays[Math.min(this.#acknowledgementsNeeded(), delays.length) - 1]
   }
 
-  /** A peer whose release does not acknowledge counts as having received everything. A non-member has no lane. */
+  /**
+   * Returns how many peers must acknowledge a batch. Peers on a release without acknowledgements are assumed to have
+   * received it. A non-member has no lane, and needs none.
+   */
   #acknowledgementsNeeded(): number {
     const { self, views } = this.#context
     const { members } = views.current

@@ -26,15 +26,18 @@ import { GapFill } from './gap-fill.js'
 import type { BackfillState } from './history-status.js'
 
 /**
- * Peers echo the snapshot height of a request for blocks without reading it. Backfill numbers its requests from here on,
- * where no snapshot can be, so that it recognizes their replies.
+ * First request id for backfill. Peers echo a block request's snapshot height without interpreting it, so backfill uses
+ * that field as a request id. No real snapshot is this high, so the replies are easy to tell apart.
  */
 const REQUEST_ID_MIN = 2 ** 52
-/** Size of the replies that backfill aims at on a fast link. Small ones keep the serving voter's pauses short, bytes. */
+/** Target reply size on a fast link, in bytes. Small replies block the serving voter only briefly. */
 const REPLY_BYTES = 256 * 1024
-/** Blocks of the first request to a peer, whose size is not known yet. */
+/** Number of blocks in the first request to a peer, before block sizes are known. */
 const FIRST_BLOCKS = 4
-/** Share of the main thread's time that backfill spends on verification. Waiting for the peer or the disk counts as rest. */
+/**
+ * Fraction of main-thread time that backfill may spend on verification. Waiting for the peer or the disk counts as idle
+ * time.
+ */
 const WORK_SHARE = 0.2
 /** Time after which verification yields to the event loop, ms. */
 const SLICE_MS = 2
@@ -42,7 +45,10 @@ const SLICE_MS = 2
 const REPLY_MS_MAX = 10_000
 /** Time after which the next peer gets its turn, because this one may be slow on purpose, ms. */
 const TURN_MS = 20_000
-/** The same for a turn that has not completed a new block yet. One block may have many parts, ms. */
+/**
+ * Time limit for a turn that has not completed a block yet, in ms. It is longer than `TURN_MS`, because a large block
+ * arrives in many parts.
+ */
 const TURN_MS_MAX = 120_000
 /**
  * Separate ranges of blocks that a ledger holds.
@@ -80,7 +86,14 @@ interface Turn {
 
 export const isBackfill = ({ height }: Pick<SnapshotReply, 'height'>): boolean => height >= REQUEST_ID_MIN
 
-/** Fetches the blocks that a full replica lacks below its tip, one small request at a time (rule H2). */
+/**
+ * Fetches the old blocks that a full replica is missing, in small requests to one peer after another (rule H2).
+ *
+ * Invariants:
+ * - Only the peer whose turn it is gets new requests, one at a time.
+ * - At most one reply is being verified and written at a time.
+ * - No request is sent while disk space is low.
+ */
 export class Backfill {
   readonly #context: ReplicaContext
   readonly #modules: BackfillModules
@@ -89,7 +102,7 @@ export class Backfill {
   /** When each peer's last turn ended, and whether it failed. */
   readonly #turns = new Map<ReplicaId, { readonly endedMs: TimeMs; readonly failure?: 'no-source' | 'fork' }>()
   #turn: Turn | undefined
-  /** Turns that ended with a late request. Its reply still counts, unless another peer's comes first. */
+  /** Turns that ended because a request timed out. The reply is still used if it arrives before another peer's. */
   readonly #overdue = new Map<ReplicaId, Turn>()
   #requests = 0
   /** Time spent verifying the last reply, ms. */
@@ -106,12 +119,12 @@ export class Backfill {
     this.#startedMs = modules.clock.monotonicMs()
   }
 
-  /** Absent if no block is wanted. */
+  /** What backfill is doing, or `undefined` if no blocks are missing. */
   get state(): BackfillState | undefined {
     return this.#state
   }
 
-  /** Sends the next request, if one is due. Called periodically, and after each rest. */
+  /** Sends the next request, if one is due. Called periodically, and after each throttling pause. */
   tick(): void {
     const { clock, disk, health } = this.#modules
     if (this.#isStopped || !health.isRunning || this.#taking !== undefined || this.#cancelRest !== undefined) return
@@ -141,7 +154,7 @@ export class Backfill {
     const pull = turn?.request?.pull
     if (turn === undefined || pull === undefined) return
     const isLate = speeds.isLate(pull, this.#overdue.size)
-    // Backfill is not urgent, so it waits longer than other transfers before it causes a second copy.
+    // Backfill is not urgent, so it waits longer than other transfers before requesting the same blocks elsewhere.
     if (!isLate || nowMs - pull.sentMs < REPLY_MS_MAX) return
     this.#overdue.set(turn.peer, turn)
     this.#endTurn('no-source')
@@ -169,7 +182,8 @@ export class Backfill {
       return
     }
     const { peer, fill, blocksPerRequest } = this.#turn
-    // A peer that failed before must deliver first, or the state would change with every retry.
+    // Do not report `running` for a peer that failed last time until it delivers, or the state would flap on every
+    // retry.
     if (this.#state === undefined || this.#turns.get(peer)?.failure === undefined) this.#enter('running', wanted)
     this.#requests += 1
     const id = REQUEST_ID_MIN + this.#requests
@@ -178,7 +192,7 @@ export class Backfill {
     sendFrame(this.#modules, [peer], 'transfer', { kind: 'snapshot-request', request })
   }
 
-  /** Chooses the peer that has waited longest among those that claim a wanted block. */
+  /** Chooses the least recently used peer among those that claim to have a missing block. */
   #nextTurn(wanted: HeightRanges, nowMs: TimeMs): Turn | undefined {
     const { peers, roles, transport } = this.#modules
     const endedMs = (peer: ReplicaId): TimeMs => this.#turns.get(peer)?.endedMs ?? -1

@@ -26,17 +26,17 @@ import { BlockAssembler } from '../transfer/block-parts.js'
 import type { PeerSpeeds, Pull } from '../transfer/peer-speeds.js'
 import { claimOf, heldBy } from './claims.js'
 
-/** Blocks in one request for a repair. */
+/** Maximum number of blocks per repair request. */
 const REPAIR_BLOCKS_MAX = 64
-/** Blocks of the first request to a peer, whose size is not known yet. */
+/** Number of blocks in the first request to a peer, before block sizes are known. */
 const FIRST_BLOCKS = 4
-/** Time for which a peer is skipped after it did not help. It doubles with each further failure, ms. */
+/** Initial backoff for a peer that supplied nothing useful, in ms. It doubles with each further failure. */
 const REST_MS = 500
-/** Longest such time, ms. */
+/** Maximum backoff for such a peer, in ms. */
 const REPAIR_REST_MS_MAX = 8_000
-/** Time per tick for verifying marked blocks again, as long as they turn out to be intact, ms. */
+/** Time budget per tick for re-verifying blocks that are marked as damaged, in ms. */
 const RECHECK_MS = 25
-/** Pause in that work once they do not, ms. */
+/** Pause after a re-verification step that cleared no damage mark, in ms. */
 const RECHECK_REST_MS = 5_000
 
 export interface BlockRepairModules
@@ -48,7 +48,10 @@ export interface BlockRepairModules
   readonly speeds: PeerSpeeds
 }
 
-/** Each peer is asked for all wanted blocks from the highest down, so a block that nobody has does not hold up the others. */
+/**
+ * Repair progress with one peer. Each peer is asked for all damaged blocks from the highest down, so a block that
+ * nobody has does not hold up the rest.
+ */
 interface Source {
   readonly peer: ReplicaId
   /** Its next request begins below this height. */
@@ -58,12 +61,18 @@ interface Source {
   request: { readonly range: HeightRange; readonly pull: Pull; isLate: boolean } | undefined
 }
 
-/** Fetches the blocks that are marked as damaged, whether or not the replica prunes (rule H5). */
+/**
+ * Replaces the blocks that are marked as damaged with copies from peers, whether or not this replica prunes (rule H5).
+ *
+ * Invariants:
+ * - Ledger work runs serially, and each peer has at most one outstanding request.
+ * - A replacement must match the hash that the ledger expects or, if that is lost too, have its own valid certificate.
+ */
 export class BlockRepair {
   readonly #context: ReplicaContext
   readonly #modules: BlockRepairModules
   readonly #sources = new Map<ReplicaId, Source>()
-  /** Shared, because any peer can continue a block that travels in parts. */
+  /** Shared by all sources, because any peer can supply the remaining parts of a large block. */
   #assembler: BlockAssembler
   #recheck = { from: 1, dueMs: Number.NEGATIVE_INFINITY }
   #work: Promise<void> = Promise.resolve()
@@ -76,7 +85,7 @@ export class BlockRepair {
     this.#assembler = new BlockAssembler(context, modules.ingress)
   }
 
-  /** Called periodically. */
+  /** Rechecks the damaged blocks, and requests replacements. Called periodically. */
   tick(): void {
     if (this.#tasks > 0) return
     if (this.#modules.ledger.damaged().length > 0) this.#inTurn(() => this.#recheckMarks())
@@ -119,7 +128,10 @@ export class BlockRepair {
     this.#work = this.#work.then(run)
   }
 
-  /** A read may have failed only once, and a damaged table marks all blocks within its keys. */
+  /**
+   * Re-verifies marked blocks, which may be intact after all: a read error can be transient, and a damaged table file
+   * marks every block in its key range.
+   */
   async #recheckMarks(): Promise<void> {
     const { clock, ledger } = this.#modules
     const startedMs = clock.monotonicMs()
@@ -131,7 +143,10 @@ export class BlockRepair {
     }
   }
 
-  /** Replicas keep certificates for different heights, so a lost one may need that of a higher block. */
+  /**
+   * Returns the heights to fetch: the damaged blocks, plus the window above any range that has lost its finality proof.
+   * Replicas keep certificates for different heights, so a peer's certificate may be at a later block.
+   */
   #wanted(): HeightRanges {
     const { ledger } = this.#modules
     const damaged = ledger.damaged()
@@ -163,7 +178,7 @@ export class BlockRepair {
     sendFrame(this.#modules, [source.peer], 'transfer', { kind: 'snapshot-request', request })
   }
 
-  /** Returns the peer that has waited longest, unless a reply is on its way. */
+  /** Returns the least recently used available peer, or `undefined` while a reply is still expected on time. */
   #nextSource(): Source | undefined {
     const { clock, roles, speeds, transport } = this.#modules
     const sources = transport
@@ -189,14 +204,17 @@ export class BlockRepair {
     return source
   }
 
-  /** Prefers the blocks that the peer claims. It may have others too, because a status merges gaps. */
+  /**
+   * Chooses the next range to request from a peer, preferring blocks that it claims to have. It may have others too,
+   * because a status can merge several gaps into one.
+   */
   #rangeFor({ peer, below, failures }: Source): HeightRange | undefined {
     const { peers, speeds } = this.#modules
     const status = peers.all.get(peer)?.status
     const wanted = this.#wanted()
     const claimed = status === undefined ? [] : intersection(wanted, heldBy(claimOf(status)))
     const heights = intersection(claimed, this.#modules.ledger.damaged()).length > 0 ? claimed : wanted
-    // A peer that fails moves on, so an unfinished block does not hold up the others for good.
+    // After a failure, move on to other blocks, so that a partly received one cannot hold them up forever.
     const unfinished = failures === 0 ? this.#assembler.wanted?.toHeight : undefined
     const range = intersection(heights, heightsFrom(1, unfinished ?? below - 1)).at(-1) ?? heights.at(-1)
     const count = Math.min(speeds.countFor(peer, 'block-with-receipts') ?? FIRST_BLOCKS, REPAIR_BLOCKS_MAX)
@@ -231,7 +249,10 @@ export class BlockRepair {
     )
   }
 
-  /** If no intact row names the block, it needs its own certificate, which the assembler verifies. */
+  /**
+   * Returns the hash that a replacement block must have. If the ledger no longer knows it, the block needs its own
+   * certificate, which the assembler verifies.
+   */
   #expectedHash({ sealed, certificate }: BlockRecord, height: Height): Digest | undefined {
     const { ingress, ledger } = this.#modules
     if (sealed.header.height !== height) return ingress.reject('unwanted-reply')

@@ -18,7 +18,10 @@ export function ownClaim(ledger: Pick<Ledger, 'damaged' | 'floor' | 'held' | 'ti
   return { isFull, floor: ledger.floor(), written: ledger.tip().header.height, gaps: union(gaps, merged) }
 }
 
-/** Releases up to 0.6.0 do not say whether they prune. Such a peer counts as full while it has block 1. */
+/**
+ * Returns the history that a peer claims to hold. Releases up to 0.6.0 do not report whether they prune, so such a peer
+ * counts as a full replica as long as it has block 1.
+ */
 export const claimOf = ({ history, oldest, final }: Status): HistoryClaim =>
   history ?? { isFull: oldest <= 1, floor: 1, written: final, gaps: heightsFrom(1, oldest - 1) }
 
@@ -33,7 +36,7 @@ export function claimants(
   { self, views }: ReplicaContext,
   roles: Pick<PeerRoles, 'observers'>,
 ): readonly ReplicaInfo[] {
-  // While it catches up, its state may still list observers that have been promoted since.
+  // Deduplicate by id: while this replica catches up, its state may still list observers that are now voters.
   const all = new Map([...roles.observers.values(), ...views.newest.replicas].map((info) => [info.id, info]))
   return [...all.values()].filter(({ id }) => id !== self).sort((a, b) => a.id - b.id)
 }

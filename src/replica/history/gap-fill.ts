@@ -13,7 +13,12 @@ import type { ReplicaContext } from '../context.js'
 import type { Ingress } from '../intake/ingress.js'
 import { type Anchor, BlockDescent, type BlockRequest } from '../transfer/block-descent.js'
 
-/** Fills a gap below the ledger's tip from one source, which it does not trust (rule H2). */
+/**
+ * Verifies and writes the blocks for one gap in the ledger, from a single untrusted source (rule H2).
+ *
+ * Invariant: blocks are accepted in descending height order, and only if they are proven final and agree with the
+ * stored headers.
+ */
 export class GapFill {
   readonly #ledger: Ledger
   readonly #lowest: Height
@@ -33,8 +38,9 @@ export class GapFill {
   ) {
     this.#ledger = ledger
     this.#lowest = gap.from
-    // Replicas keep certificates for different heights, and an earlier source may have withheld some. Starting right
-    // below a certificate ensures that this source's certificates are close enough to it.
+    // Start just below the nearest stored certificate, not at the top of the gap. Replicas keep certificates for
+    // different heights, and an earlier source may have withheld some, so this source's might otherwise be too far from
+    // the stored one.
     const certified = ledger.finality(gap.to + 1)?.certificate.cid ?? gap.to + 1
     const first = Math.min(certified - 1, offered.find(({ to }) => to >= gap.to)?.to ?? gap.to)
     this.#descent = new BlockDescent(context, ingress, first, anchorAt(ledger, first))
@@ -54,7 +60,7 @@ export class GapFill {
   }
 
   /**
-   * Takes an encoded block, or a part of one. Nothing more may be taken after a failure.
+   * Verifies an encoded block, or a part of one. Must not be called again after a failure.
    * @returns `fork` if the block is proven final, but contradicts a header in the ledger
    */
   take(bytes: Uint8Array): 'taken' | 'invalid' | 'fork' {
@@ -83,7 +89,10 @@ export class GapFill {
   }
 }
 
-/** Returns what the ledger's own headers prove about a height. */
+/**
+ * Returns the block hash at `height` and the height of the certificate that covers it, if the stored headers prove
+ * them.
+ */
 function anchorAt(ledger: Ledger, height: Height): Anchor | undefined {
   const own = ledger.header(height)
   const above = ledger.header(height + 1)

@@ -11,7 +11,7 @@ export type HistoryHolder = OperatedReplica
 
 /** A full replica that lacks blocks which are due for pruning here. */
 export interface AwaitedReplica extends HistoryHolder {
-  /** The first such block. */
+  /** The lowest height that it still needs. */
   readonly needs: Height
 }
 
@@ -35,12 +35,12 @@ export interface HistoryStatus {
   readonly damaged?: HeightRanges
   /** `etalon ledger prune` removed the blocks below this height, so backfill leaves them out. */
   readonly floor?: Height
-  /** Absent if no block is wanted. */
+  /** The state of backfill. Absent if there are no blocks to fetch. */
   readonly backfill?: BackfillState
   readonly pruneWait?: PruneWaitStatus
   /** The replicas that claim to hold every block, including this one. Claims are not proven. */
   readonly holders: readonly HistoryHolder[]
-  /** The number of organizations (f + 1) that guarantees at least one true claim. */
+  /** How many organizations (f + 1) must claim the whole history for at least one claim to be true. */
   readonly needed: number
   /** Present if too few copies of the whole history are known. */
   readonly warning?: string

@@ -23,7 +23,12 @@ export interface HistoryWatchModules extends Pick<ReplicaModules, 'clock' | 'led
 
 type Claimant = HistoryHolder & { readonly claim: HistoryClaim }
 
-/** Counts the copies of the whole history, and warns when there are too few. */
+/**
+ * Counts the replicas that claim to hold the whole history, and warns when there are too few.
+ *
+ * Invariant: the count is always recomputed from recent statuses. The last warning is kept only so that each change is
+ * logged once.
+ */
 export class HistoryWatch {
   readonly #context: ReplicaContext
   readonly #modules: HistoryWatchModules
@@ -36,7 +41,7 @@ export class HistoryWatch {
     this.#startedMs = modules.clock.monotonicMs()
   }
 
-  /** What this replica tells its peers. */
+  /** Returns the history that this replica advertises to its peers. */
   claim(): HistoryClaim {
     return ownClaim(this.#modules.ledger, this.#modules.isFull)
   }
@@ -84,7 +89,10 @@ export class HistoryWatch {
     return [{ replica: self, organization, claim: this.claim() }, ...others].sort((a, b) => a.replica - b.replica)
   }
 
-  /** A replica without gaps still lacks history if f + 1 peers are far ahead of it, or have pruned its next block. */
+  /**
+   * Returns the replicas that hold the whole history. A replica without gaps is still excluded if f + 1 replicas are
+   * far ahead of it, or have pruned the next block that it needs.
+   */
   #holders(heard: readonly Claimant[], needed: number): readonly HistoryHolder[] {
     const { clock, peers, roles } = this.#modules
     // A replica that is catching up knows only an old view, so it must listen to the later voters too.

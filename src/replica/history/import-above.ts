@@ -18,15 +18,23 @@ import {
   sourceBlock,
 } from './import-source.js'
 
-/** Blocks that an import executes before it writes them, unless the last one lacks its own certificate. */
+/**
+ * Number of blocks that an import executes per ledger write. A run continues past this until it reaches a certificate.
+ */
 const RUN_BLOCKS = 256
 
-/** Executes the source's blocks above the ledger's tip, as an observer executes those of a voter (rule H4). */
+/**
+ * Imports the source's blocks above the ledger tip, verifying and executing them as an observer would (rule H4).
+ *
+ * Invariants:
+ * - A block is executed only after a certificate has proven it final, and kept only if its header matches.
+ * - `#changes` and `#executed` reflect exactly the blocks in `#run`.
+ */
 export class ImportAbove {
   readonly #context: ReplicaContext
   readonly #modules: ImportModules & { readonly runtime: Runtime }
   readonly #window: DedupWindow
-  /** Executed, but not written yet, with their state changes and transactions. */
+  /** The blocks executed but not yet written. The next two fields hold their state changes and transaction ids. */
   #run: NewBlock[] = []
   readonly #changes = new Map<string, Uint8Array | undefined>()
   readonly #executed = new Set<Digest>()
@@ -120,7 +128,8 @@ export class ImportAbove {
     const record = sourceBlock(this.#modules, height)?.record
     const block = record?.sealed.header.height === height ? openBlock(this.#context, ingress, record) : undefined
     if (block === undefined) throw invalidSource(`block ${height}`)
-    // In the source, only a certificate that the recovery made void may cover its base.
+    // For a recovery's base block, use the recovery's certificate. The source may cover that block only with a later
+    // certificate, which the recovery voided.
     const base = ledger.recoveries().find(({ certificate }) => isCertificateOf(certificate, block.sealed))
     return base === undefined ? block : { ...block, certificate: base.certificate }
   }

@@ -5,8 +5,9 @@ import { GapFill } from './gap-fill.js'
 import { forkError, IMPORT_WRITE_BYTES, type ImportModules, offeredBlocks, sourceBlock } from './import-source.js'
 
 /**
- * Fills the gaps below the ledger's tip with the source's blocks (rule H4). One bad block does not cost the others.
- * @returns the highest block of the source that was damaged or invalid, if any
+ * Fills the gaps below the ledger tip with the source's blocks (rule H4). A bad block is skipped, and the import
+ * continues below it.
+ * @returns the height of the highest damaged or invalid block in the source, if any
  * @throws EtalonError `replica/diverged` if the source has a certified block that contradicts the ledger
  */
 export async function importBelow(context: ReplicaContext, modules: ImportModules): Promise<Height | undefined> {
@@ -23,7 +24,7 @@ export async function importBelow(context: ReplicaContext, modules: ImportModule
   }
 }
 
-/** @returns the height of the block that stopped it, if any */
+/** Fills one gap from the top down. @returns the height of the invalid block at which it stopped, if any */
 async function fillGap(fill: GapFill, modules: ImportModules): Promise<Height | undefined> {
   for (let bytes = 0; !fill.isDone; ) {
     const height = fill.next

@@ -17,9 +17,10 @@ import {
 } from './import-source.js'
 
 /**
- * Adds every block of another copy that the ledger of a stopped replica lacks, below and above its tip, and replaces
- * its damaged ones (rule H4). If it fails, the blocks imported so far stay.
- * @throws EtalonError `backup/damaged`, `block/pruned`, `replica/diverged`, `replica/left-behind`, `runtime/contract-missing`
+ * Imports all missing blocks from another copy of the ledger into a stopped replica, both below and above its tip, and
+ * replaces any damaged ones (rule H4). On failure, the blocks imported so far are kept.
+ * @throws EtalonError `backup/damaged`, `block/pruned`, `replica/diverged`, `replica/left-behind`,
+ * `runtime/contract-missing`
  */
 export async function importBlocks(
   context: ReplicaContext,
@@ -35,7 +36,7 @@ export async function importBlocks(
   given.onRepaired?.(repaired)
   const before = ledger.held()
   const invalid = await importBelow(context, modules)
-  // The operator has asked for these blocks, so backfill may close the gaps above them.
+  // The operator evidently wants these blocks, so lower the pruning floor and let backfill close any gaps above them.
   const lowest: Height = nextHeight(difference(ledger.held(), before), 1)
   if (lowest < ledger.floor()) await ledger.setFloor(lowest)
   await new ImportAbove(context, modules).run()
@@ -50,10 +51,14 @@ export async function importBlocks(
   )
 }
 
-/** Compares the newest height that both sides have, so that no part of another branch ends up in a gap. */
+/**
+ * Throws if the two ledgers differ at their highest common height, so that blocks from a fork are never used to fill a
+ * gap.
+ */
 function refuseFork(modules: ImportModules): void {
   const { ingress, ledger, source } = modules
-  // Above the base of a recovery, this ledger may be the one that was left behind. `ImportAbove` finds that out.
+  // Compare no higher than a recovery's base. Above it, this ledger may be the abandoned branch, which `ImportAbove`
+  // detects.
   const bases = source
     .recoveries()
     .filter(({ view }) => view.id > (ledger.certificate(ledger.tip().header.height)?.view ?? 0))

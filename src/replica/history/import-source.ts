@@ -12,7 +12,7 @@ import {
 } from '../../protocol/types/index.js'
 import type { Ingress } from '../intake/ingress.js'
 
-/** Size of the blocks that an import writes at once, bytes. */
+/** Bytes of blocks that an import buffers per ledger write. */
 export const IMPORT_WRITE_BYTES = 4 * 1024 * 1024
 
 /** Another copy of the ledger. Nothing in it is trusted. */
@@ -29,7 +29,7 @@ export interface ImportModules {
   readonly onProgress: (height: Height) => void
 }
 
-/** Returns nothing if the block is missing or damaged. */
+/** Reads a block from the source, or returns `undefined` if it is missing or damaged. */
 export const sourceBlock = ({ ledger, source }: ImportModules, height: Height): WholeBlock | undefined =>
   unlessDamaged(() =>
     source.whole(
@@ -38,7 +38,10 @@ export const sourceBlock = ({ ledger, source }: ImportModules, height: Height): 
     ),
   )
 
-/** Returns the source's blocks that may be on the network's chain. If it has lost its newest headers, they exceed its tip. */
+/**
+ * Returns the heights in the source that no known recovery has abandoned. They can extend beyond the source's tip if it
+ * has lost its newest headers.
+ */
 export function offeredBlocks(modules: ImportModules): HeightRanges {
   const held = modules.source.held()
   const base = missedRecovery(modules)?.sealed.header.height

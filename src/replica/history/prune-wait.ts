@@ -16,7 +16,7 @@ export const PRUNE_WAIT_MS = 30 * 86_400_000
 /** Minimum interval between two saves that only update the peers' claims, ms. */
 const SAVE_MS = 10_000
 
-/** A replica that was never heard may be full, and may need every block. */
+/** The claim assumed for a replica that has never sent a status: it may be a full replica that needs every block. */
 const UNKNOWN: HistoryClaim = { isFull: true, floor: 1, written: 0, gaps: [] }
 
 export interface PruneWaitModules extends Pick<ReplicaModules, 'clock' | 'counters' | 'ledger' | 'logger'> {
@@ -26,14 +26,20 @@ export interface PruneWaitModules extends Pick<ReplicaModules, 'clock' | 'counte
   readonly roles: Pick<PeerRoles, 'observers'>
 }
 
-/** What survives a restart. */
+/** The state that is persisted across restarts. */
 interface Notes {
   readonly claims: Readonly<Record<ReplicaId, HistoryClaim>>
   /** When pruning was first held back. It is cleared only once pruning has caught up, so no peer can restart the wait. */
   readonly sinceMs?: TimeMs | undefined
 }
 
-/** Holds pruning back while a full replica lacks the blocks (rule H3). */
+/**
+ * Delays pruning while a full replica still needs the blocks (rule H3).
+ *
+ * Invariants:
+ * - Such a block is pruned only if disk space is low, or both the wait and the block are older than `pruneWaitMs`.
+ * - The start of the wait survives restarts, and is reset only once pruning has caught up.
+ */
 export class PruneWait {
   readonly #context: ReplicaContext
   readonly #modules: PruneWaitModules
@@ -42,7 +48,7 @@ export class PruneWait {
   #saved: Notes
   #savedMs = Number.NEGATIVE_INFINITY
   #awaited: readonly AwaitedReplica[] = []
-  /** Replicas that have already lost a block, so that the log names each only once while it lags. */
+  /** Replicas whose missing blocks were pruned anyway. Each is logged only once until it catches up. */
   readonly #overruled = new Set<ReplicaId>()
 
   constructor(context: ReplicaContext, modules: PruneWaitModules, waitMs = PRUNE_WAIT_MS) {
@@ -63,8 +69,8 @@ export class PruneWait {
 
   /**
    * Returns the height below which the next step may prune.
-   * @param due height below which the configuration wants no blocks
-   * @param step the lower height that this step would reach
+   * @param due the height below which the configuration allows pruning
+   * @param step the height that this step would reach without waiting, at most `due`
    */
   limit(due: Height, step: Height): Height {
     const { clocks, disk, ledger } = this.#modules
@@ -73,7 +79,8 @@ export class PruneWait {
     let below = Math.min(step, ...this.#awaited.map(({ needs }) => needs))
     const expiredMs = nowMs - this.#waitMs
     if (!disk.hasRoomForHistory || this.#waitMs === 0) below = step
-    // Younger blocks stay, because their replica may have left long after the wait began.
+    // Prune only blocks that are themselves older than the limit, because the replica that needs them may have gone
+    // offline long after the wait began.
     else if ((this.#notes.sinceMs ?? nowMs) <= expiredMs)
       while (below < step && (ledger.header(below)?.header.timeMs ?? 0) <= expiredMs) below += 1
     this.#reportOverruled(below)
@@ -126,7 +133,10 @@ export class PruneWait {
   }
 }
 
-/** Without its notes, the replica waits for every peer that it has not heard yet. */
+/**
+ * Loads the persisted state. If it is missing or unreadable, pruning waits for every peer that has not sent a status
+ * yet.
+ */
 function readNotes(ledger: Ledger): Notes {
   try {
     const bytes = ledger.peerNotes()

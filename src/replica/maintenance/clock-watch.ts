@@ -8,7 +8,7 @@ import type { ReplicaId, TimeMs } from '../../protocol/types/index.js'
  * @limit ms: The log warns. At `clockDriftMsMax` or more, the replica is unhealthy.
  */
 export const CLOCK_WARN_MS = 1_000
-/** Time for which a sample counts, ms. */
+/** How long a clock sample remains valid, in ms. */
 const CLOCK_SAMPLE_MS = 30_000
 
 interface ClockWatchModules {
@@ -18,8 +18,10 @@ interface ClockWatchModules {
 }
 
 /**
- * Compares the clock of this replica with those of its peers. The median is used, so a minority of wrong clocks does
- * not matter. Transactions of clients expire by the time of the network, not by the clock of this machine.
+ * Estimates the offset between this replica's clock and its peers', so that transactions expire by network time rather
+ * than by this machine's clock. It uses the median, so a minority of wrong clocks has no effect.
+ *
+ * Invariant: the reported offset never exceeds what f + 1 peers' recent samples confirm.
  */
 export class ClockWatch {
   readonly #modules: ClockWatchModules
@@ -29,7 +31,7 @@ export class ClockWatch {
   #isWarned = false
 
   /**
-   * @param driftMsMax difference from which peers reject the proposals of this replica
+   * @param driftMsMax the clock offset at which peers start rejecting this replica's proposals
    * @param faultyMax returns how many peers may lie
    */
   constructor(modules: ClockWatchModules, driftMsMax: number, faultyMax: () => number) {
@@ -38,7 +40,7 @@ export class ClockWatch {
     this.#driftMsMax = driftMsMax
   }
 
-  /** Notes the answer to a ping. The peer read its clock in the middle of the round trip, as far as anyone can tell. */
+  /** Records a clock sample from a pong, assuming that the peer read its clock halfway through the round trip. */
   pong(from: ReplicaId, ping: number, peerMs: TimeMs): void {
     const { clock } = this.#modules
     const atMs = clock.monotonicMs()
@@ -57,16 +59,16 @@ export class ClockWatch {
     sortNumbers(recent)
     const lower = recent[(recent.length - 1) >> 1] as number
     const upper = recent[recent.length >> 1] as number
-    // Of two peers that disagree, the one that agrees with this replica is right.
+    // With an even number of samples, use the middle one that is closer to the local clock.
     const median = Math.abs(lower) <= Math.abs(upper) ? lower : upper
-    // While few peers are heard, most of them may be liars, so a difference counts only as far as f + 1 confirm it.
+    // If only a few peers respond, most of them could be lying. Clamp the offset to what f + 1 of them confirm.
     const least = Math.min(0, recent[f] as number)
     const most = Math.max(0, recent.at(-1 - f) as number)
-    // JSON has no -0.
+    // `|| 0` normalizes -0, which would not survive JSON encoding.
     return Math.round(Math.min(most, Math.max(least, median))) || 0
   }
 
-  /** Time by the clocks of most replicas. */
+  /** Returns the network time: the local time, corrected if it differs significantly from most peers'. */
   networkMs(): TimeMs {
     const { aheadMs } = this
     return this.#modules.clock.nowMs() - (Math.abs(aheadMs) < CLOCK_WARN_MS ? 0 : aheadMs)
@@ -87,7 +89,7 @@ export class ClockWatch {
     logger.warn({ aheadMs }, `the clock of this machine is ${differenceText(aheadMs)} those of the other replicas`)
   }
 
-  /** Describes the problem once peers reject what this replica proposes. */
+  /** An error if the clock is so far off that peers reject this replica's proposals. */
   get problem(): EtalonError | undefined {
     const { aheadMs } = this
     if (Math.abs(aheadMs) < this.#driftMsMax) return undefined

@@ -11,12 +11,12 @@ export const FREE_BYTES_MIN = 256 * 1024 * 1024
 export const ROOM_CHECK_MS = 1_000
 
 /**
- * Most free space beyond the minimum that backfill and the wait for full replicas leave untouched. They leave three times
- * the minimum if that is less, but no less than 64 MiB.
+ * Largest disk reserve, on top of the minimum free space, that old blocks may not use. The reserve is three times the
+ * minimum, and at least 64 MiB.
  * @limit bytes: Backfill pauses, and pruning stops waiting for full replicas.
  */
 const HISTORY_MARGIN_BYTES_MAX = 4 * 1024 ** 3
-/** The least such margin, bytes. */
+/** Smallest disk reserve that old blocks may not use, in bytes. */
 const HISTORY_MARGIN_BYTES_MIN = 64 * 1024 ** 2
 
 interface DiskWatchModules {
@@ -25,7 +25,11 @@ interface DiskWatchModules {
   readonly logger: Logger
 }
 
-/** Watches the free disk space, so that clients are refused before log and ledger run out of it (rule D5). */
+/**
+ * Monitors free disk space, so that clients are refused before the log and the ledger run out of it (rule D5).
+ *
+ * Invariant: `hasRoomForHistory` has a higher threshold than `isShort`, so old blocks give way before clients do.
+ */
 export class DiskWatch {
   readonly #modules: DiskWatchModules
   readonly #freeBytesMin: number

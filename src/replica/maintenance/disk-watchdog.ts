@@ -10,10 +10,15 @@ export const DISK_HUNG = `The disk is hung: an operation has been pending for ${
 
 type Operation = 'ledger-write' | 'wal-sync' | 'wal-rewrite' | 'free-space'
 
-/** Detects disk operations that neither finish nor fail. It counts its own checks, so a paused process raises no alarm. */
+/**
+ * Detects disk operations that neither finish nor fail. Time is measured in calls to `check`, so a paused process
+ * raises no false alarm.
+ *
+ * Invariant: an operation stays in `#pending` until its promise settles. The watchdog never cancels or delays it.
+ */
 export class DiskWatchdog {
   readonly #logger: Logger
-  /** Oldest first. */
+  /** The operations in progress, oldest first. */
   readonly #pending = new Set<{ readonly operation: Operation; readonly since: number }>()
   #checks = 0
   #isHung = false
@@ -26,7 +31,7 @@ export class DiskWatchdog {
     return this.#isHung
   }
 
-  /** Returns `result` itself, so the caller is not delayed. */
+  /** Tracks an operation until it settles. Returns the same promise, so it adds no latency. */
   watch<T>(operation: Operation, result: Promise<T>): Promise<T> {
     const entry = { operation, since: this.#checks }
     const settle = (): void => void this.#pending.delete(entry)

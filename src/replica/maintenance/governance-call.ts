@@ -7,7 +7,10 @@ import type { ReplicaContext } from '../context.js'
 
 const VALIDITY_MS = 30_000
 
-/** Encodes a transaction of this replica itself, for which it vouches. @param nowMs time of the network */
+/**
+ * Encodes a `governance` call that this replica submits and vouches for itself.
+ * @param nowMs the network time
+ */
 export function governanceCall(
   { networkId, organization, sha256, genesis }: ReplicaContext,
   nowMs: TimeMs,

@@ -9,7 +9,11 @@ const SWEEP_MS = 1_000
 /** Interval of maintenance steps, ms. */
 const MAINTENANCE_MS = 500
 
-/** Runs the periodic work of a replica. */
+/**
+ * Runs a replica's periodic checks and ledger maintenance.
+ *
+ * Invariant: each interval has at most one pending timer, and none is set after `stop`.
+ */
 export class Housekeeping {
   readonly #parts: ReplicaParts
   readonly #following = new FollowingWatch()
@@ -33,7 +37,7 @@ export class Housekeeping {
   #every(intervalMs: number, work: () => void): void {
     const cancel = this.#parts.clock.after(intervalMs, () => {
       work()
-      // The work may call a callback of the program, which may stop the replica.
+      // `work` may invoke an embedding program's callback, which may stop the replica.
       if (!this.#isStopped) this.#every(intervalMs, work)
     })
     this.#cancels.set(intervalMs, cancel)
@@ -43,7 +47,7 @@ export class Housekeeping {
     const { announcer, clocks, cores, health, oldKeys, quorums, readiness, report, submissions } = this.#parts
     clocks.check()
     this.#parts.watchdog.check()
-    // A replica that only follows may know an old view, whose members tell nothing about the network.
+    // A non-voting replica may only know an outdated view, whose members say nothing about the network's health.
     const seesNetwork = cores.signer !== undefined || this.#parts.observing.status()?.lagMs === 0
     if (health.isRunning && seesNetwork && !this.#parts.context.views.isOutdated) quorums.check(networkOf(this.#parts))
     this.#parts.uplink.check()
@@ -70,7 +74,10 @@ export class Housekeeping {
     watchdog.watch('free-space', disk.check()).catch((error: unknown) => report({ kind: 'failed', error }))
   }
 
-  /** Tells the core of the leader which height a change of contracts waits for (rule V1). */
+  /**
+   * If this replica is the leader, tells the core the height at which a scheduled contract change takes effect (rule
+   * V1).
+   */
   #awaitSwitch(): void {
     const { context, cores, health, report } = this.#parts
     if (!health.isRunning || cores.core.status().leader !== context.self) return
@@ -99,7 +106,10 @@ export class Housekeeping {
     report({ kind: 'input', input: { kind: 'measured', roundTripMs, proposalMs, windowBytes: uplink.windowBytes } })
   }
 
-  /** Looks for the difference between headers. A halted replica compares the block for which it halted (rule N8). */
+  /**
+   * Drives the diagnosis of a header mismatch. A halted replica keeps asking about the block on which it diverged (rule
+   * N8).
+   */
   #compareHeaders(): void {
     const { comparison, cores, health } = this.#parts
     if (health.isRunning) comparison.review(cores.core.status().headerConflict)

@@ -18,8 +18,10 @@ interface KeyAnnouncerModules extends Pick<ReplicaModules, 'keys' | 'ledger'> {
 }
 
 /**
- * Announces this replica's key for the next view while a view change is proposed. Then the current key can be erased
- * when the view ends. If the view changes before the announcement, the key stays in use.
+ * Announces this replica's key for the next view while a view change is proposed, so that the current key can be erased
+ * when the view ends. If the view changes first, the current key stays in use.
+ *
+ * Invariants: at most one announcement is in flight, and a key is stored in the key ring before it is announced.
  */
 export class KeyAnnouncer {
   readonly #context: ReplicaContext
@@ -33,7 +35,7 @@ export class KeyAnnouncer {
     this.#register = tipRecord(modules.ledger, governanceKeys.register)
   }
 
-  /** Called after changes of governance, and periodically, because a submission may fail. */
+  /** Announces a key if needed. Called after governance changes, and periodically to retry a failed submission. */
   check(): void {
     const { self } = this.#context
     const { cores, keys, ledger, submissions } = this.#modules
@@ -51,11 +53,12 @@ export class KeyAnnouncer {
     })
   }
 
-  /** Halts the replica if the key cannot be stored. */
+  /** Returns the key to announce. Halts the replica if the key cannot be stored. */
   #nextKey(): string | undefined {
     const { keys, ledger, report } = this.#modules
     try {
-      // A rotation or a recovery replaces a key that was announced for the same view. No key can be announced twice.
+      // Skip keys that the ledger has already seen, because none can be announced twice. A rotation or a recovery may
+      // have replaced a key that was announced earlier.
       return keys.next((key) => ledger.get(`${GOVERNANCE}/${usedKeyKey(key)}`) !== undefined)
     } catch (error) {
       report({ kind: 'failed', error })

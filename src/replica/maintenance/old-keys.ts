@@ -24,8 +24,10 @@ const isDone = (outcome: Outcome): boolean =>
   decodeReceipt(outcome.block.receipts[outcome.index] ?? new Uint8Array())?.status === 'done'
 
 /**
- * Has the old keys of an organization retired when its new admin is due. A contract cannot list the members, so each
- * replica names them to `governance`, page by page.
+ * Retires an organization's old member keys when a new admin, appointed by vote, is due to take over. Contracts cannot
+ * list state keys, so each replica lists the members and submits them to `governance`, one page at a time.
+ *
+ * Invariant: one takeover is processed at a time, and a page is submitted only after the previous one has succeeded.
  */
 export class OldKeys {
   readonly #context: ReplicaContext
@@ -41,7 +43,10 @@ export class OldKeys {
     this.#read = tipRecord(modules.ledger, `${GOVERNANCE}/${takeovers.key}`)
   }
 
-  /** Called periodically, because a takeover becomes due by time, and because a submission may fail. */
+  /**
+   * Processes a takeover that is due. Called periodically, because takeovers become due with time and submissions can
+   * fail.
+   */
   async check(): Promise<void> {
     const { cores, logger, submissions } = this.#modules
     const all = this.#read() ?? []
@@ -60,7 +65,10 @@ export class OldKeys {
     this.#isRetiring = false
   }
 
-  /** The keys are frozen, so no member can appear behind a page that was read. */
+  /**
+   * Submits all active members for retirement. The organization's keys are frozen, so paging cannot miss a newly added
+   * member.
+   */
   async #retire({ organization, proposal }: Takeover): Promise<void> {
     const { ledger, submissions } = this.#modules
     const prefix = `${IDENTITY}/${members.key([organization, ''])}`

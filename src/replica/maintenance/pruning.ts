@@ -22,7 +22,13 @@ export interface PruningModules extends Pick<ReplicaModules, 'clock' | 'counters
   readonly snapshots: Pick<SnapshotServer, 'firstHeight'>
 }
 
-/** Prunes old blocks in small steps. */
+/**
+ * Prunes old blocks in small steps, giving priority to block execution.
+ *
+ * Invariants:
+ * - At most one step runs at a time.
+ * - Blocks needed for `retainBlocks`, the deduplication window or a served snapshot are never pruned.
+ */
 export class Pruning {
   readonly #context: ReplicaContext
   readonly #modules: PruningModules
@@ -65,7 +71,7 @@ export class Pruning {
   /** Waits for the current step. */
   async stop(): Promise<void> {
     await this.#running
-    // Outdated notes only make the next run keep more blocks.
+    // Ignore a failed save. Stale peer claims only make the next run keep more blocks.
     await this.#modules.pruneWait.save(true).catch(() => undefined)
   }
 
@@ -85,7 +91,7 @@ export class Pruning {
     const step = Math.min(Math.max(share, PRUNE_STEP_BLOCKS_MIN), PRUNE_STEP_BLOCKS_MAX)
     const below = pruneWait.limit(wanted, Math.min(wanted, lowest + step))
     await pruneWait.save()
-    // The setting now decides what is kept, so removing it brings all blocks back.
+    // `retainBlocks` supersedes the floor left by manual pruning, so removing the setting later backfills all blocks.
     if (ledger.floor() > 1) await ledger.setFloor(1)
     const count = countHeights(intersection(ledger.held(), heightsFrom(1, below - 1)))
     if (count === 0) return

@@ -12,7 +12,7 @@ import type { PeerStatuses } from '../status/peer-statuses.js'
 import { governanceCall } from './governance-call.js'
 import { tipRecord } from './tip-record.js'
 
-/** Block time after which a statement is renewed, ms: half of its validity in the contract. */
+/** Age in block time at which a readiness statement is renewed, in ms. This is half of its validity in the contract. */
 const RENEW_MS = 30_000
 /**
  * Interval at which a member submits a statement again, ms. The leader submits it first, the others one interval later.
@@ -27,8 +27,13 @@ export interface ReadinessModules extends Pick<ReplicaModules, 'clock' | 'keys' 
 }
 
 /**
- * A replica enters a view with a proposed key only after it has caught up and proven the key (rule V4). It states this
- * in its status, signed with the key. Members submit the statement to the contract `governance`.
+ * Runs the readiness handshake: a proposed key enters a view only once its replica has caught up and proven that it
+ * holds the key (rule V4). That replica puts a signed statement in its status, and the members submit it to the
+ * `governance` contract.
+ *
+ * Invariants:
+ * - This replica issues a statement only while it is caught up.
+ * - It submits each replica's statement at most once per `CARRY_MS`.
  */
 export class Readiness {
   readonly #context: ReplicaContext
@@ -52,7 +57,8 @@ export class Readiness {
     const key = this.#candidates(replica).find((one) => keys.signer(one.replica.consensusKey))?.replica.consensusKey
     const signer = key === undefined ? undefined : keys.signer(key)
     if (key === undefined || signer === undefined || header.height === 0 || !this.#isLevel()) return undefined
-    // It would raise the quorum without adding a vote. Giving a member a new key does neither.
+    // A candidate that lost its disk would raise the quorum size without being able to vote. Rotating an existing
+    // member's key has no such effect.
     if (cores.isLostCandidate) return undefined
     cores.noteReady()
     const known = this.#own
@@ -64,15 +70,15 @@ export class Readiness {
   }
 
   /**
-   * Submits the statement of this replica, if it is a member and gets a new key. No other member could do so in a
-   * network of one.
+   * Submits this replica's own statement if it is a member whose key is being rotated. In a single-replica network,
+   * nobody else could.
    */
   check(): void {
     const said = this.#modules.cores.signer && this.statement()
     if (said !== undefined) this.heard(this.#context.self, said)
   }
 
-  /** Handles the statement of a replica. */
+  /** Submits a replica's readiness statement to `governance`, unless a recent one is already recorded. */
   heard(replica: ReplicaId, { signature, ...said }: SignedReady): void {
     const { clock, cores, submissions } = this.#modules
     const candidates = this.#candidates(replica)
@@ -88,7 +94,10 @@ export class Readiness {
     submissions.submit(call, { client: REPLICA_CLIENT }, () => undefined)
   }
 
-  /** Returns whether it hears the newest view, and at most f members, which may lie, are a view or a window ahead. */
+  /**
+   * Returns whether this replica is caught up: it is in the newest known view, has heard from a member, and at most f
+   * members (who may be lying) claim to be a view or more than a window ahead.
+   */
   #isLevel(): boolean {
     const { chain, peers } = this.#modules
     const { genesis, self, views } = this.#context

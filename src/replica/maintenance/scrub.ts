@@ -16,16 +16,19 @@ const SCRUB_ROWS_MAX = 200
  * @limit ms: `etalon status` and an alert report it as overdue.
  */
 const SCRUB_PASS_MS_MAX = 30 * DAY_MS
-/** A pass begins with this share of a core, which is enough for a small ledger. */
+/** Fraction of a CPU core that a scrub pass starts with. It is enough for a small ledger. */
 const FIRST_SHARE = 0.002
-/** The share grows steadily with the age of the pass, up to this one. */
+/** Maximum fraction of a CPU core. A pass ramps up to it linearly over `RAMP_MS`. */
 const FULL_SHARE = 0.05
 const RAMP_MS = 2 * DAY_MS
 /** A pass that is older than this stops hashing each receipt, so that a large ledger is read in time too. */
 const THOROUGH_MS = 10 * DAY_MS
-/** Unused time that the scrub may make up for, ms. It covers the interval between two ticks. */
+/** How much idle time the scrub may save up as credit, in ms. This covers the interval between ticks. */
 const CREDIT_MS = 1_000
-/** Steps per tick, for each `FIRST_SHARE` of the current share. Without this limit, a clock that stands still would not end a tick. */
+/**
+ * Maximum steps per tick at `FIRST_SHARE`, scaled up with the current share. It ensures that a tick ends even if the
+ * clock does not advance.
+ */
 const STEPS_PER_SHARE = 2
 /** Pause after a step that failed for another reason than damage, such as too many open files, ms. */
 const RETRY_MS = 60_000
@@ -34,15 +37,24 @@ export interface ScrubModules extends Pick<ReplicaModules, 'clock' | 'counters' 
   readonly report: Report
 }
 
-/** Paces the scrub of the ledger, and acts on the damage that it or any other reader finds. */
+/**
+ * Paces the background integrity check of the ledger (the scrub), and handles the damage that it or any other reader
+ * finds.
+ *
+ * Invariants:
+ * - Only one step runs at a time, and on average the steps use at most `FULL_SHARE` of a core.
+ * - Damaged state halts the replica, but a transient read error only postpones the scrub.
+ */
 export class Scrub {
   readonly #modules: ScrubModules
   readonly #careMs: number
   readonly #counts = { rows: 0, rounds: 0, damaged: 0, repaired: 0 }
-  /** The next step waits until then. */
+  /** The earliest time for the next step. */
   #restedMs = Number.NEGATIVE_INFINITY
   #tickedMs = Number.NEGATIVE_INFINITY
-  /** Damage seldom comes alone, so the scrub runs at its full share until this many passes have ended. */
+  /**
+   * After finding damage, more is likely, so the scrub runs at full speed until the pass counter reaches this value.
+   */
   #hurriesUntilRound = 0
   #running: Promise<void> | undefined
 
@@ -75,7 +87,7 @@ export class Scrub {
     this.#modules.counters.add('scrub.repaired', count)
   }
 
-  /** A pass begins when the last one ends. */
+  /** Returns the age of the current pass, which began when the previous one ended. */
   #ageMs(): number {
     const nowMs = Math.floor(this.#modules.clock.nowMs())
     return Math.max(0, nowMs - (this.#modules.ledger.scrubTimes().startedMs ?? nowMs))
@@ -111,7 +123,7 @@ export class Scrub {
     this.#counts.rows += rows
     this.#counts.rounds += Number(wrapped)
     counters.add('scrub.rows', rows)
-    // The ledger reports all other damage once, when it marks it.
+    // Handle only index damage here. Everything else is reported once, through `takeDamage`.
     for (const one of damage) if (one.isIndex === true) this.#onDamage(one)
     if (repaired > 0) {
       this.countRepaired(repaired)
@@ -132,7 +144,10 @@ export class Scrub {
       report({ kind: 'failed', error: new EtalonError('ledger/state-damaged', detail) })
   }
 
-  /** A lack of open files or permissions is no reason to halt. */
+  /**
+   * Halts the replica on an etalon error or a failed assertion. System errors, such as too many open files or missing
+   * permissions, only postpone the scrub.
+   */
   onError(error: unknown): void {
     const { clock, counters, logger, report } = this.#modules
     if (error instanceof EtalonError || error instanceof AssertionFailed) {
