@@ -41,17 +41,25 @@ import type { BudgetStatus, NetworkView, PeerSummary, Releases, SnapshotSummary 
 import { adoptSnapshot } from './transfer/adopt-snapshot.js'
 import { type ReplicaParts, wire } from './wiring.js'
 
-/** One replica: connects the deterministic core with clock, network, disk and clients. */
+/**
+ * One running replica. It connects the deterministic core to the clock, network, disk and clients, and routes the
+ * events between its components (see wiring.ts).
+ *
+ * Invariants:
+ * - It is started at most once, and the core receives inputs only while it is running.
+ * - A halt is permanent for this object, and refuses all pending submissions and reads.
+ * - An exception from a submission, read or block callback is logged, and never reaches the protocol.
+ */
 export class Replica implements ReplicaInterface {
   readonly context: ReplicaContext
   readonly #parts: ReplicaParts
   readonly #housekeeping: Housekeeping
   onHalt: (error: unknown) => void
   readonly #observe: ReplicaOptions['observe']
-  /** Why an earlier run halted, if its evidence is still there. */
+  /** Why an earlier run halted on a divergence, if its evidence file is still present. */
   readonly #claim: string | undefined
   readonly #listeners = new Set<(block: FinalBlock) => void>()
-  /** Present until the start. */
+  /** The restored write-ahead log, kept until `start` consumes it. */
   #log: RestoredLog | undefined
   #stopping: Promise<void> | undefined
 
@@ -71,7 +79,7 @@ export class Replica implements ReplicaInterface {
     this.#housekeeping = new Housekeeping(this.#parts)
   }
 
-  /** Called once. */
+  /** Starts the core, the timers and the transport. May be called only once. */
   async start(): Promise<void> {
     const { announcer, frames, health, snapshots, transport } = this.#parts
     const log = this.#log
@@ -107,7 +115,7 @@ export class Replica implements ReplicaInterface {
     this.#parts.submissions.submitAll(transactions, submitter, this.#shield('submit', onOutcome))
   }
 
-  /** Reserves a place for a call of the program, behind the earlier calls of the same caller (rule L8). */
+  /** Reserves a queue slot for an embedding program's call, behind that caller's earlier calls (rule L8). */
   enqueue(call: OrderedCall, onOutcome: OnOutcome): Place {
     return this.#parts.calls.enqueue(call, this.#shield('submit', onOutcome))
   }
@@ -125,7 +133,10 @@ export class Replica implements ReplicaInterface {
     return this.#parts.reads.problem
   }
 
-  /** Returns the height up to which blocks may be final with this replica's vote, if it knows that (rule F1). */
+  /**
+   * Returns the read index: the highest height that may have become final with this replica's vote, or `undefined` if
+   * that is unknown (rule F1).
+   */
   readIndex(): Height | undefined {
     return this.#parts.cores.readIndex()
   }
@@ -140,7 +151,10 @@ export class Replica implements ReplicaInterface {
     return () => this.#listeners.delete(listener)
   }
 
-  /** Starts to write the final blocks to the ledger, for a reader. Otherwise they gather for a moment (rule N7). */
+  /**
+   * Starts writing the final blocks now, for a reader that needs them in the ledger. Normally they are buffered briefly
+   * (rule N7).
+   */
   flush(): void {
     this.#parts.chain.flush()
   }
@@ -167,7 +181,7 @@ export class Replica implements ReplicaInterface {
     return this.#parts.submissions.timeMs
   }
 
-  /** Height of the newest block whose receipts have left. Cheaper than `status()`. */
+  /** Height of the newest final block, whose receipts have been released to clients. Cheaper than `status()`. */
   get finalHeight(): Height {
     return this.#parts.chain.final
   }
@@ -268,7 +282,8 @@ export class Replica implements ReplicaInterface {
       codeCost += ofCode
     }
     this.#dispatch({ kind: 'input', input: { kind: 'batch', batch, from, cost, expectedCost, codeCost } })
-    // The core has dropped a batch that is executed already, as most in the log are. Of some, only the bytes are kept.
+    // Skip the look-ahead unless the store still holds the decoded batch. The core drops batches that were already
+    // executed, such as most of those restored from the log, and the store keeps some only as bytes.
     if (store.get(batch.digest) !== batch || workers === undefined) return
     if (batch.lane === this.context.self || time.payTasks(batch, cost)) chain.lookAhead(batch)
   }
@@ -331,13 +346,15 @@ export class Replica implements ReplicaInterface {
 
   #announce(block: FinalBlock | undefined): void {
     if (block === undefined) return
-    // A listener that registers itself again would keep a loop over the set itself from ending.
+    // Iterate over a copy, or a listener that re-registers itself would make this loop endless.
     for (const listener of [...this.#listeners]) {
       if (this.#listeners.has(listener)) this.#shield('onFinal', listener)(block)
     }
   }
 
-  /** An error in a callback is one of the program, so the replica only logs and counts it. */
+  /**
+   * Wraps an embedding program's callback, so that its errors are logged and counted instead of halting the replica.
+   */
   #shield<Args extends readonly unknown[]>(
     name: string,
     callback: (...args: Args) => unknown,
@@ -352,7 +369,7 @@ export class Replica implements ReplicaInterface {
     const { clock, cores, snapshots } = this.#parts
     snapshots.written(before)
     const endsView = certificate.cid === this.context.views.lastHeight() && cores.changing === 'view'
-    // The chain finishes this write first.
+    // Defer the view change, so that the chain can finish handling this write.
     if (endsView) clock.soon(() => this.#dispatch({ kind: 'view-ended' }))
     else this.#dispatch({ kind: 'input', input: { kind: 'written', certificate } })
   }

@@ -10,7 +10,11 @@ interface Modules {
 
 const counterOf = memoize((kind: Frame['kind']) => `frames.${kind}`)
 
-/** Sends a frame to peers. A full outbox drops it, and the protocol sends it again. @returns the peers for which it was queued */
+/**
+ * Sends a frame to peers. If a peer's outbox is full, the frame is dropped, and the protocol's retransmission makes up
+ * for it.
+ * @returns the peers for which the frame was queued
+ */
 export function sendFrame(
   { counters, transport }: Modules,
   to: readonly ReplicaId[],

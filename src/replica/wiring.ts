@@ -57,9 +57,9 @@ import { SnapshotTransfer } from './transfer/snapshot-transfer.js'
 export type ReplicaParts = ReturnType<typeof wire>
 
 /**
- * Builds the parts of a replica, lowest first. A part calls only the parts below it. It reports events for the parts
- * above to the replica, which passes them on.
- * @param log what the write-ahead log held at the start
+ * Constructs a replica's components in dependency order. A component calls only those built before it. To reach later
+ * ones it reports an event, which `Replica` dispatches.
+ * @param log the contents of the write-ahead log at startup
  */
 export function wire(
   context: ReplicaContext,

@@ -33,7 +33,10 @@ export function observersIn(state: StateReader): readonly ObserverRecord[] {
 export const isDisconnected = (state: StateReader, peerId: string): boolean =>
   state.get(DISCONNECTED + peerId) !== undefined
 
-/** An organization can propose its own key under another one's name, so a candidate also depends on its proposer. */
+/**
+ * Returns the candidates whose proposer has been expelled. Checking the candidate's own organization is not enough,
+ * because a proposer can submit its own key under another organization's name.
+ */
 function proposedByExpelled(state: StateReader): readonly ReplicaId[] {
   const candidates = readRecord<CandidatesRecord>(state.get(governanceKeys.candidates)) ?? []
   return candidates.flatMap(({ proposal, replica }) => {
@@ -47,14 +50,14 @@ export const concernsPeers = (changes: readonly StateChange[]): boolean =>
   changes.some(({ key }) => key === OBSERVERS_KEY || key.startsWith(DISCONNECTED) || key.startsWith(ORGANIZATIONS))
 
 /**
- * Returns the replicas to connect with: members, candidates, former members (rule V3) and observers (rule O1). Earlier
- * former members and observers have no addresses: they connect, and nobody looks for them.
+ * Returns the replicas to connect with: members, candidates, former members (rule V3) and observers (rule O1).
+ * Observers, and members that left before the previous view, are listed without addresses: they may dial in, but are
+ * never dialled.
  *
- * The members of a newer view that links have proven come first, and replace what the ledger says about their numbers and
- * keys (rule V5).
+ * If view links prove a newer view, its members come first, and override the ids and keys in the ledger (rule V5).
  *
- * Each transport key occurs once. Any organization can propose a candidate with the key of another replica, and the
- * transport would then take that replica for the candidate.
+ * Each transport key appears only once. Otherwise an organization could propose a candidate with another replica's key,
+ * and the transport would mistake that replica for the candidate.
  */
 export function admittedPeers({ views }: ReplicaContext, state: StateReader): readonly ReplicaInfo[] {
   const hasLeft = ({ id }: ReplicaInfo): boolean => !views.isVoter(id) && views.lastViewOf(id) !== undefined
@@ -66,7 +69,7 @@ export function admittedPeers({ views }: ReplicaContext, state: StateReader): re
   // Members come first, then future members in the order of their proposals, then those that left.
   const rank = (info: ReplicaInfo): number => (views.current.members.has(info.id) ? 0 : hasLeft(info) ? 2 : 1)
   const known = [...views.peers().filter(isServed), ...former.map((info) => ({ ...info, addresses: [] }))]
-  // A link has no addresses.
+  // View links carry no addresses, so reuse any that the ledger has.
   const newest = (views.isOutdated ? views.newest.replicas : []).map((info) => ({
     ...info,
     addresses: known.find(({ id }) => id === info.id)?.addresses ?? [],

@@ -25,12 +25,17 @@ const NOTHING: readonly Effect[] = []
 
 type Modules = Pick<ReplicaModules, 'clock' | 'counters' | 'keys' | 'ledger' | 'logger' | 'wal'>
 
-/** Why a core ends: its view ended, a snapshot replaces the ledger, or a statement replaces the view. */
+/** Why the core is being replaced: its view ended, a snapshot replaced the state, or a recovery replaced the view. */
 export type CoreChange = 'view' | 'snapshot' | 'recovery'
 
 /**
- * The core of the current view. A new core replaces it when the view ends, or when a snapshot or a statement changes
- * the ledger (adr/0005).
+ * Owns the consensus core and the signing key of the current view. It creates a new core when the view ends, a snapshot
+ * is adopted, or a recovery takes effect (adr/0005).
+ *
+ * Invariants:
+ * - No input reaches a core between `beginChange` and the end of `renew`.
+ * - The view id never decreases, and a new view's log is durable before its core starts.
+ * - A new core in the same view inherits the old core's logged votes.
  */
 export class CurrentCore {
   readonly #context: ReplicaContext
@@ -41,7 +46,7 @@ export class CurrentCore {
   #changing: CoreChange | undefined
   /** The existing log belongs to another view and must be rewritten. */
   #needsNewLog: boolean
-  /** It started from a seeded ledger as a newcomer, and has not yet reported that it is ready. */
+  /** Whether this replica started as a newcomer with a seeded ledger, and has not reported ready yet. */
   #isPresumedNew: boolean
 
   /** @param log what the write-ahead log held at the start */
@@ -56,9 +61,10 @@ export class CurrentCore {
     this.#options = options
     this.#signer = this.#signerOfView()
     const { height } = modules.ledger.tip().header
-    // A log begins with its view. An empty log beside a ledger with blocks is therefore not the original one.
+    // Every log starts with a view record. If the log is empty although the ledger has blocks, the original log was
+    // lost.
     const lacksLog = log.empty && height > 0
-    // Unless the ledger was seeded for a key that has never been a voter's.
+    // The exception is a newcomer whose ledger was seeded, and whose key has never belonged to a voter.
     this.#isPresumedNew = lacksLog && options.firstStart === true && !this.#holdsVoterKey()
     const isGone = lacksLog && !this.#isPresumedNew
     // A key that was created for a recovery has never voted, so a lost disk does not matter (rule T3).
@@ -123,17 +129,20 @@ export class CurrentCore {
     return this.#signer
   }
 
-  /** Why a new core is about to begin. Until then, no input reaches a core. */
+  /** Set while the core is being replaced, and says why. Inputs are dropped during that time. */
   get changing(): CoreChange | undefined {
     return this.#changing
   }
 
-  /** Returns whether the core could use a batch. Between two views it may belong to the next one. */
+  /**
+   * Returns whether the core could use a batch. Always true while the core is being replaced, since the next one may
+   * need it.
+   */
   wantsBatch(batch: Batch): boolean {
     return this.#changing !== undefined || this.#core.wantsBatch(batch)
   }
 
-  /** Returns the core's read index (rule F1). Between two cores, none speaks for the current view. */
+  /** Returns the core's read index (rule F1), or `undefined` while the core is being replaced. */
   readIndex(): Height | undefined {
     return this.#changing === undefined ? this.#core.readIndex() : undefined
   }
@@ -151,7 +160,7 @@ export class CurrentCore {
     return this.#changing !== undefined ? NOTHING : this.#core.step(input, this.now())
   }
 
-  /** Stops the input of the core until `renew`. */
+  /** Stops passing inputs to the core until `renew` completes. */
   beginChange(change: CoreChange): void {
     this.#changing = change
   }
@@ -170,7 +179,7 @@ export class CurrentCore {
     assert(id >= before, 'a replica must not return to an earlier view')
     const records = this.#carriedOver(before, id)
     if (this.#signer !== undefined) this.#isPresumedNew = false
-    // Nobody can hold a vote that was signed with a new key.
+    // An unused key has signed nothing, so there are no earlier votes to ask for.
     const asks = !this.#hasUnusedKey() && (id !== before || this.#core.asks())
     if (id !== before) {
       await beginView([{ kind: 'view', view: id, height: ledger.tip().header.height }, ...records])
@@ -183,17 +192,19 @@ export class CurrentCore {
   }
 
   /**
-   * Returns the votes of the old core that bind the new one. They bind within the view. A lost disk stays lost until
-   * its bounds are known in some view.
+   * Returns the log records that the new core inherits from the old one. Votes carry over only within the same view. A
+   * lost disk also carries over into a new view if the replica is still abstaining because of it.
    */
   #carriedOver(before: ViewId, after: ViewId): readonly WalRecord[] {
     const records = this.#core.durableRecords()
     if (before === after) return this.#isDisowned() ? this.#withoutVotes(records) : records
     if (this.#hasUnusedKey()) return []
-    // V4: an earlier process must have reported for this key, so it was restored from a copy that is older than its seat.
+    // This process became a voter without reporting ready, so an earlier process must have done that (rule V4). The
+    // data folder is therefore a stale copy, and votes may be lost.
     if (this.#isPresumedNew && this.#signer !== undefined) return [VOTES_LOST]
     const { silent: abstention } = this.#core.status()
-    // A replica that only follows asked nobody, so its abstention begins with the first view that it joins.
+    // A non-voting replica has never determined its lost-disk bounds, so it must abstain in the first view that it
+    // joins.
     const isLost = abstention === 'lost' || (abstention === 'following' && records.some(({ kind }) => kind === 'lost'))
     return isLost ? [VOTES_LOST] : []
   }
@@ -215,7 +226,7 @@ export class CurrentCore {
 
   #signerOfView(): Signer | undefined {
     const { self, views } = this.#context
-    // Votes in a view that was left behind have no effect.
+    // Do not vote in a view that a recovery has replaced.
     const member = views.isLeftBehind ? undefined : views.current.members.get(self)
     return member && this.#modules.keys.signer(member.info.consensusKey)
   }
@@ -232,7 +243,7 @@ export class CurrentCore {
     )
   }
 
-  /** @param asks whether to ask the others for votes that the log lacks (rule T1) */
+  /** @param asks whether to ask the peers for earlier votes that are missing from the log (rule T1) */
   #newCore(records: readonly WalRecord[], asks: boolean): ReplicaCore {
     const { genesis, self, sha256, views } = this.#context
     const { view, from, bounds } = views.current

@@ -35,21 +35,26 @@ export interface EffectRunnerModules extends Pick<ReplicaModules, 'clock' | 'cou
   readonly watchdog: DiskWatchdog
 }
 
-/** Growth after which the log is compacted, bytes. */
+/** The log is compacted after it has grown by this many bytes. */
 export const WAL_BYTES_MAX = 64 * 1024 * 1024
-/** The same limit while the disk is nearly full, bytes. */
+/** The compaction threshold while the disk is nearly full, in bytes. */
 const WAL_SHORT_BYTES_MAX = 1024 * 1024
 
-/** An effect, and the number of the record that must be durable before it. */
+/** A queued effect, with the sequence number of the log record that must be durable before it runs. */
 interface Waiting {
   readonly effect: Effect
   readonly after: number
 }
 
 /**
- * Carries out the effects of the core. Records are appended at once and share a sync with all others of the same time
- * (group commit). An ACCEPT or STOPDATA leaves when every earlier record is durable. Other messages wait only for
- * promises, so a WRITE never waits for the sync of an ACCEPT.
+ * Performs the core's effects: logging, signing, sending and timers. Log records are appended immediately, and
+ * concurrent ones share a sync (group commit).
+ *
+ * Invariants:
+ * - An ACCEPT or STOPDATA is sent only after every earlier record is durable.
+ * - This replica's other consensus messages wait for all earlier records except ACCEPT records, so a WRITE never waits
+ *   for an ACCEPT's sync.
+ * - At most one sync is in progress, and nothing is sent after one fails.
  */
 export class EffectRunner {
   readonly #context: ReplicaContext
@@ -59,7 +64,7 @@ export class EffectRunner {
   #scheduled = false
   #syncing: Promise<void> | undefined
   #stopped = false
-  /** Number of the last appended record, of the last promise, and of the last durable record. */
+  /** Sequence numbers of the last appended record, the last non-ACCEPT record, and the last durable record. */
   #appended = 0
   #promised = 0
   #durable = 0
@@ -68,7 +73,7 @@ export class EffectRunner {
   constructor(context: ReplicaContext, modules: EffectRunnerModules) {
     this.#context = context
     this.#modules = modules
-    // Growth in earlier lives counts too, or a replica that often restarts would never compact its log.
+    // Count an oversized log from earlier runs as growth, or a replica that restarts often would never compact it.
     const size = modules.wal.size()
     this.#sizeAfterCompaction = size < WAL_BYTES_MAX ? size : 0
   }
@@ -89,8 +94,8 @@ export class EffectRunner {
   }
 
   /**
-   * The batches of an accepted value precede the record of the ACCEPT, because the ACCEPT promises that others can
-   * fetch them.
+   * Appends a record to the log. An ACCEPT's batches are logged before it, because the ACCEPT promises that this
+   * replica can supply them.
    */
   #append(record: WalRecord): void {
     const { store, wal } = this.#modules
@@ -120,8 +125,8 @@ export class EffectRunner {
   }
 
   /**
-   * Drops unsent messages and stops all timers, for a new core. Syncs the appended records and drops none of them (rule
-   * D2).
+   * Prepares for a new core: drops unsent messages and cancels all timers. Appended records are synced, never dropped
+   * (rule D2).
    */
   async reset(): Promise<void> {
     this.#clear()
@@ -171,7 +176,7 @@ export class EffectRunner {
     }
   }
 
-  /** The new log replaces everything that was appended before. */
+  /** Rewrites the log with only the live records, which supersede everything appended so far. */
   async #compact(): Promise<void> {
     const { cores, counters, store, wal, watchdog } = this.#modules
     const appended = this.#appended

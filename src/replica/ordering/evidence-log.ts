@@ -12,7 +12,12 @@ const EVIDENCE_MAX = 64
  */
 const EVIDENCE_PER_REPLICA_MAX = 8
 
-/** Proofs of misbehaviour, newest last. */
+/**
+ * Keeps proofs of misbehaviour in memory for operators, newest last.
+ *
+ * Invariant: both the total and the number per replica are capped, so one faulty replica cannot crowd out the evidence
+ * against others.
+ */
 export class EvidenceLog {
   readonly #modules: { readonly counters: Counters; readonly logger: Logger }
   readonly #evidence: Evidence[] = []

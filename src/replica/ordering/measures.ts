@@ -3,17 +3,17 @@ import { ROUND_TRIP_MS_MAX } from '../../protocol/codec/peer-status.js'
 import type { Clock } from '../../protocol/ports.js'
 import type { ReplicaId, RoundTrip } from '../../protocol/types/index.js'
 
-/** Time for which a round trip counts, ms. */
+/** How long a round-trip sample remains valid, in ms. */
 const SAMPLES_MS = 30_000
-/** Number of latest round trips per peer that count. */
+/** Number of recent round-trip samples kept per peer. */
 const SAMPLES_MAX = 16
 /** Minimum interval between two pings of an idle replica, ms. */
 const PING_MS = 3_000
 /** Weight of a new measurement in the moving average of the cost of a proposal. */
 const NEW_SHARE = 0.1
 /**
- * Longest estimate of a proposal, ms. A few blocks with one expensive call each would otherwise give a leader minutes.
- * Timeouts still double if proposals really take longer.
+ * Cap on the estimated time to process a proposal, in ms. Without it, a few blocks with one expensive call each could
+ * stretch the leader's timeout to minutes. Timeouts still back off if proposals really take longer.
  */
 const PROPOSAL_MS_MAX = 2_000
 
@@ -22,7 +22,13 @@ interface Sample {
   readonly atMs: number
 }
 
-/** Measurements of peers and of this replica (rule L4). */
+/**
+ * Measures the round-trip times to peers, and this replica's execution and sync times. The leader timeouts are derived
+ * from them (rule L4).
+ *
+ * Invariant: samples and estimates are capped, so neither a lying peer nor an expensive block can inflate the timeouts
+ * without bound.
+ */
 export class Measures {
   readonly #clock: Clock
   readonly #samples = new Map<ReplicaId, Sample[]>()
@@ -57,7 +63,10 @@ export class Measures {
     this.#samples.set(from, samples)
   }
 
-  /** Round trip to a quorum: the (Q - 1)-th smallest median of the peers, ms; 0 while too few are measured. */
+  /**
+   * Returns the round-trip time to a quorum, in ms: the median time of the (Q - 1)-th fastest peer, or 0 if too few
+   * peers have been measured.
+   */
   roundTripMs(peers: readonly ReplicaId[], quorum: number): number {
     const medians = peers.map((id) => median(this.#samples.get(id))).filter((ms) => ms !== undefined)
     return sortNumbers(medians)[quorum - 2] ?? 0
@@ -74,7 +83,7 @@ export class Measures {
     return sortNumbers((this.#samples.get(id) ?? []).map(({ ms }) => ms))[0] ?? 0
   }
 
-  /** What this replica tells the others of its round trips. */
+  /** Returns the per-peer round-trip times that this replica publishes in its status. */
   roundTrips(): readonly RoundTrip[] {
     const roundTrips: RoundTrip[] = []
     for (const replica of this.#samples.keys()) {

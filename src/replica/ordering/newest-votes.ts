@@ -7,14 +7,15 @@ interface Newest {
 }
 
 /**
- * The newest ACCEPT and STOPDATA of each member, which asks for them after a restart (rule T1). Kept in memory only:
- * two small messages per member.
+ * Remembers each member's newest ACCEPT and STOPDATA, so that the member can ask for them after a restart (rule T1).
+ *
+ * Invariant: it holds at most two small messages per member, all from one view, and only in memory.
  */
 export class NewestVotes {
   #view: ViewId = 0
   readonly #newest = new Map<ReplicaId, Newest>()
 
-  /** Stores a verified message of the current view, or the STOPDATA in it. */
+  /** Stores a verified message from the current view. For a SYNC, stores the STOPDATA that it contains. */
   note(signed: Signed): void {
     const { message, view } = signed
     const messages = message.kind === 'sync' ? message.stopData : [signed]
@@ -22,8 +23,8 @@ export class NewestVotes {
   }
 
   /**
-   * Stores a message of the current view that came directly from its sender. It need not be verified, because only the
-   * sender will ask for it. That does not hold for the STOPDATA of others in a SYNC.
+   * Stores a message from the current view. One that came directly from its signer need not be verified first, because
+   * it is only ever returned to that signer. The STOPDATA inside a SYNC must be verified.
    */
   noteDirect(signed: Signed): void {
     const { message, sender, view } = signed
@@ -46,7 +47,7 @@ export class NewestVotes {
   }
 }
 
-/** Regencies only increase, and so do heights within a regency. */
+/** Orders a replica's ACCEPTs by regency and then by height, which is the order in which it casts them. */
 const isLater = (a: Accept, b: Accept | undefined): boolean =>
   b === undefined || a.regency > b.regency || (a.regency === b.regency && a.height > b.height)
 

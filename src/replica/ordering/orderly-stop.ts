@@ -8,8 +8,8 @@ const HAND_OVER_MS_MAX = 1_000
 const HAND_OVER_POLL_MS = 5
 
 /**
- * Stops all parts and closes log and ledger. Final blocks are written first. In an orderly stop, the log ends with a
- * mark that says it is complete (rule D4).
+ * Stops all components, writes the final blocks, and closes the log and the ledger. A graceful shutdown ends the log
+ * with the clean-shutdown record (rule D4).
  */
 export async function stopParts(parts: ReplicaParts): Promise<void> {
   const {
@@ -37,7 +37,8 @@ export async function stopParts(parts: ReplicaParts): Promise<void> {
       errors.push(error)
     }
   }
-  // A resignation needs a record of the log, and the reserve of a full disk is for the mark.
+  // Do not resign if the disk is nearly full. Resigning writes a log record, and the reserved space is needed for the
+  // clean-shutdown record.
   if (isOrderly && !disk.isShort) await attempt(() => stepDown(parts))
   if (health.isRunning) health.state = 'stopped'
   submissions.stop()
@@ -91,7 +92,7 @@ async function stepDown({ clock, context, cores, health, runner, transport }: Re
 
 function appendMark({ cores, ledger, logger, wal }: ReplicaParts): void {
   const mark = cores.changing === undefined ? cores.core.mark() : undefined
-  // The core does not know the blocks that were written after its last input.
+  // Take the height from the ledger, because blocks may have been written since the core's last input.
   if (mark !== undefined) wal.append(encodeLogRecord({ ...mark, height: ledger.tip().header.height }))
   logger.info({ height: ledger.tip().header.height }, 'stopped in order')
 }

@@ -16,12 +16,19 @@ export interface OwnVotesModules extends Pick<ReplicaModules, 'clock' | 'counter
   readonly ingress: Ingress
 }
 
-/** Asks the other members for votes of this replica, and answers the same question of others (rule T1). */
+/**
+ * Asks the other members for this replica's earlier votes, and answers their requests for theirs (rule T1).
+ *
+ * Invariants:
+ * - A response is accepted only if it was requested, and contains only messages that this replica signed in the current
+ *   view.
+ * - Responses to each peer are rate-limited.
+ */
 export class OwnVotes {
   readonly newest = new NewestVotes()
   readonly #context: ReplicaContext
   readonly #modules: OwnVotesModules
-  /** Peers whose answer is pending. Each question permits one answer. */
+  /** Peers with an outstanding request. Only one response is accepted per request. */
   readonly #asked = new Set<ReplicaId>()
   readonly #answered = new Map<ReplicaId, { sinceMs: number; count: number }>()
 
@@ -36,8 +43,8 @@ export class OwnVotes {
   }
 
   /**
-   * Answers at once, even while this replica waits for answers itself. The votes in memory are newer than those in the
-   * ledger.
+   * Sends a peer its own newest votes, even if this replica is still waiting for the same from others. Votes in memory
+   * take precedence, being newer than those in the ledger.
    */
   answer(peer: ReplicaId, view: ViewId): void {
     if (!this.#mayAnswer(peer)) return
@@ -48,8 +55,8 @@ export class OwnVotes {
   }
 
   /**
-   * Opens the answer of a peer. Rejects it if it was not requested, belongs to another view, or holds a message that
-   * this replica did not sign.
+   * Decodes and validates a peer's response. Rejects it if it was not requested, is for another view, or contains a
+   * message that this replica did not sign.
    */
   open(
     from: ReplicaId,
@@ -83,8 +90,8 @@ export class OwnVotes {
   }
 
   /**
-   * Returns the ACCEPT of a peer from the newest certificate that holds its signature. Used if none arrived since the
-   * start.
+   * Reconstructs a peer's ACCEPT from the newest certificate with its signature. Used if no ACCEPT has arrived from it
+   * since startup.
    */
   #acceptInLedger(peer: ReplicaId, view: ViewId): Uint8Array | undefined {
     const { ledger } = this.#modules

@@ -17,7 +17,11 @@ interface Leaving {
   readonly untilMs: number
 }
 
-/** Keeps the transport's peers in line with the final state, and knows which of them are observers (rule O1). */
+/**
+ * Keeps the transport's peer list in sync with the final state, and tracks which peers are observers (rule O1).
+ *
+ * Invariant: the transport's peers are the admitted ones plus those in `#leaving`, and no peer is in both sets.
+ */
 export class PeerRoles {
   readonly #context: ReplicaContext
   readonly #modules: PeerRoleModules
@@ -27,7 +31,7 @@ export class PeerRoles {
   #own: 'admitted' | 'removed' | undefined
   readonly #leaving = new Map<ReplicaId, Leaving>()
 
-  /** @param peerId of this replica's transport key */
+  /** @param peerId the peer id of this replica's transport key */
   constructor(context: ReplicaContext, modules: PeerRoleModules, peerId = '') {
     this.#peerId = peerId
     this.#context = context
@@ -63,12 +67,12 @@ export class PeerRoles {
     if (this.#leaving.size > 0) this.update()
   }
 
-  /** The admitted observers, by the numbers under which they connect. A demoted voter keeps its number. */
+  /** The admitted observers, by replica id. A demoted voter keeps its old id. */
   get observers(): ReadonlyMap<ReplicaId, ReplicaInfo> {
     return this.#observers
   }
 
-  /** What votes have decided about this replica as an observer, if anything. */
+  /** Whether a governance vote has admitted or removed this replica as an observer. */
   get own(): 'admitted' | 'removed' | undefined {
     return this.#own
   }

@@ -5,26 +5,26 @@ import type { Batch, Height, Transaction, ViewId, WalRecord } from '../../protoc
 import type { ReplicaContext, ReplicaModules } from '../context.js'
 import { neededHeight, reachedHeight } from './rolled-back.js'
 
-/** Content of the log, relative to the view of the ledger. */
+/** The contents of the write-ahead log, interpreted for the ledger's current view. */
 export interface RestoredLog {
-  /** Votes and promises in that view. */
+  /** This replica's votes and promises in the current view. */
   readonly records: readonly WalRecord[]
-  /** Batches of that view. */
+  /** The logged batches from the current view. */
   readonly batches: readonly Batch[]
   /** Transactions of this replica's clients, in batches of an earlier view. */
   readonly transactions: readonly Transaction[]
   /** The log belongs to a later view than the ledger, so the votes were cast on another ledger. */
   readonly ahead: boolean
   /**
-   * The log belongs to an earlier view than the ledger. The process ended between the last height of that view and the
-   * new log.
+   * The log belongs to an earlier view than the ledger. The process died after writing that view's last block, but
+   * before starting the new log.
    */
   readonly behind: boolean
   /** The log has no records, as on a new disk. */
   readonly empty: boolean
-  /** A height that the ledger had reached, in any view. */
+  /** A height that the ledger must once have reached, according to the log. */
   readonly reached: Height
-  /** The votes are complete only beside a ledger of at least this height. */
+  /** The lowest ledger height at which the log accounts for all of this replica's votes. */
   readonly needed: Height
 }
 

@@ -10,9 +10,9 @@ export function highestAccept(records: Iterable<WalRecord>): Height {
 }
 
 /**
- * Returns a height that the ledger had reached when the log was written, or 0. LevelDB may silently lose its newest
- * records to bit rot and then show an earlier, consistent ledger. The log reveals this.
- * @param window W, the number of instances that may be open
+ * Returns a lower bound on the ledger's height at the time the log was written, or 0. This detects a silent rollback:
+ * after bit rot, LevelDB may drop its newest records and present an older but consistent ledger.
+ * @param window W, the maximum number of open heights
  */
 export function reachedHeight(records: readonly WalRecord[], window: number): Height {
   const marked = records.map((record) => (record.kind === 'mark' ? (record.height ?? 0) : 0))
@@ -20,12 +20,11 @@ export function reachedHeight(records: readonly WalRecord[], window: number): He
 }
 
 /**
- * Returns the height below which the log does not show what this replica accepted, or 0. Beside a lower ledger, its
- * votes count as lost (rule T2).
- * @param window W, the number of instances that may be open
+ * Returns the lowest ledger height at which the log accounts for all of this replica's ACCEPTs, or 0. If the ledger is
+ * lower, the replica's votes count as lost (rule T2).
+ * @param window W, the maximum number of open heights
  *
- * @example
- * neededHeight([accept(17), accept(18)], 8) // 16
+ * @example neededHeight([accept(17), accept(18)], 8) // 16
  */
 export function neededHeight(records: Iterable<WalRecord>, window: number): Height {
   const accepts = new Map<Height, Regency>()
@@ -38,13 +37,13 @@ export function neededHeight(records: Iterable<WalRecord>, window: number): Heig
     accepts.set(height, Math.max(regency, accepts.get(height) ?? 0))
     highest = Math.max(highest, height)
   }
-  // A STOPDATA names the locks of one window.
+  // A STOPDATA covers only one window above the ledger, so the ledger must be within a window of the highest ACCEPT.
   return Math.max(compacted, highest - window, heightBelow(highest, accepts))
 }
 
 /**
- * Returns the next lower height without an ACCEPT of the same or a later regency. A replica accepts all heights above
- * its ledger in one regency (rule N5), so the ledger contained this one.
+ * Walks down from `highest`, and returns the first height without an ACCEPT from the same or a later regency. A replica
+ * accepts all heights above its ledger tip in the same regency (rule N5), so that height must have been in the ledger.
  */
 function heightBelow(highest: Height, accepts: ReadonlyMap<Height, Regency>): Height {
   let height = highest

@@ -3,7 +3,7 @@ import { encodeLogRecord } from '../../protocol/codec/wal.js'
 import type { ReplicaParts } from '../wiring.js'
 import type { RestoredLog } from './restored-log.js'
 
-/** Starts the core of a replica with what its log held. No message leaves before the log is durable. */
+/** Starts the core with the state restored from the log. The log is synced before any message is sent. */
 export async function startCore(parts: ReplicaParts, log: RestoredLog): Promise<void> {
   const { context, cores, disk, ingress, keys, report, roles, runner, store, wal } = parts
   const { self, views } = context
@@ -15,7 +15,7 @@ export async function startCore(parts: ReplicaParts, log: RestoredLog): Promise<
   keys.retain(views.keysOf(self))
   roles.update()
   runner.run(cores.start())
-  // An ACCEPT of this replica promises that others can fetch the batches.
+  // Restore the logged batches, because this replica's ACCEPTs promised that peers can fetch them.
   for (const batch of log.batches) report({ kind: 'batch-verified', batch: ingress.ownBatch(batch) })
   store.logHolds(new Set(log.batches.map(({ digest }) => digest)))
   repack(parts, log)
@@ -24,7 +24,7 @@ export async function startCore(parts: ReplicaParts, log: RestoredLog): Promise<
 /** Repacks client transactions whose batches belong to a view that has ended. */
 function repack({ cores, lane, ledger }: ReplicaParts, { transactions }: RestoredLog): void {
   if (cores.signer === undefined) return
-  // Execution skips a duplicate that damage hides here.
+  // If ledger damage hides an executed transaction here, repacking it is harmless: execution skips duplicates.
   for (const transaction of transactions)
     if (unlessDamaged(() => ledger.locate(transaction.id)) === undefined) lane.add(transaction)
 }

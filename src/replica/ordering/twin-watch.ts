@@ -2,33 +2,42 @@ import type { Status, Twin } from '../../protocol/codec/peer-status.js'
 import type { Counters, Logger } from '../../protocol/ports.js'
 import type { ReplicaId } from '../../protocol/types/index.js'
 
-/** Number of returns to an earlier process number that prove two processes. Late frames alone cause fewer returns. */
+/**
+ * How many times a peer must return to an earlier process id before it counts as two processes. Delayed frames alone
+ * cause fewer returns.
+ */
 const RETURNS = 3
-/** Time for which a return counts, ms. */
+/** How long a return to an earlier process id is remembered, in ms. */
 const RETURN_MS = 60_000
 /** Maximum number of remembered processes per replica. */
 const INSTANCES_MAX = 4
-/** Time for which the report of a peer counts, ms. */
+/** How long a peer's report of a duplicate process remains valid, in ms. */
 const REPORT_MS = 5_000
-/** Time without any message after which peers must be sending to another process, ms. */
+/**
+ * How long connected peers may stay silent before this process assumes that they are talking to another one with the
+ * same key, in ms.
+ */
 const SHADOWED_MS = 10_000
-/** Time for which the transport may take a dead connection for open: a ping interval and a ping timeout, ms. */
+/** How long a dead connection can still appear open: one ping interval plus one ping timeout, in ms. */
 export const DEAD_LINK_MS = 15_000
 
-/** What the operator of a shadowed process must do. */
+/** Advice for the operator when the peers appear to be talking to another process with this key. */
 export const SHADOWED =
   'The other replicas accept connections of this process but send nothing to it. Probably another process uses its key at the address that they know: stop both, find the data folder that was used last, and start that one alone.'
 
 interface Seen {
-  /** Process numbers, oldest first. The last one is current. */
+  /** The peer's recent process ids, oldest first. The last one is current. */
   instances: number[]
-  /** Returns that still count, oldest first. */
+  /** The recent occasions on which the peer returned to an earlier process id, oldest first. */
   returns: { readonly atMs: number; readonly instances: readonly [number, number] }[]
 }
 
 /**
- * Detects two processes that use one key (rule T5). Each process draws a number at its start and sends it in its
- * statuses. After a restart, the old number never appears again. If numbers alternate, two processes are running.
+ * Detects "twins": two processes that use the same key (rule T5). Each process picks a random id at startup and
+ * includes it in its statuses. A restart changes the id for good, so ids that alternate reveal two live processes.
+ *
+ * Invariants: the history kept per peer is bounded, and a twin is reported only after `RETURNS` alternations within
+ * `RETURN_MS`, or on the peer's own admission.
  */
 export class TwinWatch {
   readonly #own: Twin
@@ -75,7 +84,10 @@ export class TwinWatch {
     seen.instances = [...seen.instances.filter((one) => one !== instance), instance].slice(-INSTANCES_MAX)
   }
 
-  /** Other replicas may notice the second process first. This one then learns of it from the peer that abstains. */
+  /**
+   * Handles a peer that says it is abstaining because it has a twin. Other replicas may have detected the twin before
+   * this one did.
+   */
   #noteAdmission(from: ReplicaId, nowMs: number): void {
     const lastMs = this.#admissions.get(from) ?? Number.NEGATIVE_INFINITY
     this.#admissions.set(from, nowMs)
@@ -92,17 +104,17 @@ export class TwinWatch {
   }
 
   /**
-   * Whether peers accept connections of this process, but send nothing to it for a while. They dial the address in the
-   * view, and there another process answers with the same key.
+   * Whether peers accept this process's connections, but have sent it nothing for a while. That suggests that another
+   * process with the same key is listening at the address that they dial.
    */
   get isShadowed(): boolean {
     return this.#isShadowed
   }
 
   /**
-   * Called periodically.
-   * @param isConnected whether a member accepts a connection of this process right now
-   * @param isHeard whether this process has a recent status of any member
+   * Updates `isShadowed`. Called periodically.
+   * @param isConnected whether this process is currently connected to any member
+   * @param isHeard whether it has a recent status from any member
    */
   checkShadow(isConnected: boolean, isHeard: boolean, nowMs: number): void {
     if (isHeard) this.#heardMs = nowMs
@@ -118,12 +130,12 @@ export class TwinWatch {
     this.#isShadowed = isShadowed
   }
 
-  /** Replicas whose key two processes use. */
+  /** Returns the replicas whose key is in use by two processes. */
   replicas(nowMs: number): readonly ReplicaId[] {
     return [...new Set(this.twins(nowMs).map(({ replica }) => replica))]
   }
 
-  /** The processes that alternate under the key of each such replica. */
+  /** Returns the alternating process ids of each replica whose key is in use twice. */
   twins(nowMs: number): readonly Twin[] {
     const twins: Twin[] = []
     for (const [replica, seen] of this.#seen) {

@@ -2,14 +2,16 @@ import type { WalRecord } from '../../consensus/index.js'
 import { encodeLogRecord } from '../../protocol/codec/wal.js'
 import type { ReplicaParts } from '../wiring.js'
 
-/** Enters the next view after the last height of the current one is written. Its open heights are void (rule V2). */
+/**
+ * Enters the next view once the current one's last block is written. Any speculative blocks are discarded (rule V2).
+ */
 export async function enterNextView(parts: ReplicaParts): Promise<void> {
   await parts.chain.leaveView()
   await parts.runner.reset()
   await resume(parts)
 }
 
-/** Starts over from the ledger with a new core, after a snapshot or a statement changed the ledger. */
+/** Restarts execution and the core from the ledger, after a snapshot or a recovery has changed it. */
 export async function startOver(parts: ReplicaParts): Promise<void> {
   parts.chain.restart()
   await resume(parts)
@@ -30,7 +32,10 @@ async function resume(parts: ReplicaParts): Promise<void> {
   if (views.isOutdated) recallStatuses(parts)
 }
 
-/** Tells the new core which peers are in later views. Otherwise each view would cost a wait for their next status. */
+/**
+ * Replays the statuses of peers in later views to the new core. Otherwise catch-up would wait for a fresh status in
+ * every view.
+ */
 function recallStatuses({ context, measures, peers, report, roles }: ReplicaParts): void {
   for (const [from, { status }] of peers.all) {
     const isAhead = status.view > context.views.current.view.id && peers.isHeard(from, measures.nowMs())
@@ -40,8 +45,8 @@ function recallStatuses({ context, measures, peers, report, roles }: ReplicaPart
 }
 
 /**
- * Starts the log of a new view. Votes and batches of the previous one are void: its keys are erased, and transactions of
- * this replica's clients go into new batches (rule V3).
+ * Starts a fresh log for a new view. The previous view's votes and batches are discarded, its keys are erased, and
+ * pending client transactions are repacked into new batches (rule V3).
  */
 async function beginLog(parts: ReplicaParts, records: readonly WalRecord[]): Promise<void> {
   const { context, keys, lane, runner, store, wal, watchdog } = parts

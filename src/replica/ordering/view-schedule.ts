@@ -33,16 +33,20 @@ import { genesisBounds } from '../../protocol/types/proposal-bounds.js'
 
 /** A view with the data that replicas derive from it. */
 export interface ViewInForce extends ScheduledView {
-  /** Hash of the view, which the header below its first height names. */
+  /** The view's hash. The last header before the view commits to it. */
   readonly hash: Digest
   readonly members: Members
-  /** The statement that began the view, if it began by a recovery (rule T3). */
+  /** The recovery statement that started this view, if any (rule T3). */
   readonly recovery?: RecoveryLink
 }
 
 /**
- * Maps heights to the views that order them, as far as final blocks determine it. A change in block h takes effect at h
- * + W + 1 (rule V1). So once h is final, the views of all heights up to h + W + 1 are known.
+ * Maps each height to the view that orders it. A change in block h takes effect at h + W + 1 (rule V1), so once h is
+ * final, the views up to that height are known.
+ *
+ * Invariants:
+ * - Views are added only from the final state or from verified view links, never from speculative blocks.
+ * - A view passed to `learn` affects `newest`, but never which view orders a height.
  */
 export class ViewSchedule {
   readonly #sha256: Sha256
@@ -68,7 +72,7 @@ export class ViewSchedule {
     return this.#views
   }
 
-  /** The newest view that is known to have begun. It lies beyond the current one while this replica catches up (rule V5). */
+  /** The newest view known to have started. It is ahead of `current` while this replica catches up (rule V5). */
   get newest(): View {
     const { view } = this.#current
     return this.#learned !== undefined && this.#learned.id > view.id ? this.#learned : view
@@ -79,15 +83,18 @@ export class ViewSchedule {
     return this.newest !== this.#current.view
   }
 
-  /** Notes a view that links have proven. It decides whom to connect with, and never which blocks are valid. */
+  /**
+   * Records a view that view links have proven. It affects which peers to connect to, but never which blocks are valid.
+   */
   learn(view: View): void {
     if (view.id > this.newest.id) this.#learned = view
   }
 
   /**
-   * Reads the views from the state and enters the one that orders `height`.
-   * @param recoveries links to views that began by a recovery, which may lie above the state; others are ignored
-   * @throws EtalonError `replica/left-behind` if blocks below `height` belong to a view that a recovery left behind
+   * Loads the views from the state, and enters the one that orders `height`.
+   * @param recoveries links to views started by a recovery, which the state may not contain yet. Other links are
+   * ignored
+   * @throws EtalonError `replica/left-behind` if a recovery abandoned any block below `height`
    */
   load(state: StateReader, height: Height, recoveries: readonly ViewLink[] = []): void {
     const views: ViewInForce[] = []
@@ -129,7 +136,7 @@ export class ViewSchedule {
     this.#views = [...this.#views.filter((other) => other.view.id < id), recovered]
   }
 
-  /** Whether a recovery leaves the current view behind. Then votes in it have no effect. */
+  /** Whether a recovery has replaced the current view, so that votes in it have no effect. */
   get isLeftBehind(): boolean {
     return this.byId(this.#current.view.id + 1)?.recovery !== undefined
   }
@@ -148,8 +155,8 @@ export class ViewSchedule {
   }
 
   /**
-   * Returns the hash of the view that the header of a height names. At the base of a recovery, this is the view that
-   * was left behind.
+   * Returns the view hash that the header at `height` must contain. That is normally the next height's view, but a
+   * recovery's base block still refers to the abandoned view.
    */
   namedBy(height: Height): Digest {
     let view = this.at(height + 1)
@@ -185,8 +192,8 @@ export class ViewSchedule {
   }
 
   /**
-   * Returns the last height of the current view, if these changes determine it. They take effect when their block is
-   * final (rule V2).
+   * Returns the current view's last height if these state changes schedule the next view. It takes effect only once
+   * their block is final (rule V2).
    */
   endSetBy(changes: readonly StateChange[]): Height | undefined {
     if (this.isLeftBehind) return undefined
@@ -222,7 +229,8 @@ export class ViewSchedule {
       if (known !== undefined && isSame(known, link, hash)) continue
       // Only a recovery may replace a view, and only one that has not begun.
       if (known !== undefined && (!isRecovery(link) || view.id <= this.#current.view.id)) return false
-      // A link does not carry the bounds. Execution and votes read them from the state, which has them before the view begins.
+      // A link does not carry the proposal bounds, so the previous ones serve as a placeholder. Execution and voting
+      // read the real bounds from the state, which has them before the view starts.
       if (isRecovery(link)) this.#replaceFrom(link, old)
       else this.put({ id: view.id, from: height + 1, replicas: view.replicas, bounds: this.at(height).bounds })
     }
@@ -303,7 +311,7 @@ export class ViewSchedule {
       .flatMap(({ members }) => members.get(replica)?.info.consensusKey ?? [])
   }
 
-  /** Returns the first height since which all views contain a replica with its present key. */
+  /** Returns the height since which a replica has continuously been a member with its current key. */
   keySince(replica: ReplicaId): Height | undefined {
     const keyIn = ({ members }: ViewInForce) => members.get(replica)?.info.consensusKey
     const key = keyIn(this.#current)
@@ -318,17 +326,20 @@ export class ViewSchedule {
   }
 }
 
-/** Two recoveries with the same view but different bases are different. */
+/**
+ * Returns whether a link matches a known view. The first height must match too, because two recoveries can start the
+ * same view from different bases.
+ */
 const isSame = ({ hash, from }: ViewInForce, { sealed }: ViewLink, other: Digest): boolean =>
   hash === other && from === sealed.header.height + 1
 
-/** A statement does not include addresses. */
+/** Copies a replica's known addresses, because a recovery statement contains none. */
 const withAddresses = (info: ReplicaInfo, known: ReplicaInfo | undefined): ReplicaInfo => ({
   ...info,
   addresses: known?.addresses ?? info.addresses,
 })
 
-/** The ledger has blocks of a view that a recovery left behind at a lower height. */
+/** Returns the error for a ledger that contains blocks which a recovery has abandoned. */
 export function leftBehindError(height: Height, { view, sealed }: RecoveryLink): EtalonError {
   const base = sealed.header.height
   return new EtalonError(

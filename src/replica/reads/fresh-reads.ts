@@ -19,7 +19,10 @@ const NON_VOTER_ROUND_COST = 10
 /** Interval at which voters are asked again while their answers are missing or ahead of this replica, ms. */
 const ASK_AGAIN_MS = 100
 
-/** Called once: without a refusal if this replica's final blocks include every write from before the read. */
+/**
+ * Called exactly once. Without a refusal, it means that the local final blocks include every write acknowledged before
+ * the read began.
+ */
 export type OnFresh = (refusal?: OwnRefusal) => void
 
 export interface FreshReadModules extends Pick<ReplicaModules, 'clock' | 'counters' | 'transport'> {
@@ -28,7 +31,7 @@ export interface FreshReadModules extends Pick<ReplicaModules, 'clock' | 'counte
   readonly peers: PeerStatuses
 }
 
-/** One question to the voters, shared by all reads that began before it was first sent. */
+/** One round of read-index requests, shared by all reads that began before it started. */
 interface Round {
   readonly number: number
   readonly reads: Set<OnFresh>
@@ -38,11 +41,21 @@ interface Round {
   readonly indexes: Map<ReplicaId, Height>
 }
 
-/** Confirms with a quorum that this replica lacks no acknowledged write (rule F2), and answers the same question of peers. */
+/**
+ * Implements linearizable reads. It confirms with a quorum that this replica has every acknowledged write (rule F2),
+ * and answers its peers' read-index requests.
+ *
+ * Invariants:
+ * - At most one round runs at a time, and a read only uses a round that started after it.
+ * - A read succeeds only once a quorum of the next height's view has reported read indexes that are final locally.
+ */
 export class FreshReads {
   readonly #context: ReplicaContext
   readonly #modules: FreshReadModules
-  /** Tells this process's rounds from those of an earlier one, whose answers may still be on their way. */
+  /**
+   * This process's random id. It distinguishes these rounds from an earlier run's, whose responses may still be in
+   * flight.
+   */
   readonly #instance: number
   readonly #budget: TokenBucket
   #waiting = new Set<OnFresh>()
@@ -60,7 +73,7 @@ export class FreshReads {
     this.#budget = new TokenBucket(READ_ROUNDS_PER_SECOND_MAX, burst, modules.clock.monotonicMs())
   }
 
-  /** Starts a read, which waits for as long as it takes. @returns a function that abandons it */
+  /** Starts a read, with no timeout. @returns a function that cancels it */
   begin(onFresh: OnFresh): () => void {
     if (this.#stopped !== undefined) onFresh(this.#stopped)
     else this.#waiting.add(onFresh)
@@ -94,7 +107,7 @@ export class FreshReads {
     return trySendFrame(this.#modules, peer, 'transfer', { kind: 'read-index', instance, round, view, height })
   }
 
-  /** Takes a peer's answer. The transport proves who sent it. */
+  /** Handles a peer's read index. It needs no signature, because the transport authenticates the sender. */
   take(peer: ReplicaId, { instance, round, view, height }: Extract<Frame, { kind: 'read-index' }>): void {
     if (instance !== this.#instance || round !== this.#round?.number) return
     this.#note(peer, view, height)
@@ -112,7 +125,7 @@ export class FreshReads {
     }
     const { length } = round.view.replicas
     const confirmed = length - this.#unconfirmed(round.view, round.indexes).length
-    // While a snapshot or recovery replaces the ledger, the height and the views may not belong together.
+    // While a snapshot or a recovery is being applied, the height and the view schedule may be inconsistent.
     const knowsView = this.#modules.cores.changing === undefined && !this.#isSuperseded(round.view)
     const isFresh = confirmed >= quorumOf(length).votes && knowsView
     if (!isFresh && round.reads.size > 0) return
@@ -132,7 +145,10 @@ export class FreshReads {
     for (const onFresh of reads) onFresh(refusal)
   }
 
-  /** A read must not join a round that has begun, because its answers may be older than a write before the read. */
+  /**
+   * Schedules the next round for the waiting reads. They cannot join a running round, whose responses may predate a
+   * write that they must see.
+   */
   #schedule(): void {
     if (this.#isScheduled || this.#round !== undefined || this.#waiting.size === 0) return
     const { clock } = this.#modules
@@ -166,7 +182,8 @@ export class FreshReads {
     const peers = this.#unconfirmed(round.view, round.indexes).filter(
       (id) => connected.includes(id) && !this.#isTooOld(id),
     )
-    // If a peer throttles these frames, it pauses their stream, which must not be that of the votes.
+    // Use the transfer stream. A peer that throttles these frames pauses the whole stream, and that must not hold up
+    // votes.
     sendFrame(this.#modules, peers, 'transfer', {
       kind: 'read-question',
       instance: this.#instance,
@@ -181,7 +198,10 @@ export class FreshReads {
     indexes.set(replica, Math.min(height, indexes.get(replica) ?? height))
   }
 
-  /** A height counts only once it is certified here, so a false claim is no worse than silence. */
+  /**
+   * Returns the members that have not yet reported a read index which is final locally. An inflated index is therefore
+   * no worse than no response.
+   */
   #unconfirmed({ replicas }: View, indexes: Round['indexes']): readonly ReplicaId[] {
     const { final } = this.#modules.chain
     return replicas.map(({ id }) => id).filter((id) => (indexes.get(id) ?? Number.POSITIVE_INFINITY) > final)

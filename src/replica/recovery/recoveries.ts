@@ -33,8 +33,12 @@ export interface RecoveriesModules
 }
 
 /**
- * Distributes statements that began a new view (rule T3). Sends them to peers that do not know them, and verifies those
+ * Propagates recovery statements (rule T3): sends them to peers that are still in the replaced view, and verifies those
  * that peers send.
+ *
+ * Invariants:
+ * - A recovery is applied only after it has been verified, and the first valid one for a view wins.
+ * - Sending and verifying are rate-limited per peer.
  */
 export class Recoveries {
   readonly #context: ReplicaContext
@@ -51,7 +55,7 @@ export class Recoveries {
     return this.#modules.clock.monotonicMs()
   }
 
-  /** Sends the link to a peer whose view was left behind. */
+  /** Sends the recovery link to a peer whose status shows that it is still in the replaced view. */
   onStatus(from: ReplicaId, { view }: Pick<PeerStatus, 'view'>): void {
     const { transport } = this.#modules
     const link = this.#context.views.byId(view + 1)?.recovery
@@ -92,7 +96,10 @@ export class Recoveries {
     logger.warn({ peer: from, problem }, 'invalid recovery from a peer')
   }
 
-  /** Two valid statements replace one view: administrators signed twice. The first one stays in force here. */
+  /**
+   * Reports a second valid recovery of the same view, which means that the administrators signed twice. This replica
+   * keeps the first.
+   */
   #contradiction(from: ReplicaId, link: RecoveryLink): void {
     const { counters, logger } = this.#modules
     this.#ignoredUntilMs.set(from, this.#nowMs() + IGNORE_MS)

@@ -22,10 +22,10 @@ export type RecoveredViewRecord = ViewRecord & {
 }
 
 /**
- * Returns the state changes that precede the transactions in the first block of a recovered view (rule T3). The view
- * replaces all scheduled ones, its keys count as used, and announced keys are void. The result depends only on the
- * statement and the state below, so it is the same on every replica.
- * @param bounds those of the old view: a recovery does not change them (rule N1)
+ * Returns the state changes that a recovered view's first block applies before its transactions (rule T3). They replace
+ * all scheduled views, mark the new keys as used, and remove any announced keys. The result depends only on the
+ * statement and the previous state, so it is the same on every replica.
+ * @param bounds the old view's proposal bounds, which a recovery keeps (rule N1)
  */
 export function recoveryChanges(
   state: StateReader,

@@ -4,8 +4,9 @@ import { leftBehindError } from '../ordering/view-schedule.js'
 import type { ReplicaParts } from '../wiring.js'
 
 /**
- * Stores a statement that replaces the current view, and continues from its base or in its view (rule T3).
- * @throws EtalonError `replica/left-behind` if final blocks of the old view lie above the base
+ * Stores a recovery statement that replaces the current view, and restarts the core (rule T3). The replica enters the
+ * new view once it has caught up to the recovery's base.
+ * @throws EtalonError `replica/left-behind` if it has final blocks above the base
  */
 export async function replaceView(parts: ReplicaParts, link: RecoveryLink): Promise<void> {
   const { chain, cores, ledger, logger, runner } = parts

@@ -5,7 +5,11 @@ import type { ReplicaContext } from '../context.js'
 /** Number of blocks whose time is remembered: one for the key, and one for the view. */
 const TIMES_KEPT = 2
 
-/** Tells since when the view exists and has the consensus key of this replica. Each block is read once. */
+/**
+ * Reports how old the current view and this replica's consensus key are.
+ *
+ * Invariant: at most `TIMES_KEPT` block times are cached, and a missing or damaged header never makes a lookup throw.
+ */
 export class Ages {
   readonly #context: ReplicaContext
   readonly #ledger: Ledger
@@ -16,7 +20,10 @@ export class Ages {
     this.#ledger = ledger
   }
 
-  /** Time of the last block before the view got the key. Undefined without a key in the view, or if that block is gone. */
+  /**
+   * Time of the last block before this replica's key came into use, or `undefined` if it is not a member or the block
+   * is unavailable.
+   */
   get keySinceMs(): TimeMs | undefined {
     const { self, views } = this.#context
     return this.#before(views.keySince(self))

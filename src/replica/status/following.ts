@@ -24,7 +24,10 @@ const ADMISSION =
 const LOST_CANDIDATE =
   'This replica cannot join: its data folder was replaced, or seeded by an earlier release, so it would have to abstain. Give it new keys, and propose it again (docs/how-to/change-replicas.md).'
 
-/** Explains why this replica only follows, and what to do. Returns nothing for a voter, or an observer that keeps up. */
+/**
+ * Explains why this replica is not voting, and what to do about it. Returns `undefined` for a voter, or for an observer
+ * that is keeping up.
+ */
 export function followingText(parts: Omit<FollowingParts, 'logger'>): string | undefined {
   const { chain, context, cores, ledger, observing, peers } = parts
   const { genesis, organization, self, views } = context
@@ -41,7 +44,7 @@ export function followingText(parts: Omit<FollowingParts, 'logger'>): string | u
   if (views.isOutdated)
     return observing.prunedText() ?? `This replica must catch up: the network has reached view ${views.newest.id}.`
   if (observing.isObserver) return observing.advice()
-  // The ledger may be behind, and only the others can tell.
+  // Until a peer has sent a status, there is no way to tell whether the ledger is up to date.
   if (peers.all.size === 0) {
     const isMember = views.current.members.has(self)
     return `This replica does not vote yet: it has not heard from any other replica.${isMember ? '' : ` ${ADMISSION}`}`
@@ -62,12 +65,15 @@ export function followingText(parts: Omit<FollowingParts, 'logger'>): string | u
   return `This replica does not vote yet: it is not in view ${id}. It will join once the organizations have approved it: etalon org proposals --open (docs/how-to/change-replicas.md).`
 }
 
-/** Logs why this replica only follows, whenever the reason changes, and when it falls behind. */
+/**
+ * Logs why this replica is not voting, and warns when it may have fallen behind. It remembers the previous state, so
+ * that each change is logged only once.
+ */
 export class FollowingWatch {
   #logged: string | undefined
   #wasStale = false
 
-  /** Called periodically. */
+  /** Logs any change since the previous call. Called periodically. */
   check(parts: FollowingParts & { readonly quorums: Pick<QuorumWatch, 'isStarting'> }): void {
     const text = followingText(parts)
     if (text !== undefined && text !== this.#logged) parts.logger.warn({}, text)

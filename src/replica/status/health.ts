@@ -1,7 +1,11 @@
 /** Whether a replica is running. It is `halted` after an error that only an operator can resolve. */
 export type HealthState = 'running' | 'halted' | 'stopped'
 
-/** Whether this replica runs, and the reason if it halted. */
+/**
+ * The replica's lifecycle state, shared by all components.
+ *
+ * Invariant: `problem` is set only when the replica halts.
+ */
 export class Health {
   state: HealthState = 'stopped'
   problem: string | undefined

@@ -1,8 +1,8 @@
 import type { Clock } from '../../protocol/ports.js'
 
-/** Number of latest receipts that count. */
+/** Number of recent receipts from which the percentiles are computed. */
 const SAMPLES_MAX = 1_024
-/** Time for which a receipt counts, ms. */
+/** Maximum age of a latency sample, in ms. */
 const SAMPLES_MS = 60_000
 
 /** Latency from submitting a transaction to its receipt, in ms. */
@@ -13,7 +13,11 @@ export interface Latency {
   readonly p99: number
 }
 
-/** How long the clients of this replica waited for their latest receipts. */
+/**
+ * Records how long clients waited for their recent receipts, to report percentiles in the status.
+ *
+ * Invariant: the two arrays form one fixed-size ring buffer, whose first `#count` slots are filled.
+ */
 export class Latencies {
   readonly #clock: Pick<Clock, 'monotonicMs'>
   readonly #waitedMs = new Float64Array(SAMPLES_MAX)
@@ -32,7 +36,7 @@ export class Latencies {
     this.#count = Math.max(this.#count, this.#next || SAMPLES_MAX)
   }
 
-  /** Returns nothing without receipts in the last minute. */
+  /** The current percentiles, or `undefined` if there were no receipts in the last minute. */
   get latest(): Latency | undefined {
     const sinceMs = this.#clock.monotonicMs() - SAMPLES_MS
     const known = this.#waitedMs.subarray(0, this.#count)

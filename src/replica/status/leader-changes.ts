@@ -15,7 +15,11 @@ export interface LeaderChange {
   readonly cause?: RequestCause
 }
 
-/** The latest changes of the leader, for operators. */
+/**
+ * Keeps the most recent leader changes for the status.
+ *
+ * Invariant: the list is newest first, and holds at most `CHANGES_MAX` entries.
+ */
 export class LeaderChanges {
   readonly #clock: Pick<Clock, 'nowMs'>
   #changes: readonly LeaderChange[] = []

@@ -12,7 +12,11 @@ interface LinkWatchModules {
   readonly peers: PeerStatuses
 }
 
-/** Finds the running voters that do not hear each other directly, from their own unproven reports (rule L10). */
+/**
+ * Finds running voters that lack a direct link to each other, based on their own unverified reports (rule L10).
+ *
+ * Invariant: a link is reported only after it has been down for `MISSING_SECONDS_MIN` consecutive checks.
+ */
 export class LinkWatch {
   readonly #self: ReplicaId
   readonly #modules: LinkWatchModules
@@ -29,7 +33,7 @@ export class LinkWatch {
     return this.#missing
   }
 
-  /** Called once per second. */
+  /** Recomputes the missing links. Must be called once per second. */
   check(view: View, nowMs: number): void {
     const voters = view.replicas.map(({ id, organization }) => ({ replica: id, organization }))
     const reports = voters.flatMap((voter) => {
@@ -55,7 +59,10 @@ export class LinkWatch {
     this.#missing = missing
   }
 
-  /** Returns `undefined` if the voter has sent no recent status for this view. */
+  /**
+   * Returns the voters from which `voter` receives nothing, or `undefined` if it has sent no recent status for this
+   * view.
+   */
   #unheardBy(
     voter: ReplicaId,
     view: View,
@@ -70,7 +77,7 @@ export class LinkWatch {
     return others.filter(({ replica }) => !hears(status, replica))
   }
 
-  /** Logs only the first loss and the last repair, so a lying peer cannot flood the log. */
+  /** Logs only when the first link breaks and when the last one recovers, so a lying peer cannot flood the log. */
   #log(missing: readonly MissingLinks[]): void {
     const { logger } = this.#modules
     if (missing.length > 0 && this.#missing.length === 0) {

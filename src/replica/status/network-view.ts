@@ -12,7 +12,7 @@ export interface Heard {
   readonly statuses: ReadonlyMap<ReplicaId, HeardStatus>
   /** Peers that run another network or protocol version. */
   readonly strangers?: readonly ReplicaId[]
-  /** Peers whose key two processes use. Their statuses alternate (rule T5). */
+  /** Peers whose key is in use by two processes, so that their statuses alternate (rule T5). */
   readonly twins?: readonly ReplicaId[]
 }
 
@@ -21,7 +21,7 @@ export interface OwnState {
   readonly id: ReplicaId
   readonly silent?: Abstention
   readonly silentUntil: Height
-  /** Why it only follows. Absent if it is a voter. */
+  /** Why this replica is not a voter. Absent if it is one. */
   readonly following?: string
   /** The other members send to another process with the same key (rule T5). */
   readonly isShadowed?: boolean
@@ -63,7 +63,7 @@ function peerAbstention(peer: ReplicaId, { statuses, strangers = [], twins = [] 
 }
 
 function stateOf(why: Abstention | undefined, until: Height, isDiskHung = false): State {
-  // Lost disks decide whether a recovery is needed, and a twin is more urgent.
+  // A hung disk must not mask these two: `lost` determines whether a recovery is needed, and `twin` is more urgent.
   if (isDiskHung && why !== 'lost' && why !== 'twin') return { why: 'disk-hung' }
   if (why === undefined) return undefined
   return until > 0 ? { why, until } : { why }
@@ -74,7 +74,8 @@ function adviceOf({ voting, needed, silent, quorum }: NetworkView, own: OwnState
   if (own.silent === 'twin') return TWIN_REMEDY
   if (own.isShadowed === true) return SHADOWED
   const strangers = silent.filter(({ why }) => why === 'other-network')
-  // A quorum that votes is right. If there is none, this replica may have the wrong genesis itself.
+  // If a quorum is voting, this replica's genesis is the right one. Otherwise it may be the misconfigured one, so
+  // report the mismatch.
   if (quorum !== 'present' && strangers.length > 0) return strangersText(strangers)
   if (following !== undefined) return following
   if (changed !== undefined) return problemText(changedError(changed))
@@ -88,7 +89,10 @@ function adviceOf({ voting, needed, silent, quorum }: NetworkView, own: OwnState
   return `${fact} This will not resolve itself: bring back a surviving data folder, or have the organizations sign a statement that starts a new view: etalon recovery (docs/how-to/back-up-and-recover.md).`
 }
 
-/** A member that nobody hears does not abstain: its process may have stopped. */
+/**
+ * Lists the members that are not voting. Unreachable ones are shown as missing rather than abstaining, since they may
+ * simply be stopped.
+ */
 function whoAbstains(members: readonly AbstainingMember[]): string {
   const missing = members.filter(({ why }) => why === 'away').map(({ organization }) => organization)
   const others = members.filter(({ why }) => why !== 'away').map(({ organization, why }) => `${organization} (${why})`)

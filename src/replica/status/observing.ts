@@ -32,7 +32,11 @@ interface ObservingModules extends Pick<ReplicaModules, 'clock' | 'ledger' | 'tr
   readonly watchdog: DiskWatchdog
 }
 
-/** Knows whether this replica is an observer, and how well it keeps up with the voters. */
+/**
+ * Determines whether this replica is an observer, and how far it lags behind the voters.
+ *
+ * Invariant: lag is measured against a height that f + 1 voters report, so faulty voters cannot inflate it.
+ */
 export class Observing {
   readonly #context: ReplicaContext
   readonly #modules: ObservingModules
@@ -48,14 +52,20 @@ export class Observing {
     this.#options = observer
   }
 
-  /** Whether it does not vote, and was created, admitted or removed as an observer. */
+  /**
+   * Whether this replica is an observer: it does not vote, and was either created as one, or admitted or removed as one
+   * by a vote.
+   */
   get isObserver(): boolean {
     const { cores, roles } = this.#modules
     const isCreated = this.#context.self === observerId(this.#peerId)
     return cores.signer === undefined && (isCreated || roles.own !== undefined)
   }
 
-  /** Whether it must execute and check every block itself. Its config counts too, because a new ledger knows no votes. */
+  /**
+   * Whether this replica must execute and verify every block itself. The configuration counts too, because a fresh
+   * ledger does not yet contain the vote that admitted the observer.
+   */
   get audits(): boolean {
     return this.isObserver || (this.#options !== undefined && this.#modules.cores.signer === undefined)
   }
@@ -80,9 +90,9 @@ export class Observing {
     const heights = this.#voterHeights()
     const { n, votes } = quorumOf(views.newest.replicas.length)
     const lagMs = this.#lagMs(heights)
-    // The voters that it does not hear could finalize blocks on their own.
+    // The replica may be stale if the unreachable voters could form a quorum on their own.
     if (lagMs === undefined || n - heights.length >= votes) {
-      // Clients recognize a voter that merely runs alone by this exact text.
+      // Clients match this exact text to recognize a voter that is isolated, but not known to be behind.
       const cutOff = `it is cut off from ${n - heights.length} of ${n} voters, or they are down`
       return views.isLeftBehind || views.isOutdated ? `${cutOff}, and it lacks final blocks` : cutOff
     }
@@ -100,7 +110,7 @@ export class Observing {
 
   #lagMs(heights: Height[]): number | undefined {
     const { chain, clock, clocks, ledger } = this.#modules
-    // One of f + 1 voters is correct.
+    // Use the height that f + 1 voters have reached, since at least one of them is correct.
     const confirmed = heights.sort((a, b) => b - a)[quorumOf(this.#context.views.newest.replicas.length).f]
     if (confirmed === undefined) return undefined
     const nowMs = clock.monotonicMs()
@@ -108,7 +118,8 @@ export class Observing {
       this.#levelMs = nowMs
       return 0
     }
-    // Both are upper bounds. The first is too high under constant load, and the second after a quiet period.
+    // Take the smaller of two upper bounds. The time since this replica was last caught up overestimates the lag under
+    // constant load, and the age of its newest block does so after an idle period.
     const ageMs = clocks.networkMs() - ledger.tip().header.timeMs
     return Math.max(0, Math.round(Math.min(nowMs - this.#levelMs, ageMs)))
   }
@@ -132,7 +143,10 @@ export class Observing {
     return keepsUp ? undefined : (this.prunedText() ?? 'This observer is catching up.')
   }
 
-  /** Explains why this replica cannot catch up, if it may not skip blocks that the voters no longer have. */
+  /**
+   * Returns an explanation if this replica is stuck because the voters have pruned blocks that it is not allowed to
+   * skip.
+   */
   prunedText(): string | undefined {
     const { final } = this.#modules.chain
     const ahead = this.#heardVoters().filter((status) => status.final > final)

@@ -1,7 +1,7 @@
 import type { Status } from '../../protocol/codec/peer-status.js'
 import { type Height, LIMITS, type ReplicaId, type TimeMs } from '../../protocol/types/index.js'
 
-/** Time for which a status counts, ms. Without a newer one, the peer counts as away. */
+/** How long a status remains valid, in ms. A peer without a newer one is considered offline. */
 export const STATUS_MS_MAX = 5_000
 
 /** The last status of a peer, and when it arrived on the monotonic clock. */
@@ -10,7 +10,12 @@ export interface HeardStatus {
   readonly atMs: TimeMs
 }
 
-/** The last status of each peer, and the highest height for which its vote arrived. */
+/**
+ * Holds each peer's latest status and its highest accepted height, for the components that need to know how far peers
+ * are. These are unverified claims.
+ *
+ * Invariant: `withoutFlowControl` contains exactly the peers whose stored status has no `links` field.
+ */
 export class PeerStatuses {
   /** Peers that run a release up to 0.7.0, which sends no acknowledgements (rule L9). */
   readonly withoutFlowControl = new Set<ReplicaId>()
@@ -19,7 +24,7 @@ export class PeerStatuses {
 
   note(from: ReplicaId, status: Status, atMs: TimeMs): void {
     if (!this.#heard.has(from) && this.#heard.size >= LIMITS.replicasMax) {
-      // Candidates come and go, each with a new id.
+      // Evict stale entries. Every candidate has a new id, so they would accumulate otherwise.
       for (const peer of this.#heard.keys()) if (!this.isHeard(peer, atMs)) this.#heard.delete(peer)
       for (const peer of this.withoutFlowControl) if (!this.#heard.has(peer)) this.withoutFlowControl.delete(peer)
     }
@@ -28,7 +33,7 @@ export class PeerStatuses {
     else this.withoutFlowControl.delete(from)
   }
 
-  /** Notes an ACCEPT that a peer sent about a height, also if it was too late for the certificate. */
+  /** Records a peer's ACCEPT, even if it arrived too late to be part of the certificate. */
   noteAccept(from: ReplicaId, height: Height): void {
     this.#accepted.set(from, Math.max(this.acceptedBy(from), height))
   }
@@ -53,7 +58,10 @@ export class PeerStatuses {
     return Math.max(0, ...[...this.#heard.values()].map(({ status }) => status.final))
   }
 
-  /** Peers that abstain until they know how far the others are. They get the proof of the newest final height. */
+  /**
+   * Returns the peers that are abstaining after a crash or a disk loss. They need proof of the others' final heights,
+   * so statuses sent to them include a certificate.
+   */
   abstaining(): ReadonlySet<ReplicaId> {
     const peers = [...this.#heard].filter(
       ([, { status }]) => status.abstention === 'barred' || status.abstention === 'lost',

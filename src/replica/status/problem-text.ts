@@ -8,7 +8,7 @@ export function problemText(error: unknown): string {
   return error instanceof Error ? error.message : String(error)
 }
 
-/** Replicas computed different blocks from the same transactions (rule N8). */
+/** Returns the error for replicas that computed different blocks from the same transactions (rule N8). */
 export function conflictError({ height, accepted }: HeaderConflict): EtalonError {
   const sides = accepted.map(({ header, replicas }) => `${header} (replicas ${replicas.join(', ')})`)
   return new EtalonError(
@@ -17,7 +17,10 @@ export function conflictError({ height, accepted }: HeaderConflict): EtalonError
   )
 }
 
-/** This replica now computes another header than it accepted for the same value on the same chain (rule D3). */
+/**
+ * Returns the error for a replica that now computes a different header than the one it accepted, for the same value on
+ * the same chain (rule D3).
+ */
 export function changedError({ height, accepted, executed, supporters, needed }: ChangedExecution): EtalonError {
   return new EtalonError(
     'replica/execution-changed',
@@ -28,7 +31,7 @@ export function changedError({ height, accepted, executed, supporters, needed }:
   )
 }
 
-/** A quorum certified the first block on another genesis header than the local one. */
+/** Returns the error for a certified block 1 that does not extend the local genesis header. */
 export function otherContracts(contractSet: Digest): EtalonError {
   return new EtalonError(
     'replica/other-contracts',

@@ -2,10 +2,14 @@ import type { Clock, Logger } from '../../protocol/ports.js'
 import type { TimeMs } from '../../protocol/types/index.js'
 import type { NetworkView } from './status-types.js'
 
-/** Time after the start in which a replica may not have heard from all others, ms. */
+/** Grace period after startup, during which some peers' first statuses may still be missing, in ms. */
 export const FIRST_STATUSES_MS = 10_000
 
-/** Logs when too few members vote for blocks to become final, why, and when enough vote again. */
+/**
+ * Logs when the network loses its voting quorum, and when it regains it.
+ *
+ * Invariant: `sinceMs` is set exactly between those two log lines.
+ */
 export class QuorumWatch {
   readonly #clock: Clock
   readonly #logger: Logger
@@ -19,17 +23,17 @@ export class QuorumWatch {
     this.#logger = logger
   }
 
-  /** Since when no block can become final. Undefined while a quorum votes, and while this replica cannot tell. */
+  /** When the quorum was lost, or `undefined` if there is a quorum or this replica cannot tell. */
   get sinceMs(): TimeMs | undefined {
     return this.#sinceMs
   }
 
-  /** Returns whether this replica has just started, so that silence of the others means nothing yet. */
+  /** Whether this replica started too recently to draw conclusions from its peers' silence. */
   get isStarting(): boolean {
     return !this.#hadQuorum && this.#clock.monotonicMs() - this.#startedMs < FIRST_STATUSES_MS
   }
 
-  /** Called periodically. */
+  /** Logs any change in the quorum's state. Called periodically. */
   check({ quorum, voting, needed, advice }: NetworkView): void {
     const isPresent = quorum === 'present'
     this.#hadQuorum ||= isPresent

@@ -17,7 +17,10 @@ interface ReleasesInput {
   readonly runtime: Runtime
   readonly sandboxProblem?: string | undefined
   readonly ledger: Pick<Ledger, 'tip'>
-  /** A voter who holds a receipt must see its effect, although the block may not be written yet. */
+  /**
+   * Used instead of the ledger's state, so that an admin who has the receipt for a vote sees its effect even before the
+   * block is written.
+   */
   readonly chain: Pick<Chain, 'final' | 'finalState'>
 }
 
@@ -51,7 +54,8 @@ export function releasesOf(input: ReleasesInput): Releases {
     const lacking = members.flatMap(({ id: replica, organization }): LackingMember[] => {
       const release = releases.get(replica)
       if (isInEveryRelease(version) || release?.contracts.some((it) => isSame(it, version)) === true) return []
-      // A version that already runs is missing only at a member that says so.
+      // For a version that is already active, report a member only if its status explicitly shows that it lacks the
+      // version.
       const hasSaid = replica === self || heard.get(replica)?.status.release !== undefined
       if (version.approved && version.from <= height && !hasSaid) return []
       return [{ replica, organization, ...(release === undefined ? {} : { release: release.version }) }]
@@ -84,8 +88,9 @@ export function releasesOf(input: ReleasesInput): Releases {
 }
 
 /**
- * Returns the first height of a change of contracts that no vote can undo any more (rule V1). While a member lacks an
- * approved version, there is none, because an idle network should not run into it.
+ * Returns the height at which an imminent, irreversible contract change takes effect (rule V1). Returns `undefined`
+ * while a member lacks the approved version, so that an idle network does not advance to a height at which that member
+ * would halt.
  */
 export function awaitedHeight(input: ReleasesInput): Height | undefined {
   const { context } = input
@@ -98,7 +103,10 @@ export function awaitedHeight(input: ReleasesInput): Height | undefined {
   return [...pendingSwitches, ...started].find(isNear)?.from
 }
 
-/** A halted replica must still report its status, whose `problem` then says why the state or a version is missing. */
+/**
+ * Returns an empty list if `read` throws. A halted replica must still report its status, whose `problem` field explains
+ * the failure.
+ */
 function orNone<T>(read: () => readonly T[]): readonly T[] {
   try {
     return read()

@@ -38,7 +38,13 @@ export interface StatusSenderModules {
   readonly watchdog: DiskWatchdog
 }
 
-/** Sends the status of this replica to every connected peer, members or not: followers need it to catch up. */
+/**
+ * Completes the core's status and sends it to every connected peer. That includes non-members, which need it to catch
+ * up.
+ *
+ * Invariants: an attached certificate always proves the status's final height, and extra statuses to observers are at
+ * least `TELL_MS` apart.
+ */
 export class StatusSender {
   readonly #modules: StatusSenderModules
   readonly #instance: number
@@ -86,7 +92,10 @@ export class StatusSender {
     this.tellObservers()
   }
 
-  /** Tells the observers that last fetched here of new blocks, so that they need not wait for the next status (rule O2). */
+  /**
+   * Notifies the observers that last fetched from this replica about new blocks, so that they need not wait for the
+   * next periodic status (rule O2).
+   */
   tellObservers(): void {
     if (this.#served.size === 0 || this.#cancelPause !== undefined || this.#last === undefined) return
     const { chain, clock } = this.#modules
@@ -111,7 +120,8 @@ export class StatusSender {
   #complete(core: PeerStatus): Status {
     const { history, ledger, measures, readiness, snapshots, twins, watchdog } = this.#modules
     const ready = readiness.statement()
-    // Pongs also show that batches are no longer on their way (rule L9).
+    // Ping more often while batches are pending, because pongs also show which batches are no longer in transit (rule
+    // L9).
     const ping = measures.ping(core.lanes.length > 0)
     return {
       oldest: ledger.oldest(),

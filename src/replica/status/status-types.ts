@@ -119,7 +119,7 @@ export interface BudgetStatus {
 export interface ScrubStatus {
   /** Rows checked since the replica started. */
   readonly rows: number
-  /** Number of passes over the ledger that have ended since then. */
+  /** Number of full passes over the ledger completed since the replica started. */
   readonly rounds: number
   /** Number of damaged entries found. */
   readonly damaged: number
@@ -127,9 +127,9 @@ export interface ScrubStatus {
   readonly repaired: number
   /** When the last complete pass ended, even before a restart. Absent until the first one has. */
   readonly completedMs?: TimeMs
-  /** Time since then, or since the first pass began. */
+  /** Time since the last complete pass ended, or since the first pass began. */
   readonly ageMs?: number
-  /** Whether that time exceeds 30 days. */
+  /** Whether `ageMs` exceeds 30 days. */
   readonly overdue?: boolean
 }
 
@@ -157,11 +157,11 @@ export interface SnapshotSummary {
 export interface UplinkStatus {
   /** Transactions keep waiting because the links to a quorum are full. */
   readonly limited: boolean
-  /** Recent rate of the lane to all peers together. It is 0 under a load too light to measure. */
+  /** Recent send rate, summed over all peers. It is 0 if the load is too light to measure. */
   readonly bytesPerS: number
   /** Size of the accepted transactions that have not been sent yet. */
   readonly queuedBytes: number
-  /** What may be in flight to all peers together. */
+  /** The send window: how many bytes may be in flight, summed over all peers. */
   readonly windowBytes: number
   /** How long recent batches queued on their way to a quorum. */
   readonly queueingDelayMs: number

@@ -9,9 +9,9 @@ import { leftBehindError } from '../ordering/view-schedule.js'
 import type { ReplicaParts } from '../wiring.js'
 
 /**
- * Continues from a fetched snapshot. The ledger keeps its older blocks (rule H1).
+ * Installs a fetched snapshot, and resumes from it. The ledger keeps its older blocks (rule H1).
  * @param first height of the lowest block that came with the snapshot
- * @returns the block of the snapshot; nothing if the ledger reached its height by executing blocks in the meantime
+ * @returns the snapshot's block, or `undefined` if ordinary catch-up reached that height first
  */
 export async function adoptSnapshot(
   parts: ReplicaParts,
@@ -37,7 +37,7 @@ export async function adoptSnapshot(
 }
 
 /**
- * The old blocks stay in the ledger, so they must belong to the snapshot's chain.
+ * Checks that the existing blocks do not contradict the snapshot's chain, since they will stay in the ledger.
  * @throws EtalonError `replica/left-behind`, `replica/diverged`
  */
 function refuseOtherChain({ context, ledger }: ReplicaParts, first: Height): void {

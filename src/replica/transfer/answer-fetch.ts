@@ -6,13 +6,15 @@ import { type BlockRecord, LIMITS } from '../../protocol/types/index.js'
 import type { Chain } from '../execution/staged-chain.js'
 import type { BatchStore } from '../intake/batch-store.js'
 
-/** Size of a record without its body, for the limit of an answer, bytes. */
+/** Estimated overhead per block, counted against a reply's size limit, in bytes. */
 const RECORD_OVERHEAD_BYTES = 1_024
 
-/** Maximum size of the blocks that are read for one answer, with the batches that it omits. */
+/**
+ * Maximum bytes of blocks read for one reply, including batches that are left out because the peer already has them.
+ */
 const READ_BYTES_MAX = 8 * 1024 * 1024
 
-/** An answer, and the size of everything that was read for it, in bytes. The peer pays for both. */
+/** A reply, and the bytes read to produce it. Both are charged to the peer's budget. */
 export interface Answered {
   readonly reply: FetchReply
   readonly readBytes: number

@@ -19,7 +19,12 @@ export interface BlockAdopterModules extends Pick<ReplicaModules, 'ledger'> {
   readonly store: BatchStore
 }
 
-/** Validates downloaded blocks, and queues them for execution. */
+/**
+ * Validates downloaded blocks, and queues them for execution.
+ *
+ * Invariant: every queued segment is a hash chain that ends with a certificate. `Chain` verifies that certificate
+ * before it executes the segment.
+ */
 export class BlockAdopter {
   readonly #context: ReplicaContext
   readonly #modules: BlockAdopterModules
@@ -58,7 +63,7 @@ export class BlockAdopter {
     // Their certificates are verified later, when the blocks are executed.
     budgets.charge(from, 'pulls', { checks: segments.length * quorumOf(views.current.view.replicas.length).votes })
     chain.adopt({ segments })
-    // Unrequested blocks must not prolong the wait for a run, or cut it short.
+    // Keep tracking the run that is already queued. Unrequested blocks must neither extend nor shorten the wait for it.
     if (chain.final < (this.#queued?.to ?? 0)) return
     const queued = { to: newest.cid, provenTo: long?.certificate.cid ?? 0 }
     this.#queued = queued

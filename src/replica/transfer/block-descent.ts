@@ -4,7 +4,7 @@ import type { ReplicaContext } from '../context.js'
 import type { Ingress } from '../intake/ingress.js'
 import { BlockAssembler } from './block-parts.js'
 
-/** What is already proven about the first block of a descent. */
+/** What is already proven about the next block to verify: its hash, and where the certificate that covers it is. */
 export interface Anchor {
   readonly hash: Digest
   /** Lowest height with a known certificate, at or above that block. */
@@ -18,8 +18,11 @@ export interface BlockRequest {
 }
 
 /**
- * Verifies blocks that this replica does not execute, from the highest down, because each header names the hash of the
- * one below. That chain covers neither certificates nor authors' signatures, so they are verified separately.
+ * Verifies blocks without executing them. It works from the highest block down, because each header contains its
+ * parent's hash. Certificates and batch signatures are not covered by that hash chain, so they are verified separately.
+ *
+ * Invariant: every returned block is linked by hashes to a verified certificate in the same view, at most
+ * `LIMITS.windowMax` heights above it.
  */
 export class BlockDescent {
   readonly #context: ReplicaContext
@@ -48,8 +51,8 @@ export class BlockDescent {
   }
 
   /**
-   * Takes an encoded block, or a part of one.
-   * @returns the block once it is complete; `part` if more must follow; nothing if the bytes are invalid
+   * Verifies an encoded block, or a part of one.
+   * @returns the block once it is complete, `part` if more must follow, or `undefined` if the bytes are invalid
    */
   take(bytes: Uint8Array): WholeBlock | 'part' | undefined {
     let isSkipped = false
@@ -64,14 +67,17 @@ export class BlockDescent {
     return this.resume(block.record) ? block : this.#ingress.reject('bad-snapshot')
   }
 
-  /** Passes a block that was verified earlier. @returns whether it is the next one */
+  /** Advances past a block that was verified earlier. @returns false if it is not the expected next block */
   resume(record: BlockRecord): boolean {
     const isNext = this.#fits(record)
     if (isNext) this.#pass(record)
     return isNext
   }
 
-  /** Returns whether a block is the next one, and can be proven final. Without certificates, nobody could verify the ledger. */
+  /**
+   * Returns whether a block is the expected next one, and has a certificate of its own or close enough above it. A
+   * source that withheld certificates would leave the ledger unverifiable.
+   */
   #fits({ sealed, certificate }: BlockRecord): boolean {
     const height = this.#next
     if (this.#anchor === undefined) return sealed.header.height === height && certificate !== undefined

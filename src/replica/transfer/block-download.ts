@@ -19,16 +19,16 @@ import type { BlockAdopter } from './block-adopter.js'
 import { type PeerSpeeds, PULLS_MAX, type Pull } from './peer-speeds.js'
 import type { SnapshotTransfer } from './snapshot-transfer.js'
 
-/** Blocks of the first request to a peer, whose size is not known yet. */
+/** Number of blocks in the first request to a peer, before block sizes are known. */
 const FIRST_BLOCKS = 4
-/** Distance above the next block up to which ranges are requested, blocks. */
+/** How many blocks ahead of the next needed one a request may start. */
 const AHEAD_BLOCKS_MAX = 2 * PULLS_MAX * LIMITS.fetchBlocksMax
 /**
  * Downloaded blocks that wait for earlier ones or for execution.
  * @limit bytes: Only the next block is requested. At twice this size, replies with later blocks are dropped.
  */
 const BUFFERED_BYTES_MAX = 16 * MIB
-/** Memory charged per buffered reply besides its frame, because it may pin a whole read of the socket, bytes. */
+/** Extra memory charged per buffered reply, in bytes, because its frame may keep a whole socket read buffer alive. */
 const REPLY_OVERHEAD_BYTES = 64 * KIB
 /** Time for which a silent, slow or lying peer is asked only for blocks that no other peer has, ms. */
 const AVOID_MS = 10_000
@@ -36,7 +36,9 @@ const AVOID_MS = 10_000
 const PAUSE_MS = 1_000
 /** Interval between requests during a snapshot transfer, which will probably make the blocks unnecessary, ms. */
 const BESIDE_SNAPSHOT_MS = 5_000
-/** A range is at least this many times as long as its expected overlap with the next one. */
+/**
+ * Minimum ratio of a request's length to its expected overlap with the next request. This limits duplicate downloads.
+ */
 const OVERLAP_FACTOR = 8
 
 export interface BlockDownloadModules extends Pick<ReplicaModules, 'counters' | 'logger'> {
@@ -61,7 +63,10 @@ interface Source {
   turn: number
   avoidedUntilMs: TimeMs
   pausedUntilMs: TimeMs
-  /** Moving average of the blocks that it adds to a range in order to reach a certificate. */
+  /**
+   * Moving average of the extra blocks that this peer sends beyond the requested range, in order to end on a
+   * certificate.
+   */
   overlap: number
 }
 
@@ -70,11 +75,21 @@ interface Buffered extends HeightRange {
   readonly source: Source
   readonly records: readonly BlockRecord[]
   readonly bytes: number
-  /** The height that was needed when it was last passed on. If that height is still needed afterwards, it was useless. */
+  /**
+   * The next needed height when this reply was last passed to the adopter. If that height has not advanced since, the
+   * reply was useless.
+   */
   triedAt?: Height
 }
 
-/** Downloads ranges of final blocks from several peers at once, and passes them on in order (rules O2 and T6). */
+/**
+ * Downloads ranges of final blocks from several peers in parallel, and passes them to the adopter in height order
+ * (rules O2 and T6).
+ *
+ * Invariants:
+ * - Each peer has at most one tracked request. If it is late, its range may also be requested elsewhere.
+ * - Only requested replies are buffered, and their total size is bounded.
+ */
 export class BlockDownload {
   readonly #modules: BlockDownloadModules
   readonly #sources = new Map<ReplicaId, Source>()
@@ -86,7 +101,10 @@ export class BlockDownload {
     this.#modules = modules
   }
 
-  /** Requests the blocks that are neither here nor on their way. The core repeats this call for as long as it is behind. */
+  /**
+   * Requests the missing blocks that are neither buffered nor in flight. The core repeats this call for as long as it
+   * is behind.
+   */
   request(from: readonly ReplicaId[]): void {
     const { clock, speeds, transfer, transport } = this.#modules
     const nowMs = clock.monotonicMs()
@@ -111,8 +129,8 @@ export class BlockDownload {
   }
 
   /**
-   * Takes a peer's blocks, however late they are.
-   * @param bytes size of their frame
+   * Handles a peer's blocks, even if they arrive late.
+   * @param bytes size of the reply frame
    */
   onReply(peer: ReplicaId, records: readonly BlockRecord[], bytes: number): void {
     const { adopter, counters, speeds } = this.#modules
@@ -120,7 +138,7 @@ export class BlockDownload {
     const request = source?.request
     const from = records[0]?.sealed.header.height
     counters.add('catch-up.bytes', bytes)
-    // Blocks that answer no pending request may be useful now, but are not kept for later.
+    // Try unrequested blocks immediately, but do not buffer them.
     if (source === undefined || request === undefined || from !== request.from) {
       adopter.adopt(peer, records)
       return
@@ -136,7 +154,7 @@ export class BlockDownload {
     this.drain()
   }
 
-  /** Passes on the reply that continues the chain, and drops those that are used up. */
+  /** Passes the buffered replies that continue the chain to the adopter, and drops those that are no longer needed. */
   drain(): void {
     const { adopter, clock } = this.#modules
     if (this.#buffered.size === 0) return
@@ -157,7 +175,7 @@ export class BlockDownload {
     }
   }
 
-  /** Called periodically. */
+  /** Drains the buffer, and forgets peers that have gone. Called periodically. */
   tick(): void {
     this.drain()
     for (const peer of this.#sources.keys()) if (!this.#modules.peers.all.has(peer)) this.#sources.delete(peer)
@@ -184,7 +202,10 @@ export class BlockDownload {
     return gap !== undefined && gap.from <= next + ahead ? gap : undefined
   }
 
-  /** The range may exceed the peer's status, because the peer has advanced since. */
+  /**
+   * Requests the start of a gap from a peer. The range may go beyond the peer's reported height, since it may have
+   * advanced in the meantime.
+   */
   #ask(source: Source, { from, to: last }: HeightRange): void {
     const { speeds, store } = this.#modules
     const { peer, overlap } = source

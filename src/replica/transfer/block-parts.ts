@@ -14,14 +14,15 @@ import type { Ingress } from '../intake/ingress.js'
 import { openHead, openWhole } from './snapshot-window.js'
 
 /**
- * T6: no rule bounds the receipts of a block, so one that exceeds a frame travels in parts. Its head has the body and the
- * hash of each receipt. Every later part is checked against these hashes before it is kept, so any peer can serve it.
+ * Transfers blocks that are too large for one frame, which can happen because no rule bounds a block's receipts (rule
+ * T6). The first part, the "head", contains the body and the hash of each receipt. Later parts are checked against
+ * those hashes, so they can come from any peer.
  */
 
 /** The largest block that fits into a frame of a transfer, bytes. Older releases read only whole blocks. */
 const WHOLE_BYTES_MAX = 16 * 1024 * 1024 - 64
 
-/** Returns a whole block, or its head if it is too large. */
+/** Encodes a whole block, or only its first part (the body and the receipt hashes) if it does not fit in a frame. */
 export function wholeOrHead(
   sha256: Sha256,
   block: WholeBlock,
@@ -44,7 +45,12 @@ export function receiptsPart(receipts: readonly Uint8Array[], bytesMax: number):
   return encodeBlockPart({ receipts: fitting })
 }
 
-/** Verifies blocks that this replica does not execute. It holds the parts of one block at a time. */
+/**
+ * Reassembles blocks that arrive whole or in parts, and verifies them without executing them.
+ *
+ * Invariant: at most one block is incomplete at a time, and a receipt is kept only if it matches the hash in that
+ * block's verified head.
+ */
 export class BlockAssembler {
   readonly #context: ReplicaContext
   readonly #ingress: Ingress
@@ -64,8 +70,10 @@ export class BlockAssembler {
   }
 
   /**
-   * @param expectedOf returns the hash that the block must have, or nothing if it is not wanted
-   * @returns the block once it is complete; nothing if the bytes are invalid or bring no progress
+   * Verifies an encoded block, or a part of one.
+   * @param expectedOf returns the hash that the block must have, or `undefined` if it is not wanted
+   * @returns the block once it is complete, `part` if more must follow, or `undefined` if the bytes are invalid or
+   * unwanted
    */
   take(bytes: Uint8Array, expectedOf: (record: BlockRecord) => Digest | undefined): WholeBlock | 'part' | undefined {
     const { sha256 } = this.#context

@@ -19,7 +19,7 @@ export interface CarriedBlock {
   readonly certificate?: FinalityCertificate
 }
 
-/** Blocks that lead to a certificate. */
+/** Consecutive blocks, with the certificate of the last one. */
 export interface CarriedSegment {
   readonly blocks: readonly CarriedBlock[]
   readonly certificate: FinalityCertificate
@@ -32,7 +32,10 @@ export interface CarriedRun {
 /** Returns a batch that this replica holds. */
 export type FindBatch = (digest: Digest) => Batch | undefined
 
-/** Returns the blocks up to the first one that has no body, is invalid, or does not follow its predecessor. */
+/**
+ * Decodes and validates a peer's blocks, stopping before the first that has no body, is invalid, or does not extend the
+ * previous one.
+ */
 export function openChain(
   context: ReplicaContext,
   ingress: Ingress,
@@ -69,8 +72,8 @@ export function cutAtCertificates(all: readonly CarriedBlock[], window: number):
 }
 
 /**
- * Opens a block of a peer. Rejects it if the body or the certificate belongs to another header.
- * @param find returns the batches that the body omits. Without it, the body must be complete
+ * Decodes and validates a peer's block. Rejects it if the body or the certificate does not match the header.
+ * @param find supplies the batches that the body omits. Without it, the body must be complete
  */
 export function openBlock(
   context: ReplicaContext,
@@ -81,7 +84,8 @@ export function openBlock(
   const { sealed, certificate } = record
   const opened = find === undefined ? openBody(context, record) : openPartialBody(context, record, find)
   const isOwn = certificate === undefined || isCertificateOf(certificate, sealed)
-  // The batch was held when this replica named it. The next request no longer names it.
+  // Not the peer's fault: the request listed the omitted batch as held, and it has been dropped since. The next request
+  // will not list it.
   if ('problem' in opened && opened.refused === OMITTED) return undefined
   if ('problem' in opened || !isOwn) return ingress.reject('bad-block')
   const batches: Batch[] = []

@@ -42,7 +42,7 @@ export async function* snapshotReplies(
         const part = decodeBlockPart(context.sha256, blocks.at(-1) ?? new Uint8Array())
         return part === undefined ? 0 : ('leaves' in part ? part.leaves : part.receipts).length
       }
-      // If the last block came as a head, its receipts follow.
+      // If the last block was too large for one frame, fetch its receipts in further parts.
       for (let fromReceipt = 1, count = sizeOf(reply); fromReceipt <= count; ) {
         const part = await ask({ toHeight: toHeight + 1, fromReceipt })
         yield part
@@ -55,9 +55,9 @@ export async function* snapshotReplies(
 }
 
 /**
- * Adopts a snapshot from such replies in a new ledger. Everything is verified against the genesis, as in a transfer
- * from a peer.
- * @returns the header of the snapshot; nothing if a part is invalid or missing
+ * Installs a snapshot into a new ledger from the output of `snapshotReplies`. Everything is verified against the
+ * genesis, as in a transfer from a peer.
+ * @returns the snapshot's header, or `undefined` if a part is invalid or missing
  */
 export async function adoptReplies(
   context: ReplicaContext,

@@ -12,8 +12,10 @@ interface ProvenRun {
 }
 
 /**
- * Collects blocks that share one certificate and do not fit into one answer. The first answer has all their headers and
- * the certificate, so only proven blocks are kept, and any peer may supply the rest.
+ * Collects blocks that share one certificate but do not fit in one reply. The first reply contains all their headers
+ * and the certificate, so any peer can supply the remaining bodies.
+ *
+ * Invariant: at most one run is collected at a time, and it holds only blocks whose headers the certificate proves.
  */
 export class LongRun {
   readonly #context: ReplicaContext
@@ -26,9 +28,9 @@ export class LongRun {
   }
 
   /**
-   * Takes the answer of a peer. Returns the run once it is complete.
-   * @param records the answer above the final height
-   * @param opened those of the records that have a valid body
+   * Adds a peer's reply, and returns the run once it is complete.
+   * @param records the reply's blocks above the final height
+   * @param opened the decoded blocks for the records that have a valid body
    */
   take(records: readonly BlockRecord[], opened: readonly CarriedBlock[], final: Height): CarriedSegment | undefined {
     if (this.#run === undefined || !this.#isAhead(this.#run.certificate, final)) this.#run = this.#prove(records, final)
@@ -56,7 +58,7 @@ export class LongRun {
     return height > final && view === views.current.view.id && view === views.at(height).view.id
   }
 
-  /** Returns the run that an answer begins: its last record has a valid certificate, and no body. */
+  /** Starts a run if the reply was truncated, meaning that its last record has a valid certificate but no body. */
   #prove(records: readonly BlockRecord[], final: Height): ProvenRun | undefined {
     const { certificate, body } = records.at(-1) ?? {}
     if (certificate === undefined || body?.length !== 0 || !this.#isAhead(certificate, final)) return undefined

@@ -8,8 +8,9 @@ import type { Ingress } from '../intake/ingress.js'
 import { recoveryChecks } from '../recovery/recoveries.js'
 
 /**
- * Verifies a manifest against the genesis. Only this function decides whether a snapshot belongs to the network.
- * @returns nothing if the manifest is invalid, which is counted
+ * Verifies a manifest against the genesis. This is the only place that decides whether a snapshot belongs to the
+ * network.
+ * @returns `undefined` if the manifest is invalid. The rejection is counted in the metrics
  */
 export function openManifest(
   context: ReplicaContext,

@@ -4,7 +4,7 @@ import type { Measures } from '../ordering/measures.js'
 import type { PeerStatuses } from '../status/peer-statuses.js'
 import { GROWTH, REST_MS_MAX, ReplySize } from './reply-size.js'
 
-/** Time before which no request is late, ms. */
+/** Minimum time before a request can be considered late, in ms. */
 const LATE_MS_MIN = 800
 /** A silent peer is late after this multiple of the fastest peer's last reply time. */
 const LATE_FACTOR = 4
@@ -15,17 +15,20 @@ const SILENT_MS_MAX = 10_000
  * @limit ms: Another peer is asked too, and the first valid reply counts.
  */
 const ARRIVING_MS_MAX = 120_000
-/** The same time while no other peer has been measured, ms. */
+/** Time allowed for a slowly arriving reply when there is no other peer's speed to compare with, in ms. */
 const TRIAL_MS = 30_000
 /** Time without a byte or a status after which a request counts as lost, ms. */
 const LOST_MS = 30_000
-/** A peer is slow if another is this many times as fast. It exceeds the number of replies that share the downlink. */
+/**
+ * A peer counts as slow if another is this many times faster. The factor is above `PULLS_MAX`, so merely sharing the
+ * downlink does not make a peer look slow.
+ */
 const SLOW_FACTOR = 8
 /** Shortest time over which a rate is computed, because links let short bursts through at a higher speed, ms. */
 const RATE_MS_MIN = 250
 /** Time after which a measurement is discarded, ms. */
 const SAMPLE_MS = 180_000
-/** Pending requests of one transfer, each to a different peer. Late ones do not count. */
+/** Maximum concurrent requests per transfer, each to a different peer. Late requests do not count. */
 export const PULLS_MAX = 4
 
 type Item = 'block' | 'block-with-receipts' | 'chunk'
@@ -34,7 +37,7 @@ type Item = 'block' | 'block-with-receipts' | 'chunk'
 export interface Pull {
   readonly peer: ReplicaId
   readonly sentMs: TimeMs
-  /** The most bytes seen of an incomplete frame, and when that number last grew. */
+  /** How many bytes of the reply's frame have arrived so far, and when that number last grew. */
   arrivedBytes: number
   progressMs: TimeMs
 }
@@ -54,7 +57,13 @@ export interface PeerSpeedsModules {
   readonly transport: Pick<Transport, 'arrivingBytes'>
 }
 
-/** Tells catch-up, snapshot transfer and backfill how much to request from a peer, and when to stop waiting (rule T6). */
+/**
+ * Measures each peer's download speed, to tell catch-up, snapshot transfer and backfill how much to request and when to
+ * stop waiting (rule T6).
+ *
+ * Invariants: a suggested count is at least 1, and grows to at most `GROWTH` times the last reply's. Measurements
+ * expire after `SAMPLE_MS`.
+ */
 export class PeerSpeeds {
   readonly #modules: PeerSpeedsModules
   readonly #speeds = new Map<ReplicaId, Speed>()
@@ -101,8 +110,9 @@ export class PeerSpeeds {
   }
 
   /**
-   * Returns whether to ask another peer too, because this one is silent or trickles.
-   * @param overdue late replies that may still be on their way. Each doubles the wait, because they may fill the downlink
+   * Returns whether to ask another peer as well, because this one is silent or sending very slowly.
+   * @param overdue the number of late replies that may still be in flight. Each doubles the wait, because they may be
+   * filling the downlink
    */
   isLate(pull: Pull, overdue = 0): boolean {
     const silentMs = this.silentMs(pull)
@@ -114,16 +124,16 @@ export class PeerSpeeds {
     const pauseMs = this.#pauseMs(pull.peer)
     if (elapsedMs < patienceMs + pauseMs) return false
     if (silentMs >= patienceMs || elapsedMs >= ARRIVING_MS_MAX) return true
-    // Without a measurement of another peer, only asking one shows whether it is faster.
+    // No other peer has been measured, so the only way to find a faster one is to try.
     const isUnmatched = [...this.#speeds.keys()].every((peer) => peer === pull.peer)
     if (isUnmatched) return elapsedMs >= TRIAL_MS * 2 ** overdue
     return this.#isOutrun(pull.peer, pull.arrivedBytes / (elapsedMs - pauseMs))
   }
 
   /**
-   * Returns whether no reply is on its way, so that the same peer may be asked again. Statuses share the stream of the
-   * replies, so a later status proves that none had been sent.
-   * @param afterMs time that the peer has to begin its reply
+   * Returns whether no reply is in flight, so that the same peer may be asked again. Statuses use the same ordered
+   * stream as replies, so receiving a later status shows that no reply was sent before it.
+   * @param afterMs how long the peer may take to start its reply
    */
   isLost(pull: Pull, afterMs: number = LATE_MS_MIN): boolean {
     const heardMs = this.#modules.peers.all.get(pull.peer)?.atMs ?? Number.NEGATIVE_INFINITY

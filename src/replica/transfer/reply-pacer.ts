@@ -7,11 +7,11 @@ import type { Measures } from '../ordering/measures.js'
 import type { StatusSender } from '../status/status-sender.js'
 import { GROWTH, REPLY_BYTES_MIN, REST_MS_MAX, ReplySize } from './reply-size.js'
 
-/** Probes are numbered from here on, so that their pongs are not taken for those of timestamps. */
+/** Lowest probe id. Ordinary pings carry timestamps, which are far smaller, so the pongs can be told apart. */
 const PROBE_MIN = 2 ** 52
 /** Interval at which a probe is repeated while a request waits, because a reconnect loses frames, ms. */
 const REPROBE_MS = 1_000
-/** Time after a new final block for which the uplink counts as needed for consensus, ms. */
+/** How long after the last final block consensus is assumed to still need the uplink, in ms. */
 const ORDERING_MS = 5_000
 /** Waiting requests of one peer. Further ones are dropped, and the peer asks again. */
 const WAITING_REQUESTS_MAX = 72
@@ -29,7 +29,7 @@ type Serve = (bytesMax: number) => number | Promise<number>
 interface Probe {
   readonly ping: number
   readonly sentMs: TimeMs
-  /** Size of the reply ahead of it. */
+  /** Size of the reply that was sent just before this probe. */
   readonly bytes: number
   repeatedMs: TimeMs
 }
@@ -53,8 +53,11 @@ export interface ReplyPacerModules extends Pick<ReplicaModules, 'counters' | 'lo
 }
 
 /**
- * Keeps bulk replies from filling the uplink, whatever the peers request (rule O3). A probe follows each large reply on
- * the same stream. It is an ordinary ping, so every release echoes it, and its pong shows that the reply has arrived.
+ * Paces bulk replies so that they cannot fill the uplink, whatever the peers request (rule O3). Each large reply is
+ * followed by a probe on the same stream. The probe is an ordinary ping, which every release echoes, and its pong shows
+ * that the reply has arrived.
+ *
+ * Invariant: each peer is served one reply at a time, and none while its probe is unanswered or its pause is running.
  */
 export class ReplyPacer {
   readonly #context: Pick<ReplicaContext, 'sha256' | 'views'>
@@ -65,7 +68,7 @@ export class ReplyPacer {
   #advanced: { readonly height: Height; readonly atMs: TimeMs }
   #loggedMs = Number.NEGATIVE_INFINITY
 
-  /** @param secret keeps a peer from answering a probe before it has arrived */
+  /** @param secret makes probe ids unpredictable, so that a peer cannot answer a probe before receiving it */
   constructor(context: Pick<ReplicaContext, 'sha256' | 'views'>, modules: ReplyPacerModules, secret = '') {
     this.#context = context
     this.#modules = modules
@@ -86,7 +89,7 @@ export class ReplyPacer {
     const requester = this.#requesters.get(peer)
     const probe = requester?.probe
     if (requester === undefined || probe === undefined || (ping !== probe.ping && ping !== probe.ping + 1)) return false
-    // If only a repetition is answered, the time includes an outage.
+    // If the pong is for a retransmitted probe, the elapsed time includes an outage, so use a fixed value instead.
     const elapsedMs = ping === probe.ping ? clock.monotonicMs() - probe.sentMs : REPROBE_MS
     requester.probe = undefined
     requester.size.measure(probe.bytes, elapsedMs, measures.shortestRoundTripTo(peer))
@@ -95,7 +98,7 @@ export class ReplyPacer {
     return true
   }
 
-  /** Called periodically. */
+  /** Retransmits unanswered probes, and forgets disconnected peers. Called periodically. */
   tick(): void {
     const { chain, clock, statuses, transport } = this.#modules
     const connected = transport.connected()
@@ -146,8 +149,9 @@ export class ReplyPacer {
   }
 
   /**
-   * Returns a pause that lets all requesters together use the uplink like a single one. A reply that took too long, such
-   * as one large block, costs the excess again.
+   * Returns the pause before a peer's next reply, chosen so that all downloading peers together use as much of the
+   * uplink as one would. If the last reply overran its target time, as a single large block can, the overrun is added
+   * to the pause.
    */
   #restMs({ peer, size }: Requester, elapsedMs: number): number {
     if (this.#modules.clock.monotonicMs() - this.#advanced.atMs > ORDERING_MS) return 0
@@ -156,12 +160,18 @@ export class ReplyPacer {
     return Math.min(others * (elapsedMs - size.baseMs) + (others + 1) * excessMs, REST_MS_MAX)
   }
 
-  /** Replies to several peers may coincide, so each is smaller, but still large enough for the estimate to grow. */
+  /**
+   * Returns the size of a peer's next reply. It is reduced while other peers are downloading, but stays large enough
+   * for the size estimate to grow.
+   */
   #bytesFor({ peer, size }: Requester): number {
     return Math.max(REPLY_BYTES_MIN, size.bytes / Math.min(1 + this.#competitors(peer), GROWTH - 1))
   }
 
-  /** Counts the other peers that are downloading. Voters do not make room for non-voters. */
+  /**
+   * Counts the other peers that are downloading. For a voter, only other voters count, so non-voters cannot slow it
+   * down.
+   */
   #competitors(peer: ReplicaId): number {
     const { views } = this.#context
     const nowMs = this.#modules.clock.monotonicMs()

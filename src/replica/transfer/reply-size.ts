@@ -3,11 +3,13 @@ import { LIMITS } from '../../protocol/types/index.js'
 
 /** Time that a reply should occupy the link, on top of one round trip, ms. Votes and batches may queue behind it. */
 const QUEUE_MS = 80
-/** Longest round trip that counts, so that a peer cannot obtain larger replies by delaying its pongs, ms. */
+/**
+ * Cap on the round-trip time used for sizing, in ms, so that a peer cannot get larger replies by delaying its pongs.
+ */
 const BASE_MS_MAX = 300
 /** Size of a reply before any measurement, bytes. */
 const FIRST_BYTES = 128 * KIB
-/** Below this size, requests and headers would use too much of the link, bytes. */
+/** Minimum reply size. With smaller replies, requests and headers would use too much of the link. */
 export const REPLY_BYTES_MIN = 32 * KIB
 /** Factor by which a reply may exceed the previous one. */
 export const GROWTH = 4
@@ -17,7 +19,12 @@ export const GROWTH = 4
  */
 export const REST_MS_MAX = 10_000
 
-/** Estimates how large a reply may be on one link, from the time that the previous replies took (rule T6). */
+/**
+ * Estimates how large a reply may be on one link, from the time that the previous replies took (rule T6).
+ *
+ * Invariant: the estimate stays between `REPLY_BYTES_MIN` and `LIMITS.fetchReplyBytesMax`, and shrinks only after a
+ * reply misses its target time.
+ */
 export class ReplySize {
   #bytes = FIRST_BYTES
   #baseMs = 0
@@ -31,7 +38,10 @@ export class ReplySize {
     return this.#baseMs
   }
 
-  /** Intended time for one exchange, ms. The second round trip keeps a long link at least half used. */
+  /**
+   * Target time for one request and its reply, in ms. Allowing two round trips keeps a high-latency link at least half
+   * utilized.
+   */
   get targetMs(): number {
     return 2 * this.#baseMs + QUEUE_MS
   }
@@ -40,7 +50,7 @@ export class ReplySize {
   measure(bytes: number, elapsedMs: number, roundTripMs: number): void {
     this.#baseMs = Math.min(roundTripMs, elapsedMs, BASE_MS_MAX)
     const scaled = bytes * Math.min(GROWTH, this.targetMs / Math.max(1, elapsedMs))
-    // A small reply that is on time says nothing against a larger one.
+    // Never shrink the estimate after a timely reply, which may simply have been small.
     const next = elapsedMs <= this.targetMs ? Math.max(this.#bytes, scaled) : scaled
     this.#bytes = Math.floor(Math.min(Math.max(next, REPLY_BYTES_MIN), LIMITS.fetchReplyBytesMax))
   }

@@ -6,13 +6,18 @@ import type { Ingress } from '../intake/ingress.js'
 import { BlockDescent, type BlockRequest } from './block-descent.js'
 import { inSnapshotWindow } from './snapshot-window.js'
 
-/** The blocks that come with a snapshot. They hold the receipts of recently executed transactions. */
+/**
+ * Verifies and stages the recent blocks that accompany a snapshot. Their receipts are needed to detect duplicate
+ * transactions.
+ *
+ * Invariant: the accepted blocks form a gapless hash chain down from the snapshot's header.
+ */
 export class SnapshotBlocks {
   readonly #context: ReplicaContext
   readonly #ledger: Ledger
   readonly #snapshot: SealedHeader
   readonly #descent: BlockDescent
-  /** Number of blocks below the dedup window. */
+  /** Number of blocks received so far that are older than the deduplication window. */
   #below = 0
   #done = false
 
@@ -30,7 +35,7 @@ export class SnapshotBlocks {
     this.#resume()
   }
 
-  /** First height, once all blocks are here. */
+  /** Height of the lowest block, or `undefined` until all blocks have arrived. */
   get first(): Height | undefined {
     return this.#done ? this.#descent.next + 1 : undefined
   }

@@ -5,17 +5,23 @@ import type { Ledger } from '../../protocol/ports.js'
 import type { Height, ReplicaId, TimeMs } from '../../protocol/types/index.js'
 import type { ReplicaContext } from '../context.js'
 
-/** Number of blocks behind which a replica without full history takes a snapshot. */
+/**
+ * How many blocks a new or pruning replica may fall behind a peer's snapshot before it fetches the snapshot instead of
+ * the blocks.
+ */
 const SNAPSHOT_BEHIND_BLOCKS_MAX = 5_000
-/** Time for which a reason must persist before a transfer begins, ms. By then all peers have sent a status. */
+/**
+ * How long the need for a snapshot must persist before a transfer starts, in ms. This gives all peers time to send a
+ * status.
+ */
 const SETTLE_MS = 1_000
 /**
  * Time without a new final block after which this replica stops believing peers that claim to have the next one, ms.
  */
 const STALL_MS = 30_000
-/** Time for which the status of a peer counts, ms. */
+/** How long a peer's status remains valid, in ms. */
 const STATUS_AGE_MS_MAX = 10_000
-/** Time for which a peer is skipped, ms. */
+/** How long a peer is skipped after a failed request, in ms. */
 const SKIP_MS = 10_000
 /**
  * Time added to the 10 s for which a snapshot transfer skips a peer, for each full MiB of its invalid reply.
@@ -30,7 +36,11 @@ interface Peer {
 
 type Reason = 'no-blocks' | 'stalled' | 'far-behind'
 
-/** Selects peers for a transfer, and decides by their statuses whether one is needed. */
+/**
+ * Decides from the peers' statuses whether a snapshot is needed, and which peers to fetch it from.
+ *
+ * Invariant: unless the ledger is empty, it takes the statuses of f + 1 members to start a transfer.
+ */
 export class SnapshotPeers {
   readonly #context: ReplicaContext
   readonly #ledger: Ledger
@@ -73,14 +83,14 @@ export class SnapshotPeers {
     return this.#recent(nowMs).filter(([id]) => (this.#skippedUntilMs.get(id) ?? 0) <= nowMs)
   }
 
-  /** Returns whether there has been a reason for long enough. */
+  /** Returns whether a snapshot has been needed continuously for `SETTLE_MS`. */
   isNeeded(nowMs: TimeMs): boolean {
     if (this.#reason(nowMs) === undefined) this.#neededSinceMs = undefined
     else this.#neededSinceMs ??= nowMs
     return this.#neededSinceMs !== undefined && nowMs - this.#neededSinceMs >= SETTLE_MS
   }
 
-  /** Called after a transfer. The next one needs a persistent reason again. */
+  /** Restarts the `SETTLE_MS` delay. Called when a transfer ends. */
   settleAgain(): void {
     this.#neededSinceMs = undefined
   }
@@ -91,12 +101,14 @@ export class SnapshotPeers {
     const ahead = this.#recent(nowMs).filter(([, { final: finalized }]) => finalized > height)
     if (!ahead.some(([, { snapshot }]) => snapshot > height)) return undefined
     const without = ahead.filter(([, { oldest }]) => oldest > height + 1)
-    // Below the base of a recovery, the next block is known to be final, and only one member may have a ledger (rule T3).
+    // Below a recovery's base, the next block is known to be final, but perhaps only one member still has a ledger. So
+    // peers that are behind also count as lacking the block (rule T3).
     const isRecovering = this.#ledger.recoveries().some(({ sealed }) => sealed.header.height > height)
     const behind = isRecovering ? this.#recent(nowMs).filter(([, { final: finalized }]) => finalized <= height) : []
     const isPruned = this.#includesCorrect(without)
     const isMissing = without.length > 0 && this.#includesCorrect([...without, ...behind])
-    // An adoption skips the execution of blocks, and may leave a gap. So a single claim is enough only for a new ledger.
+    // Adopting a snapshot skips execution and may leave a gap, so one peer's claim is enough only if the ledger is
+    // empty.
     const isEmpty = height === 0
     if (without.length === ahead.length && (isPruned || isEmpty)) return 'no-blocks'
     if (isMissing && nowMs - this.#advanced.atMs >= STALL_MS) return 'stalled'

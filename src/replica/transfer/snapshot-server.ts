@@ -26,7 +26,11 @@ interface Served {
 
 const NOTHING = { manifest: new Uint8Array(), chunks: [], blocks: [] } as const
 
-/** Keeps the newest snapshots of this replica, and serves their parts and blocks with receipts. */
+/**
+ * Takes periodic snapshots, and serves their manifests, chunks and blocks to peers.
+ *
+ * Invariant: at most `SNAPSHOTS_MAX` snapshots are held, and at most `ANSWERS_MAX` replies are being built at once.
+ */
 export class SnapshotServer {
   readonly #context: ReplicaContext
   readonly #ledger: Ledger
@@ -56,7 +60,10 @@ export class SnapshotServer {
     this.#take()
   }
 
-  /** Returns whether a snapshot is due at a height. Replicas whose runs end there serve the same snapshot. */
+  /**
+   * Returns whether a snapshot is due at `height`. Replicas that end a ledger write exactly there all serve the same
+   * snapshot.
+   */
   isDue(height: Height): boolean {
     return height % this.#options.everyBlocks === 0
   }
@@ -170,7 +177,7 @@ export class SnapshotServer {
     return chunks
   }
 
-  /** Returns blocks from the highest down, as their hashes link them. */
+  /** Returns encoded blocks in descending order, which is the order in which the receiver can verify their hashes. */
   #blocks(from: Height, to: Height, bytesMax: number): Uint8Array[] {
     const blocks: Uint8Array[] = []
     let bytes = 0

@@ -16,11 +16,11 @@ const FETCH_MS_MAX = 5_000
 /** Time to wait for a manifest, ms. The first request makes the peer read its whole state. */
 const MANIFEST_MS_MAX = 60_000
 /**
- * Time after which a snapshot that some peers lack gives way to the snapshot of the next peer, ms. Its only source may be
- * slow on purpose. The time doubles with each change, so that a large snapshot completes too.
+ * How long to pursue a snapshot that some peers lack before trying another peer's, in ms, because its only source may
+ * be slow on purpose. The limit doubles with each switch, so a large snapshot still completes eventually.
  */
 const JOB_MS_MIN = 30_000
-/** Blocks of the first request to a peer, whose size is not known yet. */
+/** Number of blocks in the first request to a peer, before block sizes are known. */
 const FIRST_BLOCKS = 4
 /** Maximum number of chunks per fetch. The answer is limited by `fetchReplyBytesMax` too. */
 const CHUNKS_PER_FETCH_MAX = 16
@@ -56,9 +56,13 @@ interface Job {
 }
 
 /**
- * Fetches a snapshot when blocks are not available. It trusts no peer. A certificate proves the state root, and the
- * chunks in the manifest must yield this root. The manifest proves each chunk, and each header proves the block below
- * it.
+ * Fetches a snapshot when catching up block by block is impossible or too slow. No peer is trusted: a certificate
+ * proves the state root, the root proves the manifest's chunk hashes, and each header proves the block before it.
+ *
+ * Invariants:
+ * - One snapshot is fetched at a time, with at most one request per peer.
+ * - Replies are processed serially, and only verified parts are staged.
+ * - The snapshot is adopted only once all its chunks and blocks are staged.
  */
 export class SnapshotTransfer {
   readonly #context: ReplicaContext
@@ -146,7 +150,7 @@ export class SnapshotTransfer {
     if (this.#awaited().length > 0) return
     const { height } = this.#modules.ledger.tip().header
     const askedMs = ([id]: readonly [ReplicaId, Status]): TimeMs => this.#manifestAskedMs.get(id) ?? 0
-    // Starts with the peer that was asked longest ago, so that no peer displaces the others.
+    // Ask the least recently asked peer first, so that no peer can monopolize the transfer.
     const [next] = this.#free(nowMs)
       .filter(([, { snapshot }]) => snapshot > height)
       .sort((one, other) => askedMs(one) - askedMs(other) || other[1].snapshot - one[1].snapshot)
@@ -230,7 +234,8 @@ export class SnapshotTransfer {
   /** @returns a promise if reading from the peer must wait until it settles */
   onReply(from: ReplicaId, reply: SnapshotReply): Promise<void> | undefined {
     const fetch = this.#fetches.get(from)
-    // A second manifest may arrive after its peer has been asked for parts.
+    // Ignore a late reply to an earlier manifest request. It can arrive after the same peer has been asked for chunks
+    // or blocks.
     const isOutdated = this.#job !== undefined && (reply.height !== this.#job.height || reply.manifest.length > 0)
     if (fetch === undefined || isOutdated) {
       this.#modules.ingress.reject('unwanted-reply')
@@ -253,7 +258,7 @@ export class SnapshotTransfer {
       try {
         await step()
       } catch (error) {
-        // The next tick would repeat a failed adoption at once, and the event loop would never run again.
+        // Stop, or `tick` would retry the failed step immediately and starve the event loop.
         this.stop()
         this.#modules.report({ kind: 'failed', error })
       } finally {

@@ -9,15 +9,17 @@ import type { Ingress } from '../intake/ingress.js'
 import { type CarriedBlock, openBlock } from './block-transfer.js'
 
 /**
- * Returns whether the next lower block must come with a snapshot too. Clients may repeat transactions of the dedup
- * window, and peers may need two windows of consensus below it.
- * @param below number of blocks below the dedup window so far
+ * Returns whether a snapshot must also include the next older block. It includes the deduplication window, in which
+ * clients may resubmit transactions, and two consensus windows before that, which lagging peers may need.
+ * @param below the number of blocks included so far that are older than the deduplication window
  */
 export function inSnapshotWindow(context: ReplicaContext, below: number): boolean {
   return below < 2 * context.genesis.parameters.window
 }
 
-/** Returns the first height of the blocks that come with a snapshot, as far as they are held here. */
+/**
+ * Returns the height of the oldest block that accompanies a snapshot, judging by the headers that this ledger holds.
+ */
 export function snapshotFirstHeight(
   context: Pick<ReplicaContext, 'genesis'>,
   ledger: Pick<Ledger, 'header' | 'oldest'>,
@@ -36,9 +38,9 @@ export function snapshotFirstHeight(
 }
 
 /**
- * Checks a block that this replica does not execute. The header must have the expected hash, and everything else must
- * match the header, receipts included.
- * @returns nothing if the block is invalid, which is counted
+ * Verifies a block without executing it. The header must have the expected hash, and the body and receipts must match
+ * the header.
+ * @returns `undefined` if the block is invalid. The rejection is counted in the metrics
  */
 export function openWhole(
   context: ReplicaContext,
@@ -49,7 +51,7 @@ export function openWhole(
   return openHead(context, ingress, { record, leaves: receipts.map((it) => leafHash(context.sha256, it)) }, expected)
 }
 
-/** The same for a block whose receipts are still to come. */
+/** Like `openWhole`, for a block that so far has only the hashes of its receipts. */
 export function openHead(
   context: ReplicaContext,
   ingress: Ingress,
@@ -61,14 +63,15 @@ export function openHead(
   if (certificate !== undefined && ingress.finality(certificate) === undefined) return undefined
   const carried = openBlock(context, ingress, record)
   if (carried === undefined) return undefined
-  // The body is stored as it came, and padding could make it too large for an answer.
+  // Reject a padded body. It would be stored as received, and could then be too large to serve to other peers.
   const unpadded = encodeBlockBody(
     carried.value.bytes,
     carried.batches.map(({ bytes }) => bytes),
   )
   if (record.body.length !== unpadded.length) return ingress.reject('bad-snapshot')
-  // The value already binds the transactions. Their root cannot be computed without the state: if an id occurs twice
-  // with different signatures, the lane heads decide which copy was executed.
+  // Only the receipt root is checked, since the value already commits to the transactions. The transaction root cannot
+  // be computed without the state: if an id occurs twice with different signatures, the lane heads decide which copy
+  // was executed.
   const { root } = new MerkleTree(context.sha256, leaves)
   const fits = leaves.length === sealed.header.transactions && toHex(root) === sealed.header.receiptRoot
   return fits ? carried : ingress.reject('bad-snapshot')

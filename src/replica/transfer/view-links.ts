@@ -4,7 +4,7 @@ import type { Ledger } from '../../protocol/ports.js'
 import type { ViewId, ViewLink } from '../../protocol/types/index.js'
 import type { ReplicaContext } from '../context.js'
 
-/** Returns the links from the view with the id `after` to another view, as far as they are final here. */
+/** Returns the links for the views from `after + 1` to `upTo`, stopping at the first that the ledger cannot prove. */
 export function viewLinks(
   { views, sha256 }: Pick<ReplicaContext, 'views' | 'sha256'>,
   ledger: Ledger,
@@ -25,7 +25,7 @@ export function viewLinks(
       links.push({ view: next.view, sealed, certificate })
       continue
     }
-    // Lies below the blocks that came with a snapshot.
+    // The view may have started before the oldest stored block. Fall back to the links that came with a snapshot.
     carried ??= decodeStoredLinks(sha256, ledger.viewLinks()) ?? []
     const link = carried.find(({ view }) => view.id === id)
     if (link === undefined) break
