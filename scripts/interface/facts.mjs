@@ -14,7 +14,8 @@ const DEMANDS = {
   closed: () => true,
   min: (old, now) => Number(now) <= Number(old),
   max: (old, now) => Number(now) >= Number(old),
-  pattern: (old, now) => old === now,
+  // A further alternative only adds matches.
+  pattern: (old, now) => old === now || now.startsWith(`${old}|`),
   accepts: includesAll,
   oneOf: includesAll,
 }

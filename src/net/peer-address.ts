@@ -1,5 +1,6 @@
+const TCP_ADDRESS = '^/(ip4|ip6|dns|dns4|dns6)/[^/\\s]+/tcp/[0-9]{1,5}'
 /** A multiaddr with a TCP port, as in genesis files. A suffix selects WebSocket, with or without TLS around it. */
-export const PEER_ADDRESS = '^/(ip4|ip6|dns|dns4|dns6)/([^/\\s]+)/tcp/([0-9]{1,5})(/ws|/wss|/tls/ws)?$'
+export const PEER_ADDRESS = `${TCP_ADDRESS}$|${TCP_ADDRESS}/(ws|wss|tls/ws)$`
 
 export interface PeerAddress {
   /** `ip4`, `ip6`, `dns`, `dns4` or `dns6`. */
@@ -10,9 +11,9 @@ export interface PeerAddress {
 }
 
 export function parsePeerAddress(text: string): PeerAddress | undefined {
-  const [, protocol, host = '', port, suffix] = new RegExp(PEER_ADDRESS).exec(text) ?? []
-  if (protocol === undefined) return undefined
-  return { protocol, host, port: Number(port), scheme: suffix === undefined ? 'tcp' : suffix === '/ws' ? 'ws' : 'wss' }
+  if (!new RegExp(PEER_ADDRESS).test(text)) return undefined
+  const [, protocol = '', host = '', , port, suffix] = text.split('/')
+  return { protocol, host, port: Number(port), scheme: suffix === undefined ? 'tcp' : suffix === 'ws' ? 'ws' : 'wss' }
 }
 
 /** Parses a WebSocket address, which may end with a peer id. Returns nothing for any other. */
