@@ -8,6 +8,7 @@ import './base/polyfill.js'
 export type { MerkleTree } from './base/crypto/merkle.js'
 export type { ErrorCode } from './base/error-catalogue.js'
 export { type ErrorOptions, EtalonError } from './base/errors.js'
+export type { CallerOptions, CallOptions, QueryOptions, WaitOptions } from './client/call-options.js'
 export * from './client/deprecated/client.js'
 export * from './client/deprecated/protocol.js'
 export type { AcceptedHeader, HeaderConflict } from './consensus/header-conflict.js'
@@ -21,14 +22,10 @@ export { loadContracts } from './node/config/contract-modules.js'
 export { createNode, genesisHashOf } from './node/embed.js'
 export { type Network, type NetworkOptions, startNetwork } from './node/embedded/start-network.js'
 export type {
-  CallerOptions,
-  CallOptions,
   FinalCall,
   FinalCallOf,
   NodeBlock,
   NodeBlocksOptions,
-  QueryOptions,
-  WaitOptions,
 } from './node/embedded/types.js'
 export type { Node, NodeOptions, NodeReplica } from './node/interface.js'
 export { type ClusterOptions, type ClusterReplica, LocalCluster } from './node/local-cluster.js'

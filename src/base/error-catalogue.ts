@@ -1046,12 +1046,13 @@ export const ERROR_GROUPS = {
         status: 504,
         title: "The transaction's outcome is unknown: it may have been executed, or may still be",
         remedy:
-          'Repeat the same `etalon` command, or use `etalon tx wait`: both continue with the same transaction. In the SDK, use `EtalonClient.outcome`.',
+          'Repeat the same `etalon` command, or use `etalon tx wait`: both continue with the same transaction. In a program, repeat the call with its `idempotencyKey`, or use `outcome` on the node or client.',
       },
       'transaction/valid-too-long': {
         status: 422,
         title: 'The transaction would stay valid for longer than the network remembers transaction ids',
-        remedy: 'Correct the clock of the client, or let the transaction expire earlier (`validForMs` in the SDK).',
+        remedy:
+          'Correct the clock of the client, or let the transaction expire earlier (`validUntil` or `validForMs` in the SDK).',
       },
       'transaction/over-cost': {
         status: 422,

@@ -8,6 +8,14 @@ import { queryWith } from './ask.js'
 import { Attesters } from './attestation.js'
 import { BlockStream, type BlocksOptions } from './block-stream.js'
 import { Blocks } from './blocks.js'
+import {
+  type CallOptions,
+  checkCallOptions,
+  mergeOptions,
+  type QueryOptions,
+  type WaitOptions,
+} from './call-options.js'
+import { cancellableCall, cancellableOutcome } from './cancellable-call.js'
 import type { Channel, WebSocketLike } from './channel.js'
 import { type ConfirmedQuery, confirmFresh, confirmQuery } from './confirmed-query.js'
 import { type ContractCalls, type ContractHandle, handleOf } from './contract-handle.js'
@@ -21,11 +29,12 @@ import {
   type ProgramMeasurement,
 } from './measure-program.js'
 import { QuorumReads, type QuorumState } from './quorum-read.js'
-import { fetchStateFile, type ReadOptions, readQuery, readState, withMinHeight } from './reads.js'
+import { abandonedRead, fetchStateFile, type ReadOptions, readQuery, readState, withMinHeight } from './reads.js'
 import { Requests, readJson } from './requests.js'
 import type { VerifiedState } from './state-answer.js'
 import { Submissions } from './submissions.js'
-import { type EncodedTransaction, encodeCall, type Identity } from './transaction.js'
+import { cancellable } from './time-limit.js'
+import { type Call, type EncodedTransaction, encodeCall, type Identity } from './transaction.js'
 import { readContent, type TransactionContent } from './transaction-content.js'
 import type { MethodArgs, MethodResult, QueryArgs, QueryResult } from './typed.js'
 import type { VerifiedReceipt } from './verified-receipt.js'
@@ -115,14 +124,24 @@ export class EtalonClient {
    *   network's `dedupWindowMs` if that is shorter.
    */
   async encode(contract: string, method: string, args: unknown, validForMs?: number): Promise<EncodedTransaction> {
-    const { identity, genesis } = this.#options
+    return this.#encode({ contract, method, args }, {}, validForMs)
+  }
+
+  async #encode(
+    call: Omit<Call, 'validUntilMs'>,
+    options: CallOptions,
+    validForMs?: number,
+  ): Promise<EncodedTransaction> {
+    const { identity: own, genesis } = this.#options
+    const { client, key, idempotencyKey, validUntil } = options
+    const identity = key ?? (client === undefined ? own : own && { organization: own.organization, client })
     if (identity === undefined) {
       throw new EtalonError('client/no-identity', 'this client has no key or name')
     }
     const network = { networkId: this.light.networkId, sha256: this.#suite.sha256 }
-    const nowMs = await this.#requests.networkClock.nowMs()
-    const validUntilMs = nowMs + (validForMs ?? validityMs(genesis.parameters, VALIDITY_MS))
-    return encodeCall(network, identity, { contract, method, args, validUntilMs })
+    const durationMs = validForMs ?? validityMs(genesis.parameters, VALIDITY_MS)
+    const validUntilMs = validUntil ?? (await this.#requests.networkClock.nowMs()) + durationMs
+    return encodeCall(network, identity, { ...call, validUntilMs, idempotencyKey })
   }
 
   /** How far this machine's clock is ahead of the network's, in ms. Available once the first call has been encoded. */
@@ -141,9 +160,23 @@ export class EtalonClient {
     contract: C,
     method: M,
     args: MethodArgs<C, M>,
+    options: CallOptions = {},
   ): Promise<VerifiedReceipt<MethodResult<C, M>>> {
-    const receipt = await this.submitEncoded(await this.encode(contract, method, args))
+    // Without options, the call goes through the public methods, which a subclass may override.
+    const receipt =
+      typeof options === 'object' && Object.keys(options ?? {}).length > 0
+        ? await this.#submitWith({ contract, method, args }, options)
+        : await this.submitEncoded(await this.encode(contract, method, args))
     return receipt as VerifiedReceipt<MethodResult<C, M>>
+  }
+
+  async #submitWith(call: Omit<Call, 'validUntilMs'>, options: CallOptions): Promise<VerifiedReceipt> {
+    checkCallOptions(options)
+    const send = (transaction: EncodedTransaction, signal: AbortSignal): Promise<VerifiedReceipt> =>
+      options.idempotencyKey === undefined
+        ? this.#submissions.submit(transaction, false, signal)
+        : this.#submissions.resubmit(transaction, signal)
+    return this.#own(await cancellableCall(options, () => this.#encode(call, options), send))
   }
 
   /**
@@ -180,15 +213,19 @@ export class EtalonClient {
   /**
    * Returns a typed handle with a function for each of the contract's methods and queries. Methods go through `submit`,
    * and queries through `query`.
+   * @param defaults default options for every call and query
    * @example
    * const receipt = await client.contract(counter).add({ by: 1 })
    */
-  contract<C extends ContractCalls>(definition: C): ContractHandle<C, never, ReadOptions> {
+  contract<C extends ContractCalls>(
+    definition: C,
+    defaults: CallOptions & QueryOptions = {},
+  ): ContractHandle<C, CallOptions, QueryOptions> {
     const name: string = definition.name
     return handleOf(
       definition,
-      (method, args) => this.submit(name, method, args),
-      (query, args, options) => this.query(name, query, args, options),
+      (method, args, options) => this.submit(name, method, args, mergeOptions(defaults, options)),
+      (query, args, options) => this.query(name, query, args, mergeOptions(defaults, options)),
     )
   }
 
@@ -228,15 +265,17 @@ export class EtalonClient {
   }
 
   /**
-   * Determines a transaction's outcome after an `OutcomeUnknownError`, resending the transaction while it is still
-   * valid.
+   * Determines a transaction's outcome after an `OutcomeUnknownError`. It looks for the receipt first, and otherwise
+   * resends the transaction while it is still valid.
    * @returns the receipt, or `undefined` if the transaction was not executed and never will be. That conclusion
    *   requires a verified block after its expiry, plus either every block in its validity period or confirmation from
    *   f + 1 replicas that hold those blocks.
    * @throws OutcomeUnknownError if the outcome is still unknown
    */
-  async outcome(transaction: EncodedTransaction): Promise<VerifiedReceipt | undefined> {
-    const receipt = await this.#submissions.outcome(transaction)
+  async outcome(transaction: EncodedTransaction, options: WaitOptions = {}): Promise<VerifiedReceipt | undefined> {
+    const find = async (signal: AbortSignal): Promise<VerifiedReceipt> =>
+      (await this.#submissions.lookUp(transaction.id)) ?? this.#submissions.resubmit(transaction, signal)
+    const receipt = await cancellableOutcome(options, transaction, find)
     return receipt && this.#own(receipt)
   }
 
@@ -246,8 +285,9 @@ export class EtalonClient {
    *   not executed.
    */
   async receipt(transaction: Digest, options: ReadOptions = {}): Promise<VerifiedReceipt> {
-    const path = withMinHeight(`/v1/transactions/${transaction}`, await this.#least(options))
-    return this.#requests.ask(path, {}, this.#submissions.receiptReader(transaction))
+    const path = `/v1/transactions/${transaction}`
+    const read = this.#submissions.receiptReader(transaction)
+    return this.#read(options, (least, signal) => this.#requests.ask(withMinHeight(path, least), { signal }, read))
   }
 
   /**
@@ -324,6 +364,12 @@ export class EtalonClient {
     return ((await this.#blocks.newest())?.height ?? 0) + 1
   }
 
+  /** Runs a read at the height that its options require, unless it is cancelled first. */
+  #read<T>(options: ReadOptions, read: (least: Height, signal: AbortSignal) => Promise<T>): Promise<T> {
+    const work = async (signal: AbortSignal): Promise<T> => read(await this.#least(options), signal)
+    return cancellable(options, work, (why) => abandonedRead(options, why))
+  }
+
   /** Returns the lowest height that may answer a read. */
   async #least({ minHeight = 0, fresh }: ReadOptions): Promise<Height> {
     const certified = fresh ? await this.#quorum.height() : 0
@@ -345,7 +391,10 @@ export class EtalonClient {
   ): Promise<QueryResult<C, Q>> {
     if (options.fresh) return (await this.confirmedQuery(contract, query, args, options)).value
     const path = `/v1/query/${contract}/${query}`
-    return (await readQuery(this.#requests, path, queryWith(args), await this.#least(options))) as QueryResult<C, Q>
+    const value = await this.#read(options, (least, signal) =>
+      readQuery(this.#requests, path, { ...queryWith(args), signal }, least),
+    )
+    return value as QueryResult<C, Q>
   }
 
   /**
@@ -363,7 +412,9 @@ export class EtalonClient {
   ): Promise<ConfirmedQuery<QueryResult<C, Q>>> {
     const confirm = options.fresh ? confirmFresh : confirmQuery
     const path = `/v1/query/${contract}/${query}`
-    const confirmed = await confirm(this.#requests, path, queryWith(args), await this.#least(options))
+    const confirmed = await this.#read(options, (least, signal) =>
+      confirm(this.#requests, path, { ...queryWith(args), signal }, least),
+    )
     return confirmed as ConfirmedQuery<QueryResult<C, Q>>
   }
 
@@ -373,7 +424,7 @@ export class EtalonClient {
    * @returns the parsed value, or `undefined` if the key is proven absent
    */
   async state(key: string, options: ReadOptions = {}): Promise<VerifiedState> {
-    return readState(this.#requests, this.light, this.#suite.sha256, key, await this.#least(options))
+    return this.#read(options, (least) => readState(this.#requests, this.light, this.#suite.sha256, key, least))
   }
 
   /**
@@ -381,24 +432,31 @@ export class EtalonClient {
    * proven.
    * @param after the last key of the previous page
    */
-  async keys(prefix: string, after?: string): Promise<readonly string[]> {
-    return (await this.entries(prefix, after)).map(({ key }) => key)
+  async keys(prefix: string, after?: string, options: ReadOptions = {}): Promise<readonly string[]> {
+    return (await this.entries(prefix, after, options)).map(({ key }) => key)
   }
 
   /** Like `keys`, but also returns the values. */
-  async entries(prefix: string, after?: string): Promise<readonly { readonly key: string; readonly value: unknown }[]> {
+  async entries(
+    prefix: string,
+    after?: string,
+    options: ReadOptions = {},
+  ): Promise<readonly { readonly key: string; readonly value: unknown }[]> {
     const query = new URLSearchParams({ prefix, ...(after === undefined ? {} : { after }) })
     const entriesIn = (text: string) =>
       (readJson(text) as { entries: { key: string; value: unknown }[] }).entries.map(({ key, value }) => ({
         key: `${key}`,
         value,
       }))
-    return this.#requests.ask(`/v1/entries?${query}`, {}, entriesIn)
+    return this.#read(options, (least, signal) => {
+      if (least > 0) query.set('minHeight', `${least}`)
+      return this.#requests.ask(`/v1/entries?${query}`, { signal }, entriesIn)
+    })
   }
 
   /** Returns a state key and its proof as a file, which `readStateFile` can verify offline at any later time. */
   async stateFile(key: string, options: ReadOptions = {}): Promise<string> {
-    return fetchStateFile(this.#requests, this.light, this.#suite.sha256, key, await this.#least(options))
+    return this.#read(options, (least) => fetchStateFile(this.#requests, this.light, this.#suite.sha256, key, least))
   }
 
   /**

@@ -69,7 +69,7 @@ export async function confirmFresh(
     const isDecided = (words: readonly Word[]) => agreement(words, witnesses) ?? equalRefusal(words, witnesses)
     const suffice = (words: readonly Word[]) =>
       isDecided(words) !== undefined || words.filter(isOfState).length >= enough
-    const words = await gather(urls, ask, suffice, requests.clock)
+    const words = await gather(urls, ask, suffice, requests.clock, question.signal)
     const decision = isDecided(words)
     if (decision instanceof EtalonError) throw decision
     if (decision !== undefined) return { value: decision }
@@ -115,7 +115,7 @@ async function confirmOnce(
   })
   const failed: FailedAttempt[] = []
   for (const lead of urls.length < witnesses ? [] : urls) {
-    const first = await ask(lead, minHeight, null)
+    const first = await ask(lead, minHeight, question.signal ?? null)
     if (!('value' in first)) {
       failed.push(first)
       if (confirmedRefusal(failed, witnesses) !== undefined) break
@@ -126,6 +126,8 @@ async function confirmOnce(
       urls.filter((url) => url !== lead),
       (url, signal) => ask(url, least, signal),
       (words) => agreement([first, ...words], witnesses) !== undefined,
+      undefined,
+      question.signal,
     )
     const agreed = agreement([first, ...others], witnesses)
     if (agreed === undefined) continue

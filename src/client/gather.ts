@@ -8,6 +8,7 @@ const LINGER_MS = 250
  * silent replica delays nobody.
  * @param ask an address whose promise rejects gives no answer
  * @param clock delays the abort, which costs the connection, so that frequent callers do not reconnect all the time
+ * @param cancel aborts all requests
  * @returns the answers, in order of arrival
  */
 export function gather<T>(
@@ -15,6 +16,7 @@ export function gather<T>(
   ask: (url: string, signal: AbortSignal) => Promise<T>,
   suffice: (answers: readonly T[]) => boolean,
   clock?: ClientClock,
+  cancel?: AbortSignal | null,
 ): Promise<readonly T[]> {
   const answers: T[] = []
   // One for each address, because Node warns of a signal with more than ten listeners.
@@ -27,12 +29,17 @@ export function gather<T>(
     }
     const settled = (): void => {
       open -= 1
-      if (open === 0) cancelAbort?.()
+      if (open === 0) {
+        cancelAbort?.()
+        cancel?.removeEventListener('abort', abortAll)
+      }
       if (cancelAbort !== undefined || (open > 0 && !suffice(answers))) return
       resolve([...answers])
       if (open > 0 && clock !== undefined) cancelAbort = clock.after(LINGER_MS, abortAll)
       else abortAll()
     }
+    if (cancel?.aborted) abortAll()
+    cancel?.addEventListener('abort', abortAll)
     for (const { url, abort } of requests) {
       void ask(url, abort.signal)
         .then((answer) => answers.push(answer))

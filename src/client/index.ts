@@ -80,6 +80,7 @@ export {
   readBatchRecord,
 } from './batch-record.js'
 export type { BlocksOptions } from './block-stream.js'
+export type { CallerOptions, CallOptions, QueryOptions, WaitOptions } from './call-options.js'
 export type { ChannelTiming } from './channel.js'
 export { Channel, type Submitted, type WebSocketLike } from './channel.js'
 export { type ClientOptions, EtalonClient } from './client.js'

@@ -30,3 +30,7 @@ export class OutcomeUnknownError extends EtalonError {
     this.reportedCode = reportedCode
   }
 }
+
+/** Returns whether a refusal shows a mistake in the transaction itself, so that no earlier attempt can have executed. */
+export const isInvalid = ({ code }: { readonly code: string }): boolean =>
+  /^transaction\/(malformed|too-large|wrong-network|valid-too-long)$/.test(code)

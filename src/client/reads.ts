@@ -1,24 +1,24 @@
 import { toHex } from '../base/bytes.js'
+import { EtalonError } from '../base/errors.js'
 import type { Sha256 } from '../protocol/codec/statements.js'
 import { viewLinkDocument } from '../protocol/codec/view-links.js'
 import type { Height } from '../protocol/types/index.js'
+import type { QueryOptions } from './call-options.js'
 import type { LightClient } from './light-client.js'
 import { type Question, type Requests, readJson } from './requests.js'
 import { atLeast, fileAnswer, readStateAnswer, type VerifiedState } from './state-answer.js'
 import type { StateFile } from './state-file.js'
+import { type Abandonment, cancelled } from './time-limit.js'
 
 /** Reads that one replica answers, at a given height or above. */
 
-/** Options for a read. */
-export interface ReadOptions {
-  /** Reads the state at this height or later. A replica that has not reached it waits for a few seconds. */
-  readonly minHeight?: Height
-  /**
-   * Guarantees that the read reflects every write acknowledged to anyone before it began, even if f replicas lie.
-   * Requires the URLs of a quorum of voters, and fails with `client/no-quorum` otherwise. A query's result or refusal
-   * is also confirmed by f + 1 replicas.
-   */
-  readonly fresh?: boolean
+/** Options for a read. They are the same as for a query. */
+export interface ReadOptions extends QueryOptions {}
+
+/** Returns the error for a cancelled read. As on a node, a timeout names the guarantee that was not met in time. */
+export function abandonedRead({ fresh, minHeight }: ReadOptions, why: Abandonment): EtalonError {
+  if (!why.isTimeout || !(fresh || minHeight)) return cancelled('query', why)
+  return new EtalonError(fresh ? 'client/no-quorum' : 'read/behind', `the query failed, because ${why.text}`)
 }
 
 export const withMinHeight = (path: string, least: Height): string =>

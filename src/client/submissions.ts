@@ -1,4 +1,5 @@
 import { EtalonError } from '../base/errors.js'
+import { timeText } from '../base/time-text.js'
 import type { ProvenBlockDocument } from '../protocol/codec/proven-block.js'
 import type { Digest } from '../protocol/types/index.js'
 import { searchExpired, timeOf } from './absence.js'
@@ -7,13 +8,15 @@ import type { Blocks } from './blocks.js'
 import { busyMs, waitToRetry } from './busy-retry.js'
 import { gather } from './gather.js'
 import type { LightClient } from './light-client.js'
-import { OutcomeUnknownError } from './outcome-unknown.js'
+import { isInvalid, OutcomeUnknownError } from './outcome-unknown.js'
 import { type Requests, readJson } from './requests.js'
 import { staleError, staleIn } from './stale.js'
 import { unproven } from './state-answer.js'
 import type { EncodedTransaction } from './transaction.js'
 import { type VerifiedReceipt, verifiedReceipt } from './verified-receipt.js'
 
+/** How long a silent replica can delay the search for an existing receipt, in ms. */
+const LOOKUP_MS = 2_000
 const EXPIRED = 'transaction/expired'
 /** Refusals that a wrong time of the client causes. */
 const BY_TIME = [EXPIRED, 'transaction/valid-too-long']
@@ -42,10 +45,10 @@ export class Submissions {
     }
   }
 
-  #send({ id, bytes }: EncodedTransaction, query = ''): Promise<Round<VerifiedReceipt>> {
+  #send({ id, bytes }: EncodedTransaction, signal: AbortSignal | null, query = ''): Promise<Round<VerifiedReceipt>> {
     const headers = { 'content-type': 'application/octet-stream' }
     const body = bytes as Uint8Array<ArrayBuffer>
-    const question = { method: 'POST', headers, body, as: this.#hasToken ? 'token' : 'nobody' } as const
+    const question = { method: 'POST', headers, body, signal, as: this.#hasToken ? 'token' : 'nobody' } as const
     return this.#requests.askAll(`/v1/transactions${query}`, question, this.receiptReader(id))
   }
 
@@ -53,12 +56,13 @@ export class Submissions {
    * @param wasSent whether a replica may have taken the transaction before
    * @throws EtalonError `transaction/expired` only with evidence; OutcomeUnknownError
    */
-  async submit(transaction: EncodedTransaction, wasSent: boolean): Promise<VerifiedReceipt> {
+  async submit(transaction: EncodedTransaction, wasSent: boolean, signal?: AbortSignal): Promise<VerifiedReceipt> {
     const requests = this.#requests
     const { clock, networkClock } = requests
     const all: FailedAttempt[] = []
     for (;;) {
-      const answer = await this.#send(transaction)
+      const answer = await this.#send(transaction, signal ?? null)
+      signal?.throwIfAborted()
       if ('value' in answer) return answer.value
       const { attempts } = answer
       all.push(...attempts)
@@ -66,12 +70,13 @@ export class Submissions {
       const askedMs = busyMs(attempts, requests.witnesses)
       if (askedMs !== undefined) {
         const validForMs = transaction.validUntilMs - (await networkClock.nowMs())
-        if (await waitToRetry(askedMs, { clock, endMs: clock.monotonicMs() + validForMs })) continue
+        if (await waitToRetry(askedMs, { clock, signal, endMs: clock.monotonicMs() + validForMs })) continue
       }
       // A confirmed refusal has refreshed the view already.
       if (all.some(wasAnswered) && confirmedRefusal(attempts, requests.witnesses) === undefined)
         await requests.views.refresh()
-      return this.#afterFailure(transaction, attempts, wasSent || this.#mayBeKept(all, attempts))
+      const mayHaveExecuted = wasSent && !isInvalid(requests.errorOf(attempts))
+      return this.#afterFailure(transaction, attempts, mayHaveExecuted || this.#mayBeKept(all, attempts))
     }
   }
 
@@ -91,13 +96,8 @@ export class Submissions {
     attempts: readonly FailedAttempt[],
     mayBeKept: boolean,
   ): Promise<VerifiedReceipt> {
-    // A replica says so by its clock, even if it lacks the block that executed the transaction.
-    const expired = attempts.find(({ error }) => error.code === EXPIRED)
-    if (expired !== undefined) {
-      const receipt = await this.settle(transaction)
-      if (receipt !== undefined) return receipt
-      throw expired.error
-    }
+    // A replica reports expiry by its clock, even if it lacks the block that executed the transaction.
+    if (attempts.some(({ error }) => error.code === EXPIRED)) return this.#receiptOfExpired(transaction)
     const error = this.#requests.errorOf(attempts)
     if (!mayBeKept) throw error
     const refusal = attempts.findLast((attempt) => wasAnswered(attempt) && !mayHaveArrived(attempt))
@@ -105,13 +105,41 @@ export class Submissions {
     throw new OutcomeUnknownError(transaction, reason ?? (await this.#reason()), error, refusal?.error.code)
   }
 
-  /** As `EtalonClient.outcome`. */
-  async outcome(transaction: EncodedTransaction): Promise<VerifiedReceipt | undefined> {
-    if ((await this.#requests.networkClock.nowMs()) > transaction.validUntilMs) return this.settle(transaction)
-    return this.submit(transaction, true).catch((error: EtalonError) => {
-      if (error.code !== EXPIRED) throw error
-      return undefined
-    })
+  /**
+   * Submits a transaction that may have been sent before. A refusal proves nothing about the earlier attempt.
+   * @throws EtalonError `transaction/expired` only with evidence; OutcomeUnknownError
+   */
+  async resubmit(transaction: EncodedTransaction, signal: AbortSignal): Promise<VerifiedReceipt> {
+    const nowMs = await this.#requests.networkClock.nowMs()
+    signal.throwIfAborted()
+    if (nowMs > transaction.validUntilMs) return this.#receiptOfExpired(transaction)
+    try {
+      return await this.submit(transaction, true, signal)
+    } catch (error) {
+      // Any replica can serve the receipt, even one that must not accept the transaction.
+      const receipt = error instanceof OutcomeUnknownError && (await this.lookUp(transaction.id))
+      if (!receipt) throw error
+      return receipt
+    }
+  }
+
+  /** Asks all replicas for a receipt at once. Finding none proves nothing. */
+  async lookUp(id: Digest): Promise<VerifiedReceipt | undefined> {
+    const requests = this.#requests
+    const question = { timeoutMs: Math.min(requests.timeoutMs, LOOKUP_MS) }
+    const answers = await gather(
+      requests.urls,
+      (url, signal) => requests.askOne(url, `/v1/transactions/${id}`, { ...question, signal }, this.receiptReader(id)),
+      (all) => all.some((answer) => 'value' in answer),
+    )
+    return answers.find((answer) => 'value' in answer)?.value
+  }
+
+  async #receiptOfExpired(transaction: EncodedTransaction): Promise<VerifiedReceipt> {
+    const receipt = await this.settle(transaction)
+    if (receipt !== undefined) return receipt
+    const { id, validUntilMs } = transaction
+    throw new EtalonError(EXPIRED, `transaction ${id} never executed: it was valid until ${timeText(validUntilMs)}`)
   }
 
   /**
@@ -128,7 +156,7 @@ export class Submissions {
       let later = await this.#blocks.newest(isLater)
       if (!isLater(later)) {
         // An idle network creates no blocks. This makes it order the transaction, which a later block then skips.
-        const answer = await this.#send(transaction, '?settle=true')
+        const answer = await this.#send(transaction, null, '?settle=true')
         if ('value' in answer) return answer.value
         later = await this.#blocks.newest(isLater)
       }

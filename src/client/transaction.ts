@@ -2,6 +2,7 @@ import { utf8 } from '../base/bytes.js'
 import type { CryptoSuite } from '../base/crypto/index.js'
 import { EtalonError } from '../base/errors.js'
 import { NodeBuffer } from '../base/node-buffer.js'
+import { keyedNonce, NONCE_BYTES, withSortedKeys } from '../protocol/codec/idempotency.js'
 import { argumentsText } from '../protocol/codec/nesting.js'
 import { digestBytes, transactionDigest, transactionStatement } from '../protocol/codec/statements.js'
 import { encodeTransaction, encodeTransactionBody } from '../protocol/codec/transaction.js'
@@ -22,6 +23,8 @@ export interface Call {
   readonly args: unknown
   /** The latest block time at which the transaction can be executed. */
   readonly validUntilMs: TimeMs
+  /** Makes the encoding deterministic: equal calls get the same id, whatever the order of their arguments' keys. */
+  readonly idempotencyKey?: string | undefined
 }
 
 /** An encoded transaction and its id, which is used to look up its receipt. */
@@ -32,7 +35,6 @@ export interface EncodedTransaction {
   readonly validUntilMs: TimeMs
 }
 
-const NONCE_BYTES = 12
 const NO_SIGNATURE = new Uint8Array(0)
 
 /** A call for random bytes costs far more than the bytes themselves, so nonces are taken from a buffer. */
@@ -82,7 +84,8 @@ export function encodeCall(
     'signer' in identity
       ? { mode: 'signed', keyType: identity.signer.keyType, publicKey: identity.signer.publicKey }
       : { mode: 'vouched', client: identity.client }
-  const json = jsonOf(call.args)
+  const { idempotencyKey: key } = call
+  const json = key === undefined ? jsonOf(call.args) : withSortedKeys(jsonOf(call.args))
   const body = encodeTransactionBody(network.networkId, {
     organization: identity.organization,
     authentication,
@@ -90,7 +93,8 @@ export function encodeCall(
     method: call.method,
     args: NodeBuffer?.from(json, 'utf8') ?? utf8(json),
     validUntilMs: call.validUntilMs,
-    nonce: nextNonce(),
+    nonce:
+      key === undefined ? nextNonce() : keyedNonce(network.sha256, 'signer' in identity ? '' : identity.client, key),
   })
   const id = transactionDigest(network.sha256, network.networkId, body)
   const sealed = (signature: Uint8Array): EncodedTransaction => ({

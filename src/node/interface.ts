@@ -1,12 +1,15 @@
 import type { CryptoSuite } from '../base/crypto/suite.js'
+import type { CallOptions, QueryOptions, WaitOptions } from '../client/call-options.js'
 import type { ContractCalls, ContractHandle } from '../client/contract-handle.js'
+import type { EncodedTransaction } from '../client/transaction.js'
+import type { VerifiedReceipt } from '../client/verified-receipt.js'
 import type { Contract } from '../contracts/engine/contract.js'
 import type { Runtime } from '../contracts/engine/interface.js'
 import type { Ledger, Logger, Transport } from '../protocol/ports.js'
 import type { Digest, Genesis, ReplicaId } from '../protocol/types/index.js'
 import type { ReplicaInterface } from '../replica/interface.js'
 import type { NodeStatus } from './api/responses.js'
-import type { CallOptions, FinalCallOf, NodeBlock, NodeBlocksOptions, QueryOptions } from './embedded/types.js'
+import type { FinalCallOf, NodeBlock, NodeBlocksOptions } from './embedded/types.js'
 
 /** A node's replica. */
 export interface NodeReplica extends ReplicaInterface {
@@ -39,6 +42,15 @@ export interface Node {
     definition: C,
     defaults?: CallOptions & QueryOptions,
   ): ContractHandle<C, CallOptions, QueryOptions>
+  /**
+   * Determines a transaction's outcome after an `OutcomeUnknownError`. It looks for the receipt first, and otherwise
+   * resends the transaction while it is still valid.
+   * @returns the receipt, or `undefined` if this node's ledger proves that the transaction expired without executing
+   * @throws OutcomeUnknownError if the outcome is still unknown, for example because the node lacks blocks
+   * @example
+   * const receipt = await node.outcome(error.transaction)
+   */
+  outcome(transaction: EncodedTransaction, options?: WaitOptions): Promise<VerifiedReceipt | undefined>
   /**
    * Yields each final block exactly once and in order, with its calls' arguments and receipts. It reads past blocks
    * from the ledger, and then waits for new ones. A slow consumer does not hold up the replica.

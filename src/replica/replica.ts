@@ -3,6 +3,7 @@ import { EtalonError } from '../base/errors.js'
 import { shield } from '../base/shield.js'
 import type {
   Batch,
+  BlockHeader,
   Evidence,
   FinalityCertificate,
   Height,
@@ -22,6 +23,7 @@ import type { OrderedCall, Place } from './intake/ordered-calls.js'
 import type { PeerTime } from './intake/peer-time.js'
 import { diskFull, halted } from './intake/refusals.js'
 import type { OnEachOutcome, OnOutcome, ReplicaInterface, ReplicaStatus, Submitter } from './interface.js'
+import { expiredCall } from './maintenance/governance-call.js'
 import { Housekeeping } from './maintenance/housekeeping.js'
 import type { ReplicaOptions } from './options.js'
 import { concernsPeers } from './ordering/admitted-peers.js'
@@ -62,6 +64,7 @@ export class Replica implements ReplicaInterface {
   /** The restored write-ahead log, kept until `start` consumes it. */
   #log: RestoredLog | undefined
   #stopping: Promise<void> | undefined
+  #laneTakeover: BlockHeader | undefined
 
   constructor(context: ReplicaContext, modules: ReplicaModules, options: ReplicaOptions) {
     const { ledger } = modules
@@ -189,6 +192,27 @@ export class Replica implements ReplicaInterface {
   /** Cheaper than `status().observer`. */
   isObserver(): boolean {
     return this.#parts.observing.isObserver
+  }
+
+  /** Returns false once the replica has halted or begun to stop. */
+  isRunning(): boolean {
+    return this.#parts.health.isRunning && this.#stopping === undefined
+  }
+
+  /** Returns whether this replica can order its clients' transactions, which requires a key in the current view. */
+  hasLane(): boolean {
+    return this.#parts.cores.signer !== undefined
+  }
+
+  /** Returns the first final block with a batch of this process. No later block has a batch of an earlier process. */
+  laneTakeover(): BlockHeader | undefined {
+    return this.#laneTakeover
+  }
+
+  /** Makes an idle network produce a block, by ordering an expired transaction that every replica skips (rule L11). */
+  requestBlock(): void {
+    const { lane } = this.#parts
+    if (this.isRunning() && this.hasLane() && lane.isIdle) lane.add(expiredCall(this.context))
   }
 
   status(): ReplicaStatus {
@@ -328,6 +352,8 @@ export class Replica implements ReplicaInterface {
     counters.add('transactions', block.transactions.length)
     this.#parts.time.refund(value.batches)
     const head = heads.find((one) => one.lane === self)
+    if (this.#laneTakeover === undefined && lane.isOwnHead(head, value.batches))
+      this.#laneTakeover = block.sealed.header
     if (head !== undefined) lane.taken(head)
     const changed = views.note(changes)
     const isLast = block.sealed.header.height === views.lastHeight()

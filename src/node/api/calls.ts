@@ -1,24 +1,19 @@
 import type { FastifyInstance } from 'fastify'
 import Type from 'typebox'
-import { toHex, utf8 } from '../../base/bytes.js'
+import { utf8 } from '../../base/bytes.js'
 import { validityMs } from '../../protocol/codec/genesis.js'
+import { IDEMPOTENCY_KEY_MAX, keyedNonce, NONCE_BYTES } from '../../protocol/codec/idempotency.js'
 import { argumentsText } from '../../protocol/codec/nesting.js'
-import { transactionId } from '../../protocol/codec/statements.js'
-import { encodeTransaction, encodeTransactionBody } from '../../protocol/codec/transaction.js'
-import type { Digest, TimeMs } from '../../protocol/types/index.js'
-import type { Outcome } from '../../replica/index.js'
+import type { TransactionFields } from '../../protocol/codec/transaction.js'
+import type { Digest } from '../../protocol/types/index.js'
+import type { Refusal } from '../../replica/index.js'
 import { clientOf, type RouteModules } from './modules.js'
 import { ProblemError } from './problems.js'
 import type { AcceptedCall } from './responses.js'
+import { JsonCalls } from './retries/json-calls.js'
 import { receiptFile } from './transactions.js'
 
-const NONCE_BYTES = 12
 const VALIDITY_MS = 45_000
-/**
- * Length of an `Idempotency-Key`.
- * @limit characters: `api/invalid-request`
- */
-export const IDEMPOTENCY_KEY_MAX = 255
 
 const Name = Type.String({ pattern: '^[a-z0-9][a-zA-Z0-9._-]{0,63}$' })
 
@@ -54,6 +49,7 @@ function textOf(args: unknown): string {
 /** Calls as JSON, for clients without the SDK. The replica encodes the transaction and vouches for the client. */
 export function callRoutes(app: FastifyInstance, modules: RouteModules): void {
   const { context, replica } = modules
+  const calls = new JsonCalls(modules)
 
   /**
    * The key determines the nonce, so equal requests are one transaction. Without a key, every request is a new one.
@@ -67,27 +63,7 @@ export function callRoutes(app: FastifyInstance, modules: RouteModules): void {
     if (key === '' || key.length > IDEMPOTENCY_KEY_MAX) {
       throw new ProblemError('api/invalid-request', `Idempotency-Key must have 1 to ${IDEMPOTENCY_KEY_MAX} characters`)
     }
-    return context.sha256(utf8(JSON.stringify(['etalon idempotency key', client, key]))).slice(0, NONCE_BYTES)
-  }
-
-  const encode = (
-    client: string,
-    { contract, method }: CallRequest['Params'],
-    args: unknown,
-    validUntilMs: TimeMs,
-    nonce: Uint8Array,
-  ): { readonly id: Digest; readonly bytes: Uint8Array } => {
-    const { networkId, organization, sha256 } = context
-    const body = encodeTransactionBody(networkId, {
-      organization,
-      authentication: { mode: 'vouched', client },
-      contract,
-      method,
-      args: utf8(textOf(args)),
-      validUntilMs,
-      nonce,
-    })
-    return { id: toHex(transactionId(sha256, networkId, body)), bytes: encodeTransaction(body, new Uint8Array(0)) }
+    return keyedNonce(context.sha256, client, key)
   }
 
   app.post<CallRequest>(
@@ -99,7 +75,7 @@ export function callRoutes(app: FastifyInstance, modules: RouteModules): void {
         querystring: CallQuery,
         headers: Type.Object({
           'idempotency-key': Type.Optional(
-            Type.String({ description: 'requests with the same key, call and `validUntil` are executed once' }),
+            Type.String({ description: 'requests with the same key, call and `validUntil` are executed at most once' }),
           ),
         }),
       },
@@ -115,27 +91,30 @@ export function callRoutes(app: FastifyInstance, modules: RouteModules): void {
           ? replica.status().timeMs + validityMs(context.genesis.parameters, VALIDITY_MS)
           : Number(validUntil)
       const key = headers['idempotency-key'] as string | undefined
-      const { id, bytes } = encode(
-        client,
-        params,
-        body ?? {},
+      const fields: TransactionFields = {
+        ...params,
+        organization: context.organization,
+        authentication: { mode: 'vouched', client },
+        args: utf8(textOf(body ?? {})),
         validUntilMs,
-        nonceOf(client, key, validUntil !== undefined),
-      )
-      let outcome: Outcome | undefined
-      const settled = new Promise<Outcome>((resolve) => {
-        replica.submitAll([bytes], wait === 'accepted' ? { client } : { client, address: ip }, (of) => {
-          outcome = of
-          resolve(of)
-        })
-      })
-      // A call without an address is not queued, so the replica has accepted or refused it by now.
-      if (wait === 'accepted' && outcome === undefined) {
+        nonce: nonceOf(client, key, validUntil !== undefined),
+      }
+      const isKeyed = key !== undefined
+      const { id, outcome } = await calls.submit({ fields, client, address: ip, isKeyed, wait })
+      if (outcome === undefined) {
         return reply.code(202).send({ transaction: id, validUntil: validUntilMs } satisfies AcceptedCall)
       }
-      const known = await settled
-      if (known.kind === 'refused') throw ProblemError.reported(known)
-      return reply.type('application/json').send(receiptFile(modules, known.block, known.index))
+      if (outcome.kind === 'refused') throw refusedCall(outcome, id, isKeyed)
+      return reply.type('application/json').send(receiptFile(modules, outcome.block, outcome.index))
     },
   )
+}
+
+/** Of all refusals, only `transaction/expired` says anything about an earlier request with the same key. */
+function refusedCall(refusal: Refusal, transaction: Digest, isKeyed: boolean): ProblemError {
+  const problem = { ...refusal, transaction }
+  if (!isKeyed || refusal.code === 'transaction/expired') return ProblemError.reported(problem)
+  const advice = 'An earlier attempt may have executed, so retry only with the same Idempotency-Key and validUntil.'
+  const isUnknown = refusal.code === 'transaction/outcome-unknown'
+  return ProblemError.reported({ ...problem, ...(isUnknown ? { remedy: advice } : { caution: advice }) })
 }

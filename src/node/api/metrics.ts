@@ -108,6 +108,13 @@ export function measured(replica: ApiModules['replica'], { submissions }: Metric
         onOutcome(outcome, position)
       })
     },
+    get timeMs() {
+      return replica.timeMs
+    },
+    isRunning: () => replica.isRunning(),
+    hasLane: () => replica.hasLane(),
+    laneTakeover: () => replica.laneTakeover(),
+    requestBlock: () => replica.requestBlock(),
     flush: () => replica.flush(),
     readIndex: () => replica.readIndex(),
     status: () => replica.status(),

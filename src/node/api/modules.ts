@@ -28,6 +28,11 @@ export interface ApiModules {
     | 'evidence'
     | 'snapshots'
     | 'budget'
+    | 'timeMs'
+    | 'isRunning'
+    | 'hasLane'
+    | 'laneTakeover'
+    | 'requestBlock'
   >
   readonly context: ReplicaContext
   readonly ledger: Ledger

@@ -45,6 +45,9 @@ export class ProblemError extends Error {
   /** Replaces the remedy of the code. */
   readonly remedy: string | undefined = undefined
   readonly forwarded: boolean | undefined = undefined
+  readonly transaction: string | undefined = undefined
+  /** Added to the remedy. */
+  readonly caution: string | undefined = undefined
 
   constructor(code: ErrorCode, detail: string, retryAfterMs?: number) {
     super(detail)
@@ -53,8 +56,16 @@ export class ProblemError extends Error {
   }
 
   /** A refusal that the replica or a contract reported. */
-  static reported(refusal: Pick<Problem, 'code' | 'detail'> & Partial<Problem & { forwarded: boolean }>): ProblemError {
-    const { code, detail, retryAfterMs, remedy, forwarded } = refusal
-    return Object.assign(new ProblemError('api/internal', detail, retryAfterMs), { code, remedy, forwarded })
+  static reported(
+    refusal: Pick<Problem, 'code' | 'detail'> & Partial<Problem & { forwarded: boolean; caution: string }>,
+  ): ProblemError {
+    const { code, detail, retryAfterMs, remedy, forwarded, transaction, caution } = refusal
+    return Object.assign(new ProblemError('api/internal', detail, retryAfterMs), {
+      code,
+      remedy,
+      forwarded,
+      transaction,
+      caution,
+    })
   }
 }

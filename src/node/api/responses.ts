@@ -103,6 +103,8 @@ export interface Problem extends ObserverMark {
   readonly remedy: string
   /** Time after which to retry, ms. */
   readonly retryAfterMs?: number
+  /** Id of the submitted transaction, for looking up its receipt. */
+  readonly transaction?: Digest
 }
 
 /** The outcomes of several transactions. */

@@ -108,7 +108,12 @@ function problemOf(
 ): Problem {
   if (error instanceof ProblemError) {
     const reported = reportedProblem(error.code, error.message, error.retryAfterMs, runtime.explain(error.code))
-    return { ...(error.forwarded === true ? asForwarded(reported) : reported), remedy: error.remedy ?? reported.remedy }
+    const { forwarded, remedy = reported.remedy, caution, transaction } = error
+    return {
+      ...(forwarded === true ? asForwarded(reported) : reported),
+      remedy: caution === undefined ? remedy : `${remedy} ${caution}`,
+      ...(transaction === undefined ? {} : { transaction }),
+    }
   }
   const thrown: unknown = error
   if (isDamage(thrown))

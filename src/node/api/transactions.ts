@@ -4,6 +4,7 @@ import { fromBase64, toBase64 } from '../../base/bytes.js'
 import { openBody } from '../../protocol/chain/index.js'
 import { decodeReceipt } from '../../protocol/codec/block.js'
 import { formatProvenReceipt, type ProvenReceipt } from '../../protocol/codec/proven-receipt.js'
+import { decodeTransaction, isRefused } from '../../protocol/codec/transaction.js'
 import { type Digest, type Height, LIMITS } from '../../protocol/types/index.js'
 import {
   type FinalBlock,
@@ -16,7 +17,7 @@ import {
 import { atLeast, MinHeight, type MinHeightQuery, observerMark, type RouteModules, submitterOf } from './modules.js'
 import { asForwarded, ProblemError, problem, reportedProblem } from './problems.js'
 import { requireOwnReader } from './readers.js'
-import type { BatchResults, TransactionContent } from './responses.js'
+import type { BatchResults, Problem, TransactionContent } from './responses.js'
 import { clientHas, markUnchanging } from './unchanged.js'
 
 /**
@@ -82,7 +83,10 @@ export function transactionRoutes(app: FastifyInstance, modules: RouteModules): 
       }
       const settles = request.query.settle === 'true'
       const outcome = await submit(request.body, { ...submitterOf(modules, request.headers, request.ip), settles })
-      if (outcome.kind === 'refused') throw ProblemError.reported(isOldPython(request) ? uncounted(outcome) : outcome)
+      if (outcome.kind === 'refused') {
+        const refusal = isOldPython(request) ? uncounted(outcome) : outcome
+        throw ProblemError.reported({ ...refusal, ...openOutcome(modules, request.body, refusal) })
+      }
       return reply.type('application/json').send(fileOf(outcome))
     },
   )
@@ -107,7 +111,11 @@ export function transactionRoutes(app: FastifyInstance, modules: RouteModules): 
         const { code, detail, retryAfterMs } = outcome
         const reported = reportedProblem(code, detail, retryAfterMs, modules.runtime.explain(code))
         return {
-          problem: { ...(outcome.forwarded === true ? asForwarded(reported) : reported), ...observerMark(modules) },
+          problem: {
+            ...(outcome.forwarded === true ? asForwarded(reported) : reported),
+            ...openOutcome(modules, bytes, outcome),
+            ...observerMark(modules),
+          },
         }
       })
       return { results: await Promise.all(results) }
@@ -157,6 +165,19 @@ export function transactionRoutes(app: FastifyInstance, modules: RouteModules): 
       return reply.type('application/json').send(receiptFile(modules, block, location.index))
     },
   )
+}
+
+/**
+ * Names the transaction in a refusal that leaves its outcome open. These routes report expiry by the clock alone, and
+ * leave the proof to the SDK, so they must not advise a new submission.
+ */
+function openOutcome({ context }: RouteModules, bytes: Uint8Array, { code }: Refusal): Partial<Problem> {
+  if (code !== 'transaction/expired' && code !== 'transaction/outcome-unknown') return {}
+  const decoded = decodeTransaction(context, bytes)
+  if (isRefused(decoded)) return {}
+  const remedy =
+    'It may have executed earlier. Check with `etalon tx wait` or `EtalonClient.outcome` before replacing it.'
+  return { transaction: decoded.id, ...(code === 'transaction/expired' ? { remedy } : {}) }
 }
 
 /** Recognizes the Python client up to 0.5.0, which counts equal codes by address whatever their status. */

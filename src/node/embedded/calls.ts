@@ -1,15 +1,16 @@
 import { EtalonError } from '../../base/errors.js'
 import { isBusy, retry, waitToRetry } from '../../client/busy-retry.js'
+import { type CallerOptions, type CallOptions, checkCallOptions } from '../../client/call-options.js'
+import { abandonedCall } from '../../client/cancellable-call.js'
 import { OutcomeUnknownError } from '../../client/outcome-unknown.js'
+import { type Abandonment, alreadyAbandoned, untilAbandoned } from '../../client/time-limit.js'
 import { type EncodedTransaction, encodeCall, type Identity } from '../../client/transaction.js'
-import { type VerifiedReceipt, verifiedReceipt } from '../../client/verified-receipt.js'
+import type { VerifiedReceipt } from '../../client/verified-receipt.js'
 import { validityMs } from '../../protocol/codec/genesis.js'
 import { REPLICA_CLIENT } from '../../protocol/types/index.js'
 import type { OrderedCall, Outcome, Place, Refusal } from '../../replica/index.js'
-import { provenReceipt } from '../api/index.js'
 import { type Call, type CallModules, refusalError } from './modules.js'
-import { type Abandonment, cancelled, checkWaitOptions, untilAbandoned } from './time-limit.js'
-import type { CallerOptions, CallOptions } from './types.js'
+import { receiptOf, settleRefused } from './outcomes.js'
 
 /** The client that a replica vouches for, unless the program names another one. */
 const EMBEDDED_CLIENT = 'embedded'
@@ -25,8 +26,10 @@ const LEAVE_OUTCOME_OPEN: readonly string[] = ['replica/halted', 'replica/stoppi
 export function submitCall(modules: CallModules, call: Call, options: CallOptions): Promise<VerifiedReceipt> {
   // An async function would cost each call another promise.
   try {
-    checkWaitOptions(options, 'call')
-    const pending = new PendingCall(modules, call, identityOf(modules, options))
+    checkCallOptions(options)
+    const early = alreadyAbandoned(options)
+    if (early !== undefined) throw abandonedCall(early, options.idempotencyKey !== undefined)
+    const pending = new PendingCall(modules, call, options)
     return untilAbandoned(options, pending.receipt(), (why) => pending.abandon(why))
   } catch (error) {
     return Promise.reject(error)
@@ -34,10 +37,6 @@ export function submitCall(modules: CallModules, call: Call, options: CallOption
 }
 
 function identityOf({ context }: CallModules, caller: CallerOptions): Identity {
-  if ('key' in caller && caller.key === undefined) {
-    const remedy = '`readMemberKey` returns `undefined` if its input is not a member key file. Check the file.'
-    throw new EtalonError('client/no-identity', 'the option `key` is undefined', { remedy })
-  }
   const { client = EMBEDDED_CLIENT, key = { organization: context.organization, client } } = caller
   if ('client' in key && key.client === REPLICA_CLIENT)
     throw new EtalonError('api/unauthorized', `only the replica itself may use the name ${REPLICA_CLIENT}`)
@@ -52,16 +51,23 @@ const pauseAfter = (outcome: Outcome): number | undefined =>
 class PendingCall {
   readonly #modules: CallModules
   readonly #call: OrderedCall
+  readonly #isKeyed: boolean
+  /** The program gave a deadline that had already passed. */
+  readonly #isLate: boolean
   /** A promise while an asynchronous signer is working. */
   #transaction: EncodedTransaction | Promise<EncodedTransaction>
   #place: Place | undefined
   #isAbandoned = false
 
-  constructor(modules: CallModules, call: Call, key: Identity) {
+  constructor(modules: CallModules, call: Call, options: CallOptions) {
+    const key = identityOf(modules, options)
+    const { idempotencyKey, validUntil } = options
     const { context, replica } = modules
-    const validUntilMs = replica.timeMs + validityMs(context.genesis.parameters, VALIDITY_MS)
+    const validUntilMs = validUntil ?? replica.timeMs + validityMs(context.genesis.parameters, VALIDITY_MS)
     this.#modules = modules
-    this.#transaction = encodeCall(context, key, { ...call, validUntilMs })
+    this.#transaction = encodeCall(context, key, { ...call, validUntilMs, idempotencyKey })
+    this.#isKeyed = idempotencyKey !== undefined
+    this.#isLate = validUntil !== undefined && validUntil < replica.timeMs
     this.#call = {
       caller: 'signer' in key ? `key ${key.signer.publicKey}` : `client ${key.client}`,
       submitter: 'client' in key ? { client: key.client } : {},
@@ -70,19 +76,21 @@ class PendingCall {
   }
 
   async receipt(): Promise<VerifiedReceipt> {
-    const { context } = this.#modules
     let outcome = await this.#submit()
     if (pauseAfter(outcome) !== undefined) outcome = await this.#retry(outcome)
-    if (outcome.kind === 'refused') throw this.#errorOf(outcome)
-    return verifiedReceipt(context.networkId, provenReceipt(this.#modules, outcome.block, outcome.index))
+    if (outcome.kind === 'final') return receiptOf(this.#modules, outcome)
+    // Only the ledger can prove that an earlier attempt did not execute, or that a call has expired.
+    const needsProof = this.#isKeyed || this.#isLate || outcome.code === 'transaction/expired'
+    if (!needsProof) throw this.#errorOf(outcome)
+    return await settleRefused(this.#modules, await this.#transaction, outcome)
   }
 
   /** Withdraws the call if it has not left the queue, and returns the error that says whether it has. */
   abandon(why: Abandonment): EtalonError {
     this.#isAbandoned = true
     const sent = this.#withdraw()
-    if (sent === undefined) return cancelled('call', why)
-    return new OutcomeUnknownError(sent, `the call was abandoned after it was sent: ${why.text}`, why.cause)
+    const signed = this.#transaction instanceof Promise ? undefined : this.#transaction
+    return abandonedCall(why, this.#isKeyed, this.#isKeyed ? signed : sent)
   }
 
   async #retry(refusal: Outcome): Promise<Outcome> {

@@ -1,10 +1,10 @@
 import { EtalonError } from '../../base/errors.js'
 import { backoffMs, isBusy, retry } from '../../client/busy-retry.js'
+import { badOption, checkWaitOptions, type QueryOptions } from '../../client/call-options.js'
+import { type Abandonment, alreadyAbandoned, cancelled, untilAbandoned } from '../../client/time-limit.js'
 import { jsonOf } from '../../client/transaction.js'
 import type { Answer } from '../../contracts/index.js'
 import { type Call, type CallModules, refusalError } from './modules.js'
-import { type Abandonment, badOption, cancelled, checkWaitOptions, untilAbandoned } from './time-limit.js'
-import type { QueryOptions } from './types.js'
 
 /**
  * Time an embedding program's query waits for a busy replica.
@@ -27,7 +27,9 @@ export async function runQuery(modules: CallModules, call: Call, options: QueryO
   const { fresh = false, minHeight = 0, signal } = options
   if (typeof fresh !== 'boolean') throw badOption('fresh', fresh, '`true` or `false`')
   if (!Number.isSafeInteger(minHeight) || minHeight < 0) throw badOption('minHeight', minHeight, "a receipt's `height`")
-  checkWaitOptions(options, 'query')
+  checkWaitOptions(options)
+  const early = alreadyAbandoned(options)
+  if (early !== undefined) throw cancelled('query', early)
   const { timeoutMs = fresh || minHeight > 0 ? CATCH_UP_MS_MAX : undefined } = options
   const query = new PendingQuery(modules, call)
   return await untilAbandoned({ signal, timeoutMs }, query.answer(fresh, minHeight), (why) => query.abandon(why))

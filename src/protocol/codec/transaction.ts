@@ -171,6 +171,12 @@ function readTransaction(context: CodecContext, { bytes, body, signature, refusa
   return problem === undefined ? transaction : refuse('transaction/malformed', problem)
 }
 
+/** Reads a transaction's nonce, which decoding leaves out because execution does not need it. */
+export function nonceOf({ bytes }: Transaction): Uint8Array {
+  bodyReader.read(readEnvelope(bytes).body)
+  return bodyReader.bytes(BODY.nonce)
+}
+
 const inexact = (): Refused<TransactionCode> =>
   refuse('transaction/malformed', 'not a protobuf message in its only encoding; encode it with the SDK')
 

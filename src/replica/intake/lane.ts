@@ -3,7 +3,14 @@ import { renewed } from '../../base/renewed.js'
 import { batchStatement } from '../../protocol/chain/index.js'
 import { batchDigest } from '../../protocol/codec/statements.js'
 import { encodeBatch, encodeBatchBody } from '../../protocol/codec/transaction.js'
-import { type Batch, type LanePlace, LIMITS, type TimeMs, type Transaction } from '../../protocol/types/index.js'
+import {
+  type Batch,
+  type Digest,
+  type LanePlace,
+  LIMITS,
+  type TimeMs,
+  type Transaction,
+} from '../../protocol/types/index.js'
 import type { ReplicaContext, ReplicaModules } from '../context.js'
 import type { Report } from '../events.js'
 import { readHead } from '../execution/lane-heads.js'
@@ -73,6 +80,16 @@ export class Lane {
   /** Number of transactions that are not in a batch yet. */
   get gathered(): number {
     return this.#gathered.length
+  }
+
+  get isIdle(): boolean {
+    return this.#gathered.length === 0 && this.#inFlight.size === 0
+  }
+
+  /** Returns whether a block with these batches has moved the lane's head to a batch that this process packed. */
+  isOwnHead(head: LanePlace | undefined, batches: readonly Digest[]): boolean {
+    const batch = head?.incarnation === this.#incarnation ? this.#inFlight.get(head.number) : undefined
+    return batch !== undefined && batches.includes(batch.digest)
   }
 
   get gatheredBytes(): number {

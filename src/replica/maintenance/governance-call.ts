@@ -1,8 +1,14 @@
+import { assert } from '../../base/assert.js'
 import { utf8 } from '../../base/bytes.js'
 import { validityMs } from '../../protocol/codec/genesis.js'
 import { taggedHash } from '../../protocol/codec/statements.js'
-import { encodeTransaction, encodeTransactionBody } from '../../protocol/codec/transaction.js'
-import { REPLICA_CLIENT, type TimeMs } from '../../protocol/types/index.js'
+import {
+  decodeTransaction,
+  encodeTransaction,
+  encodeTransactionBody,
+  isRefused,
+} from '../../protocol/codec/transaction.js'
+import { REPLICA_CLIENT, type TimeMs, type Transaction } from '../../protocol/types/index.js'
 import type { ReplicaContext } from '../context.js'
 
 const VALIDITY_MS = 30_000
@@ -28,4 +34,11 @@ export function governanceCall(
     nonce: taggedHash(sha256, 'etalon/announcement/1', utf8(`${text} ${nowMs}`)).subarray(0, 12),
   })
   return encodeTransaction(body, new Uint8Array(0))
+}
+
+/** Returns a transaction that expired in 1970. It can be ordered, but never executes. */
+export function expiredCall(context: ReplicaContext): Transaction {
+  const transaction = decodeTransaction(context, governanceCall(context, 0, 'ready', {}))
+  assert(!isRefused(transaction), "a replica's own call must be well-formed")
+  return transaction
 }

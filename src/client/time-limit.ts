@@ -1,5 +1,5 @@
-import { EtalonError } from '../../base/errors.js'
-import type { WaitOptions } from './types.js'
+import { EtalonError } from '../base/errors.js'
+import { checkWaitOptions, type WaitOptions } from './call-options.js'
 
 /** Longer delays make `setTimeout` fire at once, ms. */
 const TIMER_MS_MAX = 2 ** 31 - 1
@@ -15,20 +15,26 @@ export interface Abandonment {
 /** Calls that share a signal share one listener, because Node warns of more than ten and adds each in linear time. */
 const waitingOn = new WeakMap<AbortSignal, { readonly callbacks: Set<() => void>; readonly listener: () => void }>()
 
-export function badOption(name: string, value: unknown, expected: string): EtalonError {
-  return new EtalonError('client/bad-arguments', `\`${name}\` cannot be ${String(value)}`, {
-    remedy: `Pass ${expected}.`,
-  })
+/** Returns why work must not even begin, or `undefined` if it may. */
+export function alreadyAbandoned({ signal, timeoutMs }: WaitOptions): Abandonment | undefined {
+  if (signal?.aborted === true) return aborted(signal)
+  return timeoutMs === 0 ? timedOut(0) : undefined
 }
 
-/** @throws EtalonError `client/bad-arguments`, or `client/cancelled` if there is no time to begin */
-export function checkWaitOptions({ signal, timeoutMs }: WaitOptions, what: 'call' | 'query'): void {
-  if (signal !== undefined && typeof signal?.addEventListener !== 'function')
-    throw badOption('signal', signal, 'an `AbortSignal`')
-  if (timeoutMs !== undefined && !(typeof timeoutMs === 'number' && timeoutMs >= 0))
-    throw badOption('timeoutMs', timeoutMs, 'a positive number of milliseconds')
-  if (signal?.aborted === true) throw cancelled(what, aborted(signal))
-  if (timeoutMs === 0) throw cancelled(what, timedOut(0))
+/** Runs work with a signal that aborts when the program cancels it or its time is up. */
+export async function cancellable<T>(
+  options: WaitOptions,
+  work: (signal: AbortSignal) => Promise<T>,
+  errorOf: (why: Abandonment) => EtalonError,
+): Promise<T> {
+  checkWaitOptions(options)
+  const early = alreadyAbandoned(options)
+  if (early !== undefined) throw errorOf(early)
+  const controller = new AbortController()
+  return await untilAbandoned(options, work(controller.signal), (why) => {
+    controller.abort()
+    return errorOf(why)
+  })
 }
 
 export function cancelled(what: 'call' | 'query', { text, cause }: Abandonment): EtalonError {

@@ -1,0 +1,65 @@
+import type { TransactionFields } from '../../../protocol/codec/transaction.js'
+import type { Digest } from '../../../protocol/types/index.js'
+import type { Outcome } from '../../../replica/index.js'
+import type { ApiModules } from '../modules.js'
+import { type EncodedCall, encodeVouched, KeyedCalls } from './keyed-calls.js'
+import { settleExpired } from './settlement.js'
+
+/** How long `wait=accepted` waits for a restarted replica to find earlier attempts of a keyed call, in ms. */
+const ACCEPT_WAIT_MS = 3_000
+
+interface JsonCall {
+  readonly fields: TransactionFields
+  readonly client: string
+  readonly address: string
+  readonly isKeyed: boolean
+  readonly wait: 'final' | 'accepted'
+}
+
+interface Submitted {
+  readonly id: Digest
+  /** Absent if the call is pending, and its client does not wait. */
+  readonly outcome?: Outcome | undefined
+}
+
+/** Submits the calls of `POST /v1/calls`. Their clients have no SDK, so the replica itself proves that one expired. */
+export class JsonCalls {
+  readonly #modules: ApiModules
+  readonly #keyed: KeyedCalls
+
+  constructor(modules: ApiModules) {
+    this.#modules = modules
+    this.#keyed = new KeyedCalls(modules)
+  }
+
+  submit(call: JsonCall): Promise<Submitted> {
+    const { context, replica } = this.#modules
+    const own = encodeVouched(context, call.fields)
+    const submitted = this.#submit(call, own)
+    if (!call.isKeyed || call.wait === 'final' || call.fields.validUntilMs < replica.timeMs) return submitted
+    // Without a quorum, the search for earlier attempts cannot finish. The call then stays pending in the background.
+    return new Promise((resolve, reject) => {
+      const timer = setTimeout(() => resolve({ id: own.id }), ACCEPT_WAIT_MS)
+      submitted.finally(() => clearTimeout(timer)).then(resolve, reject)
+    })
+  }
+
+  async #submit(call: JsonCall, own: EncodedCall): Promise<Submitted> {
+    const { fields, isKeyed } = call
+    const first = isKeyed ? await this.#keyed.resolve(fields, own) : own
+    if ('kind' in first) return { id: own.id, outcome: first }
+    const { id, bytes } = first
+    const outcome = await this.#order(call, bytes)
+    if (outcome?.kind !== 'refused' || outcome.code !== 'transaction/expired') return { id, outcome }
+    const settled = isKeyed ? this.#keyed.settle(fields, id) : settleExpired(this.#modules, { ...fields, id })
+    return { id, outcome: await settled }
+  }
+
+  #order({ client, address, wait }: JsonCall, bytes: Uint8Array): Promise<Outcome | undefined> {
+    return new Promise((resolve) => {
+      this.#modules.replica.submitAll([bytes], wait === 'accepted' ? { client } : { client, address }, resolve)
+      // A call without an address is not queued, so the replica has accepted or refused it by now.
+      if (wait === 'accepted') resolve(undefined)
+    })
+  }
+}

@@ -1,0 +1,165 @@
+import { assert } from '../../../base/assert.js'
+import { transactionDigest } from '../../../protocol/codec/statements.js'
+import {
+  encodeTransaction,
+  encodeTransactionBody,
+  type TransactionFields,
+} from '../../../protocol/codec/transaction.js'
+import type { Digest, TimeMs } from '../../../protocol/types/index.js'
+import type { Outcome, Refusal, ReplicaContext } from '../../../replica/index.js'
+import type { ApiModules } from '../modules.js'
+import { fingerprintOf, vouchedCalls } from './call-search.js'
+import { advanceUntil, findReceipt, SETTLE_WAIT_MS_MAX, settleExpired } from './settlement.js'
+
+/**
+ * Memory for HTTP calls with an `Idempotency-Key` that have not expired. A final call takes 256 bytes.
+ * @limit bytes: `replica/busy`
+ */
+export const KEYED_CALL_BYTES_MAX = 256 * 1024 * 1024
+const ENTRY_BYTES = 256
+const SWEEP_INTERVAL_MS = 1_000
+
+export interface EncodedCall {
+  readonly id: Digest
+  readonly bytes: Uint8Array
+}
+
+interface Attempt {
+  readonly id: Digest
+  readonly validUntilMs: TimeMs
+  /** Dropped once the call is in the ledger. */
+  bytes: Uint8Array | undefined
+}
+
+export function encodeVouched({ networkId, sha256 }: ReplicaContext, fields: TransactionFields): EncodedCall {
+  const body = encodeTransactionBody(networkId, fields)
+  return { id: transactionDigest(sha256, networkId, body), bytes: encodeTransaction(body, new Uint8Array(0)) }
+}
+
+const busy = (detail: string): Refusal => ({ kind: 'refused', code: 'replica/busy', detail, retryAfterMs: 1_000 })
+
+/**
+ * Recognizes a retried HTTP call even if its JSON keys come in another order, which gives it another id (rule L11).
+ *
+ * Invariant: of all encodings of one call, only one can execute. This process submits only the first that it receives.
+ * Before that, it waits until no batch of an earlier process can execute any more, and searches the ledger.
+ */
+export class KeyedCalls {
+  readonly #modules: ApiModules
+  /** The first attempt of each call, by fingerprint. It is kept until a block is later than its deadline. */
+  readonly #attempts = new Map<string, Attempt>()
+  #bytes = 0
+  #sweptMs = Number.NEGATIVE_INFINITY
+  /** Executed calls that an earlier process may have submitted, by fingerprint. */
+  readonly #inherited = new Map<string, Digest>()
+  #inheritedUntilMs = Number.POSITIVE_INFINITY
+  #loading: Promise<void> | undefined
+  #isLoaded = false
+
+  constructor(modules: ApiModules) {
+    this.#modules = modules
+  }
+
+  /** Returns the transaction to submit for a call, or the outcome if nothing must be submitted. */
+  async resolve(fields: TransactionFields, own: EncodedCall): Promise<EncodedCall | Outcome> {
+    const { context, ledger, replica } = this.#modules
+    const { validUntilMs } = fields
+    const hasExpired = (): boolean => validUntilMs < replica.timeMs
+    // The replica refuses these itself. Remembering distant deadlines would fill the memory for good.
+    if (!replica.isRunning() || validUntilMs > replica.timeMs + this.#horizonMs) return own
+    const receipt = findReceipt(this.#modules, own.id)
+    if (receipt !== undefined) return receipt
+    if (hasExpired()) return await this.settle(fields, own.id)
+    if (!replica.hasLane()) return own
+
+    this.#sweep()
+    const fingerprint = fingerprintOf(context, fields)
+    const attempt = this.#attempts.get(fingerprint) ?? this.#remember(fingerprint, { ...own, validUntilMs })
+    if (attempt === undefined) return busy('too many calls with an Idempotency-Key are pending')
+    while (!this.#isLoaded && !hasExpired() && replica.isRunning()) await this.#loadInherited()
+    if (!replica.isRunning()) return own
+    if (hasExpired()) return await this.settle(fields, attempt.id)
+
+    assert(ledger.tip().header.timeMs <= validUntilMs, 'a call that is still valid must not have been swept')
+    const inherited = this.#inherited.get(fingerprint)
+    if (inherited === undefined && attempt.bytes !== undefined) return { id: attempt.id, bytes: attempt.bytes }
+    return findReceipt(this.#modules, inherited ?? attempt.id) ?? busy('the block with its receipt cannot be read')
+  }
+
+  /** Determines the outcome of an expired call, in whichever key order it was first sent. */
+  settle(fields: TransactionFields, id: Digest): Promise<Outcome> {
+    const { context, ledger } = this.#modules
+    const { validUntilMs, nonce } = fields
+    const period = { fromMs: validUntilMs - context.genesis.parameters.dedupWindowMs, toMs: validUntilMs }
+    return settleExpired(this.#modules, { id, validUntilMs }, async () => {
+      const fingerprint = fingerprintOf(context, fields)
+      for await (const call of vouchedCalls(this.#modules, period, nonce)) {
+        if (call.fingerprint === fingerprint && ledger.locate(call.id, call.height) !== undefined) return call.id
+      }
+      return undefined
+    })
+  }
+
+  /** No replica accepts a deadline that is further ahead than this. The margin covers the time a call is queued. */
+  get #horizonMs(): number {
+    const { dedupWindowMs, clockDriftMsMax } = this.#modules.context.genesis.parameters
+    return 2 * (dedupWindowMs + clockDriftMsMax)
+  }
+
+  #remember(fingerprint: string, attempt: Attempt): Attempt | undefined {
+    const size = ENTRY_BYTES + (attempt.bytes?.length ?? 0)
+    if (this.#bytes + size > KEYED_CALL_BYTES_MAX) return undefined
+    this.#attempts.set(fingerprint, attempt)
+    this.#bytes += size
+    return attempt
+  }
+
+  #sweep(): void {
+    if (performance.now() - this.#sweptMs < SWEEP_INTERVAL_MS) return
+    this.#sweptMs = performance.now()
+    const { ledger } = this.#modules
+    const tipMs = ledger.tip().header.timeMs
+    if (tipMs > this.#inheritedUntilMs) this.#inherited.clear()
+    for (const [fingerprint, attempt] of this.#attempts) {
+      const hasExpired = attempt.validUntilMs < tipMs
+      if (attempt.bytes !== undefined && (hasExpired || ledger.locate(attempt.id, Infinity) !== undefined)) {
+        this.#bytes -= attempt.bytes.length
+        attempt.bytes = undefined
+      }
+      if (hasExpired) {
+        this.#attempts.delete(fingerprint)
+        this.#bytes -= ENTRY_BYTES
+      }
+    }
+    assert(this.#attempts.size > 0 || this.#bytes === 0, 'no memory may be counted without attempts')
+  }
+
+  /** Makes one attempt, which all waiting calls share, to read the calls of earlier processes. */
+  #loadInherited(): Promise<void> {
+    this.#loading ??= this.#load().finally(() => {
+      this.#loading = undefined
+    })
+    return this.#loading
+  }
+
+  async #load(): Promise<void> {
+    const { context, ledger, logger, replica } = this.#modules
+    const { dedupWindowMs } = context.genesis.parameters
+    const isWritten = (): boolean => ledger.tip().header.height >= (replica.laneTakeover()?.height ?? Infinity)
+    if (!(await advanceUntil(this.#modules, isWritten, SETTLE_WAIT_MS_MAX))) {
+      logger.warn(
+        { calls: this.#attempts.size },
+        'calls with an Idempotency-Key wait for this replica to order a batch',
+      )
+      return
+    }
+    const takeover = replica.laneTakeover()
+    assert(takeover !== undefined, 'a lane must stay taken over')
+    const period = { fromMs: ledger.tip().header.timeMs - dedupWindowMs, toMs: takeover.timeMs }
+    for await (const { id, fingerprint, height } of vouchedCalls(this.#modules, period)) {
+      if (ledger.locate(id, height) !== undefined) this.#inherited.set(fingerprint, id)
+    }
+    this.#inheritedUntilMs = takeover.timeMs + dedupWindowMs
+    this.#isLoaded = true
+  }
+}

@@ -1,0 +1,61 @@
+import { unlessDamaged } from '../../base/damage.js'
+import { EtalonError } from '../../base/errors.js'
+import { badOption, type WaitOptions } from '../../client/call-options.js'
+import { cancellableOutcome } from '../../client/cancellable-call.js'
+import { isInvalid, OutcomeUnknownError } from '../../client/outcome-unknown.js'
+import type { EncodedTransaction } from '../../client/transaction.js'
+import { type VerifiedReceipt, verifiedReceipt } from '../../client/verified-receipt.js'
+import { decodeTransaction, isRefused } from '../../protocol/codec/transaction.js'
+import { REPLICA_CLIENT } from '../../protocol/types/index.js'
+import type { Outcome, Refusal } from '../../replica/index.js'
+import { findReceipt, provenReceipt, settleExpired } from '../api/index.js'
+import { type CallModules, refusalError } from './modules.js'
+
+export const receiptOf = (modules: CallModules, { block, index }: Exclude<Outcome, Refusal>): VerifiedReceipt =>
+  verifiedReceipt(modules.context.networkId, provenReceipt(modules, block, index))
+
+/**
+ * Determines the outcome of a transaction that this replica refused, but that may have executed anyway.
+ * @throws EtalonError `transaction/expired` if it provably never executed; OutcomeUnknownError
+ */
+export async function settleRefused(
+  modules: CallModules,
+  transaction: EncodedTransaction,
+  refusal: Refusal,
+): Promise<VerifiedReceipt> {
+  const { replica } = modules
+  let outcome = storedReceipt(modules, transaction) ?? refusal
+  if (outcome.kind === 'final') return receiptOf(modules, outcome)
+  if (isInvalid(refusal)) throw refusalError(modules, refusal)
+  if (replica.isRunning() && transaction.validUntilMs < replica.timeMs) {
+    // An observer has no lane, so it asks its voters for the block that proves the expiry.
+    if (replica.isObserver()) replica.submit(transaction.bytes, { settles: true }, () => undefined)
+    outcome = await settleExpired(modules, transaction)
+    if (outcome.kind === 'final') return receiptOf(modules, outcome)
+    if (outcome.code === 'transaction/expired') throw refusalError(modules, outcome)
+  }
+  throw new OutcomeUnknownError(transaction, outcome.detail, refusalError(modules, outcome), outcome.code)
+}
+
+/** A block that cannot be read leaves the outcome to `settleExpired`, which reports the damage. */
+const storedReceipt = (modules: CallModules, { id }: EncodedTransaction): Outcome | undefined =>
+  modules.tip.isClosed ? undefined : unlessDamaged(() => findReceipt(modules, id))
+
+/** Implements `Node.outcome`. */
+export async function outcomeOf(
+  modules: CallModules,
+  { bytes }: EncodedTransaction,
+  options: WaitOptions,
+): Promise<VerifiedReceipt | undefined> {
+  if (!(bytes instanceof Uint8Array)) throw badOption('bytes', bytes, 'the `transaction` of an `OutcomeUnknownError`')
+  const decoded = decodeTransaction(modules.context, bytes)
+  if (isRefused(decoded)) throw new EtalonError(decoded.refused, decoded.detail)
+  const { id, validUntilMs, authentication: caller } = decoded
+  const transaction = { id, bytes, validUntilMs }
+  const submitter = caller.mode === 'vouched' && caller.client !== REPLICA_CLIENT ? { client: caller.client } : {}
+  const resend = (): Promise<Outcome> => new Promise((resolve) => modules.replica.submit(bytes, submitter, resolve))
+  return await cancellableOutcome(options, transaction, async () => {
+    const outcome = storedReceipt(modules, transaction) ?? (await resend())
+    return outcome.kind === 'final' ? receiptOf(modules, outcome) : await settleRefused(modules, transaction, outcome)
+  })
+}

@@ -1,0 +1,25 @@
+import { utf8 } from '../../base/bytes.js'
+import { canonicalText } from './genesis.js'
+import { nestingProblem } from './nesting.js'
+import type { Sha256 } from './statements.js'
+
+/**
+ * Length of an idempotency key.
+ * @limit characters: `api/invalid-request`, or `client/bad-arguments` in the SDK
+ */
+export const IDEMPOTENCY_KEY_MAX = 255
+export const NONCE_BYTES = 12
+
+/**
+ * Derives a transaction's nonce from an idempotency key. This must never change, or a retry after an upgrade would be
+ * a different transaction.
+ * @param client the name of a vouched client, or the empty string for a signed transaction
+ */
+export const keyedNonce = (sha256: Sha256, client: string, key: string): Uint8Array =>
+  sha256(utf8(JSON.stringify(['etalon idempotency key', client, key]))).slice(0, NONCE_BYTES)
+
+/** Sorts the object keys in a JSON string by UTF-16 code units. Arguments too deep to execute are left unchanged. */
+export function withSortedKeys(json: string): string {
+  const value: unknown = JSON.parse(json)
+  return nestingProblem(value) === undefined ? canonicalText(value) : json
+}
