@@ -13,7 +13,11 @@ export function backoffMs(limits: TransportLimits, failures: number, random: num
   return (full / 2) * (1 + random)
 }
 
-/** A wait that can be ended early. */
+/**
+ * A sleep that can be interrupted, used between connection attempts.
+ *
+ * Invariant: at most one sleep is pending, and ending it cancels its timer.
+ */
 export class Wait {
   readonly #clock: Pick<Clock, 'after'>
   #end: (() => void) | undefined

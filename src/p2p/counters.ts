@@ -23,8 +23,8 @@ const PLAIN_COUNTERS = [
   'dialFailures',
   'routes.hint', // a link was opened over a hint, because the peer's own addresses failed
   'routes.improved', // a link moved to a better route
-  'lookupFailures', // the name of a peer did not resolve at its regular lookup
-  'refused.unknownPeer', // proved a key that is not in the view
+  'lookupFailures', // a periodic DNS lookup of a peer's name failed
+  'refused.unknownPeer', // the remote end authenticated with a key that is not admitted
   'refused.barred', // a peer reconnected too early after a framing error or a ban
   'refused.otherNetwork', // a peer does not speak the protocol of this network
   'refused.handshake', // a socket closed, timed out or sent garbage before it proved a key
@@ -39,13 +39,19 @@ const PLAIN_COUNTERS = [
 
 export type CounterName = `${(typeof CLASS_COUNTERS)[number]}.${TrafficClass}` | (typeof PLAIN_COUNTERS)[number]
 
-/** Every name that `counters()` of a transport returns, in this order and from the start. */
+/**
+ * All counter names, in the order in which a transport's `counters()` returns them. Every one is present from startup.
+ */
 export const TRANSPORT_COUNTERS: readonly CounterName[] = [
   ...CLASS_COUNTERS.flatMap((name) => TRAFFIC_CLASSES.map((traffic) => `${name}.${traffic}` as const)),
   ...PLAIN_COUNTERS,
 ]
 
-/** Counts since the transport was created. */
+/**
+ * Accumulates the transport's metrics.
+ *
+ * Invariant: every name in `TRANSPORT_COUNTERS` has a value, which starts at 0 and is never reset.
+ */
 export class TransportCounters {
   readonly #values = Object.fromEntries(TRANSPORT_COUNTERS.map((name) => [name, 0])) as Record<CounterName, number>
 

@@ -9,7 +9,7 @@ import { DEFAULT_LIMITS } from './limits.js'
 import { PendingGate } from './pending-gate.js'
 import { protocolIds } from './protocol-ids.js'
 
-/** Longest search, ms. Peers that run answer within a few round trips. */
+/** Timeout for the search, in ms. A running peer responds within a few round trips. */
 const SEARCH_MS_MAX = 3_000
 
 export interface StrangerOptions {
@@ -22,8 +22,8 @@ export interface StrangerOptions {
 }
 
 /**
- * Returns the peers that answer, but run another network or protocol version. Call it while the replica does not run. It
- * opens only a stream for pings, so it does not interrupt another process with this key.
+ * Returns the peers that are reachable, but run a different network or protocol version. Call it while the replica is
+ * stopped. It opens only a ping stream, so it does not disturb another process that uses this key.
  */
 export async function findStrangers(options: StrangerOptions): Promise<readonly ReplicaId[]> {
   const { logger, networkId, peers, privateKey, security } = options

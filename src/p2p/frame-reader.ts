@@ -13,22 +13,24 @@ export interface FrameReaderOptions {
   readonly handler: FrameHandler
   /** Runs a callback after all pending events. */
   readonly soon: (callback: () => void) => void
-  /** Called once, when the peer announces a longer frame (counted). The reader delivers no further frames. */
+  /** Called once if the peer announces a frame above `frameBytesMax`. The reader then delivers no further frames. */
   readonly onOversize: () => void
 }
 
 /**
- * Reads the frames of one stream and passes them to the handler, one at a time. While a promise of the handler is
- * pending, the stream is paused, so the sender can fill no more than its window. After TURN_FRAMES_MAX frames other
- * streams get their turn.
+ * Reads one stream's frames and passes them to the handler, yielding to other streams after every `TURN_FRAMES_MAX`
+ * frames.
  *
- * A handler that throws or rejects is a bug: the error is left uncaught and stops the process.
+ * Invariant: frames are delivered in order, one at a time. While the handler's promise is pending, the stream is
+ * paused, so the sender can fill no more than its window.
+ *
+ * A handler that throws or rejects is a bug. The error is left uncaught, and stops the process.
  */
 export class FrameReader {
   readonly #end: ReceiveEnd
   readonly #options: FrameReaderOptions
   readonly #counters: TransportCounters
-  // these two names are built once, because they count every frame
+  // Precomputed counter names, because these two are used for every frame.
   readonly #framesIn: CounterName
   readonly #bytesIn: CounterName
   readonly #decoder: FrameDecoder
@@ -51,7 +53,7 @@ export class FrameReader {
     })
   }
 
-  /** Bytes that arrived, and that the handler has not received. */
+  /** Bytes that have arrived, but have not been passed to the handler yet. */
   get undeliveredBytes(): number {
     return this.#undeliveredBytes
   }

@@ -12,12 +12,13 @@ export function writeFrameHeader(target: Uint8Array, offset: number, length: num
 }
 
 /**
- * Splits a stream of bytes into frames. Chunks are pushed as they arrive, and frames are pulled, so a reader can stop
- * between two frames.
+ * Splits a byte stream into frames. Chunks are pushed as they arrive and frames are pulled, so a reader can stop
+ * between frames.
  *
- * A frame that lies within one chunk is returned without a copy and keeps that chunk's memory alive. Callers that keep
- * small frames for long must copy them. Memory is bounded by what was pushed: an announced length alone allocates
- * nothing.
+ * A frame that lies within one chunk is returned without copying, and keeps that chunk's memory alive. Callers that
+ * hold on to small frames must copy them.
+ *
+ * Invariant: memory use is bounded by the bytes pushed. An announced length alone allocates nothing.
  */
 export class FrameDecoder {
   readonly #frameBytesMax: number
@@ -43,8 +44,8 @@ export class FrameDecoder {
   }
 
   /**
-   * Returns the next frame, or `undefined` until more bytes are pushed. Returns `'oversize'` from then on once a header
-   * announced more than the limit.
+   * Returns the next frame, or `undefined` if more bytes are needed. Once a header has exceeded the size limit, always
+   * returns `'oversize'`.
    */
   next(): Uint8Array | 'oversize' | undefined {
     if (this.#oversize) return 'oversize'
@@ -61,7 +62,7 @@ export class FrameDecoder {
     return frame
   }
 
-  /** Whether the stream ends inside a frame. Closing it now would lose a part of one. */
+  /** Whether a frame has been partly read, so that closing the stream now would truncate it. */
   get midFrame(): boolean {
     return this.#headerBytes > 0 || this.#length >= 0
   }
@@ -109,7 +110,8 @@ export class FrameDecoder {
   #assemble(bytes: Uint8Array): void {
     const needed = this.#partialBytes + bytes.length
     if (this.#partial === undefined || this.#partial.length < needed) {
-      // The buffer doubles with what has arrived and ignores the announced length, so a false length costs nothing.
+      // Size the buffer by the bytes received rather than the announced length, so that a false length cannot force a
+      // large allocation.
       const size = Math.min(this.#length, Math.max(ASSEMBLY_BYTES_MIN, needed * 2))
       const grown = new Uint8Array(size)
       if (this.#partial !== undefined) grown.set(this.#partial.subarray(0, this.#partialBytes))

@@ -7,7 +7,7 @@ import { createHost, type Security } from './libp2p-host.js'
 import { DEFAULT_LIMITS } from './limits.js'
 import { PendingGate } from './pending-gate.js'
 
-/** Longest search, ms. Nothing answers if this replica alone uses its address, which usually shows at once. */
+/** Timeout for the search, in ms. Normally nothing is listening at the address, and the dial fails immediately. */
 const SEARCH_MS_MAX = 2_000
 
 export interface KeyOwnerOptions {
@@ -19,11 +19,12 @@ export interface KeyOwnerOptions {
 }
 
 /**
- * Returns an address at which a process proves that it holds this transport key. Call it before this process listens.
- * The search uses a key of its own, so the other process only refuses a stranger.
+ * Returns an address at which another process already authenticates with this transport key, if any. Call it before
+ * this process starts listening. The search dials with a throwaway key, so the other process merely refuses an unknown
+ * peer.
  */
 export async function findKeyOwner(options: KeyOwnerOptions): Promise<string | undefined> {
-  // All at once, so that a silent address does not use up the time of the others.
+  // Dial in parallel, so that an unresponsive address does not delay the others.
   const found = await inForeground(Promise.all(options.addresses.map((address) => isOwnerAt(address, options))))
   return options.addresses.find((_, i) => found[i])
 }
@@ -31,7 +32,10 @@ export async function findKeyOwner(options: KeyOwnerOptions): Promise<string | u
 const isOwnerAt = async (address: string, options: KeyOwnerOptions): Promise<boolean> =>
   (await provenKeyAt(address, options, SEARCH_MS_MAX).catch(() => undefined)) === peerIdOf(options.privateKey)
 
-/** Returns the peer id that the other end proves to a stranger. Rejects with the error of the dial if it proves none. */
+/**
+ * Dials an address with a throwaway key, and returns the peer id that the other end authenticates as. Rejects with the
+ * dial error if the handshake does not get that far.
+ */
 export async function provenKeyAt(
   address: string,
   { logger, security }: Pick<KeyOwnerOptions, 'logger' | 'security'>,

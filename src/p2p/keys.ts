@@ -39,7 +39,7 @@ export function peerIdOf(key: TransportKey): string {
   return peerIdFromPrivateKey(key).toString()
 }
 
-/** Returns whether a text is a peer id that a transport key can have. */
+/** Returns whether a string is the canonical peer id of an Ed25519 key. */
 export function isTransportPeerId(text: string): boolean {
   try {
     const peerId = peerIdFromString(text)

@@ -68,8 +68,8 @@ export function createHost(options: HostOptions): Promise<Libp2p> {
     connectionGater: createGater(options),
     connectionMonitor: { enabled: false }, // see liveness.ts
     connectionManager: {
-      // libp2p's own limits let every address pass: the gate bounds sockets before the handshake, and only peers remain
-      // after it
+      // Exempt all addresses from libp2p's own limits. `PendingGate` limits sockets before the handshake, and only
+      // admitted peers remain after it.
       allow: ['/ip4/0.0.0.0/ipcidr/0', '/ip6/::/ipcidr/0'],
       maxConnections: Number.MAX_SAFE_INTEGER,
       inboundUpgradeTimeout: limits.handshakeMsMax,
@@ -78,7 +78,7 @@ export function createHost(options: HostOptions): Promise<Libp2p> {
       addressDialTimeout: limits.dialMsMax,
       dialTimeout: limits.dialMsMax * limits.dialAddressesMax,
       maxPeerAddrsToDial: limits.dialAddressesMax,
-      // Each peer has one dial at a time, so those that hang must not make the others queue.
+      // Each peer has at most one dial in progress. A global limit would only let hung dials delay the others.
       maxParallelDials: Number.MAX_SAFE_INTEGER,
       reconnectRetries: 0,
       resolvers: {},
@@ -88,7 +88,10 @@ export function createHost(options: HostOptions): Promise<Libp2p> {
   })
 }
 
-/** libp2p passes the options of a dial to the socket. By itself, it treats `/dns4` and `/dns6` like `/dns`. */
+/**
+ * Wraps the TCP transport to use our DNS resolver and the requested IP version, through dial options that libp2p passes
+ * to the socket. By default, libp2p treats `/dns4` and `/dns6` like `/dns`.
+ */
 function tcpWith(names: Names): (components: TCPComponents) => Transport {
   return (components) => {
     const transport = tcp()(components)
@@ -116,8 +119,8 @@ export async function resolvable(addresses: readonly Multiaddr[], names = proces
 }
 
 /**
- * Returns the IP version to which a multiaddr restricts its name, or else 0. Releases up to 0.4.0 ignored it, and a genesis
- * never changes, so a name without an address of that version is not restricted.
+ * Returns the IP version that a `/dns4` or `/dns6` multiaddr requires, or 0 for any. The requirement is dropped if the
+ * name has no such address, because releases up to 0.4.0 ignored it and a genesis file cannot be corrected.
  */
 function ipVersionOf(address: Multiaddr, names: Names): number {
   const version = { dns4: 4, dns6: 6 }[address.getComponents()[0]?.name ?? ''] ?? 0
@@ -129,8 +132,8 @@ interface AddressComponents {
 }
 
 /**
- * libp2p notes its addresses one second after a listener has closed, and has no public way to cancel that. The timer would
- * keep the process running after the stop.
+ * A service that cancels an internal libp2p timer on shutdown. libp2p updates its stored addresses one second after a
+ * listener closes, which would keep the process alive, and there is no public way to cancel that.
  */
 function addressTimer(components: object): Startable {
   const { addressManager } = components as AddressComponents

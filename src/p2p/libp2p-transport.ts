@@ -43,7 +43,7 @@ import type { Callers } from './websocket/transport.js'
 export interface Libp2pTransportOptions extends Pick<Callers, 'clientOf'> {
   /** The transport key of this replica. */
   readonly privateKey: TransportKey
-  /** Number of this replica. An entry of `peers` with this number is ignored. */
+  /** This replica's id. An entry in `peers` with this id is ignored. */
   readonly self: ReplicaId
   /** Any text that identifies the network, such as the hash of its genesis. Replicas of other networks are refused. */
   readonly networkId: string
@@ -55,7 +55,7 @@ export interface Libp2pTransportOptions extends Pick<Callers, 'clientOf'> {
   readonly logger: Logger
   /** Real timers by default. */
   readonly clock?: Pick<Clock, 'after' | 'soon'>
-  /** Those of the process by default. */
+  /** The DNS resolver. Defaults to the process-wide one. */
   readonly names?: Names
   /** Overrides of DEFAULT_LIMITS. */
   readonly limits?: Partial<TransportLimits>
@@ -70,7 +70,7 @@ export interface Libp2pTransport extends Transport {
   routeTo(peer: ReplicaId): Route | undefined
   /** The open connections. `dialled` is the address of one that this replica opened. */
   connections(): readonly { readonly source: ViewSource; readonly dialled: string | undefined }[]
-  /** Peers at whose address something else answers. */
+  /** Returns the peers whose address is answered by something that does not have their key. */
   mistaken(): readonly ReplicaId[]
 }
 
@@ -93,6 +93,15 @@ const realClock: Pick<Clock, 'after' | 'soon'> = {
   soon: (callback) => void setImmediate(callback),
 }
 
+/**
+ * Implements `Transport` on a libp2p host. It admits peers, reads their inbound streams, and sends through one
+ * `PeerConnector` per peer.
+ *
+ * Invariants:
+ * - Frames reach the handler only from admitted peers that are not banned.
+ * - Each peer has at most one inbound connection in use, plus one that it has not used yet.
+ * - The transport starts at most once, and cannot restart after `stop`.
+ */
 class HostTransport implements Libp2pTransport {
   readonly #options: Libp2pTransportOptions
   readonly #limits: TransportLimits
@@ -166,8 +175,8 @@ class HostTransport implements Libp2pTransport {
   }
 
   /**
-   * Also closes the connection that this replica dialled, which is then reopened. Streams that the peer opens on it are
-   * refused.
+   * Bans a peer, and closes all its connections. This replica will redial its own outbound connection, but refuses any
+   * streams that the peer opens on it.
    */
   bar(peer: ReplicaId, forMs: number): void {
     this.#barredUntilMs.set(peer, performance.now() + forMs)
@@ -258,12 +267,12 @@ class HostTransport implements Libp2pTransport {
   }
 
   async #close(): Promise<void> {
-    // a failed start has reported its error and left nothing to close
+    // Ignore a failed start. It has already reported its error, and left nothing to close.
     await this.#starting?.catch(() => {})
     this.#peerHosts.stop()
     for (const connector of this.#connectors.values()) connector.stop()
     this.#connectors.clear()
-    // libp2p would first wait until each connection closes by agreement
+    // Abort the connections, because libp2p would otherwise wait for each to close gracefully.
     for (const connection of this.#connections.keys()) cutConnection(connection, 'transport stopped')
     await this.#host?.stop()
   }
@@ -280,12 +289,15 @@ class HostTransport implements Libp2pTransport {
       if (error instanceof NegotiationFlood) this.#onFlood(peer.id, error)
     })
     if (connection.direction !== 'inbound') return
-    // At most one connection in use and one other: a peer cannot open more.
+    // Limit each peer to one inbound connection in use, plus its newest unused one.
     for (const other of this.#inboundBefore(connection, peer.id)) if (!this.#used.has(other)) this.#supersede(other)
     this.#chargeChurn(peer.id, PRICES_MS.connection)
   }
 
-  /** Charges work that a new stream or connection would hide from all other budgets (rule P4). */
+  /**
+   * Charges a peer for work that the other budgets miss, such as reconnecting or abandoning frames, and bans it if it
+   * exceeds its budget (rule P4).
+   */
   #chargeChurn(peer: ReplicaId, ms: number): void {
     const leftMs = this.#churnOf(peer).spend(ms, performance.now())
     if (leftMs >= 0 || this.#isBarred(peer) || this.#stopping !== undefined) return
@@ -314,8 +326,9 @@ class HostTransport implements Libp2pTransport {
   }
 
   /**
-   * A peer writes on one connection, so an older one is dead or about to be. A new connection alone does not prove this:
-   * the peer may look for another replica that had this address, and close the connection at once.
+   * Marks an inbound connection as in use when its first stream opens, and closes the peer's older ones, since a peer
+   * writes on only one. Connecting is not enough for this: the peer may be looking for another replica that once had
+   * this address, and disconnect immediately.
    */
   #use(connection: Connection, peer: ReplicaId): void {
     if (connection.direction !== 'inbound' || this.#used.has(connection)) return
@@ -378,7 +391,7 @@ class HostTransport implements Libp2pTransport {
     return this.#isBarred(peer.id) ? 'barred' : undefined
   }
 
-  /** Keeps one connector per peer. A peer with another key is another peer. */
+  /** Keeps one connector per peer, replacing it if the peer's transport key has changed. */
   #updateConnectors(): void {
     for (const [id, connector] of this.#connectors) {
       const peer = this.#peers.get(id)
@@ -412,14 +425,17 @@ class HostTransport implements Libp2pTransport {
     if (addresses.length === 0) throw new Error('the view has no valid address of this peer')
     const targets = await resolvable(addresses, this.#names)
     signal.throwIfAborted()
-    // forced: an inbound connection of the peer does not replace this one
+    // Force a new connection, even if the peer already has an inbound one.
     return await this.#host.dial(
       targets.map((address) => address.encapsulate(`/p2p/${peer.peerId}`)),
       { signal, force: true },
     )
   }
 
-  /** A connection on which the peer does not write may belong to a search, and end at any moment. */
+  /**
+   * Returns an inbound connection on which the peer has opened a stream. An unused one may only be a discovery probe,
+   * which can close at any moment.
+   */
   #inbound(peer: ReplicaInfo): Connection | undefined {
     for (const [connection, id] of this.#connections) {
       if (id === peer.id && this.#used.has(connection) && connection.status === 'open') return connection
@@ -431,7 +447,10 @@ class HostTransport implements Libp2pTransport {
     return Array.from(this.#peers, ({ peerId }) => peerId)
   }
 
-  /** A WebSocket address usually belongs to a reverse proxy, and may not resolve here. Such peers show tickets instead. */
+  /**
+   * Updates the hosts that get a peer's handshake quota. WebSocket addresses are excluded, because they usually belong
+   * to a reverse proxy and may not resolve here. Those peers identify themselves with tickets instead.
+   */
   #updatePeerHosts(): void {
     const hostsOf = ({ addresses, hints = [] }: HintedPeer): string[] =>
       parseAddresses([...addresses, ...hints].filter((it) => webSocketAddress(it) === undefined)).map(hostOf)

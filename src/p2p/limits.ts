@@ -14,9 +14,12 @@ export function perClass<T>(make: (traffic: TrafficClass) => T): PerClass<T> {
 export interface TransportLimits {
   /** Longest frame. A longer one is refused when sent, and closes the sender's connection when received. */
   readonly frameBytesMax: PerClass<number>
-  /** Bytes that may wait for one peer in one class, plus OUTBOX_FRAME_OVERHEAD_BYTES per frame. */
+  /**
+   * Maximum bytes queued for one peer in one traffic class. Each frame is charged an extra
+   * `OUTBOX_FRAME_OVERHEAD_BYTES`.
+   */
   readonly outboxBytesMax: PerClass<number>
-  /** Unread bytes that a peer may have in flight on one stream; at least INITIAL_WINDOW_BYTES. */
+  /** Maximum unread bytes that a peer may have in flight on one stream. */
   readonly streamWindowBytesMax: number
   /** Timeout from an accepted socket to an authenticated connection, and for negotiating a stream. */
   readonly handshakeMsMax: number
@@ -27,7 +30,10 @@ export interface TransportLimits {
   /** Delay before the first redial; it doubles with every failure. */
   readonly backoffMsMin: number
   readonly backoffMsMax: number
-  /** How long a peer may be unreachable before the operator is warned. At the start, others may start as well. */
+  /**
+   * How long a peer may be unreachable before a warning is logged. The delay allows for replicas that start at about
+   * the same time.
+   */
   readonly unreachableMsMax: number
   /** Interval between pings to a silent peer. */
   readonly pingIntervalMs: number
@@ -35,15 +41,15 @@ export interface TransportLimits {
   readonly pingMsMax: number
   /** How long a peer is banned after a framing error. */
   readonly barMs: number
-  /** Longest interval between lookups of the DNS names of peers, whose IP addresses have handshake slots of their own. */
+  /** Maximum interval between DNS lookups of peers' names. The resulting IP addresses get reserved handshake slots. */
   readonly resolveIntervalMs: number
-  /** Sockets in handshake from all hosts that are not a peer's address. The oldest makes room for the next. */
+  /** Maximum concurrent handshakes from all unknown hosts together. The oldest socket is closed to make room. */
   readonly pendingStrangersMax: number
-  /** Sockets in handshake from one host that is a peer's address. The oldest makes room for the next. */
+  /** Maximum concurrent handshakes from each known peer address. The oldest socket is closed to make room. */
   readonly pendingPerPeerHostMax: number
-  /** New sockets per second from all hosts that are not a peer's address; further ones are refused. */
+  /** Maximum new sockets per second from all unknown hosts together. Further ones are refused. */
   readonly strangersPerSecondMax: number
-  /** New sockets per second from one such host; further ones are refused. */
+  /** Maximum new sockets per second from a single unknown host. Further ones are refused. */
   readonly strangerHostPerSecondMax: number
 }
 
@@ -92,7 +98,7 @@ export const TURN_FRAMES_MAX = 1024
 /** Streams that a peer may have open per connection: three classes, pings, and room for streams that are closing. */
 export const INBOUND_STREAMS_MAX = 16
 
-/** Prices of the work below the frames, in ms of processor time (rule P4). */
+/** Estimated CPU cost of transport-level work, in ms, which is charged to the peer that causes it (rule P4). */
 export const PRICES_MS = {
   connection: 10,
   viewsRequest: 2,
@@ -101,7 +107,7 @@ export const PRICES_MS = {
   lostByte: 4 / MIB,
 } as const
 
-/** Size from which the price of its bytes covers a chunk, bytes. */
+/** Chunks below this size are charged a fixed cost. For larger ones, the per-byte budgets cover the overhead. */
 export const SMALL_CHUNK_BYTES = 4 * KIB
 
 /**
@@ -109,9 +115,12 @@ export const SMALL_CHUNK_BYTES = 4 * KIB
  * @limit ms per second: The peer is banned until its budget recovers, for at least 5 s.
  */
 export const CHURN_MS_PER_SECOND = 20
-/** The part of it that a peer can save up, ms. */
+/** Burst capacity of a peer's `CHURN_MS_PER_SECOND` budget, in ms. */
 export const CHURN_MS_MAX = 1_000
-/** The part that must be left for a request for view links to be answered, so that reading many pages causes no ban, ms. */
+/**
+ * Requests for view links are refused once a peer's remaining budget falls below this, in ms, so that reading many
+ * pages does not get it banned.
+ */
 export const VIEWS_RESERVE_MS = CHURN_MS_MAX / 2
 
 /**
@@ -119,5 +128,5 @@ export const VIEWS_RESERVE_MS = CHURN_MS_MAX / 2
  * @limit per second: Further sockets are closed. The replica still dials the peer.
  */
 export const PEER_HOST_HANDSHAKES_PER_SECOND = 8
-/** Size of that burst. */
+/** Burst capacity for handshakes from a peer's host. */
 export const PEER_HOST_HANDSHAKES_MAX = 256

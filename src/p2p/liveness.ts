@@ -3,12 +3,14 @@ import type { Clock } from '../protocol/ports.js'
 import type { TransportLimits } from './limits.js'
 
 /**
- * Pings the peer every `pingIntervalMs` by opening a stream that both sides close at once. Without it, TCP would notice
- * a vanished peer only after many minutes. Calls `onSilent` once when nothing at all arrives within `pingMsMax`.
- * A ping may queue behind bulk data for longer, but then the peer returns credit for that data. The returned
- * function stops the watch.
+ * Detects a dead connection, which TCP alone would notice only after many minutes. Every `pingIntervalMs`, it pings the
+ * peer by opening a stream that both sides close immediately.
+ *
+ * `onSilent` is called once if no bytes at all arrive within `pingMsMax`. A ping may be stuck behind bulk data for
+ * longer than that, but the peer then sends flow-control credit, which counts as a sign of life.
  *
  * libp2p's own monitor is not used: when it fails to abort a connection, the unhandled rejection stops the process.
+ * @returns a function that stops the pings
  */
 export function watchLiveness(
   connection: Connection,

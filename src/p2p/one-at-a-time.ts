@@ -3,8 +3,9 @@ import type { ReplicaId } from '../protocol/types/index.js'
 import type { PerClass } from './limits.js'
 
 /**
- * Drops the frames of a peer and class while the handler still holds one of them. A reader pauses its own stream, so
- * such frames come from a new one. Without this, a peer could escape back-pressure by resetting its streams.
+ * Wraps a handler so that each peer has at most one frame in progress per traffic class, and drops any others. A reader
+ * pauses its own stream, so extra frames can only come from a new stream. Without this, a peer could evade
+ * back-pressure by resetting its streams.
  */
 export function oneAtATime(handler: FrameHandler, onDrop: (from: ReplicaId, bytes: number) => void): FrameHandler {
   const paused: PerClass<Set<ReplicaId>> = { consensus: new Set(), batch: new Set(), transfer: new Set() }

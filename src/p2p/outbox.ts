@@ -8,18 +8,22 @@ export interface OutboxOptions {
   readonly traffic: TrafficClass
   /** Longest accepted frame, bytes. */
   readonly frameBytesMax: number
-  /** Bytes that may wait, plus OUTBOX_FRAME_OVERHEAD_BYTES per frame. */
+  /** Maximum queued bytes. Each frame is charged an extra `OUTBOX_FRAME_OVERHEAD_BYTES`. */
   readonly outboxBytesMax: number
 }
 
 /**
- * Frames of one class that wait for one peer. One `write` system call costs as much as ten small messages, so frames
- * are queued and written together: small ones are packed into one buffer, long ones are split without a copy.
+ * The send queue for one peer and traffic class. A `write` system call costs as much as ten small messages, so small
+ * frames are packed into one buffer. Large ones are split into pieces, mostly without copying.
+ *
+ * Invariants:
+ * - Frames are written in order, and only the first can be partly written.
+ * - `queuedBytes` exceeds `outboxBytesMax` only if the queue holds a single frame.
  */
 export class Outbox {
   readonly #options: OutboxOptions
   readonly #counters: TransportCounters
-  // these two names are built once, because they count every frame
+  // Precomputed counter names, because these two are used for every frame.
   readonly #framesOut: CounterName
   readonly #bytesOut: CounterName
   #frames: Uint8Array[] = []

@@ -10,6 +10,9 @@ import type { SendEnd } from './stream-ends.js'
  *
  * Frames are written once per turn of the event loop, after all pending events, so that the output of one turn leaves
  * in few writes. Consensus goes first. Batch and transfer alternate, so that neither starves.
+ *
+ * Invariant: the outboxes are empty while the link is closed, so a new connection never starts in the middle of a
+ * frame.
  */
 export class OutgoingLink {
   readonly #counters: TransportCounters
@@ -73,7 +76,7 @@ export class OutgoingLink {
     this.#batchFirst = !this.#batchFirst
     const bulk = this.#batchFirst ? (['batch', 'transfer'] as const) : (['transfer', 'batch'] as const)
     for (const traffic of ['consensus', ...bulk] as const) {
-      // looked up on each pass, because a write can fail and close this link
+      // Look the stream up on every iteration, because a failed write can close this link.
       const end = this.#ends?.[traffic]
       if (end === undefined) return
       const outbox = this.#outboxes[traffic]

@@ -45,8 +45,13 @@ const isFailedHandshake = (error: unknown): boolean =>
     : error instanceof Error && error.name === 'EncryptionFailedError'
 
 /**
- * Keeps a connection to one peer open. Each replica writes on a connection that it dialled itself, so the two never
- * have to agree on one. The other routes serve only while the peer's own addresses fail.
+ * Keeps an outgoing link to one peer open, redialling with backoff. Normally each replica writes on the connection that
+ * it dialled itself, so the two never have to agree on one. The peer's inbound connection and hinted addresses are only
+ * fallbacks.
+ *
+ * Invariants:
+ * - At most one dial is in progress, and the link writes to at most one connection.
+ * - While a fallback route is in use, the better routes keep being retried.
  */
 export class PeerConnector {
   readonly link: OutgoingLink
@@ -100,7 +105,7 @@ export class PeerConnector {
     void this.#run()
   }
 
-  /** Sets the addresses for the next attempt. New ones end the wait for it. */
+  /** Updates the peer's addresses. If any is new, the current backoff is cut short. */
   update(peer: HintedPeer): void {
     const known = [...this.#peer.addresses, ...(this.#peer.hints ?? [])]
     const isNew = [...peer.addresses, ...(peer.hints ?? [])].some((address) => !known.includes(address))
@@ -171,7 +176,7 @@ export class PeerConnector {
       if (typeof streams === 'object' && !cut.aborted) return { route, connection, streams }
       if (route !== 'inbound') cutConnection(connection, 'streams could not be opened')
       outcome = typeof streams === 'object' ? 'lost' : streams
-      // The peer itself has answered, and would say the same on another route.
+      // The peer itself has refused, and would do the same over any other route.
       if (route === 'own') break
     }
     return outcome
@@ -190,7 +195,7 @@ export class PeerConnector {
       return connection
     } catch (error) {
       if (cut.aborted) return undefined
-      // A retry beside an open link tells nothing new about who has which address.
+      // While the link is open, a failed attempt at a better route does not mark the peer's address as wrong.
       if (!this.link.isOpen) this.#isMistaken = isFailedHandshake(error) || (route === 'hint' && this.#isMistaken)
       counters.add('dialFailures')
       this.#dialError =
@@ -200,7 +205,10 @@ export class PeerConnector {
     }
   }
 
-  /** Serves a session, and keeps trying the better routes. @returns its successor, or `undefined` once it is lost */
+  /**
+   * Sends over a session while periodically retrying the better routes.
+   * @returns the session on a better route, or `undefined` if the connection is lost
+   */
   async #serveUntilBetter(session: Session, cut: AbortSignal): Promise<Session | undefined> {
     const { limits } = this.#modules
     const end = this.#serve(session, cut, () => this.#wait.end())
@@ -208,7 +216,7 @@ export class PeerConnector {
       await this.#wait.start(backoffMs(limits, Number.POSITIVE_INFINITY, Math.random()))
       if (!this.link.isOpen) break
       const { addresses } = this.#peer
-      // A replica that catches up learns that the hint in use is the peer's own address.
+      // While catching up, this replica may learn that the hinted address is in fact the peer's registered one.
       if (this.#route === 'hint' && addresses.includes(dialledAddress(session.connection))) this.#route = 'own'
       const routes = routesBetterThan(this.#route ?? 'own').filter((it) => it !== 'own' || addresses.length > 0)
       const better = await this.#connect(routes, cut)
@@ -256,7 +264,7 @@ export class PeerConnector {
       this.#route = undefined
       this.link.close()
       for (const traffic of TRAFFIC_CLASSES) streams[traffic].abort(new Error('link closed'))
-      // in a later turn, because libp2p may be closing the connection during this call
+      // Defer the abort, because libp2p may be in the middle of closing this connection.
       if (route !== 'inbound') clock.soon(() => cutConnection(connection, 'link closed'))
       onLost()
     }
@@ -279,7 +287,7 @@ export class PeerConnector {
   #report(outcome: Exclude<Outcome, 'lost'>): void {
     const { id, hints = [] } = this.#peer
     const addresses = [...this.#peer.addresses, ...hints]
-    // A peer without an address connects by itself, if it still runs.
+    // Do not repeat a warning, or warn about a peer that has no address. Such a peer dials in if it is running.
     if (this.#reported === outcome || (outcome === 'unreachable' && addresses.length === 0)) return
     if (outcome === 'unreachable' && performance.now() - this.#soughtMs < this.#modules.limits.unreachableMsMax) return
     this.#reported = outcome

@@ -23,8 +23,11 @@ interface Watch {
 }
 
 /**
- * Tracks the IP addresses of peers, because an incoming socket has an address and no name. A name that cannot be resolved
- * keeps its last addresses. A peer controls its DNS records, so they count only up to `dialAddressesMax`.
+ * Resolves the peers' host names periodically, so that incoming sockets can be recognized by IP address.
+ *
+ * Invariants:
+ * - A name that fails to resolve keeps its last known addresses.
+ * - Each peer contributes at most `dialAddressesMax` addresses, because it controls its own DNS records.
  */
 export class PeerHosts {
   readonly #modules: PeerHostsModules
@@ -53,7 +56,10 @@ export class PeerHosts {
     this.#update()
   }
 
-  /** Watches exactly the names of the peers, each by itself, so that a silent one delays no other. */
+  /**
+   * Starts and stops lookups to match the current peers. Each name is refreshed independently, so a slow one does not
+   * delay the others.
+   */
   #update(): void {
     const names = this.#state === 'running' ? this.#peers.flat().filter((host) => isIP(host) === 0) : []
     for (const [name, { cancelTimer }] of this.#watches) {
@@ -83,7 +89,7 @@ export class PeerHosts {
     if (!isFailing && watch.isFailing) logger.info(fields, 'the name of a peer resolved again')
     watch.isFailing = isFailing
     this.#publish()
-    // A lookup starts a process, which takes some milliseconds, so the names do not take their turns together.
+    // Add jitter to spread the lookups out, because each one spawns a process, which takes a few milliseconds.
     const waitMs = (limits.resolveIntervalMs / 2) * (1 + Math.random())
     watch.cancelTimer = clock.after(waitMs, () => void this.#refresh(name, watch))
   }
@@ -99,6 +105,6 @@ export class PeerHosts {
   }
 }
 
-/** Returns the one spelling of an IPv6 address, and any other host as it is. */
+/** Returns the canonical form of an IPv6 address. Any other host is returned unchanged. */
 export const canonicalHost = (host: string): string =>
   isIPv6(host) ? new SocketAddress({ address: host, family: 'ipv6' }).address : host

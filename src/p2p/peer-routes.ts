@@ -1,8 +1,9 @@
 import type { ReplicaInfo } from '../protocol/types/index.js'
 
 /**
- * The ways to reach a peer, best first (rule V5): its own addresses, the connection that it dialled, and a hint. A
- * handshake proves a key but not a path, so a hint may lead through the relay of whoever supplied it.
+ * The ways to reach a peer, best first (rule V5): its own addresses, the connection that it dialled, and an address
+ * hinted by a third party. Hints come last because a handshake authenticates the peer but not the path, which may run
+ * through a relay controlled by the hint's source.
  */
 export const ROUTES = ['own', 'inbound', 'hint'] as const
 
@@ -16,7 +17,11 @@ export interface HintedPeer extends ReplicaInfo {
   readonly hints?: readonly string[]
 }
 
-/** Hands out a peer's hints in turn. New ones queue behind the rest, so that a liar cannot keep a good one waiting. */
+/**
+ * Cycles through a peer's hinted addresses.
+ *
+ * Invariant: new hints join the back of the queue, so a liar cannot starve a good hint by supplying more.
+ */
 export class HintQueue {
   #queue: readonly string[] = []
 

@@ -1,7 +1,11 @@
 import type { ReplicaId } from '../protocol/types/index.js'
 import type { HintedPeer } from './peer-routes.js'
 
-/** The admitted peers: the current view without this replica. */
+/**
+ * Indexes the admitted peers by replica id and by transport key.
+ *
+ * Invariant: both indexes are always rebuilt together, and neither contains this replica.
+ */
 export class PeerSet {
   readonly #self: ReplicaId
   readonly #selfPeerId: string

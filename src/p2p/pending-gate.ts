@@ -6,18 +6,19 @@ const RATE_WINDOW_MS = 1_000
 
 /** A socket that has not proved a key yet. */
 export interface PendingSocket {
-  /** Remote address without the port, or the peer id of a ticket (websocket/tickets.ts). */
+  /** The remote IP address or, if the socket presented a ticket, its owner's peer id (see websocket/tickets.ts). */
   readonly host: string
   abort(error: Error): void
 }
 
 /**
- * Bounds the sockets that have not proved a key yet, so that idle or flooding sockets cannot lock peers out.
+ * Limits the unauthenticated sockets, so that idle or flooding connections cannot lock peers out.
  *
- * When there are too many, the *oldest* one is closed: an honest handshake takes a few round trips and is among the
- * newest, while a socket that only occupies its slot grows old. Hosts that are addresses of peers have slots and a rate
- * of their own (rule P4), so strangers compete only among themselves. (libp2p's own limits refuse the newest socket
- * instead, and its allow list cannot change at runtime.)
+ * When there are too many, the *oldest* is closed, because an honest handshake takes only a few round trips. libp2p's
+ * own limits refuse the newest socket instead, and its allow list cannot change at runtime.
+ *
+ * Invariant: each known peer address has its own slots and rate limit (rule P4), so unknown hosts can only displace
+ * each other.
  */
 export class PendingGate {
   readonly #limits: TransportLimits
@@ -61,12 +62,12 @@ export class PendingGate {
     return true
   }
 
-  /** The socket proved a key, whether or not it was admitted. */
+  /** Releases a socket's slot once it has authenticated, whether or not its key is admitted. */
   settled(socket: PendingSocket): void {
     this.#pending.delete(socket)
   }
 
-  /** The socket closed. Counts it if it had proved no key. */
+  /** Releases a closed socket's slot. If it never authenticated, counts a failed handshake. */
   closed(socket: PendingSocket): void {
     const wasPending = this.#pending.delete(socket)
     if (wasPending) this.#counters.add('refused.handshake')

@@ -6,7 +6,7 @@ import { perClass } from './limits.js'
 /** Incremented when frames or their framing change in a way that older replicas cannot read. */
 const PROTOCOL_VERSION = 1
 
-/** Characters of the network's hash in a protocol id: enough to keep networks apart by accident. */
+/** Number of hex digits of the network's hash in a protocol id. This is enough to prevent accidental collisions. */
 const NETWORK_PREFIX_LENGTH = 16
 
 /** The libp2p protocol of each traffic class, of pings, and of requests for view links. */

@@ -21,10 +21,12 @@ export const VIEWS_ANSWER_BYTES_MAX = 4 * MIB
 const REQUEST_BYTES_MAX = 10
 const NEWLINE = 10
 
-/** A source has answered, but with something useless. The message says what. */
+/** Thrown when a source responds with something unusable. The message describes the problem. */
 export class BadAnswer extends Error {}
 
-/** The other end of a connection. It has proven its transport key, and nothing else. */
+/**
+ * A remote node that can be asked for view links. Its transport key is authenticated, but it is otherwise untrusted.
+ */
 export interface ViewSource {
   readonly peerId: string
   /** Its IP address or DNS name. Absent on a connection that this replica dialled, where it could be a relay's. */
@@ -49,7 +51,7 @@ export function sourceOn(connection: Connection, protocol: string): ViewSource {
   }
 }
 
-/** Answers one request. A peer that is slow or sends anything else loses the stream. */
+/** Answers one request. The stream is aborted if the request is late or malformed. */
 export async function serveViews(stream: Stream, answer: (after: ViewId) => string): Promise<void> {
   try {
     const request = await readLine(stream, REQUEST_BYTES_MAX, AbortSignal.timeout(DEFAULT_LIMITS.handshakeMsMax))
@@ -76,7 +78,7 @@ function readLine(
     signal.addEventListener('abort', () => reject(signal.reason))
     stream.addEventListener('close', () => reject(new Error('the stream was closed')))
     stream.addEventListener('message', ({ data }) => {
-      // Further chunks that end in a newline would each copy the whole line again.
+      // Ignore data after the first complete line. Otherwise each further newline would copy the whole buffer again.
       if (chunks.at(-1)?.at(-1) === NEWLINE) return
       onChunk?.(data.byteLength)
       bytes += data.byteLength
@@ -96,7 +98,12 @@ export interface ProberOptions {
   readonly logger: Logger
 }
 
-/** Dials addresses whose owners are unknown. It has its own libp2p host, so a stranger can neither send nor fetch frames. */
+/**
+ * Dials addresses whose owners are unknown, to ask them for view links.
+ *
+ * Invariant: it uses a separate libp2p host that is not connected to the replica, so the remote end can neither send
+ * nor fetch frames.
+ */
 export class Prober {
   readonly #options: ProberOptions
   #host: Promise<Libp2p> | undefined
@@ -124,7 +131,8 @@ export class Prober {
     const gate = new PendingGate(DEFAULT_LIMITS, counters, () => performance.now())
     const refusal = () => undefined
     const host = await createHost({ ...this.#options, listen: [], limits: DEFAULT_LIMITS, refusal, gate, counters })
-    // A 0.6.0 replica opens its streams on any connection, and would otherwise report another network.
+    // Accept and ignore the usual streams. A 0.6.0 replica opens them on any connection, and would otherwise report a
+    // network mismatch.
     const protocols = protocolIds(this.#options.networkId)
     for (const traffic of TRAFFIC_CLASSES) await host.handle(protocols[traffic], () => {})
     await host.start()

@@ -1,12 +1,21 @@
 import { AbstractStream, type SendResult } from '@libp2p/utils'
 import type { Uint8ArrayList } from 'uint8arraylist'
 
-/** Maximum number of chunks that wait for a reader. Each takes more memory than its bytes, which may be one. */
+/**
+ * Maximum number of unread chunks. The byte window alone does not bound memory, because even a one-byte chunk has
+ * overhead.
+ */
 export const UNREAD_CHUNKS_MAX = 32_768
 
-/** On a slow link, credit is given at this interval, so that the sender sees that its data arrives (liveness.ts), ms. */
+/**
+ * On a slow link, flow-control credit is returned at this interval, in ms, to show the sender that the connection is
+ * alive (see liveness.ts).
+ */
 const CREDIT_INTERVAL_MS = 2_000
-/** Smallest credit. An idle connection needs none, because its pings do not queue, bytes. */
+/**
+ * Smallest amount of credit worth returning, in bytes. An idle connection needs none as a sign of life, because its
+ * pings are not delayed.
+ */
 const CREDIT_BYTES_MIN = 8 * 1024
 
 /** What a stream needs of its `Muxer`. */
@@ -18,7 +27,13 @@ interface FrameSender {
   sendReset(stream: MuxedStream): void
 }
 
-/** A stream of a connection that `Muxer` divides. */
+/**
+ * One stream of a multiplexed connection, with credit-based flow control.
+ *
+ * Invariants:
+ * - It never sends more than the peer's credit allows, and fails if the peer does.
+ * - Credit is returned only for data that has been read, so unread data never exceeds one window.
+ */
 export class MuxedStream extends AbstractStream {
   readonly number: number
   readonly #muxer: FrameSender
@@ -77,7 +92,7 @@ export class MuxedStream extends AbstractStream {
     return { sentBytes, canSendMore: this.#send(...data.sublist(0, sentBytes)) }
   }
 
-  /** The peer accepts more bytes. */
+  /** Adds credit granted by the peer, and resumes any blocked writer. */
   addCredit(bytes: number): void {
     this.#credit += bytes
     if (this.writableNeedsDrain) this.onMuxerDrain()
@@ -95,7 +110,7 @@ export class MuxedStream extends AbstractStream {
   #keep(chunk: Uint8Array): void {
     this.#unreadChunks = this.readBufferLength === 0 ? 1 : this.#unreadChunks + 1
     if (this.#unreadChunks > UNREAD_CHUNKS_MAX) throw new Error('the peer sent too many small chunks')
-    // The copy frees the rest of what the socket has read.
+    // Copy the chunk, so that it does not keep the socket's whole read buffer alive.
     this.onData(new Uint8Array(chunk))
   }
 
@@ -111,7 +126,7 @@ export class MuxedStream extends AbstractStream {
   }
 
   sendPause(): void {
-    // Without credit, the peer stops at the end of its window.
+    // Nothing to send: a paused stream returns no credit, so the peer stops when its window is used up.
   }
 
   sendResume(): void {
@@ -127,6 +142,6 @@ export class MuxedStream extends AbstractStream {
   }
 
   async sendCloseRead(): Promise<void> {
-    // The protocol has no message for it: data that arrives is discarded.
+    // The protocol has no close-read message. Any further data is simply discarded.
   }
 }

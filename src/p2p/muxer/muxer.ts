@@ -8,22 +8,25 @@ import { NegotiationBudget, NegotiationFlood } from './negotiation-budget.js'
 import { ReadBudget } from './read-budget.js'
 
 /**
- * Divides a connection into streams, as yamux does, for few streams that live long. Every message has a header of eight
- * bytes: its kind (u8), the number of the stream (u24, odd if the dialler opened it), and a length or credit (u32), all
- * big-endian. `data` is followed by as many bytes as the length says.
+ * A stream multiplexer similar to yamux, optimized for a few long-lived streams. Every message has an 8-byte big-endian
+ * header: its kind (u8), the stream number (u24, odd if the dialler opened the stream), and a length or credit (u32). A
+ * `data` header is followed by that many bytes.
  *
- * Yamux costs three writes for a small frame (its header, the data, and the window update of the receiver), and an event
- * for each chunk on every layer. Here a message and its header leave in one write with all others of the same turn, and
- * chunks go from the socket to the reader of the stream directly.
+ * Yamux needs three writes for a small frame (header, data and the receiver's window update), and emits an event per
+ * chunk at every layer. Here, all messages from one event-loop turn share a write, and chunks go straight from the
+ * socket to the stream's reader.
  */
 const KINDS = ['open', 'data', 'credit', 'end', 'reset'] as const
 type Kind = (typeof KINDS)[number]
 const CODES = Object.fromEntries(KINDS.map((kind, code) => [kind, code])) as Readonly<Record<Kind, number>>
 
 const HEADER_BYTES = 8
-/** Highest number of a stream. Each side uses half of the numbers, and then opens no more streams on the connection. */
+/**
+ * Highest stream number. Once a side has used up its half of the numbers, it can open no more streams on the
+ * connection.
+ */
 const STREAM_NUMBER_MAX = 0xff_ffff
-/** Maximum number of messages other than data that wait for a full connection. Credit limits the data. */
+/** Maximum number of control messages queued while the socket is full. Data messages are already limited by credit. */
 export const UNSENT_CONTROLS_MAX = 1_024
 
 export interface MuxerOptions {
@@ -42,6 +45,13 @@ export const muxer = (options: MuxerOptions) => (): StreamMuxerFactory => ({
   ...{ [serviceCapabilities]: ['@libp2p/stream-multiplexing'] },
 })
 
+/**
+ * Multiplexes the streams of one connection.
+ *
+ * Invariants:
+ * - The dialler opens odd stream numbers and the listener even ones, and this side never reuses a number.
+ * - The peer's open streams, its negotiation rate and the queued control messages are all bounded.
+ */
 export class Muxer extends AbstractStreamMuxer<MuxedStream> {
   static readonly PROTOCOL = '/etalon/mux/1'
 
@@ -103,7 +113,7 @@ export class Muxer extends AbstractStreamMuxer<MuxedStream> {
   sendData({ number, direction, protocol }: MuxedStream, pieces: readonly Uint8Array[]): boolean {
     if (direction === 'inbound' && protocol === '') {
       const isAllowed = this.#negotiations.spend()
-      // The stream is in the middle of a write, which must end first.
+      // Defer the abort until the stream has finished the current write.
       if (!isAllowed) queueMicrotask(() => this.#fail(new NegotiationFlood('the peer asks for too many protocols')))
     }
     const bytes = pieces.reduce((sum, { length }) => sum + length, 0)

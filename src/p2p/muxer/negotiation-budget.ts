@@ -1,6 +1,9 @@
 import { TokenBucket } from '../../base/token-bucket.js'
 
-/** Steps that a peer may cause at once, and per second. A stream takes three: its opening and two answers. */
+/**
+ * Burst size and rate for a peer's stream negotiation steps. Each new stream takes three steps: the open message and
+ * two responses.
+ */
 const NEGOTIATION_STEPS_MAX = 128
 const NEGOTIATION_STEPS_PER_SECOND = 64
 
@@ -10,8 +13,8 @@ export class NegotiationFlood extends Error {
 }
 
 /**
- * A token bucket for the work before a stream carries frames. A step costs the peer a few bytes and this side about
- * 0.1 ms, and the budgets of the replica never see it.
+ * Rate-limits one connection's stream negotiation with a token bucket. Each step costs the peer a few bytes but this
+ * side about 0.1 ms, and happens before the replica's per-frame budgets apply.
  */
 export class NegotiationBudget {
   readonly #steps = new TokenBucket(NEGOTIATION_STEPS_PER_SECOND, NEGOTIATION_STEPS_MAX, performance.now())

@@ -9,26 +9,35 @@ import { TokenBucket } from '../../base/token-bucket.js'
  * @limit ms per second: The replica pauses reading from the connection.
  */
 const READ_MS_PER_SECOND = 40
-/** Time that a connection can save up, and with which it begins, ms. A new connection must not be worth more than it costs. */
+/**
+ * Burst capacity of a connection's read budget, in ms. A new connection starts with only `FIRST_MS`, so that
+ * reconnecting gains a peer less than it is charged for it.
+ */
 const SAVED_MS_MAX = 1_000
 const FIRST_MS = 5
 /** Shortest pause, ms. */
 const PAUSE_MS_MIN = 20
 
-/** Pauses a connection whose peer causes much work below the frames, which the replica never sees (rule P4). */
+/**
+ * Limits the CPU time that one connection consumes below the frame level, where the replica's budgets do not apply
+ * (rule P4).
+ *
+ * Invariant: an overdrawn connection is paused until its budget has recovered. It is never closed for this.
+ */
 export class ReadBudget {
   readonly #budget = new TokenBucket(READ_MS_PER_SECOND, SAVED_MS_MAX, performance.now(), FIRST_MS)
   readonly #connection: AbstractMessageStream
   readonly #onPause: (() => void) | undefined
 
   constructor(connection: MessageStream, onPause?: () => void) {
-    // Connections with TLS and with Noise are of this class, which shows whether it is paused.
+    // Both TLS and Noise connections extend this class, which exposes `readStatus`.
     this.#connection = connection as AbstractMessageStream
     this.#onPause = onPause
   }
 
   spend(ms: number): void {
-    // `resume` delivers buffered data before it opens the socket, and would undo a pause during that delivery.
+    // Defer the pause. libp2p's `resume` delivers buffered data before it resumes the socket, and would undo a pause
+    // made during that delivery.
     const leftMs = this.#budget.spend(ms, performance.now())
     if (leftMs < 0) queueMicrotask(() => this.#pause())
   }

@@ -18,13 +18,16 @@ import { concatBytes, utf8 } from '../../base/bytes.js'
 const EXTENSION = '1.3.6.1.4.1.53594.1.1'
 const PREFIX = utf8('libp2p-tls-handshake:')
 const ECDSA_WITH_SHA256 = new asn.AlgorithmIdentifier({ algorithm: '1.2.840.10045.4.3.2' })
-/** Other implementations check the period, so it covers all times. The end means "no expiration" (RFC 5280, 4.1.2.5). */
+/**
+ * The validity period covers all time, because other implementations check it. The end date means "no expiration" (RFC
+ * 5280, 4.1.2.5).
+ */
 const PERIOD = { notBefore: new Date('1970-01-01T00:00:00Z'), notAfter: new Date('9999-12-31T23:59:59Z') }
 
 export interface Certificate {
-  /** PEM. */
+  /** The certificate, in PEM format. */
   readonly cert: string
-  /** PEM. */
+  /** Its private key, in PEM format. */
   readonly key: string
 }
 

@@ -18,7 +18,7 @@ import { TlsConnection } from './tls-connection.js'
 
 /** Bytes that may wait in a socket before it counts as full. */
 const SOCKET_BUFFER_BYTES = 1024 * 1024
-/** Chosen by a peer that negotiates the multiplexer later. */
+/** The ALPN value with which a peer defers the choice of multiplexer until after the handshake. */
 const NO_MUXER = 'libp2p'
 
 export interface EncrypterComponents {
@@ -35,6 +35,11 @@ export interface EncrypterComponents {
  */
 export const nativeTls = () => (components: EncrypterComponents) => new TlsEncrypter(components)
 
+/**
+ * Secures connections with Node's native TLS, using one lazily created certificate for all of them.
+ *
+ * Invariant: a connection is returned only after the peer's certificate has proven its transport key.
+ */
 class TlsEncrypter implements ConnectionEncrypter {
   readonly protocol = '/tls/1.0.0'
   readonly [serviceCapabilities] = ['@libp2p/connection-encryption']
@@ -88,8 +93,8 @@ class TlsEncrypter implements ConnectionEncrypter {
     options: SecureConnectionOptions | undefined,
   ): Promise<SecuredConnection> {
     try {
-      // Node reports the end of the handshake from within OpenSSL, which can crash the process if a peer is refused
-      // there. So nothing may act on the outcome in the same turn of the event loop.
+      // Node signals handshake completion from inside OpenSSL, and refusing the peer at that point can crash the
+      // process. So wait for the next event-loop turn before acting on the outcome.
       const remotePeer = await handshake(socket, options?.signal)
         .then(() => ownerOf(socket, options?.remotePeer))
         .finally(() => setImmediate())
@@ -104,7 +109,7 @@ class TlsEncrypter implements ConnectionEncrypter {
   }
 }
 
-/** Takes the socket or stream out of a connection, which receives nothing more from then on. */
+/** Detaches the underlying socket from a libp2p connection, which receives no further data. */
 async function takeSocket(raw: MessageStream): Promise<Duplex> {
   const { socket } = raw as { socket?: unknown }
   assert(socket instanceof Duplex, 'expected a TCP or WebSocket connection, which has a socket')
@@ -129,7 +134,7 @@ function handshake(socket: TLSSocket, signal: AbortSignal | undefined): Promise<
       resolve()
     })
     socket.once('close', () => reject(new Error('the peer closed the connection during the TLS handshake')))
-    // This listener stays. An error closes an open connection, and nothing else needs to be done.
+    // Keep this listener after the handshake, so that later errors are not unhandled. They close the connection anyway.
     socket.on('error', reject)
   })
 }

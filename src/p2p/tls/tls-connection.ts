@@ -4,7 +4,11 @@ import type { AbortOptions, MessageStream } from '@libp2p/interface'
 import { AbstractMessageStream, type SendResult } from '@libp2p/utils'
 import type { Uint8ArrayList } from 'uint8arraylist'
 
-/** The stream that `connection` turned into when TLS took over its socket. */
+/**
+ * Adapts a native TLS socket to libp2p's stream interface, replacing the raw connection whose socket TLS took over.
+ *
+ * Invariant: this stream closes as soon as either the TLS socket or the raw connection does.
+ */
 export class TlsConnection extends AbstractMessageStream {
   readonly #raw: MessageStream
   readonly #socket: TLSSocket

@@ -4,11 +4,17 @@ import { AbstractMultiaddrConnection, type AbstractMultiaddrConnectionInit, type
 import type { Uint8ArrayList } from 'uint8arraylist'
 import type { WebSocketStream } from './stream.js'
 
-/** A WebSocket before its encryption, as libp2p sees it. */
+/**
+ * Adapts a WebSocket to libp2p's raw connection interface, before peer encryption is added. It closes when its socket
+ * does.
+ */
 export class WebSocketConnection extends AbstractMultiaddrConnection {
-  /** The TLS encrypter takes it over, as it does a TCP socket. */
+  /** The underlying stream, which the TLS encrypter takes over just like a TCP socket. */
   readonly socket: WebSocketStream
-  /** The peer id whose ticket it showed. This gives it that peer's share of handshakes, and proves nothing. */
+  /**
+   * The peer whose ticket the caller presented. This selects that peer's handshake quota, but does not authenticate the
+   * caller.
+   */
   readonly ticketOf: string | undefined
 
   constructor(socket: WebSocketStream, init: AbstractMultiaddrConnectionInit, ticketOf?: string) {

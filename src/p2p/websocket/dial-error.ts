@@ -10,7 +10,10 @@ export class DialError extends Error {
   }
 }
 
-/** Runs one step of a dial, and attributes its failure. @param subject what the step talks to */
+/**
+ * Awaits one step of a dial, and wraps any failure in a `DialError` for that step.
+ * @param subject the host being contacted, for the error message
+ */
 export async function dialStep<T>(step: DialStep, subject: string, work: Promise<T>): Promise<T> {
   try {
     return await work

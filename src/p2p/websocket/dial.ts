@@ -9,7 +9,10 @@ import { DialError, dialStep } from './dial-error.js'
 import { type ForwardProxy, proxyFor } from './proxy-settings.js'
 import { WEB_SOCKET_OPTIONS, WebSocketStream } from './stream.js'
 
-/** Less than the time for a dial, so that a silent resolver is named as the cause, ms. */
+/**
+ * Timeout for a DNS lookup, in ms. It is shorter than the dial timeout, so that an unresponsive resolver is reported as
+ * the cause.
+ */
 const LOOKUP_WAIT_MS = 3_000
 
 interface DialOptions {
@@ -31,7 +34,7 @@ export async function dialWebSocket(
   address: PeerAddress,
   { names, family, headers, signal }: DialOptions,
 ): Promise<WebSocketStream> {
-  // Other members supply addresses, and this one goes into a URL and a request line.
+  // Validate the host, because it comes from other members and ends up in a URL and an HTTP request line.
   if (!isIPv6(address.host) && !/^[\w.-]+$/.test(address.host))
     throw new DialError('DNS', 'the host is not a valid name')
   const proxy = proxyFor(address)
@@ -73,7 +76,10 @@ async function secure(socket: Socket, host: string, signal: AbortSignal): Promis
   return secured
 }
 
-/** The proxy resolves the target's name, because a network behind one often has no public DNS. */
+/**
+ * Opens a CONNECT tunnel. The proxy resolves the target's name, because networks behind a proxy often have no public
+ * DNS.
+ */
 async function tunnel(tcp: Socket, proxy: ForwardProxy, target: string, signal: AbortSignal): Promise<Socket> {
   await once(tcp, 'connect', { signal })
   const socket = proxy.isSecure ? await secure(tcp, proxy.host, signal) : tcp
@@ -87,7 +93,7 @@ async function tunnel(tcp: Socket, proxy: ForwardProxy, target: string, signal: 
   )
   const [{ statusCode = 0, headers: answer }] = (await once(sent.end(), 'connect', { signal })) as [IncomingMessage]
   if (statusCode >= 200 && statusCode < 300) return socket
-  // Squid has its own header, and RFC 9209 defines one for all proxies.
+  // Recognize a DNS failure at the proxy, from either Squid's own header or the standard one in RFC 9209.
   if (/dns/i.test(`${answer['x-squid-error']} ${answer['proxy-status']}`))
     throw new DialError('DNS', `the proxy cannot resolve ${target}`)
   throw new Error(

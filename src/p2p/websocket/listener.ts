@@ -24,7 +24,11 @@ export interface ListenerModules {
   readonly onStream: (stream: WebSocketStream, request: IncomingMessage) => void
 }
 
-/** Accepts WebSocket connections without TLS, which a reverse proxy terminates. */
+/**
+ * Accepts plain WebSocket connections. Any outer TLS is terminated by a reverse proxy.
+ *
+ * Invariant: at most `UNUPGRADED_SOCKETS_MAX` sockets wait for their upgrade, each for at most `handshakeMsMax`.
+ */
 export class WebSocketListener extends TypedEventEmitter<ListenerEvents> implements Listener {
   readonly #server = createServer((_, response) => {
     response
@@ -32,7 +36,7 @@ export class WebSocketListener extends TypedEventEmitter<ListenerEvents> impleme
       .end('This address takes only WebSocket connections from etalon peers.\n')
   })
   readonly #upgrades = new WebSocketServer({ ...WEB_SOCKET_OPTIONS, noServer: true })
-  /** In order of arrival, with their deadlines. */
+  /** Sockets that have not been upgraded yet, oldest first, each with its timeout. */
   readonly #unupgraded = new Map<Duplex, NodeJS.Timeout>()
   readonly #modules: ListenerModules
 

@@ -2,7 +2,10 @@ import { unescape as percentDecoded } from 'node:querystring'
 import type { PeerAddress } from '../../net/peer-address.js'
 import { DialError } from './dial-error.js'
 
-/** Reads the variables that Node's `fetch`, and thus the command line, uses for a forward proxy. */
+/**
+ * Reads the forward-proxy settings from the same environment variables that Node's `fetch`, and therefore the CLI,
+ * uses.
+ */
 
 export interface ForwardProxy {
   readonly host: string
@@ -51,7 +54,8 @@ export function proxyFor(address: PeerAddress): ForwardProxy | undefined {
   const name = isProxyEnabled() ? proxyVariable(address) : undefined
   if (name === undefined) return undefined
   const url = URL.canParse(variable(name)) ? new URL(variable(name)) : undefined
-  // With an unescaped slash in the password, the credentials would pass for the host and the port.
+  // Reject an `@` after the host. It means that the password has an unescaped slash, so the credentials were parsed as
+  // host and port.
   if (url === undefined || !/^https?:$/.test(url.protocol) || `${url.pathname}${url.search}${url.hash}`.includes('@'))
     throw new DialError(
       'proxy',

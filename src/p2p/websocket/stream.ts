@@ -3,7 +3,10 @@ import type WebSocket from 'ws'
 import { TokenBucket } from '../../base/token-bucket.js'
 import { KIB, MIB } from '../../base/units.js'
 
-/** Size of the messages that are sent. A receiver sees no progress within one, so on a slow line they must be small. */
+/**
+ * Size of outgoing WebSocket messages. The receiver sees no progress until a message is complete, so they must be small
+ * for slow links.
+ */
 const SENT_MESSAGE_BYTES = 64 * KIB
 /**
  * WebSocket message from a peer.
@@ -25,7 +28,12 @@ export const WEB_SOCKET_OPTIONS = {
   autoPong: false,
 }
 
-/** The bytes of a WebSocket, as a stream that TLS can run over. It bounds the work that no later budget sees (rule P4). */
+/**
+ * Exposes a WebSocket as a byte stream that TLS can run over.
+ *
+ * Invariant: every incoming message, ping and pong is charged to a rate limit, because higher layers never see that
+ * work. Exceeding it closes the socket (rule P4).
+ */
 export class WebSocketStream extends Duplex {
   readonly #webSocket: WebSocket
   readonly #budget = new TokenBucket(WEB_SOCKET_MESSAGES_MAX, WEB_SOCKET_MESSAGES_MAX, performance.now())
@@ -44,7 +52,7 @@ export class WebSocketStream extends Duplex {
     webSocket.on('error', () => this.destroy()).on('close', () => this.destroy())
   }
 
-  /** The other end has proven a peer's key. */
+  /** Relaxes the rate limit, once the other end has authenticated as a peer. */
   authenticated(): void {
     this.#messageCost = 1
   }

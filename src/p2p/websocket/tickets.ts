@@ -7,12 +7,17 @@ import { peerIdOf, type TransportKey } from '../keys.js'
 export const TICKET_HEADER = 'etalon-ticket'
 
 /**
- * Behind proxies, an address cannot tell a peer from a stranger, so a flood of handshakes could lock peers out. A peer
- * therefore shows a ticket that only the two ends can derive from their transport keys. It earns that peer's own share of
- * handshakes (rule P4), and nothing else. A proxy that reads it could cut the link anyway.
+ * Lets a listener recognize peers before the handshake. Behind a proxy, all callers may share an IP address, so a flood
+ * of handshakes could lock peers out. Each peer therefore presents a ticket that only the two ends can derive from
+ * their transport keys.
+ *
+ * Invariant: a ticket grants only that peer's handshake quota (rule P4), never authentication. A proxy could steal it,
+ * but could just as well cut the link.
  */
 export class Tickets {
-  /** Both tickets are absent if the peer id has no valid key. */
+  /**
+   * Returns the ticket to present to a peer and the one to expect from it. Both are absent if its id has no valid key.
+   */
   readonly #sharedWith: (peerId: string) => { readonly shown?: string; readonly expected?: string }
 
   constructor(key: TransportKey) {

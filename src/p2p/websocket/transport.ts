@@ -25,7 +25,7 @@ import { TICKET_HEADER, Tickets } from './tickets.js'
 
 /** How a listener tells its callers apart. */
 export interface Callers {
-  /** Returns the address behind a trusted reverse proxy. */
+  /** Returns the client's IP address, as reported by a trusted reverse proxy. */
   readonly clientOf?: ((request: IncomingMessage) => string) | undefined
   readonly peerIds?: () => readonly string[]
 }
@@ -37,8 +37,10 @@ interface WebSocketOptions extends Callers, Omit<ListenerModules, 'onStream'> {
 }
 
 /**
- * libp2p's WebSocket transport, built on `ws`. `@libp2p/websockets` dials with the global `WebSocket`, which Node 20
- * lacks, and which takes no proxy option and does not say why a dial failed.
+ * A WebSocket transport for libp2p, built on `ws`. It keeps no per-connection state.
+ *
+ * `@libp2p/websockets` is not used because it dials with the global `WebSocket`, which Node 20 lacks, takes no proxy
+ * option, and does not report why a dial failed.
  */
 export class WebSocketTransport implements Transport {
   readonly [transportSymbol] = true
