@@ -25,7 +25,10 @@ import type {
 export interface Clock {
   nowMs(): TimeMs
   monotonicMs(): number
-  /** Measures the processor time of synchronous work, as a difference. Without it, such work takes no time. */
+  /**
+   * A clock for timing synchronous work, by subtracting two readings. If absent, such work is counted as taking no
+   * time.
+   */
   busyMs?(): number
   /** Calls back once after `afterMs`. The returned function cancels the timer. */
   after(afterMs: number, callback: () => void): () => void
@@ -48,8 +51,9 @@ export interface KeyRing {
   /** Returns `undefined` when the key was never held or has been erased. */
   signer(publicKey: string): Signer | undefined
   /**
-   * Returns the key to vote with from the next view on. It is durable by then. `undefined`: keys are not rotated.
-   * @param isSpent whether a key was announced for a view that began without it, so that it can never be used
+   * Returns the public key to vote with in the next view, after storing it durably. Returns `undefined` if keys are not
+   * rotated.
+   * @param isSpent whether a key can no longer be used, because it was announced for a view that started without it
    */
   next(isSpent?: (publicKey: string) => boolean): string | undefined
   /** Erases all keys except these and the next one, permanently. */
@@ -59,7 +63,7 @@ export interface KeyRing {
    * have been signed with it (rule T3).
    */
   isUnused(publicKey: string): boolean
-  /** A view with this key begins: it counts as used from now on. Durable when this returns. */
+  /** Marks a key as used, when its view starts. The change is durable once this returns. */
   use(publicKey: string): void
 }
 
@@ -105,9 +109,11 @@ export type TrafficClass = 'consensus' | 'batch' | 'transfer'
 export type FrameHandler = (from: ReplicaId, traffic: TrafficClass, frame: Uint8Array) => void | Promise<void>
 
 /**
- * Authenticated and ordered, but lossy on reconnect: the protocol resends the messages that a peer missed. Can be
- * started once. A sent frame must not change afterwards. A received frame may be a view of a larger chunk, so copy data
- * that is kept for long.
+ * Sends frames between replicas. Delivery is authenticated and ordered, but frames can be lost on reconnect, so the
+ * protocol resends what a peer missed.
+ *
+ * A transport can be started only once. A frame must not be modified after it is sent. A received frame may be a view
+ * into a larger buffer, so copy any data that is kept for long.
  */
 export interface Transport {
   /** Accepts frames from peers and keeps connecting to them, with back-off, until `stop`. */
@@ -124,7 +130,7 @@ export interface Transport {
    * Frames that were sent to it may still arrive.
    */
   bar(peer: ReplicaId, forMs: number): void
-  /** Bytes that have arrived of a peer's next `transfer` frame. They distinguish a long reply from silence. */
+  /** Returns how many bytes of a peer's next `transfer` frame have arrived, to tell a slow reply from no reply. */
   arrivingBytes?(peer: ReplicaId): number
   /** Peers with an open connection. */
   connected(): readonly ReplicaId[]
@@ -179,10 +185,13 @@ export interface StateEntry {
   readonly value: Uint8Array
 }
 
-/** The state of one height. Its reads throw `read/overtaken` if the ledger could not keep that state. */
+/**
+ * A consistent view of the state at one height. Reads throw `read/overtaken` if the ledger could no longer retain that
+ * state.
+ */
 export interface PinnedState extends StateReader {
   list(prefix: string, limit: number, after?: string): Promise<readonly StateEntry[]>
-  /** Must be called, because the ledger keeps in memory what is overwritten until then. */
+  /** Releases the state. Always call this, because until then the ledger keeps overwritten values in memory. */
   release(): void
 }
 
@@ -196,7 +205,7 @@ export interface StateProof {
 /** State changes applied to the tree in memory, on top of the written state or of another staged one. */
 export interface StagedState {
   readonly root: Digest
-  /** Returns the keys that the state below lacks. @internal */
+  /** Returns the keys that these changes created. @internal */
   addedKeys?(): ReadonlySet<string>
 }
 
@@ -232,7 +241,7 @@ export interface LedgerSnapshot {
 export interface SnapshotStaging {
   /** Root of the state that the chunks form, or `undefined` if they do not form one. */
   rootOf(chunks: readonly ChunkRoot[]): Digest | undefined
-  /** Returns which of these chunks are missing. Drops all chunks that are not listed. */
+  /** Returns which of these chunks have not been staged yet. Deletes any staged chunks that are not listed. */
   missing(chunks: readonly ChunkRoot[]): Promise<readonly ChunkRoot[]>
   /** Stores a chunk. Returns `false`, and stores nothing, if it is not the subtree that the root names. */
   putChunk(root: ChunkRoot, chunk: StateChunk): Promise<boolean>
@@ -265,7 +274,9 @@ export interface ScrubStep {
   readonly repaired: number
 }
 
-/** Without `height`, `isIndex` or `table`, the state is damaged. */
+/**
+ * Describes damage found in the ledger. If none of `height`, `isIndex` and `table` is set, it is in the contract state.
+ */
 export interface Damage {
   readonly detail: string
   /** Height of a damaged block, which peers can replace; absent for any other damage. */
@@ -291,7 +302,10 @@ export interface Ledger extends StateReader {
   oldest(): Height
   /** Heights whose whole block is held. The last range begins at `oldest` and is open-ended. */
   held(): HeightRanges
-  /** Height below which the operator does not want missing blocks back; 1 unless they have pruned the ledger. */
+  /**
+   * Returns the height below which the operator has pruned blocks manually, so that they are not backfilled. Defaults
+   * to 1.
+   */
   floor(): Height
   setFloor(floor: Height): Promise<void>
   /** First height since which every block was executed into this ledger. Unknown if an older release adopted a snapshot. */
@@ -319,12 +333,13 @@ export interface Ledger extends StateReader {
   viewLinks(): Uint8Array
   /** Known links to views that began by a recovery (rule T3), ascending by view. */
   recoveries(): readonly ViewLink[]
-  /** Stores such a link, synced. The caller has verified it. A link to a view that already has one is ignored. */
+  /** Durably stores a recovery link that the caller has verified. Does nothing if that view already has one. */
   recover(link: ViewLink): Promise<void>
   /** Returns the block with its body, for a replica that catches up. */
   record(height: Height): BlockRecord | undefined
   /**
-   * @param from damaged blocks below this height do not matter to the caller
+   * Returns the block and position of an executed transaction.
+   * @param from damage in blocks below this height is ignored
    * @throws EtalonError `ledger/corrupt` if damage may hide the transaction
    */
   locate(transaction: Digest, from?: Height): TransactionLocation | undefined
@@ -337,7 +352,10 @@ export interface Ledger extends StateReader {
     limit: number,
     after?: string,
   ): Promise<readonly { readonly key: string; readonly value: Uint8Array }[]>
-  /** Returns the state of the tip, which later blocks do not change. It holds no snapshot, and no write waits for it. */
+  /**
+   * Returns a view of the current state that later blocks do not change. It uses no LevelDB snapshot, and never blocks
+   * writes.
+   */
   pin(): PinnedState
   /** Returns the value of a key at the tip, if any, with its proof under the tip's state root. */
   prove(key: string): { readonly value: Uint8Array | undefined; readonly proof: StateProof }
@@ -358,7 +376,8 @@ export interface Ledger extends StateReader {
   prune(below: Height): Promise<void>
   /**
    * Adds blocks below the tip in one atomic, synced write. The caller has verified them.
-   * @param descending consecutive blocks, the highest first. It needs its own certificate, unless a header here names it
+   * @param descending consecutive blocks, highest first. The highest needs its own certificate, unless a stored header
+   * links to it
    */
   fill(descending: readonly WholeBlock[]): Promise<void>
   /** Returns what the replica last saved about its peers. */

@@ -10,7 +10,7 @@ export interface OpenedBody<B = CarriedBatch> {
   readonly batches: readonly B[]
 }
 
-/** @property refused code of the refusal, if a batch was refused */
+/** Why a block body is invalid. @property refused the error code, if a batch failed to decode */
 export interface BodyProblem {
   readonly problem: string
   readonly refused?: string
@@ -25,12 +25,12 @@ type Body = Pick<BlockRecord, 'sealed' | 'body'>
 export const openBody = (context: CodecContext, block: Body): OpenedBody | BodyProblem =>
   open(context, block, (bytes) => decodeBatch(context, bytes))
 
-/** Refusal of a body that omits a batch which the reader does not hold. */
+/** Error code for a block body that omits a batch which the receiver does not have. */
 export const OMITTED = 'batch/omitted'
 
 /**
- * Opens a body that may omit batches which the reader holds: their bytes are empty.
- * @param find returns a held batch
+ * Like `openBody`, but allows empty placeholders for batches that the receiver already has.
+ * @param find looks up such a batch
  */
 export const openPartialBody = (
   context: CodecContext,
@@ -43,7 +43,7 @@ export const openPartialBody = (
     return batch === undefined ? { refused: OMITTED, detail: 'omitted, and not held here' } : { batch }
   })
 
-/** Returns the block without the bytes of batches that its reader holds. */
+/** Returns the block with empty placeholders for the batches that the receiver already has. */
 export function omitBatches(sha256: Sha256, block: BlockRecord, held: ReadonlySet<Digest>): BlockRecord {
   const carried = held.size === 0 ? undefined : decodeBlockBody(block.body)
   const value = carried && decodeValue(sha256, carried.value)

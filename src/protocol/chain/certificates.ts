@@ -17,14 +17,15 @@ import { isSignedBy, type Members } from './members.js'
 export type VoteVerifier = (certificate: Certificate, replica: ReplicaId, signature: Uint8Array) => boolean
 
 /**
- * Explains why the form of a certificate is invalid. Returns nothing if it is valid: the kind, the view, and a quorum of
- * distinct members in ascending order, so each certificate has exactly one encoding.
+ * Returns why a certificate is malformed, or `undefined` if it is well-formed. It must have the expected kind and view,
+ * and list a quorum of distinct members in ascending order, which makes its encoding unique. Signatures are not
+ * verified.
  */
 export function certificateProblem(certificate: Certificate, kind: VoteKind, view: View): string | undefined {
   if (certificate.kind !== kind) return `a certificate of kind ${certificate.kind}, not ${kind}`
   if (certificate.view !== view.id) return `of view ${certificate.view}, not ${view.id}`
   if (certificate.cid < 1 || certificate.regency < 1) return 'instances and regencies count from 1'
-  // The signed bytes hold only the whole part.
+  // The signature covers only the integer part, so a fractional regency would otherwise verify.
   if (!Number.isSafeInteger(certificate.regency)) return 'the regency is not an integer'
   const members = new Set(view.replicas.map((replica) => replica.id))
   let previous = -1
@@ -73,8 +74,8 @@ export const isCertificateOf = (
 ): boolean => height === header.height && digest === header.value && hash === own
 
 /**
- * Explains why a header does not lead to the certificate that is to prove it final (rule N6). Returns nothing if it
- * does. Does not verify the certificate itself.
+ * Checks that a hash chain links a header to its finality certificate (rule N6). Returns the problem, or `undefined` if
+ * there is none. Does not verify the certificate's signatures.
  */
 export function chainProblem(sealed: SealedHeader, { headers, certificate }: Finality): string | undefined {
   if (headers.length > LIMITS.windowMax) return `${headers.length} headers lead to the certificate, too many`

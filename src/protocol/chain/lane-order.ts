@@ -1,23 +1,23 @@
 import type { LanePlace, ReplicaId } from '../types/index.js'
 
-/** Head of a lane of which no batch was executed yet. */
+/** The head of a lane before its first batch is executed. */
 export const NO_PLACE: LanePlace = { incarnation: 0, number: 0 }
 
-/** Returns whether a batch at this place continues a lane with this head (rule L1). */
+/** Returns whether a batch at this position directly follows the lane's `head` (rule L1). */
 export function continues(head: LanePlace, { incarnation, number }: LanePlace): boolean {
   if (incarnation === head.incarnation) return number === head.number + 1
   return incarnation > head.incarnation && number === 1
 }
 
-/** Returns whether a batch at this place can no longer be executed. */
+/** Returns whether a position is at or before the lane's `head`, so that a batch there can no longer be executed. */
 export function isBehind(head: LanePlace, { incarnation, number }: LanePlace): boolean {
   return incarnation < head.incarnation || (incarnation === head.incarnation && number <= head.number)
 }
 
 /**
- * Selects the batches of a value that continue their lanes, in order (rule L1). The others have no effect.
- * @param heads receives the new heads. Takes precedence over `headOf`
- * @param headOf returns the head of a lane below the value, or nothing if it is unknown: then any batch continues it
+ * Selects the batches that advance their lanes, in order (rule L1). Execution ignores the others.
+ * @param heads updated in place with the new heads. Takes precedence over `headOf`
+ * @param headOf returns a lane's previous head. If it returns `undefined`, any batch is accepted as the next
  */
 export function takeInOrder<T extends LanePlace & { readonly lane: ReplicaId }>(
   batches: readonly T[],

@@ -11,7 +11,7 @@ export interface Member {
 
 export type Members = ReadonlyMap<ReplicaId, Member>
 
-/** Decodes the keys of a view. A malformed key becomes zeros, which verify nothing. */
+/** Decodes a view's consensus keys. A malformed key is replaced with zeros, which match no signature. */
 export const membersOf = ({ replicas }: View): Members =>
   new Map(
     replicas.map((info) => [info.id, { info, consensusKey: fromHex(info.consensusKey, 32) ?? new Uint8Array(32) }]),

@@ -18,10 +18,11 @@ import { isCertificateOf } from './certificates.js'
 import { isValidSignature } from './signatures.js'
 
 /**
- * Rule T3: a view that begins by a statement, after so many disks were lost that the previous view cannot order
- * anything. The genesis and the links suffice to verify it: the old view certified the header of the base, the state
- * under that header holds the keys of the administrators, and administrators of a quorum of the old view's
- * organizations signed.
+ * Verifies recoveries (rule T3). When so many disks are lost that a view can no longer reach a quorum, administrators
+ * sign a statement that starts a new view from a certified block, the "base".
+ *
+ * Verification needs only the genesis and the view links. The base header is certified, its state root proves the
+ * administrators' keys, and administrators from a quorum of the old view's organizations must have signed.
  */
 
 /** The view that a recovery replaces. */
@@ -29,7 +30,7 @@ export interface OldView {
   readonly view: View
   /** First height that it orders. */
   readonly from: Height
-  /** Hash of the view, which the header below its first height names. */
+  /** The view's hash. The last header before the view commits to it. */
   readonly hash: Digest
   /** Hash of the header below `from`. Absent if unknown. */
   readonly below?: Digest
@@ -77,7 +78,10 @@ export function statementProblem(link: RecoveryLink, old: OldView, checks: Recov
   return baseProblem(link, old) ?? membersProblem(view, old.view, checks)
 }
 
-/** The base must be a height of the old view that does not end it, or the height just below the old view. */
+/**
+ * Checks a recovery's base. It must be a block of the old view other than its last, or the block just before the old
+ * view.
+ */
 function baseProblem({ sealed, certificate }: RecoveryLink, { view, from, hash, below }: OldView): string | undefined {
   const { height } = sealed.header
   if (height === 0) return 'its base is the genesis: nothing was final'
@@ -138,7 +142,10 @@ export function signatureProblem(
     : `the signature of ${organization} is wrong`
 }
 
-/** Explains why the state at the base does not prove a key of an administrator. Returns nothing if it does. */
+/**
+ * Checks the proof that a key belonged to an active administrator at the recovery's base. Returns the problem, or
+ * `undefined` if there is none.
+ */
 export function administratorProblem(
   suite: CryptoSuite,
   stateRoot: Digest,

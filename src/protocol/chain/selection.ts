@@ -8,20 +8,20 @@ export interface Skipped {
 
 export interface Selected {
   readonly transactions: readonly Transaction[]
-  /** The position of each of them, by its id. */
+  /** Maps each selected transaction's id to its index. */
   readonly positions: ReadonlyMap<Digest, number>
   readonly skipped: readonly Skipped[]
 }
 
-/** The block that the transactions are in, and the chain below it. */
+/** What transaction selection needs to know about the block and the chain before it. */
 export interface SelectionRules {
   /** Time of the block. */
   readonly timeMs: TimeMs
   readonly dedupWindowMs: number
-  /** Bound of the cost of a block, in cost units. */
+  /** Maximum total cost of a block, in cost units. */
   readonly costMax: number
   readonly costOf: (transaction: Transaction) => number
-  /** Returns whether a block below contains the transaction. Called only for transactions that are still valid. */
+  /** Returns whether an earlier block executed the transaction. Called only for unexpired transactions. */
   readonly isExecuted: (id: Digest) => boolean
 }
 

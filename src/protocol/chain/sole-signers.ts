@@ -13,7 +13,10 @@ export interface SoleSigners {
 const onlyOf = (names: readonly (string | undefined)[]): string | undefined =>
   new Set(names).size === 1 ? names[0] : undefined
 
-/** The proof must be verified, and have the links to all views from 1 up to that of its certificate. */
+/**
+ * Finds the steps of a proof that a single organization signed. The proof must already be verified, and include the
+ * links for every view from 1 to its certificate's.
+ */
 export function soleSigners(
   genesis: Genesis,
   { finality, views: links = [] }: Pick<ProvenReceipt, 'finality' | 'views'>,
@@ -23,7 +26,7 @@ export function soleSigners(
     return onlyOf(signatures.map(({ replica }) => replicas?.find(({ id }) => id === replica)?.organization))
   }
   const [soleLinkSigner] = links.flatMap((link) => {
-    // A recovery's admin keys are proven only by the certificate of its base, so either can be the weak step.
+    // A recovery depends on both its admins' signatures and the base certificate that proves their keys, so check both.
     const admins = link.recovery?.signatures.map(({ organization }) => organization) ?? []
     const organization = signerOf(link.certificate) ?? onlyOf(admins)
     return organization === undefined ? [] : [{ view: link.view.id, organization }]

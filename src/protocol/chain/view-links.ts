@@ -3,9 +3,9 @@ import { chainProblem } from './certificates.js'
 import { isRecovery, type OldView, type RecoveryChecks, recoveryProblem } from './recovery.js'
 
 /**
- * Explains why a link does not prove the view after `old`. Returns nothing if it does. The last header of the old view
- * names the next one and is final (rule V2), or administrators replaced the old view (rule T3).
- * @param hash of the view that the link names
+ * Returns why a link fails to prove the view after `old`, or `undefined` if it is valid. Either the old view's last
+ * header is certified and commits to the new view (rule V2), or administrators signed a recovery (rule T3).
+ * @param hash the hash of the link's view
  */
 export function linkProblem(link: ViewLink, hash: Digest, old: OldView, checks: RecoveryChecks): string | undefined {
   const { view, sealed, certificate } = link

@@ -133,11 +133,11 @@ export function decodeFinality(bytes: Uint8Array): FinalityCertificate | undefin
 
 export const encodeReceipt = (receipt: Receipt): Uint8Array => encodeReceipts([receipt])[0] as Uint8Array
 
-/** Holds the id of the receipt that is being encoded. */
+/** Scratch buffer for the transaction id of the receipt being encoded. */
 const idBytes = new Uint8Array(32)
 const idWords = wordsOf(idBytes)
 
-/** The results share one buffer. */
+/** Encodes many receipts at once. The results are views into one shared buffer. */
 export function encodeReceipts(receipts: readonly Receipt[]): Uint8Array[] {
   const ids = joinedDigests(receipts.map(({ transaction }) => transaction))
   return encodeEach(receipts, ({ status, code, detail, result, events }, index, writer) => {
@@ -185,7 +185,8 @@ export function decodeValue(sha256: Sha256, bytes: Uint8Array): Value | undefine
     batches.push(digest)
   }
   if (new Set(batches).size !== batches.length) return undefined
-  // Padding would reach the log and the ledger, and no bound of a proposal counts it.
+  // Require the canonical encoding. Padding would end up in the log and the ledger without counting against any
+  // proposal bound.
   const { timestampMs } = carried
   if (!equalBytes(bytes, encodeWire(wire.Value, { timestampMs, batches: carried.batches }))) return undefined
   return { digest: valueDigest(sha256, bytes), timestampMs, batches, bytes: unpinned(bytes) }
@@ -218,7 +219,7 @@ export function recordFromWire(sha256: Sha256, carried: wire.BlockRecord.$Proper
   return { sealed, body: carried.body ?? new Uint8Array(), ...(certificate === undefined ? {} : { certificate }) }
 }
 
-/** Hash of a view, as the header of the height below contains it. */
+/** Computes a view's hash, as stored in a block header's `view` field. */
 export function viewHash(sha256: Sha256, view: View): Uint8Array {
   const replicas = view.replicas.map(({ id, organization, consensusKey, peerId }) => [
     id,

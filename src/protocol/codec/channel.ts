@@ -21,7 +21,7 @@ export interface ChannelRefusal {
   readonly ref: number
   readonly code: string
   readonly detail: string
-  /** 0: the same bytes will never be accepted. */
+  /** How long to wait before retrying, in ms. 0 means that this transaction will never be accepted. */
   readonly retryAfterMs: number
 }
 
@@ -42,7 +42,7 @@ export interface ChannelReceipt {
 export interface ChannelAnswer {
   readonly blocks: readonly ChannelBlock[]
   readonly refusals: readonly ChannelRefusal[]
-  /** Links to the views of these blocks that this channel has not carried yet. */
+  /** The view links needed to verify these blocks, except those already sent on this channel. */
   readonly views?: readonly ViewLink[]
 }
 

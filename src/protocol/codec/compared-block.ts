@@ -2,9 +2,12 @@ import type { Digest, Height } from '../types/index.js'
 import { digestBytes, isCount, toDigest } from './statements.js'
 import type { wire } from './wire.js'
 
-/** Receipts, and state changes, of a block that are compared with those of a peer (rule N8). */
+/** Maximum number of receipts, and of state changes, in a block comparison (rule N8). */
 export const COMPARED_ITEMS_MAX = 1_024
-/** UTF-16 units of a state key in an answer; a key has at most as many bytes. */
+/**
+ * Maximum length of a state key in a comparison, in UTF-16 code units. Keys are limited to the same number of bytes, so
+ * every valid key fits.
+ */
 const COMPARED_KEY_LENGTH_MAX = 512
 
 /** How a replica executed a block. Each list holds the first `COMPARED_ITEMS_MAX` items at most. */

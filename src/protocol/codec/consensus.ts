@@ -36,7 +36,7 @@ export interface CarriedMessage {
   readonly statement: Uint8Array
 }
 
-/** A vote's statement covers its fields, not its encoding. */
+/** Placeholder body for votes, whose signatures cover their fields rather than their encoding. */
 const NO_BODY = new Uint8Array(0)
 
 const REASONS: readonly StopReason[] = ['unserved', 'barred', 'resign']
@@ -87,7 +87,10 @@ function encodeStopData({ regency, base, locks }: StopData): Uint8Array {
   })
 }
 
-/** A SYNC holds one certificate per relevant statement, so the certificates beside each STOPDATA are left out. */
+/**
+ * Strips the attached certificates from a STOPDATA, for embedding in a SYNC. The SYNC carries the necessary ones only
+ * once.
+ */
 function withoutProofs({ bytes, proofs = [] }: Signed<StopData>): Uint8Array {
   const envelope = proofs.length === 0 ? undefined : decodeWire(wire.Envelope, bytes, FIELDS_MAX.lists)
   return envelope === undefined ? bytes : encodeWire(wire.Envelope, { ...envelope, proofs: [] })
@@ -114,7 +117,7 @@ function statementOf(sha256: Sha256, view: ViewId, message: Message, body: Uint8
   }
 }
 
-/** @param proofs certificates beside a STOPDATA, not covered by the signature */
+/** @param proofs certificates attached to a STOPDATA, which the signature does not cover */
 export function encodeEnvelope(
   kind: MessageKind,
   sender: number,
@@ -128,8 +131,8 @@ export function encodeEnvelope(
 }
 
 /**
- * Decodes a consensus message and checks its bounds. Returns `undefined` if it is malformed, or not in the one
- * encoding that `encodeEnvelope` returns. Does not verify signatures.
+ * Decodes a consensus message and checks its bounds. Returns `undefined` if it is malformed, or not in the canonical
+ * encoding that `encodeEnvelope` produces. Does not verify signatures.
  */
 export function decodeEnvelope(context: CodecContext, bytes: Uint8Array): CarriedMessage | undefined {
   if (bytes.length > LIMITS.envelopeBytesMax) return undefined
@@ -144,7 +147,8 @@ export function decodeEnvelope(context: CodecContext, bytes: Uint8Array): Carrie
   const proofs = certificatesFromWire(envelope.proofs)
   if (message === undefined || proofs === undefined || (kind !== 'stop-data' && proofs.length > 0)) return undefined
   const { sender, view, signature } = envelope
-  // Correct replicas embed the messages of others. One padded STOPDATA would make a SYNC too large (rule R6).
+  // Require the canonical encoding, because correct replicas embed each other's messages. A single padded STOPDATA
+  // could make a SYNC too large (rule R6).
   const canonical = encodeEnvelope(kind, sender, view, encodeMessageBody(message), signature, proofs)
   if (!equalBytes(bytes, canonical)) return undefined
   return {
@@ -153,7 +157,7 @@ export function decodeEnvelope(context: CodecContext, bytes: Uint8Array): Carrie
   }
 }
 
-/** At most one for each lock of a window and one for the base. */
+/** Decodes a message's certificates. There can be at most one per height in the window, plus one for the base. */
 function certificatesFromWire(carried: readonly wire.Certificate.$Properties[]): readonly Certificate[] | undefined {
   if (carried.length > LIMITS.windowMax + 1) return undefined
   const certificates: Certificate[] = []

@@ -4,12 +4,14 @@ import { LIMITS } from '../types/index.js'
 /** Types of fields by their encoding. Strings are bytes here. */
 type FieldType = 'uint32' | 'uint64' | 'fixed32' | 'bytes'
 
-/** The fields of a message by number, from 1. At most 15 fields, none of them repeated or a message. */
+/**
+ * A message's field types, in order of field number starting at 1. Supports at most 15 fields, none repeated or nested.
+ */
 export type Layout = readonly FieldType[]
 
 const WIRE_TYPES: Readonly<Record<FieldType, number>> = { uint32: 0, uint64: 0, bytes: 2, fixed32: 5 }
 
-/** Bits of a byte of a varint that belong to its value. The remaining one tells that more bytes follow. */
+/** Mask for the payload bits of a varint byte. The high bit signals that more bytes follow. */
 const VALUE_BITS = 0x7f
 /** Longest varints, in bytes. 56 bits cover all safe integers. */
 const UINT64_LENGTH = 8
@@ -18,8 +20,11 @@ const SIZE_LENGTH = 4
 const EMPTY = new Uint8Array(0)
 
 /**
- * Reads messages that have only one encoding, so that nobody can change the bytes of a message that somebody else signed.
- * It notes the offsets of the fields, and builds only the values that are asked for. One reader serves many messages in turn.
+ * A Protobuf reader that accepts only the canonical encoding, so that nobody can alter the bytes of a message that
+ * someone else signed. It records the field offsets, and decodes values on demand.
+ *
+ * Invariant: one reader is reused for many messages, so its accessors are valid only between a successful `read` and
+ * the next `read`.
  */
 export class ExactReader {
   readonly #layout: Layout
@@ -37,8 +42,8 @@ export class ExactReader {
   }
 
   /**
-   * Turns to a message. Returns whether it is in the encoding that `encodeWire` returns: its fields are known and ascend,
-   * none of them is a default, and its numbers are minimal.
+   * Starts reading a message. Returns whether it is canonical, as `encodeWire` would produce it: only known fields, in
+   * ascending order, with no default values and no overlong varints.
    */
   read(bytes: Uint8Array): boolean {
     this.#bytes = bytes
@@ -55,7 +60,9 @@ export class ExactReader {
     return at === length
   }
 
-  /** Notes the value of a field that begins at a position. Returns false if it has another encoding. */
+  /**
+   * Records the bounds of the field value that starts at offset `at`. Returns false if its encoding is not canonical.
+   */
   #locate(field: number, at: number): boolean {
     const bytes = this.#bytes
     const type = this.#layout[field - 1]
@@ -97,7 +104,7 @@ export class ExactReader {
     return value >>> 0
   }
 
-  /** Returns a view of the message. */
+  /** Returns a field's bytes as a view into the message, without copying. */
   bytes(field: number): Uint8Array {
     return this.length(field) === 0 ? EMPTY : this.#bytes.subarray(this.#starts[field], this.#ends[field])
   }
@@ -108,7 +115,10 @@ export class ExactReader {
   }
 }
 
-/** Returns the end of a minimal varint other than zero. An overlong one ends with a zero byte, as zero itself does. */
+/**
+ * Returns the offset after a varint, or `undefined` if it is truncated, zero or overlong. The last two both end in a
+ * zero byte.
+ */
 function numberEnd(bytes: Uint8Array, start: number): number | undefined {
   let at = start
   while (at < bytes.length && (bytes[at] as number) > VALUE_BITS) at += 1
@@ -121,12 +131,12 @@ function numberAt(bytes: Uint8Array, start: number, end: number): number {
   return value
 }
 
-/** Recently read names, by a hash of their bytes. A collision only replaces a name. */
+/** Cache of recently decoded names, indexed by a hash of their bytes. A collision just evicts the older name. */
 const names = new Array<string>(1_024).fill('')
 
 /**
- * Returns the same string for a name that was read before. Transactions repeat a few organizations, contracts and
- * methods, and a new string must be built, hashed for its first lookup, and collected.
+ * Decodes a string, interning short ones. Transactions repeat a few organization, contract and method names, and each
+ * new string would have to be allocated, hashed and garbage-collected.
  */
 function textAt(bytes: Uint8Array, start: number, end: number): string | undefined {
   if (end - start > LIMITS.nameLengthMax) return fromUtf8(bytes.subarray(start, end))

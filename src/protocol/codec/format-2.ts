@@ -25,7 +25,9 @@ export function isFormat2(genesis: unknown): boolean {
 
 const NAME = text('^[a-z0-9][a-z0-9._-]*$', 64)
 const COUNT = integer({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER })
-/** That release counted characters as readers see them, so its bounds do not limit the length of a string. */
+/**
+ * An unbounded string. The format-2 release limited the number of graphemes, which puts no limit on a string's length.
+ */
 const TEXT = text('', Number.MAX_SAFE_INTEGER)
 
 const MEMBER = record({
@@ -65,7 +67,9 @@ export const FORMAT_2_GENESIS = record({
   }),
 })
 
-/** A PERSIST made a block final and had no regency. Later protocols count regencies from 1. */
+/**
+ * Placeholder regency for format-2 certificates, whose PERSIST votes had none. Later protocols number regencies from 1.
+ */
 export const NO_REGENCY = 0
 
 const KINDS = { accept: 3, persist: 4, batch: 8 } as const
@@ -75,7 +79,7 @@ export interface Format2Statement {
   readonly view: ViewId
   readonly regency: number
   readonly cid: Height
-  /** Of the value (accept), the header (persist) or the batch. */
+  /** Digest of the value for `accept`, of the header for `persist`, or of the batch. */
   readonly digest: Digest
 }
 
@@ -96,7 +100,10 @@ export function oldProtocol(what: string): EtalonError {
   return new EtalonError('release/old-protocol', message)
 }
 
-/** Call it before a network is run or changed. @throws EtalonError `release/old-protocol` */
+/**
+ * Rejects a format-2 genesis. Call it before running or changing a network.
+ * @throws EtalonError `release/old-protocol`
+ */
 export function refuseFormat2(genesis: Genesis): void {
   if (isFormat2(genesis)) throw oldProtocol(`the network ${genesis.network}`)
 }

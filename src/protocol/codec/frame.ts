@@ -41,7 +41,7 @@ export interface SnapshotRequest {
   /** First and last height of the blocks requested with their receipts; 0 for none. */
   readonly fromHeight: Height
   readonly toHeight: Height
-  /** Requests only receipts of the block `toHeight`, from this one on. The first is 1. */
+  /** Requests only the receipts of block `toHeight`, starting at this one (1-based). */
   readonly fromReceipt?: number
 }
 
@@ -78,7 +78,7 @@ export type Frame =
   | { readonly kind: 'evidence'; readonly first: Uint8Array; readonly second: Uint8Array }
   /** @property timeMs clock of the sender */
   | { readonly kind: 'pong'; readonly ping: number; readonly timeMs: TimeMs }
-  /** Asks which messages the peer holds that the sender signed in this view (rule T1). */
+  /** Requests the newest votes that the sender itself signed in this view (rule T1). */
   | { readonly kind: 'ask'; readonly view: ViewId }
   /** Encoded envelopes: the newest ACCEPT and the newest STOPDATA, without proofs. */
   | { readonly kind: 'told'; readonly view: ViewId; readonly envelopes: readonly Uint8Array[] }
@@ -91,7 +91,7 @@ export type Frame =
   | ({ readonly kind: 'read-question' } & ReadRound)
   | ({ readonly kind: 'read-index'; readonly view: ViewId; readonly height: Height } & ReadRound)
 
-/** Identifies a question: the process that asks (rule T5), and its count of questions. */
+/** Identifies a read-index request by the requester's process id (rule T5) and its round counter. */
 interface ReadRound {
   readonly instance: number
   readonly round: number
@@ -235,7 +235,7 @@ function decodeCompare(carried: wire.Compare.$Properties): Frame | undefined {
   return header === undefined || !isCount(height) ? undefined : { kind: 'compare', height, header }
 }
 
-/** Maximum number of held batches that a fetch of blocks names. */
+/** Maximum number of batches that a block request may list as already held. */
 export const FETCH_HELD_MAX = 1_024
 
 function decodeFetch(carried: wire.FetchRequest.$Properties): Frame | undefined {

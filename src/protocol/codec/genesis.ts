@@ -89,7 +89,10 @@ export const DEFAULT_PARAMETERS: Genesis['parameters'] = {
   proposalCostMax: 4_096,
 }
 
-/** Fraction of the dedup window. The margin covers block time that lags behind or runs ahead. */
+/**
+ * Longest transaction validity, as a fraction of the deduplication window. The margin allows for block time running
+ * behind or ahead.
+ */
 const VALIDITY_PART = 0.75
 
 /**
@@ -144,7 +147,7 @@ function inconsistency(genesis: Genesis): string | undefined {
   return undefined
 }
 
-/** Checks what the format-2 release did not check. */
+/** Validates member names, keys and peer ids. A format-2 genesis is exempt, because that release did not check them. */
 function keyProblem(genesis: Genesis): string | undefined {
   for (const { id, members } of genesis.organizations) {
     const twice = members.find(({ name }, index) => members.findIndex((it) => it.name === name) !== index)
@@ -165,7 +168,7 @@ function isKey(keyType: KeyType, publicKey: string): boolean {
   return keyType === 'ed25519' ? bytes.length === 32 && passesGate(bytes) : curvePoint('p256', bytes) !== undefined
 }
 
-/** JSON with sorted keys and no white space, so that one document has one text. */
+/** Serializes a value as canonical JSON, with sorted keys and no whitespace. */
 export function canonicalText(value: unknown): string {
   if (Array.isArray(value)) return `[${value.map(canonicalText).join(',')}]`
   if (value === null || typeof value !== 'object') return JSON.stringify(value)

@@ -5,10 +5,12 @@ import { HASH_LENGTH } from '../../base/crypto/hash-parts.js'
 /**
  * A protobuf reader that returns the same view for a hash that it has recently read. The Merkle proofs of neighbouring
  * receipts repeat most of their hashes, so this saves allocations, and lets a verifier compare them by identity.
+ *
+ * Invariant: a cached view is returned only if all its bytes match.
  */
 export class HashSharingReader extends protobuf.Reader {
   readonly #words: DataView
-  /** The latest hash with each first byte, and its offset in the message. */
+  /** For each possible first byte, the most recent hash that started with it, and its offset in the message. */
   readonly #recent = new Array<{ readonly hash: Uint8Array; readonly start: number } | undefined>(256)
 
   constructor(bytes: Uint8Array) {

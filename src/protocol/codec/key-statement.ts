@@ -1,8 +1,8 @@
 import type { ReplicaId } from '../types/index.js'
 
 /**
- * The text whose UTF-8 bytes a replica signs with the key that it announces (rule V3). An announced key is spent, so
- * without this proof a member could spend the key of any open proposal.
+ * Returns the text that a replica signs, as UTF-8, to prove that it holds the key it announces (rule V3). A key can be
+ * registered only once, so without this proof a member could void an open proposal by announcing its key first.
  */
 export const keyStatement = (replica: ReplicaId, consensusKey: string): string =>
   `etalon governance key 1\n${replica}\n${consensusKey}`
@@ -11,7 +11,10 @@ export const keyStatement = (replica: ReplicaId, consensusKey: string): string =
 export const admissionStatement = (organization: string, publicKey: string): string =>
   `etalon governance admission 1\n${organization}\n${publicKey}`
 
-/** The text whose UTF-8 bytes a key signs to become the only admin of an organization. It differs from that of an admission, which is public. */
+/**
+ * Returns the text that a key signs, as UTF-8, to become an organization's only admin. It differs from the admission
+ * statement, whose signature is public and could otherwise be replayed.
+ */
 export const takeoverStatement = (
   organization: string,
   { name, publicKey }: { readonly name: string; readonly publicKey: string },

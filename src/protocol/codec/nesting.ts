@@ -1,7 +1,9 @@
 import { EtalonError } from '../../base/errors.js'
 import { LIMITS } from '../types/index.js'
 
-/** Says how deep arguments are nested, if it is too deep. It does not recurse, so no depth overflows the stack. */
+/**
+ * Returns an error message if the arguments are nested too deeply. It is iterative, so no input can overflow the stack.
+ */
 export function nestingProblem(args: unknown): string | undefined {
   const seen = new Set<object>()
   const isNew = (value: unknown): value is object => typeof value === 'object' && value !== null && !seen.has(value)

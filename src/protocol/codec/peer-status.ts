@@ -19,21 +19,21 @@ import { type Release, releaseFromWire, releaseToWire } from './release.js'
 import { digestBytes, isCount, toDigest } from './statements.js'
 import type { wire } from './wire.js'
 
-/** State of a replica: the core's status and the additions of its runtime. */
+/** The status message that peers exchange: the core's status, plus the fields that the runtime adds. */
 export interface Status extends PeerStatus {
   /** First height from which it holds every block. */
   readonly oldest: Height
   /** Height of the newest snapshot that it serves; 0 if there is none. */
   readonly snapshot: Height
-  /** Certificate of `final`, for a replica that may believe only proofs; unverified. */
+  /** Certificate for `final`, sent to abstaining peers that need proof of the height. Not verified yet. */
   readonly finality?: FinalityCertificate
   /** A number to echo at once, which measures the round trip. */
   readonly ping?: number
-  /** Identifies the process: random since its start; 0 if it does not say (rule T5). */
+  /** A random process id chosen at startup, or 0 if not reported (rule T5). */
   readonly instance: number
-  /** Processes that alternate under one key, as observed by the sender. */
+  /** Processes that the sender has seen sharing one key. */
   readonly twins: readonly Twin[]
-  /** What the sender measured to each peer. It is for people, and unproven. */
+  /** The sender's measured round-trip time to each peer. Unverified, and only for display. */
   readonly roundTrips: readonly RoundTrip[]
   /** Sent by a replica that is about to join, once it has caught up. */
   readonly ready?: SignedReady
@@ -50,7 +50,7 @@ export const GAPS_CLAIMED_MAX = 16
 
 /** Which blocks a replica says that it holds and wants (rules H2 and H3). */
 export interface HistoryClaim {
-  /** It never prunes by itself. */
+  /** Whether the replica keeps all blocks, because it is not configured to prune. */
   readonly isFull: boolean
   /** It wants no block below this height. */
   readonly floor: Height
@@ -73,7 +73,7 @@ export interface SignedReady extends Omit<ReadyStatement, 'replica'> {
 
 const ABSTENTIONS: readonly (Abstention | undefined)[] = [undefined, 'barred', 'lost', 'following', 'asking', 'twin']
 
-/** A replica that names no oldest block holds all blocks; one that names no snapshot serves none. */
+/** Converts a status to its Protobuf form. */
 export function statusToWire(status: Status): wire.Status.$Properties {
   const { finality, history, links, ready, release } = status
   return {
@@ -184,7 +184,7 @@ function decodeLanes(carried: wire.Status.$Properties['lanes']): readonly HeldLa
   return lanes.every(({ incarnation, number }) => isCount(incarnation) && isCount(number)) ? lanes : undefined
 }
 
-/** Two per member, because it takes two processes. */
+/** Decodes the reported duplicate processes. The limit allows two for each replica. */
 function decodeTwins(carried: wire.Status.$Properties['twins']): readonly Twin[] | undefined {
   if ((carried?.length ?? 0) > 2 * LIMITS.replicasMax) return undefined
   const twins = (carried ?? []).map((twin) => {
@@ -194,10 +194,10 @@ function decodeTwins(carried: wire.Status.$Properties['twins']): readonly Twin[]
   return twins.every(({ instance }) => isCount(instance)) ? twins : undefined
 }
 
-/** Longer round trips do not count, ms. */
+/** Round-trip times above this are discarded, in ms. */
 export const ROUND_TRIP_MS_MAX = 30_000
 
-/** At most one per replica. */
+/** Decodes the round-trip times, allowing at most one per replica. */
 function decodeRoundTrips(carried: wire.Status.$Properties['roundTrips']): readonly RoundTrip[] | undefined {
   if ((carried?.length ?? 0) > LIMITS.replicasMax) return undefined
   const roundTrips = (carried ?? []).map((one) => {

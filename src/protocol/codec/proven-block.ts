@@ -37,7 +37,10 @@ export interface ProvenBlockDocument extends Pick<ReceiptDocument, 'network' | '
   }
 }
 
-/** Formats a block in its canonical form. A reader formats it again and compares, so every part is proven. */
+/**
+ * Formats a block in canonical form. A verifier regenerates the document from its proof and compares the two, so the
+ * readable fields cannot be forged.
+ */
 export function provenBlockDocument(
   networkId: Uint8Array,
   { sealed, finality, receipts }: ProvenBlock,
@@ -96,7 +99,7 @@ export function readProvenBlock(sha256: Sha256, networkId: Uint8Array, document:
     const block = { ...head, receipts }
     return isSameJson(provenBlockDocument(networkId, block), document) ? block : undefined
   } catch {
-    // The cast is unchecked. Any other content fails in one of these steps.
+    // The cast above is unchecked, so a document with the wrong shape may throw at any step.
     return undefined
   }
 }

@@ -34,7 +34,10 @@ export interface ProvenReceipt {
   readonly views?: readonly ViewLink[]
 }
 
-/** Adds the deprecated member. It is not enumerable, so that copies and comparisons have only one certificate. */
+/**
+ * Adds the deprecated `certificate` property. It is non-enumerable, so that it does not appear in copies or
+ * comparisons.
+ */
 export const withCertificate = (proven: ProvenReceipt): ProvenReceipt =>
   Object.defineProperty(proven, 'certificate', { value: proven.finality.certificate, configurable: true })
 
@@ -82,7 +85,7 @@ export interface ReceiptDocument extends Omit<Receipt, 'result' | 'events'> {
  */
 export function formatProvenReceipt(networkId: Uint8Array, proven: ProvenReceipt): string {
   const { receipt, sealed, finality, views } = proven
-  // The format-2 release also wrote an empty list.
+  // Omit an empty list of views, except in format-2 receipts, because that release wrote one.
   const hasViews = views !== undefined && (views.length > 0 || finality.certificate.regency === NO_REGENCY)
   const document: ReceiptDocument = {
     format: FORMAT,
@@ -107,7 +110,7 @@ export function formatProvenReceipt(networkId: Uint8Array, proven: ProvenReceipt
   return `${JSON.stringify(document, undefined, 2)}\n`
 }
 
-/** Returns JSON that a contract wrote as a value, or other bytes in base64. */
+/** Parses a contract's JSON output, falling back to base64 if it is not valid JSON. */
 export function readable(json: Uint8Array): unknown {
   try {
     return json.length === 0 ? null : JSON.parse(fromUtf8(json) ?? '')
@@ -141,7 +144,10 @@ export function parseProvenReceipt(sha256: Sha256, networkId: Uint8Array, text: 
   }
 }
 
-/** The cast is unchecked. Any other content fails in one of these steps or in the comparison of the texts. */
+/**
+ * Decodes the proof in a receipt document. The document's shape is unchecked: a malformed one either fails here, or in
+ * the caller's comparison with the canonical form.
+ */
 function readDocument(sha256: Sha256, { proof }: ReceiptDocument): ProvenReceipt | undefined {
   const receiptBytes = fromBase64(proof.receipt)
   const receipt = receiptBytes && decodeReceipt(receiptBytes)

@@ -6,8 +6,8 @@ import { certificateOf, decodeViewLinks, encodeViewLinks } from './view-links.js
 import { decodeWire, encodeWire, wire } from './wire.js'
 
 /**
- * A proven receipt as text for a QR code: a decimal number, because a code stores digits almost without loss. Its first
- * byte is the version, the rest a compressed message.
+ * Encodes a proven receipt for a QR code, as one large decimal number, because QR codes store digits very efficiently.
+ * The number's first byte is the format version, and the rest is a compressed Protobuf message.
  */
 
 /**
@@ -64,7 +64,8 @@ export async function parseReceiptCode(sha256: Sha256, code: string): Promise<st
   const packed = hex.startsWith(VERSION) ? fromHex(hex.slice(VERSION.length)) : undefined
   if (packed === undefined) return undefined
   try {
-    // The digits already bound it to 3 MB, which are quick to inflate but slow to read.
+    // The digit limit already caps the output at about 3 MB. That is quick to inflate but slow to parse, so check the
+    // size in between.
     const message = await transformed(packed, new DecompressionStream('deflate-raw'))
     return message.length > RECEIPT_CODE_MESSAGE_BYTES_MAX ? undefined : readMessage(sha256, message)
   } catch {

@@ -8,16 +8,16 @@ import {
 } from '../types/index.js'
 import type { wire } from './wire.js'
 
-/** What a replica runs, by its own word. */
+/** The software that a replica claims to run. */
 export interface Release {
   readonly version: string
-  /** Its versions of contracts, besides the built-in ones of release 0.1.0. */
+  /** The contract versions that it has, excluding the built-in ones from release 0.1.0. */
   readonly contracts: readonly ContractVersion[]
   /** It cannot run deployed code. Releases before 0.6.0 do not test that, and never set it. */
   readonly lacksSandbox?: true
 }
 
-/** Terminals and pages show it. */
+/** Allowed characters in a peer's release version, which is displayed in terminals and web pages. */
 const RELEASE_VERSION = /^[0-9][0-9A-Za-z.+-]*$/
 
 export const releaseToWire = ({ version, contracts, lacksSandbox }: Release): wire.Release.$Properties => ({

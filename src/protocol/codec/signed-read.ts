@@ -1,7 +1,7 @@
 import { concatBytes, fromHex, toHex, utf8 } from '../../base/bytes.js'
 import type { KeyType, TimeMs } from '../types/index.js'
 
-/** A read that a member signed with its key, because what it asks for is not for everyone. */
+/** A member's signature on a request to read restricted data. */
 export interface SignedRead {
   readonly keyType: KeyType
   /** Hexadecimal, as in the identity contract. */
@@ -15,7 +15,7 @@ const TAG = utf8('etalon/read/1\0')
 const HEADER =
   /^Etalon +key=(?<publicKey>[0-9a-f]{64,66}), *type=(?<keyType>ed25519|p256), *until=(?<until>[1-9][0-9]{0,14}), *signature=(?<signature>[0-9a-f]{128})$/i
 
-/** A member may sign this instead of the path of one block with its receipts, and so read all of them. */
+/** A wildcard path. Signing it authorizes reading the receipts of every block, rather than of just one. */
 export const ALL_BLOCKS = '/v1/blocks/*/receipts'
 
 /** The bytes that a member signs to read a path of the API: tag, network id (32), time and path. */

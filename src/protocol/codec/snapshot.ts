@@ -96,7 +96,10 @@ export function decodeWholeBlock(sha256: Sha256, bytes: Uint8Array): WholeBlock 
   return { record, receipts: carried.receipts }
 }
 
-/** A block without its receipts, but with their leaves in the tree of receipts. */
+/**
+ * The first part of an oversized block: its header and body, with the receipts' Merkle leaf hashes in place of the
+ * receipts.
+ */
 export interface BlockHead {
   readonly record: BlockRecord
   readonly leaves: readonly Uint8Array[]
@@ -112,7 +115,7 @@ export function encodeBlockPart(part: BlockPart): Uint8Array {
   return encodeWire(wire.WholeBlock, { record: recordToWire(part.record), leaves: part.leaves as Uint8Array[] })
 }
 
-/** Returns nothing for a whole block. */
+/** Decodes one part of an oversized block. Returns `undefined` for a whole block or malformed bytes. */
 export function decodeBlockPart(sha256: Sha256, bytes: Uint8Array): BlockPart | undefined {
   const { record: carried, leaves = [], receipts = [] } = decodeWire(wire.WholeBlock, bytes, FIELDS_MAX.lists) ?? {}
   if (!carried) return receipts.length > 0 ? { receipts } : undefined

@@ -74,7 +74,7 @@ function writeInteger(out: Uint8Array, at: number, length: number, value: number
   }
 }
 
-/** Returns a tag with the zero byte that ends it. */
+/** Returns a domain-separation tag as zero-terminated UTF-8. */
 const tagBytes = memoize((tag: string) => utf8(`${tag}\0`))
 
 /** SHA-256(tag || 0x00 || parts). */
@@ -103,7 +103,7 @@ export function transactionId(sha256: Sha256, networkId: Uint8Array, body: Uint8
   return hashParts(sha256, TRANSACTION_TAG, networkId, body)
 }
 
-/** The same id in hexadecimal. */
+/** Like `transactionId`, but returns the id in hexadecimal. */
 export function transactionDigest(sha256: Sha256, networkId: Uint8Array, body: Uint8Array): Digest {
   return hashHex(sha256, joined(TRANSACTION_TAG, networkId, body))
 }
@@ -131,8 +131,8 @@ export function digestBytes(digest: Digest): Uint8Array {
 let lastVoted: readonly { readonly digest: Digest; readonly bytes: Uint8Array }[] = []
 
 /**
- * Like `digestBytes`, but remembers the last two results, because all votes on a block name the same two digests.
- * The result is shared, so the caller may only copy it.
+ * Like `digestBytes`, but caches the last two results, because all votes on a block use the same two digests. The
+ * result is shared, so the caller must not modify it.
  */
 function votedDigestBytes(digest: Digest): Uint8Array {
   for (const voted of lastVoted) if (voted.digest === digest) return voted.bytes
@@ -141,7 +141,7 @@ function votedDigestBytes(digest: Digest): Uint8Array {
   return bytes
 }
 
-/** The bytes of many digests, one after the other. One conversion takes a third of the time of many. */
+/** Decodes many digests into one contiguous array, which is three times faster than decoding them one by one. */
 export function joinedDigests(digests: readonly Digest[]): Int32Array {
   const text = digests.join('')
   const bytes = NodeBuffer === undefined ? fromHex(text) : NodeBuffer.from(text, 'hex')

@@ -44,7 +44,7 @@ export interface TransactionFields {
 
 const KEY_TYPES: Readonly<Record<KeyType, number>> = { ed25519: 1, p256: 2 }
 const KEY_LENGTHS: Readonly<Record<KeyType, number>> = { ed25519: 32, p256: 33 }
-/** The fields of the messages in etalon.proto: their types in order, and their numbers. */
+/** Field types and numbers for `ExactReader`. They must match etalon.proto. */
 export const TRANSACTION_BODY: Layout = [
   ...(['fixed32', 'bytes', 'bytes', 'uint32', 'bytes'] as const),
   ...(['bytes', 'bytes', 'bytes', 'uint64', 'bytes'] as const),
@@ -98,7 +98,10 @@ export function encodeTransaction(body: Uint8Array, signature: Uint8Array): Uint
   return encodeWire(wire.Transaction, { body, signature })
 }
 
-/** A refusal over a channel or in a callback has no remedy, so the detail says what helps. */
+/**
+ * Formats a size error. It includes advice, because refusals delivered over a channel or to a callback have no remedy
+ * field.
+ */
 const excess = (subject: string, bytes: number, bytesMax: number): string =>
   `${subject} ${bytes} bytes, and the limit is ${bytesMax}; split the call, or send a hash of large data instead`
 
@@ -247,7 +250,8 @@ export interface CarriedBatch {
 export function decodeBatch(context: CodecContext, encoded: Uint8Array): CarriedBatch | Refused {
   if (encoded.length > LIMITS.batchBytesMax) return refuse('batch/too-large', `${encoded.length} bytes`)
   const bytes = unpinned(encoded)
-  // The digest covers only the body. Voters must still agree on the size of the batch (rule N1).
+  // Require the canonical wrapper. The digest covers only the body, yet all voters must agree on the batch's total size
+  // (rule N1).
   const signed = batchReader.read(bytes) ? batchReader.bytes(BATCH.body) : undefined
   const body = signed && decodeWire(wire.BatchBody, signed)
   if (signed === undefined || body === undefined) return refuse('batch/malformed', 'not a valid protobuf message')

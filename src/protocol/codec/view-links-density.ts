@@ -5,9 +5,14 @@ import { exceedsJsonValues } from '../../base/json-values.js'
  * @limit values: The links are rejected without being parsed.
  */
 export const LINK_VALUES_MAX = 65_536
-/** Real links consist of keys, hashes and signatures, and need more than this per value. */
+/**
+ * Genuine view links consist of keys, hashes and signatures, so they average more than this many bytes per JSON value.
+ */
 const VALUE_BYTES_MIN = 32
 
-/** Returns whether JSON from a peer is too dense to be view links. Parsing it could block the replica for seconds. */
+/**
+ * Returns whether a peer's JSON has too many values for its size to be genuine view links. Parsing it could block the
+ * replica for seconds.
+ */
 export const isTooDenseForLinks = (json: Uint8Array): boolean =>
   exceedsJsonValues(json, LINK_VALUES_MAX + json.length / VALUE_BYTES_MIN)

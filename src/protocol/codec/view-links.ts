@@ -58,7 +58,7 @@ export function readCertificateDocument(
   return certificateOf(sealed, { view: Number(view), regency: Number(regency), signatures: read })
 }
 
-/** Completes the certificate of a header with what the header tells. */
+/** Builds a full certificate, taking its height, value digest and header hash from the header. */
 export const certificateOf = (
   { header, hash }: SealedHeader,
   signed: Pick<FinalityCertificate, 'view' | 'regency' | 'signatures'>,
@@ -143,7 +143,7 @@ export function readProvenRecord({ value, siblings }: ProvenRecordDocument): Pro
   return isMalformed ? undefined : { value: bytes, siblings: hashes }
 }
 
-/** Levels of the state tree, and so the longest Merkle proof. */
+/** Depth of the state tree, which is also the maximum length of a Merkle proof. */
 export const TREE_DEPTH = 256
 
 function recoveryDocument({ reason, timeMs, signatures }: Recovery): RecoveryDocument {
@@ -175,7 +175,7 @@ export function readRecoverySignature(document: RecoverySignatureDocument): Reco
   return { organization: String(organization), keyType, publicKey: String(publicKey), signature, key, standing }
 }
 
-/** Without addresses, which are not part of a view's identity. */
+/** Converts a view link to JSON. Addresses are omitted, because the view hash does not cover them. */
 export function viewLinkDocument({ view, sealed, certificate, recovery }: ViewLink): ViewLinkDocument {
   return {
     view: view.id,

@@ -3,7 +3,7 @@ import { certificateToWire, preparedFromWire } from './block.js'
 import { digestBytes, isCount, toDigest } from './statements.js'
 import { decodeWire, encodeWire, wire } from './wire.js'
 
-/** A record of the write-ahead log: the records of the core, and the batches that its values name. */
+/** A write-ahead log record: either one of the core's records, or a batch that an accepted value refers to. */
 export type LogRecord = { readonly kind: 'batch'; readonly bytes: Uint8Array } | WalRecord
 
 export function encodeLogRecord(record: LogRecord): Uint8Array {

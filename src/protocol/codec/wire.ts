@@ -52,20 +52,23 @@ export function decodeWire<T>(
   }
 }
 
-/** Size of other data that decoded bytes may keep in memory, beyond their own length: one read of a socket. */
+/**
+ * How many extra bytes of its underlying buffer a decoded field may keep alive, beyond twice its own length. This is
+ * the size of one socket read.
+ */
 const PINNED_BYTES_MAX = 64 * 1024
 
 /**
- * Returns bytes that are safe to keep: a copy, if they are a small view of a large buffer. Limits count the length of
- * what is kept, and a peer can wrap a few bytes in a frame of 16 MiB.
+ * Copies the bytes if they are a small view into a large buffer, so that they are safe to retain. Memory limits count
+ * only the view's length, and a peer could otherwise pin a 16 MiB frame with a few bytes.
  */
 export const unpinned = (bytes: Uint8Array): Uint8Array =>
   bytes.buffer.byteLength > 2 * bytes.length + PINNED_BYTES_MAX ? new Uint8Array(bytes) : bytes
 
-/** A larger buffer is not kept for the next message. */
+/** The shared writer is discarded if its buffer grows beyond this size. */
 const KEPT_LENGTH = 1024 * 1024
 
-/** Shared by all messages, so that its buffer grows once and not with each of them. */
+/** A writer that is reused for all messages, to avoid growing a new buffer each time. */
 let shared: protobuf.Writer | undefined
 
 export function encodeWire<P>(type: Encoder<P>, message: P): Uint8Array {
@@ -89,7 +92,7 @@ export function encodeEach<T>(
 
 function encodeWith(write: (writer: protobuf.Writer) => void): Uint8Array {
   const writer = shared ?? protobuf.Writer.create()
-  // After an error the writer is in the middle of a message.
+  // Take the writer out of the cache while it is in use, so that an error cannot leave a half-written message in it.
   shared = undefined
   write(writer)
   const bytes = writer.finish()

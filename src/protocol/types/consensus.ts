@@ -38,7 +38,10 @@ export interface FinalityCertificate extends SignedByQuorum {
 /** A quorum of signed votes that a third party can verify. */
 export type Certificate = PreparedCertificate | FinalityCertificate
 
-/** The subject of a decision: an order of batches and the leader's timestamp. An empty block has no batches. */
+/**
+ * What one consensus instance decides: an ordered list of batches, and the leader's timestamp. An empty block has no
+ * batches.
+ */
 export interface Value {
   readonly digest: Digest
   readonly timestampMs: TimeMs
@@ -89,19 +92,19 @@ export interface Stop {
   readonly regency: Regency
   readonly reason: StopReason
   /**
-   * Start counter of the sender, and a number that grows with every STOP since that start. The later of two STOPs
-   * counts.
+   * The sender's start counter, and a sequence number within that run. Together they order its STOPs, and only the
+   * latest counts.
    */
   readonly start: number
   readonly number: number
 }
 
-/** The height from which a replica counts its locks and window. */
+/** The sender's ledger tip, as reported in STOPDATA. Its locks cover the window above this height. */
 export interface Base {
   readonly height: Height
   /**
-   * Regency, digest and header of the certificate. Zero for the height below the view, which needs no proof in the
-   * view.
+   * The regency, digest and header from the tip's certificate. All are zero if the tip is just before the view, which
+   * needs no proof.
    */
   readonly regency: Regency
   readonly digest: Digest
@@ -116,8 +119,8 @@ export interface Lock {
 }
 
 /**
- * The promise not to vote in any lower regency, with the locks of the sender (rule R4). Certificates are sent beside
- * it.
+ * A promise not to vote in any lower regency, together with the sender's locks (rule R4). The certificates that prove
+ * them are attached unsigned.
  */
 export interface StopData {
   readonly kind: 'stop-data'
@@ -127,7 +130,10 @@ export interface StopData {
   readonly locks: readonly Lock[]
 }
 
-/** The input from which the new leader chose, with one certificate per relevant statement (rule R6). */
+/**
+ * Starts a regency. It contains the STOPDATA that the new leader collected, and the certificates needed to work out
+ * which values must be re-proposed (rule R6).
+ */
 export interface Sync {
   readonly kind: 'sync'
   readonly regency: Regency
@@ -149,7 +155,7 @@ export interface Signed<M extends Message = Message> {
   readonly signature: Uint8Array
   /** The encoded envelope, as received. */
   readonly bytes: Uint8Array
-  /** Certificates beside a STOPDATA, not covered by the signature. */
+  /** Certificates attached to a STOPDATA. The signature does not cover them. */
   readonly proofs?: readonly Certificate[]
 }
 
@@ -168,10 +174,13 @@ export type WalRecord =
   | {
       readonly kind: 'view'
       readonly view: ViewId
-      /** Tip of the ledger at this record. Votes for heights up to it may be missing. Absent in logs of older versions. */
+      /**
+       * The ledger height when this record was written. Votes up to that height may have been compacted away. Absent in
+       * logs from older releases.
+       */
       readonly height?: Height
     }
-  /** This regency is in force: the replica votes in no lower one, and may have voted in this one. */
+  /** The replica has entered this regency. It will not vote in a lower one, and may have voted in this one. */
   | { readonly kind: 'regency'; readonly regency: Regency }
   /** A regency that this replica requested. */
   | { readonly kind: 'stop'; readonly regency: Regency }
@@ -184,13 +193,14 @@ export type WalRecord =
       readonly prepared: PreparedCertificate
       readonly value: Uint8Array
       readonly header: Digest
-      /** Header of the block below; absent for the first height of a view. */
+      /** Hash of the previous block's header. Absent for the first height of a view. */
       readonly previous?: Digest
     }
   /** The disk with earlier votes is lost. Holds the bounds of rule T2 once a quorum of others has answered. */
   | { readonly kind: 'lost'; readonly bounds?: LostBounds }
   /**
-   * Last record of an orderly stop: every message of the current regency that was sent without being logged (rule D4).
+   * The clean-shutdown record, written last. It lists what the replica sent in the current regency without logging it
+   * (rule D4).
    */
   | {
       readonly kind: 'mark'
@@ -199,11 +209,16 @@ export type WalRecord =
       /** The highest instance proposed; 0 if there is none. */
       readonly proposed: Height
       readonly synced: boolean
-      /** Tip of the ledger. Absent in the logs of older versions. It binds no vote, but shows a ledger that lost blocks. */
+      /**
+       * The ledger height at shutdown, used only to detect a ledger that has since lost blocks. Absent in logs from
+       * older releases.
+       */
       readonly height?: Height
     }
 
-/** The state of a quorum of other replicas of a view when this replica asked them. */
+/**
+ * Bounds on the votes that this replica may have lost with its disk, derived from what a quorum of its peers reported.
+ */
 export interface LostBounds {
   readonly view: ViewId
   /** H: the highest final height. */

@@ -43,7 +43,7 @@ export function complement(ranges: HeightRanges): HeightRanges {
 
 export const difference = (one: HeightRanges, other: HeightRanges): HeightRanges => intersection(one, complement(other))
 
-/** Checks finite ranges that come from a peer or from a disk. */
+/** Returns whether untrusted ranges, from a peer or from disk, are finite and form a valid `HeightRanges`. */
 export const areHeightRanges = (ranges: HeightRanges): boolean =>
   ranges.every(
     ({ from, to }, i) => [from, to].every(Number.isSafeInteger) && from > (ranges[i - 1]?.to ?? -1) + 1 && from <= to,

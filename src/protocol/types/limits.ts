@@ -20,7 +20,7 @@ export const LIMITS = {
    * @limit bytes: `transaction/malformed`
    */
   argsBytesMax: 48 * 1024,
-  /** Levels of lists and objects in arguments. The engine of the contracts enforces it. */
+  /** Maximum nesting depth of arrays and objects in arguments. The contract engine enforces it. */
   argsDepthMax: 8,
   /**
    * Shortest transaction nonce.
@@ -37,17 +37,20 @@ export const LIMITS = {
    * @limit characters: `transaction/malformed`
    */
   nameLengthMax: 64,
-  /** Transactions of a batch. */
+  /** Maximum number of transactions in a batch. */
   batchTransactionsMax: 512,
-  /** An encoded batch. A batch with a single transaction of maximum size still fits. */
+  /** Maximum size of an encoded batch. A single transaction of maximum size always fits. */
   batchBytesMax: 512 * 1024,
-  /** Batches named by one value. */
+  /** Maximum number of batches in one value. */
   valueBatchesMax: 64,
-  /** An encoded consensus message. The largest one is a SYNC of 100 replicas with a window of 64: 711 KiB. */
+  /**
+   * Maximum size of an encoded consensus message. The largest valid one, a SYNC for 100 replicas with a window of 64,
+   * takes 711 KiB.
+   */
   envelopeBytesMax: 768 * 1024,
-  /** Batches or values of one fetch. */
+  /** Maximum number of batches, or of values, per fetch. */
   fetchItemsMax: 64,
-  /** Blocks of one fetch. */
+  /** Maximum number of blocks per fetch. */
   fetchBlocksMax: 64,
   /** Size at which the answer to a fetch is cut; the requester asks for the rest. */
   fetchReplyBytesMax: 4 * 1024 * 1024,

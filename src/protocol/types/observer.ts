@@ -1,11 +1,11 @@
 import type { ReplicaId, ReplicaInfo } from './view.js'
 
-/** Observers are numbered from here. Founders and proposals give replicas lower numbers. */
+/** Lowest observer id. Voting replicas always get lower ids. */
 const FIRST_OBSERVER_ID = 1_000_000_000
 
 /**
- * Returns the number of an observer. It follows from the transport key, so the config can be written before the vote.
- * This is FNV-1a, which needs no collision resistance because `governance` refuses a number that is in use.
+ * Derives an observer's id from its transport key, so that its configuration can be written before the vote that admits
+ * it. The hash is FNV-1a, which need not resist collisions, because `governance` rejects an id that is already in use.
  */
 export function observerId(peerId: string): ReplicaId {
   let hash = 0x811c9dc5
@@ -13,5 +13,8 @@ export function observerId(peerId: string): ReplicaId {
   return FIRST_OBSERVER_ID + (hash % FIRST_OBSERVER_ID)
 }
 
-/** Returns whether a peer connects as an observer that has never been given a replica's number. */
+/**
+ * Returns whether a peer uses an id derived from its key, meaning that it is an observer which has never been assigned
+ * a voter's id.
+ */
 export const hasObserverId = ({ id, peerId }: ReplicaInfo): boolean => id === observerId(peerId)

@@ -2,10 +2,10 @@ import type { NetworkParameters } from './genesis.js'
 import { LIMITS } from './limits.js'
 import type { ProposalBounds } from './view.js'
 
-/** The range of each bound of a proposal, in the genesis and in votes alike (rule N1). */
+/** The allowed range for each proposal bound, whether it is set in the genesis or by a vote (rule N1). */
 export const PROPOSAL_BOUND_RANGES = {
   transactionsMax: { minimum: LIMITS.batchTransactionsMax, maximum: 32_768 },
-  // The body of a block and the hashes of its receipts must fit a frame of a transfer, 16 MiB.
+  // A block's body and its receipt hashes must fit in one 16 MiB transfer frame.
   bytesMax: { minimum: LIMITS.batchBytesMax, maximum: 8 * 1024 * 1024 },
   costMax: { minimum: 1, maximum: 1_000_000 },
 } as const

@@ -35,15 +35,18 @@ export interface PeerStatus {
   /** The replica has installed the regency but lacks its SYNC. */
   readonly awaitsSync: boolean
   readonly lanes: readonly HeldLane[]
-  /** Round trip to a quorum, ms: the (Q - 1)-th smallest one; 0 before the first measurement (rule L4). */
+  /**
+   * Round-trip time to a quorum, meaning the (Q - 1)-th fastest peer, in ms. It is 0 before the first measurement (rule
+   * L4).
+   */
   readonly roundTripMs: number
-  /** First height whose whole block the replica holds; 1 if it does not say. */
+  /** Height from which the replica holds every block. Defaults to 1. */
   readonly oldest?: Height
   /** Absent up to release 0.7.0, which neither acknowledges batches nor relays (rules L9 and L10). */
   readonly links?: { readonly broken: readonly BrokenLink[] }
 }
 
-/** A member that a replica does not hear (rule L10). */
+/** A member from which a replica receives nothing directly (rule L10). */
 export interface BrokenLink {
   readonly replica: ReplicaId
   /** The peer that should relay its messages, or the member itself if there is none. */

@@ -52,6 +52,6 @@ export type ProposalBounds = {
 export interface ScheduledView {
   readonly view: View
   readonly from: Height
-  /** Of every proposal in the view. */
+  /** The limits on every proposal in this view. */
   readonly bounds: ProposalBounds
 }
