@@ -1,10 +1,14 @@
 /**
- * Orders the access to the databases of a ledger. Writers take turns, and each also waits for the reads that are open
- * when its turn comes. Reads never wait.
+ * Serializes access to a ledger's databases, to work around a bug in LevelDB 1.20: old values can reappear if a
+ * snapshot outlives a write buffer (ADR 18). Every iterator holds a snapshot. LevelDB switches buffers only just before
+ * a write, so a snapshot that overlaps a single write is safe.
  *
- * Every iterator holds a snapshot. If a snapshot outlives a write buffer, LevelDB 1.20 can bring back old values
- * (ADR 18). LevelDB replaces its buffer only before a write, so a snapshot that sees a single write is safe.
- * Only the removal of fetched chunks and blocks takes several writes, because these rows do no harm if they return.
+ * Invariants:
+ * - Writers run one at a time, and each first waits for the reads that are open when its turn comes.
+ * - Reads never wait.
+ *
+ * Deleting staged snapshot chunks and blocks takes several writes in one turn. That is safe, because those rows are
+ * harmless if they reappear.
  */
 export class AccessQueue {
   readonly #reads = new Set<Promise<unknown>>()
@@ -23,7 +27,7 @@ export class AccessQueue {
     await Promise.allSettled(this.#reads)
   }
 
-  /** Waits for the turn of a writer. @returns a function that ends the turn */
+  /** Acquires the write lock. @returns a function that releases it */
   async take(): Promise<() => void> {
     const before = this.#last
     let end = (): void => {}
@@ -35,7 +39,7 @@ export class AccessQueue {
     return end
   }
 
-  /** Runs a task in a turn of its own. */
+  /** Runs a task while holding the write lock. */
   async write<T>(task: () => Promise<T>): Promise<T> {
     const end = await this.take()
     return await task().finally(end)

@@ -43,9 +43,9 @@ export interface Adoption {
 }
 
 /**
- * Replaces the state with that of a fetched snapshot, and adds its blocks above those that the ledger holds (rule H1). A
- * marker exists while this runs. After a crash the marker and all fetched data are still there, and the next opening
- * finishes the adoption.
+ * Replaces the state with a fetched snapshot's, and adds the snapshot's blocks above the ledger's own (rule H1). It
+ * first writes an `install` marker. After a crash, the marker and the fetched data are still there, so the next startup
+ * can finish the job.
  */
 export async function adoptSnapshot(
   databases: Databases,
@@ -61,7 +61,7 @@ export async function adoptSnapshot(
   await finishAdoption(databases, sha256, plan, sizes)
 }
 
-/** Carries out an adoption whose marker is written. Every step can be repeated. */
+/** Performs an adoption whose marker is already on disk. Every step is idempotent. */
 export async function finishAdoption(
   databases: Databases,
   sha256: Sha256,
@@ -71,7 +71,8 @@ export async function finishAdoption(
   const database = databases.main
   const blocks = new BlockStore(databases, sha256)
   const { height: last } = manifest.sealed.header
-  // Releases up to 0.6.0 write no row `history`. They delete the old chain, and may have begun to.
+  // Without a `history` row, this adoption was started by release 0.6.0 or older. Those releases delete the old chain,
+  // and may already have begun to.
   const keepsChain = readRow(database, metaKey('history')) !== undefined
   if (!keepsChain) await clearChain(database, last)
   const tip = keepsChain ? (blocks.tip()?.height ?? 0) : 0
@@ -141,7 +142,7 @@ async function addBlock(
   { record, receipts }: WholeBlock,
 ): Promise<void> {
   const { sealed } = record
-  // An interrupted attempt wrote and indexed it.
+  // Skip a block that an interrupted attempt has already written and indexed.
   if (sealed.header.height <= index.end) return
   await blocks.contents.write([{ ...record, receipts }])
   const batch = database.batch()
@@ -158,7 +159,7 @@ function readFetched(database: Database, sha256: Sha256, height: Height): WholeB
   return block
 }
 
-/** This write makes the snapshot the content of the ledger. */
+/** Commits the adoption: moves the tip to the snapshot and removes the marker, in one atomic write. */
 async function switchTo(
   database: Database,
   blocks: BlockStore,

@@ -30,8 +30,11 @@ export function putRow(batch: WriteBatch, key: Buffer, payload: Uint8Array): voi
 }
 
 /**
- * Reads and writes the rows of single blocks. Other files check how the rows relate. Every reader returns `undefined`
- * for a missing row and throws `ledger/corrupt` for a damaged one.
+ * Reads and writes the database rows of individual blocks. It caches nothing, and does not check that rows agree with
+ * each other.
+ *
+ * Invariant: every read verifies the row's checksum. It returns `undefined` for a missing row, and throws
+ * `ledger/corrupt` for a damaged one.
  */
 export class BlockStore {
   readonly contents: ContentStore
@@ -39,7 +42,7 @@ export class BlockStore {
   readonly #sha256: CryptoSuite['sha256']
   readonly #reader: () => RowReader
 
-  /** @param reader returns where to read single rows of the main database */
+  /** @param reader returns the current source for reads from the main database, which may be a snapshot */
   constructor({ main, contents }: BothDatabases, sha256: CryptoSuite['sha256'], reader: () => RowReader = () => main) {
     this.contents = new ContentStore(contents)
     this.#database = main
@@ -89,13 +92,19 @@ export class BlockStore {
     putRow(batch, heightKey('certificate', certificate.cid), encodeCertificate(certificate))
   }
 
-  /** Adds the rows of a block in the main database. Its content must be durable before the batch is written. */
+  /**
+   * Adds a block's header and certificate to a batch. Its body and receipts must be durable before the batch is
+   * written.
+   */
   putBlockRows(batch: WriteBatch, block: Pick<NewBlock, 'sealed' | 'certificate'>): void {
     this.putHeader(batch, block.sealed)
     if (block.certificate !== undefined) this.putCertificate(batch, block.certificate)
   }
 
-  /** Like `putBlockRows`, but also removes a bad certificate. The replacement may not have one at this height. */
+  /**
+   * Like `putBlockRows`, but first deletes a damaged or mismatched certificate, since the replacement block may have
+   * none to overwrite it.
+   */
   replaceBlockRows(batch: WriteBatch, block: Pick<NewBlock, 'sealed' | 'certificate'>): void {
     const { height } = block.sealed.header
     if (unlessDamaged(() => this.certificate(height))?.header !== block.sealed.hash)
@@ -113,11 +122,11 @@ export class BlockStore {
   }
 }
 
-/** A required row is missing. */
+/** Returns the error for a required row that is missing. */
 export function missing(space: KeySpace, height: Height): Error {
   return corrupt(`the ${space} row at height ${height} is missing.`)
 }
 
-/** Returns the ids of the transactions that receipts belong to. That of a malformed receipt is empty. */
+/** Returns each receipt's transaction id, or an empty string for a malformed receipt. */
 export const transactionsOf = (receipts: readonly Uint8Array[]): readonly Digest[] =>
   receipts.map((bytes) => decodeReceipt(bytes)?.transaction ?? '')

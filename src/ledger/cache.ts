@@ -1,7 +1,9 @@
 /**
- * A cache that is bounded in bytes. It has two generations. An entry that is used moves to the young generation. When
- * that one holds half of the bound, it becomes the old one, and the entries that were not used since are evicted. This
- * needs no list of uses.
+ * A size-bounded cache that approximates LRU with two generations, and so needs no usage list. Accessed entries move to
+ * the young generation. When that reaches half of the size limit, it becomes the old generation, and the previous old
+ * one is evicted.
+ *
+ * Invariant: a key is in at most one generation, and `#youngBytes` is the total weight of the young one.
  */
 export class Cache<T extends object | string | null> {
   readonly #generationBytesMax: number

@@ -53,9 +53,9 @@ export interface BlockCheck {
 }
 
 /**
- * Checks all rows of one block against its header, and the header against the hash of the one below (`undefined`:
- * unknown, not checked).
- * @param pruned only the header is required, and the certificate if there is one
+ * Checks all rows of one block against its header, and the header's link to its parent.
+ * @param previous the parent's hash, or `undefined` to skip that check
+ * @param pruned checks only the header and, if there is one, the certificate
  */
 export function checkBlock(
   store: BlockStore,
@@ -106,8 +106,8 @@ export function checkBlock(
 }
 
 /**
- * Returns whether certificates prove a height: its own, or one at most a window above. The tip needs its own. So does
- * the last height of a view, because only its header names the next view.
+ * Returns whether a height is covered by a certificate: its own, or one at most `LIMITS.windowMax` heights above. The
+ * tip needs its own. So does a view's last block, because its header is what proves the next view.
  * @param last height of the tip
  */
 export function isCovered(store: BlockStore, height: Height, last: Height, recovered: RecoveredHeights): boolean {
@@ -119,8 +119,8 @@ export function isCovered(store: BlockStore, height: Height, last: Height, recov
 }
 
 /**
- * Returns whether a header is the last of its view, given the one below, or `undefined` if one of them is missing. A
- * recovery ends a view at its base, whose header still names the old view. From there on, the recovered view counts.
+ * Returns whether `sealed` is the last header of its view, by comparing it with its parent. Returns false if either is
+ * missing. A recovery also ends a view at its base block, even though that header still refers to the old view.
  */
 export function endsView(
   below: SealedHeader | undefined,

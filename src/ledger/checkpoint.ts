@@ -4,15 +4,15 @@ import { join } from 'node:path'
 import { untilSuccess } from '../base/until-success.js'
 import type { Database, RowReader } from './database.js'
 
-/** The rows of a database as they were at some time. Unlike a snapshot of LevelDB, it may live long (ADR 18). */
+/** A point-in-time view of a database. Unlike a LevelDB snapshot, it can safely stay open for a long time (ADR 18). */
 export interface Checkpoint {
   open(): Promise<RowReader>
   close(): Promise<void>
 }
 
-/** Folder of the checkpoints, inside that of their database. */
+/** Name of the subfolder that holds a database's checkpoints. */
 export const CHECKPOINTS_FOLDER = 'checkpoints'
-/** Maximum number of attempts to link the files between the ends of two compactions. */
+/** Maximum attempts to link a database's files. An attempt fails if a compaction finishes in the middle of it. */
 const ATTEMPTS_MAX = 16
 
 const TABLE = /^([0-9]+)\.(?:ldb|sst)$/
@@ -25,7 +25,7 @@ export const LOG = /^[0-9]+\.log$/
 export const tableLink = (name: string): string | undefined =>
   TABLE.test(name) ? name.replace(TABLE, '$1.sst') : undefined
 
-/** Files to which LevelDB still appends: its list of tables and its logs. */
+/** The files that LevelDB still appends to: its manifest and its logs. */
 interface Growing {
   readonly manifest: string
   /** Bytes of each file that belong to the checkpoint. */
@@ -33,8 +33,11 @@ interface Growing {
 }
 
 /**
- * Takes checkpoints of an open LevelDB by hard links to its files, as RocksDB does. They are not durable. Each keeps
- * replaced tables on disk, at worst one copy of the database. Without hard links, the copying blocks the replica.
+ * Takes checkpoints of an open LevelDB by hard-linking its files, as RocksDB does. Checkpoints are not durable. Each
+ * keeps superseded tables on disk, at worst a full copy of the database. If hard links are unavailable, the files are
+ * copied, which blocks the replica.
+ *
+ * Invariant: a checkpoint never writes to a file that it shares with the live database.
  */
 export class Checkpoints {
   readonly #path: string
@@ -48,7 +51,8 @@ export class Checkpoints {
   }
 
   /**
-   * Captures all writes that have ended. One in progress is whole or absent.
+   * Takes a checkpoint that includes all completed writes. A write in progress is included either entirely or not at
+   * all.
    * @throws Error if the files cannot be linked
    */
   take(): Checkpoint {
@@ -72,7 +76,7 @@ export class Checkpoints {
     return checkpoint
   }
 
-  /** Removes all checkpoints, also those of an earlier process. The caller must hold the lock of the database. */
+  /** Removes all checkpoints, including those left by an earlier process. The caller must hold the database lock. */
   async clear(): Promise<void> {
     for (const checkpoint of this.#held) await checkpoint.close()
     await rm(join(this.#path, CHECKPOINTS_FOLDER), { recursive: true, force: true })
@@ -92,7 +96,10 @@ function linkDatabase(from: string, to: string): Growing {
   throw new Error(`the files in ${from} change faster than they can be linked`)
 }
 
-/** LevelDB deletes a file only after its manifest says so. If that has not grown, no needed file is missing. */
+/**
+ * Links a database's files into a folder, or returns `undefined` if the manifest changed meanwhile. LevelDB deletes a
+ * file only after recording that in the manifest, so an unchanged manifest means that no needed file was missed.
+ */
 function linkFiles(from: string, to: string): Growing | undefined {
   const manifest = readFileSync(join(from, 'CURRENT'), 'utf8').trim()
   const { size } = statSync(join(from, manifest))
@@ -120,7 +127,10 @@ function link(from: string, to: string, how: (from: string, to: string) => void 
   }
 }
 
-/** Most checkpoints are never read, so these copies wait until one is. */
+/**
+ * Copies the manifest and logs, truncated to their lengths at checkpoint time. This is deferred until the checkpoint is
+ * opened, because most never are.
+ */
 async function copyGrowing(folder: string, { manifest, lengths }: Growing): Promise<void> {
   for (const [name, length] of lengths) {
     await copyFile(join(folder, `${name}.link`), join(folder, name))
@@ -130,7 +140,7 @@ async function copyGrowing(folder: string, { manifest, lengths }: Growing): Prom
 }
 
 async function discard(folder: string, opened: Promise<Database> | undefined): Promise<void> {
-  // If it did not open, its reader got the error.
+  // Ignore a failure to open, which the caller of `open` has already seen.
   const database = await opened?.catch(() => undefined)
   await database?.close()
   await rm(folder, { recursive: true, force: true })

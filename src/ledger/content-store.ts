@@ -16,11 +16,11 @@ export interface BlockContent extends Content {
 const PREFIX_LENGTH = 4
 
 /**
- * Stores the content of each block in one row. New rows have ascending keys, so LevelDB moves the tables from
- * level to level and need not rewrite them (ADR 17).
+ * Stores each block's body and receipts (its "content") in one row of a separate database. Keys are ascending, so
+ * LevelDB can move tables between levels without rewriting them (ADR 17).
  *
- * No write is atomic across two databases. So callers write a content before the main database refers to it, and remove
- * it after the main database has ceased to. A crash can only leave rows that nobody reads.
+ * Invariant: writes are not atomic across the two databases, so callers write a content row before the main database
+ * refers to it, and delete it only after that reference is gone. A crash can then leave only unreferenced rows.
  */
 export class ContentStore {
   readonly #database: Database
@@ -55,7 +55,10 @@ export class ContentStore {
     await batch.write(SYNCED)
   }
 
-  /** Removes all rows below a height. Writes nothing if there are none. Stops at damage, since nobody needs them. */
+  /**
+   * Removes all rows below a height, writing nothing if there are none. Gives up silently on corruption, since these
+   * rows are no longer needed.
+   */
   async clearBelow(height: Height): Promise<void> {
     if (height <= 1) return
     await clearSynced(this.#database, heightRange('content', 1, height)).catch((error: unknown) => {

@@ -3,7 +3,10 @@ import { OWNER_ONLY } from '../platform/private-files.js'
 
 const COPY_CHUNK_BYTES = 1024 * 1024
 
-/** Copies the first bytes of an open file to a new, private file, and syncs it. Returns their number, which is less if it is shorter. */
+/**
+ * Copies the first `bytes` bytes of an open file to a new, owner-only file, and syncs it. Returns the number of bytes
+ * copied, which is lower if the source is shorter.
+ */
 export function copyBytes(from: number, bytes: number, path: string): number {
   const to = openSync(path, 'wx', OWNER_ONLY)
   try {

@@ -1,6 +1,6 @@
 import { EtalonError } from '../base/errors.js'
 
-/** Damage to stored data, detected before the data was used. */
+/** Returns the error for damaged data that was detected before it was used. */
 export function corrupt(what: string, cause?: unknown): EtalonError {
   return new EtalonError('ledger/corrupt', `The ledger is damaged: ${what}`, { cause })
 }
@@ -8,7 +8,10 @@ export function corrupt(what: string, cause?: unknown): EtalonError {
 /** I/O errors that come from the process's limits or permissions, and say nothing about the data. */
 const ENVIRONMENT = /too many open files|no file descriptors|denied|not permitted|memory|no space|quota|read-only/i
 
-/** LevelDB's read errors have no code. The reason follows the path, which may contain any word. */
+/**
+ * Returns whether a LevelDB read error indicates damage. These errors have no code, so the message is parsed. Only its
+ * last part is matched, because the file path before it could contain any word.
+ */
 function isLevelDamage({ message }: Error): boolean {
   if (message.startsWith('Corruption: ')) return true
   return message.startsWith('IO error: ') && !ENVIRONMENT.test(message.slice(message.lastIndexOf(': ')))

@@ -4,13 +4,16 @@ import { type Height, LIMITS } from '../protocol/types/index.js'
 export interface CoverageStep {
   /** Whether it has its own valid certificate. */
   readonly certified: boolean
-  /**
-   * Whether it is the last height of its view. Only its header names the next view, so no later certificate covers it.
-   */
+  /** Whether this is its view's last height, which no later certificate can cover. */
   readonly endsView: boolean
 }
 
-/** Finds the heights that no certificate proves, neither their own nor one at most a window above. */
+/**
+ * Finds the heights that no certificate covers, during an ascending scan of the chain.
+ *
+ * Invariant: `#waiting` holds the heights since the last certificate that a later one could still cover, at most
+ * `LIMITS.windowMax`.
+ */
 export class Coverage {
   #waiting: Height[] = []
 
@@ -23,7 +26,7 @@ export class Coverage {
     return this.#waiting.splice(0, 1)
   }
 
-  /** Nothing follows above. */
+  /** Ends the scan of a range, and returns the heights that remain uncovered. */
   end(): readonly Height[] {
     return this.#waiting.splice(0)
   }

@@ -4,14 +4,17 @@ import type { AbstractChainedBatch, AbstractIterator, AbstractIteratorOptions, A
 export type Database = AbstractLevel<string | Buffer | Uint8Array, Buffer, Buffer>
 export type WriteBatch = AbstractChainedBatch<Database, Buffer, Buffer>
 
-/** Reads a database as it is, or as it was at some time. */
+/** Read access to a live database, or to a snapshot of one. */
 export interface RowReader {
   getSync(key: Buffer): Buffer | undefined
   getMany(keys: Buffer[]): Promise<(Buffer | undefined)[]>
   iterator(range: AbstractIteratorOptions<Buffer, Buffer>): AbstractIterator<Database, Buffer, Buffer>
 }
 
-/** Returns a reader that later writes do not affect. On disk, it must be closed before the second one (access-queue.ts). */
+/**
+ * Returns a snapshot reader that later writes do not affect. For an on-disk database, it must be closed before a second
+ * write starts (see access-queue.ts).
+ */
 export function freeze(database: Database): RowReader & { close(): Promise<void> } {
   const snapshot = database.snapshot()
   return {
@@ -24,15 +27,15 @@ export function freeze(database: Database): RowReader & { close(): Promise<void>
 
 /** The open databases of a ledger (ADR 17). Their key spaces are disjoint, so one database can serve as both. */
 export interface BothDatabases {
-  /** Everything except contents. It alone decides which blocks the ledger has. */
+  /** Everything except block bodies and receipts. This database alone determines which blocks the ledger has. */
   readonly main: Database
   /** Bodies and receipts of the blocks. */
   readonly contents: Database
 }
 
 /**
- * Option of every write. LevelDB syncs only the file that it currently writes to, so after a power failure a synced
- * write may survive while an earlier unsynced one is lost.
+ * Write options that force a sync. Every write needs them: LevelDB syncs only its current log file, so after a power
+ * failure a synced write could survive while an earlier unsynced one is lost.
  */
 export const SYNCED = { sync: true } as const
 

@@ -17,11 +17,14 @@ import { malformed, readRow } from './rows.js'
 interface ExtentParts {
   /** Heights whose whole block is held. The last range includes the tip and is open-ended. */
   readonly blocks: HeightRanges
-  /** Heights whose header is held, open-ended too. Every other range ends at a height with its own certificate. */
+  /**
+   * Heights whose header is held. The last range is open-ended, and each earlier one ends at a height with its own
+   * certificate.
+   */
   readonly headers: HeightRanges
   /** Blocks that were added below the tip. Their transactions are in the fill index, not in pages. */
   readonly filled: HeightRanges
-  /** The operator does not want the blocks below this height back. */
+  /** The operator pruned the blocks below this height, so they are not backfilled. */
   readonly floor: Height
   /** First height since which every block was executed into this ledger, if known. */
   readonly executedFrom: Height | undefined
@@ -29,7 +32,12 @@ interface ExtentParts {
 
 const WHOLE: ExtentParts = { blocks: heightsFrom(1), headers: heightsFrom(1), filled: [], floor: 1, executedFrom: 1 }
 
-/** Describes which parts of the chain a ledger holds. Snapshots and pruning leave gaps, and filling closes them. */
+/**
+ * Describes which parts of the chain a ledger holds. Snapshots and pruning leave gaps, and filling closes them.
+ *
+ * Invariants: an extent is immutable, its last block range is open-ended, and every held block is either `filled` or
+ * `paged`.
+ */
 export class Extent implements ExtentParts {
   static readonly WHOLE = new Extent(WHOLE)
   readonly blocks: HeightRanges
@@ -122,7 +130,10 @@ export class Extent implements ExtentParts {
   }
 }
 
-/** The ranges that releases up to 0.6.0 know nothing about. */
+/**
+ * The contents of the `history` row: the ranges below the newest gap, and the backfilled ones. Releases up to 0.6.0 do
+ * not support these.
+ */
 type Older = Pick<ExtentParts, 'blocks' | 'headers' | 'filled'>
 
 function readOlder(reader: RowReader): Older {
@@ -138,10 +149,13 @@ function readOlder(reader: RowReader): Older {
   }
 }
 
-/** Returns nothing if an older release adopted a snapshot. */
+/**
+ * Reads the height since which every block was executed locally. Returns `undefined` if an older release adopted a
+ * snapshot without recording it.
+ */
 function readExecutedFrom(reader: RowReader, oldestHeader: Height): Height | undefined {
   const [height, oldestHeaderThen] = readPair(reader, 'executed') ?? []
-  // After a downgrade, the row may be that of an earlier snapshot.
+  // Ignore a stale row. After a downgrade, an older release may have adopted another snapshot without updating it.
   if (height !== undefined) return oldestHeaderThen === oldestHeader ? height : undefined
   // Every release writes the row `views` when it adopts a snapshot.
   return oldestHeader === 1 && readRow(reader, metaKey('views')) === undefined ? 1 : undefined

@@ -9,14 +9,17 @@ import { chunkKey, heightKey, keyText, spaceRange } from './keyspaces.js'
 import { readRow } from './rows.js'
 import { foldChunks, openChunk } from './snapshot-tree.js'
 
-/** Runs a write in its turn. If it fails, the ledger writes nothing more. */
+/** Runs a write under the ledger's write lock. If it fails, the ledger refuses all further writes. */
 type Write = (task: () => Promise<void>) => Promise<void>
 
 export const chunkName = ({ path, slot }: ChunkRoot): string => `${path}:${toHex(slot)}`
 
 /**
- * The parts of a snapshot fetched so far, stored beside the ledger and without effect on it. Chunks are addressed by
- * content, so a chunk serves any snapshot with the same subtree. They survive a restart.
+ * Stages the parts of a snapshot as they are fetched, so that a transfer survives a restart. Chunks are
+ * content-addressed, so any snapshot with the same subtree can reuse them.
+ *
+ * Invariants: a chunk is stored only if it matches its root, and staged rows do not affect the ledger until they are
+ * adopted.
  */
 export class FetchedSnapshot implements SnapshotStaging {
   readonly #database: Database

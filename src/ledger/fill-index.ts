@@ -7,8 +7,8 @@ import { fillIndexKey } from './keyspaces.js'
 import { malformed, readRow } from './rows.js'
 
 /**
- * The index of the transactions in blocks that were added below the tip. The pages of the transaction index only grow
- * upwards, so each of these transactions gets its own row: its height (5 bytes) and its position in the block (3).
+ * The transaction index for backfilled blocks. The main index can only grow upwards, so each backfilled transaction
+ * gets its own row instead, holding its height (5 bytes) and its position in the block (3 bytes).
  */
 
 const ROW_LENGTH = 8
@@ -36,7 +36,10 @@ export function locateFilled(reader: RowReader, id: Digest): TransactionLocation
   return row && filledLocation(key, row)
 }
 
-/** Explains why a search does not find the transactions of a filled block. Returns nothing if it does. */
+/**
+ * Checks that all of a backfilled block's transactions are indexed. Returns the problem, or `undefined` if there is
+ * none.
+ */
 export function filledProblem(reader: RowReader, height: Height, transactions: readonly Digest[]): string | undefined {
   try {
     const lost = transactions.find((id, index) => {

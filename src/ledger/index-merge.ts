@@ -7,16 +7,16 @@ import { indexKey } from './keyspaces.js'
 export interface MergeOptions {
   /** 2^`mergeBits` runs are merged at once. */
   readonly mergeBits: number
-  /** Maximum number of pages that each source hands over. */
+  /** Maximum number of pages to merge from each source run in this call. */
   readonly pagesMax: number
   /** Returns a page, or `undefined` if it must be repaired first. */
   readonly read: (page: IndexPage) => Buffer | undefined
 }
 
 /**
- * Continues the merge that is due, if there is one. Every source hands over its next page and deletes it, in the same
- * batch, so each entry is always in exactly one page.
- * @returns the runs once the batch is written
+ * Advances the pending merge, if there is one. Each source run's next page is merged and deleted in the same batch, so
+ * every entry is always in exactly one page.
+ * @returns the list of runs as it will be once the batch is written
  */
 export function mergePages(
   batch: WriteBatch,

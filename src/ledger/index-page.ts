@@ -4,9 +4,9 @@ import type { TransactionLocation } from '../protocol/ports.js'
 import { type Digest, type Height, type HeightRanges, hasHeight } from '../protocol/types/index.js'
 
 /**
- * A page of the transaction index is a sequence of entries in any order. An entry has the transaction id (32 bytes), the
- * height (5), and the index among the executed transactions of the block (3). The id is whole, because anyone can create
- * two that share 8 bytes.
+ * A transaction index page is an unordered sequence of entries. Each holds the transaction id (32 bytes), the height
+ * (5) and the position in the block (3). The full id is stored, because anyone could craft two transactions whose ids
+ * share an 8-byte prefix.
  */
 const ENTRY_LENGTH = 40
 const HEIGHT_AT = 32
@@ -20,7 +20,12 @@ export const PAGE_BITS_MAX = 30
 /** Returns the first 32 bits of an id. */
 export const prefixOf = (id: Digest): number => Number.parseInt(id.slice(0, 8), 16)
 
-/** A page that grows in memory. As objects, its entries would live just long enough to burden the garbage collector. */
+/**
+ * An append-only index page in memory. Entries are packed into a buffer, because as objects they would live just long
+ * enough to burden the garbage collector.
+ *
+ * Invariant: the buffer's first `size` entries are valid, and already in the on-disk format.
+ */
 export class GrowingPage {
   #buffer = Buffer.alloc(0)
   /** Number of entries. */
@@ -66,7 +71,7 @@ function startsWith(page: Buffer, at: number, id: Buffer): boolean {
   return true
 }
 
-/** Returns the number of entries at some heights. */
+/** Counts a page's entries whose height is in `heights`. */
 export function countEntries(page: Buffer, heights: HeightRanges): number {
   let count = 0
   for (let at = 0; at < page.length; at += ENTRY_LENGTH) {

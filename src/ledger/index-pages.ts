@@ -9,10 +9,13 @@ import { describeKey, indexKey } from './keyspaces.js'
 import { readRow } from './rows.js'
 
 export interface IndexModules {
-  /** Returns where to read the rows of the index. */
+  /** Returns the current source for reading index rows. */
   readonly reader: () => RowReader
   readonly blocks: Pick<BlockStore, 'receipts'>
-  /** Returns the heights whose transactions belong in the pages. A run may also span others. */
+  /**
+   * Returns the heights that this index covers. A run's range may also include heights that are pruned, missing or
+   * backfilled.
+   */
   readonly paged: () => HeightRanges
 }
 
@@ -23,7 +26,7 @@ interface Repair {
   next: Height
 }
 
-/** A page whose entries were read from the blocks again. */
+/** An index page that was rebuilt from the blocks. */
 export interface RepairedPage {
   readonly page: IndexPage
   readonly bytes: Buffer
@@ -31,11 +34,15 @@ export interface RepairedPage {
 
 const nameOf = (key: Buffer): string => key.toString('latin1')
 
-/** Reads the pages of the transaction index, and restores damaged ones from the receipts of the blocks. */
+/**
+ * Reads the pages of the transaction index, and rebuilds damaged ones from the blocks' receipts.
+ *
+ * Invariant: a partly rebuilt page is never returned. Reads of it throw until its repair is complete.
+ */
 export class IndexPages {
   readonly #modules: IndexModules
   readonly #repairs = new Map<string, Repair>()
-  /** Not written yet, because only the batches that append blocks change the index. */
+  /** Rebuilt pages that wait in memory for the next block write, which is the only time that pages are written. */
   readonly #repaired = new Map<string, RepairedPage>()
 
   constructor(modules: IndexModules) {
@@ -63,7 +70,7 @@ export class IndexPages {
     for (const { page } of pages) this.#repaired.delete(nameOf(indexKey(page)))
   }
 
-  /** Plans the repair of a page. @returns `false` if it is planned already */
+  /** Schedules a page for repair. @returns `false` if it is already scheduled */
   plan(page: IndexPage): boolean {
     const name = nameOf(indexKey(page))
     if (this.#repairs.has(name)) return false
@@ -99,7 +106,7 @@ export class IndexPages {
     for (let read = 0; repair.next <= page.last; repair.next = nextHeight(paged, repair.next + 1)) {
       const transactions = read < readMax ? this.#transactionsAt(repair.next) : undefined
       if (transactions === undefined) {
-        // The other repairs come first, because this one may have to wait for a block from a peer.
+        // Move this repair to the back of the queue, because it may be waiting for a block from a peer.
         this.#repairs.set(name, repair)
         return false
       }

@@ -7,14 +7,14 @@ export interface IndexRun {
   readonly first: Height
   readonly last: Height
   readonly bits: number
-  /** Present while the pages of this run are being made from those of smaller ones. */
+  /** Present while this run is still being built by merging smaller runs. */
   readonly merge?: Merge
 }
 
 export interface Merge {
   /** Runs of equal size, ascending by height. */
   readonly sources: readonly IndexRun[]
-  /** Number of pages that every source has already handed over. They no longer exist there. */
+  /** Number of pages of each source run that have been merged and deleted so far. */
   readonly done: number
 }
 
@@ -45,8 +45,9 @@ export interface DueMerge {
 }
 
 /**
- * Returns the merge to continue or to start, if there is one. The smallest runs come first, because they gather fastest.
- * @param runs ascending by height. Their sizes descend, and a merge precedes the runs that gathered since it began.
+ * Returns the merge to continue or start, if any. The smallest runs have priority, because they accumulate fastest.
+ * @param runs in ascending height order, which is descending size. A run being merged comes before the runs added since
+ * its merge began
  * @param mergeBits 2^`mergeBits` runs are merged at once
  */
 export function dueMerge(runs: readonly IndexRun[], mergeBits: number): DueMerge | undefined {
@@ -64,13 +65,16 @@ export function dueMerge(runs: readonly IndexRun[], mergeBits: number): DueMerge
   return undefined
 }
 
-/** Returns a run after every source has handed over one more page. */
+/** Returns the run with its merge advanced by one page per source. */
 export function withMerged({ first, last, bits }: IndexRun, { sources, done }: Merge): IndexRun {
   const isComplete = sources.every((source) => done + 1 === 2 ** source.bits)
   return { first, last, bits, ...(isComplete ? {} : { merge: { sources, done: done + 1 } }) }
 }
 
-/** First and last height (u64), bits (u8), pages done (u32), and number of sources (u8), which follow. */
+/**
+ * Size of an encoded run: first and last height (u64 each), bits (u8), pages merged (u32) and number of source runs
+ * (u8). The source runs follow it.
+ */
 const RUN_LENGTH = 22
 
 export function encodeRuns(runs: readonly IndexRun[]): Buffer {

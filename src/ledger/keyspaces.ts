@@ -8,14 +8,18 @@ import type { Digest, Height } from '../protocol/types/index.js'
  */
 const PREFIXES = {
   /**
-   * name -> `format`: u32 format version, network id (32); `tip`: u64 height, header hash (32); `oldest`: u64 first
-   * height whose whole block is held, u64 first height whose header is held (both 1 if absent); `install`: u64 first
-   * height of the blocks and the encoded manifest of a snapshot that is being adopted, otherwise absent; `views`:
-   * encoded view links that came with a snapshot; `recoveries`: encoded links to views that began by a recovery; `index`:
-   * list of the runs of the transaction index (index-runs.ts), absent before the first one; `executed`: u64 height above
-   * the last adopted snapshot, u64 the second height in `oldest` when it was written; `history`: JSON with the ranges held
-   * below those in `oldest`, and the filled ones (extent.ts), only in format 7; `floor`: u64 height below which nothing
-   * is filled, u64 the first height in `oldest` when it was written; `peers`: what pruning remembers about other replicas.
+   * name -> metadata:
+   * - `format`: u32 format version, network id (32).
+   * - `tip`: u64 height, header hash (32).
+   * - `oldest`: u64 height from which all blocks are held, u64 height from which all headers are. Both default to 1.
+   * - `install`: u64 first block height, encoded manifest. Present only while a snapshot is being adopted.
+   * - `views`: the encoded view links that came with a snapshot.
+   * - `recoveries`: the encoded links to views started by a recovery.
+   * - `index`: the list of transaction index runs (index-runs.ts). Absent until the first is written.
+   * - `executed`: u64 first height after the last adopted snapshot, u64 copy of the header height in `oldest`.
+   * - `history`: JSON with the ranges held below `oldest`, and the backfilled ones (extent.ts). Format 7 only.
+   * - `floor`: u64 height below which nothing is backfilled, u64 copy of the block height in `oldest`.
+   * - `peers`: what pruning remembers about other replicas.
    */
   meta: 'm',
   /** height -> encoded BlockHeader, as hashed. */
@@ -33,19 +37,19 @@ const PREFIXES = {
   certificate: 'f',
   // 'x' is retired. Up to format 3: transaction id -> its height and index.
   /**
-   * First height of a run (u64), number of leading bits of an id that select a page of it (u8), these bits (u32) -> the
-   * entries of a page of the transaction index (index-page.ts).
+   * run's first height (u64), id prefix length in bits (u8), id prefix (u32) -> a page of the transaction index
+   * (index-page.ts).
    */
   index: 'i',
   /** contract state key, UTF-8 -> its value. */
   state: 's',
   /** path of a page of the state tree, one hexadecimal character per 4 levels -> the page (state-page.ts). */
   tree: 't',
-  /** number from 0 (u64) -> the slots of upper pages that one run changed (page-journal.ts). Only in format 6. */
+  /** sequence number (u64) -> the upper tree page slots that one write changed (page-journal.ts). Not in format 5. */
   journal: 'j',
   /** SHA-256 of a state key, as in the tree (32) -> the key. Used to find the rows of a subtree. */
   stateHash: 'k',
-  /** path ':' slot in hexadecimal, of a chunk of a snapshot that is being fetched -> encoded StateChunk. */
+  /** `path:slot` in hexadecimal -> encoded StateChunk of a snapshot that is being fetched. */
   chunk: 'c',
   /** height -> encoded WholeBlock of a snapshot that is being fetched. */
   fetched: 'p',
@@ -119,13 +123,13 @@ export function heightKey(space: HeightSpace | 'journal', height: Height): Buffe
   return key
 }
 
-/** The place of a page in the transaction index. */
+/** Identifies a page of the transaction index. */
 export interface PageKey {
   /** First height of the run. */
   readonly first: Height
   /** Number of leading bits of an id that select its page. */
   readonly bits: number
-  /** These bits as a number. */
+  /** The page number, which is the value of those leading bits. */
   readonly page: number
 }
 
@@ -140,7 +144,7 @@ export function indexKey({ first, bits, page }: PageKey): Buffer {
   return key
 }
 
-/** Returns the place of a page, or `undefined` for a key of another form. */
+/** Parses an index page's key. Returns `undefined` if it has the wrong length. */
 export function readIndexKey(key: Buffer): PageKey | undefined {
   if (key.length !== INDEX_KEY_LENGTH) return undefined
   return { first: readHeight(key, 1), bits: key.readUInt8(9), page: key.readUInt32BE(10) }
@@ -151,7 +155,7 @@ export function indexRange(below: Height): { readonly gte: Buffer; readonly lt: 
   return { gte: Buffer.of(CODES.index), lt: indexKey({ first: below, bits: 0, page: 0 }) }
 }
 
-/** Returns the part of a key after the prefix, for keys with textual rest. */
+/** Returns the part of a key after its prefix byte, decoded as UTF-8. */
 export const keyText = (key: Buffer): string => key.toString('utf8', 1)
 
 /** Bounds of a whole key space, for iterators. */
@@ -168,7 +172,7 @@ export function heightRange(
   return { gte: heightKey(space, from), lt: heightKey(space, below) }
 }
 
-/** Bounds of the state keys with a prefix. No byte of UTF-8 is 0xff. */
+/** Returns the range of state keys with a prefix. 0xff works as the upper bound, because it never occurs in UTF-8. */
 export function statePrefixRange(prefix: string): { readonly gte: Buffer; readonly lt: Buffer } {
   const gte = stateKey(prefix)
   return { gte, lt: Buffer.concat([gte, Buffer.of(0xff)]) }
@@ -176,9 +180,9 @@ export function statePrefixRange(prefix: string): { readonly gte: Buffer; readon
 
 export interface KeyDescription {
   readonly space: KeySpace | undefined
-  /** Description of the key for people. */
+  /** A human-readable description of the key. */
   readonly text: string
-  /** Describes a key of a key space by height. */
+  /** The key's height, if its key space is indexed by height. */
   readonly height?: Height
 }
 

@@ -13,13 +13,17 @@ import { readRow } from './rows.js'
 import { reading } from './storage.js'
 import { CONTENTS_FOLDER } from './tables/table-list.js'
 
-/** src/apps/ledger-format-2/ reads format 2. No release wrote the formats 1, 3 and 4. */
+/**
+ * The base ledger format. Format 2 is read by src/apps/ledger-format-2/, and formats 1, 3 and 4 were never released.
+ */
 export const LEDGER_FORMAT = 5
-/** Format 5 with a journal of pages. A ledger has it only while the journal has rows, so never after an orderly stop. */
+/**
+ * Format 5 plus a page journal. It applies only while the journal has rows, so a graceful shutdown reverts to format 5.
+ */
 const JOURNAL_FORMAT = 6
 /**
- * Either of them with blocks below a gap, or with filled ones. Older releases must refuse such a ledger: they would delete
- * the first kind, and could not find the transactions of the second.
+ * Format 5 or 6, plus blocks below a gap or backfilled blocks. Older releases must refuse such a ledger, because they
+ * would delete the former and could not find the latter's transactions.
  */
 const HISTORY_FORMAT = 7
 
@@ -54,7 +58,8 @@ function otherFormat(version: number): EtalonError {
 }
 
 /**
- * Refuses the folder of an older ledger before LevelDB rewrites its files. Only older formats lack the folder of contents.
+ * Rejects an old-format ledger before LevelDB opens it and rewrites its files. Old formats are recognizable by their
+ * missing `contents` folder.
  * @throws EtalonError as `readFormat`
  */
 export async function refuseOlderFolder(path: string): Promise<void> {
@@ -70,7 +75,7 @@ export function formatRow(networkId: Digest, version = LEDGER_FORMAT): Buffer {
   return row
 }
 
-/** Changes the format of a ledger with the write that adds or removes its journal, or its row `history`. */
+/** Updates the format version. Call it in the same batch that adds or removes the journal or the `history` row. */
 export function putFormat(
   batch: WriteBatch,
   database: Database,

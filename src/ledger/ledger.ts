@@ -61,7 +61,7 @@ import { type IndexSizes, TransactionIndex } from './transaction-index.js'
 import { WrittenChain } from './written-chain.js'
 
 export interface LedgerModules {
-  /** The ledger owns them from now on. */
+  /** The open databases. The ledger takes ownership, and closes them. */
   readonly databases: Databases
   readonly sha256: CryptoSuite['sha256']
 }
@@ -79,8 +79,13 @@ export interface LedgerStart {
 }
 
 /**
- * The ledger on LevelDB. Readers always see the newest block whose write has been acknowledged. While later blocks are
- * being written, they read from a snapshot taken before.
+ * Implements `Ledger` on LevelDB: the final blocks, the state with its Merkle tree, and the transaction index.
+ *
+ * Invariants:
+ * - Readers see the last completed write. While later blocks are being written, they read from a snapshot.
+ * - Writes are serialized, and one atomic batch advances the tip, the state and the index together.
+ * - The tip has its own certificate, unless it is the genesis.
+ * - After a write fails, all further writes are refused.
  */
 export class LevelLedger implements Ledger {
   readonly #databases: Databases
@@ -101,10 +106,13 @@ export class LevelLedger implements Ledger {
   #recovered: RecoveredHeights
   readonly #access = new AccessQueue()
   readonly #pinned = new PinnedStates(this)
-  /** Rows as of the tip: the main database itself, unless blocks or a peer's snapshot are being written. */
+  /**
+   * The source for reads at the tip: the main database, or a frozen view of it while blocks or a snapshot are being
+   * written.
+   */
   #reader: RowReader
   #isAdopting = false
-  /** After a failed write, the content of the disk is unknown. */
+  /** Set when a write fails. The disk's contents are then unknown, so every later write fails with this error. */
   #broken: EtalonError | undefined
 
   constructor(start: LedgerStart, { databases, sha256 }: LedgerModules) {
@@ -185,12 +193,12 @@ export class LevelLedger implements Ledger {
   }
 
   /**
-   * May run while a run is being written. An abandoned state needs no clean-up.
-   * @throws AssertionFailed if `on` belongs to another ledger, or to a branch that the written state has left
+   * Applies changes in memory, and may be called during a write. A staged state that is abandoned needs no cleanup.
+   * @throws AssertionFailed if `on` does not extend this ledger's written state
    */
   stage(changes: readonly StateChange[], on?: StagedState): StagedState {
     if (this.#broken !== undefined) throw this.#broken
-    // A contract may have caught the error of a failed read.
+    // Check for state damage here, because a contract may have caught the error from the failed read.
     this.#databases.marks.refuseDamagedState()
     assert(on === undefined || on instanceof StagedTree, 'a state is staged on one that was not staged')
     return this.#tree.stage(changes, on)
@@ -201,7 +209,8 @@ export class LevelLedger implements Ledger {
    * @throws EtalonError `ledger/write-failed`, and on every call after that
    */
   async append(run: readonly NewBlock[]): Promise<void> {
-    // Not `#inTurn`: the caller must continue as soon as the tip has changed.
+    // Take the lock directly instead of using `#inTurn`, whose extra promise steps would delay the caller after the tip
+    // has changed.
     const endTurn = await this.#access.take()
     try {
       if (this.#broken !== undefined) throw this.#broken
@@ -483,7 +492,8 @@ export class LevelLedger implements Ledger {
 
   async close(): Promise<void> {
     await this.#access.write(async () => {
-      // The journal is as good as the pages, so a full disk must not keep the ledger from closing.
+      // Folding is optional, since the journal can be replayed at the next startup. A full disk must not prevent
+      // closing.
       if (this.#broken === undefined) await this.#journal.fold(this.#sync).catch(() => undefined)
       await this.#scrubber.progress.save()
       await this.#databases.close()

@@ -9,7 +9,7 @@ export interface KeyBounds {
   readonly largest: Buffer
 }
 
-/** The list of the tables of a LevelDB, read without opening the database. */
+/** A LevelDB database's list of table files, read without opening the database. */
 export interface LevelManifest {
   /** Name of its file. */
   readonly name: string
@@ -19,7 +19,10 @@ export interface LevelManifest {
   readonly bounds: ReadonlyMap<string, KeyBounds>
 }
 
-/** Layout of a log of LevelDB (its doc/log_format.md). A header has a checksum (4 bytes), a length (2) and a type (1). */
+/**
+ * Layout of a LevelDB log file (see its doc/log_format.md). A record header holds a checksum (4 bytes), a length (2)
+ * and a type (1).
+ */
 const LAYOUT = { block: 32 * 1024, header: 7, whole: 1, last: 4 } as const
 
 /** Fields of a `VersionEdit` by tag: `n` is a varint, and `s` a string with its length. */
@@ -52,7 +55,7 @@ export function readManifest(folder: string): LevelManifest {
   return { name, bytes, tables, bounds }
 }
 
-/** Omits a last record that is still being written, as LevelDB does. */
+/** Yields a LevelDB log's records. Like LevelDB, it skips an incomplete last record. */
 function* recordsOf(log: Buffer): Generator<Buffer> {
   let parts: Buffer[] = []
   for (let at = 0; ; ) {
@@ -70,7 +73,11 @@ function* recordsOf(log: Buffer): Generator<Buffer> {
   }
 }
 
-/** An edit lists its removals first, so a table that moves to another level remains. @returns `false` if it is malformed */
+/**
+ * Applies a manifest edit to the table list. Removals come first in an edit, so a table that only changes level stays
+ * listed.
+ * @returns `false` if the edit is malformed
+ */
 function applyEdit(edit: Buffer, tables: Map<string, number>, bounds: Map<string, KeyBounds>): boolean {
   const cursor = new ByteCursor(edit)
   while (cursor.left > 0) {

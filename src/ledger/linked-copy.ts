@@ -8,7 +8,10 @@ import { type Databases, type FolderOptions, reading, storageOf } from './storag
 import { CONTENTS_FOLDER } from './tables/table-list.js'
 import { ORIGINALS_FOLDER } from './tables/table-repair.js'
 
-/** LevelDB writes its own log of events anew at every opening, and a running replica may rename a note at any time. */
+/**
+ * Files that are not copied: LevelDB's info logs, which it recreates on every open, and temporary files that a running
+ * replica may rename at any time.
+ */
 const SKIPPED_FILES = /^LOG(\.old)?$|\.new$/
 /** LevelDB's repair moves the files that it no longer needs to `lost`. */
 const SKIPPED_FOLDERS = [CHECKPOINTS_FOLDER, 'lost']
@@ -19,10 +22,11 @@ export interface LinkedCopy {
 }
 
 /**
- * Creates a temporary folder in which LevelDB can open a ledger without a change to its files. LevelDB rewrites its
- * folder at every opening, and then deletes a log even if it could not read all of it.
+ * Creates a temporary copy of a ledger that LevelDB can open without modifying the original. Opening a database
+ * rewrites its folder, and deletes a log even if it was only partly readable.
  *
- * Tables are large, so they are linked. The lock is linked as well, which excludes a running replica.
+ * Table files are large, so they are linked rather than copied. The lock file is linked too, so the copy cannot be
+ * opened while a replica is running.
  * @throws EtalonError `ledger/unavailable`
  */
 export function linkedCopy(ledger: string, parent = tmpdir()): LinkedCopy {
@@ -66,7 +70,10 @@ export async function isLedgerOpen(ledger: string): Promise<boolean> {
   }
 }
 
-/** LevelDB opens its lock for writing. On a read-only medium, such as an archive, the copy gets its own. */
+/**
+ * Links the lock file, unless it is read-only, as in an archive. LevelDB needs a writable lock, and then creates one in
+ * the copy.
+ */
 function linkLock(file: string, link: string): void {
   try {
     accessSync(file, constants.W_OK)

@@ -12,28 +12,30 @@ import { CONTENTS_FOLDER } from './tables/table-list.js'
 
 /** Rounds of copying after which the ledger counts as changing too fast. */
 const COPY_ROUNDS_MAX = 32
-/** Tables of one database that the last round holds open. */
+/** Maximum number of table files per database that the final round holds open. */
 const HELD_TABLES_MAX = 128
 
-/** An open file remains readable when LevelDB deletes it. */
+/** A file that is held open, so that it stays readable even if LevelDB deletes it. */
 interface HeldFile {
   readonly name: string
   readonly descriptor: number
   readonly bytes: number
 }
 
-/** A database at one moment: its manifest, its logs, and the tables that are not copied yet. */
+/** A consistent snapshot of a database's files: its manifest, its logs, and the tables not copied yet. */
 interface Moment {
   readonly manifest: LevelManifest
   readonly files: readonly HeldFile[]
 }
 
 /**
- * Copies a ledger that another process may be writing (ADR 18). It only reads files, and takes no lock and no snapshot.
- * The copy is what a crash at one moment would have left, unless the oldest blocks were pruned in that moment. The
- * caller must check that, and may then copy again.
- * @param to an empty folder, or none; only the owner can read the copy, and it is synced
- * @throws EtalonError `backup/too-busy`, `ledger/corrupt`, or an error of the file system
+ * Copies a ledger while another process may be writing to it (ADR 18). It only reads files, and takes no lock or
+ * LevelDB snapshot.
+ *
+ * The copy is crash-consistent, unless old blocks were being pruned at that instant. The caller must check for that,
+ * and can then retry.
+ * @param to an empty or nonexistent folder. The copy is synced, and readable only by its owner
+ * @throws EtalonError `backup/too-busy`, `ledger/corrupt`, or a file system error
  */
 export function copyLiveLedger(from: string, to: string): void {
   const main = new DatabaseCopy(from, to)
@@ -43,7 +45,8 @@ export function copyLiveLedger(from: string, to: string): void {
       // The main database comes last here, because it replaces its tables more often.
       contents.copyTables()
       main.copyTables()
-      // A content is written before the main database refers to it, so a later moment has all that are needed (ADR 17).
+      // Capture the main database first. Contents are written before it refers to them, so the later capture includes
+      // all that it needs (ADR 17).
       const ofMain = main.hold()
       const ofContents = ofMain && contents.hold()
       if (ofMain === undefined || ofContents === undefined) continue
@@ -62,7 +65,7 @@ export function copyLiveLedger(from: string, to: string): void {
   throw tooBusy(from)
 }
 
-/** Copies one LevelDB database in the same way. */
+/** Like `copyLiveLedger`, for a single LevelDB database. */
 export function copyLiveDatabase(from: string, to: string): void {
   const copy = new DatabaseCopy(from, to)
   for (let round = 0; round < COPY_ROUNDS_MAX; round++) {
@@ -82,6 +85,12 @@ export function copyLiveDatabase(from: string, to: string): void {
 const tooBusy = (from: string): EtalonError =>
   new EtalonError('backup/too-busy', `the files in ${from} change faster than they can be copied`)
 
+/**
+ * Copies one live LevelDB database incrementally: first most of its tables, then a consistent snapshot of the rest.
+ *
+ * Invariants: table files are immutable, so none is copied twice. `CURRENT` is written last, after everything that it
+ * refers to.
+ */
 class DatabaseCopy {
   readonly #from: string
   readonly #to: string
@@ -94,7 +103,10 @@ class DatabaseCopy {
     createPrivateFolder(to)
   }
 
-  /** Copies the tables that are new since the last call. This takes long, and some are deleted meanwhile. */
+  /**
+   * Copies the tables added since the last call. This is slow, so LevelDB may delete some in the meantime. Those are
+   * skipped.
+   */
   copyTables(): void {
     const manifest = this.#manifest()
     if (manifest === undefined) return
@@ -107,14 +119,18 @@ class DatabaseCopy {
     }
   }
 
-  /** LevelDB deletes a file only after its manifest says so. If that has not grown, no needed file is missing. */
+  /**
+   * Opens all files that are not copied yet. Returns `undefined` if there are too many, or if the manifest changed
+   * meanwhile. LevelDB deletes a file only after recording that in the manifest, so an unchanged manifest means that
+   * none was missed.
+   */
   hold(): Moment | undefined {
     const manifest = this.#manifest()
     if (manifest === undefined) return undefined
     const lacking = this.#lacking(manifest)
     if (lacking.length > HELD_TABLES_MAX) return undefined
     const tables = lacking.map(([name, bytes]) => this.#holdTable(manifest, name, bytes))
-    // Of two logs, the older one is complete. An obsolete one may be gone.
+    // If there are two logs, the older one is no longer being written. An obsolete log may already have been deleted.
     const logs = readdirSync(this.#from).flatMap((name) => (LOG.test(name) ? (this.#hold(name) ?? []) : []))
     if (!this.#isCurrent(manifest)) return undefined
     return { manifest, files: [...tables.flatMap((table) => table ?? []), ...logs] }
@@ -155,7 +171,7 @@ class DatabaseCopy {
     return [...tables].filter(([name]) => !this.#copied.has(name))
   }
 
-  /** Returns nothing if the table is gone, and the manifest is outdated. */
+  /** Opens a table file. Returns `undefined` if it was deleted after this manifest was read. */
   #holdTable(manifest: LevelManifest, name: string, bytes: number): HeldFile | undefined {
     const table = this.#hold(name) ?? this.#hold(tableLink(name) ?? name)
     if (table !== undefined) return { ...table, name, bytes }

@@ -3,7 +3,12 @@ import { putFormat } from './ledger-format.js'
 import { type JournalSizes, PageJournal, type Pages } from './page-journal.js'
 import type { StatePage } from './state-page.js'
 
-/** Tracks the journal of pages of an open ledger, and keeps the stored format in step with it. */
+/**
+ * Tracks an open ledger's page journal across writes.
+ *
+ * Invariants: `ofRun` differs from `ofTip` only during a write, and the stored format version changes in the same batch
+ * that starts or empties the journal.
+ */
 export class LiveJournal {
   readonly #database: Database
   readonly #sizes: JournalSizes | undefined
@@ -22,14 +27,14 @@ export class LiveJournal {
     return this.#ofTip
   }
 
-  /** The journal as of the run that is being written, else that of the tip. */
+  /** The journal as it will be after the write in progress. Equals `ofTip` if there is none. */
   get ofRun(): PageJournal {
     return this.#ofRun
   }
 
   /**
-   * Adds the changed pages of a run to its batch.
-   * @param before returns a page as of the tip, if it is at hand
+   * Adds a run's changed pages to its write batch.
+   * @param before returns a page's previous version, if it is cached
    */
   stage(batch: WriteBatch, changed: Pages, before: (path: string) => StatePage | undefined): void {
     this.#ofRun = this.#ofTip.next(batch, changed, before, this.#sizes)
@@ -48,7 +53,7 @@ export class LiveJournal {
     this.#ofRun = PageJournal.EMPTY
   }
 
-  /** Writes the pages in place of the journal. This leaves the ledger in the format that release 0.1.0 reads too. */
+  /** Writes out the journalled pages and deletes the journal, which release 0.1.0 cannot read. */
   async fold(sync: boolean): Promise<void> {
     if (this.#ofTip.isEmpty) return
     const batch = this.#database.batch()

@@ -32,7 +32,7 @@ export interface LogFileSystem {
   syncFolderOf(path: string): Promise<void>
 }
 
-// The methods of a file handle need more CPU time, and each block writes and syncs the log.
+// Use the callback API, because the `FileHandle` methods cost more CPU, and every block writes and syncs the log.
 const writeAt = promisify(write)
 const syncData = promisify(fdatasync)
 

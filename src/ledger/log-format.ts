@@ -32,7 +32,10 @@ export function encodeLogHeader(salt: number): Buffer {
   return header
 }
 
-/** An empty record could not be distinguished from a file that was extended but never written. */
+/**
+ * Checks a record's length. Empty records are not allowed, because they would look like a file that was extended with
+ * zeros but never written.
+ */
 export function assertRecord(record: Uint8Array): void {
   assert(record.length > 0 && record.length <= LOG_RECORD_BYTES_MAX, `a log record has ${record.length} bytes`)
 }
@@ -46,7 +49,7 @@ function frameHeader(salt: number, record: Uint8Array, distance: number): Buffer
   return header
 }
 
-/** Records that were written together. */
+/** Encodes a group of records that are written and synced together. */
 export function encodeGroup(salt: number, records: readonly Uint8Array[]): Buffer {
   const group = Buffer.allocUnsafe(records.reduce((sum, record) => sum + FRAME_HEADER_LENGTH + record.length, 0))
   let at = 0
@@ -111,8 +114,8 @@ function recordAt(log: Buffer, at: number, salt: number): Buffer | undefined {
 }
 
 /**
- * Finds a whole record of a group that begins after the gap, at any position, because the lengths before it cannot be
- * trusted.
+ * Returns the offset of an intact record whose group starts after the gap, if any. It tries every offset, because the
+ * record lengths after a gap cannot be trusted.
  */
 function laterGroup(log: Buffer, gap: number, salt: number): number | undefined {
   for (let at = gap + 1; at + FRAME_HEADER_LENGTH < log.length; at++) {

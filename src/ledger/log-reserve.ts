@@ -6,8 +6,10 @@ import type { LogFileSystem } from './log-file-system.js'
 const PIECE_BYTES = 1024 * 1024
 
 /**
- * Disk space that the write-ahead log reserves for itself (rule D5). When the disk is full, the log releases it, so
- * that it can still be compacted or closed in order. It takes the space again when there is room.
+ * Reserves disk space for the write-ahead log in a placeholder file (rule D5). If the disk fills up, the file is
+ * deleted, so that the log can still be compacted or closed cleanly. It is recreated when there is room.
+ *
+ * Invariant: the reserve counts as held only if the file has its full size.
  */
 export class LogReserve {
   readonly #fileSystem: LogFileSystem
@@ -27,7 +29,10 @@ export class LogReserve {
     this.#isHeld = (await this.#fileSystem.sizeOf(this.#path)) === this.#bytes || (await this.#write())
   }
 
-  /** Random bytes, because a file system may store zeros or repetitions without allocating space. */
+  /**
+   * Writes the placeholder file, and returns false if the disk is full. It uses random bytes, because a file system may
+   * compress zeros or store them sparsely.
+   */
   async #write(): Promise<boolean> {
     const file = await this.#fileSystem.create(this.#path)
     try {

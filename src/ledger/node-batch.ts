@@ -7,7 +7,11 @@ interface Destination {
   readonly at: number
 }
 
-/** Collects tree nodes that do not depend on each other, so that they can be hashed in one call. */
+/**
+ * Collects independent tree nodes, so that they can be hashed in a single call.
+ *
+ * Invariant: node i's input is the i-th 64-byte slot of `pairs`, and no destination is written until `hash` is called.
+ */
 export class NodeBatch {
   /** The input of each node, 64 bytes. */
   readonly pairs: Uint8Array
@@ -24,7 +28,10 @@ export class NodeBatch {
     this.#hashes = new Uint8Array(capacity * HASH_LENGTH)
   }
 
-  /** Adds a node whose hash belongs at a position of the target. Returns where its input belongs in `pairs`. */
+  /**
+   * Adds a node whose hash will be written to `target` at offset `at`. Returns the offset in `pairs` at which the
+   * caller must put its input.
+   */
   add(target: Uint8Array, at: number): number {
     const inputAt = this.#count * PAIR_LENGTH
     assert(inputAt < this.pairs.length, 'a batch must have room for its nodes')
@@ -33,7 +40,7 @@ export class NodeBatch {
     return inputAt
   }
 
-  /** Gives the hash of the last node a further destination. */
+  /** Registers an additional destination for the most recently added node's hash. */
   copyLastTo(target: Uint8Array, at: number): void {
     const node = this.#count - 1
     this.#views[node] ??= this.#hashes.subarray(node * HASH_LENGTH, (node + 1) * HASH_LENGTH)

@@ -35,13 +35,16 @@ export type LedgerOptions = LedgerLocation & {
   /** Hash of the genesis document. */
   readonly networkId: Digest
   readonly genesis: LedgerGenesis
-  /** Also opens a ledger that began with other contracts, so that the caller can tell which. */
+  /**
+   * Allows opening a ledger whose genesis block has a different contract set, so that the caller can report the
+   * difference.
+   */
   readonly anyContracts?: boolean
   readonly suite: Pick<CryptoSuite, 'sha256'>
   readonly logger?: Logger
   /** Memory for pages of the state tree, bytes; 32 MiB by default. */
   readonly treeCacheBytesMax?: number
-  /** Other sizes than a replica uses, for tests. */
+  /** Overrides the default sizes. For tests. */
   readonly indexSizes?: IndexSizes
   readonly journalSizes?: JournalSizes | undefined
   /** `false` disables durability, for measurements only: a crash of the machine may lose blocks. */
@@ -66,8 +69,8 @@ export async function openLedger(options: LedgerOptions): Promise<LevelLedger> {
 }
 
 /**
- * Opens a linked copy of the ledger of a stopped replica, to read it. The folder does not change. The stored block 0 is
- * taken as it is, so no contract is needed; the caller must verify what it reads.
+ * Opens a stopped replica's ledger for reading, through a linked copy that leaves the original unchanged. The stored
+ * genesis block is not checked, so no contracts are needed, but the caller must verify what it reads.
  * @throws EtalonError as `openLedger`
  */
 export async function openLedgerCopy(
@@ -123,7 +126,7 @@ async function openIn(databases: Databases, storage: Storage, options: LedgerOpt
   await checkCertified(blocks, tip)
   const journal = PageJournal.read(database)
   checkStateRoot(database, journal, sha256, tip)
-  // A crash may have interrupted their removal.
+  // Delete any pruned contents that a crash left behind.
   await writing(blocks.contents.clearBelow(extent.lowest))
   for (const { name, why } of databases.replaced) logger?.warn({ table: name, problem: why }, 'damaged table replaced')
   const { height } = tip.header
@@ -133,7 +136,10 @@ async function openIn(databases: Databases, storage: Storage, options: LedgerOpt
   return new LevelLedger({ tip, extent, sync, indexSizes, journal, journalSizes, ...cache }, { databases, sha256 })
 }
 
-/** A write that the disk refuses is no damage, and the operator must not be told to replace the ledger. */
+/**
+ * Reports an I/O error during a write as `ledger/write-failed` rather than as damage, so that the operator is not told
+ * to replace the ledger.
+ */
 async function writing(write: Promise<void>): Promise<void> {
   try {
     await write
@@ -166,13 +172,16 @@ async function createGenesis(databases: Databases, { genesis, networkId, suite }
 async function storedTip(blocks: BlockStore): Promise<Tip> {
   const tip = blocks.tip()
   if (tip === undefined) throw corrupt('the meta row "tip" is missing.')
-  // LevelDB may return an older version of a damaged row
+  // Cross-check the tip against the headers, because LevelDB may return an older version of a damaged row.
   const last = await blocks.lastHeight('header')
   if (last !== tip.height) throw corrupt(`the newest header is at height ${last}, the tip at ${tip.height}.`)
   return tip
 }
 
-/** Damaged contents are only marked, but the replica cannot start without these headers and certificates. */
+/**
+ * Verifies the newest blocks, and returns the tip's header. Damaged bodies and receipts are only marked for repair, but
+ * a damaged header or certificate prevents startup.
+ */
 function checkTail(
   blocks: BlockStore,
   marks: DamageMarks,
@@ -200,7 +209,10 @@ function checkTail(
   return sealed
 }
 
-/** Only final blocks are written, up to one with its own certificate. */
+/**
+ * Checks that the tip has its own certificate, and that no higher one exists. Every ledger write ends with a certified
+ * block.
+ */
 async function checkCertified(blocks: BlockStore, tip: SealedHeader): Promise<void> {
   const { height } = tip.header
   const newest = await blocks.lastHeight('certificate')
@@ -213,7 +225,7 @@ async function checkCertified(blocks: BlockStore, tip: SealedHeader): Promise<vo
   if (!isCertificateOf(certificate, tip)) throw corrupt(`the certificate at height ${height} is for another header.`)
 }
 
-/** Reading a page verifies its hash. The tree starts at the tip's state root. */
+/** Checks that the stored tree matches the tip's state root, by reading one path. Loading a page verifies its hash. */
 function checkStateRoot(
   database: Database,
   journal: PageJournal,

@@ -9,11 +9,12 @@ import type { Database } from './database.js'
 type LevelOptions = DatabaseOptions<Buffer, Buffer>
 
 /**
- * @param name of the folder in errors
+ * Opens a LevelDB database.
+ * @param name the folder name to show in errors
  * @throws EtalonError `ledger/locked`, `ledger/corrupt` or `ledger/unavailable`
  */
 export async function openLevel(path: string, name: string, options: LevelOptions): Promise<Database> {
-  // LevelDB would take the folder for a new one, and delete its tables.
+  // Without `CURRENT`, LevelDB would treat the folder as a new database and delete its tables.
   const files = await readdir(path).catch((): string[] => [])
   if (!files.includes('CURRENT') && files.some((file) => tableLink(file) !== undefined)) {
     throw corrupt(`${name} has tables of LevelDB, but its file CURRENT is missing.`)
@@ -47,7 +48,11 @@ export async function openRepairing(
   }
 }
 
-/** LevelDB takes its lock before it refuses an existing database, and reads no table. @throws EtalonError `ledger/locked` */
+/**
+ * Throws if another process has the database open. With `errorIfExists`, LevelDB tests the lock and then fails without
+ * reading any table.
+ * @throws EtalonError `ledger/locked`
+ */
 export async function refuseLocked(path: string, name: string): Promise<void> {
   await openLevel(path, name, { createIfMissing: false, errorIfExists: true }).catch((error: EtalonError) => {
     if (error.code === 'ledger/locked') throw error

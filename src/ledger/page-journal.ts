@@ -9,10 +9,13 @@ import { isUpperPage, PAGE_SLOTS, StatePage } from './state-page.js'
 export type Pages = ReadonlyMap<string, StatePage | undefined>
 
 type Entry = readonly [path: string, page: StatePage | undefined]
-/** Upper pages by `placeOf`. Each run copies them, which takes far longer for a map. */
+/**
+ * The upper pages, indexed by `placeOf`. This is an array because every write copies it, which would be much slower for
+ * a map.
+ */
 type Entries = readonly (Entry | undefined)[]
 
-/** Returns a number of its own for each upper page. */
+/** Maps an upper page's path to a unique index. */
 const placeOf = (path: string): number => Number.parseInt(`1${path}`, 16)
 
 const NO_ENTRIES: Entries = new Array(placeOf('fff') + 1).fill(undefined)
@@ -24,14 +27,14 @@ function withEntries(entries: Entries, changed: Iterable<Entry>): Entries {
 }
 
 export interface JournalSizes {
-  /** A run with fewer upper pages writes them whole, unless a journal has begun. */
+  /** Minimum number of changed upper pages needed to start a journal. Smaller writes store whole pages. */
   readonly pagesMin: number
-  /** Size from which the journal is folded into the pages, bytes. Opening reads all of it. */
+  /** Size at which the journal is folded back into the pages, in bytes. It limits how much startup has to replay. */
   readonly bytesMax: number
 }
 
 const SIZES: JournalSizes = { pagesMin: 32, bytesMax: 4 * 1024 * 1024 }
-/** What a row counts at least, which bounds their number. */
+/** Minimum size charged per row, to cap the row count. */
 const ROW_BYTES_MIN = 2_048
 
 /** An entry begins with the length of its path (u8), the path as a number (u16), and the bitmap of changed slots (u16). */
@@ -39,9 +42,12 @@ const ENTRY_HEAD_BYTES = 5
 const ALL_SLOTS = 2 ** PAGE_SLOTS - 1
 
 /**
- * Nearly every run of a large state changes the same upper pages of the tree, each in one slot or a few. So a run writes
- * only those slots, as one row of a journal. The pages themselves stay in memory, and are written when the journal is full
- * or the ledger closes. A journal is immutable: it belongs to one tip.
+ * Reduces write amplification in the state tree. In a large state, nearly every write changes a few slots in the same
+ * upper pages, so only those slots are written, as one journal row. The full pages stay in memory, and are written when
+ * the journal fills up or the ledger closes.
+ *
+ * Invariants: a journal is immutable and belongs to one tip. Replaying its rows over the stored pages gives exactly its
+ * in-memory pages.
  */
 export class PageJournal {
   readonly #entries: Entries
@@ -56,12 +62,15 @@ export class PageJournal {
 
   static readonly EMPTY = new PageJournal(NO_ENTRIES, 0, 0)
 
-  /** The upper pages that differ from their rows. */
+  /** Returns the upper pages whose stored versions are out of date. */
   pages(): Pages {
     return new Map(this.#entries.filter((entry) => entry !== undefined))
   }
 
-  /** @throws EtalonError `ledger/corrupt` if a row is damaged. A missing one shows when the tree checks its hashes */
+  /**
+   * Loads the journal by replaying its rows. A missing row is detected later, when the tree verifies its hashes.
+   * @throws EtalonError `ledger/corrupt` if a row is damaged
+   */
   static read(reader: RowReader): PageJournal {
     const pages = new Map<string, StatePage | undefined>()
     const current = (path: string): StatePage =>
@@ -93,15 +102,18 @@ export class PageJournal {
     return this.#rows === 0
   }
 
-  /** Returns the encoding of a page. @param reader the rows that this journal belongs to */
+  /**
+   * Returns an encoded page, from the journal or else from the database.
+   * @param reader the database at this journal's tip
+   */
   load(reader: RowReader, path: string): Uint8Array | undefined {
     const entry = isUpperPage(path) ? this.#entries[placeOf(path)] : undefined
     return entry === undefined ? readRow(reader, treeKey(path)) : entry[1]?.encode()
   }
 
   /**
-   * Adds the changed pages of a run to a batch, and returns the journal as of its write.
-   * @param before returns a page as of the tip, if it is at hand
+   * Adds a run's changed pages to a batch, and returns the journal as it will be after that write.
+   * @param before returns a page's previous version, if it is cached
    */
   next(
     batch: WriteBatch,
@@ -127,7 +139,7 @@ export class PageJournal {
     return new PageJournal(entries, this.#rows + 1, this.#bytes + Math.max(row.length, ROW_BYTES_MIN))
   }
 
-  /** Adds the pages to a batch in place of the journal, and returns the empty one. */
+  /** Adds writes to a batch that store the full pages and delete the journal rows. Returns the empty journal. */
   fold(batch: WriteBatch): PageJournal {
     putPages(batch, this.pages())
     for (let row = 0; row < this.#rows; row++) batch.del(rowKey(row))
@@ -151,7 +163,7 @@ function storedPage(reader: RowReader, path: string): StatePage | undefined {
   return page
 }
 
-/** After its head, an entry has the encoding of a page that holds only the changed slots. */
+/** Encodes a journal row. Each entry is a header followed by an encoded page that contains only the changed slots. */
 function encodeRow(pages: readonly Entry[], before: (path: string) => StatePage | undefined): Buffer {
   const entries = pages.map(([path, page = StatePage.EMPTY]) => {
     const changed = before(path)?.differences(page) ?? ALL_SLOTS

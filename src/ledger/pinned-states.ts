@@ -6,8 +6,8 @@ import { stateKey } from './keyspaces.js'
 import { openRow } from './rows.js'
 
 /**
- * A query must see one height, but may hold no snapshot of LevelDB (ADR 18). So it reads the newest state, and takes the
- * keys that were written since its start from memory. Nothing is kept while no query is open.
+ * A query must see the state at a single height, but may not hold a LevelDB snapshot (ADR 18). Instead it reads the
+ * latest state, and uses in-memory copies of the old values for keys that have been written since it started.
  */
 
 /**
@@ -15,11 +15,11 @@ import { openRow } from './rows.js'
  * @limit bytes: The oldest queries fail with `read/overtaken`.
  */
 const KEPT_BYTES_MAX = 64 * 1024 * 1024
-/** Memory of one kept key besides its text and its value. */
+/** Estimated memory overhead per retained entry, in addition to its key and value. */
 const KEY_BYTES = 100
-/** Rows that are read at once. Between such reads, the work ends if no query needs it any more. */
+/** Number of old values read per batch. Between batches, reading stops if no query needs them any more. */
 const ROWS_AT_ONCE = 256
-/** Stands for a row that is still on disk only. */
+/** Placeholder for an old value that has not been read from disk yet. */
 const UNREAD = Symbol('unread')
 
 /** The rows that one write has replaced. */
@@ -34,10 +34,17 @@ interface Overwritten {
 /** The newest state. */
 export type NewestState = Pick<PinnedState, 'get' | 'list'>
 
+/**
+ * Keeps an undo log for each open query.
+ *
+ * Invariants:
+ * - A pin returns the state as of its creation, or throws `read/overtaken`. It never mixes heights.
+ * - Nothing is kept while no pin is open, and the oldest pins are dropped when the memory limit is exceeded.
+ */
 export class PinnedStates {
   readonly #newest: NewestState
   readonly #bytesMax: number
-  /** For each open pin, oldest first, the writes since its start, oldest first. */
+  /** Maps each open pin to the writes made since it was created. Both pins and writes are ordered oldest first. */
   readonly #pins = new Map<PinnedState, Overwritten[]>()
 
   constructor(newest: NewestState, bytesMax = KEPT_BYTES_MAX) {
@@ -56,8 +63,9 @@ export class PinnedStates {
   }
 
   /**
-   * Keeps what a write has replaced. Call it at the moment at which readers begin to see the write.
-   * @param before must stay open until the promise resolves. It never rejects
+   * Saves the values that a write has replaced. Call it at the instant the write becomes visible to readers. Never
+   * rejects.
+   * @param before a snapshot from before the write, which must stay open until the promise resolves
    */
   async written(changes: readonly StateChange[], before: RowReader): Promise<void> {
     if (this.#pins.size === 0) return
@@ -70,7 +78,7 @@ export class PinnedStates {
         this.#dropOldest()
       }
     } catch {
-      // A query that is sent again reads the failing disk itself, and reports it.
+      // Fail the open queries. When one is retried, it will hit the disk error itself and report it.
       this.dropAll()
     }
   }
@@ -80,7 +88,7 @@ export class PinnedStates {
     this.#pins.clear()
   }
 
-  /** The oldest pin needs all writes that any other one needs. */
+  /** Returns the writes that the oldest pin needs, which include those of every other pin. */
   #oldestWrites(): readonly Overwritten[] {
     const [writes = []] = this.#pins.values()
     return writes
@@ -111,7 +119,10 @@ export class PinnedStates {
     return row && openRow(stateKey(key), row)
   }
 
-  /** Keys that were added since the pin leave a page short, so it may take several pages of the newest state. */
+  /**
+   * Lists keys as of the pin. Keys added since then are filtered out, so filling one page may take several reads of the
+   * latest state.
+   */
   async #list(pin: PinnedState, prefix: string, limit: number, after?: string): Promise<readonly StateEntry[]> {
     if (limit <= 0) return []
     let entries: readonly StateEntry[] = []

@@ -13,8 +13,8 @@ interface Pruning {
 }
 
 /**
- * Removes the contents of old blocks, and their part of the transaction index. The extent changes first, so every height
- * is either whole or marked as pruned. Headers and certificates remain, for light clients and for view links.
+ * Deletes the bodies, receipts and index entries of old blocks. The extent is updated first, so after a crash every
+ * block is either complete or marked as pruned. Headers and certificates are kept, for light clients and view links.
  */
 export async function pruneBlocks(
   database: Database,
@@ -34,7 +34,10 @@ export async function pruneBlocks(
   for (const { from, to } of difference(before.blocks, after.blocks)) await blocks.contents.remove(from, to + 1)
 }
 
-/** Damage must not stop pruning. It leaves index rows behind, which searches ignore. */
+/**
+ * Returns a block's transaction ids, or none if it is damaged, so that pruning can continue. Lookups ignore the index
+ * rows that this leaves behind.
+ */
 function readableTransactions(blocks: BlockStore, height: Height): readonly Digest[] {
   try {
     return transactionsOf(blocks.receipts(height) ?? [])

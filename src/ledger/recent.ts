@@ -1,6 +1,10 @@
 import type { Height } from '../protocol/types/index.js'
 
-/** A bounded number of the newest values by height. */
+/**
+ * A small cache of values by height.
+ *
+ * Invariant: it holds at most `valuesMax` values, and evicts them in insertion order.
+ */
 export class Recent<V> {
   readonly #valuesMax: number
   readonly #values = new Map<Height, V>()

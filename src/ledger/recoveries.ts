@@ -12,8 +12,8 @@ import { readRow } from './rows.js'
 type Sha256 = CryptoSuite['sha256']
 
 /**
- * First height of each view that began by a recovery (rule T3), with the view's hash. The header below it names the old
- * view.
+ * Maps the first height of each view started by a recovery to that view's hash (rule T3). The preceding header cannot
+ * supply this, because it refers to the old view.
  */
 export type RecoveredHeights = ReadonlyMap<Height, Digest>
 
@@ -39,7 +39,9 @@ export async function writeRecovery(database: Database, sha256: Sha256, link: Vi
   await batch.write(SYNCED)
 }
 
-/** If several begin at one height, the last one orders it. */
+/**
+ * Indexes recovery links by their view's first height. If several views start at the same height, the last one wins.
+ */
 export function recoveredHeights(sha256: Sha256, links: readonly ViewLink[]): RecoveredHeights {
   return new Map(links.map(({ view, sealed }) => [sealed.header.height + 1, toHex(viewHash(sha256, view))]))
 }

@@ -17,7 +17,7 @@ export function sealRow(key: Buffer, payload: Uint8Array): Buffer {
   return sealWritten(key, payload.length, (target) => target.set(payload))
 }
 
-/** Like `sealRow`, but saves a copy of a large payload: `write` must fill the given bytes with it. */
+/** Like `sealRow`, but avoids copying a large payload: `write` fills the output buffer directly. */
 export function sealWritten(key: Buffer, length: number, write: (payload: Buffer) => void): Buffer {
   const value = Buffer.allocUnsafe(length + CHECKSUM_LENGTH)
   const payload = value.subarray(0, length)
@@ -53,7 +53,10 @@ export function readRow(reader: RowReader, key: Buffer): Buffer | undefined {
   }
 }
 
-/** A row with a valid checksum whose content does not decode: it was written this way. */
+/**
+ * Returns the error for a row that has a valid checksum but cannot be decoded, which means that it was written
+ * incorrectly.
+ */
 export function malformed(key: Buffer): Error {
   return corrupt(`the ${describeKey(key).text} is malformed.`)
 }

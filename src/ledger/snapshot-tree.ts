@@ -9,11 +9,11 @@ import { STATE_KEY_BYTES_MAX, StateTree } from './state-tree.js'
 type Sha256 = CryptoSuite['sha256']
 
 /**
- * Maximum number of pages above the chunks, per chunk. Only crafted keys produce chains of pages, and only a false
- * manifest long ones.
+ * Limit on the tree pages above a manifest's chunks, per chunk. Chains of single-child pages arise only from crafted
+ * keys, and long ones only from a forged manifest.
  */
 const PAGES_PER_CHUNK_FACTOR = 2
-/** Further pages that a manifest may need for such chains. */
+/** Extra pages allowed per manifest for chains of single-child pages. */
 const CHAIN_PAGES_MAX = 1_024
 
 export interface FoldedChunks {
@@ -46,7 +46,7 @@ export function foldChunks(sha256: Sha256, chunks: readonly ChunkRoot[]): Folded
       start = end
     }
     const page = StatePage.EMPTY.with(0xffff, slots)
-    // As in any state, a subtree with a single leaf is that leaf. Only the root has a page for it nevertheless.
+    // A subtree with a single leaf collapses into that leaf, and has no page unless it is the root.
     const leaf = page.soleLeaf()
     if (!page.isEmpty() && (leaf === undefined || path === '')) pages.set(path, page)
     if (leaf !== undefined) return leaf
@@ -75,7 +75,7 @@ export function openChunk(sha256: Sha256, root: ChunkRoot, chunk: StateChunk): O
   if (chunk.path !== path || !chunk.rows.every(({ key }) => isStateKey(key))) return undefined
   const tree = new StateTree({ sha256, root: EMPTY_HASH, load: () => undefined })
   const { pages, moved } = tree.stage(chunk.rows)
-  // A duplicate key counts once.
+  // Reject duplicate keys, which staging has collapsed into one.
   if (moved.length !== chunk.rows.length) return undefined
   if (!moved.every(({ keyHash }) => toHex(keyHash).startsWith(path))) return undefined
   const page = pages.get(path)

@@ -20,8 +20,11 @@ export interface StateRows {
 }
 
 /**
- * A new root and the pages that differ under it, in memory. It builds on the written state or on another staged one,
- * and needs the pages of that one until they are written.
+ * An uncommitted version of the state tree: a new root, and the pages that differ from the state it builds on. That is
+ * either the written state or another staged one.
+ *
+ * Invariant: its root never changes. It holds its rows and its parent until `release`, after which reading the rows is
+ * an error.
  */
 export class StagedTree implements StagedState, StateRows {
   readonly root: Digest

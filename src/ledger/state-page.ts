@@ -25,7 +25,10 @@ const batches = [leafBatch, ...[8, 4, 2, 1].map((nodes) => new NodeBatch(NODE_TA
 
 export const isLeaf = (slot: Uint8Array): boolean => slot.length === LEAF_LENGTH
 
-/** The first four levels have at most 4,369 pages, which a replica keeps in memory. */
+/**
+ * Returns whether a page is in the top four page levels. There are at most 4,369 such pages, and a replica keeps them
+ * in memory.
+ */
 export const isUpperPage = (path: string): boolean => path.length < 4
 
 /** Returns the 4 bits of a key hash that select the slot in a page at the given depth. */
@@ -34,7 +37,7 @@ export function slotOf(keyHash: Uint8Array, pageDepth: number): number {
   return pageDepth % 2 === 0 ? byte >> 4 : byte & 15
 }
 
-/** Counts the set bits of 16. */
+/** Counts the set bits in a 16-bit value. */
 function bitCount(bits: number): number {
   let count = bits - ((bits >> 1) & 0x5555)
   count = (count & 0x3333) + ((count >> 2) & 0x3333)
@@ -62,11 +65,15 @@ export interface PageLink {
 }
 
 /**
- * Four binary levels of the state tree, immutable once linked. A leaf is stored in the highest page where it is alone in its slot,
- * so each state has exactly one set of pages. Encoding: u16 bitmap of the leaves, u16 bitmap of the branches
- * (big-endian, bit i is slot i), then the occupied slots in order.
+ * Four binary levels of the state tree, with 16 slots. A page is one flat buffer, because an array per hash would be
+ * ten times as large and slow.
  *
- * The page is one flat buffer. An array per hash would be ten times as large and slow.
+ * Encoding: u16 bitmap of the leaves, u16 bitmap of the branches (big-endian, bit i is slot i), then the occupied slots
+ * in order.
+ *
+ * Invariants:
+ * - A page's slots never change once `link` has filled in its children's hashes.
+ * - A leaf is stored in the highest page where it is alone in its slot, so each state has exactly one set of pages.
  */
 export class StatePage {
   /** The encoding and, for pages with many slots, the hashes of the inner nodes by heap index (1 is the whole page). */
@@ -96,7 +103,7 @@ export class StatePage {
     return page !== undefined && page.#offset(PAGE_SLOTS) === bytes.length ? page : undefined
   }
 
-  /** Decodes the page with which the bytes begin. */
+  /** Decodes the page at the start of `bytes`, ignoring anything after it. */
   static decodeFirst(bytes: Uint8Array): StatePage | undefined {
     if (bytes.length < BITMAPS_LENGTH) return undefined
     const leaves = ((bytes[0] as number) << 8) | (bytes[1] as number)
@@ -127,12 +134,12 @@ export class StatePage {
     return changed
   }
 
-  /** Returns the length of the encoding of a page that has only these slots of this one. */
+  /** Returns the encoded length of a partial page that contains only the slots in the bitmap `slots`. */
   partLength(slots: number): number {
     return encodedLength(this.#leaves & slots, this.#occupied & ~this.#leaves & slots)
   }
 
-  /** Writes that encoding, and returns the position after it. */
+  /** Encodes only the slots in the bitmap `slots` into `target`, and returns the offset after them. */
   writePart(slots: number, target: Buffer, from: number): number {
     let at = target.writeUInt16BE(
       this.#occupied & ~this.#leaves & slots,
@@ -172,7 +179,7 @@ export class StatePage {
     return page
   }
 
-  /** The usual case in upper pages: every slot keeps its place. */
+  /** Fast path for when no slot changes size, which is the usual case in upper pages. */
   #replaceSlots(target: Uint8Array, changed: number, slots: readonly Slot[]): void {
     target.set(this.#data)
     for (let rest = changed; rest !== 0; rest &= rest - 1) {

@@ -17,7 +17,11 @@ const CACHE_BYTES_MAX = 1024 * 1024
 /** Rows read at once. */
 const ROWS_PER_STEP = 1_000
 
-/** The state as of one block. Later writes do not affect it. */
+/**
+ * The state at one block, divided into chunks that can be served to peers.
+ *
+ * Invariant: it reads only from a checkpoint and the page journal of the same tip, so later writes do not affect it.
+ */
 export class StateSnapshot implements LedgerSnapshot {
   readonly sealed: SealedHeader
   readonly #sha256: CryptoSuite['sha256']
@@ -26,7 +30,7 @@ export class StateSnapshot implements LedgerSnapshot {
   readonly chunks = untilSuccess(() => this.#findChunks())
   #bytes = 0
 
-  /** @param checkpoint of the ledger when this block was its tip; closed with this snapshot */
+  /** @param checkpoint the ledger when this block was its tip. It is closed together with this snapshot */
   constructor(sealed: SealedHeader, sha256: CryptoSuite['sha256'], checkpoint: Checkpoint, journal: PageJournal) {
     this.#journal = journal
     this.sealed = sealed

@@ -13,7 +13,7 @@ import { isLeaf, isUpperPage, PAGE_SLOTS, type PageLink, type Slot, StatePage, s
 
 type Sha256 = CryptoSuite['sha256']
 
-/** Bounds of a state key, bytes of UTF-8. */
+/** Maximum length of a state key, in UTF-8 bytes. */
 export const STATE_KEY_BYTES_MAX = 512
 
 const HEX = '0123456789abcdef'
@@ -40,7 +40,7 @@ export interface TreePath {
 interface Update {
   readonly key: string
   readonly keyHash: Uint8Array
-  /** First 48 bits of the key hash. They order all keys without comparing bytes, except equal or crafted ones. */
+  /** The first 48 bits of the key hash, as a fast sort key. Only equal or crafted keys need a full comparison. */
   readonly order: number
   /** `undefined` removes the key. */
   readonly leaf: Uint8Array | undefined
@@ -64,15 +64,26 @@ interface Work {
   readonly updates: readonly Update[]
   /** Staged states between the written one and the one to change, newest first. */
   readonly layers: readonly StagedTree[]
-  /** The result. */
+  /** The changed pages, which are the call's output. */
   readonly pages: Map<string, StatePage | undefined>
 }
 
-/** The sparse Merkle tree of crypto/sparse-merkle.ts, updated once per block and stored in pages of four levels. */
+/**
+ * The state's sparse Merkle tree (see crypto/sparse-merkle.ts), updated once per block and stored in pages of four
+ * levels.
+ *
+ * Invariants:
+ * - Only `commit` changes the root. `stage` never modifies an existing page.
+ * - Every page loaded from disk is verified against the hash in its parent.
+ * - The caches hold only pages of the committed state.
+ */
 export class StateTree {
   readonly #sha256: Sha256
   readonly #load: StateTreeOptions['load']
-  /** The lower pages of a large state are seldom used twice, and must not evict the upper ones. */
+  /**
+   * Separate caches for upper and lower pages. In a large state, lower pages are rarely reused, and must not evict the
+   * upper ones.
+   */
   readonly #upper: Cache<StatePage>
   readonly #lower: Cache<StatePage>
   #root: Uint8Array
@@ -122,7 +133,8 @@ export class StateTree {
   }
 
   /**
-   * Equal roots mean equal states, so the walk stops at a state that is also the stored one, whichever call staged it.
+   * Returns the staged states from `on` down to the stored state, newest first. States are compared by root hash, so it
+   * does not matter which `stage` call produced the one that was committed.
    */
   #layersOf(on: StagedTree | undefined): readonly StagedTree[] {
     const layers: StagedTree[] = []
@@ -185,7 +197,7 @@ export class StateTree {
     }
   }
 
-  /** Returns the content at a path of whole pages: a leaf, the hash of the subtree, or nothing. */
+  /** Returns the slot at a page path: a leaf, the hash of a subtree, or `undefined` if it is empty. */
   slotAt(path: string): Slot {
     let page = this.#rootPage(this.#root)
     let slot: Slot = page.soleLeaf() ?? (page.isEmpty() ? undefined : this.#root)
@@ -255,7 +267,7 @@ export class StateTree {
     const base = stored ? this.#page(path, slot, work.layers) : pageOf(slot, path.length)
     const page = this.#updatePage(path, base, span, work)
     if (page === base) return slot
-    // a subtree with one leaf is that leaf, and an empty one is nothing, so neither has a page
+    // An empty subtree has no page, and one with a single leaf collapses into that leaf.
     const leaf = page.soleLeaf()
     if (leaf === undefined && !page.isEmpty()) {
       work.pages.set(path, page)
@@ -282,7 +294,10 @@ export class StateTree {
     return equalBytes(root, EMPTY_HASH) ? StatePage.EMPTY : this.#page('', root, layers)
   }
 
-  /** The page must have the hash in its parent. This detects a page that is intact but outdated. */
+  /**
+   * Returns a page from the staged layers, the cache or the disk. A page from disk must match `hash`, which catches one
+   * that has a valid checksum but is stale.
+   */
   #page(path: string, hash: Uint8Array, layers: readonly StagedTree[] = []): StatePage {
     for (const { pages } of layers) {
       const staged = pages.get(path)
@@ -320,7 +335,7 @@ function uint32At(bytes: Uint8Array, at: number): number {
 }
 
 function checkedKey(key: string): string {
-  // a lone surrogate would become U+FFFD, which would merge two keys
+  // A lone surrogate would be encoded as U+FFFD, so two different keys could collide.
   assert(key.isWellFormed(), 'a state key is not well-formed Unicode')
   const length = Buffer.byteLength(key)
   assert(length > 0 && length <= STATE_KEY_BYTES_MAX, `a state key has ${length} bytes`)

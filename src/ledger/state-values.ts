@@ -7,12 +7,15 @@ import { stateHashKey, stateKey } from './keyspaces.js'
 import { openRow, readRow } from './rows.js'
 import type { StateRows } from './staged-tree.js'
 
-/** Memory for state values. Half of it holds what the readings of about 20,000 meters need. */
+/** Size of the value cache. Half of it is enough for the state that readings from about 20,000 meters need. */
 const CACHE_BYTES_MAX = 60 * 1024 * 1024
 /** Memory of a cached value besides its bytes and its key. */
 const ENTRY_BYTES = 120
 
-/** A value as a string with a character for each byte, which takes far less memory than a buffer. `null` stands for none. */
+/**
+ * A value stored as a Latin-1 string, which takes far less memory than a buffer. `null` means that the key does not
+ * exist.
+ */
 type Packed = string | null
 
 const pack = (value: Uint8Array | undefined): Packed =>
@@ -21,12 +24,20 @@ const pack = (value: Uint8Array | undefined): Packed =>
 /** Throws if a value that was read from the disk is not the current one. */
 type CheckValue = (key: string, value: Uint8Array | undefined) => void
 
-/** The values of the written state, with a cache. */
+/**
+ * Reads values from the written state, through a cache.
+ *
+ * Invariant: cached values are always those at the tip. Each is verified when it is read from disk, and updated when a
+ * write completes.
+ */
 export class StateValues {
   readonly #reader: () => RowReader
   readonly #check: CheckValue
   readonly #cache = new Cache<Packed>(CACHE_BYTES_MAX, (value, key) => ENTRY_BYTES + key.length + (value?.length ?? 0))
-  /** Keys that are being read, each with the list of its read. A write removes its keys, because their reads are outdated. */
+  /**
+   * Maps each key being prefetched to the key list of that prefetch, which serves as its identity. A write removes its
+   * keys, so that stale results are not cached.
+   */
   readonly #awaited = new Map<string, readonly string[]>()
 
   /** @param reader returns the rows as of the tip */
@@ -65,7 +76,7 @@ export class StateValues {
     for (const key of wanted) if (this.#awaited.get(key) === wanted) this.#awaited.delete(key)
   }
 
-  /** Takes the changes of a write that has ended. */
+  /** Updates the cache after a write has completed. */
   written(changes: readonly StateChange[]): void {
     for (const { key, value } of changes) {
       this.#awaited.delete(key)
@@ -74,10 +85,13 @@ export class StateValues {
   }
 }
 
-/** A lone surrogate is a second spelling of U+FFFD, which no write would update. */
+/**
+ * Keys with a lone surrogate are not cached. They alias the key with U+FFFD, and a write to that key would leave them
+ * stale.
+ */
 const isCacheable = (key: string): boolean => key.isWellFormed()
 
-/** Adds the changed values of a staged state to a batch, and the rows that find their keys by hash. */
+/** Adds a staged state's changed values to a batch, along with the rows that map key hashes back to keys. */
 export function putValues(batch: WriteBatch, { changes, moved }: StateRows): void {
   for (const { key, value } of changes) {
     if (value === undefined) batch.del(stateKey(key))

@@ -27,7 +27,10 @@ export interface Databases extends BothDatabases {
   readonly replaced: readonly TableLoss[]
   /** Captures the main database. @throws Error if the disk fails */
   checkpoint(): Checkpoint
-  /** Frees the disk space of the removed contents below a height, once it is worth the work. Writes may continue. */
+  /**
+   * Reclaims the disk space of pruned blocks below a height, once enough has accumulated. Writes may continue
+   * meanwhile.
+   */
   reclaim(below: Height): Promise<void>
   close(): Promise<void>
 }
@@ -35,30 +38,46 @@ export interface Databases extends BothDatabases {
 export interface FolderOptions {
   /** Files that both databases keep open together. */
   readonly openFilesMax?: number
-  /** The ledger of which this folder is a temporary copy. Errors name it, and damaged state does not keep a copy from opening. */
+  /**
+   * If this folder is a temporary copy: the original ledger's path, for error messages. A copy opens even if its state
+   * is damaged.
+   */
   readonly copyOf?: string
   /** Verifies the checksums of all tables before they are opened, and not only of the newest. */
   readonly checksAll?: boolean
-  /** The reader of this copy ignores the state and verifies every block, so revived rows do no harm. */
+  /**
+   * Allows LevelDB's repair on the main database, which can bring back old rows. That is safe only for a copy whose
+   * reader ignores the state and verifies every block.
+   */
   readonly isUntrusted?: boolean
 }
 
 /** Location of a ledger: a folder on disk, or a database of the caller with `buffer` encodings. */
 export type LedgerLocation = ({ readonly path: string } & FolderOptions) | { readonly database: Database }
 
-/** While one buffer is written out, a second one fills. A smaller one causes more compaction. */
+/**
+ * Size of the main database's write buffer. Two can exist at once, while one is being flushed. A smaller buffer causes
+ * more compaction.
+ */
 const WRITE_BUFFER_BYTES_MAX = 32 * 1024 * 1024
 /**
- * Reads make LevelDB merge each new table into all tables below it. It skips a range of keys without changes, such as the
- * records of instruments, only if that range fills ten tables.
+ * Size of the main database's table files. Reads trigger compactions that merge each new table into all overlapping
+ * ones. LevelDB skips an unchanged key range, such as the instrument records, only if it spans ten tables, so small
+ * tables save rewriting.
  */
 const TABLE_BYTES_MAX = 2 * 1024 * 1024
-/** Contents are not compacted, so their buffer only decides the size of a table. */
+/**
+ * Size of the content database's write buffer. Its tables are not rewritten by compaction, so this only determines
+ * their size.
+ */
 const CONTENT_BUFFER_BYTES_MAX = 8 * 1024 * 1024
-/** The system caches the tables, and the state tree caches its pages, so this cache only saves decompression. */
+/**
+ * Size of LevelDB's block cache. It only saves decompression, because the OS caches the files and the state tree caches
+ * its pages.
+ */
 const BLOCK_CACHE_BYTES_MAX = 8 * 1024 * 1024
 
-/** Size of removed contents from which their space is freed. Each time, LevelDB also rewrites some live tables. */
+/** Minimum amount of pruned data worth reclaiming, because each compaction also rewrites some live tables. */
 const RECLAIMED_BYTES_MIN = 128 * 1024 * 1024
 
 const MAIN_OPTIONS = {
@@ -69,15 +88,16 @@ const MAIN_OPTIONS = {
 /** The same content is seldom read twice in a row, so a cache would only take memory. */
 const CONTENT_OPTIONS = { writeBufferSize: CONTENT_BUFFER_BYTES_MAX, maxFileSize: 4 * 1024 * 1024, cacheSize: 0 }
 
-/** A checkpoint is only read, and LevelDB keeps no fewer files open. */
+/** Checkpoints are only read, so they get a small cache and LevelDB's minimum of 74 open files. */
 const CHECKPOINT_OPTIONS = { ...MAIN_OPTIONS, cacheSize: 1024 * 1024, maxOpenFiles: 74 }
 
-/** Stored beside LevelDB's own files, which LevelDB ignores. Contains the network id in hexadecimal. */
+/** A file in the ledger folder that contains the network id in hexadecimal. LevelDB ignores it. */
 export const MARKER_FILE = 'NETWORK'
 
 export interface Storage {
   /**
-   * @param check may refuse the main database by throwing, before anything is added to its folder
+   * Opens the databases.
+   * @param check can reject the main database by throwing, before anything is added to its folder
    * @throws EtalonError `ledger/locked`, `ledger/corrupt` or `ledger/unavailable`
    */
   open(check?: (main: Database) => void): Promise<Databases>
@@ -192,7 +212,10 @@ interface Compactable {
   compactRange(start: Buffer, end: Buffer): Promise<void>
 }
 
-/** LevelDB compacts each level from low keys to high ones. While higher ones arrive, it never returns to the low ones. */
+/**
+ * Compacts the key range of pruned blocks explicitly. LevelDB works through each level from low keys to high, so it
+ * never gets back to the low ones while new blocks keep arriving.
+ */
 async function reclaim(contents: Database, below: Height): Promise<void> {
   const level = contents as Database & Compactable
   const { gte, lt } = heightRange('content', 0, below)
@@ -200,7 +223,7 @@ async function reclaim(contents: Database, below: Height): Promise<void> {
 }
 
 /**
- * Returns the network that the folder of a ledger is marked with, if it is marked.
+ * Returns the network id from a ledger's `NETWORK` file, or `undefined` if there is none.
  * @throws EtalonError `ledger/corrupt`, `ledger/unavailable`
  */
 export async function markedNetwork(path: string): Promise<Digest | undefined> {
@@ -226,7 +249,10 @@ async function writeSynced(path: string, text: string): Promise<void> {
   }
 }
 
-/** Runs a task that reads the database. LevelDB reports a damaged file only when it reads that file. */
+/**
+ * Runs a task that reads the database, and converts LevelDB's errors to `ledger/corrupt` or `ledger/unavailable`.
+ * LevelDB notices a damaged file only when it reads it.
+ */
 export async function reading<T>(task: () => Promise<T>): Promise<T> {
   try {
     return await task()

@@ -23,7 +23,9 @@ export interface IndexSizes {
 
 /** Transactions that are indexed in memory before they are written as a run of pages. */
 const INDEXED_TRANSACTIONS_MAX = 8_192
-/** The same limit in blocks. It bounds the blocks that a start must read. */
+/**
+ * Maximum number of blocks indexed in memory before a run is written. This limits how many blocks startup must read.
+ */
 const INDEXED_BLOCKS_MAX = 4_096
 
 const DEFAULT_SIZES: IndexSizes = {
@@ -33,19 +35,25 @@ const DEFAULT_SIZES: IndexSizes = {
   mergeBits: 4,
 }
 
-/** So many sizes of runs can be merged as fast as runs are written, even if each write contains many blocks. */
+/**
+ * Number of run sizes whose merges can keep up with new runs at the same time, even if each write contains many blocks.
+ */
 const SIZES_MERGED = 4
 
 /** A block with the ids of its executed transactions, in order. */
 type IndexedBlock = Pick<NewBlock, 'sealed' | 'transactions'>
 
 /**
- * Finds executed transactions by their id. One row for each of them would be simpler, but ids are random, so LevelDB
- * would rewrite these rows in every compaction (ADR 15).
+ * Finds executed transactions by id. One row per transaction would be simpler, but ids are random, so LevelDB would
+ * rewrite those rows in every compaction (ADR 15).
  *
- * The newest transactions are indexed in memory. Once enough have gathered, they are written as a run of pages. Runs of
- * equal size are merged (the logarithmic method of Bentley and Saxe), so that a search reads few pages. Only the batches
- * that append blocks change the index, and each one merges only a few pages. So a crash never leaves half a change.
+ * The newest transactions are indexed in memory, and periodically written as a run of pages. Runs of equal size are
+ * merged (the logarithmic method of Bentley and Saxe), a few pages per write, so that a lookup reads few pages.
+ *
+ * Invariants:
+ * - The runs cover consecutive heights up to `end`, and `#newest` covers the later blocks.
+ * - Pages are written only in the batches that append blocks, so a crash never leaves a partial change.
+ * - If known damage could hide a transaction, a lookup throws instead of reporting it as unknown.
  */
 export class TransactionIndex {
   readonly #paged: () => HeightRanges
@@ -103,7 +111,7 @@ export class TransactionIndex {
     return nextHeight(this.#paged(), 1)
   }
 
-  /** Runs that do not lie below all held blocks. */
+  /** Returns the runs that have not been pruned entirely. */
   #held(): readonly IndexRun[] {
     return this.#runs.filter(({ last }) => last >= this.#oldest())
   }
@@ -130,8 +138,8 @@ export class TransactionIndex {
   }
 
   /**
-   * Returns a page. A damaged page of a new run is repaired at once: execution needs it, and its blocks are quickly read.
-   * The others are repaired by the scrub, and `undefined` is returned until then.
+   * Reads a page. A damaged page in an unmerged run is rebuilt immediately, because execution needs it and it covers
+   * few blocks. For larger runs, this returns `undefined` until the scrub has rebuilt the page.
    */
   #read(page: IndexPage): Buffer | undefined {
     try {
@@ -187,8 +195,9 @@ export class TransactionIndex {
   }
 
   /**
-   * Returns the run to write with these blocks, if enough transactions or blocks have gathered. It waits longer while a
-   * block is damaged, because the run would lack its transactions. But there may be no peer that can repair the block.
+   * Returns the new run to write with these blocks, once enough transactions or blocks have accumulated. The thresholds
+   * are higher while a block is damaged, because the run would miss its transactions. They are still finite, because no
+   * peer may be able to repair the block.
    */
   #newRun(blocks: readonly IndexedBlock[]): IndexRun | undefined {
     const { transactionsMax, blocksMax, pageBits, mergeBits } = this.#sizes
@@ -219,11 +228,12 @@ export class TransactionIndex {
   }
 
   /**
-   * Returns why a search does not find the transactions of a block there, or `undefined` if it does. Plans the repair.
+   * Checks that a block's transactions are indexed correctly, and schedules a repair if not. Returns the problem, or
+   * `undefined` if there is none.
    * @param transactions ids of the executed transactions, in order
    */
   blockProblem(height: Height, transactions: readonly Digest[]): string | undefined {
-    // Above the runs, the index was made from these blocks.
+    // Blocks above the last run need no check, because their in-memory index was built from the blocks themselves.
     if (height > this.end || !hasHeight(this.#paged(), height)) return undefined
     const covers = ({ first, last }: IndexRun | IndexPage) => first <= height && height <= last
     const run = this.#held().find(covers)
@@ -246,7 +256,7 @@ export class TransactionIndex {
     return first
   }
 
-  /** Returns the damage of a row, if it belongs to the index. Plans the repair. */
+  /** Checks an index row. If it is damaged, schedules its repair and returns the problem. */
   rowProblem(key: Buffer): string | undefined {
     const page = this.pageOf(key)
     if (page === undefined) return undefined
@@ -256,7 +266,10 @@ export class TransactionIndex {
     })
   }
 
-  /** Runs a check of a page, and plans its repair if the check fails. @returns each problem of a page only once */
+  /**
+   * Runs a check on a page, and schedules its repair if the check fails.
+   * @returns the problem, unless the page was already scheduled for repair
+   */
   #problemOf(page: IndexPage, check: () => string | undefined): string | undefined {
     let problem: string | undefined
     try {

@@ -49,7 +49,7 @@ const BLOCKS_PER_STEP = 64
 export interface VerifyProgress {
   readonly phase: 'rows' | 'blocks' | 'state'
   readonly done: number
-  /** Present only for problems of a block. */
+  /** The amount of work in this phase. Present only in the `blocks` phase. */
   readonly total?: number
 }
 
@@ -62,7 +62,7 @@ export interface VerifyOptions {
    * well.
    */
   readonly onState?: (state: StateReader) => void
-  /** Then receives the links to views that began by a recovery. Returns the problem, if there is one. */
+  /** Verifies the links to views started by a recovery, and returns any problem. Called after `onState`. */
   readonly checkRecoveries?: (links: readonly ViewLink[]) => string | undefined
   /** Checks a certificate against its block, with the view of its height. Returns the problem, if there is one. */
   readonly checkCertificate?: (certificate: FinalityCertificate, sealed: SealedHeader) => string | undefined
@@ -111,7 +111,7 @@ export async function verifyLedger(location: LedgerLocation, options: VerifyOpti
   }
 }
 
-/** A damaged row is left to the verification. */
+/** Throws if the ledger has an unsupported format. A damaged format row is left for the verification to report. */
 function refuseOtherFormat(database: Database): void {
   try {
     readFormat(database)
@@ -131,6 +131,11 @@ interface ChainReport {
   readonly tip: SealedHeader | undefined
 }
 
+/**
+ * One run of `verifyLedger`, which collects problems instead of stopping at the first.
+ *
+ * Invariants: it writes no rows, and lists at most `PROBLEMS_MAX` problems, without duplicates.
+ */
 class Verification {
   readonly #database: Database
   readonly #replaced: Databases['replaced']
@@ -189,7 +194,10 @@ class Verification {
     }
   }
 
-  /** Heights at which a recovery replaced a view. Above its base, other replicas order blocks than the headers name. */
+  /**
+   * Loads and checks the recovery links. After a recovery's base, blocks are ordered by a different view than the one
+   * in the base header.
+   */
   #recoveries(): void {
     const { suite, checkRecoveries } = this.#options
     const links = this.#attempt(() => readRecoveries(this.#database, suite.sha256)) ?? []
@@ -313,7 +321,7 @@ class Verification {
     this.#report({ code: 'ledger/wrong-index', detail })
   }
 
-  /** Counts the index rows of filled blocks, for the same reason. */
+  /** Counts the index rows of backfilled blocks, to detect superfluous ones. */
   async #fillIndex(transactions: number): Promise<void> {
     let rows = 0
     for await (const [key, value] of this.#rows(spaceRange('fillIndex'))) {
@@ -337,7 +345,7 @@ class Verification {
     }
   }
 
-  /** Only the caller can check certificates, because this needs views and keys. */
+  /** Delegates certificate verification to the caller, which knows the views and their keys. */
   #holds(certificate: FinalityCertificate, sealed: SealedHeader): boolean {
     const detail = this.#options.checkCertificate?.(certificate, sealed)
     if (detail !== undefined) {
@@ -346,7 +354,7 @@ class Verification {
     return detail === undefined
   }
 
-  /** Only the caller can check bodies, because this needs the meaning of transactions. */
+  /** Delegates the check of a block's body to the caller, which can interpret transactions. */
   async #judge(record: BlockRecord): Promise<void> {
     const { checkBody } = this.#options
     if (checkBody === undefined) return

@@ -70,8 +70,8 @@ async function openExisting(options: WriteAheadLogOptions, bytes: Uint8Array): P
       )
       await file.truncate(end)
     }
-    // Syncs even if nothing was truncated: the bytes just read may have been in the cache of a machine that did not
-    // sync them. The same holds for the name of the file, if the last process ended in the middle of a rewrite.
+    // Sync even if nothing was truncated, because the bytes just read may exist only in the page cache. The same goes
+    // for the directory entry, if the previous process died during a rewrite.
     await file.datasync()
     await fileSystem.syncFolderOf(path)
   } catch (error) {
@@ -110,6 +110,14 @@ async function writeWhole(
   return { file, salt, size: content.length, records: [] }
 }
 
+/**
+ * A file-based write-ahead log with group commit.
+ *
+ * Invariants:
+ * - Disk operations run one at a time, and a group is written only after the previous one is synced. Recovery relies on
+ *   this to tell a torn write from corruption.
+ * - After any failure, every later sync and rewrite rejects.
+ */
 class FileWriteAheadLog implements WriteAheadLog {
   readonly #path: string
   readonly #fileSystem: LogFileSystem
@@ -118,7 +126,7 @@ class FileWriteAheadLog implements WriteAheadLog {
   #file: LogFile
   #salt: number
   #size: number
-  /** Kept until the first record is appended. */
+  /** The records read at startup. They are released on the first append or rewrite. */
   #survivors: readonly Uint8Array[]
   #group = newGroup()
   /** Resolves when all requested work is done. Once it rejects, all later calls reject too. */
@@ -209,12 +217,15 @@ class FileWriteAheadLog implements WriteAheadLog {
       await this.#file.write(content, this.#size)
       await this.#file.datasync()
     }
-    // The reserve is for the mark of an orderly stop, not for further votes.
+    // Use the reserved space only for the clean-shutdown record, never for further votes.
     await (this.#state === 'closed' ? this.#reserve.lend(write) : write())
     this.#size += content.length
   }
 
-  /** After a failure the content of the disk is unknown, so no write is retried. */
+  /**
+   * Queues a disk operation. After a failure, the file's contents are unknown, so nothing is retried and all later
+   * operations fail.
+   */
   #enqueue(task: () => Promise<void>): Promise<void> {
     this.#last = this.#last.then(async () => {
       try {
@@ -228,7 +239,7 @@ class FileWriteAheadLog implements WriteAheadLog {
         )
       }
     })
-    this.#last.catch(ignore) // callers were told through their own promises; there may be none
+    this.#last.catch(ignore) // avoids an unhandled rejection if no caller awaits the result
     return this.#last
   }
 }

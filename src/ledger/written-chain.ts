@@ -20,8 +20,11 @@ import { Recent } from './recent.js'
 const RECENT_BLOCKS_MAX = 512
 
 /**
- * Reads the blocks that a ledger shows: those in its extent, up to the newest acknowledged one. A read that meets
- * damage marks its block (rule H5).
+ * Reads the ledger's blocks, and caches recent headers and certificates.
+ *
+ * Invariants:
+ * - Only blocks in the extent, up to the last completed write, are visible.
+ * - A read that hits damage marks its block (rule H5).
  */
 export class WrittenChain {
   readonly #blocks: BlockStore
@@ -29,7 +32,10 @@ export class WrittenChain {
   readonly #headers = new Recent<SealedHeader>(RECENT_BLOCKS_MAX)
   readonly #certificates = new Recent<FinalityCertificate>(RECENT_BLOCKS_MAX)
   #tip: SealedHeader
-  /** Pruning changes it before its write, and filling afterwards, so readers never look for a missing row. */
+  /**
+   * The heights that readers may access. Pruning shrinks it before deleting, and backfill grows it after writing, so
+   * readers never look for a missing row.
+   */
   extent: Extent
 
   constructor(blocks: BlockStore, marks: DamageMarks, tip: SealedHeader, extent: Extent) {
@@ -44,7 +50,7 @@ export class WrittenChain {
     return this.#tip
   }
 
-  /** Shows a run whose write has been acknowledged. */
+  /** Makes a run visible to readers, once its write has completed. */
   advance(run: readonly NewBlock[]): void {
     for (const { sealed, certificate } of run) {
       this.#headers.set(sealed.header.height, sealed)
@@ -102,7 +108,10 @@ export class WrittenChain {
     return { record: { sealed, body, ...(certificate === undefined ? {} : { certificate }) }, receipts }
   }
 
-  /** Rows of a block that is being written may exist already. They are hidden until the write is acknowledged. */
+  /**
+   * Returns whether a height is at or below the tip. Rows of a write in progress may already exist, but stay hidden
+   * until it completes.
+   */
   has(height: Height): boolean {
     return height >= 0 && height <= this.#tip.header.height
   }

@@ -19,16 +19,23 @@ import { DAMAGE_NOTE, type Notes } from './notes.js'
  * @limit ranges: The highest ones are merged. Their intact blocks stay readable.
  */
 const MARKED_RANGES_MAX = 1_000
-/** Findings that wait to be logged. Further ones are only marked. */
+/** Maximum number of findings queued for the log. Further damaged blocks are still marked, but not logged. */
 const FINDINGS_MAX = 100
 
 /** Stands for a damaged table whose name LevelDB did not report. */
 export const ANY_TABLE = '*'
-/** Stands for the tip, which is not known before the ledger opens. */
+/** An upper bound on all heights, used when the ledger is not open yet and its tip is unknown. */
 export const HIGHEST = 2 ** 52
 export const ANY_BLOCK = heightsFrom(1, HIGHEST)
 
-/** The durable record of damaged blocks and tables (rule H5). A mark deletes nothing, and hides nothing from readers. */
+/**
+ * Durably records which blocks and table files are damaged, so that they can be repaired (rule H5).
+ *
+ * Invariants:
+ * - A mark never deletes data or hides it from readers.
+ * - There are at most `MARKED_RANGES_MAX` ranges. Merging them may mark intact blocks, but never unmarks a damaged one.
+ * - Once state damage is found, it stays set until the ledger is reopened.
+ */
 export class DamageMarks {
   readonly #notes: Notes
   #blocks: HeightRanges
@@ -72,7 +79,10 @@ export class DamageMarks {
     }
   }
 
-  /** A damaged index row does not tell which of these blocks it belongs to. Verifying them restores it. */
+  /**
+   * Runs an index read. On damage it marks all of `blocks`, because the row's own block is unknown. Re-verifying those
+   * blocks rebuilds the row.
+   */
   readingIndex<T>(blocks: HeightRanges, read: () => T): T {
     try {
       return read()
@@ -101,7 +111,10 @@ export class DamageMarks {
     return error
   }
 
-  /** No peer serves the genesis header, so it counts as state. */
+  /**
+   * Marks a block as damaged. Damage to the genesis header is treated as state damage, because no peer serves that
+   * header.
+   */
   markBlock(height: Height, detail: string): void {
     if (height === 0) this.markState(detail)
     else if (!this.has(height)) this.mark(heightsFrom(height, height), detail)
@@ -143,7 +156,10 @@ export class DamageMarks {
     return this.#findings.splice(0)
   }
 
-  /** Waits until all changes so far are durable. Those during one write share the next. @throws Error if the disk refuses it */
+  /**
+   * Resolves once all changes so far are durable. Changes made during a write are batched into the next one.
+   * @throws Error if the write fails
+   */
   save(): Promise<void> {
     const saved = this.#writing.then(() => this.#write())
     this.#writing = saved.catch(() => {
@@ -152,7 +168,7 @@ export class DamageMarks {
     return saved
   }
 
-  /** The disk may be full. The marks then stay in memory, and the next call tries again. */
+  /** Like `save`, but ignores errors such as a full disk. The marks then stay in memory, and the next call retries. */
   trySave(): Promise<void> {
     return this.save().catch(() => undefined)
   }

@@ -14,7 +14,12 @@ import type { Databases } from '../storage.js'
 import type { DamageMarks } from './marks.js'
 import type { LiveLedger } from './stored-block.js'
 
-/** Checks the rows that belong to no block, each against the data that it must agree with. */
+/**
+ * Checks the rows that are not part of a block (state, tree, index and metadata) for one scrub step.
+ *
+ * Invariant: state rows and tree pages are read from the same snapshot, so a concurrent write is never mistaken for
+ * damage.
+ */
 export class RowCheck {
   readonly #damage: Damage[]
   readonly #marks: DamageMarks

@@ -28,7 +28,7 @@ import { WrittenChain } from '../written-chain.js'
 export interface SalvagedLedger {
   /** The highest intact header. */
   tip(): SealedHeader
-  /** The blocks that it should have. */
+  /** Returns the heights that the ledger should contain, whether or not they are intact. */
   held(): HeightRanges
   recoveries(): readonly ViewLink[]
   finality(height: Height): Finality | undefined
@@ -46,8 +46,10 @@ interface SalvageOptions {
 }
 
 /**
- * Opens a linked copy, so the folder does not change.
- * @throws EtalonError `ledger/locked`, `ledger/unavailable`, `ledger/format`, `ledger/other-network`, `release/old-protocol`
+ * Opens a damaged ledger to read whatever blocks are intact. It works on a linked copy, so the original folder is not
+ * modified.
+ * @throws EtalonError `ledger/locked`, `ledger/unavailable`, `ledger/format`, `ledger/other-network`,
+ * `release/old-protocol`
  */
 export async function salvageLedger(options: SalvageOptions): Promise<SalvagedLedger> {
   const databases = await openCopy(options.path, { checksAll: true, isUntrusted: true })
@@ -70,7 +72,8 @@ async function salvage(
   const blocks = new BlockStore(databases, suite.sha256)
   const last = (await edgeHeight(main, 'header', true)) ?? 0
   const tip = unlessDamaged(() => blocks.header(last)) ?? genesis
-  // The rows that list its blocks may be lost or outdated too.
+  // The metadata that lists the stored blocks may itself be lost or stale. If so, infer the range from the content
+  // rows.
   const isListed = format !== undefined && !replaced.some(({ losesState }) => losesState)
   const listed = isListed ? unlessDamaged(() => Extent.read(main).blocks) : undefined
   const lowest = listed?.[0]?.from ?? (await edgeHeight(contents, 'content', false)) ?? 1

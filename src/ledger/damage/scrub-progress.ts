@@ -5,7 +5,10 @@ import { type Notes, SCRUB_NOTE } from './notes.js'
 /** Interval at which the position is saved, and thus the most work that a crash loses, ms. */
 const SAVE_MS = 30_000
 
-/** A pass reads the rows that belong to no block, then the blocks that existed by then, and then LevelDB's tables. */
+/**
+ * The position within a scrub pass. A pass checks the state and index rows, then the blocks that exist at that point,
+ * and finally LevelDB's table files.
+ */
 export type ScrubPosition =
   | { readonly phase: 'rows' | 'tables'; readonly after: string }
   | { readonly phase: 'blocks'; readonly next: Height; readonly last: Height }
@@ -19,7 +22,11 @@ function positionIn({ phase, after, next, last }: Readonly<Record<string, unknow
   return (phase === 'rows' || phase === 'tables') && typeof after === 'string' ? { phase, after } : START
 }
 
-/** How far the scrub has come. It survives restarts. */
+/**
+ * Tracks the scrub's position and pass times, and saves them periodically so that a pass resumes after a restart.
+ *
+ * Invariant: the saved position is never ahead of the work done, so a crash can repeat work but not skip it.
+ */
 export class ScrubProgress {
   readonly #notes: Notes
   #position: ScrubPosition
@@ -47,7 +54,7 @@ export class ScrubProgress {
 
   /** @param position absent at the end of a pass */
   advance(position: ScrubPosition | undefined, nowMs: TimeMs): void {
-    // A time from a clock that was ahead would suppress the alert.
+    // Clamp the start time to now. One recorded while the clock was ahead would suppress the overdue alert.
     const startedMs = position === undefined ? nowMs : Math.min(this.#times.startedMs ?? nowMs, nowMs)
     const hasCompleted = position === undefined || this.#times.completedMs !== undefined
     this.#times = { startedMs, ...(hasCompleted && { completedMs: startedMs }) }
@@ -55,11 +62,11 @@ export class ScrubProgress {
     this.#isSaved = false
     if (Math.abs(nowMs - this.#savedMs) < SAVE_MS) return
     this.#savedMs = nowMs
-    // Waiting for the disk would count as the scrub's work.
+    // Do not await the save, or the disk wait would be charged to the scrub's time budget.
     void this.save()
   }
 
-  /** Keeps the saved position, so that a restart comes across the same damage. */
+  /** Stops persisting the position, so that the scrub finds the same damage again after a restart. */
   stopSaving(): void {
     this.#isSaving = false
   }

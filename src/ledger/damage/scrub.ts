@@ -26,7 +26,7 @@ const STEP_BYTES_MAX = 2 * 1024 * 1024
 const REPAIR_READS_MAX = 2_000
 /** Marked blocks that are verified again in one step. */
 const RECHECKED_BLOCKS_MAX = 64
-/** A header and a certificate or content. */
+/** Rows charged to a step's budget for each block: the header, plus a certificate or content row. */
 const ROWS_PER_BLOCK = 2
 
 interface Tally {
@@ -38,7 +38,13 @@ interface Tally {
 
 const newTally = (): Tally => ({ rows: 0, bytes: 0, repaired: 0, damage: [] })
 
-/** Reads the whole ledger in small steps, to find damage while peers still hold the data. It sets and clears the marks. */
+/**
+ * Reads the whole ledger in small steps, to find damage while peers still have the data.
+ *
+ * Invariants:
+ * - A block's damage mark is cleared only if it passes a full check, or the ledger does not hold that height.
+ * - No iterator stays open between steps.
+ */
 export class Scrubber {
   readonly progress: ScrubProgress
   readonly #databases: Databases
@@ -80,7 +86,7 @@ export class Scrubber {
     return height
   }
 
-  /** Sets or clears the mark of one block. */
+  /** Verifies one block, and sets or clears its damage mark accordingly. */
   verify(height: Height): Promise<void> {
     return this.#block(height, false, newTally())
   }
@@ -106,17 +112,20 @@ export class Scrubber {
     return [...found, ...marks.takeFindings()]
   }
 
-  /** A table's keys may span heights that the ledger does not have. */
+  /**
+   * Clears the marks for heights that the ledger does not hold. A damaged table marks its whole key range, which can
+   * include such heights.
+   */
   dropNeedlessMarks(): void {
     const { extent, tip } = this.#live.chain()
     this.#databases.marks.clear(union(complement(extent.headers), heightsFrom(tip.header.height + 1)))
   }
 
-  /** Reads one consistent state of the rows that belong to no block. */
+  /** Checks the next index and state rows, reading from one consistent snapshot. */
   async #rows(after: string, rowsMax: number, tally: Tally): Promise<ScrubPosition> {
     const snapshot = freeze(this.#databases.main)
     const gt = after === '' ? spaceRange('index').gte : Buffer.from(after, 'hex')
-    // The index comes first, and is read by itself, because damage to it is not fatal.
+    // Scan the index first and separately, because damage to it is not fatal.
     const isIndex = gt.compare(spaceRange('index').lt) < 0
     const lt = isIndex ? spaceRange('index').lt : spaceRange('fillIndex').gte
     let last: Buffer | undefined

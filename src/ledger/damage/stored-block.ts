@@ -11,7 +11,7 @@ import type { RecoveredHeights } from '../recoveries.js'
 import type { TransactionIndex } from '../transaction-index.js'
 import type { WrittenChain } from '../written-chain.js'
 
-/** The parts of an open ledger. Most of them are replaced over time. */
+/** Access to the parts of an open ledger. Most are getters, because the ledger replaces those parts over time. */
 export interface LiveLedger {
   readonly sha256: CryptoSuite['sha256']
   readonly blocks: BlockStore
@@ -19,7 +19,7 @@ export interface LiveLedger {
   readonly chain: () => WrittenChain
   readonly recovered: () => RecoveredHeights
   readonly index: () => TransactionIndex
-  /** Returns the journal of pages as of a tip: the acknowledged one, or the one that is being written. */
+  /** Returns the state tree's page journal for a tip, which is either the committed tip or the one being written. */
   readonly journal: (tip: Height | undefined) => PageJournal
   /** Makes writers wait for a read that opens an iterator. */
   readonly reading: <T>(read: Promise<T>) => Promise<T>
@@ -46,7 +46,7 @@ export function verifyStoredBlock(live: LiveLedger, height: Height, isQuick: boo
   if (problems[0] !== undefined) throw problemError(problems[0])
   if (sealed?.hash !== chain.expectedHash(height))
     throw corrupt(`the header at height ${height} is not the one that the next names.`)
-  // A damaged row above leaves this open. Its repair verifies the blocks below it again.
+  // If a later block is damaged, coverage cannot be determined now. Repairing that block re-verifies the ones below it.
   const isProven = unlessDamaged(() => isCovered(blocks, height, chain.tip.header.height, live.recovered()))
   if (height > 0 && isProven === false) throw corrupt(`no certificate covers height ${height}.`)
   if (record !== undefined) return { bodyBytes: record.body.length, transactions }

@@ -1,4 +1,8 @@
-/** Reads the fields of LevelDB's files, which may be damaged. Beyond the end, it returns zeros and never throws. */
+/**
+ * Reads fields sequentially from a LevelDB file that may be damaged.
+ *
+ * Invariant: reading past the end never throws. Numbers read as zero, and `left` becomes negative.
+ */
 export class ByteCursor {
   readonly #bytes: Buffer
   at = 0
@@ -7,7 +11,7 @@ export class ByteCursor {
     this.#bytes = bytes
   }
 
-  /** Negative after a read beyond the end. */
+  /** The number of unread bytes. It is negative after a read past the end. */
   get left(): number {
     return this.#bytes.length - this.at
   }

@@ -5,10 +5,10 @@ import { clearPage, emptyTable, isIntact, type Page, pagesIn, readFooter } from 
 
 const SECTOR_BYTES = 4096
 
-/** A part of a table that LevelDB must not read. A missing bound is that of the whole table. */
+/** A damaged region of a table file, with its key range. If a bound is absent, the table's own bound applies. */
 export interface LostPart {
   readonly bytes: Buffer
-  /** Its keys are above this one. */
+  /** Exclusive lower bound of its keys. */
   readonly after?: Buffer | undefined
   readonly upTo?: Buffer
 }
@@ -78,7 +78,7 @@ export async function inspectTable(table: Buffer): Promise<TableDamage | undefin
     damaged.push(page)
     lost.push({ bytes: table.subarray(offset, offset + size), after: pages[i - 1]?.bound, upTo: bound })
   }
-  // A damaged filter hides rows. With an empty meta index, LevelDB does without it.
+  // A damaged Bloom filter can hide rows. Clearing the meta index makes LevelDB read the table without the filter.
   const isFilterIntact = isIntact(table, metaIndex) && pagesIn(table, metaIndex).every((page) => isIntact(table, page))
   if (!isFilterIntact) damaged.push(metaIndex)
   if (damaged[0] === undefined) return undefined

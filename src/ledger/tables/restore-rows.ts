@@ -9,8 +9,9 @@ import { openRow, readRow } from '../rows.js'
 import type { Entry } from './table-format.js'
 
 /**
- * Writes salvaged rows. A transaction may contain bytes that look like a row, so they never replace a readable one,
- * receipts must match their header, and two different contents for one height cancel each other out.
+ * Writes salvaged rows back to the database. A transaction could contain bytes crafted to look like a row, so three
+ * safeguards apply: a readable row is never replaced, receipts must match their header, and conflicting rows for the
+ * same key are all discarded.
  */
 export async function restoreRows(
   databases: BothDatabases,
@@ -34,7 +35,10 @@ export async function restoreRows(
   await batch.write(SYNCED)
 }
 
-/** If the header is lost too, the content is kept. Nothing reads it before the block is repaired. */
+/**
+ * Returns whether a content row's receipts match the block header. If the header is lost too, the row is kept, because
+ * nothing reads it until the block is repaired.
+ */
 function fitsHeader(blocks: BlockStore, { key, value }: Entry): boolean {
   const receipts = decodeContent(openRow(key, value))?.receipts
   if (receipts === undefined) return false

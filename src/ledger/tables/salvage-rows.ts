@@ -8,9 +8,12 @@ import { type Entry, entriesOf, KEY_TAG_LENGTH, userKey } from './table-format.j
 export const BLOCK_SPACES = ['certificate', 'header', 'content'] as const
 
 const PREFIXES = BLOCK_SPACES.map((space) => heightKey(space, 0)[0])
-/** A page begins with an entry that shares nothing, and the length of its key. */
+/** The bytes that start a data page of block rows: a shared-prefix length of 0, followed by the key length. */
 const FIRST_ENTRY = Buffer.of(0, heightKey('content', 0).length + KEY_TAG_LENGTH)
-/** In a compressed page, the total length and the tag of a literal come first. These are their possible sizes. */
+/**
+ * Possible sizes of the Snappy preamble before a compressed page's first entry: the uncompressed length and a literal
+ * tag.
+ */
 const PREAMBLE_LENGTHS = [2, 3, 4, 5, 6, 7, 8]
 
 /** Finds the intact rows of blocks in a damaged part of a table. It needs no index, and trusts only the rows' checksums. */

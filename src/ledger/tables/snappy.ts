@@ -1,13 +1,13 @@
 import { ByteCursor } from './byte-cursor.js'
 
-/** The longest copy takes 3 bytes and yields 64. */
+/** Snappy's maximum expansion ratio, rounded up: a 3-byte copy element can produce 64 bytes. */
 const EXPANSION = 22
 const LITERAL = 0
 const SHORT_COPY = 1
 
 /**
- * Decompresses a Snappy stream up to its end or its first malformed element. Libraries return nothing for such a stream,
- * although its first rows are intact.
+ * Decompresses a Snappy stream up to its first malformed element. Existing libraries reject a damaged stream entirely,
+ * even though its first rows are intact.
  */
 export function decompress(input: Buffer): Buffer {
   const cursor = new ByteCursor(input)
@@ -23,7 +23,7 @@ export function decompress(input: Buffer): Buffer {
     const length = kind === SHORT_COPY ? 4 + (size & 7) : 1 + size
     const distance = kind === SHORT_COPY ? (size >>> 3) * 256 + cursor.fixed(1) : cursor.fixed(2 * (kind - 1))
     if (distance === 0 || distance > written || written + length > output.length) break
-    // The ranges may overlap, which repeats the bytes.
+    // Copy byte by byte, because Snappy uses overlapping ranges to repeat data.
     for (const end = written + length; written < end; written++) output[written] = output[written - distance] as number
   }
   return output.subarray(0, written)

@@ -29,11 +29,11 @@ export async function checkTables(ledger: string, msMax: number, suspect?: strin
   for (const table of allTables(ledger)) {
     const path = pathOf(ledger, table)
     const size = statSync(path, { throwIfNoEntry: false })?.size
-    // The replica may still be running, and have deleted it. Otherwise, opening the ledger deals with it.
+    // Skip a missing table. A running replica may have deleted it, and otherwise the next startup handles it.
     if (size === undefined) continue
     const isDue = path === suspect || size < table.size || performance.now() < deadline
     isComplete &&= isDue
-    // Opening the ledger also reports missing permissions and exhausted limits.
+    // Ignore errors such as missing permissions or too many open files. Opening the ledger reports those.
     const damage = isDue ? await findDamage(ledger, table).catch(() => undefined) : undefined
     if (damage === undefined || statSync(path, { throwIfNoEntry: false }) === undefined) continue
     if (damage.isUnreadable && damage.losesState) return { unreadable: { path, why: damage.why }, isComplete: false }
@@ -44,7 +44,7 @@ export async function checkTables(ledger: string, msMax: number, suspect?: strin
 
 /** Marks damage in the ledger of a stopped replica, whose next start repairs it. A read-only folder stays unmarked. */
 export async function markDamage(ledger: string, blocks: HeightRanges, tables: readonly string[]): Promise<void> {
-  // The replica could not read a note that another user has written.
+  // Write only as the ledger's owner, because the replica could not read a file created by another user.
   if (!isOwnFile(ledger)) return
   const marks = new DamageMarks(notesIn(ledger))
   const detail = 'found while the replica was stopped'

@@ -4,8 +4,9 @@ import { crc32c } from './crc32c.js'
 import { decompress } from './snappy.js'
 
 /**
- * The layout of a LevelDB table (its doc/table_format.md): data pages, a filter page, a meta index that points to the
- * filter, an index of the data pages, and a footer. LevelDB calls the pages "blocks", a word that the chain uses here.
+ * The layout of a LevelDB table file (see its doc/table_format.md): data pages, a filter page, a meta index that points
+ * to the filter, an index of the data pages, and a footer. LevelDB calls these pages "blocks", but here that word means
+ * ledger blocks.
  */
 
 /** The position of a page, without its trailer. */
@@ -30,7 +31,7 @@ export const userKey = (key: Buffer): Buffer => key.subarray(0, -KEY_TAG_LENGTH)
 
 const readPage = (cursor: ByteCursor): Page => ({ offset: cursor.varint(), size: cursor.varint() })
 
-/** LevelDB stores the CRC rotated and offset. */
+/** Computes a page's masked CRC-32C, as LevelDB stores it: rotated, and with a constant added. */
 function checksumOf(table: Buffer, { offset, size }: Page): number {
   const crc = crc32c(table.subarray(offset, offset + size + 1))
   return (((crc >>> 15) | (crc << 17)) + 0xa282ead8) >>> 0
@@ -41,7 +42,10 @@ export function isIntact(table: Buffer, page: Page): boolean {
   return end + TRAILER_LENGTH <= table.length && table.readUInt32LE(end + 1) === checksumOf(table, page)
 }
 
-/** Returns nothing if the footer or the index is damaged. The footer has no checksum, but the two indexes are adjacent. */
+/**
+ * Parses a table's footer, or returns `undefined` if it or the index is damaged. The footer has no checksum, so it is
+ * validated by checking that the two indexes it points to are adjacent.
+ */
 export function readFooter(table: Buffer): { readonly metaIndex: Page; readonly index: Page } | undefined {
   const cursor = new ByteCursor(table.subarray(-FOOTER_LENGTH))
   const [metaIndex, index] = [readPage(cursor), readPage(cursor)]
@@ -51,7 +55,10 @@ export function readFooter(table: Buffer): { readonly metaIndex: Page; readonly 
     : undefined
 }
 
-/** Yields the entries of an uncompressed page, up to the first malformed one. Each key shares a prefix with the last. */
+/**
+ * Yields the entries of an uncompressed page, up to the first malformed one. Keys are prefix-compressed against the
+ * previous key.
+ */
 export function* entriesOf(cursor: ByteCursor): Generator<Entry> {
   for (let key: Buffer = Buffer.alloc(0); cursor.left > 0; ) {
     const [shared, unshared, length] = [cursor.varint(), cursor.varint(), cursor.varint()]

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { tableLink } from '../checkpoint.js'
 import { type KeyBounds, readManifest } from '../level-manifest.js'
 
-/** Folder of the database of contents, inside that of the main database. */
+/** Name of the subfolder of the main database that holds the content database. */
 export const CONTENTS_FOLDER = 'contents'
 
 /** The folder of one of a ledger's databases, relative to the ledger's. */
@@ -25,7 +25,7 @@ export function tablesOf(ledger: string, database: DatabaseFolder): readonly Tab
       .map(([file, size]) => ({ ...(bounds.get(file) as KeyBounds), size, database, name: prefix + file }))
       .reverse()
   } catch {
-    // There is no database yet, or LevelDB reports the problem: it does verify its manifest.
+    // Either there is no database yet, or its manifest is damaged. LevelDB reports the latter itself when it opens.
     return []
   }
 }
@@ -35,7 +35,7 @@ export const allTables = (ledger: string): readonly Table[] => [
   ...tablesOf(ledger, CONTENTS_FOLDER),
 ]
 
-/** In a linked copy, tables have another extension. */
+/** Returns a table's file path, allowing for the `.sst` extension used in linked copies. */
 export function pathOf(ledger: string, { name, database }: Table): string {
   const link = join(ledger, database, tableLink(name.slice(name.indexOf('/') + 1)) ?? name)
   return existsSync(link) ? link : join(ledger, name)

@@ -12,7 +12,10 @@ export interface TableLoss {
   readonly why: string
   /** Blocks that may have lost a row. The ranges may reach beyond the tip. */
   readonly heights: HeightRanges
-  /** Whether it may have lost rows that change. Dropping these would reveal their older values. */
+  /**
+   * Whether the damage may include mutable rows. Those cannot simply be dropped, because their older values would
+   * reappear.
+   */
   readonly losesState: boolean
 }
 
@@ -30,7 +33,10 @@ interface KeyRange {
 export const lossText = ({ name, why, losesState }: TableLoss): string =>
   `the file ${name}${losesState ? ', which holds state,' : ''} is corrupt: ${why}.`
 
-/** Reads a whole table. Returns nothing if it is intact. @throws Error if it may not be opened, as with EMFILE or EACCES */
+/**
+ * Reads and verifies a whole table file. Returns `undefined` if it is intact.
+ * @throws Error if it cannot be opened for an unrelated reason, such as EMFILE or EACCES
+ */
 export async function findDamage(ledger: string, table: Table): Promise<DamagedTable | undefined> {
   const { bytes, problem } = await readTable(pathOf(ledger, table), table.size)
   const damage = await inspectTable(bytes)
@@ -59,7 +65,10 @@ const keysOf = ({ smallest, largest }: Table, { after, upTo = largest }: LostPar
   last: upTo.compare(largest) < 0 ? upTo : largest,
 })
 
-/** Peers restore certificates and headers, and the blocks restore both transaction indexes. */
+/**
+ * Returns whether all rows in a key range can be restored: certificates and headers from peers, and both transaction
+ * indexes from the blocks.
+ */
 const isRestorable = ({ first, last }: KeyRange): boolean =>
   first.compare(spaceRange('fillIndex').gte) >= 0 ||
   (first.compare(spaceRange('certificate').gte) >= 0 && last.compare(spaceRange('index').lt) < 0)
@@ -73,7 +82,7 @@ function heightsInMain(keys: KeyRange): HeightRanges {
 function heightsIn(space: HeightSpace, { first, last }: KeyRange): HeightRanges {
   const [lowest, highest] = [heightKey(space, 1), heightKey(space, HIGHEST)]
   if (last.compare(lowest) < 0 || first.compare(highest) > 0) return []
-  // An index shortens its keys.
+  // LevelDB shortens the keys in a table's index, so pad them with zeros.
   const heightOf = (key: Buffer): number => readHeight(Buffer.concat([key], lowest.length), 1)
   return heightsFrom(
     first.compare(lowest) < 0 ? 1 : heightOf(first),

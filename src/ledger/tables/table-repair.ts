@@ -30,8 +30,12 @@ export interface TableRepairOptions {
 }
 
 /**
- * Replaces the damaged tables of a closed ledger (ADR 23). A compaction that meets one would make all later writes fail.
- * Each step is durable before the next, and a start after a crash repeats the rest.
+ * Replaces a ledger's damaged table files before it opens (ADR 23). A compaction that hit one would make all later
+ * writes fail.
+ *
+ * Invariants:
+ * - A table is replaced only after its original and its damage marks are durable, so a repair can resume after a crash.
+ * - A table with damaged state is replaced only in a temporary copy.
  */
 export class TableRepair {
   readonly replaced: TableLoss[] = []
@@ -46,9 +50,9 @@ export class TableRepair {
   }
 
   /**
-   * Call this before the database opens.
+   * Finds and replaces one database's damaged tables. Call it before the database opens.
    * @param beforeChange throws if another process has the database open
-   * @throws EtalonError `ledger/corrupt` if state is lost. That table stays as it is
+   * @throws EtalonError `ledger/corrupt` if state is lost. That table is left unchanged
    */
   async replaceTables(database: DatabaseFolder, beforeChange?: () => Promise<void>): Promise<void> {
     let newerBytes = 0
@@ -63,7 +67,10 @@ export class TableRepair {
     }
   }
 
-  /** Call this before LevelDB rebuilds its list of the tables of contents, which may drop any of them. */
+  /**
+   * Marks all blocks as suspect. Call it before LevelDB rebuilds the content database's manifest, which may drop any
+   * table.
+   */
   async noteRebuilt({ message }: Error): Promise<void> {
     this.#marks.mark(ANY_BLOCK, message)
     await this.#marks.trySave()
@@ -85,7 +92,7 @@ export class TableRepair {
     const originals = join(this.#ledger, table.database, ORIGINALS_FOLDER)
     createPrivateFolder(originals)
     syncFolderOf(originals)
-    // After a crash, an earlier original of this table may still be there.
+    // Use a unique name, because a crash may have left an earlier original of the same table.
     replaceFile(join(originals, `${readdirSync(originals).length}-${basename(name)}`), original)
     this.#marks.mark(heights, corrupt(lossText(loss)).message)
     await this.#marks.save()

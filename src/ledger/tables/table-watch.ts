@@ -6,7 +6,11 @@ import { BLOCK_SPACES } from './salvage-rows.js'
 import { allTables, type Table, tablesOf } from './table-list.js'
 import { findDamage, lossText } from './table-loss.js'
 
-/** Verifies the tables of an open ledger, and marks the damaged ones, which the next start replaces. */
+/**
+ * Verifies an open ledger's table files, and marks damaged ones for replacement at the next startup.
+ *
+ * Invariant: it never modifies a table, and marks one only if the manifest still lists it.
+ */
 export class TableWatch {
   readonly #ledger: string
   readonly #marks: DamageMarks
@@ -18,7 +22,7 @@ export class TableWatch {
     this.#marks = marks
   }
 
-  /** Verifies the table that follows a name. Returns its name, or nothing at the end of a pass. */
+  /** Verifies the next table in name order after `after`. Returns its name, or `undefined` at the end of a pass. */
   async checkNext(after: string): Promise<string | undefined> {
     this.#unread ??= allTables(this.#ledger)
       .filter(({ name }) => name > after)
