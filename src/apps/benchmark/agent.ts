@@ -281,10 +281,15 @@ export class Agent {
     const clients = replicas.map(
       ({ url, token }) => new EtalonClient({ genesis, urls: [url], token, suite: nativeSuite }),
     )
+    const urls = replicas.map(({ url }) => url)
+    const freshReaders = urls.map(
+      (_, home) =>
+        new EtalonClient({ genesis, urls: [...urls.slice(home), ...urls.slice(0, home)], suite: nativeSuite }),
+    )
     const { networkId } = (clients[0] as EtalonClient).light
     const senders = { networkId, organizations: replicas.map(({ organization }) => organization), auth }
     const workload = await this.workloadOf(senders, order)
-    this.#load = await Load.connect(clients, workload, order.firstClient)
+    this.#load = await Load.connect(clients, workload, order.firstClient, freshReaders)
     this.#steps = workload.preparation ?? []
     return this.#steps.map(({ at: _, ...step }) => step)
   }

@@ -17,6 +17,8 @@ export interface NextQuery {
   readonly contract: string
   readonly query: string
   readonly args: unknown
+  /** Makes it a fresh read, which involves a quorum of replicas. */
+  readonly fresh?: boolean
 }
 
 /** Transactions that must be final before the load, in any order. */
@@ -75,6 +77,7 @@ interface Pending {
  */
 export class Load {
   readonly #replicas: readonly EtalonClient[]
+  readonly #freshReaders: readonly EtalonClient[]
   readonly #workload: MixedWorkload
   readonly #channels = new Map<number, Channel>()
   readonly #pending = new Set<Pending>()
@@ -93,15 +96,30 @@ export class Load {
   /** The first error of the workload. */
   #failure: Error | undefined
 
-  private constructor(replicas: readonly EtalonClient[], workload: MixedWorkload, firstClient: number) {
+  private constructor(
+    replicas: readonly EtalonClient[],
+    workload: MixedWorkload,
+    firstClient: number,
+    freshReaders: readonly EtalonClient[],
+  ) {
+    this.#freshReaders = freshReaders
     this.#firstClient = firstClient
     this.#replicas = replicas
     this.#workload = workload
   }
 
-  /** @param replicas a client for each replica that takes load @throws EtalonError `client/unreachable` */
-  static async connect(replicas: readonly EtalonClient[], workload: MixedWorkload, firstClient = 0): Promise<Load> {
-    const load = new Load(replicas, workload, firstClient)
+  /**
+   * @param replicas a client for each replica that takes load
+   * @param freshReaders for each of those replicas, a client that prefers it but can reach a quorum
+   * @throws EtalonError `client/unreachable`
+   */
+  static async connect(
+    replicas: readonly EtalonClient[],
+    workload: MixedWorkload,
+    firstClient = 0,
+    freshReaders = replicas,
+  ): Promise<Load> {
+    const load = new Load(replicas, workload, firstClient, freshReaders)
     await Promise.all(replicas.map((_, replica) => load.#connect(replica)))
     return load
   }
@@ -251,10 +269,11 @@ export class Load {
     }
   }
 
-  async #query(pending: Pending, { home, contract, query, args }: NextQuery): Promise<void> {
+  async #query(pending: Pending, { home, contract, query, args, fresh = false }: NextQuery): Promise<void> {
     pending.isQuery = true
     try {
-      await (this.#replicas[home] as EtalonClient).query(contract, query, args as never)
+      const client = (fresh ? this.#freshReaders : this.#replicas)[home] as EtalonClient
+      await client.query(contract, query, args as never, { fresh })
       this.finalized += 1
       this.#measurement?.queried(pending.dueMs)
     } catch (error) {

@@ -33,6 +33,14 @@ function checked(call: Call): Call {
   )
 }
 
+function checkedQuery(query: Query): Query {
+  if (query.fresh === undefined || typeof query.fresh === 'boolean') return { ...query, args: query.args ?? {} }
+  throw new EtalonError(
+    'cluster/load-failed',
+    `a query's \`fresh\` must be true or false, not ${JSON.stringify(query.fresh)}`,
+  )
+}
+
 /** @param generator its number. Only the first one prepares. */
 export function ownWorkload(senders: Senders, own: OwnWorkload, generator: number): MixedWorkload {
   const { organizations } = senders
@@ -48,7 +56,7 @@ export function ownWorkload(senders: Senders, own: OwnWorkload, generator: numbe
       const organization = organizations[client % organizations.length] as string
       sent += 1
       const next = own.next({ organization, client, id: `${generator}-${sent}` })
-      if (isQuery(next)) return { ...next, args: next.args ?? {}, home: client % organizations.length }
+      if (isQuery(next)) return { ...checkedQuery(next), home: client % organizations.length }
       return transactionOf(senders, organization, client, checked(next))
     },
   }

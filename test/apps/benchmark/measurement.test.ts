@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import { costFall } from '../../../src/apps/benchmark/cost.js'
 import { Load } from '../../../src/apps/benchmark/load.js'
+import { ownWorkload } from '../../../src/apps/benchmark/own-workload.js'
 import { runOf } from '../../../src/apps/benchmark/results.js'
 
 /** The real generator and measurement, on a simulated clock, against replicas whose answers follow a known history. */
@@ -27,6 +28,24 @@ async function connect(answerAt, { replicas = 1, firstClient = 0, answer = DONE 
   const workload = { next: (client) => ({ home: client % replicas, isSigned: false }) }
   return { load: await Load.connect(clients, workload, firstClient), arrivals }
 }
+
+it("sends a workload's fresh queries through the clients that reach a quorum", async () => {
+  const asked = []
+  const clientOf = (name) => ({
+    channel: async () => ({ closed: new Promise(() => undefined), close: () => undefined }),
+    query: (_contract, _query, _args, options) => new Promise(() => asked.push([name, options.fresh])),
+  })
+  const next = ({ client }) => ({ contract: 'tally', query: 'total', fresh: [undefined, true, 'yes'][client] })
+  const workload = ownWorkload({ organizations: ['nmi'] }, { next }, 0)
+  const load = await Load.connect([clientOf('home')], workload, 0, [clientOf('quorum')])
+  load.setClients(2)
+  await settled(load.end())
+  expect(asked).toEqual([
+    ['home', false],
+    ['quorum', true],
+  ])
+  expect(() => workload.next(2)).toThrow('must be true or false')
+})
 
 async function settled(promise) {
   await vi.advanceTimersByTimeAsync(200_000)
