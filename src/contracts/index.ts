@@ -38,7 +38,7 @@ export { BUILT_IN_CONTRACTS, codeHashOf, foundingVersions } from './built-in.js'
 export type { CodeRun, DebugOptions } from './debug/observer.js'
 export { runAlgorithm } from './debug/run-algorithm.js'
 export * from './deprecated.js'
-export { Count, Hash, Limit, Name, Time } from './engine/argument-types.js'
+export { Count, Cursor, Hash, Limit, Name, Time } from './engine/argument-types.js'
 export type { AuditEntry } from './engine/audit.js'
 export { StateUnreadable } from './engine/block-state.js'
 export type { RefusalInfo } from './engine/callers.js'
@@ -96,7 +96,19 @@ export type {
 } from './engine/interface.js'
 export { type ContractChanges, nextVersion } from './engine/next-version.js'
 export type { QueryReader } from './engine/query-context.js'
-export { type Cell, cell, type Page, type RecordId, type Refusing, type Table, table } from './engine/table.js'
+export {
+  type Cell,
+  cell,
+  type ListOptions,
+  type Page,
+  type PageOptions,
+  type Plain,
+  type RecordId,
+  type Refusing,
+  type Table,
+  type TablePage,
+  table,
+} from './engine/table.js'
 export type { TransactionAhead } from './engine/task.js'
 export {
   type ArrayRules,

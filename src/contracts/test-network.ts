@@ -29,7 +29,7 @@ import { uploadCalls } from './code/store.js'
 import { ObservedDeployments } from './debug/observed-deployments.js'
 import { type DebugOptions, Observer } from './debug/observer.js'
 import type { RefusalInfo } from './engine/callers.js'
-import { faultText } from './engine/canonical.js'
+import { faultAdvice } from './engine/canonical.js'
 import type { Contract, Json } from './engine/contract.js'
 import type { Runtime, RuntimeOptions, Warning } from './engine/interface.js'
 import { assertNotAsync } from './engine/promises.js'
@@ -133,7 +133,7 @@ export class TestNetwork {
         this.#fuel = fuel
       },
       onFault: ({ error }) => {
-        this.#fault = new Error(faultText(error), { cause: error })
+        this.#fault = new Error(faultAdvice(error), { cause: error })
         if (error instanceof SandboxFault) this.#fault.stack = error.stack ?? error.message
       },
     }

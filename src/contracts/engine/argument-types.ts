@@ -28,3 +28,5 @@ export const PublicKey = {
 export const PAGE_MAX = 100
 /** Page size for a list. */
 export const Limit = Type.Integer({ minimum: 1, maximum: PAGE_MAX })
+/** A cursor from `Table.page`. It is long enough for any state key. */
+export const Cursor = /* @__PURE__ */ Type.String({ minLength: 1, maxLength: 2_048 })

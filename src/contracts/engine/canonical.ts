@@ -26,6 +26,13 @@ export function faultText(error: unknown): string {
   return `${place} cannot be stored: ${error.message}`
 }
 
+/** Like `faultText`, but with a remedy if one is known. For tests and logs only, because receipts must not change. */
+export function faultAdvice(error: unknown): string {
+  const isUndefined = error instanceof NotCanonical && error.message.endsWith('undefined') && error.path.length > 0
+  const remedy = '. If it is an omitted optional argument, leave the field out, or default it with `?? null`'
+  return faultText(error) + (isUndefined ? remedy : '')
+}
+
 /** A handler can throw anything, also an object that has no text of its own. */
 function thrownText(thrown: unknown): string {
   try {

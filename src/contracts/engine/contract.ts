@@ -149,7 +149,7 @@ export interface ListedEntry<T extends Json> {
 export interface QueryContext<R extends string = string> extends BaseContext<R> {
   readonly state: StateView
   /**
-   * Returns this contract's entries whose keys start with `prefix`, in ascending order. `Table.list` is easier to use.
+   * Returns this contract's entries whose keys start with `prefix`, in ascending order. `Table.page` is easier to use.
    * @param limit maximum number of entries
    * @param after last key of the previous page
    */

@@ -157,8 +157,16 @@ export interface Runtime {
    * fails or this release lacks the contract.
    * @param args parsed JSON
    * @param height height of the state that the reader returns
+   * @param isCancelled checked before each page. Once it is true, the query ends with `client/cancelled`
    */
-  query(contract: string, query: string, args: unknown, reader: QueryReader, height: Height): Promise<Answer>
+  query(
+    contract: string,
+    query: string,
+    args: unknown,
+    reader: QueryReader,
+    height: Height,
+    isCancelled?: () => boolean,
+  ): Promise<Answer>
   /** Returns the state at height 0, sorted by key. */
   genesisState(): StateChange[]
   /** Describes every contract, using the given version if there is one, and otherwise the newest. */

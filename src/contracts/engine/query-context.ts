@@ -5,6 +5,7 @@ import type { Digest, Genesis, Height, TimeMs } from '../../protocol/types/index
 import { parseValue, readText, StateUnreadable, textOf, viewOf } from './block-state.js'
 import { assertReads, assertUnlisted, copyOfSuite, Refusal } from './call.js'
 import type { BlockQueryContext, Json, ListedEntry, Query } from './contract.js'
+import { BAD_CURSOR } from './cursor.js'
 import type { Entry } from './registry.js'
 import { type Settings, settingsOf } from './settings.js'
 
@@ -33,13 +34,17 @@ export interface QueryEnvironment {
   readonly network: Digest
   readonly height: Height
   readonly timeMs: TimeMs | undefined
+  /** Whether the caller has stopped waiting. */
+  readonly isCancelled: () => boolean
+  /** Reports a likely mistake to the contract's author. */
+  readonly warn: (problem: string) => void
 }
 
 /** Creates the context of a query. */
 export function queryContext(
   entry: Entry<Query>,
   reader: GuardedReader,
-  { suite, genesis, settings, network, height, timeMs }: QueryEnvironment,
+  { suite, genesis, settings, network, height, timeMs, isCancelled, warn }: QueryEnvironment,
 ): BlockQueryContext {
   const { contract, refusals } = entry
   const prefix = `${contract.name}/`
@@ -61,16 +66,20 @@ export function queryContext(
       return viewOf(reader, name)
     },
     refuse(code, detail) {
-      if (!refusals.has(code)) assertUnlisted(entry, 'query', 'refusal', code)
+      const isBadCursor = code === BAD_CURSOR.code && detail === BAD_CURSOR.detail
+      if (!refusals.has(code) && !isBadCursor) assertUnlisted(entry, 'query', 'refusal', code)
       throw new Refusal(code, detail)
     },
     async list<T extends Json>(start: string, limit: number, after?: string) {
+      if (isCancelled()) throw new StateUnreadable('the query was cancelled')
       const entries = await reader.list(prefix + start, limit, after === undefined ? undefined : prefix + after)
       return entries.map(({ key, value }): ListedEntry<T> => {
         return { key: key.slice(prefix.length), value: parseValue<T>(textOf(key, value)) as T }
       })
     },
   }
+  // Only tables use this, so it is not part of the public context.
+  Object.defineProperty(ctx, 'warn', { value: warn })
   // A handler that only copies its context must not fail for want of a time.
   return Object.defineProperty(ctx, 'timeMs', { enumerable: timeMs !== undefined })
 }

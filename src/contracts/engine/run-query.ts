@@ -17,8 +17,10 @@ const ANSWER_LENGTH_MAX = 1_048_576
 /** What one run of a query gave: an answer, or a fault, which may have a remedy of its own. */
 export type QueryOutcome = Answer | { readonly error: unknown; readonly remedy?: string }
 
+const CANCELLED: Answer = { ok: false, code: 'client/cancelled', detail: 'the caller abandoned the query' }
+
 /**
- * Runs the handler of a query.
+ * Runs the handler of a query. A cancelled query ends when it next lists the state.
  * @throws StateUnreadable, also if the handler has caught it
  */
 export async function runQuery(
@@ -27,6 +29,7 @@ export async function runQuery(
   reader: QueryReader,
   environment: QueryEnvironment,
 ): Promise<QueryOutcome> {
+  if (environment.isCancelled()) return CANCELLED
   const guarded = new GuardedReader(reader)
   const ctx = queryContext(entry, guarded, environment)
   let outcome: QueryOutcome
@@ -34,10 +37,10 @@ export async function runQuery(
     const value = await entry.run(() => entry.definition.handler(ctx, args as never))
     outcome = tooLarge(entry.definition, encodeCanonical(value).length) ?? { ok: true, value }
   } catch (error) {
-    if (error instanceof StateUnreadable && guarded.failure === undefined) throw error
+    if (error instanceof StateUnreadable && guarded.failure === undefined && !environment.isCancelled()) throw error
     outcome = error instanceof Refusal ? { ok: false, code: error.code, detail: error.detail } : { error }
   }
-  if (guarded.failure === undefined) return outcome
+  if (guarded.failure === undefined) return environment.isCancelled() ? CANCELLED : outcome
   const { cause } = guarded.failure
   const isOvertaken = cause instanceof EtalonError && cause.code === 'read/overtaken'
   if (isOvertaken) return { ok: false, code: cause.code, detail: cause.message }

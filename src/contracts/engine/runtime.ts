@@ -120,7 +120,14 @@ class ContractRuntime implements Runtime {
     }
   }
 
-  async query(contract: string, name: string, args: unknown, reader: QueryReader, height: Height): Promise<Answer> {
+  async query(
+    contract: string,
+    name: string,
+    args: unknown,
+    reader: QueryReader,
+    height: Height,
+    isCancelled = (): boolean => false,
+  ): Promise<Answer> {
     const registered = this.#versions.answering(contract, height, (key) => readText(reader, key))
     if (registered === undefined) return { ok: false, ...unknown('contract', contract) }
     const entry = registered.queries.get(name)
@@ -130,7 +137,16 @@ class ContractRuntime implements Runtime {
     if (!entry.fits(args)) return { ok: false, ...unfit(entry, args) }
     // The time is read in the same tick as the pin, so both belong to one block.
     const timeMs = reader.tip?.().header.timeMs
-    const environment = { ...this.#options, settings: this.#settings, network: this.#network, height, timeMs }
+    const warn = (problem: string): void => this.#supervisor.warn(entry, problem)
+    const environment = {
+      ...this.#options,
+      settings: this.#settings,
+      network: this.#network,
+      height,
+      timeMs,
+      isCancelled,
+      warn,
+    }
     const pinned = reader.pin?.()
     const answer = async (): Promise<Answer> => {
       const outcome = await this.#supervisor.query(entry, () => runQuery(entry, args, pinned ?? reader, environment))

@@ -1,6 +1,9 @@
 import { assert } from '../../base/assert.js'
 import { PAGE_MAX } from './argument-types.js'
-import type { Json, MutableStateView, QueryContext, StateView } from './contract.js'
+import type { Json, ListedEntry, MutableStateView, QueryContext, StateView } from './contract.js'
+import { BAD_CURSOR, decodeCursor, encodeCursor } from './cursor.js'
+import { formatGroup } from './id-format.js'
+import { listRange, partsOf, prefixOf } from './list-range.js'
 
 /**
  * A record id. The parts of an array are joined with slashes, so `['a/b', 'c']` and `['a', 'b/c']` are the same id.
@@ -24,6 +27,37 @@ export interface Page {
   /** Lists only the records whose id has this first part. Defaults to all records. */
   readonly within?: string | undefined
 }
+
+/** The options of {@link Table.list}: a {@link Page} whose ids may also be arrays of parts. */
+export interface ListOptions extends Pick<Page, 'limit'> {
+  /** Id of the last record on the previous page, without the parts in `within`. */
+  readonly after?: RecordId | undefined
+  /** The leading parts of the ids to list. A string that matches stored keys as it is does not get formatted. */
+  readonly within?: RecordId | undefined
+}
+
+/** The options of {@link Table.page}. */
+export interface PageOptions extends Pick<Page, 'limit'> {
+  /** The previous page's `next`. Omit it for the first page. */
+  readonly cursor?: string | null | undefined
+  /** The leading parts of the ids to list, unformatted. Defaults to all records. */
+  readonly within?: RecordId | undefined
+}
+
+/** The result of {@link Table.page}. A query can return it as it is. */
+export type TablePage<T extends Json> = {
+  /** Each `id` is the whole id as stored: the result of `format`, or else the parts joined with slashes. */
+  readonly entries: readonly { readonly id: string; readonly value: T }[]
+  /** An opaque cursor for the next page, or `null` if this is the last one. */
+  readonly next: string | null
+}
+
+/** `T` with its interfaces replaced by object types, because TypeScript never assigns an interface to `Json`. */
+export type Plain<T> = T extends Json | ((...args: never) => unknown)
+  ? T
+  : T extends object
+    ? { [K in keyof T]: Plain<T[K]> }
+    : T
 
 /**
  * A collection of records of one type in a contract's state. The record with id `a` is stored under `<name>/a`. Create
@@ -97,12 +131,62 @@ export class Table<T extends Json, Id extends RecordId = string> {
     state.delete(this.#keyIn(state, id))
   }
 
-  /** Returns one page of records in ascending key order. Available only in queries. */
-  async list(ctx: Pick<QueryContext, 'list'>, { limit = PAGE_MAX, after, within }: Page = {}): Promise<readonly T[]> {
-    const prefix = within === undefined ? this.prefix : `${this.prefix}${within}/`
-    const last = after === undefined ? undefined : prefix + this.#format(after as Id)
-    return (await ctx.list<T>(prefix, limit, last)).map(({ value }) => value)
+  /**
+   * Returns up to `limit` records in ascending key order, 100 by default. Available only in queries. Prefer
+   * {@link Table.page}, which also says whether there are more.
+   */
+  async list(ctx: Pick<QueryContext, 'list'>, options: ListOptions = {}): Promise<readonly T[]> {
+    const { limit = PAGE_MAX, after, within } = options
+    const firstId = async (start: string): Promise<string | undefined> =>
+      (await ctx.list(this.prefix + start, 1))[0]?.key.slice(this.prefix.length)
+    const [group, rest] =
+      this.#format === textOf
+        ? [prefixOf(partsOf(within)), after === undefined ? undefined : textOf(after)]
+        : await listRange(this.#format, firstId, within, after)
+    const prefix = this.prefix + group
+    const listed = await ctx.list<T>(prefix, limit, rest === undefined ? undefined : prefix + rest)
+    const { warn } = ctx as { warn?(problem: string): void }
+    const isPaging = options.limit !== undefined || 'after' in options
+    if (warn && !isPaging && (await nextCursor(ctx, prefix, listed[limit - 1])) !== null)
+      warn(`the list of ${this.name} stopped at ${limit} records, but there are more. Use page(), or pass a limit`)
+    return listed.map(({ value }) => value)
   }
+
+  /**
+   * Returns one page of records with their ids, in ascending key order. Available only in queries. Refuses a cursor that
+   * lies outside the table or group with `runtime/invalid-arguments`.
+   * @throws AssertionFailed for an invalid `limit`, or if the table's `format` does not support `within`
+   * @example
+   * const { entries, next } = await members.page(ctx, { within: 'ptb', cursor })
+   */
+  async page(
+    ctx: Pick<QueryContext<never>, 'list' | 'refuse'>,
+    { limit = PAGE_MAX, cursor = null, within }: PageOptions = {},
+  ): Promise<TablePage<T>> {
+    assert(Number.isInteger(limit) && limit >= 1 && limit <= PAGE_MAX, `limit must be from 1 to ${PAGE_MAX}`)
+    const group = this.#format === textOf ? prefixOf(partsOf(within)) : formatGroup(this.#format, partsOf(within))
+    assert(group !== undefined, `to use within, the format of ${this.name} must join the parts in order with slashes`)
+    const prefix = this.prefix + group
+    const after = cursor === null ? undefined : decodeCursor(cursor, prefix)
+    if (cursor !== null && after === undefined) ctx.refuse(BAD_CURSOR.code as never, BAD_CURSOR.detail)
+    const listed = await ctx.list<T>(prefix, limit, after)
+    return {
+      entries: listed.map(({ key, value }) => ({ id: key.slice(this.prefix.length), value })),
+      next: await nextCursor(ctx, prefix, listed[limit - 1]),
+    }
+  }
+}
+
+/**
+ * Looks ahead with a separate read, because deployed code cannot list more than a full page at once.
+ * @param last the last entry of a full page
+ */
+async function nextCursor(
+  ctx: Pick<QueryContext, 'list'>,
+  prefix: string,
+  last: ListedEntry<Json> | undefined,
+): Promise<string | null> {
+  return last !== undefined && (await ctx.list(prefix, 1, last.key)).length > 0 ? encodeCursor(last.key) : null
 }
 
 const textOf = (id: RecordId): string => (typeof id === 'object' ? id.join('/') : String(id))
@@ -126,8 +210,17 @@ const isAmbiguous = (id: RecordId): boolean =>
  * @example
  * const members = table<Member, [organization: string, name: string]>('members')
  * members.get(ctx.state, ['ptb', 'alice']) // reads the key members/ptb/alice
- * await members.list(ctx, { within: 'ptb', limit: 10 }) // in a query
+ * await members.page(ctx, { within: 'ptb', limit: 10 }) // in a query
  */
+export function table<T extends Json, Id extends RecordId = string>(
+  name: string,
+  format?: (id: Id) => string,
+): Table<T, Id>
+/** Declares a table whose record type is, or contains, an interface. All its fields must be JSON. */
+export function table<T, Id extends RecordId = string>(
+  name: [Plain<T>] extends [Json] ? string : never,
+  format?: (id: Id) => string,
+): Table<Extract<Plain<T>, Json>, Id>
 export function table<T extends Json, Id extends RecordId = string>(
   name: string,
   format: (id: Id) => string = textOf,
@@ -168,7 +261,7 @@ const copyOf = <T>(value: T): T => (typeof value === 'object' ? (JSON.parse(JSON
  * const count = cell('count', 0)
  * count.set(ctx.state, count.get(ctx.state) + 1)
  */
-export function cell<T>(key: [T] extends [Json] ? string : never, initial: T): Cell<Extract<T, Json>>
+export function cell<T>(key: [Plain<T>] extends [Json] ? string : never, initial: T): Cell<Extract<Plain<T>, Json>>
 /** Declares a single value in generic code. The first overload widens `0` to `number`. */
 export function cell<T extends Json>(key: string, initial: T): Cell<T>
 export function cell<T extends Json>(key: string, initial: T): Cell<T> {

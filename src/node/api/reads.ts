@@ -66,10 +66,11 @@ export function readRoutes(app: FastifyInstance, modules: RouteModules): void {
         querystring: MinHeight,
       },
     },
-    async ({ params, body, query }): Promise<responses.QueryResult> => {
+    async ({ params, body, query, socket }): Promise<responses.QueryResult> => {
       await atLeast(modules, query)
       const { height } = ledger.tip().header
-      const answer = await runtime.query(params.contract, params.query, body ?? {}, ledger, height)
+      const hasHungUp = (): boolean => socket.destroyed
+      const answer = await runtime.query(params.contract, params.query, body ?? {}, ledger, height, hasHungUp)
       if (answer.ok) return { height, value: answer.value, ...observerMark(modules) }
       const mayPass = answer.code === 'replica/busy' || answer.code === 'read/overtaken'
       throw ProblemError.reported(mayPass ? { ...answer, retryAfterMs: RETRY_AFTER_MS } : answer)

@@ -104,7 +104,8 @@ class PendingQuery {
     await tip.final()
     if (this.#abandoned !== undefined) throw this.#abandoned
     if (tip.isClosed) throw stopped()
-    return await runtime.query(contract, method, args, ledger, tip.height).catch((error: unknown) => {
+    const isCancelled = (): boolean => this.#abandoned !== undefined
+    return await runtime.query(contract, method, args, ledger, tip.height, isCancelled).catch((error: unknown) => {
       throw tip.isClosed ? stopped() : error
     })
   }

@@ -1,4 +1,4 @@
-import { faultText } from '../../contracts/engine/canonical.js'
+import { faultAdvice } from '../../contracts/engine/canonical.js'
 import type { RuntimeOptions } from '../../contracts/index.js'
 import type { Counters, Logger } from '../../protocol/ports.js'
 import { RETURN_MS_MAX } from './contract-watchdog.js'
@@ -10,7 +10,7 @@ export const contractReports = (
 ): Pick<RuntimeOptions, 'onFault' | 'onWarning' | 'onQuery'> => ({
   onFault({ contract, method, transaction, error }) {
     counters.add('contract-faults')
-    logger.error({ contract, method, transaction, problem: faultText(error) }, 'a contract failed')
+    logger.error({ contract, method, transaction, problem: faultAdvice(error) }, 'a contract failed')
   },
   onWarning: (warning) => logger.warn({ ...warning }, 'a contract may be wrong'),
   onQuery(contract, method, ended) {

@@ -1,5 +1,5 @@
 /** What `etalon/contracts` is inside the sandbox: the tools of an author, without the built-in contracts. */
-export { Count, Hash, Limit, Name, Time } from '../../engine/argument-types.js'
+export { Count, Cursor, Hash, Limit, Name, Time } from '../../engine/argument-types.js'
 export { canonicalBytes } from '../../engine/canonical.js'
 export { defineMethod, defineQuery } from '../../engine/contract.js'
 export { defineContract } from '../../engine/define-contract.js'

@@ -1,0 +1,75 @@
+import { type Format, formatGroup, formatRest, type Parts, tryFormat } from './id-format.js'
+
+/**
+ * Interprets the options of `Table.list` for a table with a `format`. Releases up to 0.7.0 used `within` as it was and
+ * passed `after` alone to the format. Contracts rely on that, so it takes precedence wherever it makes sense.
+ */
+
+type Id = string | number | Parts
+
+/** Returns the table's first formatted id with this prefix. */
+type FirstId = (prefix: string) => Promise<string | undefined>
+
+export const partsOf = (id: Id = []): Parts => [id].flat()
+
+/** Joins parts into a key prefix, without formatting them. */
+export const prefixOf = (parts: Parts): string => parts.map((part) => `${part}/`).join('')
+
+const withNumbers = (parts: Parts): Parts => parts.map((part) => (/^(0|[1-9]\d*)$/.test(`${part}`) ? +part : part))
+
+/** Returns the prefix of the formatted ids to list, and the rest of the id to start after. */
+export async function listRange(
+  format: Format,
+  firstId: FirstId,
+  within: Id | undefined,
+  after: Id | undefined,
+): Promise<readonly [prefix: string, rest: string | undefined]> {
+  const group = partsOf(within)
+  const literal = prefixOf(group)
+  const formatted = formatGroup(format, group)
+  // Digits may be a formatted number already, so they count as an unformatted one only if the format just pads it.
+  const numeric = formatGroup(format, withNumbers(group))
+  const padded = numeric?.endsWith(literal) ? numeric : undefined
+  const prefixes = typeof within === 'object' ? [formatted] : [literal, formatted, padded]
+  const prefix = (await choose(prefixes, async (it) => (await firstId(it)) !== undefined)) ?? literal
+  if (after === undefined) return [prefix, undefined]
+  if (formatsAlone(format, group, after)) return [prefix, format(after as never)]
+
+  // A formatted `within` can hold several parts, and its numbers have become strings.
+  const segments = prefix.split('/').slice(0, -1)
+  const groups = [...(prefix === literal ? [segments] : []), group, withNumbers(segments), segments.map(() => 1)]
+  const restOf = (rest: Parts): string | undefined =>
+    groups.reduce<string | undefined>((found, it) => found ?? formatRest(format, it, rest), undefined)
+
+  let rests = [restOf(partsOf(after))]
+  // A slash separates parts only if the stored ids have several after the group, and the format keeps them all.
+  const pieces = typeof after === 'string' ? after.split('/') : []
+  if (pieces.length > 1 && (await firstId(prefix))?.includes('/', prefix.length)) {
+    const split = [withNumbers(pieces), pieces].map(restOf)
+    rests = [...split.filter((it) => it?.split('/').length === pieces.length), ...rests]
+  }
+  const rest = await choose(rests, async (it) => (await firstId(prefix + it)) === prefix + it)
+  return [prefix, rest ?? format(after as never)]
+}
+
+/** Whether the format takes `after` as a value, instead of failing or indexing it like an array of parts. */
+function formatsAlone(format: Format, group: Parts, after: Id): boolean {
+  // Only a string can be a part that the caller has already formatted.
+  if (typeof after !== 'string' && group.length > 0) return false
+  const alone = tryFormat(format, after)
+  // Indexing a string yields code units, and destructuring it yields code points.
+  const misreadings = typeof after === 'string' ? [after.split(''), [...after]] : [[]]
+  return alone !== undefined && misreadings.every((parts) => tryFormat(format, parts) !== alone)
+}
+
+/** Returns the first candidate that is stored, or else the first one. A sole candidate costs no read. */
+async function choose(
+  candidates: readonly (string | undefined)[],
+  isStored: (candidate: string) => Promise<boolean>,
+): Promise<string | undefined> {
+  const distinct = candidates.filter((it, i): it is string => it !== undefined && candidates.indexOf(it) === i)
+  if (distinct.length > 1) {
+    for (const candidate of distinct) if (await isStored(candidate)) return candidate
+  }
+  return distinct[0]
+}

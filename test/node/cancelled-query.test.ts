@@ -1,0 +1,51 @@
+import { afterAll, beforeAll, expect, it, vi } from 'vitest'
+import { defineContract } from '../../src/contracts/index.js'
+import { type Network, startNetwork } from '../../src/index.js'
+import { silent } from '../support/in-process.js'
+
+let abort: AbortController
+let ended: unknown
+const stock = defineContract({
+  name: 'stock',
+  queries: {
+    scan: {
+      async handler(ctx) {
+        try {
+          for (;;) {
+            await ctx.list('', 1)
+            abort.abort()
+            await new Promise(setImmediate)
+          }
+        } catch (error) {
+          ended = error
+          throw error
+        }
+      },
+    },
+  },
+})
+
+let network: Network
+beforeAll(async () => {
+  network = await startNetwork({ replicas: 1, contracts: [stock], logger: silent })
+})
+afterAll(() => network.stop())
+
+it.each<[string, (signal: AbortSignal) => Promise<unknown>]>([
+  ['a node', (signal) => network.nodes[0].contract(stock).scan({}, { signal })],
+  [
+    'HTTP',
+    (signal) =>
+      fetch(`${network.nodes[0].url}/v1/query/stock/scan`, {
+        method: 'POST',
+        headers: { 'content-type': 'application/json' },
+        body: '{}',
+        signal,
+      }),
+  ],
+])('an endless scan through %s stops once it is cancelled', async (_, scan) => {
+  abort = new AbortController()
+  ended = undefined
+  await expect(scan(abort.signal)).rejects.toThrow('abort')
+  await vi.waitFor(() => expect(String(ended)).toContain('the query was cancelled'), 20_000)
+})
