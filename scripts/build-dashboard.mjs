@@ -45,6 +45,13 @@ const withoutQuorums = {
     return isConfirming ? 'export const confirmFresh = undefined, confirmQuery = undefined' : undefined
   },
 }
+/** The pages use tables only for their keys. The async methods serve queries, and a bundler keeps unused methods. */
+const withoutTableLists = {
+  name: 'without-table-lists',
+  enforce: 'pre',
+  transform: (code, id) =>
+    id.endsWith('/engine/table.ts') ? code.replace(/^ {2}async .*?^ {2}\}$/gms, '') : undefined,
+}
 /** The charts draw only straight lines. uPlot attaches its other shapes to its class, so they would stay. */
 const linearCharts = {
   name: 'linear-charts',
@@ -113,6 +120,7 @@ const common = {
     withoutAttesting,
     withoutChannels,
     withoutQuorums,
+    withoutTableLists,
     linearCharts,
     pureTypebox,
     usedMessages(),
