@@ -10,7 +10,11 @@ export interface TransactionContent {
   readonly organization: string
   /** The key that signed it, or the client that its organization vouched for. */
   readonly authentication: Authentication
+  /** The caller's name within its organization. For a signed call it is unproven, and absent if the replica gives none. */
+  readonly member?: string
   readonly contract: string
+  /** The contract's version at the call's height. It is unproven, and absent if the replica gives none. */
+  readonly version?: string
   readonly method: string
   readonly args: unknown
   readonly validUntilMs: TimeMs
@@ -21,18 +25,21 @@ export interface TransactionContent {
  * @throws EtalonError `client/unproven` if the content does not belong to the id
  */
 export function readContent(context: CodecContext, id: Digest, answer: unknown): TransactionContent {
-  const { transaction: text } = (answer ?? {}) as { readonly transaction?: unknown }
+  const { transaction: text, member: reported, version } = (answer ?? {}) as Readonly<Record<string, unknown>>
   const bytes = typeof text === 'string' ? fromBase64(text) : undefined
   const read = bytes === undefined ? undefined : decodeTransaction(context, bytes)
   if (read === undefined || isRefused(read) || read.id !== id) {
     throw unproven(`the content does not belong to transaction ${id}`)
   }
   const { organization, authentication, contract, method, args, validUntilMs } = read
+  const member = authentication.mode === 'vouched' ? authentication.client : reported
   return {
     id,
     organization,
     authentication,
+    ...(typeof member === 'string' && { member }),
     contract,
+    ...(typeof version === 'string' && { version }),
     method,
     args: parseExactJson(fromUtf8(args) ?? ''),
     validUntilMs,

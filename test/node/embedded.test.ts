@@ -213,6 +213,7 @@ describe('a network in this process', () => {
       if (block.height === height) setImmediate(() => abort.abort())
     }
     expect(seen).toMatchObject([{ by: 7, contract: 'counter', organization: 'nmi', receipt: { transaction, height } }])
+    expect(seen).toMatchObject([{ member: 'embedded', mode: 'vouched', version: counter.version }])
     await expect(node.blocks({ from: 0 }).next()).rejects.toMatchObject({ code: 'client/bad-arguments' })
   })
 })

@@ -127,6 +127,10 @@ export interface AcceptedCall extends Pick<Receipt, 'transaction'> {
 export interface TransactionContent {
   /** The encoded transaction, in base64. */
   readonly transaction: string
+  /** The caller's name within its organization, without a proof. Absent if no member is known for the signing key. */
+  readonly member?: string
+  /** The contract's version at the call's height, without a proof. Absent if the network had no such contract. */
+  readonly version?: string
 }
 
 /** A replica's signed result of a measuring program. */

@@ -5,7 +5,7 @@ import { openBody } from '../../protocol/chain/index.js'
 import { decodeReceipt } from '../../protocol/codec/block.js'
 import { formatProvenReceipt, type ProvenReceipt } from '../../protocol/codec/proven-receipt.js'
 import { decodeTransaction, isRefused } from '../../protocol/codec/transaction.js'
-import { type Digest, type Height, LIMITS } from '../../protocol/types/index.js'
+import { type Digest, type Height, LIMITS, type Transaction } from '../../protocol/types/index.js'
 import {
   type FinalBlock,
   loadFinalBlock,
@@ -14,6 +14,7 @@ import {
   type Submitter,
   viewLinks,
 } from '../../replica/index.js'
+import { attributionAt } from '../call-attribution.js'
 import { atLeast, MinHeight, type MinHeightQuery, observerMark, type RouteModules, submitterOf } from './modules.js'
 import { asForwarded, ProblemError, problem, reportedProblem } from './problems.js'
 import { requireOwnReader } from './readers.js'
@@ -137,9 +138,10 @@ export function transactionRoutes(app: FastifyInstance, modules: RouteModules): 
       await modules.gate.written()
       const location = modules.ledger.locate(params.id, Infinity)
       if (location === undefined) throw unknownTransaction(modules, params.id)
-      const bytes = transactionIn(modules, location.height, params.id)
-      if (bytes === undefined) throw unknownTransaction(modules, params.id)
-      return { transaction: toBase64(bytes) }
+      const transaction = transactionIn(modules, location.height, params.id)
+      if (transaction === undefined) throw unknownTransaction(modules, params.id)
+      const attribute = attributionAt(modules.runtime, modules.ledger, location.height)
+      return { transaction: toBase64(transaction.bytes), ...attribute(transaction) }
     },
   )
 
@@ -193,12 +195,12 @@ const uncounted = (refusal: Refusal): Refusal =>
     : refusal
 
 /** Finds a transaction in the body of its block. */
-function transactionIn({ context, ledger }: RouteModules, height: Height, id: Digest): Uint8Array | undefined {
+function transactionIn({ context, ledger }: RouteModules, height: Height, id: Digest): Transaction | undefined {
   const record = ledger.record(height)
   const opened = record === undefined ? undefined : openBody(context, record)
   if (opened === undefined || 'problem' in opened) return undefined
   const all = opened.batches.flatMap(({ batch }) => batch.transactions)
-  return all.find((transaction) => transaction.id === id)?.bytes
+  return all.find((transaction) => transaction.id === id)
 }
 
 /** After pruning or damage, it is unknown whether the transaction ever existed. */

@@ -2,17 +2,20 @@ import { setImmediate } from 'node:timers/promises'
 import { fromUtf8 } from '../../base/bytes.js'
 import { EtalonError } from '../../base/errors.js'
 import { receiptContent } from '../../client/verified-receipt.js'
+import type { Runtime } from '../../contracts/index.js'
 import { openBody } from '../../protocol/chain/index.js'
 import { decodeReceipt } from '../../protocol/codec/block.js'
 import type { Ledger } from '../../protocol/ports.js'
 import type { Height } from '../../protocol/types/index.js'
 import type { ReplicaContext } from '../../replica/index.js'
+import { attributionAt } from '../call-attribution.js'
 import type { LedgerTip } from './ledger-tip.js'
 import type { FinalCall, NodeBlock, NodeBlocksOptions } from './types.js'
 
 export interface BlockModules {
   readonly context: ReplicaContext
   readonly ledger: Ledger
+  readonly runtime: Runtime
   readonly tip: LedgerTip
 }
 
@@ -47,7 +50,7 @@ export async function* followBlocks(
 }
 
 /** @throws EtalonError `block/pruned`, `ledger/corrupt` */
-function readBlock({ context, ledger }: BlockModules, height: Height, only: string | undefined): NodeBlock {
+function readBlock({ context, ledger, runtime }: BlockModules, height: Height, only: string | undefined): NodeBlock {
   const whole = ledger.whole(height)
   if (whole === undefined) {
     const message = `this replica does not have block ${height}, because it pruned the block or caught up from a snapshot; its oldest block is ${ledger.oldest()}`
@@ -59,14 +62,23 @@ function readBlock({ context, ledger }: BlockModules, height: Height, only: stri
   if ('problem' in body) throw damaged(body.problem)
   // The body also has transactions that were skipped, such as duplicates. Only executed ones have a receipt.
   const transactions = new Map(body.batches.flatMap(({ batch }) => batch.transactions.map((it) => [it.id, it])))
+  const attribute = attributionAt(runtime, ledger, height)
   const calls = whole.receipts.flatMap((bytes): readonly FinalCall[] => {
     const receipt = decodeReceipt(bytes)
     const transaction = receipt && transactions.get(receipt.transaction)
     if (receipt === undefined || transaction === undefined) throw damaged('a receipt has no transaction')
-    const { contract, method, organization } = transaction
+    const { contract, method, organization, authentication } = transaction
     if (only !== undefined && contract !== only) return []
     return [
-      { contract, method, organization, args: argsOf(transaction.args), receipt: receiptContent(receipt, header) },
+      {
+        contract,
+        method,
+        organization,
+        mode: authentication.mode,
+        ...attribute(transaction),
+        args: argsOf(transaction.args),
+        receipt: receiptContent(receipt, header),
+      },
     ]
   })
   return { height, hash, timeMs: header.timeMs, calls }

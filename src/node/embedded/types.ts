@@ -20,6 +20,15 @@ export interface FinalCall<M extends string = string, A = unknown, R = unknown> 
   /** The caller's organization. */
   readonly organization: string
   /**
+   * The caller's name within its organization, which the contract sees as `ctx.caller.member`. Absent if the signing key
+   * was not enrolled, or a vote has since given it to another member.
+   */
+  readonly member?: string
+  /** Whether the member signed the call, or its organization's replica vouched for the name. */
+  readonly mode: 'signed' | 'vouched'
+  /** The contract's version at this height. Absent if the network had no such contract. */
+  readonly version?: string
+  /**
    * The call's arguments, or `null` if they are not valid JSON. A refused call's arguments may not match the schema.
    */
   readonly args: A

@@ -152,6 +152,7 @@ it('returns the content of a transaction to clients of the organization, verifie
   const answer = (await (
     await fetch(`${url}${path}`, { headers: { authorization: `Bearer ${TEST_TOKEN}` } })
   ).json()) as unknown
+  expect(content).toMatchObject({ member: 'client', version: '2.0.0' })
   expect(() => readContent(context, '00'.repeat(32), answer)).toThrow('does not belong to transaction')
   expect(() => readContent(context, transaction, { transaction: 'AAAA' })).toThrow('does not belong to transaction')
 })

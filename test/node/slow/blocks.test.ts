@@ -17,9 +17,9 @@ afterEach(async () => {
 /** Starts the replica that a program embeds. Returns its `blocks`. */
 async function embed() {
   let tip: LedgerTip | undefined
-  const { replica, ledger } = await network.start(FOLLOWED, { observe: (event) => tip?.observe(event) })
+  const { replica, ledger, runtime } = await network.start(FOLLOWED, { observe: (event) => tip?.observe(event) })
   tip = new LedgerTip(replica, ledger)
-  const modules = { context: replica.context, ledger, tip }
+  const modules = { context: replica.context, ledger, runtime, tip }
   return (from: number, to?: number) => followBlocks(modules, { from, to })
 }
 

@@ -2,6 +2,7 @@
 
 from .async_client import AsyncClient
 from .client import Client
+from .content import TransactionContent
 from .errors import EtalonError, OutcomeUnknownError, RefusedError, remedy_of
 from .events import LedgerEvent, Position
 from .identity import MemberKey, Token
@@ -32,6 +33,7 @@ __all__ = [
     "State",
     "Token",
     "Transaction",
+    "TransactionContent",
     "Verifier",
     "judge_anchored",
     "remedy_of",

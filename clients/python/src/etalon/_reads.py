@@ -12,6 +12,7 @@ from ._fresh import RETRY_SECONDS
 from ._query_results import have_same_result, result_in
 from ._replicas import BUSY, BUSY_ROUNDS_MAX, TRANSIENT, Replicas, most_telling, unproven
 from ._steps import Answer, Sleep, Steps
+from .content import TransactionContent, _read_content
 from .errors import EtalonError
 from .values import to_json, with_decimals
 from .verify import Block, Receipt, State
@@ -30,6 +31,13 @@ def _measured(outcome: Any) -> Any:
     """Returns a receipt or a transaction of a block with its measured values as `Decimal`."""
     events = tuple(event._replace(data=with_decimals(event.data)) for event in outcome.events)
     return replace(outcome, result=with_decimals(outcome.result), events=events)
+
+
+def _checked_id(transaction: str) -> str:
+    transaction = transaction.strip().lower()
+    if not re.fullmatch("[0-9a-f]{64}", transaction):
+        raise EtalonError("api/invalid-request", "the id of a transaction has 64 hexadecimal characters")
+    return transaction
 
 
 def encode_arguments(args: Mapping[str, object] | None) -> bytes:
@@ -54,11 +62,19 @@ class Reads:
         return self._replicas.proven(answer, verify)
 
     def receipt(self, transaction: str, min_height: int = 0) -> Steps[Receipt]:
-        transaction = transaction.strip().lower()
-        if not re.fullmatch("[0-9a-f]{64}", transaction):
-            raise EtalonError("api/invalid-request", "the id of a transaction has 64 hexadecimal characters")
+        transaction = _checked_id(transaction)
         path = f"/v1/transactions/{transaction}{_from(min_height)}"
         return self._replicas.first(path, lambda it: self.receipt_in(it, transaction))
+
+    def content(self, transaction: str) -> Steps[TransactionContent]:
+        replicas, transaction = self._replicas, _checked_id(transaction)
+
+        def accept(answer: Answer) -> Steps[TransactionContent]:
+            return replicas.proven(
+                answer, lambda: _read_content(replicas.genesis.network_id, transaction, answer.document)
+            )
+
+        return replicas.first(f"/v1/transactions/{transaction}/content", accept)
 
     def block(self, height: int, *, wait: bool = False) -> Steps[Block]:
         def verify(answer: Answer) -> Block:

@@ -8,6 +8,7 @@ import httpx
 
 from ._core import Core
 from ._drivers import AsyncDriver
+from .content import TransactionContent
 from .events import LedgerEvent, events_of
 from .generated.contracts import BuiltInContracts
 from .identity import MemberKey, Token
@@ -72,6 +73,9 @@ class AsyncClient(BuiltInContracts[Coroutine[Any, Any, Receipt], Coroutine[Any, 
 
     async def receipt(self, transaction: str, *, fresh: bool = False) -> Receipt:
         return await self._driver.run(self._core.receipt(transaction, fresh))
+
+    async def content(self, transaction: str) -> TransactionContent:
+        return await self._driver.run(self._core.reads.content(transaction))
 
     async def state(self, key: str, *, min_height: int = 0, fresh: bool = False) -> State:
         return await self._driver.run(self._core.state(key, min_height, fresh))

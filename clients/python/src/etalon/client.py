@@ -8,6 +8,7 @@ import httpx
 
 from ._core import Core
 from ._drivers import Driver
+from .content import TransactionContent
 from .events import LedgerEvent, events_of
 from .generated.contracts import BuiltInContracts
 from .identity import MemberKey, Token
@@ -99,6 +100,10 @@ class Client(BuiltInContracts[Receipt, Any]):
     def receipt(self, transaction: str, *, fresh: bool = False) -> Receipt:
         """Returns the receipt for an id. The error `transaction/unknown` does not prove that there is none."""
         return self._driver.run(self._core.receipt(transaction, fresh))
+
+    def content(self, transaction: str) -> TransactionContent:
+        """Returns the caller, contract version and arguments for an id. A replica only serves its own organization."""
+        return self._driver.run(self._core.reads.content(transaction))
 
     def state(self, key: str, *, min_height: int = 0, fresh: bool = False) -> State:
         """Returns the proven value of a key, or its proven absence. Its `file` verifies offline."""

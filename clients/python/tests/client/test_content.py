@@ -1,0 +1,31 @@
+import httpx
+from client_support import forward, note, raises
+
+
+def test_names_the_member_and_the_contract_version(network):
+    version = network.genesis.document["contracts"]["logbook"]
+    for identity, member, mode in [(network.admin(), "admin", "signed"), (network.token(), "client", "vouched")]:
+        client, args = network.client(identity=identity), note()
+        content = client.content(client.logbook.append(**args).transaction)
+        assert (content.organization, content.member, content.mode) == ("nmi", member, mode)
+        assert (content.contract, content.version, content.method, content.args) == ("logbook", version, "append", args)
+
+
+def test_a_replica_cannot_change_what_the_id_proves(network):
+    options = {"identity": network.token(), "urls": network.urls[:1]}
+    first, second = (network.client(**options).logbook.append(**note()).transaction for _ in range(2))
+    originals = []
+
+    def lying(**changes):
+        def intercept(_replica, request):
+            if request.url.path.endswith("/content"):
+                originals.append(forward(request).json())
+                return httpx.Response(200, json=originals[-1] | changes)
+
+        return network.client(intercept, **options)
+
+    content = lying(member="another", version=1).content(first)
+    assert (content.member, content.version) == ("client", None)
+    for forged in (originals[0]["transaction"], "AAAA", "ä", None):
+        with raises("client/unproven"):
+            lying(transaction=forged).content(second)

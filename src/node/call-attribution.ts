@@ -1,0 +1,61 @@
+import { memoize } from '../base/memoize.js'
+import { readText } from '../contracts/engine/block-state.js'
+import type { StateView } from '../contracts/engine/contract.js'
+import { stateOf } from '../contracts/engine/system-contracts.js'
+import { contractVersions, GOVERNANCE } from '../contracts/governance/records.js'
+import { deployments, inForceAt } from '../contracts/governance/v2-4/records.js'
+import { IDENTITY, memberKeys, members } from '../contracts/identity/records.js'
+import type { Runtime } from '../contracts/index.js'
+import type { StateReader } from '../protocol/ports.js'
+import type { Height, Transaction } from '../protocol/types/index.js'
+import type { FinalCall } from './embedded/types.js'
+
+/** Who made a call, and which code handled it. */
+type CallAttribution = Pick<FinalCall, 'member' | 'version'>
+
+type Call = Pick<Transaction, 'organization' | 'authentication' | 'contract'>
+
+const EMPTY_STATE: StateReader = { get: () => undefined }
+
+/**
+ * Returns a function that attributes the calls of one block. Blocks store neither names nor versions, but the state
+ * keeps retired keys and every version change.
+ * @param state the state after that block, or any later one
+ */
+export function attributionAt(runtime: Runtime, state: StateReader, height: Height): (call: Call) => CallAttribution {
+  const read = (key: string): string | undefined => readText(state, key)
+  const identity = stateOf(read, IDENTITY)
+  const governance = stateOf(read, GOVERNANCE)
+  const versionOf = memoize((contract: string) => ({ version: versionAt(runtime, governance, contract, height) }))
+  return (call) => {
+    const member = memberAt(identity, call, height)
+    const { version } = versionOf(call.contract)
+    return { ...(member === undefined ? {} : { member }), ...(version === undefined ? {} : { version }) }
+  }
+}
+
+function memberAt(identity: StateView, { organization, authentication }: Call, height: Height): string | undefined {
+  if (authentication.mode === 'vouched') return authentication.client
+  const key = memberKeys.get(identity, authentication.publicKey)
+  if (key?.organization !== organization || key.keyType !== authentication.keyType) return undefined
+  const { enrolled } = members.expect(identity, [organization, key.name])
+  return enrolled.height <= height ? key.name : undefined
+}
+
+/** `Runtime.inForce` cannot answer this alone, because it only knows the most recently deployed code. */
+function versionAt(runtime: Runtime, governance: StateView, contract: string, height: Height): string | undefined {
+  const effective =
+    contractVersions.get(governance, contract)?.findLast(({ from }) => from <= height) ??
+    initialVersions(runtime).find(({ name }) => name === contract) ??
+    inForceAt(deployments.get(governance, contract) ?? [], height)[0]
+  return effective?.version
+}
+
+const initialByRuntime = new WeakMap<Runtime, Runtime['versions']>()
+
+/** Cached, because the request evicts the runtime's current contract set. */
+function initialVersions(runtime: Runtime): Runtime['versions'] {
+  const versions = initialByRuntime.get(runtime) ?? runtime.inForce(0, EMPTY_STATE).versions
+  initialByRuntime.set(runtime, versions)
+  return versions
+}
