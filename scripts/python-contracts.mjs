@@ -63,11 +63,12 @@ function callOf(contract, { name, summary, args }, isQuery, definitions) {
     ({ member, type, isRequired }) => `${snake(member)}: ${type}${isRequired ? '' : ' | None = None'}`,
   )
   if (isQuery) parameters.push('confirmed: bool = False', 'fresh: bool = False')
+  else parameters.push('idempotency_key: str | None = None', 'valid_until: int | None = None')
   const given = `_given({${members.map(({ member }) => `${quoted(member)}: ${snake(member)}`).join(', ')}})`
   const call = `${quoted(contract)}, ${quoted(name)}, ${given}`
-  return `    def ${snake(name)}(${['self', ...(parameters.length > 0 ? ['*'] : []), ...parameters].join(', ')}) -> ${isQuery ? 'Answered' : 'Submitted'}:
+  return `    def ${snake(name)}(${['self', '*', ...parameters].join(', ')}) -> ${isQuery ? 'Answered' : 'Submitted'}:
         ""${quoted(summary)}""
-        return ${isQuery ? `self._read(${call}, confirmed, fresh)` : `self._submit(${call})`}
+        return ${isQuery ? `self._read(${call}, confirmed, fresh)` : `self._call(${call}, idempotency_key, valid_until)`}
 `
 }
 
@@ -100,9 +101,12 @@ def _given(args: dict[str, Any]) -> dict[str, Any]:
 
 class _Calls(Generic[Submitted, Answered]):
     def __init__(self, submit: Callable[[str, str, dict[str, Any]], Submitted], query: Callable[[str, str, dict[str, Any], bool], Answered], fresh_query: Callable[[str, str, dict[str, Any]], Answered] | None = None) -> None:
-        self._submit = submit
+        self._submit: Callable[..., Submitted] = submit
         self._query = query
         self._fresh_query = fresh_query
+
+    def _call(self, contract: str, method: str, args: dict[str, Any], idempotency_key: str | None, valid_until: int | None) -> Submitted:
+        return self._submit(contract, method, args, **_given({"idempotency_key": idempotency_key, "valid_until": valid_until}))
 
     def _read(self, contract: str, query: str, args: dict[str, Any], confirmed: bool, fresh: bool) -> Answered:
         if not fresh:

@@ -4,6 +4,7 @@ import contextlib
 import secrets
 from collections.abc import Mapping
 
+from ._idempotency import check_options, keyed_nonce, with_sorted_keys
 from ._reads import Reads, encode_arguments
 from ._replicas import TRANSIENT, Replicas, most_telling
 from ._steps import Answer, Ask, Sleep, Steps
@@ -24,6 +25,8 @@ VALID_MS_DEFAULT = 45_000
 
 # With these, a replica says that it has not taken the transaction.
 _DECLINED = {"replica/busy", "api/too-many-requests", "replica/disk-full", "replica/following"}
+# These show a mistake in the transaction itself, so no earlier attempt can have executed either.
+_INVALID = {"transaction/malformed", "transaction/too-large", "transaction/wrong-network", "transaction/valid-too-long"}
 
 
 class Submissions:
@@ -35,7 +38,15 @@ class Submissions:
         self.newest_height = 0
         """Height of the newest receipt of a submission."""
 
-    def prepare(self, contract: str, method: str, args: Mapping[str, object] | None) -> Steps[Transaction]:
+    def prepare(
+        self,
+        contract: str,
+        method: str,
+        args: Mapping[str, object] | None,
+        idempotency_key: str | None = None,
+        valid_until: int | None = None,
+    ) -> Steps[Transaction]:
+        check_options(idempotency_key, valid_until)
         identity, network_id = self._replicas.identity, self._replicas.genesis.network_id
         if identity is None:
             raise EtalonError("client/no-identity", f"{contract}.{method} needs a key or a token")
@@ -43,17 +54,18 @@ class Submissions:
         if len(encoded) > ARGS_BYTES_MAX:
             excess = f"the arguments have {len(encoded)} bytes, and the limit is {ARGS_BYTES_MAX}"
             raise EtalonError("transaction/too-large", excess)
-        until = (yield from self._replicas.now_ms()) + self._valid_ms
+        until = (yield from self._replicas.now_ms()) + self._valid_ms if valid_until is None else valid_until
+        client = identity.client if isinstance(identity, Token) else None
         key = identity if isinstance(identity, MemberKey) else None
         body = encode_body(
             network_id,
             organization=identity.organization,
             contract=contract,
             method=method,
-            args=encoded,
+            args=encoded if idempotency_key is None else with_sorted_keys(encoded),
             valid_until_ms=until,
-            nonce=secrets.token_bytes(16),
-            client=identity.client if isinstance(identity, Token) else None,
+            nonce=secrets.token_bytes(16) if idempotency_key is None else keyed_nonce(client or "", idempotency_key),
+            client=client,
             key_type=key.key_type if key else None,
             public_key=key.public_key if key else None,
         )
@@ -62,9 +74,27 @@ class Submissions:
             digest.hex(), until, encode_transaction(body, _sign_with(key, signing_bytes(digest)) if key else b"")
         )
 
-    def submit(self, contract: str, method: str, args: Mapping[str, object] | None) -> Steps[Receipt]:
-        transaction = yield from self.prepare(contract, method, args)
-        return (yield from self.send(transaction, is_new=True))
+    def submit(
+        self,
+        contract: str,
+        method: str,
+        args: Mapping[str, object] | None,
+        idempotency_key: str | None = None,
+        valid_until: int | None = None,
+    ) -> Steps[Receipt]:
+        transaction = yield from self.prepare(contract, method, args, idempotency_key, valid_until)
+        if idempotency_key is None:
+            return (yield from self.send(transaction, is_new=True))
+        return (yield from self._resubmit(transaction))
+
+    def _resubmit(self, transaction: Transaction) -> Steps[Receipt]:
+        """Submits a transaction that may have been sent before. A refusal proves nothing about the earlier attempt."""
+        try:
+            return (yield from self.send(transaction))
+        except RefusedError as error:
+            if error.code in _INVALID or error.code == "transaction/expired":
+                raise
+            return (yield from self._settle(transaction, {"the replicas": error}))
 
     def _restored(self, transaction: Transaction | bytes) -> Transaction:
         if isinstance(transaction, Transaction):
@@ -93,7 +123,9 @@ class Submissions:
         needs_view = not replicas.token_urls
         errors: dict[str, EtalonError] = {}
         observers: set[str] = set()
-        was_sent = may_be_taken = not is_new
+        was_sent, may_be_taken = not is_new, False
+        # A mistaken deadline must not keep the client retrying for years.
+        end_ms = min(transaction.valid_until_ms, (yield from replicas.now_ms()) + replicas.dedup_window_ms)
         while urls := [url for url in self._targets() if url not in errors or errors[url].code in TRANSIENT]:
             pause = float("inf")
             for url in urls:
@@ -108,7 +140,7 @@ class Submissions:
                 pause = min(pause, answer.retry_after)
                 if error.code in TRANSIENT:
                     may_be_taken |= answer.was_sent and error.code not in _DECLINED
-                elif error.code == "identity/over-budget" and may_be_taken:
+                elif error.code == "identity/over-budget" and (may_be_taken or not is_new):
                     continue  # Execution ignores budgets, so a replica with a lower count may still have it ordered.
                 elif error.code != "transaction/expired":
                     if needs_view:
@@ -116,14 +148,19 @@ class Submissions:
                         needs_view = False
                     can_confirm = not replicas.token_urls and len(replicas.urls) >= replicas.witnesses
                     alike = sum(it.code == error.code for at, it in errors.items() if at not in observers)
-                    if (alike >= replicas.witnesses) if can_confirm else not may_be_taken:
+                    is_conclusive = not may_be_taken and (is_new or error.code in _INVALID)
+                    if (alike >= replicas.witnesses) if can_confirm else is_conclusive:
                         raise RefusedError(error, transaction, unconfirmed=not can_confirm)
             if not was_sent:
                 raise most_telling(list(errors.values()))
-            if (yield from replicas.now_ms()) > transaction.valid_until_ms:
+            if (yield from replicas.now_ms()) > end_ms:
                 break
             if any(it.code in TRANSIENT for it in errors.values()):
                 yield Sleep(pause)
+        return (yield from self._settle(transaction, errors))
+
+    def _settle(self, transaction: Transaction, errors: Mapping[str, EtalonError]) -> Steps[Receipt]:
+        """Finds the outcome of a submission that failed with these errors, by source."""
         told = "; ".join(f"{url} gave {it.code} ({it.message})" for url, it in errors.items())
         try:
             receipt = yield from self.outcome(transaction)

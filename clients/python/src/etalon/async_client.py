@@ -44,11 +44,31 @@ class AsyncClient(BuiltInContracts[Coroutine[Any, Any, Receipt], Coroutine[Any, 
     async def __aexit__(self, *_: object) -> None:
         await self.aclose()
 
-    async def submit(self, contract: str, method: str, args: Mapping[str, object] | None = None) -> Receipt:
-        return await self._driver.run(self._core.submissions.submit(contract, method, args))
+    async def submit(
+        self,
+        contract: str,
+        method: str,
+        args: Mapping[str, object] | None = None,
+        *,
+        idempotency_key: str | None = None,
+        valid_until: int | None = None,
+    ) -> Receipt:
+        return await self._driver.run(
+            self._core.submissions.submit(contract, method, args, idempotency_key, valid_until)
+        )
 
-    async def prepare(self, contract: str, method: str, args: Mapping[str, object] | None = None) -> Transaction:
-        return await self._driver.run(self._core.submissions.prepare(contract, method, args))
+    async def prepare(
+        self,
+        contract: str,
+        method: str,
+        args: Mapping[str, object] | None = None,
+        *,
+        idempotency_key: str | None = None,
+        valid_until: int | None = None,
+    ) -> Transaction:
+        return await self._driver.run(
+            self._core.submissions.prepare(contract, method, args, idempotency_key, valid_until)
+        )
 
     async def send(self, transaction: Transaction | bytes) -> Receipt:
         return await self._driver.run(self._core.submissions.send(transaction))

@@ -50,17 +50,37 @@ class Client(BuiltInContracts[Receipt, Any]):
     def __exit__(self, *_: object) -> None:
         self.close()
 
-    def submit(self, contract: str, method: str, args: Mapping[str, object] | None = None) -> Receipt:
+    def submit(
+        self,
+        contract: str,
+        method: str,
+        args: Mapping[str, object] | None = None,
+        *,
+        idempotency_key: str | None = None,
+        valid_until: int | None = None,
+    ) -> Receipt:
         """Submits a call, and returns its verified receipt, also if the contract refused it.
 
         Raises `RefusedError` if replicas did not accept it, and `OutcomeUnknownError` if it may have been executed.
         After any other `EtalonError`, nothing was sent.
-        """
-        return self._driver.run(self._core.submissions.submit(contract, method, args))
 
-    def prepare(self, contract: str, method: str, args: Mapping[str, object] | None = None) -> Transaction:
+        `valid_until` is the deadline for executing the call, in Unix milliseconds. With an `idempotency_key` as well,
+        the call is safe to repeat: it returns the first receipt, raises `transaction/expired` if it provably never
+        executed, or raises `OutcomeUnknownError`. Store both before the first attempt.
+        """
+        return self._driver.run(self._core.submissions.submit(contract, method, args, idempotency_key, valid_until))
+
+    def prepare(
+        self,
+        contract: str,
+        method: str,
+        args: Mapping[str, object] | None = None,
+        *,
+        idempotency_key: str | None = None,
+        valid_until: int | None = None,
+    ) -> Transaction:
         """Signs a call without sending it. A program that must survive a crash stores its `data` first."""
-        return self._driver.run(self._core.submissions.prepare(contract, method, args))
+        return self._driver.run(self._core.submissions.prepare(contract, method, args, idempotency_key, valid_until))
 
     def send(self, transaction: Transaction | bytes) -> Receipt:
         """Submits a prepared transaction, or its `data`. It is safe to send it again."""

@@ -122,9 +122,12 @@ def _given(args: dict[str, Any]) -> dict[str, Any]:
 
 class _Calls(Generic[Submitted, Answered]):
     def __init__(self, submit: Callable[[str, str, dict[str, Any]], Submitted], query: Callable[[str, str, dict[str, Any], bool], Answered], fresh_query: Callable[[str, str, dict[str, Any]], Answered] | None = None) -> None:
-        self._submit = submit
+        self._submit: Callable[..., Submitted] = submit
         self._query = query
         self._fresh_query = fresh_query
+
+    def _call(self, contract: str, method: str, args: dict[str, Any], idempotency_key: str | None, valid_until: int | None) -> Submitted:
+        return self._submit(contract, method, args, **_given({"idempotency_key": idempotency_key, "valid_until": valid_until}))
 
     def _read(self, contract: str, query: str, args: dict[str, Any], confirmed: bool, fresh: bool) -> Answered:
         if not fresh:
@@ -137,65 +140,65 @@ class _Calls(Generic[Submitted, Answered]):
 class Fuel(_Calls[Submitted, Answered]):
     """Monitors fuel stations using fleets' statements, and dispensers using the vehicles that refuel at them."""
 
-    def open_region(self, *, region: str, country: str) -> Submitted:
+    def open_region(self, *, region: str, country: str, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Opens a region. Its dispensers are analysed together, under one country's limits."""
-        return self._submit("fuel", "openRegion", _given({"region": region, "country": country}))
+        return self._call("fuel", "openRegion", _given({"region": region, "country": country}), idempotency_key, valid_until)
 
-    def register_station(self, *, station: str, region: str) -> Submitted:
+    def register_station(self, *, station: str, region: str, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Registers one of the calling organization's stations in a region."""
-        return self._submit("fuel", "registerStation", _given({"station": station, "region": region}))
+        return self._call("fuel", "registerStation", _given({"station": station, "region": region}), idempotency_key, valid_until)
 
-    def register_dispenser(self, *, dispenser: str, station: str, instrument: str | None = None) -> Submitted:
+    def register_dispenser(self, *, dispenser: str, station: str, instrument: str | None = None, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Registers a dispenser at one of the owner's stations. If the pulser has a key in pki, it must sign declarations."""
-        return self._submit("fuel", "registerDispenser", _given({"dispenser": dispenser, "station": station, "instrument": instrument}))
+        return self._call("fuel", "registerDispenser", _given({"dispenser": dispenser, "station": station, "instrument": instrument}), idempotency_key, valid_until)
 
-    def withdraw_dispenser(self, *, dispenser: str) -> Submitted:
+    def withdraw_dispenser(self, *, dispenser: str, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Takes a dispenser out of service permanently."""
-        return self._submit("fuel", "withdrawDispenser", _given({"dispenser": dispenser}))
+        return self._call("fuel", "withdrawDispenser", _given({"dispenser": dispenser}), idempotency_key, valid_until)
 
-    def register_vehicle(self, *, vehicle: str, tank_microlitre: int, sensor_class: Literal["obd", "can", "flow-meter"], key: str) -> Submitted:
+    def register_vehicle(self, *, vehicle: str, tank_microlitre: int, sensor_class: Literal["obd", "can", "flow-meter"], key: str, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Enrolls a vehicle under a pseudonym, with its tank, sensor class and first key."""
-        return self._submit("fuel", "registerVehicle", _given({"vehicle": vehicle, "tankMicrolitre": tank_microlitre, "sensorClass": sensor_class, "key": key}))
+        return self._call("fuel", "registerVehicle", _given({"vehicle": vehicle, "tankMicrolitre": tank_microlitre, "sensorClass": sensor_class, "key": key}), idempotency_key, valid_until)
 
-    def rotate_key(self, *, vehicle: str, key: str) -> Submitted:
+    def rotate_key(self, *, vehicle: str, key: str, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Replaces a vehicle's pseudonym key. Commitments made with the old key stay valid."""
-        return self._submit("fuel", "rotateKey", _given({"vehicle": vehicle, "key": key}))
+        return self._call("fuel", "rotateKey", _given({"vehicle": vehicle, "key": key}), idempotency_key, valid_until)
 
-    def commit(self, *, vehicle: str, dispenser: str, sequence: int, commitment: str, signature: str) -> Submitted:
+    def commit(self, *, vehicle: str, dispenser: str, sequence: int, commitment: str, signature: str, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Commits a vehicle to its reading of a refuel before the dispenser declares the volume. The vehicle signs it."""
-        return self._submit("fuel", "commit", _given({"vehicle": vehicle, "dispenser": dispenser, "sequence": sequence, "commitment": commitment, "signature": signature}))
+        return self._call("fuel", "commit", _given({"vehicle": vehicle, "dispenser": dispenser, "sequence": sequence, "commitment": commitment, "signature": signature}), idempotency_key, valid_until)
 
-    def declare(self, *, dispenser: str, commitment: str, volume_microlitre: int, signature: str | None = None) -> Submitted:
+    def declare(self, *, dispenser: str, commitment: str, volume_microlitre: int, signature: str | None = None, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Declares the volume that the dispenser sold in a refuel. The pulser signs it if it has a key in pki."""
-        return self._submit("fuel", "declare", _given({"dispenser": dispenser, "commitment": commitment, "volumeMicrolitre": volume_microlitre, "signature": signature}))
+        return self._call("fuel", "declare", _given({"dispenser": dispenser, "commitment": commitment, "volumeMicrolitre": volume_microlitre, "signature": signature}), idempotency_key, valid_until)
 
-    def reveal(self, *, commitment: str, volume_microlitre: int, samples: int, stationary: bool, level_after_ppm: int | None = None, nonce: str) -> Submitted:
+    def reveal(self, *, commitment: str, volume_microlitre: int, samples: int, stationary: bool, level_after_ppm: int | None = None, nonce: str, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Reveals a vehicle's reading after the declaration. This settles the refuel, and the reading counts if it meets the conditions."""
-        return self._submit("fuel", "reveal", _given({"commitment": commitment, "volumeMicrolitre": volume_microlitre, "samples": samples, "stationary": stationary, "levelAfterPpm": level_after_ppm, "nonce": nonce}))
+        return self._call("fuel", "reveal", _given({"commitment": commitment, "volumeMicrolitre": volume_microlitre, "samples": samples, "stationary": stationary, "levelAfterPpm": level_after_ppm, "nonce": nonce}), idempotency_key, valid_until)
 
-    def inspect(self, *, dispenser: str, error_ppm: int, uncertainty_ppm: int, passed: bool, until_ms: int) -> Submitted:
+    def inspect(self, *, dispenser: str, error_ppm: int, uncertainty_ppm: int, passed: bool, until_ms: int, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Records an on-site inspection. It clears or confirms a suspicion, and makes the dispenser a reference (anchor) until it expires."""
-        return self._submit("fuel", "inspect", _given({"dispenser": dispenser, "errorPpm": error_ppm, "uncertaintyPpm": uncertainty_ppm, "passed": passed, "untilMs": until_ms}))
+        return self._call("fuel", "inspect", _given({"dispenser": dispenser, "errorPpm": error_ppm, "uncertaintyPpm": uncertainty_ppm, "passed": passed, "untilMs": until_ms}), idempotency_key, valid_until)
 
-    def analyse(self, *, region: str) -> Submitted:
+    def analyse(self, *, region: str, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Computes estimates, evidence and verdicts for all of a region's dispensers from their readings."""
-        return self._submit("fuel", "analyse", _given({"region": region}))
+        return self._call("fuel", "analyse", _given({"region": region}), idempotency_key, valid_until)
 
-    def list_stations(self, *, region: str, stations: Sequence[FuelListStationsStations]) -> Submitted:
+    def list_stations(self, *, region: str, stations: Sequence[FuelListStationsStations], idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Adds or updates stations from an official register. With a new tax number or `newOwner`, existing evidence is attributed to the former owner."""
-        return self._submit("fuel", "listStations", _given({"region": region, "stations": stations}))
+        return self._call("fuel", "listStations", _given({"region": region, "stations": stations}), idempotency_key, valid_until)
 
-    def report_survey(self, *, survey: str, region: str, from_: str, to: str, calculation: int, total: int, offset: int, results: Sequence[FuelReportSurveyResults], replace: bool | None = None) -> Submitted:
+    def report_survey(self, *, survey: str, region: str, from_: str, to: str, calculation: int, total: int, offset: int, results: Sequence[FuelReportSurveyResults], replace: bool | None = None, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Reports the next results of a fleet's survey. Each replaces the organization's result for that station and product, unless the existing one is better evidence."""
-        return self._submit("fuel", "reportSurvey", _given({"survey": survey, "region": region, "from": from_, "to": to, "calculation": calculation, "total": total, "offset": offset, "results": results, "replace": replace}))
+        return self._call("fuel", "reportSurvey", _given({"survey": survey, "region": region, "from": from_, "to": to, "calculation": calculation, "total": total, "offset": offset, "results": results, "replace": replace}), idempotency_key, valid_until)
 
-    def withdraw_results(self, *, stations: Sequence[str]) -> Submitted:
+    def withdraw_results(self, *, stations: Sequence[str], idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Withdraws the calling organization's results at the given stations, including from earlier accusations."""
-        return self._submit("fuel", "withdrawResults", _given({"stations": stations}))
+        return self._call("fuel", "withdrawResults", _given({"stations": stations}), idempotency_key, valid_until)
 
-    def inspect_station(self, *, station: str, passed: bool, note: str | None = None, date_ms: int | None = None) -> Submitted:
+    def inspect_station(self, *, station: str, passed: bool, note: str | None = None, date_ms: int | None = None, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Records an inspection of a listed station, optionally with its own date. Only periods that begin later count, and an earlier accusation stays visible."""
-        return self._submit("fuel", "inspectStation", _given({"station": station, "passed": passed, "note": note, "dateMs": date_ms}))
+        return self._call("fuel", "inspectStation", _given({"station": station, "passed": passed, "note": note, "dateMs": date_ms}), idempotency_key, valid_until)
 
     def verdict(self, *, dispenser: str, confirmed: bool = False, fresh: bool = False) -> Answered:
         """The verdict on a dispenser with its evidence, its last inspection, and the analysis."""
@@ -249,33 +252,33 @@ class Fuel(_Calls[Submitted, Answered]):
 class Governance(_Calls[Submitted, Answered]):
     """Voting by replica operators on replicas, organizations, proposal bounds, and contract settings and versions."""
 
-    def propose(self, *, title: str, changes: Sequence[GovernanceProposeChangesAdd | GovernanceProposeChangesRemove | GovernanceProposeChangesRotate | GovernanceProposeChangesBounds | GovernanceProposeChangesAdmit | GovernanceProposeChangesExpel | GovernanceProposeChangesRoles | GovernanceProposeChangesParameters | GovernanceProposeChangesContract | GovernanceProposeChangesCode | GovernanceProposeChangesRetire | GovernanceProposeChangesCancelSwitch | GovernanceProposeChangesReplaceAdmin | GovernanceProposeChangesKeepAdmins], expires_ms: int) -> Submitted:
+    def propose(self, *, title: str, changes: Sequence[GovernanceProposeChangesAdd | GovernanceProposeChangesRemove | GovernanceProposeChangesRotate | GovernanceProposeChangesBounds | GovernanceProposeChangesAdmit | GovernanceProposeChangesExpel | GovernanceProposeChangesRoles | GovernanceProposeChangesParameters | GovernanceProposeChangesContract | GovernanceProposeChangesCode | GovernanceProposeChangesRetire | GovernanceProposeChangesCancelSwitch | GovernanceProposeChangesReplaceAdmin | GovernanceProposeChangesKeepAdmins], expires_ms: int, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Proposes changes to replicas, organizations, proposal bounds, or contract settings and versions. They are applied atomically."""
-        return self._submit("governance", "propose", _given({"title": title, "changes": changes, "expiresMs": expires_ms}))
+        return self._call("governance", "propose", _given({"title": title, "changes": changes, "expiresMs": expires_ms}), idempotency_key, valid_until)
 
-    def vote(self, *, proposal: int, approve: bool) -> Submitted:
+    def vote(self, *, proposal: int, approve: bool, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Votes on a proposal. Each replica operator has one vote. Once a quorum approves, changes to organizations and settings apply immediately, and changes to views and contracts one window later. A proposal that adds replicas waits until they have caught up."""
-        return self._submit("governance", "vote", _given({"proposal": proposal, "approve": approve}))
+        return self._call("governance", "vote", _given({"proposal": proposal, "approve": approve}), idempotency_key, valid_until)
 
-    def withdraw(self, *, proposal: int) -> Submitted:
+    def withdraw(self, *, proposal: int, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Withdraws one of the calling organization's open proposals."""
-        return self._submit("governance", "withdraw", _given({"proposal": proposal}))
+        return self._call("governance", "withdraw", _given({"proposal": proposal}), idempotency_key, valid_until)
 
-    def announce_key(self, *, consensus_key: str, signature: str) -> Submitted:
+    def announce_key(self, *, consensus_key: str, signature: str, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Announces the key that the caller's replica will vote with from the next view. Replicas call this automatically, and erase the old key when that view begins."""
-        return self._submit("governance", "announceKey", _given({"consensusKey": consensus_key, "signature": signature}))
+        return self._call("governance", "announceKey", _given({"consensusKey": consensus_key, "signature": signature}), idempotency_key, valid_until)
 
-    def ready(self, *, replica: int, height: int, time_ms: int, header: str, signature: str) -> Submitted:
+    def ready(self, *, replica: int, height: int, time_ms: int, header: str, signature: str, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Submits a replica's statement that it has caught up and holds its proposed key. Members forward it automatically. A proposal with enough approvals is then applied."""
-        return self._submit("governance", "ready", _given({"replica": replica, "height": height, "timeMs": time_ms, "header": header, "signature": signature}))
+        return self._call("governance", "ready", _given({"replica": replica, "height": height, "timeMs": time_ms, "header": header, "signature": signature}), idempotency_key, valid_until)
 
-    def retire_keys(self, *, organization: str, proposal: int, members: Sequence[str], is_last: bool) -> Submitted:
+    def retire_keys(self, *, organization: str, proposal: int, members: Sequence[str], is_last: bool, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Retires the members of an organization whose takeover is due, and installs the new admin once none are left. Replicas call this automatically. `isLast` confirms that the caller found no more members."""
-        return self._submit("governance", "retireKeys", _given({"organization": organization, "proposal": proposal, "members": members, "isLast": is_last}))
+        return self._call("governance", "retireKeys", _given({"organization": organization, "proposal": proposal, "members": members, "isLast": is_last}), idempotency_key, valid_until)
 
-    def upload(self, *, code: str, part: int, parts: int, text: str) -> Submitted:
+    def upload(self, *, code: str, part: int, parts: int, text: str, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Uploads one part of a file of code, which `code` names by its SHA-256. The last part completes the file."""
-        return self._submit("governance", "upload", _given({"code": code, "part": part, "parts": parts, "text": text}))
+        return self._call("governance", "upload", _given({"code": code, "part": part, "parts": parts, "text": text}), idempotency_key, valid_until)
 
     def view(self, *, id: int | None = None, confirmed: bool = False, fresh: bool = False) -> Answered:
         """One view with its replicas, proposal bounds and first height. Defaults to the newest."""
@@ -325,17 +328,17 @@ class Governance(_Calls[Submitted, Answered]):
 class Identity(_Calls[Submitted, Answered]):
     """Organizations, their roles, and the members and keys that act for them."""
 
-    def enroll(self, *, name: str, key_type: Literal["ed25519", "p256"], public_key: str, kind: Literal["admin", "operator", "client"]) -> Submitted:
+    def enroll(self, *, name: str, key_type: Literal["ed25519", "p256"], public_key: str, kind: Literal["admin", "operator", "client"], idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Enrolls a new member with a key in the caller's organization. Names and keys cannot be reused."""
-        return self._submit("identity", "enroll", _given({"name": name, "keyType": key_type, "publicKey": public_key, "kind": kind}))
+        return self._call("identity", "enroll", _given({"name": name, "keyType": key_type, "publicKey": public_key, "kind": kind}), idempotency_key, valid_until)
 
-    def retire(self, *, name: str) -> Submitted:
+    def retire(self, *, name: str, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Permanently retires a member of the caller's organization. The last admin cannot be retired."""
-        return self._submit("identity", "retire", _given({"name": name}))
+        return self._call("identity", "retire", _given({"name": name}), idempotency_key, valid_until)
 
-    def rotate(self, *, name: str, key_type: Literal["ed25519", "p256"], public_key: str) -> Submitted:
+    def rotate(self, *, name: str, key_type: Literal["ed25519", "p256"], public_key: str, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Replaces a member's key. Admins can do this for anyone in their organization, other members only for themselves. The old key is retired permanently."""
-        return self._submit("identity", "rotate", _given({"name": name, "keyType": key_type, "publicKey": public_key}))
+        return self._call("identity", "rotate", _given({"name": name, "keyType": key_type, "publicKey": public_key}), idempotency_key, valid_until)
 
     def organization(self, *, id: str, confirmed: bool = False, fresh: bool = False) -> Answered:
         """One organization with its roles."""
@@ -365,21 +368,21 @@ class Identity(_Calls[Submitted, Answered]):
 class Logbook(_Calls[Submitted, Answered]):
     """An immutable log of entries by category and subject, and the registry of digital calibration certificates."""
 
-    def append(self, *, category: str, subject: str, payload: str | None = None, payload_hash: str | None = None, references: Sequence[str] | None = None) -> Submitted:
+    def append(self, *, category: str, subject: str, payload: str | None = None, payload_hash: str | None = None, references: Sequence[str] | None = None, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Appends an entry permanently. The payload stays in the transaction, and the receipt contains its SHA-256."""
-        return self._submit("logbook", "append", _given({"category": category, "subject": subject, "payload": payload, "payloadHash": payload_hash, "references": references}))
+        return self._call("logbook", "append", _given({"category": category, "subject": subject, "payload": payload, "payloadHash": payload_hash, "references": references}), idempotency_key, valid_until)
 
-    def record(self, *, category: str, subject: str, payload: str | None = None, payload_hash: str | None = None, quantities: Sequence[LogbookRecordQuantities] | None = None, references: Sequence[str] | None = None) -> Submitted:
+    def record(self, *, category: str, subject: str, payload: str | None = None, payload_hash: str | None = None, quantities: Sequence[LogbookRecordQuantities] | None = None, references: Sequence[str] | None = None, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Appends a listed entry, which can be found by subject, category and time. Quantities must conform to the D-SI."""
-        return self._submit("logbook", "record", _given({"category": category, "subject": subject, "payload": payload, "payloadHash": payload_hash, "quantities": quantities, "references": references}))
+        return self._call("logbook", "record", _given({"category": category, "subject": subject, "payload": payload, "payloadHash": payload_hash, "quantities": quantities, "references": references}), idempotency_key, valid_until)
 
-    def register_dcc(self, *, identifier: str, hash: str, schema_version: str, laboratory: str, items: Sequence[LogbookRegisterDccItems], performed: LogbookRegisterDccPerformed, signature: Literal["valid", "none", "not-checked", "invalid"] | None = None, supersedes: str | None = None) -> Submitted:
+    def register_dcc(self, *, identifier: str, hash: str, schema_version: str, laboratory: str, items: Sequence[LogbookRegisterDccItems], performed: LogbookRegisterDccPerformed, signature: Literal["valid", "none", "not-checked", "invalid"] | None = None, supersedes: str | None = None, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Registers a digital calibration certificate by the hash of its file. It may supersede an earlier one, or correct a revoked one."""
-        return self._submit("logbook", "registerDcc", _given({"identifier": identifier, "hash": hash, "schemaVersion": schema_version, "laboratory": laboratory, "items": items, "performed": performed, "signature": signature, "supersedes": supersedes}))
+        return self._call("logbook", "registerDcc", _given({"identifier": identifier, "hash": hash, "schemaVersion": schema_version, "laboratory": laboratory, "items": items, "performed": performed, "signature": signature, "supersedes": supersedes}), idempotency_key, valid_until)
 
-    def revoke_dcc(self, *, identifier: str, organization: str | None = None, reason: str) -> Submitted:
+    def revoke_dcc(self, *, identifier: str, organization: str | None = None, reason: str, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Revokes a digital calibration certificate, giving a reason."""
-        return self._submit("logbook", "revokeDcc", _given({"identifier": identifier, "organization": organization, "reason": reason}))
+        return self._call("logbook", "revokeDcc", _given({"identifier": identifier, "organization": organization, "reason": reason}), idempotency_key, valid_until)
 
     def subjects(self, *, limit: int | None = None, after: str | None = None, confirmed: bool = False, fresh: bool = False) -> Answered:
         """Subjects of listed entries in ascending order, each with its entry count and latest entry."""
@@ -405,65 +408,65 @@ class Logbook(_Calls[Submitted, Answered]):
 class Measuring(_Calls[Submitted, Answered]):
     """Approved measuring software, the systems that use it, and reproducible results."""
 
-    def propose(self, *, software: str, version: str, algorithm: str, code_hash: str, parameters: MeasuringProposeParameters, certificate: str, certificate_hash: str | None = None, allowed_from: int | None = None, supersedes: str | None = None) -> Submitted:
+    def propose(self, *, software: str, version: str, algorithm: str, code_hash: str, parameters: MeasuringProposeParameters, certificate: str, certificate_hash: str | None = None, allowed_from: int | None = None, supersedes: str | None = None, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Proposes a version of legally relevant software: a built-in algorithm and its parameters."""
-        return self._submit("measuring", "propose", _given({"software": software, "version": version, "algorithm": algorithm, "codeHash": code_hash, "parameters": parameters, "certificate": certificate, "certificateHash": certificate_hash, "allowedFrom": allowed_from, "supersedes": supersedes}))
+        return self._call("measuring", "propose", _given({"software": software, "version": version, "algorithm": algorithm, "codeHash": code_hash, "parameters": parameters, "certificate": certificate, "certificateHash": certificate_hash, "allowedFrom": allowed_from, "supersedes": supersedes}), idempotency_key, valid_until)
 
-    def approve(self, *, software: str, version: str, code_hash: str, parameters_hash: str, device_parameters: Sequence[MeasuringApproveDeviceParameters] | None = None) -> Submitted:
+    def approve(self, *, software: str, version: str, code_hash: str, parameters_hash: str, device_parameters: Sequence[MeasuringApproveDeviceParameters] | None = None, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Approves a version on behalf of the caller's organization, citing the hashes and device parameters it examined."""
-        return self._submit("measuring", "approve", _given({"software": software, "version": version, "codeHash": code_hash, "parametersHash": parameters_hash, "deviceParameters": device_parameters}))
+        return self._call("measuring", "approve", _given({"software": software, "version": version, "codeHash": code_hash, "parametersHash": parameters_hash, "deviceParameters": device_parameters}), idempotency_key, valid_until)
 
-    def withdraw(self, *, software: str, version: str, reason: str) -> Submitted:
+    def withdraw(self, *, software: str, version: str, reason: str, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Withdraws a version. It cannot be used for new measurements, but its results stay reproducible. A manufacturer can withdraw its own pending proposal."""
-        return self._submit("measuring", "withdraw", _given({"software": software, "version": version, "reason": reason}))
+        return self._call("measuring", "withdraw", _given({"software": software, "version": version, "reason": reason}), idempotency_key, valid_until)
 
-    def register(self, *, system: str, software: str, operator: str | None = None, instrument: str | None = None) -> Submitted:
+    def register(self, *, system: str, software: str, operator: str | None = None, instrument: str | None = None, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Registers a measuring system with its software, its operator, and the instrument that must sign its raw data."""
-        return self._submit("measuring", "register", _given({"system": system, "software": software, "operator": operator, "instrument": instrument}))
+        return self._call("measuring", "register", _given({"system": system, "software": software, "operator": operator, "instrument": instrument}), idempotency_key, valid_until)
 
-    def retire(self, *, system: str, reason: str) -> Submitted:
+    def retire(self, *, system: str, reason: str, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Retires a measuring system. It accepts no new measurements, but its log is kept."""
-        return self._submit("measuring", "retire", _given({"system": system, "reason": reason}))
+        return self._call("measuring", "retire", _given({"system": system, "reason": reason}), idempotency_key, valid_until)
 
-    def measure(self, *, system: str, version: str, inputs: MeasuringMeasureInputs) -> Submitted:
+    def measure(self, *, system: str, version: str, inputs: MeasuringMeasureInputs, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Computes a result from a measuring system's raw data, using one version of its software."""
-        return self._submit("measuring", "measure", _given({"system": system, "version": version, "inputs": inputs}))
+        return self._call("measuring", "measure", _given({"system": system, "version": version, "inputs": inputs}), idempotency_key, valid_until)
 
-    def upload(self, *, code: str, part: int, parts: int, text: str) -> Submitted:
+    def upload(self, *, code: str, part: int, parts: int, text: str, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Uploads one part of a file of code, which `code` names by its SHA-256. The last part completes the file."""
-        return self._submit("measuring", "upload", _given({"code": code, "part": part, "parts": parts, "text": text}))
+        return self._call("measuring", "upload", _given({"code": code, "part": part, "parts": parts, "text": text}), idempotency_key, valid_until)
 
-    def propose_code(self, *, software: str, version: str, code_hash: str, parameters: str, certificate: str, certificate_hash: str | None = None, allowed_from: int | None = None, supersedes: str | None = None) -> Submitted:
+    def propose_code(self, *, software: str, version: str, code_hash: str, parameters: str, certificate: str, certificate_hash: str | None = None, allowed_from: int | None = None, supersedes: str | None = None, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Proposes a version whose algorithm is an uploaded code file. Its parameters are a JSON object, encoded as a string."""
-        return self._submit("measuring", "proposeCode", _given({"software": software, "version": version, "codeHash": code_hash, "parameters": parameters, "certificate": certificate, "certificateHash": certificate_hash, "allowedFrom": allowed_from, "supersedes": supersedes}))
+        return self._call("measuring", "proposeCode", _given({"software": software, "version": version, "codeHash": code_hash, "parameters": parameters, "certificate": certificate, "certificateHash": certificate_hash, "allowedFrom": allowed_from, "supersedes": supersedes}), idempotency_key, valid_until)
 
-    def measure_signed(self, *, system: str, version: str, inputs: MeasuringMeasureSignedInputs, signed: MeasuringMeasureSignedSigned) -> Submitted:
+    def measure_signed(self, *, system: str, version: str, inputs: MeasuringMeasureSignedInputs, signed: MeasuringMeasureSignedSigned, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Computes a result with a built-in algorithm, from raw data signed by the system's instrument."""
-        return self._submit("measuring", "measureSigned", _given({"system": system, "version": version, "inputs": inputs, "signed": signed}))
+        return self._call("measuring", "measureSigned", _given({"system": system, "version": version, "inputs": inputs, "signed": signed}), idempotency_key, valid_until)
 
-    def measure_code(self, *, system: str, version: str, inputs: str, signed: MeasuringMeasureCodeSigned | None = None) -> Submitted:
+    def measure_code(self, *, system: str, version: str, inputs: str, signed: MeasuringMeasureCodeSigned | None = None, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Computes a result with a custom algorithm. The raw data is a JSON object, encoded as a string."""
-        return self._submit("measuring", "measureCode", _given({"system": system, "version": version, "inputs": inputs, "signed": signed}))
+        return self._call("measuring", "measureCode", _given({"system": system, "version": version, "inputs": inputs, "signed": signed}), idempotency_key, valid_until)
 
-    def upload_file(self, *, hash: str, bytes: int, part: int, data: str) -> Submitted:
+    def upload_file(self, *, hash: str, bytes: int, part: int, data: str, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Uploads one 32 KiB part of a program or a test vector, in base64. The file is named by its SHA-256."""
-        return self._submit("measuring", "uploadFile", _given({"hash": hash, "bytes": bytes, "part": part, "data": data}))
+        return self._call("measuring", "uploadFile", _given({"hash": hash, "bytes": bytes, "part": part, "data": data}), idempotency_key, valid_until)
 
-    def complete_file(self, *, hash: str) -> Submitted:
+    def complete_file(self, *, hash: str, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Checks that the uploaded parts of a file match its hash. After that, they cannot change."""
-        return self._submit("measuring", "completeFile", _given({"hash": hash}))
+        return self._call("measuring", "completeFile", _given({"hash": hash}), idempotency_key, valid_until)
 
-    def propose_program(self, *, software: str, version: str, code_hash: str, parameters: str, source_hash: str, vectors: Sequence[MeasuringProposeProgramVectors], certificate: str, certificate_hash: str | None = None, allowed_from: int | None = None, supersedes: str | None = None, profile: Literal[1] | None = None, device_parameters: Sequence[MeasuringProposeProgramDeviceParameters] | None = None) -> Submitted:
+    def propose_program(self, *, software: str, version: str, code_hash: str, parameters: str, source_hash: str, vectors: Sequence[MeasuringProposeProgramVectors], certificate: str, certificate_hash: str | None = None, allowed_from: int | None = None, supersedes: str | None = None, profile: Literal[1] | None = None, device_parameters: Sequence[MeasuringProposeProgramDeviceParameters] | None = None, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Proposes a version whose algorithm is an uploaded program, with its profile, device parameters, test vectors and the hash of its source archive."""
-        return self._submit("measuring", "proposeProgram", _given({"software": software, "version": version, "codeHash": code_hash, "parameters": parameters, "sourceHash": source_hash, "vectors": vectors, "certificate": certificate, "certificateHash": certificate_hash, "allowedFrom": allowed_from, "supersedes": supersedes, "profile": profile, "deviceParameters": device_parameters}))
+        return self._call("measuring", "proposeProgram", _given({"software": software, "version": version, "codeHash": code_hash, "parameters": parameters, "sourceHash": source_hash, "vectors": vectors, "certificate": certificate, "certificateHash": certificate_hash, "allowedFrom": allowed_from, "supersedes": supersedes, "profile": profile, "deviceParameters": device_parameters}), idempotency_key, valid_until)
 
-    def measure_attested(self, *, system: str, version: str, input_hash: str, signed: MeasuringMeasureAttestedSigned | None = None, attested: MeasuringMeasureAttestedAttested | None = None) -> Submitted:
+    def measure_attested(self, *, system: str, version: str, input_hash: str, signed: MeasuringMeasureAttestedSigned | None = None, attested: MeasuringMeasureAttestedAttested | None = None, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Records a program's result that voters have attested, or an attempt with a version that is not in force."""
-        return self._submit("measuring", "measureAttested", _given({"system": system, "version": version, "inputHash": input_hash, "signed": signed, "attested": attested}))
+        return self._call("measuring", "measureAttested", _given({"system": system, "version": version, "inputHash": input_hash, "signed": signed, "attested": attested}), idempotency_key, valid_until)
 
-    def calibrate(self, *, system: str, version: str, values: str, reason: str) -> Submitted:
+    def calibrate(self, *, system: str, version: str, values: str, reason: str, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Sets device values of a system's instrument, within the ranges of an approved version. The values are a JSON object, encoded as a string."""
-        return self._submit("measuring", "calibrate", _given({"system": system, "version": version, "values": values, "reason": reason}))
+        return self._call("measuring", "calibrate", _given({"system": system, "version": version, "values": values, "reason": reason}), idempotency_key, valid_until)
 
     def algorithms(self, *, confirmed: bool = False, fresh: bool = False) -> Answered:
         """This release's algorithms and their code hashes."""
@@ -501,97 +504,97 @@ class Measuring(_Calls[Submitted, Answered]):
 class Pki(_Calls[Submitted, Answered]):
     """The key lifecycle of measuring instruments, and the records they sign."""
 
-    def approve_type(self, *, approval: str, type: str, manufacturer: str, document_hash: str, valid_until_ms: int | None = None) -> Submitted:
+    def approve_type(self, *, approval: str, type: str, manufacturer: str, document_hash: str, valid_until_ms: int | None = None, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Records a type approval for a manufacturer's instruments."""
-        return self._submit("pki", "approveType", _given({"approval": approval, "type": type, "manufacturer": manufacturer, "documentHash": document_hash, "validUntilMs": valid_until_ms}))
+        return self._call("pki", "approveType", _given({"approval": approval, "type": type, "manufacturer": manufacturer, "documentHash": document_hash, "validUntilMs": valid_until_ms}), idempotency_key, valid_until)
 
-    def withdraw_type(self, *, approval: str, reason: str) -> Submitted:
+    def withdraw_type(self, *, approval: str, reason: str, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Withdraws a type approval. No further instruments can be registered under it. Registered ones are not affected."""
-        return self._submit("pki", "withdrawType", _given({"approval": approval, "reason": reason}))
+        return self._call("pki", "withdrawType", _given({"approval": approval, "reason": reason}), idempotency_key, valid_until)
 
-    def propose(self, *, instrument: str, type: str, pem: str | None = None, public_key: str | None = None, curve: Literal["p256", "p384", "p521", "secp256k1", "brainpoolP256r1", "brainpoolP384r1", "brainpoolP512r1", "secp192r1", "secp192k1", "ed25519"] | None = None, possession: str | None = None, record: PkiProposeRecord | None = None, valid_until_ms: int | None = None, operator: str | None = None, approval: str | None = None, serial: str | None = None, seals: Sequence[str] | None = None, usages: Sequence[Literal["measure", "software", "config", "tls"]] | None = None) -> Submitted:
+    def propose(self, *, instrument: str, type: str, pem: str | None = None, public_key: str | None = None, curve: Literal["p256", "p384", "p521", "secp256k1", "brainpoolP256r1", "brainpoolP384r1", "brainpoolP512r1", "secp192r1", "secp192k1", "ed25519"] | None = None, possession: str | None = None, record: PkiProposeRecord | None = None, valid_until_ms: int | None = None, operator: str | None = None, approval: str | None = None, serial: str | None = None, seals: Sequence[str] | None = None, usages: Sequence[Literal["measure", "software", "config", "tls"]] | None = None, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Registers an instrument with its key. Instruments cannot be overwritten. Without a proof of possession, an authority must attest the key before it becomes active."""
-        return self._submit("pki", "propose", _given({"instrument": instrument, "type": type, "pem": pem, "publicKey": public_key, "curve": curve, "possession": possession, "record": record, "validUntilMs": valid_until_ms, "operator": operator, "approval": approval, "serial": serial, "seals": seals, "usages": usages}))
+        return self._call("pki", "propose", _given({"instrument": instrument, "type": type, "pem": pem, "publicKey": public_key, "curve": curve, "possession": possession, "record": record, "validUntilMs": valid_until_ms, "operator": operator, "approval": approval, "serial": serial, "seals": seals, "usages": usages}), idempotency_key, valid_until)
 
-    def add_key(self, *, instrument: str, pem: str | None = None, public_key: str | None = None, curve: Literal["p256", "p384", "p521", "secp256k1", "brainpoolP256r1", "brainpoolP384r1", "brainpoolP512r1", "secp192r1", "secp192k1", "ed25519"] | None = None, possession: str | None = None, record: PkiAddKeyRecord | None = None, valid_until_ms: int | None = None, usages: Sequence[Literal["measure", "software", "config", "tls"]] | None = None) -> Submitted:
+    def add_key(self, *, instrument: str, pem: str | None = None, public_key: str | None = None, curve: Literal["p256", "p384", "p521", "secp256k1", "brainpoolP256r1", "brainpoolP384r1", "brainpoolP512r1", "secp192r1", "secp192k1", "ed25519"] | None = None, possession: str | None = None, record: PkiAddKeyRecord | None = None, valid_until_ms: int | None = None, usages: Sequence[Literal["measure", "software", "config", "tls"]] | None = None, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Proposes another key for a registered instrument, either for another usage or to succeed a key that is no longer valid."""
-        return self._submit("pki", "addKey", _given({"instrument": instrument, "pem": pem, "publicKey": public_key, "curve": curve, "possession": possession, "record": record, "validUntilMs": valid_until_ms, "usages": usages}))
+        return self._call("pki", "addKey", _given({"instrument": instrument, "pem": pem, "publicKey": public_key, "curve": curve, "possession": possession, "record": record, "validUntilMs": valid_until_ms, "usages": usages}), idempotency_key, valid_until)
 
-    def endorse(self, *, instrument: str, key: int | None = None, attested: Literal["instrument", "register"] | None = None, since_ms: int | None = None) -> Submitted:
+    def endorse(self, *, instrument: str, key: int | None = None, attested: Literal["instrument", "register"] | None = None, since_ms: int | None = None, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Endorses a proposed key on behalf of the caller's organization. The key becomes active once it has enough endorsements. An endorsement can attest that the key belongs to the instrument, and since when."""
-        return self._submit("pki", "endorse", _given({"instrument": instrument, "key": key, "attested": attested, "sinceMs": since_ms}))
+        return self._call("pki", "endorse", _given({"instrument": instrument, "key": key, "attested": attested, "sinceMs": since_ms}), idempotency_key, valid_until)
 
-    def suspend(self, *, instrument: str, key: int | None = None, reason: str, since_ms: int | None = None) -> Submitted:
+    def suspend(self, *, instrument: str, key: int | None = None, reason: str, since_ms: int | None = None, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Suspends a key, or an instrument with all its keys, as of the block or an earlier time, until it is resumed."""
-        return self._submit("pki", "suspend", _given({"instrument": instrument, "key": key, "reason": reason, "sinceMs": since_ms}))
+        return self._call("pki", "suspend", _given({"instrument": instrument, "key": key, "reason": reason, "sinceMs": since_ms}), idempotency_key, valid_until)
 
-    def resume(self, *, instrument: str, key: int | None = None, reason: str | None = None) -> Submitted:
+    def resume(self, *, instrument: str, key: int | None = None, reason: str | None = None, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Lifts the suspension of a key or an instrument."""
-        return self._submit("pki", "resume", _given({"instrument": instrument, "key": key, "reason": reason}))
+        return self._call("pki", "resume", _given({"instrument": instrument, "key": key, "reason": reason}), idempotency_key, valid_until)
 
-    def rotate(self, *, instrument: str, key: int | None = None, pem: str | None = None, public_key: str | None = None, curve: Literal["p256", "p384", "p521", "secp256k1", "brainpoolP256r1", "brainpoolP384r1", "brainpoolP512r1", "secp192r1", "secp192k1", "ed25519"] | None = None, possession: str | None = None, record: PkiRotateRecord | None = None, valid_until_ms: int | None = None, co_signature: str) -> Submitted:
+    def rotate(self, *, instrument: str, key: int | None = None, pem: str | None = None, public_key: str | None = None, curve: Literal["p256", "p384", "p521", "secp256k1", "brainpoolP256r1", "brainpoolP384r1", "brainpoolP512r1", "secp192r1", "secp192k1", "ed25519"] | None = None, possession: str | None = None, record: PkiRotateRecord | None = None, valid_until_ms: int | None = None, co_signature: str, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Replaces an active key with a new one, co-signed by the old key. The new key becomes active and the old one is retired immediately."""
-        return self._submit("pki", "rotate", _given({"instrument": instrument, "key": key, "pem": pem, "publicKey": public_key, "curve": curve, "possession": possession, "record": record, "validUntilMs": valid_until_ms, "coSignature": co_signature}))
+        return self._call("pki", "rotate", _given({"instrument": instrument, "key": key, "pem": pem, "publicKey": public_key, "curve": curve, "possession": possession, "record": record, "validUntilMs": valid_until_ms, "coSignature": co_signature}), idempotency_key, valid_until)
 
-    def emergency_rotate(self, *, instrument: str, key: int | None = None, pem: str | None = None, public_key: str | None = None, curve: Literal["p256", "p384", "p521", "secp256k1", "brainpoolP256r1", "brainpoolP384r1", "brainpoolP512r1", "secp192r1", "secp192k1", "ed25519"] | None = None, possession: str | None = None, record: PkiEmergencyRotateRecord | None = None, valid_until_ms: int | None = None, attested: Literal["instrument", "register"] | None = None, reason: str, invalid_since_ms: int) -> Submitted:
+    def emergency_rotate(self, *, instrument: str, key: int | None = None, pem: str | None = None, public_key: str | None = None, curve: Literal["p256", "p384", "p521", "secp256k1", "brainpoolP256r1", "brainpoolP384r1", "brainpoolP512r1", "secp192r1", "secp192k1", "ed25519"] | None = None, possession: str | None = None, record: PkiEmergencyRotateRecord | None = None, valid_until_ms: int | None = None, attested: Literal["instrument", "register"] | None = None, reason: str, invalid_since_ms: int, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Replaces a compromised key on the authority's decision. The old key is revoked and the new one becomes active immediately."""
-        return self._submit("pki", "emergencyRotate", _given({"instrument": instrument, "key": key, "pem": pem, "publicKey": public_key, "curve": curve, "possession": possession, "record": record, "validUntilMs": valid_until_ms, "attested": attested, "reason": reason, "invalidSinceMs": invalid_since_ms}))
+        return self._call("pki", "emergencyRotate", _given({"instrument": instrument, "key": key, "pem": pem, "publicKey": public_key, "curve": curve, "possession": possession, "record": record, "validUntilMs": valid_until_ms, "attested": attested, "reason": reason, "invalidSinceMs": invalid_since_ms}), idempotency_key, valid_until)
 
-    def revoke(self, *, instrument: str, key: int | None = None, reason: str, invalid_since_ms: int) -> Submitted:
+    def revoke(self, *, instrument: str, key: int | None = None, reason: str, invalid_since_ms: int, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Revokes a key as of the block time or earlier. A later revocation can only move that time back."""
-        return self._submit("pki", "revoke", _given({"instrument": instrument, "key": key, "reason": reason, "invalidSinceMs": invalid_since_ms}))
+        return self._call("pki", "revoke", _given({"instrument": instrument, "key": key, "reason": reason, "invalidSinceMs": invalid_since_ms}), idempotency_key, valid_until)
 
-    def retire(self, *, instrument: str, key: int | None = None, reason: str | None = None) -> Submitted:
+    def retire(self, *, instrument: str, key: int | None = None, reason: str | None = None, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Retires a key, for example because the instrument is out of service. Earlier signatures stay valid."""
-        return self._submit("pki", "retire", _given({"instrument": instrument, "key": key, "reason": reason}))
+        return self._call("pki", "retire", _given({"instrument": instrument, "key": key, "reason": reason}), idempotency_key, valid_until)
 
-    def break_seal(self, *, instrument: str, reason: str, since_ms: int | None = None) -> Submitted:
+    def break_seal(self, *, instrument: str, reason: str, since_ms: int | None = None, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Records that a seal was broken in a repair or an inspection. The instrument may not measure until the seal is renewed."""
-        return self._submit("pki", "breakSeal", _given({"instrument": instrument, "reason": reason, "sinceMs": since_ms}))
+        return self._call("pki", "breakSeal", _given({"instrument": instrument, "reason": reason, "sinceMs": since_ms}), idempotency_key, valid_until)
 
-    def renew_seal(self, *, instrument: str, seals: Sequence[str], reason: str | None = None) -> Submitted:
+    def renew_seal(self, *, instrument: str, seals: Sequence[str], reason: str | None = None, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Records the seals of a new verification. They replace all previous seals."""
-        return self._submit("pki", "renewSeal", _given({"instrument": instrument, "seals": seals, "reason": reason}))
+        return self._call("pki", "renewSeal", _given({"instrument": instrument, "seals": seals, "reason": reason}), idempotency_key, valid_until)
 
-    def anchor(self, *, instrument: str, key: int | None = None, format: Literal["etalon-1", "etalon-2", "fabpki", "ocmf", "jws", "alfen", "pcdf", "sml", "mennekes", "signed-meter-value"], message: str, signature: str | None = None, counter: int | None = None, time_ms: int | None = None, clock: Literal["unknown", "informative", "relative", "synchronized"] | None = None) -> Submitted:
+    def anchor(self, *, instrument: str, key: int | None = None, format: Literal["etalon-1", "etalon-2", "fabpki", "ocmf", "jws", "alfen", "pcdf", "sml", "mennekes", "signed-meter-value"], message: str, signature: str | None = None, counter: int | None = None, time_ms: int | None = None, clock: Literal["unknown", "informative", "relative", "synchronized"] | None = None, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Anchors one signed record from an instrument. Counters must increase. Gaps are reported and replays are refused."""
-        return self._submit("pki", "anchor", _given({"instrument": instrument, "key": key, "format": format, "message": message, "signature": signature, "counter": counter, "timeMs": time_ms, "clock": clock}))
+        return self._call("pki", "anchor", _given({"instrument": instrument, "key": key, "format": format, "message": message, "signature": signature, "counter": counter, "timeMs": time_ms, "clock": clock}), idempotency_key, valid_until)
 
-    def anchor_batch(self, *, instrument: str, key: int | None = None, root: str, count: int, first_counter: int, last_counter: int, stream: Literal["record", "ocmf-T", "ocmf-F"] | None = None, signature: str | None = None) -> Submitted:
+    def anchor_batch(self, *, instrument: str, key: int | None = None, root: str, count: int, first_counter: int, last_counter: int, stream: Literal["record", "ocmf-T", "ocmf-F"] | None = None, signature: str | None = None, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Anchors a batch of records signed with one key, using their RFC 6962 tree root and counter range."""
-        return self._submit("pki", "anchorBatch", _given({"instrument": instrument, "key": key, "root": root, "count": count, "firstCounter": first_counter, "lastCounter": last_counter, "stream": stream, "signature": signature}))
+        return self._call("pki", "anchorBatch", _given({"instrument": instrument, "key": key, "root": root, "count": count, "firstCounter": first_counter, "lastCounter": last_counter, "stream": stream, "signature": signature}), idempotency_key, valid_until)
 
-    def anchor_records(self, *, root: str, count: int) -> Submitted:
+    def anchor_records(self, *, root: str, count: int, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Anchors records from any instruments by their RFC 6962 tree root. Checks neither signatures nor counters."""
-        return self._submit("pki", "anchorRecords", _given({"root": root, "count": count}))
+        return self._call("pki", "anchorRecords", _given({"root": root, "count": count}), idempotency_key, valid_until)
 
-    def open_archive(self, *, archive: int, id: str) -> Submitted:
+    def open_archive(self, *, archive: int, id: str, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Opens the calling organization's next archive, and ends its current one. `archive` is the new number."""
-        return self._submit("pki", "openArchive", _given({"archive": archive, "id": id}))
+        return self._call("pki", "openArchive", _given({"archive": archive, "id": id}), idempotency_key, valid_until)
 
-    def close_archive(self, *, id: str, closing: int, previous: str, root: str) -> Submitted:
+    def close_archive(self, *, id: str, closing: int, previous: str, root: str, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Adds the next closing to the current archive with this `id`. `previous` is the previous closing's root, or zeros."""
-        return self._submit("pki", "closeArchive", _given({"id": id, "closing": closing, "previous": previous, "root": root}))
+        return self._call("pki", "closeArchive", _given({"id": id, "closing": closing, "previous": previous, "root": root}), idempotency_key, valid_until)
 
-    def set_verification(self, *, instrument: str, since_ms: int | None = None, until_ms: int, reason: str | None = None) -> Submitted:
+    def set_verification(self, *, instrument: str, since_ms: int | None = None, until_ms: int, reason: str | None = None, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Sets an instrument's verification period. From its start, it overrides all periods set earlier."""
-        return self._submit("pki", "setVerification", _given({"instrument": instrument, "sinceMs": since_ms, "untilMs": until_ms, "reason": reason}))
+        return self._call("pki", "setVerification", _given({"instrument": instrument, "sinceMs": since_ms, "untilMs": until_ms, "reason": reason}), idempotency_key, valid_until)
 
-    def transfer(self, *, instrument: str, operator: str, reason: str | None = None) -> Submitted:
+    def transfer(self, *, instrument: str, operator: str, reason: str | None = None, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Transfers an instrument to another operator, as of the block. The caller must be its operator or an NMI."""
-        return self._submit("pki", "transfer", _given({"instrument": instrument, "operator": operator, "reason": reason}))
+        return self._call("pki", "transfer", _given({"instrument": instrument, "operator": operator, "reason": reason}), idempotency_key, valid_until)
 
-    def exchange(self, *, instrument: str, successor: str, since_ms: int, reason: str | None = None) -> Submitted:
+    def exchange(self, *, instrument: str, successor: str, since_ms: int, reason: str | None = None, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Records that `successor` replaced an instrument at a given time, and retires the old one's keys just after that. The caller must operate both."""
-        return self._submit("pki", "exchange", _given({"instrument": instrument, "successor": successor, "sinceMs": since_ms, "reason": reason}))
+        return self._call("pki", "exchange", _given({"instrument": instrument, "successor": successor, "sinceMs": since_ms, "reason": reason}), idempotency_key, valid_until)
 
-    def correct_serial(self, *, instrument: str, serial: str, reason: str) -> Submitted:
+    def correct_serial(self, *, instrument: str, serial: str, reason: str, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Corrects an instrument's serial number for all its records. The history keeps the previous one."""
-        return self._submit("pki", "correctSerial", _given({"instrument": instrument, "serial": serial, "reason": reason}))
+        return self._call("pki", "correctSerial", _given({"instrument": instrument, "serial": serial, "reason": reason}), idempotency_key, valid_until)
 
-    def correct_endorsement(self, *, instrument: str, key: int | None = None, since_ms: int, reason: str) -> Submitted:
+    def correct_endorsement(self, *, instrument: str, key: int | None = None, since_ms: int, reason: str, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Corrects when a key came into use, in the calling organization's endorsement. The latest time among all endorsements applies."""
-        return self._submit("pki", "correctEndorsement", _given({"instrument": instrument, "key": key, "sinceMs": since_ms, "reason": reason}))
+        return self._call("pki", "correctEndorsement", _given({"instrument": instrument, "key": key, "sinceMs": since_ms, "reason": reason}), idempotency_key, valid_until)
 
     def instrument(self, *, instrument: str, confirmed: bool = False, fresh: bool = False) -> Answered:
         """An instrument with its history and its keys, their status and last counters."""
@@ -645,37 +648,37 @@ class Pki(_Calls[Submitted, Answered]):
 class Privacy(_Calls[Submitted, Answered]):
     """Sums of encrypted readings, and confidential documents with selective disclosure."""
 
-    def register_key(self, *, key: str, n: str, g: str | None = None, n_squared: str | None = None, roots: Sequence[str]) -> Submitted:
+    def register_key(self, *, key: str, n: str, g: str | None = None, n_squared: str | None = None, roots: Sequence[str], idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Registers a public Paillier key with the proof that a sum has only one valid opening."""
-        return self._submit("privacy", "registerKey", _given({"key": key, "n": n, "g": g, "nSquared": n_squared, "roots": roots}))
+        return self._call("privacy", "registerKey", _given({"key": key, "n": n, "g": g, "nSquared": n_squared, "roots": roots}), idempotency_key, valid_until)
 
-    def create_cohort(self, *, cohort: str, key: str, minimum: int, value_max: int, unit: str) -> Submitted:
+    def create_cohort(self, *, cohort: str, key: str, minimum: int, value_max: int, unit: str, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Creates a cohort: a sum with its key, minimum number of contributions, and unit."""
-        return self._submit("privacy", "createCohort", _given({"cohort": cohort, "key": key, "minimum": minimum, "valueMax": value_max, "unit": unit}))
+        return self._call("privacy", "createCohort", _given({"cohort": cohort, "key": key, "minimum": minimum, "valueMax": value_max, "unit": unit}), idempotency_key, valid_until)
 
-    def contribute(self, *, cohort: str, meter: str, ciphertext: str, signature: str) -> Submitted:
+    def contribute(self, *, cohort: str, meter: str, ciphertext: str, signature: str, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Adds an encrypted value signed by the meter."""
-        return self._submit("privacy", "contribute", _given({"cohort": cohort, "meter": meter, "ciphertext": ciphertext, "signature": signature}))
+        return self._call("privacy", "contribute", _given({"cohort": cohort, "meter": meter, "ciphertext": ciphertext, "signature": signature}), idempotency_key, valid_until)
 
-    def close_cohort(self, *, cohort: str) -> Submitted:
+    def close_cohort(self, *, cohort: str, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Closes a cohort with enough contributions. The product of its ciphertexts is final."""
-        return self._submit("privacy", "closeCohort", _given({"cohort": cohort}))
+        return self._call("privacy", "closeCohort", _given({"cohort": cohort}), idempotency_key, valid_until)
 
-    def open_cohort(self, *, cohort: str, sum: str, randomness: str) -> Submitted:
+    def open_cohort(self, *, cohort: str, sum: str, randomness: str, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Publishes the sum of a closed cohort with the randomness that proves it."""
-        return self._submit("privacy", "openCohort", _given({"cohort": cohort, "sum": sum, "randomness": randomness}))
+        return self._call("privacy", "openCohort", _given({"cohort": cohort, "sum": sum, "randomness": randomness}), idempotency_key, valid_until)
 
-    def register_recipient(self, *, public_key: str) -> Submitted:
+    def register_recipient(self, *, public_key: str, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Registers the caller's X25519 key, which encrypts the keys of confidential documents. It replaces the previous one."""
-        return self._submit("privacy", "registerRecipient", _given({"publicKey": public_key}))
+        return self._call("privacy", "registerRecipient", _given({"publicKey": public_key}), idempotency_key, valid_until)
 
-    def publish(self, *, document: str, ciphertext_hash: str, ciphertext: str | None = None, root: str, fields: int, recipients: Sequence[PrivacyPublishRecipients]) -> Submitted:
+    def publish(self, *, document: str, ciphertext_hash: str, ciphertext: str | None = None, root: str, fields: int, recipients: Sequence[PrivacyPublishRecipients], idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Commits to a confidential document: hash of the ciphertext, Merkle root of its salted fields, and recipients."""
-        return self._submit("privacy", "publish", _given({"document": document, "ciphertextHash": ciphertext_hash, "ciphertext": ciphertext, "root": root, "fields": fields, "recipients": recipients}))
+        return self._call("privacy", "publish", _given({"document": document, "ciphertextHash": ciphertext_hash, "ciphertext": ciphertext, "root": root, "fields": fields, "recipients": recipients}), idempotency_key, valid_until)
 
-    def destroy_key(self, *, document: str) -> Submitted:
+    def destroy_key(self, *, document: str, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """States that the caller has destroyed its key to a document. The document is erased once all holders have done so."""
-        return self._submit("privacy", "destroyKey", _given({"document": document}))
+        return self._call("privacy", "destroyKey", _given({"document": document}), idempotency_key, valid_until)
 
     def key(self, *, key: str, confirmed: bool = False, fresh: bool = False) -> Answered:
         """A public Paillier key."""
