@@ -6,31 +6,39 @@ import type { Digest } from '../../protocol/types/index.js'
  * @limit transactions: `replica/busy`
  */
 export const WAITING_MAX = 32_768
-/** Number of waiting transactions that is accepted at any speed, so that a burst after a quiet time is accepted. */
+/**
+ * Minimum capacity in transactions, whatever the measured throughput, so that a burst after an idle period is accepted.
+ */
 const WAITING_MIN = 1_024
 /**
  * Time a replica would need to order its accepted transactions, at its own rate or the voters' average, whichever is higher.
  * @limit ms: Further ones are queued. `replica.submit` and `wait=accepted` get `replica/busy`.
  */
 const QUEUE_MS_MAX = 500
-/** Minimum period of a measurement of the speed, ms. */
+/** Minimum interval over which throughput is measured, in ms. */
 const PERIOD_MS_MIN = 500
 /** Shortest time after which a refused client may retry, ms. */
 const RETRY_MS_MIN = 250
 /** Longest time after which a refused client may retry, ms. */
 const RETRY_MS_MAX = 2_000
 
-/** Share of the queue for new transactions while refused ones are to return. The rest is for those. */
+/**
+ * Fraction of the capacity that new transactions may use while refused ones are expected to retry. The rest is reserved
+ * for those retries.
+ */
 const NEW_SHARE = 0.5
 /** Maximum number of refused transactions that are remembered. */
 const REFUSED_MAX = 16_384
 
 /**
- * Limits the accepted transactions by time. By Little's law, a new transaction waits for as long as the replica needs to
- * finish the ones before it, at its current speed.
+ * Admission control: limits the accepted transactions to what the replica can finish in `QUEUE_MS_MAX` at its current
+ * throughput (Little's law).
  *
- * Callers that cannot wait in the `Backlog` are refused. They retry less often the more of them there are, so that refusals
- * cost little. Part of the capacity is reserved for them, because new callers would always get there first.
+ * Callers that cannot wait in the `Backlog` are refused. The more refusals there are, the longer they are told to wait.
+ * Part of the capacity is reserved for their retries, which would otherwise always lose to new callers.
+ *
+ * Invariant: `capacity` stays between `WAITING_MIN` and `WAITING_MAX`, and at most `REFUSED_MAX` refusals are
+ * remembered.
  */
 export class Admission {
   readonly #clock: Pick<Clock, 'monotonicMs'>
@@ -38,7 +46,7 @@ export class Admission {
   #speed = 0
   #retryMs = RETRY_MS_MIN
   #sinceMs: number
-  /** Numbers in this period. */
+  /** Counters for the current measurement interval. */
   #finished = 0
   #equalShare = 0
   #refused = 0
@@ -50,10 +58,10 @@ export class Admission {
   }
 
   /**
-   * Notes a final block.
-   * @param count transactions whose clients got their receipts here
-   * @param equalShare transactions of the block per voter. Under overload, a replica's speed follows from its capacity,
-   *   so without this floor, one that fell behind the others would never recover.
+   * Updates the throughput estimate for a final block.
+   * @param count the block's transactions that were submitted to this replica
+   * @param equalShare the block's transactions divided by the number of voters, used as a floor. Under overload,
+   * throughput depends on capacity, so a replica that fell behind the others would otherwise never recover
    */
   finished(count: number, equalShare = 0): void {
     this.#finished += count
@@ -83,9 +91,10 @@ export class Admission {
   }
 
   /**
-   * @param waiting number of transactions that clients await here
-   * @param uplinkShare their size, as a share of what the uplink can send in time
-   * @returns the time after which the client may retry, ms, or nothing if the transaction is accepted
+   * Decides whether to admit a transaction.
+   * @param waiting the number of transactions already pending
+   * @param uplinkShare their size, as a fraction of what the uplink can send in time
+   * @returns the retry delay in ms, or `undefined` if the transaction is admitted
    */
   refusal(id: Digest, waiting: number, uplinkShare = 0): number | undefined {
     const isReturning = this.#returning.delete(id)

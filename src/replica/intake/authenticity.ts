@@ -8,7 +8,11 @@ import type { ViewInForce } from '../ordering/view-schedule.js'
 /** Maximum number of remembered certificates. */
 const PROVEN_MAX = 1_024
 
-/** Verifies signatures of replicas: in messages with all nested ones, and in certificates. */
+/**
+ * Verifies replicas' signatures on messages, nested messages and certificates, and caches the valid certificates.
+ *
+ * Invariant: a cache hit requires the same view and exactly the same certificate, including its signatures.
+ */
 export class Authenticity {
   readonly #context: ReplicaContext
   /** Fingerprints of valid certificates, so that each is verified once. */
@@ -82,7 +86,7 @@ export class Authenticity {
   }
 }
 
-/** Covers the whole certificate, so a modified certificate is verified again. */
+/** Returns a certificate's cache key. It includes every field, so a modified certificate is verified again. */
 function fingerprintOf(certificate: Certificate, { hash }: ViewInForce): string {
   const { kind, view, cid: height, regency, digest, signatures } = certificate
   const header = certificate.kind === 'accept' ? certificate.header : ''

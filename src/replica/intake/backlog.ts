@@ -19,7 +19,7 @@ export const BACKLOG_MS_MAX = 4_000
 const ENTRY_BYTES = 1_024
 const WARNING_INTERVAL_MS = 60_000
 
-/** A transaction as a client sent it. Those of one message share their callback. */
+/** A transaction as a client sent it. All transactions from one message share a callback. */
 export interface Submission {
   readonly bytes: Uint8Array
   readonly submitter: Submitter
@@ -28,10 +28,16 @@ export interface Submission {
   readonly sinceMs: number
 }
 
-/** A program in plain JavaScript can submit anything. That is refused later, with an outcome. */
+/**
+ * Returns a submission's size, or 0 if an untyped caller passed something other than bytes. Such input is refused
+ * later.
+ */
 export const sizeOf = ({ bytes }: Submission): number => (ArrayBuffer.isView(bytes) ? bytes.byteLength : 0)
 
-/** A submission whose turn is denied is still answered if the replica knows its transaction. */
+/**
+ * How a submission leaves the backlog. A denied one still gets its real outcome if the replica already knows the
+ * transaction.
+ */
 export type Turn = 'granted' | 'denied'
 
 interface BacklogModules extends Pick<ReplicaModules, 'clock' | 'counters' | 'logger'> {
@@ -39,8 +45,12 @@ interface BacklogModules extends Pick<ReplicaModules, 'clock' | 'counters' | 'lo
 }
 
 /**
- * Makes clients wait for their turn under overload. If they were refused instead, their retries would compete with new
+ * Queues client submissions fairly under overload. If they were refused instead, their retries would compete with new
  * transactions, and some would starve.
+ *
+ * Invariants:
+ * - Every submission is passed on exactly once, either granted or denied.
+ * - A new submission bypasses the queue only if the queue is empty.
  */
 export class Backlog {
   readonly #modules: BacklogModules
@@ -90,14 +100,14 @@ export class Backlog {
   #enqueue(submission: Submission): boolean {
     const { client, address, connection = 0 } = submission.submitter
     const name = client === undefined ? `address ${address}` : `client ${client}`
-    // A view would keep its whole message in memory.
+    // Copy the bytes, because a view would keep the whole message in memory.
     const bytes = new Uint8Array(submission.bytes)
     const isQueued = this.#queue.push(name, connection, { ...submission, bytes }, bytes.length + ENTRY_BYTES)
     if (isQueued) this.#modules.counters.add('submissions-queued')
     return isQueued
   }
 
-  /** Frees the place of a granted submission. */
+  /** Frees a granted submission's slot, and admits queued ones in its place. */
   release(bytes: number): void {
     assert(this.#granted > 0, 'only a granted submission may be released')
     this.#granted -= 1
@@ -130,7 +140,10 @@ export class Backlog {
     return Math.max(0, this.#admission.capacity - this.#granted)
   }
 
-  /** The last submission may exceed it, so even the largest one gets its turn. */
+  /**
+   * Returns the remaining byte capacity. The last submission granted may overshoot it, so that even the largest is
+   * eventually admitted.
+   */
   #roomBytes(): number {
     return this.#modules.uplink.capacityBytes - this.#grantedBytes
   }

@@ -11,24 +11,25 @@ import type { PeerBudgets } from './peer-budgets.js'
 import { type PeerTime, signaturesMs, transportMs } from './peer-time.js'
 
 /**
- * Maximum number of transactions under verification: enough for several workers, and few enough that the next lane
- * waits briefly.
+ * Maximum number of transactions being verified at once: enough to keep several workers busy, but few enough that other
+ * lanes wait only briefly.
  */
 const VERIFYING_MAX = 4_096
-/** The same limit for one lane: two full batches. */
+/** Maximum number of transactions being verified for a single lane, which is two full batches. */
 const LANE_VERIFYING_MAX = 1_024
 /** Bytes of unverified batches per lane above which the connection of the author is paused (rule P2). */
 const LANE_AHEAD_BYTES_MAX = 4 * 1024 * 1024
 /**
- * Share of the processor time that a peer pays for a new batch of another author. A correct peer forwards only what the
- * author has paid it in full, so the author cannot use up the time of that peer (rule P3).
+ * Fraction of the CPU cost that a peer is charged for forwarding another author's batch. The forwarder has already
+ * charged the author in full, so the author runs out of budget there before it can exhaust the forwarder's budget here
+ * (rule P3).
  */
 const FORWARDER_SHARE = 0.5
 /** Maximum number of batches whose verdict is remembered. */
 const VERDICTS_MAX = 4_096
 /**
- * Price of a batch's client signatures from which it is skipped behind a gap, ms. A cheaper one is kept, because that saves
- * a correct author a round trip after a lost frame.
+ * A batch behind a gap in its lane is skipped if verifying its signatures would cost at least this much, in ms. Cheaper
+ * batches are kept, which saves a correct author a round trip after a lost frame.
  */
 const COSTLY_MS = 10
 
@@ -47,7 +48,7 @@ interface Incoming {
   /** View in which the batch arrived. */
   readonly view: ViewId
   readonly from: ReplicaId
-  /** Adds processor time to the deposit of the sender, ms. */
+  /** Charges the sender for CPU time, in ms. The charge is refunded if the batch becomes final. */
   readonly pay: (ms: number) => void
 }
 
@@ -57,14 +58,18 @@ interface IncomingLane {
   readonly waiting: Incoming[]
   waitingBytes: number
   verifying: number
-  /** Resume reading from the author. */
+  /** Callbacks that resume reading from the paused author. */
   readers: (() => void)[]
 }
 
 /**
- * Verifies batches of peers (rule P2). Takes the lanes in turn, and the batches of a lane in order. So a batch waits
- * for at most one or two batches of each other lane, however much one author sends. Only the author waits for its own
- * lane.
+ * Verifies the client signatures in peers' batches (rule P2). Lanes are served round-robin, so a batch waits for at
+ * most one or two batches from each other lane, however much one author sends.
+ *
+ * Invariants:
+ * - A batch is reported only after it has been verified, and only in the view in which it arrived.
+ * - A batch is never queued twice at the same time.
+ * - A lane's backlog pauses only its own author.
  */
 export class BatchIntake {
   readonly #context: ReplicaContext
@@ -74,7 +79,10 @@ export class BatchIntake {
   readonly #lanes = new Map<ReplicaId, IncomingLane>()
   readonly #verdicts = new Map<Digest, boolean>()
   readonly #gaps = new LaneGaps()
-  /** The deposits of authors for batches that were skipped, ms. A resend adds to them, and finality refunds all. */
+  /**
+   * CPU time already charged to the author for each skipped batch, in ms. A resend adds to it, and all is refunded if
+   * the batch becomes final.
+   */
   readonly #skipped = new Map<Digest, number>()
   #verifying = 0
   /** The lane that was served last. */
@@ -90,7 +98,11 @@ export class BatchIntake {
     return this.#digests.has(digest)
   }
 
-  /** @returns a promise if the peer is the author and too far ahead; read on from it when the promise settles */
+  /**
+   * Queues a peer's batch for verification.
+   * @returns a promise if the peer is the author and its backlog is too large. Reading from it must pause until the
+   * promise settles
+   */
   take(from: ReplicaId, bytes: Uint8Array, of: FrameClass = 'batches'): void | Promise<void> {
     const { budgets, ingress, time } = this.#modules
     const elapsedMs = time.stopwatch()
@@ -116,7 +128,8 @@ export class BatchIntake {
     const lane = this.#lane(batch.lane)
     const priceMs = signaturesMs(batch)
     const isSkipped = priceMs >= COSTLY_MS && this.#isBehindGap(from, batch)
-    // Verification is always paid when it happens, or an author could save up any amount of it in skipped batches.
+    // Always charge when verification actually happens. Otherwise an author could prepay unlimited work with skipped
+    // batches, and trigger it all at once.
     if (!isSkipped || prepaidMs === undefined) pay(priceMs)
     if (isSkipped) return remember(this.#skipped, batch.digest, (prepaidMs ?? priceMs) + openedMs)
     this.#skipped.delete(batch.digest)
@@ -134,7 +147,10 @@ export class BatchIntake {
     for (const { readers } of this.#lanes.values()) for (const proceed of readers.splice(0)) proceed()
   }
 
-  /** A peer that forwards batches of others does not wait for them. A dropped batch will be sent or fetched again. */
+  /**
+   * Returns whether to queue a batch. If a lane is backlogged, forwarded copies are dropped rather than pausing the
+   * forwarder, unless a proposal needs them. They will be resent or fetched.
+   */
   #hasRoom(from: ReplicaId, { lane, digest }: Batch): boolean {
     const { waiting, waitingBytes } = this.#lane(lane)
     if (from === lane || waitingBytes < LANE_AHEAD_BYTES_MAX || this.#verdicts.has(digest)) return true
@@ -142,7 +158,10 @@ export class BatchIntake {
     return forwarded < 2 * LANE_AHEAD_BYTES_MAX && this.#modules.cores.core.namesBatch(digest)
   }
 
-  /** Such a batch is sent again once the gap has closed, or fetched once a proposal names it. */
+  /**
+   * Returns whether an author's batch is behind a gap in its lane, and so can be skipped. It will be resent once the
+   * gap closes, or fetched if it is proposed.
+   */
   #isBehindGap(from: ReplicaId, batch: Batch): boolean {
     const { changing, core } = this.#modules.cores
     if (from !== batch.lane || changing !== undefined || core.namesBatch(batch.digest)) return false

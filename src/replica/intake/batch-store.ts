@@ -4,16 +4,25 @@ import { type CodecContext, decodeBatch } from '../../protocol/codec/transaction
 import type { Batch, Digest, ReplicaId, Transaction } from '../../protocol/types/index.js'
 
 /**
- * Transactions of one lane that wait in decoded form, which takes more memory than their bytes. Further batches are
- * decoded again when they are executed (rule N1a). A correct author reaches this only at a replica that is behind.
+ * Maximum number of transactions per lane kept in decoded form, which takes more memory than the bytes. Further batches
+ * are decoded again at execution (rule N1a). A correct author reaches this limit only at a lagging replica.
  */
 const LANE_DECODED_MAX = 8_192
-/** Dropped batches that are still served, because a peer first waits for their author's copy (rule L6). */
+/**
+ * Maximum number of recently dropped batches that are still served. Peers may fetch them late, because they first wait
+ * for the author's copy (rule L6).
+ */
 const DROPPED_MAX = 512
-/** The same limit in bytes. */
+/** Maximum total size of the recently dropped batches that are still served. */
 const DROPPED_BYTES_MAX = 4 * 1024 * 1024
 
-/** Batches in memory by digest, and which of them are in the log. The core decides which ones are kept. */
+/**
+ * Holds verified batches in memory by digest, and tracks which are in the write-ahead log. The core decides when they
+ * are dropped.
+ *
+ * Invariants: `bytes` is the total encoded size of the stored batches, and `toLog` never returns a batch that is
+ * already marked as logged.
+ */
 export class BatchStore {
   readonly #context: CodecContext
   #batches = new Map<Digest, Batch>()
@@ -88,7 +97,8 @@ export class BatchStore {
       const batch = this.#batches.get(digest)
       if (batch === undefined) continue
       this.#batches.delete(digest)
-      // Only accepted batches are logged, so a flood cannot displace those that peers need.
+      // Keep serving only logged batches. They belong to accepted values, so a flood of junk cannot displace the ones
+      // that peers need.
       const wasLogged = this.#logged.delete(digest)
       const wasDecoded = this.#decoded.delete(digest)
       if (wasDecoded) this.#count(batch, -1)

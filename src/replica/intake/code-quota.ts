@@ -4,17 +4,21 @@
  */
 const WAITING_PERCENT_MAX = 25
 
-/** Keeps one organization from filling the queue with calls that burn all their fuel. */
+/**
+ * Limits each organization's pending calls to deployed code, so that one cannot fill the queue with expensive calls.
+ *
+ * Invariant: the map holds the total cost of each organization's pending calls, and has no zero entries.
+ */
 export class CodeQuota {
   readonly #waiting = new Map<string, number>()
 
-  /** One call is always admitted, whatever its cost. */
+  /** Returns whether a call fits the quota. An organization's first pending call always does, whatever its cost. */
   admits(organization: string, cost: number, blockCostMax: number): boolean {
     const waiting = this.#waiting.get(organization)
     return cost === 0 || waiting === undefined || 100 * (waiting + cost) <= WAITING_PERCENT_MAX * blockCostMax
   }
 
-  /** @param cost negative for a call that no longer waits */
+  /** Adjusts an organization's pending cost. @param cost negative when a call finishes */
   add(organization: string, cost: number): void {
     if (cost === 0) return
     const waiting = (this.#waiting.get(organization) ?? 0) + cost

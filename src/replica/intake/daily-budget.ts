@@ -12,7 +12,9 @@ import type { BudgetStatus } from '../status/status-types.js'
 import { DayCount, endOfDay } from './day-count.js'
 import { isExempt, Reserves } from './exempt-calls.js'
 
-/** Share of the budget from which a replica warns. `EtalonBudgetNearlyUsed` in deploy/alerts.yml has the same. */
+/**
+ * Fraction of the budget at which a replica warns. Keep it in sync with `EtalonBudgetNearlyUsed` in deploy/alerts.yml.
+ */
 const WARNING_SHARE = 0.8
 
 interface BudgetModules extends Pick<ReplicaModules, 'logger' | 'runtime'> {
@@ -20,18 +22,23 @@ interface BudgetModules extends Pick<ReplicaModules, 'logger' | 'runtime'> {
 }
 
 /**
- * Limits the bytes that each organization adds per day. Replicas have different counts, so only the intake of clients'
- * transactions may depend on it: never execution, a vote, or the acceptance of a peer's batch.
+ * Limits the bytes that each organization adds to the ledger per day.
+ *
+ * Invariant: the counts differ between replicas, so they affect only the admission of client transactions. They never
+ * affect execution, a vote, or the acceptance of a peer's batch.
  */
 export class DailyBudget {
   readonly #modules: BudgetModules
   readonly #count: DayCount
   readonly #reserves = new Reserves()
-  /** Bytes that were accepted here and are not counted yet, by organization. A burst must not outrun the count. */
+  /** Bytes admitted but not yet final, by organization. They count too, so that a burst cannot overshoot the budget. */
   readonly #waiting = new Map<string, number>()
   /** The last warning that was logged, by organization. */
   readonly #logged = new Map<string, string>()
-  /** Expiry of the skipped transactions that were charged. Until then, anyone can submit them again. */
+  /**
+   * The skipped transactions already charged, with their expiry times. Anyone can resubmit them until then, so each is
+   * charged only once.
+   */
   readonly #skipped = new Map<Digest, TimeMs>()
   #setting = { height: -1, bytesMax: 0 }
 
@@ -53,8 +60,8 @@ export class DailyBudget {
   }
 
   /**
-   * Decides on a transaction whose caller is authenticated.
-   * @returns nothing if it may be ordered
+   * Checks an authenticated transaction against its organization's budget.
+   * @returns the refusal, or `undefined` if it may be ordered
    */
   refusal(transaction: Transaction, nowMs: TimeMs): { detail: string; retryAfterMs: number } | undefined {
     const { organization, authentication } = transaction
@@ -74,7 +81,7 @@ export class DailyBudget {
 
   #reserveOf(transaction: Transaction, nowMs: TimeMs): string | undefined {
     const { organization, contract, method, validUntilMs } = transaction
-    // It gets this far only if its client needs a later block as evidence that it was not executed.
+    // An expired transaction gets this far only if its client needs a later block as proof that it was not executed.
     if (validUntilMs < nowMs) return `${organization} expired`
     if (!isExempt(transaction)) return undefined
     const { chain, runtime } = this.#modules
@@ -82,7 +89,7 @@ export class DailyBudget {
     return `${organization} ${contract}.${method} ${isAdmin ? 'admins' : 'others'}`
   }
 
-  /** @param bytes negative for a transaction that no longer waits */
+  /** Adjusts an organization's pending bytes. @param bytes negative when a transaction finishes */
   addWaiting(organization: string, bytes: number): void {
     const waiting = (this.#waiting.get(organization) ?? 0) + bytes
     if (waiting === 0) this.#waiting.delete(organization)
@@ -96,7 +103,10 @@ export class DailyBudget {
     this.#count.add(organization, bytes.length)
   }
 
-  /** @param own what the block's executed transactions add, by the organization of their identified caller */
+  /**
+   * Counts a final block, and logs any new budget warning.
+   * @param own the bytes that its executed transactions add, by the caller's organization
+   */
   onFinal({ height, timeMs }: Pick<BlockHeader, 'height' | 'timeMs'>, own: ReadonlyMap<string, number>): void {
     this.#count.addBlock(height, timeMs, own)
     for (const [id, validUntilMs] of this.#skipped) {

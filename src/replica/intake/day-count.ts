@@ -16,7 +16,11 @@ interface SavedDay {
 
 const NOTHING: ReadonlyMap<string, number> = new Map()
 
-/** Counts the bytes that each organization's own transactions have added on the day of the newest block. */
+/**
+ * Counts the bytes that each organization has added during the UTC day of the newest block.
+ *
+ * Invariants: the day never moves backwards, and no block is counted twice.
+ */
 export class DayCount {
   #endMs: TimeMs
   #height: Height
@@ -30,7 +34,7 @@ export class DayCount {
 
   addBlock(height: Height, timeMs: TimeMs, own: ReadonlyMap<string, number>): void {
     const endMs = endOfDay(timeMs)
-    // After a crash or a restore, a replica executes blocks again.
+    // Ignore a block that was already counted. A replica re-executes blocks after a crash or a restore.
     if (endMs < this.#endMs || (endMs === this.#endMs && height <= this.#height)) return
     if (endMs > this.#endMs) this.#bytes.clear()
     this.#endMs = endMs
@@ -42,7 +46,10 @@ export class DayCount {
     this.#bytes.set(organization, (this.#bytes.get(organization) ?? 0) + bytes)
   }
 
-  /** Returns the bytes by organization. An idle network has no block that begins the new day. */
+  /**
+   * Returns today's bytes by organization. It checks the date itself, because an idle network produces no block to
+   * reset the counts at midnight.
+   */
   on(nowMs: TimeMs): ReadonlyMap<string, number> {
     return endOfDay(nowMs) === this.#endMs ? this.#bytes : NOTHING
   }

@@ -8,7 +8,10 @@ import { endOfDay } from './day-count.js'
  */
 const RESERVE_BYTES_MAX = 4 * 1024 * 1024
 
-/** Votes, key changes and revocations. A method that is not listed needs the budget, and so does every upload. */
+/**
+ * The methods that may exceed the daily budget: votes, key changes and revocations. All others, including uploads, may
+ * not.
+ */
 const EXEMPT: ReadonlyMap<string, readonly string[]> = new Map([
   ['governance', ['propose', 'vote', 'withdraw']],
   ['identity', ['enroll', 'rotate', 'retire']],
@@ -22,8 +25,10 @@ const EXEMPT: ReadonlyMap<string, readonly string[]> = new Map([
 export const isExempt = ({ contract, method }: Transaction): boolean => EXEMPT.get(contract)?.includes(method) === true
 
 /**
- * Bounds what organizations add beyond their budgets. The reserves are separate, so that a script that repeats one call
- * blocks no other, and a stolen member key cannot keep an admin from retiring it.
+ * Limits the exempt calls that organizations make beyond their budgets. Each method and role has its own reserve, so a
+ * script that repeats one call cannot block the others, and a stolen member key cannot stop an admin from retiring it.
+ *
+ * Invariant: no reserve grants more than `RESERVE_BYTES_MAX` per UTC day.
  */
 export class Reserves {
   #endMs: TimeMs = 0

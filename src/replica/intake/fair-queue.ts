@@ -19,12 +19,14 @@ interface Client<T> {
 }
 
 /**
- * A bounded queue in which clients take turns, as do the connections of each client. A connection is served in order.
- * Opening more connections therefore gains a client nothing over other clients.
+ * A bounded queue that serves clients round-robin, and likewise each client's connections. Opening more connections
+ * therefore gives a client no advantage.
+ *
+ * Invariants: each connection is first in, first out, and the total size never exceeds `bytesMax`.
  */
 export class FairQueue<T> {
   readonly #bytesMax: number
-  /** Both levels of maps are in the order of their turns, and have no empty members. */
+  /** Both levels of maps are kept in round-robin order, and contain no empty entries. */
   readonly #clients = new Map<string, Client<T>>()
   #bytes = 0
   #size = 0
@@ -38,8 +40,8 @@ export class FairQueue<T> {
   }
 
   /**
-   * Adds an item, unless that would leave less free than its client and its connection hold. One connection thus gets a
-   * third of the queue at most, one client half, and there is room left for a newcomer.
+   * Adds an item, unless the free space would fall below its client's usage plus its connection's. One connection can
+   * thus fill at most a third of the queue and one client half, which leaves room for newcomers.
    */
   push(name: string, number: number, item: T, bytes: number): boolean {
     const client: Client<T> = this.#clients.get(name) ?? { connections: new Map(), bytes: 0 }
@@ -92,7 +94,8 @@ export class FairQueue<T> {
     const { first } = connection
     if (first.next === undefined) client.connections.delete(number)
     else connection.first = first.next
-    // A dead entry in the old generation would keep all later ones alive until a full collection.
+    // Unlink the entry. If it is in V8's old generation, it would keep all later entries alive until a full garbage
+    // collection.
     first.next = undefined
     if (client.connections.size === 0) this.#clients.delete(name)
     connection.bytes -= first.bytes

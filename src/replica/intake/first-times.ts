@@ -5,7 +5,7 @@ import { type Height, LIMITS } from '../../protocol/types/index.js'
 /** Snapshot parts remembered per peer: every chunk of one snapshot, and as many blocks. */
 const PARTS_MAX = 2 * LIMITS.snapshotChunksMax
 
-/** The highest height that a peer has voted at, or has been served. */
+/** Tracks the highest height that a peer has voted at or been served, to recognize repeats. It never decreases. */
 export class HighWaterMark {
   #highest: Height = 0
 
@@ -17,7 +17,11 @@ export class HighWaterMark {
   }
 }
 
-/** The snapshot chunks and blocks that a peer has been served since the newest snapshot was taken. */
+/**
+ * Tracks the chunks and blocks served to a peer since the newest snapshot was taken, to recognize repeated requests.
+ *
+ * Invariant: it holds at most `PARTS_MAX` parts. Beyond that, everything counts as a repeat.
+ */
 export class ServedParts {
   readonly #parts = new Set<string | Height>()
   #snapshot: Height = 0

@@ -30,8 +30,11 @@ export interface MessageHandlers {
 }
 
 /**
- * The only place that creates `Verified` values. It decodes bytes from outside, checks their bounds, and verifies every
+ * The trust boundary in front of the core. It decodes untrusted bytes, checks their bounds, and verifies every
  * signature in them.
+ *
+ * Invariants: no other code creates `Verified` values, and invalid input is counted and rejected rather than causing an
+ * exception.
  */
 export class Ingress {
   readonly #context: ReplicaContext
@@ -104,7 +107,10 @@ export class Ingress {
     })
   }
 
-  /** Opens messages of this replica that a peer returns (rule T1). Rejects all of them if one is anything else. */
+  /**
+   * Verifies this replica's own earlier ACCEPT and STOPDATA, as returned by a peer (rule T1). Rejects the whole
+   * response if it contains anything else.
+   */
   signedHere(envelopes: readonly Uint8Array[]): readonly Verified<Signed<Accept | StopData>>[] | undefined {
     const { self, views } = this.#context
     const messages: Verified<Signed<Accept | StopData>>[] = []

@@ -2,8 +2,10 @@ import { continues, isBehind } from '../../protocol/chain/index.js'
 import type { Batch, LanePlace, ReplicaId } from '../../protocol/types/index.js'
 
 /**
- * Tells which of an author's batches lie behind a gap in its lane, where no leader can order them (rule P2). The core does
- * not know the batches that are being verified or were skipped, so this follows the unbroken run that the author is sending.
+ * Detects batches that are behind a gap in their lane, where no leader can order them (rule P2). The core does not see
+ * batches that are still being verified or were skipped, so this class tracks what each author has actually sent.
+ *
+ * Invariant: each lane has one entry, its author's latest run of consecutive batches, whose end only moves forward.
  */
 export class LaneGaps {
   readonly #runs = new Map<ReplicaId, { readonly first: LanePlace; readonly last: LanePlace }>()
@@ -17,7 +19,11 @@ export class LaneGaps {
     this.#runs.set(lane, { first, last })
   }
 
-  /** @param batch one that was noted @param held the place up to which the core has the lane */
+  /**
+   * Returns whether any batch is missing between what the core holds and this one.
+   * @param batch must already have been passed to `note`
+   * @param held the position up to which the core holds the lane
+   */
   isBehindGap(batch: Batch, held: LanePlace): boolean {
     const { first = batch } = this.#runs.get(batch.lane) ?? {}
     const { incarnation, number } = isBehind(batch, first) ? first : batch

@@ -19,7 +19,10 @@ import type { Uplink } from '../flow/uplink.js'
 import type { LaneOptions } from '../options.js'
 import type { CurrentCore } from '../ordering/current-core.js'
 
-/** Incarnations per start of a replica: one for the start, and one for each view that begins before the next start. */
+/**
+ * Number of incarnation ids reserved for each start of a replica. A process uses one at startup, and another for each
+ * new view.
+ */
 const INCARNATIONS_PER_START = 2 ** 20
 
 /** Bytes per transaction for the framing in a batch. */
@@ -33,9 +36,14 @@ export interface LaneModules extends Pick<ReplicaModules, 'clock' | 'ledger' | '
 }
 
 /**
- * Packs transactions of this replica's clients into batches, numbered without gaps (rule L1). Packs at once if no batch
- * of the lane is pending, otherwise when a batch is full or the time to gather is over. The uplink decides how much
- * may leave (rule L9). A restart and a new view begin a new incarnation.
+ * Packs the transactions from this replica's clients into signed batches. It packs immediately if no batch is pending,
+ * and otherwise once a batch is full or `gatherMs` has passed. The uplink limits how much may be sent (rule L9).
+ *
+ * Invariants:
+ * - Batches are numbered from 1 without gaps within an incarnation (rule L1). A restart or a new view starts a higher
+ *   incarnation.
+ * - Transactions keep their order, even when they are repacked.
+ * - At most `batchesInFlightMax` batches are pending.
  */
 export class Lane {
   readonly #context: ReplicaContext
@@ -58,8 +66,9 @@ export class Lane {
     this.#context = context
     this.#modules = modules
     this.#options = options
-    // No earlier life may have used the incarnation: other replicas may still hold its batches. If the start counter was
-    // lost, the head alone does not tell two lives apart, because none of their batches may have been executed.
+    // Choose an incarnation that no earlier run has used, because peers may still hold that run's batches. The second
+    // term covers a lost start counter. It adds `start` rather than 1, because two runs see the same head if the first
+    // had no batch executed.
     this.#incarnation = Math.max(start * INCARNATIONS_PER_START, this.#head().incarnation + start)
   }
 
@@ -113,7 +122,8 @@ export class Lane {
   /** Removes the batches up to the new head of the lane. */
   taken({ incarnation, number }: LanePlace): void {
     if (incarnation > this.#incarnation || (incarnation === this.#incarnation && number > this.#number)) {
-      // Another process with this key, or an earlier life, had these batches executed. Continue above them.
+      // The executed batches came from an earlier run, or from another process with this key. Continue in a higher
+      // incarnation.
       this.#begin(incarnation + 1)
       return
     }
@@ -172,7 +182,7 @@ export class Lane {
     return this.#inFlight.size < this.#options.batchesInFlightMax
   }
 
-  /** Includes the other transactions of this turn of the event loop. */
+  /** Defers the flush until pending events are handled, so that transactions arriving together share a batch. */
   #flushInThisTurn(): void {
     if (this.#flushSoon) return
     this.#flushSoon = true
@@ -243,5 +253,5 @@ export class Lane {
   }
 }
 
-/** A batch is full at half of the permitted size, so that the framing never exceeds it. */
+/** A batch counts as full at half of the protocol's size limit, which leaves ample room for encoding overhead. */
 const GATHERED_BYTES_FULL = LIMITS.batchBytesMax / 2

@@ -9,8 +9,10 @@ export const NON_VOTERS_MS_PER_SECOND = 80
 const FREE_MS = 5
 
 /**
- * Shares one budget among all peers that do not vote (rule O3). Each has its own debt, and the budget pays off all debts
- * at the same speed. A peer that needs little therefore never waits for a greedy one.
+ * Shares one CPU budget fairly among all non-voting peers (rule O3). Each peer accumulates its own debt, and the budget
+ * pays all debts off at the same rate, so a light user never waits for a greedy one.
+ *
+ * Invariant: the debts together shrink by at most `NON_VOTERS_MS_PER_SECOND`, and unused budget is not saved up.
  */
 export class NonVoterTime {
   readonly #debts = new Map<ReplicaId, number>()
@@ -27,7 +29,10 @@ export class NonVoterTime {
     return (this.#debts.get(peer) ?? 0) > FREE_MS
   }
 
-  /** Small debts come first, so that the others get what those leave of their share. */
+  /**
+   * Pays off debts with the budget accrued since the last call. The smallest go first, so their unused share passes to
+   * the others.
+   */
   #pay(nowMs: number): void {
     // Paying at most once per millisecond keeps a flood of small frames from sorting the debts each time.
     if (nowMs - this.#paidAtMs < 1) return

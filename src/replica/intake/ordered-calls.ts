@@ -11,7 +11,7 @@ import type { Submissions } from './submissions.js'
 const VERIFIED_AHEAD_MAX = 256
 const WARNING_INTERVAL_MS = 60_000
 
-/** A call of the program that runs the replica. */
+/** A call submitted by the program that embeds the replica. */
 export interface OrderedCall {
   /** Calls with the same caller execute in the order in which they were enqueued. */
   readonly caller: string
@@ -20,11 +20,16 @@ export interface OrderedCall {
   readonly validUntilMs: TimeMs
 }
 
-/** The place of a call in its caller's queue. It is taken before the call is signed, because signing can take any time. */
+/**
+ * A call's slot in its caller's queue. It is reserved before the call is signed, because signing can take arbitrarily
+ * long.
+ */
 export interface Place {
   /** Supplies the encoded transaction. */
   fill(bytes: Uint8Array): void
-  /** Gives up the place, without an outcome. @returns false if the replica has admitted the call, so it may execute */
+  /**
+   * Cancels the call, without reporting an outcome. @returns false if it was already admitted, and so may still execute
+   */
   withdraw(): boolean
 }
 
@@ -46,13 +51,20 @@ export interface OrderedCallModules extends SignatureCheckModules, Pick<ReplicaM
 }
 
 /**
- * Queues the calls of an embedding program, and admits each caller's calls in order (rule L8). Callers take turns. Only
- * time limits the queue, because the program holds these calls in memory anyway.
+ * Queues an embedding program's calls, and serves the callers round-robin. The queue is limited only by expiry, because
+ * the program holds these calls in memory anyway.
+ *
+ * Invariants:
+ * - Each caller's calls are admitted in the order in which they were enqueued (rule L8).
+ * - Every call gets exactly one outcome, unless it is withdrawn.
  */
 export class OrderedCalls {
   readonly #context: ReplicaContext
   readonly #modules: OrderedCallModules
-  /** By caller, in the order of their turns. Empty ones stay for a while, because most calls do not wait. */
+  /**
+   * Each caller's queue, in round-robin order. Empty queues are kept briefly for reuse, because most calls are admitted
+   * immediately.
+   */
   readonly #queues = new Map<string, Queue>()
   readonly #checks: SignatureChecks<{ readonly transaction: Transaction; readonly entry: Entry }>
   #size = 0
@@ -168,7 +180,10 @@ export class OrderedCalls {
     entry.onOutcome({ kind: 'refused', ...refusal })
   }
 
-  /** Admits a caller's first call if it can. A call that must wait holds back all later ones. @returns whether it has left */
+  /**
+   * Tries to admit a caller's first call. If that has to wait, so do all later ones.
+   * @returns whether the call has left the queue
+   */
   #takeTurn(queue: Queue): boolean {
     const { first } = queue
     assert(first !== undefined, 'only a queue with calls may take a turn')
@@ -176,7 +191,7 @@ export class OrderedCalls {
     if (first.state === 'ready') this.#offer(first)
     if (first.state !== 'admitted' && first.state !== 'dropped') return false
     queue.first = first.next
-    // The caller keeps the entry until its outcome, and must not keep all later ones with it.
+    // Unlink the entry, so that the caller's reference to it does not keep all later entries alive.
     first.next = undefined
     return true
   }
@@ -200,7 +215,7 @@ export class OrderedCalls {
       return
     }
     const isTaken = submissions.offer(transaction, submitter, sinceMs, (outcome) => {
-      // An outcome during the offer is a rejection, so the call has not left this replica.
+      // An outcome that arrives synchronously, during the offer, means that the call was never sent to any peer.
       if (entry.state === 'ready') this.#withdraw(entry)
       this.resume()
       entry.onOutcome(outcome)

@@ -6,10 +6,10 @@ import type { ReplicaModules } from '../context.js'
 import type { FrameClass, PeerBudgetOptions, Spending } from '../options.js'
 
 /**
- * Returns budgets that a correct peer never exceeds. With n = 4, a peer at full speed sends 3 votes for each of some
- * 150 blocks per second, of 250 bytes to 2 KiB. One author may send all of some 10,000 transactions per second, of 300
- * bytes. Rare large messages follow from their size: a SYNC holds n statements and W + 1 certificates of at most n
- * signatures.
+ * Returns default budgets that a correct peer never exceeds. They are sized for these loads:
+ * - With n = 4, a peer at full speed sends 3 votes of 250 bytes to 2 KiB for each of about 150 blocks per second.
+ * - A single author may send about 10,000 transactions of 300 bytes per second.
+ * - A SYNC, the largest message, holds n statements and W + 1 certificates of at most n signatures each.
  */
 export function defaultBudgets(n: number, window: number): PeerBudgetOptions {
   const syncChecks = n + (window + 1) * n
@@ -37,7 +37,10 @@ const LOG_INTERVAL_MS = 60_000
 const checksCounter = memoize((of: FrameClass) => `peers.checks.${of}`)
 const bytesCounter = memoize((of: FrameClass) => `peers.bytes.${of}`)
 
-/** The rest of both budgets of a class, at a time. The peer waits while one is below zero. */
+/**
+ * A peer's remaining signature checks and bytes for one frame class, as of `atMs`. The peer is paused while either is
+ * negative.
+ */
 interface Bucket {
   checks: number
   bytes: number
@@ -51,9 +54,11 @@ export interface PeerBudgetModules extends Pick<ReplicaModules, 'counters' | 'lo
 }
 
 /**
- * Limits what each peer may cost per second, in signature checks and bytes, for each class of frames (rule P1). A frame
- * is handled whole while any budget is left, so it may overdraw the budget. Then only this peer is paused until the
- * budget recovers.
+ * Rate-limits each peer's signature checks and bytes, per frame class, and tracks bans (rule P1).
+ *
+ * Invariants:
+ * - A frame is handled in full as long as the budget is not negative, so it may overdraw the budget.
+ * - An overdraft pauses only that peer, until its budget has recovered.
  */
 export class PeerBudgets {
   readonly #modules: PeerBudgetModules

@@ -15,7 +15,7 @@ import type { PeerRequestsModules } from './peer-requests.js'
  * Envelopes that are kept per peer for the next view (rule V3). Further ones are dropped, and the peer resends them.
  */
 const NEXT_VIEW_ENVELOPES_MAX = 64
-/** The same limit in bytes. */
+/** Maximum bytes of next-view envelopes kept per peer. */
 const NEXT_VIEW_BYTES_MAX = 256 * 1024
 
 export interface PeerEnvelopesModules extends Pick<PeerRequestsModules, 'budgets' | 'chain' | 'cores' | 'report'> {
@@ -30,7 +30,12 @@ const heightMarks = (_: ReplicaId): Record<'propose' | 'write' | 'accept', HighW
   accept: new HighWaterMark(),
 })
 
-/** Verifies the signed consensus messages of peers, and passes them to the core. */
+/**
+ * Verifies peers' signed consensus messages, and passes them to the core.
+ *
+ * Invariant: messages that arrive for the next view, or while the core is being replaced, are buffered up to a per-peer
+ * limit, and verified only when they are replayed.
+ */
 export class PeerEnvelopes {
   readonly #context: ReplicaContext
   readonly #modules: PeerEnvelopesModules
@@ -43,7 +48,10 @@ export class PeerEnvelopes {
     this.#modules = modules
   }
 
-  /** Decodes an envelope. Votes stay in certificates, so it works on a copy that lets the received chunk be freed. */
+  /**
+   * Decodes a copy of an envelope. Votes live on in certificates, and would otherwise keep the whole receive buffer
+   * alive.
+   */
   open(bytes: Uint8Array): CarriedMessage | undefined {
     return this.#modules.ingress.open(copy(bytes))
   }
@@ -85,8 +93,9 @@ export class PeerEnvelopes {
   }
 
   /**
-   * Most votes arrive after the quorum, and nobody verifies their signatures. The connection proves who sent them,
-   * which is enough for a metric. The bound prevents a peer from hiding its silence behind one vote for a high number.
+   * Records a peer's ACCEPT height for the metrics. Most votes arrive after the quorum and are never verified, but the
+   * authenticated connection is enough for this purpose. Heights beyond the window are ignored, so that a peer cannot
+   * appear active by sending one vote far ahead.
    */
   #noteAccept(from: ReplicaId, carried: CarriedMessage | undefined): void {
     const { chain, peers } = this.#modules
@@ -105,8 +114,8 @@ export class PeerEnvelopes {
   }
 
   /**
-   * Skips the signature check of messages that bring nothing new. Answers a vote for a final height with the
-   * certificate.
+   * Returns whether a message is worth verifying. An unwanted vote is reported as outdated, so that the core can answer
+   * it with a certificate.
    */
   #wants(from: ReplicaId, signed: Signed): boolean {
     const { cores, ownVotes } = this.#modules
@@ -142,7 +151,7 @@ export class PeerEnvelopes {
   }
 }
 
-/** Votes have small slabs of their own, because a certificate keeps them alive. */
+/** A separate allocator with small slabs, because a vote in a certificate keeps its whole slab alive. */
 const envelopeBytes = slabAllocator(4 * 1024)
 
 function copy(bytes: Uint8Array): Uint8Array {

@@ -29,9 +29,11 @@ import { PeerReplies } from './peer-replies.js'
 import { PeerRequests, type PeerRequestsModules } from './peer-requests.js'
 import { transportMs } from './peer-time.js'
 
-/** Price of waking up for a non-voter's frame, which measurements miss, ms. */
+/**
+ * Fixed CPU charge for each frame from a non-voter, in ms. It covers waking the event loop, which the stopwatch misses.
+ */
 const NON_VOTER_FRAME_MS = 0.1
-/** All that an observer has to send. */
+/** The only frame kinds that observers may send. */
 const READING_FRAMES: ReadonlySet<Frame['kind']> = new Set([
   'status',
   'pong',
@@ -87,7 +89,7 @@ const CLASSES_OF_STREAMS: Readonly<Record<TrafficClass, FrameClass>> = {
   transfer: 'pulls',
 }
 
-/** A decoded frame, and what its handling says about the processor time that it took (rule P3). */
+/** A decoded frame, with the information needed to charge its sender for CPU time (rule P3). */
 interface Arrival {
   readonly from: ReplicaId
   readonly traffic: TrafficClass
@@ -96,13 +98,21 @@ interface Arrival {
   readonly frame: Frame | undefined
   readonly carried: CarriedMessage | undefined
   readonly decodedMs: number
-  /** A correct peer causes this work once, so it costs nothing. */
+  /**
+   * Whether the handling time is exempt from the usual charge, because it is useful first-time work or is charged
+   * elsewhere.
+   */
   isFirst: boolean
-  /** Header of the newest block that it brought. The time is refunded if this block is adopted. */
+  /** Header hash of the newest block in the frame. The charge is refunded if that block is adopted. */
   brought: Digest | undefined
 }
 
-/** Routes the frames of peers to the parts of the replica. */
+/**
+ * Decodes incoming frames, charges them to their sender's budgets, and routes them to the right component.
+ *
+ * Invariants: no frame is handled while its sender is banned or over budget for its class, and read-only peers are
+ * limited to `READING_FRAMES`.
+ */
 export class PeerFrames {
   readonly #context: ReplicaContext
   readonly #modules: PeerFramesModules
@@ -162,7 +172,7 @@ export class PeerFrames {
     const batches = frame?.kind === 'batch' ? [frame.bytes] : frame?.kind === 'reply' ? frame.reply.batches : []
     const otherBytes = batches.reduce((rest, { length }) => rest - length, bytes)
     const ms = arrival.decodedMs + transportMs(otherBytes) + (arrival.isFirst ? 0 : elapsedMs(bytes))
-    // Snapshot transfers and backfill work only on answers that they have requested. Repairs, at height 0, decode any.
+    // Requested snapshot and backfill replies are free. Repair replies, which have height 0, are always charged.
     const isRequested = frame?.kind === 'snapshot-reply' && frame.reply.height > 0 && pending !== undefined
     if (!isRequested) time.charge(from, of, ms)
     if (time.sharesBudget(from))
@@ -173,7 +183,10 @@ export class PeerFrames {
     return pending ?? taking
   }
 
-  /** One answer can hold seconds of work, so the peer may have to wait after each of its batches. */
+  /**
+   * Queues a frame's batches one at a time. A single reply can contain seconds of work, so the peer's budget is checked
+   * after each.
+   */
   #takeBatches(arrival: Arrival, [first, ...rest]: readonly Uint8Array[]): void | Promise<void> {
     const { budgets, intake, time } = this.#modules
     const { from, of } = arrival
@@ -205,7 +218,7 @@ export class PeerFrames {
       case 'status':
         return this.#onStatus(from, frame.status)
       case 'fetch':
-        // It is charged when it is answered.
+        // The request is charged later, when it is served.
         arrival.isFirst = true
         return this.#requests.fetch(from, arrival.traffic, frame)
       case 'reply':
@@ -224,7 +237,7 @@ export class PeerFrames {
         return recoveries.take(from, frame.link)
       case 'pong':
         if (!isProbe(frame.ping)) return this.#onPong(from, frame)
-        // A reply that this releases is charged separately.
+        // If this pong releases a queued reply, that reply is charged separately.
         arrival.isFirst = this.#modules.pacer.onPong(from, frame.ping)
         return
       case 'ask':
@@ -246,7 +259,7 @@ export class PeerFrames {
       }
       case 'snapshot-request':
         if (this.#modules.roles.lastHeightFor(from) !== undefined) return
-        // It is charged later, when the answer is known.
+        // The request is charged later, when it is served.
         arrival.isFirst = true
         return this.#requests.snapshot(from, frame)
       case 'snapshot-reply':
@@ -270,7 +283,10 @@ export class PeerFrames {
     sendFrame(this.#modules, [from], 'consensus', { kind: 'acknowledgement', sequence, receivedMs })
   }
 
-  /** One organization can have many candidates, which would outnumber the voters in every median. */
+  /**
+   * Records clock and round-trip samples, from voters only. One organization could run enough candidates to dominate
+   * every median.
+   */
   #onPong(from: ReplicaId, { ping, timeMs }: Extract<Frame, { kind: 'pong' }>): void {
     const { clocks, measures, uplink } = this.#modules
     if (this.#isNewestVoter(from)) clocks.pong(from, ping, timeMs)
@@ -279,7 +295,10 @@ export class PeerFrames {
     uplink.pong(from, ping)
   }
 
-  /** Claims are counted against the newest proven view, because the ledger's view may tolerate no liar (rule V5). */
+  /**
+   * Returns whether a peer votes in the newest proven view. Claims are counted against that view, because the ledger's
+   * older view may be too small to tolerate a liar (rule V5).
+   */
   #isNewestVoter(peer: ReplicaId): boolean {
     return this.#context.views.newest.replicas.some(({ id }) => id === peer)
   }
@@ -296,7 +315,8 @@ export class PeerFrames {
     if (roles.onlyReads(from)) return
     const { views } = this.#context
     if (this.#isNewestVoter(from)) twins.note(from, status, atMs)
-    // One of f + 1 is correct, and a correct member never takes a restart for a second process (rule T5).
+    // At least one of f + 1 reporters is correct, and a correct member never mistakes a restart for a second process
+    // (rule T5).
     const reporters = twins.reporters({ has: (peer) => this.#isNewestVoter(peer) }, atMs)
     if (reporters >= quorumOf(views.newest.replicas.length).join) this.#feed({ kind: 'twin' })
     if (status.ready !== undefined) readiness.heard(from, status.ready)

@@ -12,7 +12,7 @@ export interface PeerRepliesModules extends Pick<PeerRequestsModules, 'chain' | 
   readonly ingress: Ingress
 }
 
-/** Takes the values and blocks that this replica fetched from its peers. */
+/** Passes fetched values to the core, and fetched blocks to the block download. It keeps no state of its own. */
 export class PeerReplies {
   readonly #context: ReplicaContext
   readonly #modules: PeerRepliesModules
@@ -22,7 +22,7 @@ export class PeerReplies {
     this.#modules = modules
   }
 
-  /** @returns the header of the newest block that the reply brought */
+  /** Handles a fetch reply. @returns the header hash of its newest block, if that is above the final height */
   take(from: ReplicaId, reply: FetchReply, frameBytes: number): Digest | undefined {
     const { cores, download, ingress, chain } = this.#modules
     for (const bytes of reply.values) {

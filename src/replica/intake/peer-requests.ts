@@ -19,7 +19,10 @@ import { HighWaterMark, ServedParts } from './first-times.js'
 import type { PeerBudgets } from './peer-budgets.js'
 import { type PeerTime, transportMs } from './peer-time.js'
 
-/** Size of the blocks in an answer to a non-voter, bytes. Smaller answers keep the voter's pauses short (rule O3). */
+/**
+ * Maximum size of the blocks in a reply to a non-voter. Smaller replies block the voter's main thread for less time
+ * (rule O3).
+ */
 const NON_VOTER_ANSWER_BYTES_MAX = 1024 * 1024
 
 export interface PeerRequestsModules extends Pick<ReplicaModules, 'transport'> {
@@ -37,7 +40,12 @@ export interface PeerRequestsModules extends Pick<ReplicaModules, 'transport'> {
   readonly snapshots: SnapshotServer
 }
 
-/** Serves peers' requests for batches, blocks and snapshots, and charges each peer for its replies. */
+/**
+ * Serves peers' requests for batches, blocks and snapshots, and charges each peer for its replies.
+ *
+ * Invariant: blocks and snapshots always go through the pacer, while a voter's requests for only batches and values
+ * never do.
+ */
 export class PeerRequests {
   readonly #context: ReplicaContext
   readonly #modules: PeerRequestsModules
@@ -58,7 +66,10 @@ export class PeerRequests {
     else this.#modules.pacer.submit(from, 'catch-up', serve)
   }
 
-  /** Blocks cost a voter nothing the first time (rule P3). @returns the size of the reply, bytes */
+  /**
+   * Serves a fetch. A voter is not charged CPU time for blocks that it receives for the first time (rule P3).
+   * @returns the size of the reply, in bytes
+   */
   #serveFetch(from: ReplicaId, traffic: TrafficClass, request: FetchRequest, pacedBytes: number): number {
     const { budgets, cores, chain, report, roles, statuses, store, time, transport } = this.#modules
     const elapsedMs = time.stopwatch()
@@ -104,8 +115,9 @@ export class PeerRequests {
   }
 
   /**
-   * Reading continues during the answer, because the number of pending answers is limited. A non-voter waits for each
-   * answer, so that it cannot take all of these places before it has paid. Only a manifest may take too long for that.
+   * Queues a snapshot request. Reading from a voter continues meanwhile, because the snapshot server limits its
+   * concurrent replies. Reading from a non-voter pauses, so that it cannot occupy all those slots before it is charged.
+   * Manifest requests never pause reading, because they can take too long.
    */
   snapshot(from: ReplicaId, { request }: Extract<Frame, { kind: 'snapshot-request' }>): void | Promise<void> {
     const { pacer, report, time } = this.#modules

@@ -47,7 +47,10 @@ export const WASTE_MS_PER_SECOND = {
   views: 5,
 } as const
 
-/** Time that a peer can save up, ms. It covers a regency change, and the batches that a busy author has in flight. */
+/**
+ * Burst capacity of each CPU budget, in ms. It covers a regency change, and the batches that a busy author has in
+ * flight.
+ */
 export const SAVED_MS_MAX: Readonly<Record<Work, number>> = {
   votes: 500,
   proofs: 1_000,
@@ -58,13 +61,19 @@ export const SAVED_MS_MAX: Readonly<Record<Work, number>> = {
   views: 250,
 }
 
-/** Prices of the work that other threads, the transport and the garbage collector do, ms. */
+/**
+ * Estimated costs, in ms, of work that cannot be measured here because it is done by other threads, the transport or
+ * the garbage collector.
+ */
 const PRICES_MS = { ed25519: 0.1, p256: 0.3, costUnit: 0.1, mebibyte: 4, frame: 0.005 } as const
-/** Most that one measurement counts, ms, and more per MiB. A longer one has met a garbage collection or a long transaction. */
+/**
+ * Cap on a single time measurement, in ms, plus the same again per MiB handled. Anything longer probably includes a
+ * garbage collection or a long transaction.
+ */
 const MEASURED_MS_MAX = 50
-/** Deposits of one account. The oldest one is forfeited. */
+/** Maximum number of refundable charges tracked per account. Beyond that, the oldest is forfeited. */
 const DEPOSITS_MAX = 256
-/** Final batches whose late copy is still free: this many to twice as many. */
+/** Number of recently finalized batches remembered in each of two generations. One late copy of each is free. */
 const FINAL_MAX = 4_096
 /** Interval at which a paused peer is checked, because a refund can end the pause at any time, ms. */
 const PAUSE_MS = 25
@@ -89,8 +98,11 @@ export interface PeerTimeModules extends Pick<ReplicaModules, 'counters' | 'logg
 }
 
 /**
- * Limits the processor time that each peer may waste (rule P3). Work whose use shows only later takes a deposit, so the
- * limit does not depend on the load that a peer carries.
+ * Limits the CPU time that each peer may waste (rule P3). Work whose usefulness is not known yet is charged as a
+ * deposit, and refunded when its batch or block becomes final. The limit therefore does not restrict a peer's
+ * legitimate load.
+ *
+ * Invariants: each peer has a separate budget for each kind of work, and a deposit is refunded at most once.
  */
 export class PeerTime {
   readonly sharesBudget: (peer: ReplicaId) => boolean
@@ -108,14 +120,20 @@ export class PeerTime {
     this.sharesBudget = sharesBudget
   }
 
-  /** Begins to measure. The returned function takes the bytes that were handled, and returns the time since, ms. */
+  /**
+   * Starts a measurement. The returned function gives the elapsed time in ms, capped according to the number of bytes
+   * handled.
+   */
   stopwatch(): (bytes: number) => number {
     const { clock } = this.#modules
     const startMs = clock.busyMs?.() ?? 0
     return (bytes) => Math.min((clock.busyMs?.() ?? 0) - startMs, MEASURED_MS_MAX * (1 + bytes / MIB))
   }
 
-  /** @returns a promise if the peer has overdrawn its time. It settles when the debt is paid, with false after a stop */
+  /**
+   * @returns a promise if the peer is over its CPU budget. It resolves to true once the budget has recovered, or to
+   * false on shutdown
+   */
   hold(peer: ReplicaId, of: FrameClass): Promise<boolean> | undefined {
     const { clock } = this.#modules
     const { budget } = this.#account(peer, of)
@@ -151,7 +169,10 @@ export class PeerTime {
     this.#modules.counters.add('non-voter-seconds', ms / 1_000)
   }
 
-  /** Notes charged time that `refund` gives back for this batch or block. It replaces an earlier deposit for it. */
+  /**
+   * Marks time that was already charged as refundable once this batch or block is final. Replaces any earlier deposit
+   * for it.
+   */
   deposit(peer: ReplicaId, of: Work, digest: Digest, ms: number): void {
     const account = this.#account(peer, of)
     const { deposits } = account
@@ -162,8 +183,8 @@ export class PeerTime {
   }
 
   /**
-   * Charges an author for a batch that this replica got on another way. One copy of a final batch is free, or a replica
-   * that has lagged could never work off the backlog of a busy author.
+   * Charges an author for sending a batch that this replica already has. One copy of a final batch is free, or a
+   * lagging replica could never work through a busy author's backlog.
    */
   chargeCopy({ lane, digest }: Batch, of: Work, ms: number): void {
     const freeCopies = this.#final.has(digest) ? this.#final : this.#finalBefore
@@ -173,7 +194,7 @@ export class PeerTime {
     if (!this.#account(lane, of).deposits.has(digest)) this.deposit(lane, of, digest, ms)
   }
 
-  /** Returns the deposits for batches or blocks that became final. */
+  /** Refunds the deposits for batches or blocks that have become final. */
   refund(digests: readonly Digest[]): void {
     const nowMs = this.#modules.clock.monotonicMs()
     if (this.#final.size >= FINAL_MAX) [this.#finalBefore, this.#final] = [this.#final, new Set()]
@@ -188,7 +209,11 @@ export class PeerTime {
     }
   }
 
-  /** Returns whether the author could pay the deposit for running the tasks of a batch early. @param cost in cost units */
+  /**
+   * Charges the author a deposit for running a batch's tasks ahead of execution. Returns false if its budget is too
+   * low.
+   * @param cost in cost units
+   */
   payTasks({ lane, digest }: Batch, cost: number): boolean {
     const ms = cost * PRICES_MS.costUnit
     if (this.#account(lane, 'tasks').budget.left(this.#modules.clock.monotonicMs()) < ms) {

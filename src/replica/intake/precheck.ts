@@ -26,7 +26,8 @@ export function precheck(
   const { authentication, organization, validUntilMs } = transaction
   const { dedupWindowMs, clockDriftMsMax } = context.genesis.parameters
   if (modules.disk.isShort) return diskFull()
-  // The transaction may be in the damaged block, so it must not be reported as expired either.
+  // Check for ledger damage before expiry. The transaction may have been executed in the damaged block, so it must not
+  // be reported as expired.
   const pause = modules.chain.pauseAt(Math.min(nowMs, validUntilMs))
   if (pause !== undefined) return { ...busy(), detail: pause.message }
   if (validUntilMs < (submitter.settles === true ? modules.ledger.tip().header.timeMs : nowMs))

@@ -7,7 +7,7 @@ export const RETRY_AFTER_MS = 250
  */
 const DISK_RETRY_AFTER_MS = 5_000
 
-/** A refusal that the replica gives itself. The catalogue of errors has its code. */
+/** A refusal from the replica itself rather than from a contract. Its code is in the error catalogue. */
 export type OwnRefusal = Omit<Refusal, 'kind'> & { readonly code: ErrorCode }
 
 export function stopping(): OwnRefusal {

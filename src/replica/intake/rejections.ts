@@ -1,7 +1,4 @@
-/**
- * Reasons to reject something from a peer. They are counted as `rejected.<reason>`. An error of a peer never throws
- * here.
- */
+/** Reasons for rejecting a peer's input. Each is counted as `rejected.<reason>`, and never thrown. */
 export type Rejection =
   | 'malformed-frame'
   | 'malformed-message'

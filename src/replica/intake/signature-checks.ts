@@ -15,13 +15,15 @@ interface Group<T> {
 }
 
 /**
- * Verifies client signatures in groups. Worker threads finish groups in any order, but the verdicts are reported in the
- * order of arrival, so that a client's transactions keep their order (rule L8).
+ * Verifies client signatures in groups, on worker threads.
+ *
+ * Invariant: results are reported in arrival order even if groups finish out of order, so a client's transactions stay
+ * in sequence (rule L8).
  */
 export class SignatureChecks<T extends { readonly transaction: Transaction }> {
   readonly #modules: SignatureCheckModules
   readonly #onVerdict: (item: T, isValid: boolean) => void
-  /** Oldest first. */
+  /** The groups whose results have not been reported yet, oldest first. */
   readonly #groups: Group<T>[] = []
   /** The last group, while it still takes items. */
   #open: Group<T> | undefined
@@ -48,7 +50,9 @@ export class SignatureChecks<T extends { readonly transaction: Transaction }> {
     this.#size += 1
   }
 
-  /** Removes all items. They include those of a group whose report has failed midway. */
+  /**
+   * Removes and returns all pending items. If a callback threw partway through a group, that whole group is included.
+   */
   takeAll(): readonly T[] {
     this.#open = undefined
     this.#size = 0

@@ -31,7 +31,10 @@ import { Tally } from './tally.js'
  * @limit bytes: `replica/busy`
  */
 export const FORWARDED_BYTES_MAX = 32 * 1024 * 1024
-/** Validity that a transaction needs to keep waiting for a full uplink, plus four round trips, ms. */
+/**
+ * While the uplink is saturated, an unsent transaction is refused once it is this close to expiry, in ms, plus four
+ * round trips.
+ */
 const SHED_BEFORE_EXPIRY_MS = 2_000
 
 export interface SubmissionModules
@@ -48,7 +51,7 @@ export interface SubmissionModules
 
 /** Where the outcome of one submission goes. */
 interface Listener extends Pick<Submission, 'onOutcome' | 'position' | 'sinceMs'> {
-  /** The queue in which it holds a place until it is answered. */
+  /** The queue in which the submission occupies a slot until it has an outcome. */
   readonly queue: Pick<Backlog, 'release'>
   readonly bytes: number
   isAnswered: boolean
@@ -64,9 +67,9 @@ function answer(listener: Listener, outcome: Outcome): void {
 interface Waiting {
   readonly transaction: Transaction
   readonly sinceMs: number
-  /** What it takes of the quota of its organization. */
+  /** The cost charged to its organization's `CodeQuota`. */
   readonly codeCost: number
-  /** What it takes of the daily budget until it is counted. 0 if this replica did not accept it itself. */
+  /** The bytes reserved in the daily budget while it is pending, or 0 if this replica did not admit it. */
   readonly budgetBytes: number
   readonly listeners: Listener[]
   isForwarded?: boolean
@@ -78,7 +81,14 @@ interface Incoming {
   readonly settles: boolean
 }
 
-/** Accepts transactions of clients and reports the outcome of each. */
+/**
+ * Takes client transactions through validation and admission into the lane, and reports their outcomes.
+ *
+ * Invariants:
+ * - Every submission gets exactly one outcome, even if the replica halts or stops.
+ * - Submissions of the same transaction share one `#waiting` entry.
+ * - An entry holds its share of the quota and the daily budget exactly until it is removed.
+ */
 export class Submissions {
   readonly #context: ReplicaContext
   readonly #modules: SubmissionModules
@@ -90,7 +100,7 @@ export class Submissions {
   readonly #checks: SignatureChecks<Incoming>
   /** Transactions that came through `offer`. */
   readonly #offered = new Tally()
-  /** Transactions that have had no turn in any queue. */
+  /** Transactions that were neither granted by the backlog nor passed to `offer`. */
   readonly #direct = new Tally()
   #forwardedBytes = 0
   #stopped: OwnRefusal | undefined
@@ -121,8 +131,8 @@ export class Submissions {
   }
 
   /**
-   * Takes a transaction whose signature is verified, and whose turn has come in `OrderedCalls`.
-   * @returns false, without an outcome, if it must wait
+   * Admits a transaction from `OrderedCalls`, which has already verified its signature.
+   * @returns false, without reporting an outcome, if it must wait
    */
   offer(transaction: Transaction, submitter: Submitter, sinceMs: number, onOutcome: OnEachOutcome): boolean {
     const bytes = transaction.bytes.length
@@ -138,7 +148,7 @@ export class Submissions {
     return isTaken
   }
 
-  /** Number of further transactions that may be offered now. They have a capacity of their own. */
+  /** How many more transactions `offer` can take now. This capacity is separate from that for network clients. */
   get room(): number {
     if (this.#offered.bytes >= this.#modules.uplink.capacityBytes) return 0
     return Math.min(
@@ -197,7 +207,8 @@ export class Submissions {
   #answerEarly(transaction: Transaction, submitter: Submitter, listener: Listener): boolean {
     const refusal = this.#stopped ?? precheck(this.#context, this.#modules, transaction, submitter, this.timeMs)
     if (refusal === undefined) return this.#answerKnown(transaction, listener)
-    // A client that is told that its transaction has expired signs a new one.
+    // Before reporting expiry, check whether the transaction was executed. The client would otherwise sign it again and
+    // repeat the call.
     const isExecuted = refusal.code === 'transaction/expired' && this.#answerFinal(transaction, listener)
     if (!isExecuted) this.#refuse(listener, refusal)
     return true
@@ -224,18 +235,24 @@ export class Submissions {
     return this.#latencies.latest
   }
 
-  /** Returns when a client must retry because this replica is busy. Its own calls keep the network working. */
+  /**
+   * Returns the retry delay if this replica is too busy for a transaction, or `undefined` to admit it. The replica's
+   * own governance calls are always admitted, because the network depends on them.
+   */
   #retryAfterMs({ id, bytes }: Transaction, { client }: Submitter, turn: Turn | undefined): number | undefined {
     if (client === REPLICA_CLIENT) return undefined
     const accepted = this.#waiting.size + this.#checks.size
     if (turn === 'denied' || accepted >= WAITING_MAX) return this.#admission.refuse()
     if (turn === 'granted') return undefined
-    // Callers that do not queue have a capacity of their own, so neither kind can starve the other.
+    // Unqueued callers have their own capacity, so they and the queued ones cannot starve each other.
     const uplinkShare = (this.#direct.bytes - bytes.length) / this.#modules.uplink.burstBytes
     return this.#admission.refusal(id, accepted - this.#backlog.granted - this.#offered.count, uplinkShare)
   }
 
-  /** Answers a repeated submission: with the first receipt, or together with the pending one. */
+  /**
+   * Handles a duplicate submission, by returning the original receipt or attaching it to the pending one. Returns false
+   * if the transaction is new.
+   */
   #answerKnown(transaction: Transaction, listener: Listener): boolean {
     const waiting = this.#waiting.get(transaction.id)
     if (waiting !== undefined && equalBytes(waiting.transaction.bytes, transaction.bytes)) {
@@ -266,7 +283,10 @@ export class Submissions {
       this.#refuse(listener, busy())
   }
 
-  /** Leaves admission to the voters, because this ledger may lag. The receipt comes from this replica's own execution. */
+  /**
+   * Forwards an observer's transaction to the voters, and leaves admission to them because this ledger may lag. The
+   * receipt still comes from local execution.
+   */
   #forward(forwarder: Forwarder, { transaction, listener, settles }: Incoming): boolean {
     const { id, bytes } = transaction
     if (this.#forwardedBytes + bytes.length > FORWARDED_BYTES_MAX) return false
@@ -279,7 +299,8 @@ export class Submissions {
       .forward(transaction, settles, isAwaited)
       .then((refusal) => {
         if (refusal === undefined || !isAwaited()) return
-        // The client will ask here for the block that proves the expiry, so the answer waits for that block.
+        // The client will next ask this replica for a block that proves the expiry, so hold the outcome until that
+        // block has arrived.
         if (settles && refusal.code === 'transaction/expired') return
         this.#remove(id)
         for (const listener of waiting.listeners) answer(listener, { ...refusal, forwarded: true })
@@ -339,7 +360,7 @@ export class Submissions {
     this.#answerRefused(listener, refusal)
   }
 
-  /** @param refusal of this replica, or of its runtime */
+  /** @param refusal from either the replica or the contract runtime */
   #answerRefused(listener: Listener, refusal: Omit<Refusal, 'kind'>): void {
     if (listener.isAnswered) return
     this.#modules.counters.add(`refused.${refusal.code}`)
@@ -390,9 +411,10 @@ export class Submissions {
   }
 
   /**
-   * Answers clients whose transactions have expired. Called periodically. Times of blocks increase, so an expired
-   * transaction cannot be in a block after the last final one. Without later blocks, a proposal that waits for votes may
-   * still contain it.
+   * Reports outcomes for expired transactions. Called periodically.
+   *
+   * Block time never decreases, so once a final block is later than a transaction's expiry, the transaction can never
+   * execute. Until then the outcome is unknown, because a pending proposal may still contain it.
    */
   sweep(): void {
     this.#backlog.sweep()
@@ -423,8 +445,9 @@ export class Submissions {
 
   /**
    * Refuses all pending and future transactions.
-   * @param pending the answer for transactions that peers may already have; its code must leave their outcome open
-   * @param future the answer for all others
+   * @param pending the refusal for transactions that peers may already have. Its code must not imply that they will not
+   * execute
+   * @param future the refusal for all others
    */
   stop(pending: OwnRefusal = stopping(), future = pending): void {
     this.#stopped = future

@@ -1,6 +1,10 @@
 import { assert } from '../../base/assert.js'
 
-/** Counts the transactions of one kind of caller that have no outcome yet. */
+/**
+ * Counts the pending transactions from one kind of caller, and their total size.
+ *
+ * Invariant: `bytes` is 0 whenever `count` is.
+ */
 export class Tally {
   count = 0
   bytes = 0
