@@ -117,6 +117,14 @@ const EXAMPLES: Readonly<Record<string, { load(path: string): Promise<Example>; 
       { query: 'total', args: { account: ID } },
     ],
   },
+  'docs/reference/contracts.md': {
+    load: exampleIn,
+    steps: [
+      { by: 'maker', method: 'assign', args: { id: ID, owner: 'ann' } },
+      { by: 'maker', method: 'assign', args: { id: ID, owner: ID } },
+      { query: 'ownedBy', args: { owner: ID } },
+    ],
+  },
   'docs/how-to/deploy-code.md': {
     load: exampleIn,
     steps: [
