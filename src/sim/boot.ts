@@ -15,15 +15,15 @@ import type {
 import type { Genesis, HeightRanges, ReplicaId } from '../protocol/types/index.js'
 import { contextOf, DEFAULT_LANE, DEFAULT_PROPOSALS, Replica, type SnapshotOptions } from '../replica/index.js'
 import { WAL_BYTES_MAX } from '../replica/ordering/effect-runner.js'
-import { busyRuntime } from './busy-runtime.js'
+import { busyRuntime } from './adapters/busy-runtime.js'
+import type { SimCrypto } from './adapters/crypto.js'
+import { unreliableWorkers } from './adapters/workers.js'
+import { ObservedLedger } from './checks/observed-ledger.js'
+import { DEPLOYED } from './clients/deployed-code.js'
 import type { Monitor } from './conformance/monitor.js'
-import type { SimCrypto } from './crypto.js'
-import { DEPLOYED } from './deployed-code.js'
 import { genesisBlock, organizationName } from './genesis.js'
 import type { Machine, Running } from './machine.js'
-import { ObservedLedger } from './observed-ledger.js'
 import type { SimProcess } from './process.js'
-import { unreliableWorkers } from './workers.js'
 
 /** Interval of the ledger scrub, ms; long, because ordered reads of a simulated disk are slow. */
 const CARE_MS = 60_000

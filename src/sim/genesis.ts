@@ -1,11 +1,11 @@
 import type { CryptoSuite } from '../base/crypto/index.js'
 import type { Runtime } from '../contracts/index.js'
 import type { LedgerGenesis } from '../ledger/index.js'
-import { stateRootOf } from '../ledger/state-tree.js'
+import { stateRootOf } from '../ledger/state/state-tree.js'
 import { sealHeader } from '../protocol/codec/block.js'
 import { DEFAULT_PARAMETERS, genesisHeader } from '../protocol/codec/genesis.js'
 import { type Genesis, type NetworkParameters, ROLES } from '../protocol/types/index.js'
-import type { SimCrypto } from './crypto.js'
+import type { SimCrypto } from './adapters/crypto.js'
 import { EPOCH_MS } from './process.js'
 
 export const organizationName = (index: number): string => `org${index}`

@@ -4,12 +4,12 @@ import { parseArgs } from 'node:util'
 import { OBSERVERS_MAX } from '../contracts/governance/v2-5/observers.js'
 import { LIMITS } from '../protocol/types/index.js'
 import { STRATEGIES } from './adversary/strategies.js'
-import { type BatchResult, type Failure, failuresOf, runBatch, summary } from './batch.js'
-import { faultText } from './fault.js'
-import { makePlan, type Plan, type PlanOptions, SCENARIOS } from './plan.js'
+import { faultText } from './faults/fault.js'
 import { runPlanted } from './planted/run.js'
-import { runSeed, type SeedRun, shrinkFailure } from './run-seed.js'
-import { planOfTwins, runTwins, TWINS_ROUNDS_MAX } from './twins.js'
+import { type BatchResult, type Failure, failuresOf, runBatch, summary } from './search/batch.js'
+import { makePlan, type Plan, type PlanOptions, SCENARIOS } from './search/plan.js'
+import { runSeed, type SeedRun, shrinkFailure } from './search/run-seed.js'
+import { planOfTwins, runTwins, TWINS_ROUNDS_MAX } from './search/twins.js'
 
 const USAGE = `usage: npm run sim -- --seeds N [--hours H] [--first-seed S] [--json]
        npm run sim -- --seed S [--hours H] [--plan FILE] [--json]

@@ -5,7 +5,7 @@ import { networkIdOf } from '../protocol/codec/genesis.js'
 import { transactionId, transactionStatement } from '../protocol/codec/statements.js'
 import { encodeTransaction, encodeTransactionBody } from '../protocol/codec/transaction.js'
 import type { Authentication, Digest, Genesis, TimeMs } from '../protocol/types/index.js'
-import { keyBytes, type SimCrypto } from './crypto.js'
+import { keyBytes, type SimCrypto } from './adapters/crypto.js'
 import { memberKeyName, organizationName } from './genesis.js'
 
 /** An encoded transaction, ready to be submitted repeatedly. */

@@ -16,20 +16,20 @@ import {
   type Signed,
 } from '../protocol/types/index.js'
 import { type FinalBlock, type OnOutcome, ROOM_CHECK_MS, type Submitter } from '../replica/index.js'
+import { SimCrypto } from './adapters/crypto.js'
+import { SimKeyRing } from './adapters/key-ring.js'
 import { type BootOptions, boot, SIM_FREE_BYTES_MIN, type SimSnapshots, snapshotsOf } from './boot.js'
+import { MessageTap } from './checks/message-tap.js'
+import { Promises, viewProblem } from './checks/promises.js'
+import type { Violation, ViolationKind } from './checks/violation.js'
 import { Conformance } from './conformance/conformance.js'
-import { SimCrypto } from './crypto.js'
+import { isVote, oldDiskOf } from './faults/old-disks.js'
 import { replicaKeyName, simGenesis } from './genesis.js'
-import { SimKeyRing } from './key-ring.js'
 import { type Backup, isByzantine, type Machine, mayHalt, mayVote, newMachine } from './machine.js'
-import { MessageTap } from './message-tap.js'
 import { type Address, type LinkQuality, SimNetwork } from './network.js'
-import { isVote, oldDiskOf } from './old-disks.js'
 import { SimProcess } from './process.js'
-import { Promises, viewProblem } from './promises.js'
 import { Scheduler } from './scheduler.js'
 import { Trace } from './trace.js'
-import type { Violation, ViolationKind } from './violation.js'
 
 const NOTHING_LISTENS: WorldEvents = {
   written: () => undefined,

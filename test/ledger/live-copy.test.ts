@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { Level } from 'level'
 import { describe, expect, it } from 'vitest'
 import { copyLiveLedger } from '../../src/ledger/index.js'
-import { readManifest } from '../../src/ledger/level-manifest.js'
+import { readManifest } from '../../src/ledger/level/level-manifest.js'
 import { temporaryFolder } from '../cli/support.js'
 import { eventually } from '../support/processes.js'
 

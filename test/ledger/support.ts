@@ -8,7 +8,7 @@ import { toHex, utf8 } from '../../src/base/bytes.js'
 import { MerkleTree } from '../../src/base/crypto/merkle.js'
 import { nativeSuite } from '../../src/base/crypto/native.js'
 import { type Database, type LedgerOptions, type LevelLedger, openLedger } from '../../src/ledger/index.js'
-import { stateRootOf } from '../../src/ledger/state-tree.js'
+import { stateRootOf } from '../../src/ledger/state/state-tree.js'
 import { encodeReceipt, sealHeader } from '../../src/protocol/codec/block.js'
 import {
   type ChunkRoot,

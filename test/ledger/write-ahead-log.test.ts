@@ -4,7 +4,7 @@ import { expect, test } from 'vitest'
 import { AssertionFailed } from '../../src/base/assert.js'
 import { utf8 } from '../../src/base/bytes.js'
 import { type LogFileSystem, nodeLogFileSystem, openWriteAheadLog } from '../../src/ledger/index.js'
-import { FRAME_HEADER_LENGTH, LOG_HEADER_LENGTH, LOG_RECORD_BYTES_MAX } from '../../src/ledger/log-format.js'
+import { FRAME_HEADER_LENGTH, LOG_HEADER_LENGTH, LOG_RECORD_BYTES_MAX } from '../../src/ledger/wal/log-format.js'
 import { MemoryDisk } from './memory-disk.js'
 import { inFolder } from './support.js'
 
@@ -136,7 +136,7 @@ test('does not mistake client data inside a record for a record', async () => {
 })
 
 test('refuses a later version of the format', async () => {
-  const { encodeLogHeader } = await import('../../src/ledger/log-format.js')
+  const { encodeLogHeader } = await import('../../src/ledger/wal/log-format.js')
   const { crc32 } = await import('node:zlib')
   const header = encodeLogHeader(1)
   header.writeUInt32BE(3, 8)

@@ -31,8 +31,8 @@ const BLOCKING = {
   'node/config/observer-files.ts': [],
   'node/keys/unused-key.ts': ['unusedKey'],
   'node/storage/ledger-backup.ts': ['backUpLedger'],
-  'ledger/copy-bytes.ts': ['copyBytes'],
-  'ledger/live-copy.ts': ['copyLiveLedger', 'copyLiveDatabase'],
+  'ledger/copy/copy-bytes.ts': ['copyBytes'],
+  'ledger/copy/live-copy.ts': ['copyLiveLedger', 'copyLiveDatabase'],
 }
 
 const HELPERS = Object.values(BLOCKING).flat()

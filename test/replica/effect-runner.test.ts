@@ -5,7 +5,7 @@ import { encodeLogRecord } from '../../src/protocol/codec/wal.js'
 import type { ReplicaContext } from '../../src/replica/context.js'
 import { BatchStore } from '../../src/replica/intake/batch-store.js'
 import { EffectRunner, type EffectRunnerModules, WAL_BYTES_MAX } from '../../src/replica/ordering/effect-runner.js'
-import { SimDisk } from '../../src/sim/disk.js'
+import { SimDisk } from '../../src/sim/adapters/disk.js'
 import { SimProcess } from '../../src/sim/process.js'
 import { Scheduler } from '../../src/sim/scheduler.js'
 

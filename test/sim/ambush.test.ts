@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { GOOD_LINK } from '../../src/sim/network.js'
-import { makePlan, SCENARIO_SEEDS } from '../../src/sim/plan.js'
-import { runSeed } from '../../src/sim/run-seed.js'
+import { makePlan, SCENARIO_SEEDS } from '../../src/sim/search/plan.js'
+import { runSeed } from '../../src/sim/search/run-seed.js'
 
 const HOURS = 0.02
 const ambush = (at: number, target: number, accept: 0 | 1) =>

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { Ballots } from '../../src/sim/ballots.js'
-import { servedBlocksMax, serviceMsMax } from '../../src/sim/liveness-check.js'
+import { servedBlocksMax, serviceMsMax } from '../../src/sim/checks/liveness-check.js'
+import { Ballots } from '../../src/sim/clients/ballots.js'
 
 const accept = (height: number, regency: number, header: string) =>
   ({ kind: 'accept', height, regency, digest: 'value', header }) as const

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import { utf8 } from '../../src/base/bytes.js'
 import { governanceKeys } from '../../src/contracts/index.js'
 import type { Batch, Transaction } from '../../src/protocol/types/index.js'
-import { ProposalBoundsCheck } from '../../src/sim/bounds-check.js'
+import { ProposalBoundsCheck } from '../../src/sim/checks/bounds-check.js'
 
 /** Rule N1, as the simulator checks it. */
 

@@ -3,7 +3,7 @@ import { Random } from '../../src/base/random.js'
 import type { Ledger } from '../../src/protocol/ports.js'
 import type { BlockRecord } from '../../src/protocol/types/index.js'
 import type { ReplicaStatus } from '../../src/replica/index.js'
-import type { Acknowledged } from '../../src/sim/acknowledged.js'
+import type { Acknowledged } from '../../src/sim/checks/acknowledged.js'
 import {
   Agreement,
   acknowledgedProblem,
@@ -12,9 +12,9 @@ import {
   ChainCheck,
   ExactlyOnce,
   leftoverProblem,
-} from '../../src/sim/checkers.js'
+} from '../../src/sim/checks/checkers.js'
+import { Workload } from '../../src/sim/clients/workload.js'
 import { GOOD_LINK } from '../../src/sim/network.js'
-import { Workload } from '../../src/sim/workload.js'
 import { World } from '../../src/sim/world.js'
 
 it('agreement: detects two blocks at one height', () => {

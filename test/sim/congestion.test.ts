@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
 import { Random } from '../../src/base/random.js'
-import { Congestion } from '../../src/sim/congestion.js'
+import { Workload } from '../../src/sim/clients/workload.js'
+import { Congestion } from '../../src/sim/faults/congestion.js'
 import { GOOD_LINK } from '../../src/sim/network.js'
-import { makePlan, type PlanOptions } from '../../src/sim/plan.js'
-import { Workload } from '../../src/sim/workload.js'
+import { makePlan, type PlanOptions } from '../../src/sim/search/plan.js'
 import { World } from '../../src/sim/world.js'
 
 it('draws limited links for some ordinary seeds, and for dense ones only on request', () => {

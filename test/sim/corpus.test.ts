@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
 import { Random } from '../../src/base/random.js'
-import { Corpus, mutatePlan } from '../../src/sim/corpus.js'
-import { LASTING } from '../../src/sim/fault.js'
-import { makePlan, type Plan } from '../../src/sim/plan.js'
+import { LASTING } from '../../src/sim/faults/fault.js'
+import { Corpus, mutatePlan } from '../../src/sim/search/corpus.js'
+import { makePlan, type Plan } from '../../src/sim/search/plan.js'
 
 const lastingOf = ({ rounds }: Plan): readonly string[] =>
   rounds

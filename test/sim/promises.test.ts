@@ -3,7 +3,7 @@ import { toHex, utf8 } from '../../src/base/bytes.js'
 import { nativeSuite } from '../../src/base/crypto/native.js'
 import { makeValue } from '../../src/protocol/codec/block.js'
 import type { Lock, Message, Signed, StopData } from '../../src/protocol/types/index.js'
-import { Promises, viewProblem } from '../../src/sim/promises.js'
+import { Promises, viewProblem } from '../../src/sim/checks/promises.js'
 
 const { sha256 } = nativeSuite
 const WINDOW = 4

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { FAULT_KINDS, LASTING } from '../../src/sim/fault.js'
-import { makePlan, type Plan } from '../../src/sim/plan.js'
-import { ddmin, SHRINK_RUNS_MAX, shrinkPlan } from '../../src/sim/shrink.js'
+import { FAULT_KINDS, LASTING } from '../../src/sim/faults/fault.js'
+import { makePlan, type Plan } from '../../src/sim/search/plan.js'
+import { ddmin, SHRINK_RUNS_MAX, shrinkPlan } from '../../src/sim/search/shrink.js'
 
 it('ddmin keeps only the necessary elements', async () => {
   const items = Array.from({ length: 40 }, (_, i) => i)

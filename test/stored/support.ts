@@ -3,7 +3,7 @@ import { chmodSync, cpSync, readdirSync, readFileSync, statSync, writeFileSync }
 import { join, relative } from 'node:path'
 import { Level } from 'level'
 import { metaKey } from '../../src/ledger/keyspaces.js'
-import { sealRow } from '../../src/ledger/rows.js'
+import { sealRow } from '../../src/ledger/level/rows.js'
 import { inProcess, lastJson, temporaryFolder } from '../cli/support.js'
 
 export const ORGANIZATIONS = ['nmi', 'notified', 'maker', 'utility'] as const

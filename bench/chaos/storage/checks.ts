@@ -6,11 +6,11 @@ import { nativeSuite as suite } from '../../../src/base/crypto/native.js'
 import { ed25519PublicKey } from '../../../src/base/crypto/native-keys.js'
 import { governanceKeys } from '../../../src/contracts/index.js'
 import { openLedgerCopy, readLogRecords, verifyLedger } from '../../../src/ledger/index.js'
-import { MARKER_FILE } from '../../../src/ledger/storage.js'
+import { MARKER_FILE } from '../../../src/ledger/level/storage.js'
 import { readReplicaKeys } from '../../../src/node/keys/keystore.js'
 import { decodeLogRecord } from '../../../src/protocol/codec/wal.js'
 import { difference, type Height, hasHeight } from '../../../src/protocol/types/index.js'
-import { Promises } from '../../../src/sim/promises.js'
+import { Promises } from '../../../src/sim/checks/promises.js'
 import { type Network, PARAMETERS, VICTIM } from './network.js'
 
 /** Checks that the files of the dead victim cover all that its peers heard, before they can help it (consensus.md, Durability). */

@@ -18,7 +18,7 @@ import {
   type Signed,
 } from '../../../src/protocol/types/index.js'
 import type { ReplicaContext } from '../../../src/replica/index.js'
-import { MessageTap } from '../../../src/sim/message-tap.js'
+import { MessageTap } from '../../../src/sim/checks/message-tap.js'
 
 export const REPLICAS = 4
 /** It runs only while another one is away. */

@@ -3,7 +3,7 @@ import { rename, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { syncFolderInBackground } from '../../platform/files.js'
 import { OWNER_ONLY } from '../../platform/private-files.js'
-import type { Database } from '../database.js'
+import type { Database } from '../level/database.js'
 
 export const DAMAGE_NOTE = 'DAMAGE'
 export const SCRUB_NOTE = 'SCRUB'

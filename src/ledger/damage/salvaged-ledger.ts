@@ -11,18 +11,18 @@ import {
   type SealedHeader,
   type ViewLink,
 } from '../../protocol/types/index.js'
-import { BlockStore } from '../block-store.js'
+import { BlockStore } from '../blocks/block-store.js'
+import { Extent } from '../blocks/extent.js'
+import { readRecoveries } from '../blocks/recoveries.js'
+import { WrittenChain } from '../blocks/written-chain.js'
+import { openCopy } from '../copy/linked-copy.js'
 import { asDamage } from '../corrupt.js'
-import type { Database } from '../database.js'
-import { Extent } from '../extent.js'
 import { describeKey, type HeightSpace, spaceRange } from '../keyspaces.js'
 import { readFormat } from '../ledger-format.js'
-import { openCopy } from '../linked-copy.js'
+import type { Database } from '../level/database.js'
+import { isSealed } from '../level/rows.js'
+import { type Databases, markedNetwork, reading } from '../level/storage.js'
 import { otherNetwork } from '../open-ledger.js'
-import { readRecoveries } from '../recoveries.js'
-import { isSealed } from '../rows.js'
-import { type Databases, markedNetwork, reading } from '../storage.js'
-import { WrittenChain } from '../written-chain.js'
 
 /** The intact blocks of a stopped replica's ledger or a backup, however damaged the rest is. The caller must verify them. */
 export interface SalvagedLedger {

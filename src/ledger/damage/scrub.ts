@@ -10,12 +10,12 @@ import {
   nextHeight,
   union,
 } from '../../protocol/types/index.js'
-import { missing } from '../block-store.js'
+import { missing } from '../blocks/block-store.js'
 import { asDamage } from '../corrupt.js'
-import { freeze } from '../database.js'
-import { filledProblem } from '../fill-index.js'
 import { spaceRange } from '../keyspaces.js'
-import type { Databases } from '../storage.js'
+import { freeze } from '../level/database.js'
+import type { Databases } from '../level/storage.js'
+import { filledProblem } from '../transactions/fill-index.js'
 import { RowCheck } from './row-check.js'
 import { type ScrubPosition, ScrubProgress } from './scrub-progress.js'
 import { type LiveLedger, verifyStoredBlock } from './stored-block.js'

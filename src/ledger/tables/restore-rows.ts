@@ -1,11 +1,11 @@
 import { nativeSuite } from '../../base/crypto/native.js'
 import { unlessDamaged } from '../../base/damage.js'
-import { BlockStore, transactionsOf } from '../block-store.js'
-import { checkReceipts } from '../check-block.js'
-import { decodeContent } from '../content-store.js'
-import { type BothDatabases, SYNCED } from '../database.js'
+import { BlockStore, transactionsOf } from '../blocks/block-store.js'
+import { decodeContent } from '../blocks/content-store.js'
 import { describeKey } from '../keyspaces.js'
-import { openRow, readRow } from '../rows.js'
+import { type BothDatabases, SYNCED } from '../level/database.js'
+import { openRow, readRow } from '../level/rows.js'
+import { checkReceipts } from '../verify/check-block.js'
 import type { Entry } from './table-format.js'
 
 /**

@@ -1,5 +1,5 @@
 import { describeKey, heightKey } from '../keyspaces.js'
-import { isSealed } from '../rows.js'
+import { isSealed } from '../level/rows.js'
 import { ByteCursor } from './byte-cursor.js'
 import { decompress } from './snappy.js'
 import { type Entry, entriesOf, KEY_TAG_LENGTH, userKey } from './table-format.js'

@@ -1,6 +1,6 @@
 import { utf8 } from '../../base/bytes.js'
 import { nativeSuite } from '../../base/crypto/native.js'
-import { stateRootOf } from '../../ledger/state-tree.js'
+import { stateRootOf } from '../../ledger/state/state-tree.js'
 import { sealHeader } from '../../protocol/codec/block.js'
 import { canonicalText, genesisHeader } from '../../protocol/codec/genesis.js'
 import type { Digest, Genesis, GenesisOrganization } from '../../protocol/types/index.js'

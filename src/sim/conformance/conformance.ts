@@ -1,6 +1,6 @@
 import type { Genesis, Signed } from '../../protocol/types/index.js'
+import type { MessageTap } from '../checks/message-tap.js'
 import { isByzantine, type Machine } from '../machine.js'
-import type { MessageTap } from '../message-tap.js'
 import type { Address } from '../network.js'
 import { Monitor } from './monitor.js'
 import { Sent } from './sent.js'

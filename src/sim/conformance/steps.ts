@@ -16,7 +16,7 @@ import type {
   WalRecord,
   Write,
 } from '../../protocol/types/index.js'
-import type { Problem } from '../checkers.js'
+import type { Problem } from '../checks/checkers.js'
 import type { LoggedRecord } from './log.js'
 import { type NodeModules, quorumText, type SpecNode } from './node.js'
 

@@ -1,4 +1,4 @@
-import type { PlanOptions } from '../plan.js'
+import type { PlanOptions } from '../search/plan.js'
 import type { Edit } from './anchor.js'
 
 /** A bug planted into the built program, to check that the simulator or a test finds it. */

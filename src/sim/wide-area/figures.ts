@@ -1,4 +1,4 @@
-import { BYTES_PER_MS_PER_MBIT } from '../bandwidth.js'
+import { BYTES_PER_MS_PER_MBIT } from '../adapters/bandwidth.js'
 import type { SimMs } from '../scheduler.js'
 import type { Call } from './load.js'
 import { faultyOf, lineOf, loadedOf, replicasOf, type Settings } from './settings.js'

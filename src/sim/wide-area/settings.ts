@@ -1,7 +1,7 @@
 import { quorumOf } from '../../consensus/index.js'
 import type { ReplicaId } from '../../protocol/types/index.js'
+import type { LineSpeed } from '../adapters/bandwidth.js'
 import type { Strategy } from '../adversary/strategies.js'
-import type { LineSpeed } from '../bandwidth.js'
 import type { Region } from './sites.js'
 
 /** One wide-area experiment. Replicas are numbered from 0, and replica 1 leads first. */

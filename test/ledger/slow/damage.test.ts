@@ -11,8 +11,8 @@ import {
   spaceRange,
   stateKey,
 } from '../../../src/ledger/keyspaces.js'
+import { openRow, sealRow } from '../../../src/ledger/level/rows.js'
 import { TAIL_BLOCKS } from '../../../src/ledger/open-ledger.js'
-import { openRow, sealRow } from '../../../src/ledger/rows.js'
 import { sealHeader } from '../../../src/protocol/codec/block.js'
 import {
   appendBlocks,

@@ -8,7 +8,7 @@ import { filesIn } from '../../../src/apps/operations/backup/files.js'
 import { utf8 } from '../../../src/base/bytes.js'
 import { type Database, verifyLedger } from '../../../src/ledger/index.js'
 import { describeKey, heightKey, metaKey, spaceRange } from '../../../src/ledger/keyspaces.js'
-import { sealRow } from '../../../src/ledger/rows.js'
+import { sealRow } from '../../../src/ledger/level/rows.js'
 import {
   appendBlocks,
   fetch,

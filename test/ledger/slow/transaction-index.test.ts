@@ -1,11 +1,17 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { type Database, type LevelLedger, verifyLedger } from '../../../src/ledger/index.js'
-import { findEntry, GrowingPage, splitEntries } from '../../../src/ledger/index-page.js'
-import { decodeRuns, dueMerge, encodeRuns, type IndexRun, withMerged } from '../../../src/ledger/index-runs.js'
 import { heightKey, metaKey, readIndexKey, spaceRange } from '../../../src/ledger/keyspaces.js'
+import { openRow } from '../../../src/ledger/level/rows.js'
 import { TAIL_BLOCKS } from '../../../src/ledger/open-ledger.js'
-import { openRow } from '../../../src/ledger/rows.js'
+import { findEntry, GrowingPage, splitEntries } from '../../../src/ledger/transactions/index-page.js'
+import {
+  decodeRuns,
+  dueMerge,
+  encodeRuns,
+  type IndexRun,
+  withMerged,
+} from '../../../src/ledger/transactions/index-runs.js'
 import type { TransactionLocation } from '../../../src/protocol/ports.js'
 import type { Digest } from '../../../src/protocol/types/index.js'
 import { cases } from '../../support/search.js'

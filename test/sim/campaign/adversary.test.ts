@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
 import { BODY_FIELDS, ENVELOPE_FIELDS } from '../../../src/sim/adversary/mutate.js'
 import { DRAWN_STRATEGIES, STRATEGIES } from '../../../src/sim/adversary/strategies.js'
-import { LASTING } from '../../../src/sim/fault.js'
-import { makePlan, type Plan } from '../../../src/sim/plan.js'
-import { runSeed } from '../../../src/sim/run-seed.js'
+import { LASTING } from '../../../src/sim/faults/fault.js'
+import { makePlan, type Plan } from '../../../src/sim/search/plan.js'
+import { runSeed } from '../../../src/sim/search/run-seed.js'
 
 const HOURS = 0.03
 

@@ -7,7 +7,7 @@ import {
   OutcomeUnknownError,
 } from '../../../src/client/index.js'
 import { BUILT_IN_CONTRACTS, createRuntime } from '../../../src/contracts/index.js'
-import { type SimAnswer, type SimRequest, simApi } from '../../../src/sim/api.js'
+import { type SimAnswer, type SimRequest, simApi } from '../../../src/sim/adapters/api.js'
 import { memberKeyName, organizationName } from '../../../src/sim/genesis.js'
 import type { Machine, Running } from '../../../src/sim/machine.js'
 import { GOOD_LINK } from '../../../src/sim/network.js'

@@ -1,5 +1,5 @@
 import type { Random } from '../../../src/base/random.js'
-import { refusal, type SimAnswer, type SimRequest } from '../../../src/sim/api.js'
+import { refusal, type SimAnswer, type SimRequest } from '../../../src/sim/adapters/api.js'
 import type { Scheduler } from '../../../src/sim/scheduler.js'
 
 const REFUSALS = [

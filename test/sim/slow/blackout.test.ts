@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import type { Fault } from '../../../src/sim/fault.js'
+import type { Fault } from '../../../src/sim/faults/fault.js'
 import { GOOD_LINK } from '../../../src/sim/network.js'
-import { runSeed } from '../../../src/sim/run-seed.js'
+import { runSeed } from '../../../src/sim/search/run-seed.js'
 
 const HOURS = 0.02
 

@@ -3,10 +3,10 @@ import { LedgerAudit } from '../../../src/apps/verify/ledger-audit.js'
 import { DeploymentHistory } from '../../../src/contracts/governance/deployment-history.js'
 import { BUILT_IN_CONTRACTS, createRuntime } from '../../../src/contracts/index.js'
 import { Memory } from '../../../src/contracts/sandbox/memory.js'
-import type { Fault } from '../../../src/sim/fault.js'
+import type { Fault } from '../../../src/sim/faults/fault.js'
 import { History } from '../../../src/sim/history.js'
 import { GOOD_LINK } from '../../../src/sim/network.js'
-import { makePlan } from '../../../src/sim/plan.js'
+import { makePlan } from '../../../src/sim/search/plan.js'
 import type { World } from '../../../src/sim/world.js'
 
 afterEach(() => vi.restoreAllMocks())

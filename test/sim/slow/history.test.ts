@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest'
 import { AssertionFailed } from '../../../src/base/assert.js'
-import type { Round } from '../../../src/sim/fault.js'
+import type { Round } from '../../../src/sim/faults/fault.js'
 import { History } from '../../../src/sim/history.js'
 import { GOOD_LINK } from '../../../src/sim/network.js'
-import { makePlan, type Plan } from '../../../src/sim/plan.js'
-import { runSeed } from '../../../src/sim/run-seed.js'
+import { makePlan, type Plan } from '../../../src/sim/search/plan.js'
+import { runSeed } from '../../../src/sim/search/run-seed.js'
 import { shortOrLong } from '../../support/search.js'
 
 const HOURS = 0.03

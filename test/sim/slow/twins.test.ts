@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { runSeed } from '../../../src/sim/run-seed.js'
+import { runSeed } from '../../../src/sim/search/run-seed.js'
 import {
   countTwins,
   enumerateTwins,
@@ -7,7 +7,7 @@ import {
   sampleTwins,
   type TwinsScenario,
   twinsScenario,
-} from '../../../src/sim/twins.js'
+} from '../../../src/sim/search/twins.js'
 import { shortOrLong } from '../../support/search.js'
 
 const SIDES = ['a', 'b', 'both'] as const

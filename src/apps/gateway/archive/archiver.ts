@@ -1,5 +1,5 @@
 import { EtalonError } from '../../../base/errors.js'
-import { AccessQueue } from '../../../ledger/access-queue.js'
+import { AccessQueue } from '../../../ledger/level/access-queue.js'
 import type { TimeMs } from '../../../protocol/types/index.js'
 import { isoTime } from '../http/values.js'
 import type { CommonModules } from '../metrics.js'

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import { EtalonError } from '../../../base/errors.js'
-import { AccessQueue } from '../../../ledger/access-queue.js'
+import { AccessQueue } from '../../../ledger/level/access-queue.js'
 import type { Engine } from '../store/engine.js'
 import { type Change, type Rows, Store } from '../store/store.js'
 

@@ -1,6 +1,6 @@
 import type { Level } from 'level'
 import { EtalonError } from '../../../base/errors.js'
-import { AccessQueue } from '../../../ledger/access-queue.js'
+import { AccessQueue } from '../../../ledger/level/access-queue.js'
 import { type Counts, initialCounts } from './counts.js'
 import type { Engine, Transaction, Written } from './engine.js'
 import { isBinary, KEYS, type Range } from './keys.js'

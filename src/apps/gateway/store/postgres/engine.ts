@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto'
 import { EtalonError } from '../../../../base/errors.js'
-import { AccessQueue } from '../../../../ledger/access-queue.js'
+import { AccessQueue } from '../../../../ledger/level/access-queue.js'
 import { type Counts, initialCounts } from '../counts.js'
 import type { Engine, Transaction, Written } from '../engine.js'
 import type { Range } from '../keys.js'

@@ -1,0 +1,97 @@
+import type { Height, SealedHeader } from '../../protocol/types/index.js'
+import { heightKey, heightRange } from '../keyspaces.js'
+import { clearSynced, type Database, SYNCED } from '../level/database.js'
+import { malformed, readRow, sealWritten } from '../level/rows.js'
+
+/** The large parts of a block, encoded. */
+interface Content {
+  readonly body: Uint8Array
+  readonly receipts: readonly Uint8Array[]
+}
+
+export interface BlockContent extends Content {
+  readonly sealed: SealedHeader
+}
+
+const PREFIX_LENGTH = 4
+
+/**
+ * Stores each block's body and receipts (its "content") in one row of a separate database. Keys are ascending, so
+ * LevelDB can move tables between levels without rewriting them (ADR 17).
+ *
+ * Invariant: writes are not atomic across the two databases, so callers write a content row before the main database
+ * refers to it, and delete it only after that reference is gone. A crash can then leave only unreferenced rows.
+ */
+export class ContentStore {
+  readonly #database: Database
+
+  constructor(database: Database) {
+    this.#database = database
+  }
+
+  /** @throws EtalonError `ledger/corrupt` if the row is damaged */
+  get(height: Height): Content | undefined {
+    const key = heightKey('content', height)
+    const row = readRow(this.#database, key)
+    if (row === undefined) return undefined
+    const content = decodeContent(row)
+    if (content === undefined) throw malformed(key)
+    return content
+  }
+
+  async write(blocks: readonly BlockContent[], options: { readonly sync: boolean } = SYNCED): Promise<void> {
+    const batch = this.#database.batch()
+    for (const { sealed, body, receipts } of blocks) {
+      const key = heightKey('content', sealed.header.height)
+      batch.put(key, sealParts(key, [body, ...receipts]))
+    }
+    await batch.write(options)
+  }
+
+  /** Removes a few heights in one write, without reading them. */
+  async remove(from: Height, below: Height): Promise<void> {
+    const batch = this.#database.batch()
+    for (let height = from; height < below; height++) batch.del(heightKey('content', height))
+    await batch.write(SYNCED)
+  }
+
+  /**
+   * Removes all rows below a height, writing nothing if there are none. Gives up silently on corruption, since these
+   * rows are no longer needed.
+   */
+  async clearBelow(height: Height): Promise<void> {
+    if (height <= 1) return
+    await clearSynced(this.#database, heightRange('content', 1, height)).catch((error: unknown) => {
+      if (!(error instanceof Error && error.message.startsWith('Corruption: '))) throw error
+    })
+  }
+}
+
+export function decodeContent(row: Buffer): Content | undefined {
+  const [body, ...receipts] = splitParts(row) ?? []
+  return body && { body, receipts }
+}
+
+function sealParts(key: Buffer, parts: readonly Uint8Array[]): Buffer {
+  const length = parts.reduce((sum, part) => sum + PREFIX_LENGTH + part.length, 0)
+  return sealWritten(key, length, (payload) => {
+    let at = 0
+    for (const part of parts) {
+      at = payload.writeUInt32BE(part.length, at)
+      payload.set(part, at)
+      at += part.length
+    }
+  })
+}
+
+function splitParts(bytes: Buffer): readonly Uint8Array[] | undefined {
+  const parts: Uint8Array[] = []
+  for (let at = 0; at < bytes.length; ) {
+    const start = at + PREFIX_LENGTH
+    if (start > bytes.length) return undefined
+    at = start + bytes.readUInt32BE(at)
+    if (at > bytes.length) return undefined
+    parts.push(bytes.subarray(start, at))
+  }
+  return parts
+}

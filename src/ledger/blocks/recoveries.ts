@@ -1,0 +1,47 @@
+import { toHex } from '../../base/bytes.js'
+import type { CryptoSuite } from '../../base/crypto/suite.js'
+import { viewHash } from '../../protocol/codec/block.js'
+import { decodeStoredLinks, encodeViewLinks } from '../../protocol/codec/view-links.js'
+import type { Digest, Height, ViewLink } from '../../protocol/types/index.js'
+import { corrupt } from '../corrupt.js'
+import { metaKey } from '../keyspaces.js'
+import { type Database, SYNCED } from '../level/database.js'
+import { readRow } from '../level/rows.js'
+import { putRow } from './block-store.js'
+
+type Sha256 = CryptoSuite['sha256']
+
+/**
+ * Maps the first height of each view started by a recovery to that view's hash (rule T3). The preceding header cannot
+ * supply this, because it refers to the old view.
+ */
+export type RecoveredHeights = ReadonlyMap<Height, Digest>
+
+/**
+ * Returns the links to views that began by a recovery, both those added here and those that came with a snapshot.
+ * @throws `ledger/corrupt`
+ */
+export function readRecoveries(database: Database, sha256: Sha256): readonly ViewLink[] {
+  const byView = new Map<number, ViewLink>()
+  for (const name of ['views', 'recoveries'] as const) {
+    const links = decodeStoredLinks(sha256, readRow(database, metaKey(name)) ?? new Uint8Array())
+    if (links === undefined) throw corrupt(`the meta row "${name}" is malformed.`)
+    for (const link of links) if (link.recovery !== undefined) byView.set(link.view.id, link)
+  }
+  return [...byView.values()].sort((one, other) => one.view.id - other.view.id)
+}
+
+/** Adds a link, durably. */
+export async function writeRecovery(database: Database, sha256: Sha256, link: ViewLink): Promise<void> {
+  const kept = decodeStoredLinks(sha256, readRow(database, metaKey('recoveries')) ?? new Uint8Array()) ?? []
+  const batch = database.batch()
+  putRow(batch, metaKey('recoveries'), encodeViewLinks([...kept, link]))
+  await batch.write(SYNCED)
+}
+
+/**
+ * Indexes recovery links by their view's first height. If several views start at the same height, the last one wins.
+ */
+export function recoveredHeights(sha256: Sha256, links: readonly ViewLink[]): RecoveredHeights {
+  return new Map(links.map(({ view, sealed }) => [sealed.header.height + 1, toHex(viewHash(sha256, view))]))
+}

@@ -1,0 +1,197 @@
+import { closeSync, existsSync, fstatSync, openSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
+import { join } from 'node:path'
+import { EtalonError } from '../../base/errors.js'
+import { createPrivateFolder, writeNewSynced } from '../../platform/private-files.js'
+import { corrupt } from '../corrupt.js'
+import { DAMAGE_NOTE, notesIn } from '../damage/notes.js'
+import { LOG, tableLink } from '../level/checkpoint.js'
+import { type LevelManifest, readManifest } from '../level/level-manifest.js'
+import { MARKER_FILE } from '../level/storage.js'
+import { CONTENTS_FOLDER } from '../tables/table-list.js'
+import { copyBytes } from './copy-bytes.js'
+
+/** Rounds of copying after which the ledger counts as changing too fast. */
+const COPY_ROUNDS_MAX = 32
+/** Maximum number of table files per database that the final round holds open. */
+const HELD_TABLES_MAX = 128
+
+/** A file that is held open, so that it stays readable even if LevelDB deletes it. */
+interface HeldFile {
+  readonly name: string
+  readonly descriptor: number
+  readonly bytes: number
+}
+
+/** A consistent snapshot of a database's files: its manifest, its logs, and the tables not copied yet. */
+interface Moment {
+  readonly manifest: LevelManifest
+  readonly files: readonly HeldFile[]
+}
+
+/**
+ * Copies a ledger while another process may be writing to it (ADR 18). It only reads files, and takes no lock or
+ * LevelDB snapshot.
+ *
+ * The copy is crash-consistent, unless old blocks were being pruned at that instant. The caller must check for that,
+ * and can then retry.
+ * @param to an empty or nonexistent folder. The copy is synced, and readable only by its owner
+ * @throws EtalonError `backup/too-busy`, `ledger/corrupt`, or a file system error
+ */
+export function copyLiveLedger(from: string, to: string): void {
+  const main = new DatabaseCopy(from, to)
+  const contents = new DatabaseCopy(join(from, CONTENTS_FOLDER), join(to, CONTENTS_FOLDER))
+  for (let round = 0; round < COPY_ROUNDS_MAX; round++) {
+    try {
+      // The main database comes last here, because it replaces its tables more often.
+      contents.copyTables()
+      main.copyTables()
+      // Capture the main database first. Contents are written before it refers to them, so the later capture includes
+      // all that it needs (ADR 17).
+      const ofMain = main.hold()
+      const ofContents = ofMain && contents.hold()
+      if (ofMain === undefined || ofContents === undefined) continue
+      main.finish(ofMain)
+      contents.finish(ofContents)
+      if (existsSync(join(from, MARKER_FILE)))
+        writeNewSynced(join(to, MARKER_FILE), readFileSync(join(from, MARKER_FILE)))
+      const marks = notesIn(from).read(DAMAGE_NOTE)
+      if ('blocks' in marks) writeNewSynced(join(to, DAMAGE_NOTE), `${JSON.stringify(marks)}\n`)
+      return
+    } finally {
+      main.release()
+      contents.release()
+    }
+  }
+  throw tooBusy(from)
+}
+
+/** Like `copyLiveLedger`, for a single LevelDB database. */
+export function copyLiveDatabase(from: string, to: string): void {
+  const copy = new DatabaseCopy(from, to)
+  for (let round = 0; round < COPY_ROUNDS_MAX; round++) {
+    try {
+      copy.copyTables()
+      const moment = copy.hold()
+      if (moment === undefined) continue
+      copy.finish(moment)
+      return
+    } finally {
+      copy.release()
+    }
+  }
+  throw tooBusy(from)
+}
+
+const tooBusy = (from: string): EtalonError =>
+  new EtalonError('backup/too-busy', `the files in ${from} change faster than they can be copied`)
+
+/**
+ * Copies one live LevelDB database incrementally: first most of its tables, then a consistent snapshot of the rest.
+ *
+ * Invariants: table files are immutable, so none is copied twice. `CURRENT` is written last, after everything that it
+ * refers to.
+ */
+class DatabaseCopy {
+  readonly #from: string
+  readonly #to: string
+  readonly #copied = new Set<string>()
+  readonly #open: number[] = []
+
+  constructor(from: string, to: string) {
+    this.#from = from
+    this.#to = to
+    createPrivateFolder(to)
+  }
+
+  /**
+   * Copies the tables added since the last call. This is slow, so LevelDB may delete some in the meantime. Those are
+   * skipped.
+   */
+  copyTables(): void {
+    const manifest = this.#manifest()
+    if (manifest === undefined) return
+    for (const [name, bytes] of this.#lacking(manifest)) {
+      const table = this.#holdTable(manifest, name, bytes)
+      if (table === undefined) continue
+      this.#copy(table)
+      this.#copied.add(name)
+      this.release()
+    }
+  }
+
+  /**
+   * Opens all files that are not copied yet. Returns `undefined` if there are too many, or if the manifest changed
+   * meanwhile. LevelDB deletes a file only after recording that in the manifest, so an unchanged manifest means that
+   * none was missed.
+   */
+  hold(): Moment | undefined {
+    const manifest = this.#manifest()
+    if (manifest === undefined) return undefined
+    const lacking = this.#lacking(manifest)
+    if (lacking.length > HELD_TABLES_MAX) return undefined
+    const tables = lacking.map(([name, bytes]) => this.#holdTable(manifest, name, bytes))
+    // If there are two logs, the older one is no longer being written. An obsolete log may already have been deleted.
+    const logs = readdirSync(this.#from).flatMap((name) => (LOG.test(name) ? (this.#hold(name) ?? []) : []))
+    if (!this.#isCurrent(manifest)) return undefined
+    return { manifest, files: [...tables.flatMap((table) => table ?? []), ...logs] }
+  }
+
+  finish({ manifest, files }: Moment): void {
+    for (const name of this.#copied) if (!manifest.tables.has(name)) rmSync(join(this.#to, name))
+    for (const file of files) this.#copy(file)
+    writeNewSynced(join(this.#to, manifest.name), manifest.bytes)
+    writeNewSynced(join(this.#to, 'CURRENT'), `${manifest.name}\n`)
+  }
+
+  release(): void {
+    for (const descriptor of this.#open.splice(0)) closeSync(descriptor)
+  }
+
+  /** Returns nothing if a starting replica has just replaced the manifest. */
+  #manifest(): LevelManifest | undefined {
+    const name = this.#currentName()
+    try {
+      return readManifest(this.#from)
+    } catch (error) {
+      if (this.#currentName() === name) throw error
+      return undefined
+    }
+  }
+
+  #currentName(): string {
+    return readFileSync(join(this.#from, 'CURRENT'), 'utf8').trim()
+  }
+
+  #isCurrent({ name, bytes }: LevelManifest): boolean {
+    const size = statSync(join(this.#from, name), { throwIfNoEntry: false })?.size
+    return size === bytes.length && this.#currentName() === name
+  }
+
+  #lacking({ tables }: LevelManifest): readonly (readonly [string, number])[] {
+    return [...tables].filter(([name]) => !this.#copied.has(name))
+  }
+
+  /** Opens a table file. Returns `undefined` if it was deleted after this manifest was read. */
+  #holdTable(manifest: LevelManifest, name: string, bytes: number): HeldFile | undefined {
+    const table = this.#hold(name) ?? this.#hold(tableLink(name) ?? name)
+    if (table !== undefined) return { ...table, name, bytes }
+    if (this.#isCurrent(manifest)) throw corrupt(`${join(this.#from, name)} is missing.`)
+    return undefined
+  }
+
+  #hold(name: string): HeldFile | undefined {
+    try {
+      const descriptor = openSync(join(this.#from, name), 'r')
+      this.#open.push(descriptor)
+      return { name, descriptor, bytes: fstatSync(descriptor).size }
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined
+      throw error
+    }
+  }
+
+  #copy({ name, descriptor, bytes }: HeldFile): void {
+    const copied = copyBytes(descriptor, bytes, join(this.#to, name))
+    if (copied < bytes) throw corrupt(`${join(this.#from, name)} has only ${copied} of its ${bytes} bytes.`)
+  }
+}

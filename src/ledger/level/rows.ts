@@ -1,0 +1,62 @@
+import { crc32 } from 'node:zlib'
+import { asDamage, corrupt } from '../corrupt.js'
+import { describeKey } from '../keyspaces.js'
+import type { RowReader } from './database.js'
+
+/**
+ * LevelDB does not detect flipped bits, so every value ends with a CRC-32. The checksum also covers the key and its
+ * length, so it detects a value under a wrong key and bytes that moved between key and value. The payload comes first,
+ * because zlib ignores the initial value for empty data.
+ */
+const CHECKSUM_LENGTH = 4
+
+const checksum = (key: Buffer, payload: Uint8Array): number => crc32(key, (crc32(payload) ^ key.length) >>> 0)
+
+/** Returns the stored value of a payload: the payload and its checksum. */
+export function sealRow(key: Buffer, payload: Uint8Array): Buffer {
+  return sealWritten(key, payload.length, (target) => target.set(payload))
+}
+
+/** Like `sealRow`, but avoids copying a large payload: `write` fills the output buffer directly. */
+export function sealWritten(key: Buffer, length: number, write: (payload: Buffer) => void): Buffer {
+  const value = Buffer.allocUnsafe(length + CHECKSUM_LENGTH)
+  const payload = value.subarray(0, length)
+  write(payload)
+  value.writeUInt32BE(checksum(key, payload), length)
+  return value
+}
+
+/** Returns whether the checksum of a stored value matches. */
+export function isSealed(key: Buffer, value: Buffer): boolean {
+  const length = value.length - CHECKSUM_LENGTH
+  return length >= 0 && value.readUInt32BE(length) === checksum(key, value.subarray(0, length))
+}
+
+/**
+ * Returns the payload of a stored value, as a view of it. @throws EtalonError `ledger/corrupt` if the checksum fails
+ */
+export function openRow(key: Buffer, value: Buffer): Buffer {
+  if (!isSealed(key, value)) throw corrupt(`the checksum of the ${describeKey(key).text} does not hold.`)
+  return value.subarray(0, -CHECKSUM_LENGTH)
+}
+
+/**
+ * Returns the payload of a row, or `undefined` if there is none.
+ * @throws EtalonError `ledger/corrupt` if the checksum fails, or LevelDB reports damage
+ */
+export function readRow(reader: RowReader, key: Buffer): Buffer | undefined {
+  try {
+    const value = reader.getSync(key)
+    return value === undefined ? undefined : openRow(key, value)
+  } catch (error) {
+    throw asDamage(error, `the ${describeKey(key).text}`)
+  }
+}
+
+/**
+ * Returns the error for a row that has a valid checksum but cannot be decoded, which means that it was written
+ * incorrectly.
+ */
+export function malformed(key: Buffer): Error {
+  return corrupt(`the ${describeKey(key).text} is malformed.`)
+}

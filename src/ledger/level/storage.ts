@@ -1,0 +1,264 @@
+import { existsSync } from 'node:fs'
+import { open, readFile, rename } from 'node:fs/promises'
+import { join } from 'node:path'
+import { assert } from '../../base/assert.js'
+import { EtalonError } from '../../base/errors.js'
+import { syncFolderInBackground } from '../../platform/files.js'
+import type { Digest, Height } from '../../protocol/types/index.js'
+import { asDamage, corrupt, isFailedCompaction } from '../corrupt.js'
+import { ANY_BLOCK, ANY_TABLE, DamageMarks } from '../damage/marks.js'
+import { type Notes, notesIn, notesOf } from '../damage/notes.js'
+import { heightRange } from '../keyspaces.js'
+import { CONTENTS_FOLDER } from '../tables/table-list.js'
+import type { TableLoss } from '../tables/table-loss.js'
+import { TableRepair } from '../tables/table-repair.js'
+import { TableWatch } from '../tables/table-watch.js'
+import { type Checkpoint, Checkpoints } from './checkpoint.js'
+import { type BothDatabases, type Database, freeze } from './database.js'
+import { openLevel, openRepairing, refuseLocked, unavailable } from './open-level.js'
+
+/** The open storage of a ledger. */
+export interface Databases extends BothDatabases {
+  readonly marks: DamageMarks
+  readonly notes: Notes
+  /** Absent for a database without files. */
+  readonly tables?: TableWatch
+  /** The damaged tables that were replaced when it opened. */
+  readonly replaced: readonly TableLoss[]
+  /** Captures the main database. @throws Error if the disk fails */
+  checkpoint(): Checkpoint
+  /**
+   * Reclaims the disk space of pruned blocks below a height, once enough has accumulated. Writes may continue
+   * meanwhile.
+   */
+  reclaim(below: Height): Promise<void>
+  close(): Promise<void>
+}
+
+export interface FolderOptions {
+  /** Files that both databases keep open together. */
+  readonly openFilesMax?: number
+  /**
+   * If this folder is a temporary copy: the original ledger's path, for error messages. A copy opens even if its state
+   * is damaged.
+   */
+  readonly copyOf?: string
+  /** Verifies the checksums of all tables before they are opened, and not only of the newest. */
+  readonly checksAll?: boolean
+  /**
+   * Allows LevelDB's repair on the main database, which can bring back old rows. That is safe only for a copy whose
+   * reader ignores the state and verifies every block.
+   */
+  readonly isUntrusted?: boolean
+}
+
+/** Location of a ledger: a folder on disk, or a database of the caller with `buffer` encodings. */
+export type LedgerLocation = ({ readonly path: string } & FolderOptions) | { readonly database: Database }
+
+/**
+ * Size of the main database's write buffer. Two can exist at once, while one is being flushed. A smaller buffer causes
+ * more compaction.
+ */
+const WRITE_BUFFER_BYTES_MAX = 32 * 1024 * 1024
+/**
+ * Size of the main database's table files. Reads trigger compactions that merge each new table into all overlapping
+ * ones. LevelDB skips an unchanged key range, such as the instrument records, only if it spans ten tables, so small
+ * tables save rewriting.
+ */
+const TABLE_BYTES_MAX = 2 * 1024 * 1024
+/**
+ * Size of the content database's write buffer. Its tables are not rewritten by compaction, so this only determines
+ * their size.
+ */
+const CONTENT_BUFFER_BYTES_MAX = 8 * 1024 * 1024
+/**
+ * Size of LevelDB's block cache. It only saves decompression, because the OS caches the files and the state tree caches
+ * its pages.
+ */
+const BLOCK_CACHE_BYTES_MAX = 8 * 1024 * 1024
+
+/** Minimum amount of pruned data worth reclaiming, because each compaction also rewrites some live tables. */
+const RECLAIMED_BYTES_MIN = 128 * 1024 * 1024
+
+const MAIN_OPTIONS = {
+  writeBufferSize: WRITE_BUFFER_BYTES_MAX,
+  maxFileSize: TABLE_BYTES_MAX,
+  cacheSize: BLOCK_CACHE_BYTES_MAX,
+}
+/** The same content is seldom read twice in a row, so a cache would only take memory. */
+const CONTENT_OPTIONS = { writeBufferSize: CONTENT_BUFFER_BYTES_MAX, maxFileSize: 4 * 1024 * 1024, cacheSize: 0 }
+
+/** Checkpoints are only read, so they get a small cache and LevelDB's minimum of 74 open files. */
+const CHECKPOINT_OPTIONS = { ...MAIN_OPTIONS, cacheSize: 1024 * 1024, maxOpenFiles: 74 }
+
+/** A file in the ledger folder that contains the network id in hexadecimal. LevelDB ignores it. */
+export const MARKER_FILE = 'NETWORK'
+
+export interface Storage {
+  /**
+   * Opens the databases.
+   * @param check can reject the main database by throwing, before anything is added to its folder
+   * @throws EtalonError `ledger/locked`, `ledger/corrupt` or `ledger/unavailable`
+   */
+  open(check?: (main: Database) => void): Promise<Databases>
+  /**
+   * Returns the network of the ledger that was created here before, if there is one. LevelDB may open a damaged folder
+   * as an empty database. It must not be mistaken for a new one, because this replica would forget its votes.
+   * @throws EtalonError `ledger/corrupt`
+   */
+  network(): Promise<Digest | undefined>
+  /** Called once the genesis is on disk. */
+  markCreated(networkId: Digest): Promise<void>
+}
+
+export function storageOf(location: LedgerLocation): Storage {
+  return 'path' in location ? diskStorage(location.path, location) : givenStorage(location.database)
+}
+
+function givenStorage(database: Database): Storage {
+  return {
+    async open() {
+      await database.open()
+      const checkpoint = (): Checkpoint => {
+        const frozen = freeze(database)
+        return { open: async () => frozen, close: frozen.close }
+      }
+      const notes = notesOf(database)
+      const marks = new DamageMarks(notes)
+      return {
+        main: database,
+        contents: database,
+        marks,
+        notes,
+        replaced: [],
+        checkpoint,
+        reclaim: async () => {},
+        close: () => marks.trySave().then(() => database.close()),
+      }
+    },
+    network: async () => undefined,
+    markCreated: async () => {},
+  }
+}
+
+function diskStorage(path: string, options: FolderOptions): Storage {
+  const marker = join(path, MARKER_FILE)
+  return {
+    open: (check) => openFolder(path, options, check),
+    network: () => markedNetwork(path),
+    async markCreated(networkId) {
+      await writeSynced(`${marker}.new`, `${networkId}\n`)
+      await rename(`${marker}.new`, marker)
+      await syncFolderInBackground(marker)
+    },
+  }
+}
+
+async function openFolder(path: string, options: FolderOptions, check?: (main: Database) => void): Promise<Databases> {
+  const { openFilesMax = 1_000, copyOf, checksAll = false, isUntrusted = false } = options
+  assert(copyOf !== undefined || !isUntrusted, 'only a temporary copy may have its main database repaired')
+  const name = copyOf ?? path
+  const maxOpenFiles = Math.floor(openFilesMax / 2)
+  const orUnavailable = (task: Promise<void>): Promise<void> =>
+    task.catch((error: unknown) => Promise.reject(error instanceof EtalonError ? error : unavailable(name, error)))
+  const notes = notesIn(path)
+  const marks = new DamageMarks(notes)
+  const repair = new TableRepair(path, marks, { checksAll, isCopy: copyOf !== undefined })
+  await orUnavailable(repair.replaceTables('', () => refuseLocked(path, name)))
+  const main = await (isUntrusted ? openRepairing : openLevel)(path, name, { ...MAIN_OPTIONS, maxOpenFiles })
+  const checkpoints = new Checkpoints(path, (folder) => openLevel(folder, folder, CHECKPOINT_OPTIONS))
+  let contents: Database | undefined
+  // The main database closes last, because its lock stands for the whole ledger.
+  const closeBoth = (): Promise<void> =>
+    marks
+      .trySave()
+      .then(() => contents?.close())
+      .finally(() => main.close())
+  try {
+    check?.(main)
+    await orUnavailable(checkpoints.clear())
+    const hasLostContents = existsSync(join(path, MARKER_FILE)) && !existsSync(join(path, CONTENTS_FOLDER, 'CURRENT'))
+    if (hasLostContents) marks.mark(ANY_BLOCK, corrupt('the database of contents is missing.').message)
+    await orUnavailable(repair.replaceTables(CONTENTS_FOLDER))
+    contents = await openRepairing(
+      join(path, CONTENTS_FOLDER),
+      join(name, CONTENTS_FOLDER),
+      { ...CONTENT_OPTIONS, maxOpenFiles },
+      (error) => repair.noteRebuilt(error),
+    )
+    const both = { main, contents }
+    await orUnavailable(repair.restoreRows(both))
+    marks.clearTables()
+    return {
+      ...both,
+      marks,
+      notes,
+      tables: new TableWatch(path, marks),
+      replaced: repair.replaced,
+      checkpoint: () => checkpoints.take(),
+      reclaim: (below) => reclaim(both.contents, below),
+      close: () => checkpoints.clear().finally(closeBoth),
+    }
+  } catch (error) {
+    if (isFailedCompaction(error)) marks.markTable(ANY_TABLE, String(error))
+    await closeBoth()
+    throw error
+  }
+}
+
+/** Methods that `level` has in Node, but not in browsers, so its types omit them. */
+interface Compactable {
+  approximateSize(start: Buffer, end: Buffer): Promise<number>
+  compactRange(start: Buffer, end: Buffer): Promise<void>
+}
+
+/**
+ * Compacts the key range of pruned blocks explicitly. LevelDB works through each level from low keys to high, so it
+ * never gets back to the low ones while new blocks keep arriving.
+ */
+async function reclaim(contents: Database, below: Height): Promise<void> {
+  const level = contents as Database & Compactable
+  const { gte, lt } = heightRange('content', 0, below)
+  if ((await level.approximateSize(gte, lt)) >= RECLAIMED_BYTES_MIN) await level.compactRange(gte, lt)
+}
+
+/**
+ * Returns the network id from a ledger's `NETWORK` file, or `undefined` if there is none.
+ * @throws EtalonError `ledger/corrupt`, `ledger/unavailable`
+ */
+export async function markedNetwork(path: string): Promise<Digest | undefined> {
+  const marker = join(path, MARKER_FILE)
+  const text = await readFile(marker, 'utf8').catch((error: NodeJS.ErrnoException) => {
+    if (error.code === 'ENOENT') return undefined
+    throw unavailable(path, error)
+  })
+  if (text === undefined || /^[0-9a-f]{64}\n$/.test(text)) return text?.trimEnd()
+  throw new EtalonError('ledger/corrupt', `The ledger is damaged: ${marker} does not hold the id of a network.`, {
+    remedy:
+      'Check the disk. Then delete this file and run `etalon ledger verify`, because other files may be damaged too. The next start creates the file again.',
+  })
+}
+
+async function writeSynced(path: string, text: string): Promise<void> {
+  const file = await open(path, 'w')
+  try {
+    await file.writeFile(text)
+    await file.sync()
+  } finally {
+    await file.close()
+  }
+}
+
+/**
+ * Runs a task that reads the database, and converts LevelDB's errors to `ledger/corrupt` or `ledger/unavailable`.
+ * LevelDB notices a damaged file only when it reads it.
+ */
+export async function reading<T>(task: () => Promise<T>): Promise<T> {
+  try {
+    return await task()
+  } catch (cause) {
+    const error = asDamage(cause)
+    if (!(error instanceof Error && error.message.startsWith('IO error: '))) throw error
+    throw new EtalonError('ledger/unavailable', `The ledger cannot be read: ${error.message}.`, { cause })
+  }
+}

@@ -1,0 +1,65 @@
+import { putFormat } from '../ledger-format.js'
+import type { Database, WriteBatch } from '../level/database.js'
+import { type JournalSizes, PageJournal, type Pages } from './page-journal.js'
+import type { StatePage } from './state-page.js'
+
+/**
+ * Tracks an open ledger's page journal across writes.
+ *
+ * Invariants: `ofRun` differs from `ofTip` only during a write, and the stored format version changes in the same batch
+ * that starts or empties the journal.
+ */
+export class LiveJournal {
+  readonly #database: Database
+  readonly #sizes: JournalSizes | undefined
+  #ofTip: PageJournal
+  #ofRun: PageJournal
+
+  constructor(database: Database, journal: PageJournal, sizes: JournalSizes | undefined) {
+    this.#database = database
+    this.#sizes = sizes
+    this.#ofTip = journal
+    this.#ofRun = journal
+  }
+
+  /** The journal as of the newest acknowledged write. */
+  get ofTip(): PageJournal {
+    return this.#ofTip
+  }
+
+  /** The journal as it will be after the write in progress. Equals `ofTip` if there is none. */
+  get ofRun(): PageJournal {
+    return this.#ofRun
+  }
+
+  /**
+   * Adds a run's changed pages to its write batch.
+   * @param before returns a page's previous version, if it is cached
+   */
+  stage(batch: WriteBatch, changed: Pages, before: (path: string) => StatePage | undefined): void {
+    this.#ofRun = this.#ofTip.next(batch, changed, before, this.#sizes)
+    const { isEmpty } = this.#ofRun
+    if (isEmpty !== this.#ofTip.isEmpty) putFormat(batch, this.#database, { hasJournal: !isEmpty })
+  }
+
+  /** Notes that the batch of the run is written. */
+  written(): void {
+    this.#ofTip = this.#ofRun
+  }
+
+  /** Notes that a snapshot has replaced all pages. */
+  clear(): void {
+    this.#ofTip = PageJournal.EMPTY
+    this.#ofRun = PageJournal.EMPTY
+  }
+
+  /** Writes out the journalled pages and deletes the journal, which release 0.1.0 cannot read. */
+  async fold(sync: boolean): Promise<void> {
+    if (this.#ofTip.isEmpty) return
+    const batch = this.#database.batch()
+    const folded = this.#ofTip.fold(batch)
+    putFormat(batch, this.#database, { hasJournal: false })
+    await batch.write({ sync })
+    this.#ofTip = folded
+  }
+}

@@ -1,0 +1,47 @@
+import { equalBytes } from '../../base/bytes.js'
+import { stateKeyHash, stateValueHash } from '../../base/crypto/sparse-merkle.js'
+import type { CryptoSuite } from '../../base/crypto/suite.js'
+import type { StateProof } from '../../protocol/ports.js'
+import { corrupt } from '../corrupt.js'
+import { stateKey } from '../keyspaces.js'
+import type { RowReader } from '../level/database.js'
+import { readRow } from '../level/rows.js'
+import type { StateTree } from './state-tree.js'
+
+/**
+ * Returns the value of a key with the proof of it, or the proof of its absence.
+ * @throws EtalonError `ledger/corrupt` if the row differs from the tree
+ */
+export function proveKey(
+  sha256: CryptoSuite['sha256'],
+  tree: StateTree,
+  reader: RowReader,
+  key: string,
+): { readonly value: Uint8Array | undefined; readonly proof: StateProof } {
+  const keyHash = stateKeyHash(sha256, key)
+  const { siblings, leaf } = tree.path(keyHash)
+  const value = readRow(reader, stateKey(key))
+  checkValue(sha256, tree, key, value, keyHash)
+  if (value !== undefined || leaf === undefined) return { value, proof: { siblings } }
+  return { value, proof: { siblings, other: { keyHash: leaf.slice(0, 32), valueHash: leaf.slice(32) } } }
+}
+
+/**
+ * Checks a value, or its absence, against the tree. If a page of a table is damaged, LevelDB may silently return no row
+ * or an older one, whose checksum is valid.
+ * @throws EtalonError `ledger/corrupt`
+ */
+export function checkValue(
+  sha256: CryptoSuite['sha256'],
+  tree: StateTree,
+  key: string,
+  value: Uint8Array | undefined,
+  keyHash = stateKeyHash(sha256, key),
+): void {
+  const expected = tree.valueHash(keyHash)
+  const isSame =
+    value === undefined || expected === undefined
+      ? value === expected
+      : equalBytes(expected, stateValueHash(sha256, value))
+  if (!isSame) throw corrupt(`the state row "${key}" is not what the state tree has for it.`)
+}

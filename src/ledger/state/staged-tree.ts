@@ -1,0 +1,95 @@
+import { assert } from '../../base/assert.js'
+import { toHex } from '../../base/bytes.js'
+import type { StagedState, StateChange } from '../../protocol/ports.js'
+import type { Digest } from '../../protocol/types/index.js'
+import type { StatePage } from './state-page.js'
+
+export interface MovedKey {
+  readonly key: string
+  readonly keyHash: Uint8Array
+  readonly present: boolean
+}
+
+/** The difference between the rows of two states. */
+export interface StateRows {
+  readonly changes: readonly StateChange[]
+  /** Pages to write, by path; `undefined` removes a page. */
+  readonly pages: ReadonlyMap<string, StatePage | undefined>
+  /** Added and removed keys, with their hashes. */
+  readonly moved: readonly MovedKey[]
+}
+
+/**
+ * An uncommitted version of the state tree: a new root, and the pages that differ from the state it builds on. That is
+ * either the written state or another staged one.
+ *
+ * Invariant: its root never changes. It holds its rows and its parent until `release`, after which reading the rows is
+ * an error.
+ */
+export class StagedTree implements StagedState, StateRows {
+  readonly root: Digest
+  readonly rootHash: Uint8Array
+  /** Root of the state that it builds on. */
+  readonly baseHash: Uint8Array
+  #rows: StateRows | undefined
+  #below: StagedTree | undefined
+
+  constructor(rootHash: Uint8Array, baseHash: Uint8Array, rows: StateRows, below: StagedTree | undefined) {
+    this.root = toHex(rootHash)
+    this.rootHash = rootHash
+    this.baseHash = baseHash
+    this.#rows = rows
+    this.#below = below
+  }
+
+  get below(): StagedTree | undefined {
+    return this.#below
+  }
+
+  /** True once its rows are written. States that build on it then read them from the tree. */
+  get isReleased(): boolean {
+    return this.#rows === undefined
+  }
+
+  get changes(): readonly StateChange[] {
+    return this.#held().changes
+  }
+
+  get pages(): StateRows['pages'] {
+    return this.#held().pages
+  }
+
+  get moved(): readonly MovedKey[] {
+    return this.#held().moved
+  }
+
+  addedKeys(): ReadonlySet<string> {
+    return new Set(this.moved.filter(({ present }) => present).map(({ key }) => key))
+  }
+
+  #held(): StateRows {
+    assert(this.#rows !== undefined, 'the rows of a staged state are asked for after they were written')
+    return this.#rows
+  }
+
+  /** Releases the state below and the rows, so that a chain of staged states does not grow without bound. */
+  release(): void {
+    this.#rows = undefined
+    this.#below = undefined
+  }
+}
+
+/** Merges the rows of several consecutive staged states. Omits rows that a later state overwrites. */
+export function mergedRows(run: readonly StateRows[]): StateRows {
+  const [only] = run
+  if (run.length === 1 && only !== undefined) return only
+  const changes = new Map<string, StateChange>()
+  const pages = new Map<string, StatePage | undefined>()
+  const moved = new Map<string, MovedKey>()
+  for (const rows of run) {
+    for (const change of rows.changes) changes.set(change.key, change)
+    for (const [path, page] of rows.pages) pages.set(path, page)
+    for (const move of rows.moved) moved.set(move.key, move)
+  }
+  return { changes: [...changes.values()], pages, moved: [...moved.values()] }
+}

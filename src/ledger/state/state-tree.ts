@@ -1,0 +1,348 @@
+import { assert } from '../../base/assert.js'
+import { copyFew, equalBytes, hexDigitAt, toHex } from '../../base/bytes.js'
+import { HASH_LENGTH, hashEach } from '../../base/crypto/hash-parts.js'
+import { bitAt, EMPTY_HASH, KEY_TAG, VALUE_TAG } from '../../base/crypto/sparse-merkle.js'
+import type { CryptoSuite } from '../../base/crypto/suite.js'
+import { slabBytes, slabUtf8 } from '../../base/slab.js'
+import type { StateChange } from '../../protocol/ports.js'
+import type { Digest } from '../../protocol/types/index.js'
+import { corrupt } from '../corrupt.js'
+import { Cache } from './cache.js'
+import { StagedTree } from './staged-tree.js'
+import { isLeaf, isUpperPage, PAGE_SLOTS, type PageLink, type Slot, StatePage, slotOf } from './state-page.js'
+
+type Sha256 = CryptoSuite['sha256']
+
+/** Maximum length of a state key, in UTF-8 bytes. */
+export const STATE_KEY_BYTES_MAX = 512
+
+const HEX = '0123456789abcdef'
+/** Memory for pages of the tree. Evicted pages are read from disk again. */
+const CACHE_BYTES_MAX = 48 * 1024 * 1024
+
+export interface StateTreeOptions {
+  readonly sha256: Sha256
+  /** Root of the stored state. */
+  readonly root: Uint8Array
+  /** Reads a stored page by its path. */
+  readonly load: (path: string) => Uint8Array | undefined
+  /** Memory for cached pages, bytes; 48 MiB by default. */
+  readonly cacheBytesMax?: number
+}
+
+export interface TreePath {
+  /** From the root down; `undefined` is an empty subtree. */
+  readonly siblings: readonly (Uint8Array | undefined)[]
+  /** The leaf at the end of the path, of this key or another one: key hash, value hash. */
+  readonly leaf: Uint8Array | undefined
+}
+
+interface Update {
+  readonly key: string
+  readonly keyHash: Uint8Array
+  /** The first 48 bits of the key hash, as a fast sort key. Only equal or crafted keys need a full comparison. */
+  readonly order: number
+  /** `undefined` removes the key. */
+  readonly leaf: Uint8Array | undefined
+  /** Whether the key is added or removed. Set when its position in the tree is found. */
+  moved: boolean
+}
+
+/** The updates whose keys lie in the subtree of one page. */
+interface Span {
+  readonly from: number
+  readonly to: number
+}
+
+/** Stands for the hash of a changed page until all pages of its depth can be hashed together. */
+const PENDING_HASH = new Uint8Array(HASH_LENGTH)
+const NO_VALUE = new Uint8Array(0)
+
+/** The state of one `stage` call. */
+interface Work {
+  /** In order of their key hashes. */
+  readonly updates: readonly Update[]
+  /** Staged states between the written one and the one to change, newest first. */
+  readonly layers: readonly StagedTree[]
+  /** The changed pages, which are the call's output. */
+  readonly pages: Map<string, StatePage | undefined>
+}
+
+/**
+ * The state's sparse Merkle tree (see crypto/sparse-merkle.ts), updated once per block and stored in pages of four
+ * levels.
+ *
+ * Invariants:
+ * - Only `commit` changes the root. `stage` never modifies an existing page.
+ * - Every page loaded from disk is verified against the hash in its parent.
+ * - The caches hold only pages of the committed state.
+ */
+export class StateTree {
+  readonly #sha256: Sha256
+  readonly #load: StateTreeOptions['load']
+  /**
+   * Separate caches for upper and lower pages. In a large state, lower pages are rarely reused, and must not evict the
+   * upper ones.
+   */
+  readonly #upper: Cache<StatePage>
+  readonly #lower: Cache<StatePage>
+  #root: Uint8Array
+
+  constructor(options: StateTreeOptions) {
+    this.#sha256 = options.sha256
+    this.#load = options.load
+    const { cacheBytesMax = CACHE_BYTES_MAX } = options
+    this.#upper = new Cache(cacheBytesMax / 2, (page) => page.weight())
+    this.#lower = new Cache(cacheBytesMax / 2, (page) => page.weight())
+    this.#root = options.root
+  }
+
+  root(): Uint8Array {
+    return this.#root
+  }
+
+  #cacheOf(path: string): Cache<StatePage> {
+    return isUpperPage(path) ? this.#upper : this.#lower
+  }
+
+  /** Returns a page of the stored state if it is in memory. */
+  cached(path: string): StatePage | undefined {
+    return this.#cacheOf(path).get(path)
+  }
+
+  /**
+   * Applies the changes in memory. If a key occurs several times, the last change counts.
+   * @param on the staged state to change; the stored one by default
+   * @throws AssertionFailed if the states below no longer build on the stored one
+   */
+  stage(changes: readonly StateChange[], on?: StagedTree): StagedTree {
+    const layers = this.#layersOf(on)
+    const [below] = layers
+    const baseHash = on?.rootHash ?? this.#root
+    const updates = this.#sortedUpdates(changes)
+    const pages: Work['pages'] = new Map()
+    const base = this.#rootPage(baseHash, layers)
+    const page = this.#updatePage('', base, { from: 0, to: updates.length }, { updates, layers, pages })
+    if (page === base) return new StagedTree(baseHash, baseHash, { changes, pages, moved: [] }, below)
+    pages.set('', page.isEmpty() ? undefined : page)
+    this.#linkPages(pages)
+    const moved = updates
+      .filter((update) => update.moved)
+      .map(({ key, keyHash, leaf }) => ({ key, keyHash, present: leaf !== undefined }))
+    return new StagedTree(page.hash(this.#sha256), baseHash, { changes, pages, moved }, below)
+  }
+
+  /**
+   * Returns the staged states from `on` down to the stored state, newest first. States are compared by root hash, so it
+   * does not matter which `stage` call produced the one that was committed.
+   */
+  #layersOf(on: StagedTree | undefined): readonly StagedTree[] {
+    const layers: StagedTree[] = []
+    let base = on?.rootHash ?? this.#root
+    for (let staged = on; !equalBytes(base, this.#root); staged = staged.below) {
+      assert(staged !== undefined && !staged.isReleased, 'a state is staged on one that left the chain')
+      layers.push(staged)
+      base = staged.baseHash
+    }
+    return layers
+  }
+
+  /**
+   * Commits consecutive staged states. The last one becomes the stored state. Call this once their rows are in the
+   * database.
+   */
+  commit(...run: readonly StagedTree[]): void {
+    for (const staged of run) {
+      for (const [path, page] of staged.pages) {
+        if (page === undefined) this.#cacheOf(path).delete(path)
+        else this.#cacheOf(path).set(path, page)
+      }
+      this.#root = staged.rootHash
+      staged.release()
+    }
+  }
+
+  /** Walks from the root to the position of the key. */
+  path(keyHash: Uint8Array): TreePath {
+    const siblings: (Uint8Array | undefined)[] = []
+    const route = toHex(keyHash)
+    let page = this.#rootPage(this.#root)
+    for (let pageDepth = 0; ; pageDepth++) {
+      let from = 0
+      for (let width = PAGE_SLOTS; width > 1; width /= 2) {
+        const leaf = page.soleLeaf(from, width)
+        if (leaf !== undefined || page.isEmpty(from, width)) return { siblings, leaf }
+        const half = width / 2
+        const right = bitAt(keyHash, siblings.length) === 1
+        const other = right ? from : from + half
+        siblings.push(page.isEmpty(other, half) ? undefined : page.hash(this.#sha256, other, half))
+        if (right) from += half
+      }
+      const slot = page.slot(from)
+      if (slot === undefined || isLeaf(slot)) return { siblings, leaf: slot }
+      page = this.#page(route.slice(0, pageDepth + 1), slot)
+    }
+  }
+
+  /** Returns the hash of a key's value, if it has one. Cheaper than `path`, because it needs no siblings. */
+  valueHash(keyHash: Uint8Array): Uint8Array | undefined {
+    let page = this.#rootPage(this.#root)
+    for (let path = ''; ; ) {
+      const index = slotOf(keyHash, path.length)
+      const slot = page.slot(index)
+      if (slot === undefined) return undefined
+      if (isLeaf(slot)) return keyHash.every((byte, i) => byte === slot[i]) ? slot.slice(HASH_LENGTH) : undefined
+      path += HEX[index]
+      page = this.#page(path, slot)
+    }
+  }
+
+  /** Returns the slot at a page path: a leaf, the hash of a subtree, or `undefined` if it is empty. */
+  slotAt(path: string): Slot {
+    let page = this.#rootPage(this.#root)
+    let slot: Slot = page.soleLeaf() ?? (page.isEmpty() ? undefined : this.#root)
+    for (let depth = 0; depth < path.length && slot !== undefined; depth++) {
+      if (depth > 0) page = this.#page(path.slice(0, depth), slot)
+      slot = page.slot(Number.parseInt(path.charAt(depth), 16))
+      if (slot !== undefined && isLeaf(slot) && depth < path.length - 1) return undefined
+    }
+    return slot
+  }
+
+  #sortedUpdates(changes: readonly StateChange[]): readonly Update[] {
+    const keys = changes.map(({ key }) => slabUtf8(checkedKey(key)))
+    const values = changes.map(({ value }) => value ?? NO_VALUE)
+    const keyHashes = slabBytes(changes.length * HASH_LENGTH)
+    const valueHashes = slabBytes(keyHashes.length)
+    hashEach(this.#sha256, KEY_TAG, keys, keyHashes)
+    hashEach(this.#sha256, VALUE_TAG, values, valueHashes)
+    const updates = changes.map(({ key, value }, i): Update => {
+      const keyHash = keyHashes.subarray(i * HASH_LENGTH, (i + 1) * HASH_LENGTH)
+      const order = ((keyHash[0] as number) * 0x100 + (keyHash[1] as number)) * 0x1_0000_0000 + uint32At(keyHash, 2)
+      if (value === undefined) return { key, keyHash, order, leaf: undefined, moved: false }
+      const leaf = new Uint8Array(64)
+      leaf.set(keyHash)
+      copyFew(valueHashes, i * HASH_LENGTH, HASH_LENGTH, leaf, HASH_LENGTH)
+      return { key, keyHash, order, leaf, moved: false }
+    })
+    updates.sort((a, b) => a.order - b.order || Buffer.compare(a.keyHash, b.keyHash))
+    return updates.filter((update, i) => {
+      const next = updates[i + 1]
+      return next === undefined || next.order !== update.order || !equalBytes(next.keyHash, update.keyHash)
+    })
+  }
+
+  /** @returns the page with the updates, or `base` itself when they change nothing */
+  #updatePage(path: string, base: StatePage, span: Span, work: Work): StatePage {
+    const { updates } = work
+    const { to } = span
+    const slots: Slot[] = []
+    let changed = 0
+    for (let from = span.from; from < to; ) {
+      const index = slotOf((updates[from] as Update).keyHash, path.length)
+      let end = from + 1
+      while (end < to && slotOf((updates[end] as Update).keyHash, path.length) === index) end += 1
+      const before = base.slot(index)
+      const after = this.#updateSlot(path + HEX[index], before, { from, to: end }, work)
+      if (after !== before) {
+        slots[index] = after
+        changed |= 1 << index
+      }
+      from = end
+    }
+    return changed === 0 ? base : base.with(changed, slots)
+  }
+
+  /** @returns the content of the slot after the updates, or `slot` itself when they change nothing */
+  #updateSlot(path: string, slot: Slot, span: Span, work: Work): Slot {
+    const stored = slot !== undefined && !isLeaf(slot)
+    if (!stored && span.to === span.from + 1) {
+      const update = work.updates[span.from] as Update
+      const { keyHash, leaf } = update
+      const same = slot !== undefined && sameKey(slot, keyHash)
+      if (same || slot === undefined) update.moved = same !== (leaf !== undefined)
+      if (slot === undefined) return leaf
+      if (same) return leaf !== undefined && equalBytes(slot, leaf) ? slot : leaf
+    }
+    const base = stored ? this.#page(path, slot, work.layers) : pageOf(slot, path.length)
+    const page = this.#updatePage(path, base, span, work)
+    if (page === base) return slot
+    // An empty subtree has no page, and one with a single leaf collapses into that leaf.
+    const leaf = page.soleLeaf()
+    if (leaf === undefined && !page.isEmpty()) {
+      work.pages.set(path, page)
+      return PENDING_HASH
+    }
+    if (stored) work.pages.set(path, undefined)
+    return leaf
+  }
+
+  /** Replaces every `PENDING_HASH`, from the deepest pages up. */
+  #linkPages(pages: Work['pages']): void {
+    const byDepth: PageLink[][] = []
+    for (const [path, page] of pages) {
+      if (page === undefined || path === '') continue
+      const parent = pages.get(path.slice(0, -1))
+      assert(parent !== undefined, 'the parent of a changed page must have changed too')
+      byDepth[path.length] ??= []
+      byDepth[path.length]?.push({ page, parent, slot: hexDigitAt(path, path.length - 1) })
+    }
+    for (let depth = byDepth.length - 1; depth > 0; depth--) StatePage.link(this.#sha256, byDepth[depth] ?? [])
+  }
+
+  #rootPage(root: Uint8Array, layers: readonly StagedTree[] = []): StatePage {
+    return equalBytes(root, EMPTY_HASH) ? StatePage.EMPTY : this.#page('', root, layers)
+  }
+
+  /**
+   * Returns a page from the staged layers, the cache or the disk. A page from disk must match `hash`, which catches one
+   * that has a valid checksum but is stale.
+   */
+  #page(path: string, hash: Uint8Array, layers: readonly StagedTree[] = []): StatePage {
+    for (const { pages } of layers) {
+      const staged = pages.get(path)
+      if (staged !== undefined) return staged
+    }
+    const cached = this.cached(path)
+    if (cached !== undefined) return cached
+    const bytes = this.#load(path)
+    const page = bytes === undefined ? undefined : StatePage.decode(bytes)
+    const name = path === '' ? 'the root page of the state tree' : `page ${path} of the state tree`
+    if (page === undefined) throw corrupt(`${name} is ${bytes === undefined ? 'missing' : 'malformed'}.`)
+    if (!equalBytes(page.hash(this.#sha256), hash)) throw corrupt(`${name} has not the hash that it must have.`)
+    this.#cacheOf(path).set(path, page)
+    return page
+  }
+}
+
+/** Creates the page into which a leaf moves when another key shares its slot. */
+function pageOf(leaf: Slot, pageDepth: number): StatePage {
+  if (leaf === undefined) return StatePage.EMPTY
+  const index = slotOf(leaf, pageDepth)
+  const slots: Slot[] = []
+  slots[index] = leaf
+  return StatePage.EMPTY.with(1 << index, slots)
+}
+
+function sameKey(leaf: Uint8Array, keyHash: Uint8Array): boolean {
+  for (let i = 0; i < 32; i++) if (leaf[i] !== keyHash[i]) return false
+  return true
+}
+
+function uint32At(bytes: Uint8Array, at: number): number {
+  const [a, b, c, d] = [bytes[at], bytes[at + 1], bytes[at + 2], bytes[at + 3]] as [number, number, number, number]
+  return ((a << 24) | (b << 16) | (c << 8) | d) >>> 0
+}
+
+function checkedKey(key: string): string {
+  // A lone surrogate would be encoded as U+FFFD, so two different keys could collide.
+  assert(key.isWellFormed(), 'a state key is not well-formed Unicode')
+  const length = Buffer.byteLength(key)
+  assert(length > 0 && length <= STATE_KEY_BYTES_MAX, `a state key has ${length} bytes`)
+  return key
+}
+
+/** Root of the state that consists of exactly these changes, as in a genesis header. */
+export function stateRootOf(sha256: Sha256, changes: readonly StateChange[]): Digest {
+  return new StateTree({ sha256, root: EMPTY_HASH, load: () => undefined }).stage(changes).root
+}

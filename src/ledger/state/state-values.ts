@@ -1,0 +1,104 @@
+import { utf8 } from '../../base/bytes.js'
+import type { StateChange } from '../../protocol/ports.js'
+import { putRow } from '../blocks/block-store.js'
+import { stateHashKey, stateKey } from '../keyspaces.js'
+import type { RowReader, WriteBatch } from '../level/database.js'
+import { openRow, readRow } from '../level/rows.js'
+import { Cache } from './cache.js'
+import type { StateRows } from './staged-tree.js'
+
+/** Size of the value cache. Half of it is enough for the state that readings from about 20,000 meters need. */
+const CACHE_BYTES_MAX = 60 * 1024 * 1024
+/** Memory of a cached value besides its bytes and its key. */
+const ENTRY_BYTES = 120
+
+/**
+ * A value stored as a Latin-1 string, which takes far less memory than a buffer. `null` means that the key does not
+ * exist.
+ */
+type Packed = string | null
+
+const pack = (value: Uint8Array | undefined): Packed =>
+  value === undefined ? null : Buffer.from(value.buffer, value.byteOffset, value.length).toString('latin1')
+
+/** Throws if a value that was read from the disk is not the current one. */
+type CheckValue = (key: string, value: Uint8Array | undefined) => void
+
+/**
+ * Reads values from the written state, through a cache.
+ *
+ * Invariant: cached values are always those at the tip. Each is verified when it is read from disk, and updated when a
+ * write completes.
+ */
+export class StateValues {
+  readonly #reader: () => RowReader
+  readonly #check: CheckValue
+  readonly #cache = new Cache<Packed>(CACHE_BYTES_MAX, (value, key) => ENTRY_BYTES + key.length + (value?.length ?? 0))
+  /**
+   * Maps each key being prefetched to the key list of that prefetch, which serves as its identity. A write removes its
+   * keys, so that stale results are not cached.
+   */
+  readonly #awaited = new Map<string, readonly string[]>()
+
+  /** @param reader returns the rows as of the tip */
+  constructor(reader: () => RowReader, check: CheckValue) {
+    this.#check = check
+    this.#reader = reader
+  }
+
+  get(key: string): Uint8Array | undefined {
+    const cached = this.#cache.get(key)
+    if (cached !== undefined) return cached === null ? undefined : Buffer.from(cached, 'latin1')
+    const value = readRow(this.#reader(), stateKey(key))
+    this.#check(key, value)
+    if (isCacheable(key)) this.#cache.set(key, pack(value))
+    return value
+  }
+
+  /** Reads the keys into the cache. Never rejects: `get` reads a damaged row again, and reports it. */
+  async prefetch(keys: readonly string[]): Promise<void> {
+    const wanted = keys.filter((key) => isCacheable(key) && this.#cache.get(key) === undefined)
+    if (wanted.length === 0) return
+    for (const key of wanted) this.#awaited.set(key, wanted)
+    const rows = wanted.map(stateKey)
+    try {
+      const values = await this.#reader().getMany(rows)
+      for (const [i, key] of wanted.entries()) {
+        if (this.#awaited.get(key) !== wanted) continue
+        const stored = values[i]
+        const value = stored && openRow(rows[i] as Buffer, stored)
+        this.#check(key, value)
+        this.#cache.set(key, pack(value))
+      }
+    } catch {
+      // The remaining keys stay unread.
+    }
+    for (const key of wanted) if (this.#awaited.get(key) === wanted) this.#awaited.delete(key)
+  }
+
+  /** Updates the cache after a write has completed. */
+  written(changes: readonly StateChange[]): void {
+    for (const { key, value } of changes) {
+      this.#awaited.delete(key)
+      if (this.#cache.has(key)) this.#cache.set(key, pack(value))
+    }
+  }
+}
+
+/**
+ * Keys with a lone surrogate are not cached. They alias the key with U+FFFD, and a write to that key would leave them
+ * stale.
+ */
+const isCacheable = (key: string): boolean => key.isWellFormed()
+
+/** Adds a staged state's changed values to a batch, along with the rows that map key hashes back to keys. */
+export function putValues(batch: WriteBatch, { changes, moved }: StateRows): void {
+  for (const { key, value } of changes) {
+    if (value === undefined) batch.del(stateKey(key))
+    else putRow(batch, stateKey(key), value)
+  }
+  for (const { key, keyHash, present } of moved) {
+    if (present) putRow(batch, stateHashKey(keyHash), utf8(key))
+    else batch.del(stateHashKey(keyHash))
+  }
+}

@@ -1,0 +1,132 @@
+import { EtalonError } from '../../base/errors.js'
+import { type Digest, type Height, type HeightRanges, nextHeight } from '../../protocol/types/index.js'
+import { type BlockStore, transactionsOf } from '../blocks/block-store.js'
+import { corrupt } from '../corrupt.js'
+import { describeKey, indexKey } from '../keyspaces.js'
+import type { RowReader } from '../level/database.js'
+import { readRow } from '../level/rows.js'
+import { GrowingPage, prefixOf } from './index-page.js'
+import type { IndexPage } from './index-runs.js'
+
+export interface IndexModules {
+  /** Returns the current source for reading index rows. */
+  readonly reader: () => RowReader
+  readonly blocks: Pick<BlockStore, 'receipts'>
+  /**
+   * Returns the heights that this index covers. A run's range may also include heights that are pruned, missing or
+   * backfilled.
+   */
+  readonly paged: () => HeightRanges
+}
+
+interface Repair {
+  readonly page: IndexPage
+  readonly entries: GrowingPage
+  /** Next height to read. */
+  next: Height
+}
+
+/** An index page that was rebuilt from the blocks. */
+export interface RepairedPage {
+  readonly page: IndexPage
+  readonly bytes: Buffer
+}
+
+const nameOf = (key: Buffer): string => key.toString('latin1')
+
+/**
+ * Reads the pages of the transaction index, and rebuilds damaged ones from the blocks' receipts.
+ *
+ * Invariant: a partly rebuilt page is never returned. Reads of it throw until its repair is complete.
+ */
+export class IndexPages {
+  readonly #modules: IndexModules
+  readonly #repairs = new Map<string, Repair>()
+  /** Rebuilt pages that wait in memory for the next block write, which is the only time that pages are written. */
+  readonly #repaired = new Map<string, RepairedPage>()
+
+  constructor(modules: IndexModules) {
+    this.#modules = modules
+  }
+
+  /** @throws EtalonError `ledger/corrupt` if the page is missing, damaged, or under repair */
+  read(page: IndexPage): Buffer {
+    const key = indexKey(page)
+    const name = nameOf(key)
+    const repaired = this.#repaired.get(name)
+    if (repaired !== undefined) return repaired.bytes
+    if (this.#repairs.has(name)) throw corrupt(`the ${describeKey(key).text} is under repair.`)
+    const bytes = readRow(this.#modules.reader(), key)
+    if (bytes === undefined) throw corrupt(`the ${describeKey(key).text} is missing.`)
+    return bytes
+  }
+
+  /** Returns the repaired pages that are not written yet. */
+  unwritten(): readonly RepairedPage[] {
+    return [...this.#repaired.values()]
+  }
+
+  written(pages: readonly RepairedPage[]): void {
+    for (const { page } of pages) this.#repaired.delete(nameOf(indexKey(page)))
+  }
+
+  /** Schedules a page for repair. @returns `false` if it is already scheduled */
+  plan(page: IndexPage): boolean {
+    const name = nameOf(indexKey(page))
+    if (this.#repairs.has(name)) return false
+    this.#repaired.delete(name)
+    this.#repairs.set(name, { page, entries: new GrowingPage(), next: page.first })
+    return true
+  }
+
+  /** Repairs a page at once. @returns `undefined` if one of its blocks is damaged too */
+  repair(page: IndexPage): Buffer | undefined {
+    this.plan(page)
+    const repair = this.#repairs.get(nameOf(indexKey(page)))
+    if (repair !== undefined) this.#continue(repair, Number.POSITIVE_INFINITY)
+    return this.#repaired.get(nameOf(indexKey(page)))?.bytes
+  }
+
+  /**
+   * Continues the planned repairs.
+   * @param readMax number of blocks and receipts after which it pauses
+   * @returns whether a page was completed
+   */
+  repairNext(readMax: number): boolean {
+    const [repair] = this.#repairs.values()
+    return repair !== undefined && this.#continue(repair, readMax)
+  }
+
+  #continue(repair: Repair, readMax: number): boolean {
+    const { page, entries } = repair
+    const name = nameOf(indexKey(page))
+    this.#repairs.delete(name)
+    const paged = this.#modules.paged()
+    repair.next = nextHeight(paged, repair.next)
+    for (let read = 0; repair.next <= page.last; repair.next = nextHeight(paged, repair.next + 1)) {
+      const transactions = read < readMax ? this.#transactionsAt(repair.next) : undefined
+      if (transactions === undefined) {
+        // Move this repair to the back of the queue, because it may be waiting for a block from a peer.
+        this.#repairs.set(name, repair)
+        return false
+      }
+      for (const [index, id] of transactions.entries()) {
+        if (prefixOf(id) >>> (32 - page.bits) === page.page) entries.add(id, repair.next, index)
+      }
+      read += 1 + transactions.length
+    }
+    this.#repaired.set(name, { page, bytes: entries.bytes })
+    return true
+  }
+
+  /** @returns `undefined` if the block is damaged */
+  #transactionsAt(height: Height): readonly Digest[] | undefined {
+    try {
+      const receipts = this.#modules.blocks.receipts(height)
+      return receipts && transactionsOf(receipts)
+    } catch (error) {
+      if (error instanceof EtalonError) return undefined
+      throw error
+    }
+  }
+}

@@ -1,0 +1,53 @@
+import { assert } from '../../base/assert.js'
+import { equalBytes } from '../../base/bytes.js'
+import { isCertificateOf } from '../../protocol/chain/index.js'
+import type { NewBlock } from '../../protocol/ports.js'
+import type { SealedHeader } from '../../protocol/types/index.js'
+import type { RecoveredHeights } from '../blocks/recoveries.js'
+import { StagedTree } from '../state/staged-tree.js'
+import { endsView } from './check-block.js'
+
+/** The written state on which a run of blocks must build. */
+export interface RunBase {
+  readonly tip: SealedHeader
+  readonly stateRoot: Uint8Array
+  readonly recovered: RecoveredHeights
+}
+
+/**
+ * Checks that blocks continue the tip one by one, each with the state staged for it, and that the last one has its own
+ * certificate.
+ * @returns their states, in order
+ * @throws AssertionFailed
+ */
+export function checkRun({ tip, stateRoot, recovered }: RunBase, run: readonly NewBlock[]): readonly StagedTree[] {
+  let below = tip
+  let root = stateRoot
+  const stages = run.map((block) => {
+    const staged = checkNext(below, root, block, recovered)
+    below = block.sealed
+    root = staged.rootHash
+    return staged
+  })
+  assert(run.at(-1)?.certificate !== undefined, 'a run ends without a certificate of its own')
+  return stages
+}
+
+function checkNext(below: SealedHeader, root: Uint8Array, block: NewBlock, recovered: RecoveredHeights): StagedTree {
+  const { sealed, certificate, transactions, receipts, staged } = block
+  const { header } = sealed
+  const { height, transactions: count } = header
+  const above = below.header.height + 1
+  assert(height === above, `block ${height} is appended where ${above} is next`)
+  assert(header.previous === below.hash, `block ${height} does not follow the one below`)
+  assert(staged instanceof StagedTree && !staged.isReleased, `block ${height} brings a state that was not staged`)
+  assert(equalBytes(staged.baseHash, root), `block ${height} was staged on another state than that of the one below`)
+  assert(header.stateRoot === staged.root, `block ${height} has another state root than the one staged`)
+  assert(certificate === undefined || isCertificateOf(certificate, sealed), `block ${height} has another's certificate`)
+  // A view's last header is what proves the next view, so a certificate from that next view cannot stand in for its
+  // own.
+  const isLast = endsView(below, sealed, recovered)
+  assert(!isLast || certificate !== undefined, `block ${height} ends its view without a certificate of its own`)
+  assert(transactions.length === count && receipts.length === count, `block ${height} counts ${count} transactions`)
+  return staged
+}

@@ -1,0 +1,74 @@
+import { fdatasync, write } from 'node:fs'
+import { mkdir, open, readFile, rename, rm, stat } from 'node:fs/promises'
+import { dirname } from 'node:path'
+import { promisify } from 'node:util'
+import { syncFolderInBackground } from '../../platform/files.js'
+
+/** An open file of the write-ahead log. Every promise rejects when the disk fails. */
+export interface LogFile {
+  /** Writes all bytes at a position. */
+  write(bytes: Uint8Array, position: number): Promise<void>
+  /** Truncates the file to a length. */
+  truncate(length: number): Promise<void>
+  /** Resolves when content and length are on disk. */
+  datasync(): Promise<void>
+  close(): Promise<void>
+}
+
+/** The part of a file system that the write-ahead log needs. The simulator provides one whose disk fails. */
+export interface LogFileSystem {
+  /** Returns the whole content, or `undefined` if the file does not exist. */
+  read(path: string): Promise<Uint8Array | undefined>
+  /** Opens an existing file. */
+  open(path: string): Promise<LogFile>
+  /** Opens an empty file, replacing any other. Creates its folder if needed. */
+  create(path: string): Promise<LogFile>
+  rename(from: string, to: string): Promise<void>
+  /** Removes a file if it exists. */
+  remove(path: string): Promise<void>
+  /** Length in bytes, or `undefined` if the file does not exist. */
+  sizeOf(path: string): Promise<number | undefined>
+  /** Resolves when the directory entry of a file is on disk. */
+  syncFolderOf(path: string): Promise<void>
+}
+
+// Use the callback API, because the `FileHandle` methods cost more CPU, and every block writes and syncs the log.
+const writeAt = promisify(write)
+const syncData = promisify(fdatasync)
+
+async function openFile(path: string, flags: 'r+' | 'w'): Promise<LogFile> {
+  const handle = await open(path, flags)
+  return {
+    async write(bytes, position) {
+      for (let done = 0; done < bytes.length; ) {
+        const { bytesWritten } = await writeAt(handle.fd, bytes, done, bytes.length - done, position + done)
+        done += bytesWritten
+      }
+    },
+    truncate: (length) => handle.truncate(length),
+    datasync: () => syncData(handle.fd),
+    close: () => handle.close(),
+  }
+}
+
+async function unlessMissing<T>(found: Promise<T>): Promise<T | undefined> {
+  try {
+    return await found
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined
+    throw error
+  }
+}
+
+export const nodeLogFileSystem: LogFileSystem = {
+  read: (path) => unlessMissing(readFile(path)),
+  open: (path) => openFile(path, 'r+'),
+  async create(path) {
+    await mkdir(dirname(path), { recursive: true })
+    return openFile(path, 'w')
+  },
+  rename,
+  remove: (path) => rm(path, { force: true }),
+  sizeOf: async (path) => (await unlessMissing(stat(path)))?.size,
+  syncFolderOf: syncFolderInBackground,
+}

@@ -1,0 +1,132 @@
+import { crc32 } from 'node:zlib'
+import { assert } from '../../base/assert.js'
+import { EtalonError } from '../../base/errors.js'
+import { newerRelease } from '../../base/file-formats.js'
+
+/**
+ * The file format of the write-ahead log. Header: magic (8), u32 version, u32 salt, u32 CRC-32 of these 16 bytes. Then
+ * records: u32 length, u32 CRC-32, u32 distance from the start of the record's group, payload. Integers are big-endian.
+ *
+ * A group is written and synced together, and the next one is written only after that. When power fails during a group,
+ * the disk may have kept any part of it, even the end without the beginning. So a gap followed only by records of its
+ * own group is a torn write, while a record of a later group proves that synced data is lost.
+ *
+ * The checksum of a record starts from the file's random salt and covers length and distance. Without the salt, a
+ * client could put what looks like a record into a transaction, and a torn write of it would be mistaken for damage in
+ * the middle.
+ */
+const MAGIC = Buffer.from('etalonwl', 'latin1')
+const VERSION = 2
+export const LOG_HEADER_LENGTH = 20
+export const FRAME_HEADER_LENGTH = 12
+
+/** Maximum length of a record, bytes. The largest records, a batch and a SYNC, have 512 KiB plus framing. */
+export const LOG_RECORD_BYTES_MAX = 4 * 1024 * 1024
+
+export function encodeLogHeader(salt: number): Buffer {
+  const header = Buffer.alloc(LOG_HEADER_LENGTH)
+  MAGIC.copy(header)
+  header.writeUInt32BE(VERSION, 8)
+  header.writeUInt32BE(salt, 12)
+  header.writeUInt32BE(crc32(header.subarray(0, 16)), 16)
+  return header
+}
+
+/**
+ * Checks a record's length. Empty records are not allowed, because they would look like a file that was extended with
+ * zeros but never written.
+ */
+export function assertRecord(record: Uint8Array): void {
+  assert(record.length > 0 && record.length <= LOG_RECORD_BYTES_MAX, `a log record has ${record.length} bytes`)
+}
+
+/** Returns the header of a record. @param distance bytes from the start of its group to this header */
+function frameHeader(salt: number, record: Uint8Array, distance: number): Buffer {
+  const header = Buffer.allocUnsafe(FRAME_HEADER_LENGTH)
+  header.writeUInt32BE(record.length, 0)
+  header.writeUInt32BE(distance, 8)
+  header.writeUInt32BE(checksum(salt, header, record), 4)
+  return header
+}
+
+/** Encodes a group of records that are written and synced together. */
+export function encodeGroup(salt: number, records: readonly Uint8Array[]): Buffer {
+  const group = Buffer.allocUnsafe(records.reduce((sum, record) => sum + FRAME_HEADER_LENGTH + record.length, 0))
+  let at = 0
+  for (const record of records) {
+    group.set(frameHeader(salt, record, at), at)
+    group.set(record, at + FRAME_HEADER_LENGTH)
+    at += FRAME_HEADER_LENGTH + record.length
+  }
+  return group
+}
+
+function checksum(salt: number, header: Uint8Array, record: Uint8Array): number {
+  return crc32(record, crc32(header.subarray(8, FRAME_HEADER_LENGTH), crc32(header.subarray(0, 4), salt)))
+}
+
+export interface LogContent {
+  readonly salt: number
+  readonly records: readonly Uint8Array[]
+  /** End of the last whole record before any gap. What follows was being written when the machine stopped. */
+  readonly end: number
+}
+
+/** @throws EtalonError `wal/format`, or `wal/corrupt` if the damage is not at the end */
+export function decodeLog(path: string, bytes: Uint8Array): LogContent {
+  const log = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
+  const salt = decodeSalt(path, log)
+  const records: Uint8Array[] = []
+  let end = LOG_HEADER_LENGTH
+  for (;;) {
+    const record = recordAt(log, end, salt)
+    if (record === undefined) break
+    records.push(record)
+    end += FRAME_HEADER_LENGTH + record.length
+  }
+  const later = laterGroup(log, end, salt)
+  if (later !== undefined) {
+    throw corrupt(path, `the record at byte ${end} is damaged, and a whole one follows at byte ${later}`)
+  }
+  return { salt, records, end }
+}
+
+function decodeSalt(path: string, log: Buffer): number {
+  const whole = log.length >= LOG_HEADER_LENGTH && log.subarray(0, MAGIC.length).equals(MAGIC)
+  if (!whole || crc32(log.subarray(0, 16)) !== log.readUInt32BE(16)) throw corrupt(path, 'its header is damaged')
+  const version = log.readUInt32BE(8)
+  if (version === VERSION) return log.readUInt32BE(12)
+  if (version > VERSION) throw newerRelease(`the write-ahead log ${path}`, version, VERSION, 'wal/format')
+  throw new EtalonError(
+    'wal/format',
+    `The write-ahead log ${path} has format ${version}; this version of etalon reads format ${VERSION}.`,
+    { remedy: 'Run the version of etalon that wrote it.' },
+  )
+}
+
+function recordAt(log: Buffer, at: number, salt: number): Buffer | undefined {
+  const start = at + FRAME_HEADER_LENGTH
+  if (start > log.length) return undefined
+  const length = log.readUInt32BE(at)
+  if (length === 0 || length > LOG_RECORD_BYTES_MAX || start + length > log.length) return undefined
+  const record = log.subarray(start, start + length)
+  return checksum(salt, log.subarray(at, start), record) === log.readUInt32BE(at + 4) ? record : undefined
+}
+
+/**
+ * Returns the offset of an intact record whose group starts after the gap, if any. It tries every offset, because the
+ * record lengths after a gap cannot be trusted.
+ */
+function laterGroup(log: Buffer, gap: number, salt: number): number | undefined {
+  for (let at = gap + 1; at + FRAME_HEADER_LENGTH < log.length; at++) {
+    if (recordAt(log, at, salt) !== undefined && at - log.readUInt32BE(at + 8) > gap) return at
+  }
+  return undefined
+}
+
+function corrupt(path: string, what: string): EtalonError {
+  return new EtalonError(
+    'wal/corrupt',
+    `The write-ahead log ${path} is damaged: ${what}. Votes that this replica has sent may be lost.`,
+  )
+}

@@ -1,0 +1,245 @@
+import { randomBytes } from 'node:crypto'
+import { assert } from '../../base/assert.js'
+import { EtalonError } from '../../base/errors.js'
+import type { Logger, WriteAheadLog } from '../../protocol/ports.js'
+import { type LogFile, type LogFileSystem, nodeLogFileSystem } from './log-file-system.js'
+import { assertRecord, decodeLog, encodeGroup, encodeLogHeader } from './log-format.js'
+import { LogReserve } from './log-reserve.js'
+
+export interface WriteAheadLogOptions {
+  readonly path: string
+  /** By default, the disk of this machine. */
+  readonly fileSystem?: LogFileSystem
+  readonly logger?: Logger
+  /** Returns the salt of a new file, u32; random by default. The simulator supplies its own. */
+  readonly salt?: () => number
+  /** Disk space reserved for compaction and for the last write before closing, bytes; none by default. */
+  readonly reserveBytes?: number
+}
+
+const randomSalt = (): number => randomBytes(4).readUInt32BE()
+
+/** Records that are written and synced together. Accepts further records until its write begins. */
+interface Group {
+  readonly parts: Uint8Array[]
+  /** Resolves when the group is on disk; absent until a sync requests it. */
+  synced: Promise<void> | undefined
+}
+
+const newGroup = (): Group => ({ parts: [], synced: undefined })
+
+function ignore(): void {}
+
+/**
+ * Opens the log at a path, or creates an empty one. Truncates a record that was being written when the machine stopped.
+ * @throws EtalonError `wal/corrupt`, `wal/format`
+ */
+export async function openWriteAheadLog(options: WriteAheadLogOptions): Promise<WriteAheadLog> {
+  const { path, fileSystem = nodeLogFileSystem, salt = randomSalt, reserveBytes = 0 } = options
+  const reserve = new LogReserve(fileSystem, `${path}.reserve`, reserveBytes)
+  const bytes = await fileSystem.read(path)
+  const opened = await (bytes === undefined ? writeWhole(fileSystem, path, salt(), []) : openExisting(options, bytes))
+  const log = new FileWriteAheadLog(path, fileSystem, salt, reserve, opened)
+  try {
+    await reserve.fill()
+    return log
+  } catch (error) {
+    await log.close()
+    throw error
+  }
+}
+
+/**
+ * Returns the records of a log without changing its file, or `undefined` if there is none.
+ * @throws EtalonError `wal/corrupt`, `wal/format`
+ */
+export async function readLogRecords(path: string): Promise<readonly Uint8Array[] | undefined> {
+  const bytes = await nodeLogFileSystem.read(path)
+  return bytes && decodeLog(path, bytes).records
+}
+
+async function openExisting(options: WriteAheadLogOptions, bytes: Uint8Array): Promise<OpenLog> {
+  const { path, fileSystem = nodeLogFileSystem, logger } = options
+  const { salt, records, end } = decodeLog(path, bytes)
+  const file = await fileSystem.open(path)
+  try {
+    if (end < bytes.length) {
+      logger?.warn(
+        { path, bytes: bytes.length - end, records: records.length },
+        'torn end of the write-ahead log cut off',
+      )
+      await file.truncate(end)
+    }
+    // Sync even if nothing was truncated, because the bytes just read may exist only in the page cache. The same goes
+    // for the directory entry, if the previous process died during a rewrite.
+    await file.datasync()
+    await fileSystem.syncFolderOf(path)
+  } catch (error) {
+    await file.close()
+    throw error
+  }
+  return { file, salt, size: end, records }
+}
+
+interface OpenLog {
+  readonly file: LogFile
+  readonly salt: number
+  readonly size: number
+  readonly records: readonly Uint8Array[]
+}
+
+/** Writes the new log to a temporary file and renames it, so that a complete log exists at every moment. */
+async function writeWhole(
+  fileSystem: LogFileSystem,
+  path: string,
+  salt: number,
+  records: readonly Uint8Array[],
+): Promise<OpenLog> {
+  const content = Buffer.concat([encodeLogHeader(salt), encodeGroup(salt, records)])
+  const file = await fileSystem.create(`${path}.new`)
+  try {
+    await file.write(content, 0)
+    await file.datasync()
+    await fileSystem.rename(`${path}.new`, path)
+    await fileSystem.syncFolderOf(path)
+  } catch (error) {
+    await file.close().catch(ignore)
+    await fileSystem.remove(`${path}.new`).catch(ignore)
+    throw error
+  }
+  return { file, salt, size: content.length, records: [] }
+}
+
+/**
+ * A file-based write-ahead log with group commit.
+ *
+ * Invariants:
+ * - Disk operations run one at a time, and a group is written only after the previous one is synced. Recovery relies on
+ *   this to tell a torn write from corruption.
+ * - After any failure, every later sync and rewrite rejects.
+ */
+class FileWriteAheadLog implements WriteAheadLog {
+  readonly #path: string
+  readonly #fileSystem: LogFileSystem
+  readonly #newSalt: () => number
+  readonly #reserve: LogReserve
+  #file: LogFile
+  #salt: number
+  #size: number
+  /** The records read at startup. They are released on the first append or rewrite. */
+  #survivors: readonly Uint8Array[]
+  #group = newGroup()
+  /** Resolves when all requested work is done. Once it rejects, all later calls reject too. */
+  #last: Promise<void> = Promise.resolve()
+  #state: 'open' | 'broken' | 'closed' = 'open'
+
+  constructor(
+    path: string,
+    fileSystem: LogFileSystem,
+    newSalt: () => number,
+    reserve: LogReserve,
+    { file, salt, size, records }: OpenLog,
+  ) {
+    this.#path = path
+    this.#fileSystem = fileSystem
+    this.#newSalt = newSalt
+    this.#reserve = reserve
+    this.#file = file
+    this.#salt = salt
+    this.#size = size
+    this.#survivors = records
+  }
+
+  records(): Iterable<Uint8Array> {
+    return this.#survivors
+  }
+
+  /** Does not copy the record, which must not change until a sync has resolved. */
+  append(record: Uint8Array): void {
+    assert(this.#state !== 'closed', 'a record is appended to a closed log')
+    assertRecord(record)
+    this.#survivors = []
+    if (this.#state === 'broken') return // the next sync reports the error
+    this.#group.parts.push(record)
+  }
+
+  sync(): Promise<void> {
+    const group = this.#group
+    if (group.parts.length === 0) return this.#last
+    group.synced ??= this.#enqueue(() => this.#write(group))
+    return group.synced
+  }
+
+  size(): number {
+    return this.#size
+  }
+
+  /** Replaces all appended records, synced or not. The new records must account for them. */
+  rewrite(records: readonly Uint8Array[]): Promise<void> {
+    assert(this.#state !== 'closed', 'a closed log is rewritten')
+    for (const record of records) assertRecord(record)
+    // A sync that was already promised still runs, on the old file. Unsynced records are replaced with the rest.
+    if (this.#group.synced === undefined) this.#group = newGroup()
+    else this.#seal(this.#group)
+    this.#survivors = []
+    return this.#enqueue(async () => {
+      // Windows does not replace a file that is open.
+      await this.#file.close()
+      const write = () => writeWhole(this.#fileSystem, this.#path, this.#newSalt(), records)
+      const { file, salt, size } = await this.#reserve.lend(write)
+      this.#file = file
+      this.#salt = salt
+      this.#size = size
+      await this.#reserve.fill()
+    })
+  }
+
+  async close(): Promise<void> {
+    if (this.#state === 'closed') return
+    const synced = this.sync()
+    this.#state = 'closed'
+    try {
+      await synced
+    } finally {
+      await this.#file.close()
+    }
+  }
+
+  /** Records appended from now on belong to the next group. */
+  #seal(group: Group): void {
+    if (this.#group === group) this.#group = newGroup()
+  }
+
+  async #write(group: Group): Promise<void> {
+    this.#seal(group)
+    const content = encodeGroup(this.#salt, group.parts)
+    const write = async (): Promise<void> => {
+      await this.#file.write(content, this.#size)
+      await this.#file.datasync()
+    }
+    // Use the reserved space only for the clean-shutdown record, never for further votes.
+    await (this.#state === 'closed' ? this.#reserve.lend(write) : write())
+    this.#size += content.length
+  }
+
+  /**
+   * Queues a disk operation. After a failure, the file's contents are unknown, so nothing is retried and all later
+   * operations fail.
+   */
+  #enqueue(task: () => Promise<void>): Promise<void> {
+    this.#last = this.#last.then(async () => {
+      try {
+        await task()
+      } catch (cause) {
+        this.#state = 'broken'
+        throw new EtalonError(
+          'wal/broken',
+          `The write-ahead log ${this.#path} could not be written: ${String(cause)}.`,
+          { cause },
+        )
+      }
+    })
+    this.#last.catch(ignore) // avoids an unhandled rejection if no caller awaits the result
+    return this.#last
+  }
+}

@@ -1,0 +1,160 @@
+import { assert } from '../../base/assert.js'
+import type { TrafficClass } from '../../protocol/ports.js'
+import type { Scheduler, SimMs } from '../scheduler.js'
+import { type BytesByClass, SendQueue } from './send-queue.js'
+
+/** A machine's access line, Mbit/s. A direction without a value is unlimited. */
+export interface LineSpeed {
+  readonly upMbit?: number | undefined
+  readonly downMbit?: number | undefined
+}
+
+export const BYTES_PER_MS_PER_MBIT = 125
+
+/** One direction of a line. */
+class Capacity {
+  bytesPerMs = Infinity
+  /** What is left of the current millisecond. Negative after an overdraft, which the next ones repay. */
+  budgetBytes = 0
+  /** Number of connections that compete for the budget in the current round. */
+  users = 0
+  #refilledMs: SimMs = -1
+
+  limit(mbit = Infinity): void {
+    assert(mbit > 0, 'a line has a positive speed')
+    this.bytesPerMs = mbit * BYTES_PER_MS_PER_MBIT
+    this.budgetBytes = Math.min(this.budgetBytes, this.bytesPerMs)
+  }
+
+  /** An idle line saves nothing up. */
+  refill(nowMs: SimMs): void {
+    if (nowMs === this.#refilledMs) return
+    this.budgetBytes = Math.min(this.bytesPerMs, this.budgetBytes + (nowMs - this.#refilledMs) * this.bytesPerMs)
+    this.#refilledMs = nowMs
+  }
+
+  /** Rounded up to whole bytes, so that the slowest line still serves every connection. */
+  get shareBytes(): number {
+    return Math.ceil(this.budgetBytes / this.users)
+  }
+}
+
+interface Line {
+  readonly up: Capacity
+  readonly down: Capacity
+  readonly sent: BytesByClass
+  /** Outgoing connections, by the receiver's address. */
+  readonly connections: Connection[]
+}
+
+interface Connection {
+  readonly queue: SendQueue
+  readonly up: Capacity
+  readonly down: Capacity
+  readonly sent: BytesByClass
+  shareBytes: number
+  /** It is in one of the lists of connections to serve. */
+  isListed: boolean
+}
+
+const canSend = ({ queue, up, down }: Connection): boolean =>
+  up.budgetBytes > 0 && down.budgetBytes > 0 && !queue.isEmpty
+
+/**
+ * The uplinks and downlinks of all machines. Connections share them equally, as ideal TCP flows would, and what one
+ * cannot use goes to the others. A slow receiver holds back only the connections that lead to it. Time advances in
+ * steps of 1 ms, and only a backlog costs timer events.
+ */
+export class Bandwidth {
+  readonly #scheduler: Scheduler
+  readonly #lines: Line[] = []
+  /** Connections that were idle before this instant, and those that wait for the next millisecond. */
+  readonly #fresh: Connection[] = []
+  readonly #backlogged: Connection[] = []
+
+  constructor(scheduler: Scheduler) {
+    this.#scheduler = scheduler
+  }
+
+  /** Sets the speed of a machine's line. It also applies to frames that are already queued. */
+  limit(address: number, { upMbit, downMbit }: LineSpeed): void {
+    const { up, down } = this.#line(address)
+    up.limit(upMbit)
+    down.limit(downMbit)
+  }
+
+  /** Whether any line has been given a speed. Until then, frames need not pass through here. */
+  get isInUse(): boolean {
+    return this.#lines.length > 0
+  }
+
+  /** Returns the bytes that a machine's uplink has carried so far. */
+  sentBy(address: number): Readonly<BytesByClass> {
+    return { ...this.#line(address).sent }
+  }
+
+  /** Queues a frame, and calls `onSent` when its last byte has left. */
+  send(from: number, to: number, traffic: TrafficClass, bytes: number, onSent: () => void): void {
+    const connection = this.#connection(from, to)
+    connection.queue.push(traffic, bytes, onSent)
+    if (connection.isListed) return
+    connection.isListed = true
+    if (this.#fresh.length === 0) this.#scheduler.soon(() => this.#serve(this.#fresh.splice(0)))
+    this.#fresh.push(connection)
+  }
+
+  partialTransferBytes(from: number, to: number): number {
+    return this.#lines[from]?.connections[to]?.queue.partialTransferBytes ?? 0
+  }
+
+  /** Discards what a closed connection had not sent. */
+  discard(from: number, to: number): void {
+    this.#lines[from]?.connections[to]?.queue.clear()
+  }
+
+  #serve(connections: readonly Connection[]): void {
+    for (const { up, down } of connections) {
+      up.refill(this.#scheduler.nowMs)
+      down.refill(this.#scheduler.nowMs)
+    }
+    for (let active = connections.filter(canSend); active.length > 0; active = active.filter(canSend)) share(active)
+    for (const connection of connections) {
+      connection.isListed = !connection.queue.isEmpty
+      if (!connection.isListed) continue
+      if (this.#backlogged.length === 0) this.#scheduler.after(1, () => this.#serve(this.#backlogged.splice(0)))
+      this.#backlogged.push(connection)
+    }
+  }
+
+  #line(address: number): Line {
+    this.#lines[address] ??= {
+      up: new Capacity(),
+      down: new Capacity(),
+      sent: { consensus: 0, batch: 0, transfer: 0 },
+      connections: [],
+    }
+    return this.#lines[address]
+  }
+
+  #connection(from: number, to: number): Connection {
+    const { up, sent, connections } = this.#line(from)
+    connections[to] ??= { queue: new SendQueue(), up, down: this.#line(to).down, sent, shareBytes: 0, isListed: false }
+    return connections[to]
+  }
+}
+
+/** Gives each connection the smaller of its two shares. Every round empties a queue or exhausts a budget. */
+function share(connections: readonly Connection[]): void {
+  for (const { up, down } of connections) {
+    up.users += 1
+    down.users += 1
+  }
+  for (const it of connections) it.shareBytes = Math.min(it.up.shareBytes, it.down.shareBytes)
+  for (const { queue, up, down, sent, shareBytes } of connections) {
+    const bytes = queue.drain(shareBytes, sent)
+    up.budgetBytes -= bytes
+    down.budgetBytes -= bytes
+    up.users = 0
+    down.users = 0
+  }
+}

@@ -1,0 +1,71 @@
+import { DEFAULT_LIMITS } from '../../p2p/limits.js'
+import type { TrafficClass } from '../../protocol/ports.js'
+
+export type BytesByClass = Record<TrafficClass, number>
+
+interface Queued {
+  readonly traffic: TrafficClass
+  /** Position in the connection's bulk data that must be reached before this frame starts. */
+  readonly afterBytes: number
+  readonly onSent: () => void
+  readonly bytes: number
+  leftBytes: number
+}
+
+/**
+ * The unsent frames of one connection, in one direction. Batches and transfers (bulk data) leave in order. A consensus
+ * frame overtakes the bulk data in the outbox, but not the stream window's worth that TCP has already accepted.
+ */
+export class SendQueue {
+  readonly #consensus: Queued[] = []
+  readonly #bulk: Queued[] = []
+  #bulkQueuedBytes = 0
+  #bulkSentBytes = 0
+
+  get isEmpty(): boolean {
+    return this.#consensus.length === 0 && this.#bulk.length === 0
+  }
+
+  /** Bytes that have left of an incomplete transfer frame. */
+  get partialTransferBytes(): number {
+    const [frame] = this.#bulk
+    return frame?.traffic === 'transfer' ? frame.bytes - frame.leftBytes : 0
+  }
+
+  push(traffic: TrafficClass, bytes: number, onSent: () => void): void {
+    const afterBytes = Math.min(this.#bulkQueuedBytes, this.#bulkSentBytes + DEFAULT_LIMITS.streamWindowBytesMax)
+    const frame = { traffic, afterBytes, onSent, bytes, leftBytes: bytes }
+    if (traffic === 'consensus') this.#consensus.push(frame)
+    else {
+      this.#bulk.push(frame)
+      this.#bulkQueuedBytes += bytes
+    }
+  }
+
+  /** Sends up to `budgetBytes`, adds them to `tally`, and returns their number. */
+  drain(budgetBytes: number, tally: BytesByClass): number {
+    let usedBytes = 0
+    while (usedBytes < budgetBytes) {
+      const aheadBytes = (this.#consensus[0]?.afterBytes ?? Infinity) - this.#bulkSentBytes
+      const isBulk = aheadBytes > 0
+      const queue = isBulk ? this.#bulk : this.#consensus
+      const frame = queue[0]
+      if (frame === undefined) break
+      const bytes = Math.min(frame.leftBytes, budgetBytes - usedBytes, isBulk ? aheadBytes : Infinity)
+      usedBytes += bytes
+      frame.leftBytes -= bytes
+      tally[frame.traffic] += bytes
+      if (isBulk) this.#bulkSentBytes += bytes
+      if (frame.leftBytes > 0) continue
+      queue.shift()
+      frame.onSent()
+    }
+    return usedBytes
+  }
+
+  clear(): void {
+    this.#consensus.length = 0
+    this.#bulk.length = 0
+    this.#bulkQueuedBytes = this.#bulkSentBytes
+  }
+}

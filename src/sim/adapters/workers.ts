@@ -1,0 +1,32 @@
+import type { CryptoSuite } from '../../base/crypto/index.js'
+import type { Random } from '../../base/random.js'
+import { runJob } from '../../contracts/engine/task.js'
+import type { TaskWorkers } from '../../protocol/ports.js'
+import type { SimProcess } from '../process.js'
+
+/** Delays of an answer, ms. Execution does not wait for the longest ones. */
+const DELAYS_MS = [0, 1, 1, 5, 40, 200, 400, 5_000]
+
+/** Worker threads whose answers come late and out of order, lack outputs, or are failures. */
+export function unreliableWorkers(
+  suite: CryptoSuite,
+  process: SimProcess,
+  random: Random,
+  count: (name: string, amount: number) => void,
+): TaskWorkers {
+  return {
+    count: 1 + random.below(2),
+    async run(jobs) {
+      await process.delay(random.pick(DELAYS_MS))
+      if (random.chance(0.1)) {
+        count('workers.failed', 1)
+        throw new Error('a worker failed')
+      }
+      return jobs.map((job) => {
+        if (!random.chance(0.1)) return runJob(job, suite)
+        count('workers.dropped', 1)
+        return undefined
+      })
+    },
+  }
+}

@@ -1,0 +1,19 @@
+import { decodeReceipt } from '../../protocol/codec/block.js'
+import type { Digest, Height } from '../../protocol/types/index.js'
+import type { SimMs } from '../scheduler.js'
+
+/** The final receipt that a client was given. */
+export interface Acknowledged {
+  readonly id: Digest
+  readonly height: Height
+  readonly index: number
+  readonly receipt: Uint8Array
+  readonly at: SimMs
+}
+
+/** A refusal has no result. */
+export function resultOf({ receipt }: Acknowledged): unknown {
+  const decoded = decodeReceipt(receipt)
+  if (decoded === undefined || decoded.status !== 'done' || decoded.result.length === 0) return undefined
+  return JSON.parse(new TextDecoder().decode(decoded.result))
+}

@@ -1,0 +1,34 @@
+import { governanceKeys, type ViewRecord } from '../../contracts/index.js'
+import type { StateReader } from '../../protocol/ports.js'
+import type { Batch, Height, Transaction } from '../../protocol/types/index.js'
+
+/** Checks blocks against the proposal bounds in the state of their height (rule N1). */
+export class ProposalBoundsCheck {
+  #views: readonly ViewRecord[] = []
+
+  learn(state: StateReader): void {
+    const views: ViewRecord[] = []
+    for (;;) {
+      const record = state.get(governanceKeys.view(views.length))
+      if (record === undefined) break
+      views.push(JSON.parse(new TextDecoder().decode(record)) as ViewRecord)
+    }
+    this.#views = views
+  }
+
+  /**
+   * Each transaction costs at least one unit. A single batch always fits, and execution skips its transactions beyond
+   * the cost bound.
+   */
+  problem(height: Height, batches: readonly Batch[], executed: readonly Transaction[]): string | undefined {
+    const bounds = this.#views.findLast(({ from }) => from <= height)?.bounds
+    if (bounds === undefined) return undefined
+    const { transactionsMax, costMax } = bounds
+    const proposed = batches.reduce((sum, { transactions }) => sum + transactions.length, 0)
+    const max = Math.min(transactionsMax, costMax)
+    if (batches.length > 1 && proposed > max)
+      return `block ${height} was proposed with ${proposed} transactions, not ${max}`
+    if (executed.length > costMax) return `block ${height} executed ${executed.length} transactions, not ${costMax}`
+    return undefined
+  }
+}

@@ -1,0 +1,180 @@
+import { quorumOf } from '../../consensus/index.js'
+import { DEFAULT_TIMINGS } from '../../consensus/interface.js'
+import type { Height } from '../../protocol/types/index.js'
+import type { Served, Workload } from '../clients/workload.js'
+import { type Machine, mayVote } from '../machine.js'
+import type { LinkQuality } from '../network.js'
+import type { SimMs } from '../scheduler.js'
+import type { World } from '../world.js'
+import type { Agreement } from './checkers.js'
+
+/** Number of heights that must become final before doubled timeouts are short again, and the time for it, ms. */
+const SETTLED_HEIGHTS = 6
+const SETTLE_MS_MAX = 90_000
+const SETTLE_PAUSE_MS = 700
+/**
+ * Time for batches that were lost or reordered earlier to be handed over, so that no lane waits for one of them, ms.
+ */
+const LANES_WHOLE_MS = 10_000
+/** Time between two submissions to a replica, for few and for many of them, ms. */
+const CALM_PAUSE_MS = 3_000
+const BUSY_PAUSE_MS = 400
+const FEW = 5
+/** Period of ticks and statuses, and the time for which a lane collects a batch, ms. */
+const SLACK_MS = 4_000
+/**
+ * Time after which every replica holds the batch of a transaction, on links no longer than those of a calm network, ms.
+ */
+const HANDED_OVER_MS = 2_000
+
+/** Inputs from which the service bounds follow. */
+export interface ServiceTerms {
+  /** Number of replicas, which lead in turn, and so of lanes. */
+  readonly n: number
+  /** Number of faulty replicas. */
+  readonly faulty: number
+  readonly window: number
+  readonly dedupWindowMs: number
+  readonly roundTripMs: number
+  /** CPU time of a full proposal. */
+  readonly proposalMs: number
+}
+
+/** K: free proposals after which an unserved lane justifies a STOP (rule L3). */
+export const dutyProposals = ({ n, window }: Pick<ServiceTerms, 'n' | 'window'>): number => n + window
+
+/**
+ * Maximum time from the submission to a correct replica until finality, in a stable network, ms.
+ * Each faulty leader costs at most K turns, or a third of the dedup window, and one
+ * regency change. Timeouts double from one to the next. A correct leader then finishes two heights.
+ */
+export function serviceMsMax(terms: ServiceTerms): SimMs {
+  const { faulty, dedupWindowMs, roundTripMs, proposalMs } = terms
+  const turnMs = Math.max(DEFAULT_TIMINGS.turnMs, 4 * roundTripMs)
+  const finishMs = Math.max(DEFAULT_TIMINGS.finishMs, 8 * roundTripMs + 4 * proposalMs)
+  let totalMs = SLACK_MS
+  for (let failed = 0; failed < faulty; failed++) {
+    const factor = 2 ** failed
+    totalMs += Math.min(dutyProposals(terms) * factor * turnMs, dedupWindowMs / 3) + factor * finishMs
+  }
+  return totalMs + 2 * 2 ** faulty * finishMs
+}
+
+/**
+ * Maximum number of blocks that become final before one with a batch that every replica holds: K and a window per
+ * leader.
+ */
+export const servedBlocksMax = (terms: ServiceTerms): number =>
+  (terms.faulty + 1) * (dutyProposals(terms) + terms.window)
+
+/**
+ * Checks that hold while no fault begins or ends: clients are served in time, and no leader is replaced without need.
+ */
+export class LivenessCheck {
+  readonly #world: World
+  readonly #workload: Workload
+  readonly #agreement: Agreement
+  readonly #roundTripMs: number
+  readonly #transactionMs: number
+  /** The highest regency after the network had settled; absent if a replica has a reason to change it. */
+  #regency: number | undefined
+
+  constructor(world: World, workload: Workload, agreement: Agreement, link: LinkQuality, transactionMs = 0) {
+    this.#world = world
+    this.#workload = workload
+    this.#agreement = agreement
+    this.#roundTripMs = 2 * (link.delayMs + link.jitterMs)
+    this.#transactionMs = transactionMs
+  }
+
+  /**
+   * Lets the network settle. Then each correct replica receives the given number of transactions, and each must be
+   * served.
+   */
+  async serve(amount: number, failed: () => boolean): Promise<void> {
+    const { scheduler } = this.#world
+    if (!(await this.#settle(failed))) return
+    this.#world.count('calm')
+    this.#regency = this.#mayChange() ? undefined : this.#highestRegency()
+    const terms = this.#terms()
+    const taken: { readonly served: Served; handed: Height | undefined }[] = []
+    const pauseMs = amount > FEW ? BUSY_PAUSE_MS : CALM_PAUSE_MS
+    for (let i = 0; i < amount && !failed(); i++) {
+      for (const machine of this.#world.correct().filter(mayVote)) {
+        const one: (typeof taken)[number] = { served: this.#workload.serve(machine), handed: undefined }
+        taken.push(one)
+        scheduler.after(HANDED_OVER_MS, () => {
+          one.handed = this.#agreement.height
+        })
+      }
+      await scheduler.runUntil(scheduler.nowMs + pauseMs, failed)
+    }
+    const isDone = (): boolean => taken.every(({ served }) => served.outcome !== undefined)
+    await scheduler.runUntil(scheduler.nowMs + serviceMsMax(terms), () => failed() || isDone())
+    if (failed()) return
+    for (const { served, handed } of taken) if (!failed()) this.#judge(served, handed, terms)
+  }
+
+  /** Ends the calm period. */
+  end(): void {
+    const before = this.#regency
+    this.#regency = undefined
+    if (before === undefined || this.#mayChange()) return
+    const now = this.#highestRegency()
+    if (now <= before) return
+    this.#world.violate('needless-change', -1, `regency ${now} after ${before}, with nothing wrong`)
+  }
+
+  async #settle(failed: () => boolean): Promise<boolean> {
+    const { scheduler } = this.#world
+    const height = this.#agreement.height + SETTLED_HEIGHTS
+    const untilMs = scheduler.nowMs + SETTLE_MS_MAX
+    while (this.#agreement.height < height && scheduler.nowMs < untilMs && !failed()) {
+      this.#workload.submit()
+      await scheduler.runUntil(scheduler.nowMs + SETTLE_PAUSE_MS, failed)
+    }
+    await scheduler.runUntil(scheduler.nowMs + LANES_WHOLE_MS, failed)
+    return this.#agreement.height >= height && !failed()
+  }
+
+  #terms(): ServiceTerms {
+    const { machines, genesis } = this.#world
+    const n = genesis.replicas.length
+    const { window, dedupWindowMs, proposalTransactionsMax } = genesis.parameters
+    const faulty = Math.min(quorumOf(n).f, machines.filter((machine) => machine.faulty).length)
+    const proposalMs = proposalTransactionsMax * this.#transactionMs
+    return { n, faulty, window, dedupWindowMs, roundTripMs: this.#roundTripMs, proposalMs }
+  }
+
+  /** Returns whether a replica has a valid reason to request another leader. */
+  #mayChange(): boolean {
+    const unable = ({ faulty, running }: Machine): boolean =>
+      faulty || running === undefined || running.replica.status().silent !== undefined
+    return this.#world.machines.filter(mayVote).some(unable)
+  }
+
+  #highestRegency(): number {
+    return Math.max(
+      ...this.#world.machines.filter(mayVote).map(({ running }) => running?.replica.status().regency ?? 0),
+    )
+  }
+
+  #judge({ machine, outcome, submission, takenAt }: Served, handed: Height | undefined, terms: ServiceTerms): void {
+    const { id } = submission.made
+    if (machine.faulty || machine.gone) return
+    if (outcome === 'refused') {
+      this.#world.count('calm.refused')
+      return
+    }
+    this.#world.count('calm.served')
+    const mostMs = serviceMsMax(terms)
+    const { acknowledged } = submission
+    if (acknowledged === undefined || acknowledged.at - takenAt > mostMs) {
+      const tookMs = acknowledged === undefined ? 'never' : `after ${acknowledged.at - takenAt} ms`
+      this.#world.violate('unserved', machine.address, `${id} is final ${tookMs}, at most ${mostMs} ms are allowed`)
+    } else if (handed !== undefined && acknowledged.height - handed > servedBlocksMax(terms)) {
+      const blocks = acknowledged.height - handed
+      this.#world.violate('unserved', machine.address, `${id} waited for ${blocks} blocks of others`)
+    }
+  }
+}

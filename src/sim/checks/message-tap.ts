@@ -1,0 +1,32 @@
+import { decodeEnvelope } from '../../protocol/codec/consensus.js'
+import { decodeFrame } from '../../protocol/codec/frame.js'
+import type { CodecContext } from '../../protocol/codec/transaction.js'
+import type { Signed } from '../../protocol/types/index.js'
+import type { Address } from '../network.js'
+
+export type MessageListener = (from: Address, signed: Signed) => void
+
+/** Reports every consensus message that a machine sends once, however many peers receive it. */
+export class MessageTap {
+  readonly codec: CodecContext
+  readonly #listeners: MessageListener[] = []
+  #last: Uint8Array | undefined
+
+  constructor(codec: CodecContext) {
+    this.codec = codec
+  }
+
+  listen(listener: MessageListener): void {
+    this.#listeners.push(listener)
+  }
+
+  heard(from: Address, frame: Uint8Array): void {
+    if (frame === this.#last) return
+    this.#last = frame
+    const decoded = decodeFrame(this.codec.sha256, frame)
+    if (decoded?.kind !== 'envelope') return
+    const signed = decodeEnvelope(this.codec, decoded.bytes)?.signed
+    if (signed === undefined) return
+    for (const listener of this.#listeners) listener(from, signed)
+  }
+}

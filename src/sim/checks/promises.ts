@@ -1,0 +1,143 @@
+import { toHex } from '../../base/bytes.js'
+import type { Sha256 } from '../../protocol/codec/statements.js'
+import type {
+  Accept,
+  Digest,
+  Height,
+  Regency,
+  Signed,
+  Stop,
+  StopData,
+  Sync,
+  ViewId,
+} from '../../protocol/types/index.js'
+import type { Address } from '../network.js'
+import type { Problem } from './checkers.js'
+
+/** Instances remembered per replica: several windows. */
+const INSTANCES_MAX = 256
+
+/** What one replica has sent in one view. */
+interface Said {
+  readonly view: ViewId
+  /** The message for each key that allows only one. */
+  readonly words: Map<string, string>
+  /** The highest instance that its ACCEPTs of a regency cover. Each ACCEPT includes every open height below. */
+  readonly accepted: Map<Regency, Height>
+  /** Regency of its newest STOPDATA. It has given up those below. */
+  left: Regency
+}
+
+/**
+ * The promises on which agreement rests, checked against every message that a correct replica sends, whether or not
+ * harm results (Cachin, "Yet Another Visit to Paxos", 2011; Sousa and Bessani, EDCC 2012; consensus.md). A replica
+ * sends one WRITE, one PROPOSE and one ACCEPT, header included, per (height, regency), and one SYNC per regency. After
+ * STOPDATA it sends nothing for a lower regency. Its STOPDATA names a lock for every height above its base that its
+ * ACCEPTs cover, of their regency or a higher one. A STOP does not bind it.
+ *
+ * Unlike conformance/, this check needs only the messages, so it also runs on real processes. It holds a replica to the votes
+ * that it has lost, which the specification forgets: the replica may vote only where none of them matters.
+ */
+export class Promises {
+  readonly #sha256: Sha256
+  readonly #window: number
+  readonly #said = new Map<Address, Said>()
+
+  constructor(sha256: Sha256, window: number) {
+    this.#sha256 = sha256
+    this.#window = window
+  }
+
+  check(from: Address, { view, message }: Signed): Problem {
+    const said = this.#of(from, view)
+    const { kind, regency } = message
+    switch (message.kind) {
+      case 'write':
+        return wordProblem(said, `${kind} ${message.height}@${regency}`, message.digest, regency)
+      case 'accept':
+        return acceptProblem(said, message)
+      case 'propose':
+        return wordProblem(said, `${kind} ${message.height}@${regency}`, message.value.digest, regency)
+      case 'sync':
+        return wordProblem(said, `${kind} ${regency}`, this.#digestOf(message), regency)
+      case 'stop':
+        return stopProblem(said, message)
+      case 'stop-data':
+        return stopDataProblem(said, message, this.#window)
+    }
+  }
+
+  #digestOf({ stopData }: Sync): Digest {
+    return stopData.map(({ bytes }) => toHex(this.#sha256(bytes))).join(' ')
+  }
+
+  #of(from: Address, view: ViewId): Said {
+    const known = this.#said.get(from)
+    if (known !== undefined && known.view >= view) return known
+    const said = { view, words: new Map(), accepted: new Map(), left: 0 }
+    this.#said.set(from, said)
+    return said
+  }
+}
+
+/**
+ * A replica proposes only in the view that orders the height. The specification has no PROPOSE, and says the same of votes.
+ * @param orders the view of a height, as the replica knows it
+ */
+export function viewProblem({ view, message }: Signed, orders: (height: Height) => ViewId): Problem {
+  if (message.kind !== 'propose') return undefined
+  const right = orders(message.height)
+  return right === view ? undefined : `propose ${message.height} in view ${view}, where view ${right} orders it`
+}
+
+/** Allows one message per key, and none below a promised regency. */
+function wordProblem(said: Said, place: string, word: string, regency: Regency): Problem {
+  const before = said.words.get(place)
+  // The same message, resent.
+  if (before === word) return undefined
+  if (before !== undefined) return `${place}: ${word} after ${before}`
+  if (regency < said.left) return `${place} after its STOPDATA of regency ${said.left}`
+  remember(said.words, place, word)
+  return undefined
+}
+
+function acceptProblem(said: Said, { height, regency, digest, header }: Accept): Problem {
+  const problem = wordProblem(said, `accept ${height}@${regency}`, `${digest} ${header}`, regency)
+  if (problem === undefined) said.accepted.set(regency, Math.max(height, said.accepted.get(regency) ?? 0))
+  return problem
+}
+
+/** Each number may be used for one STOP only. */
+function stopProblem(said: Said, { regency, reason, start, number }: Stop): Problem {
+  return wordProblem(said, `stop ${start}.${number}`, `${regency} ${reason}`, Number.POSITIVE_INFINITY)
+}
+
+function stopDataProblem(said: Said, { regency, base, locks }: StopData, window: number): Problem {
+  said.left = Math.max(said.left, regency)
+  const place = `STOPDATA of regency ${regency} from ${base.height}`
+  let below = base.height
+  for (const { height, regency: prepared } of locks) {
+    if (height <= below || height > base.height + window) return `${place} names a lock of ${height}`
+    if (prepared >= regency) return `${place} names a lock of ${height}@${prepared}`
+    below = height
+  }
+  for (const [accepted, highest] of said.accepted) {
+    if (accepted >= regency) continue
+    for (let height = base.height + 1; height <= highest; height++) {
+      const lock = locks.find((one) => one.height === height)
+      if (lock === undefined || lock.regency < accepted) return `${place} lacks the lock of ${height}@${accepted}`
+      const other = lock.regency === accepted && isOther(said.words.get(`accept ${height}@${accepted}`), lock.digest)
+      if (other) return `${place} names another lock of ${height}@${accepted}`
+    }
+  }
+  return undefined
+}
+
+const isOther = (word: string | undefined, digest: Digest): boolean =>
+  word !== undefined && !word.startsWith(`${digest} `)
+
+function remember(words: Map<string, string>, place: string, word: string): void {
+  words.set(place, word)
+  if (words.size <= 4 * INSTANCES_MAX) return
+  for (const oldest of [...words.keys()].slice(0, INSTANCES_MAX)) words.delete(oldest)
+}

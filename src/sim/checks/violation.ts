@@ -1,0 +1,49 @@
+import type { Address } from '../network.js'
+import type { SimMs } from '../scheduler.js'
+
+/**
+ * Violations. `stuck`, `unserved` and `needless-change` are failures to make progress; all others are safety violations
+ * or bugs.
+ */
+export type ViolationKind =
+  /** Two correct replicas have different blocks at one height. */
+  | 'agreement'
+  /** A block does not follow from the one below, from its body, or from its certificates. */
+  | 'chain'
+  /** A transaction was executed twice. */
+  | 'executed-twice'
+  /** A client has a final receipt that a correct replica lacks. */
+  | 'acknowledged-lost'
+  /** A replica that does not prune no longer has a block that it had written. */
+  | 'history-lost'
+  /** The SDK told its program something wrong, or failed without a reason. */
+  | 'client'
+  /** One caller's calls on one replica executed in another order than they were made. */
+  | 'reordered'
+  /** A fresh read missed a block that was decided before it began. */
+  | 'stale-read'
+  /** A query of deployed code has a wrong answer. */
+  | 'code'
+  /** Progress did not resume after a heal. */
+  | 'stuck'
+  /** In a stable network, a transaction that a correct replica accepted did not become final in time. */
+  | 'unserved'
+  /** A leader was replaced without a fault. */
+  | 'needless-change'
+  /** A resource grew beyond its bound. */
+  | 'bound'
+  /** A replica was accused of misbehaviour although none misbehaves. */
+  | 'accused'
+  /** A correct replica contradicted its earlier messages. */
+  | 'broken-promise'
+  /** A correct replica took a step that the specification in spec/ forbids. */
+  | 'nonconforming'
+  /** Production code failed: an assertion, an unhandled rejection, or a halt without a valid reason. */
+  | 'crash'
+
+export interface Violation {
+  readonly kind: ViolationKind
+  readonly at: SimMs
+  readonly replica: Address
+  readonly detail: string
+}

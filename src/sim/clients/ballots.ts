@@ -1,0 +1,42 @@
+import type { Accept, Digest, Height, ReplicaId } from '../../protocol/types/index.js'
+
+/** Number of heights remembered below the newest one: several windows. */
+const HEIGHTS_MAX = 256
+
+/**
+ * A certificate exists as soon as a quorum has sent equal ACCEPTs, even if no replica has assembled it. From then on no
+ * other block may become final at that height, even if every replica that knows of it loses power.
+ */
+export class Ballots {
+  readonly #voters = new Map<string, { readonly height: Height; readonly replicas: Set<ReplicaId> }>()
+  #newest: Height = 0
+
+  /**
+   * Adds an ACCEPT with a valid signature.
+   * @returns the header that it decides
+   */
+  note(
+    sender: ReplicaId,
+    view: number,
+    { height, regency, digest, header }: Accept,
+    votes: number,
+  ): Digest | undefined {
+    const place = `${view} ${height}@${regency} ${digest} ${header}`
+    const known = this.#voters.get(place) ?? { height, replicas: new Set() }
+    if (known.replicas.has(sender)) return undefined
+    this.#voters.set(place, known)
+    known.replicas.add(sender)
+    this.#forget(height)
+    return known.replicas.size === votes ? header : undefined
+  }
+
+  #forget(newest: Height): void {
+    if (newest <= this.#newest) return
+    this.#newest = newest
+    // An adversary can name any height, so heights far above are removed too.
+    if (this.#voters.size < 4 * HEIGHTS_MAX) return
+    for (const [place, { height }] of this.#voters) {
+      if (height < newest - HEIGHTS_MAX) this.#voters.delete(place)
+    }
+  }
+}

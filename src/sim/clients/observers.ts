@@ -1,0 +1,45 @@
+import { CHANGES_MAX } from '../../contracts/governance/methods/propose.js'
+import { observerProposal } from '../../contracts/governance/v2-5/records.js'
+import { observerId } from '../../protocol/types/observer.js'
+import { observersIn } from '../../replica/ordering/admitted-peers.js'
+import { resultOf } from '../checks/acknowledged.js'
+import { organizationName } from '../genesis.js'
+import { EPOCH_MS } from '../process.js'
+import type { World } from '../world.js'
+import type { Workload } from './workload.js'
+
+/** Time for the votes on all observers, and for the receipts of one step, ms. */
+const ADMISSION_MS_MAX = 1_800_000
+const STEP_MS = 50_000
+
+/** Adds stopped machines for observers, which belong to the founding organizations in turn. */
+export function addObservers(world: World, count: number): void {
+  for (let index = 0; index < count; index++) {
+    const peerId = `observer${index}`
+    world.addMachine(observerId(peerId), index % world.genesis.replicas.length).observer = { peerId }
+  }
+}
+
+/** The founders admit the observers by ordinary votes. An observer that is left out cannot catch up, which is reported. */
+export async function admitObservers(world: World, workload: Workload, failed: () => boolean): Promise<void> {
+  const { scheduler, genesis } = world
+  const untilMs = scheduler.nowMs + ADMISSION_MS_MAX
+  const govern = async (organizations: readonly number[], method: string, args: object) => {
+    const call = { who: 'admin', contract: 'governance', method, args } as const
+    const sent = organizations.map((organization) => workload.submit({ ...call, organization }))
+    await scheduler.runUntil(scheduler.nowMs + STEP_MS, () => failed() || sent.every((it) => it.acknowledged))
+    return sent.map(({ acknowledged }) => acknowledged && resultOf(acknowledged))
+  }
+  while (!failed() && scheduler.nowMs < untilMs) {
+    const admitted = world.correct().flatMap(({ running }) => (running ? observersIn(running.ledger) : []))
+    const changes = world.machines.flatMap(({ observer, organization }) => {
+      if (observer === undefined || admitted.some(({ peerId }) => peerId === observer.peerId)) return []
+      return [observerProposal({ addObserver: { ...observer, organization: organizationName(organization) } })]
+    })
+    if (changes.length === 0) return
+    const args = { title: 'observers', changes: changes.slice(0, CHANGES_MAX), expiresMs: EPOCH_MS + untilMs }
+    const [proposed] = await govern([0], 'propose', args)
+    const { proposal } = (proposed ?? {}) as { readonly proposal?: number }
+    if (proposal !== undefined) await govern([...genesis.replicas.keys()], 'vote', { proposal, approve: true })
+  }
+}

@@ -1,0 +1,132 @@
+import { EtalonError } from '../../base/errors.js'
+import { EtalonClient } from '../../client/client.js'
+import { OutcomeUnknownError } from '../../client/outcome-unknown.js'
+import type { EncodedTransaction } from '../../client/transaction.js'
+import type { VerifiedReceipt } from '../../client/verified-receipt.js'
+import { BUILT_IN_CONTRACTS, createRuntime } from '../../contracts/index.js'
+import type { Digest, ViewLink } from '../../protocol/types/index.js'
+import { simApi } from '../adapters/api.js'
+import type { Agreement } from '../checks/checkers.js'
+import type { Machine } from '../machine.js'
+import { EPOCH_MS } from '../process.js'
+import { TransactionMaker } from '../transactions.js'
+import type { World } from '../world.js'
+
+const VALID_FOR_MS = [10_000, 50_000] as const
+const REQUEST_MS = 5
+const RETRY_MS = 1_000
+
+export interface Written {
+  readonly transaction: EncodedTransaction
+  readonly receipt: VerifiedReceipt
+}
+
+/** A program that uses one client of the SDK across a recovery, and checks what the client tells it. */
+export class SdkUser {
+  /** Transactions of which the client said that they were not executed, and never will be. */
+  readonly denied: Digest[] = []
+  readonly #world: World
+  readonly #agreement: Agreement
+  readonly #client: EtalonClient
+  readonly #maker: TransactionMaker
+
+  /** @param machines in order of preference */
+  constructor(world: World, agreement: Agreement, machines: readonly Machine[]) {
+    const { crypto, genesis, random, scheduler } = world
+    const runtime = createRuntime({ contracts: BUILT_IN_CONTRACTS, suite: crypto.suite, genesis })
+    this.#world = world
+    this.#agreement = agreement
+    this.#maker = new TransactionMaker(crypto, genesis, random)
+    this.#client = new EtalonClient({
+      genesis,
+      urls: machines.map(({ address }) => `http://replica-${address}`),
+      suite: crypto.suite,
+      readYourWrites: true,
+      clock: {
+        nowMs: () => EPOCH_MS + scheduler.nowMs,
+        monotonicMs: () => scheduler.nowMs,
+        after: (ms, callback) => scheduler.after(ms, callback),
+      },
+      fetch: (url, { method = 'GET', body, signal }) =>
+        new Promise((resolve, reject) => {
+          const [, address, path = ''] = /^http:\/\/replica-(\d+)(.*)$/.exec(url) ?? []
+          signal?.addEventListener('abort', () => reject(signal.reason))
+          scheduler.after(REQUEST_MS, async () => {
+            const { running } = world.machine(Number(address))
+            if (running === undefined) return reject(new TypeError('fetch failed'))
+            const { status, text } = await simApi(running, runtime)({ method, path, body })
+            resolve({ status, text: async () => text } as Response)
+          })
+        }),
+    })
+  }
+
+  /** Has one call executed. Signs it again whenever the client says that this is safe. */
+  async write(): Promise<Written> {
+    const { random, scheduler } = this.#world
+    const args = { category: 'sim', subject: 'sdk', payload: '' }
+    const call = { organization: 0, who: 'client', contract: 'logbook', method: 'append', args } as const
+    for (;;) {
+      const transaction = this.#maker.encode(call, EPOCH_MS + scheduler.nowMs + random.pick(VALID_FOR_MS))
+      const receipt = await this.#outcome(transaction)
+      if (receipt !== undefined) return { transaction, receipt }
+    }
+  }
+
+  /**
+   * Checks the client after a recovery, with a receipt up to its base and those above it.
+   * @param published the statement, if the program gets it from the operators
+   */
+  async checkRecovery(kept: Written, left: readonly Written[], published?: ViewLink): Promise<void> {
+    const client = this.#client
+    if (published !== undefined) {
+      client.light.follow([published])
+      await this.#readAfter(kept)
+    }
+    // This receipt carries the statement.
+    let newest = await this.write()
+    await this.#readAfter(newest)
+    if ('problem' in client.light.readReceipt(kept.receipt.file)) this.#fail('rejects a receipt up to the base')
+    for (const { transaction, receipt } of left) {
+      if (!('problem' in client.light.readReceipt(receipt.file))) this.#fail('accepts a receipt that was left behind')
+      this.#world.count(`left-behind.${(await this.#outcome(transaction)) ? 'executed-again' : 'expired'}`)
+    }
+    const { header, hash } = this.#world.random.pick(left).receipt.proven.sealed
+    while (newest.receipt.height <= header.height) newest = await this.write()
+    const blocks = client.blocks({ from: header.height + 1, previousHash: hash, wait: true })
+    const code = await blocks.next().then(() => 'the next block', codeOf)
+    if (code !== 'block/left-behind' && !this.#isPruned(code)) this.#fail(`follows a block left behind with ${code}`)
+  }
+
+  async #readAfter({ receipt }: Written): Promise<void> {
+    const read = await this.#client.confirmedQuery('identity', 'organization', { id: 'org0' }).catch(codeOf)
+    if (typeof read === 'string') this.#fail(`cannot read after its own write: ${read}`)
+    else if (read.height < receipt.height) this.#fail('reads a state from before its own write')
+  }
+
+  async #outcome(transaction: EncodedTransaction): Promise<VerifiedReceipt | undefined> {
+    for (; ; await this.#world.scheduler.pause(RETRY_MS)) {
+      try {
+        const receipt = await this.#client.outcome(transaction)
+        if (receipt === undefined) this.denied.push(transaction.id)
+        else if (this.#agreement.hash(receipt.height) !== receipt.proven.sealed.hash)
+          this.#fail(`returns a receipt of a block ${receipt.height} that is not in the chain`)
+        return receipt
+      } catch (error) {
+        if (!(error instanceof OutcomeUnknownError)) throw error
+        // Nobody can tell any more.
+        if (this.#isPruned(codeOf(error.cause))) return undefined
+      }
+    }
+  }
+
+  #isPruned(code: string): boolean {
+    return code === 'block/pruned' && this.#world.machines.some(({ running }) => (running?.ledger.oldest() ?? 1) > 1)
+  }
+
+  #fail(text: string): void {
+    this.#world.violate('client', -1, `the SDK ${text}`)
+  }
+}
+
+const codeOf = (error: unknown): string => (error instanceof EtalonError ? error.code : String(error))

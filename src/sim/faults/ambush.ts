@@ -1,0 +1,64 @@
+import type { Height, Regency, Signed } from '../../protocol/types/index.js'
+import type { SimNetwork } from '../network.js'
+import type { Scheduler } from '../scheduler.js'
+import type { Fault } from './fault.js'
+
+/**
+ * Waits for the first WRITE or ACCEPT of a new instance or regency. At that moment only the target receives messages,
+ * and shortly afterwards it is disconnected. It then holds a lock or a decision that no other replica knows of. Several
+ * ambushes in sequence leave locks of several regencies, so the outcome of the next regency is not obvious. Known
+ * defects of BFT-SMaRt began in such situations.
+ */
+export class Ambush {
+  readonly #network: SimNetwork
+  readonly #scheduler: Scheduler
+  readonly #note: (text: string) => void
+  #armed: Fault | undefined
+  #healed = true
+  #struck: { readonly height: Height; readonly regency: Regency } = { height: 0, regency: 0 }
+
+  constructor(network: SimNetwork, scheduler: Scheduler, note: (text: string) => void) {
+    this.#network = network
+    this.#scheduler = scheduler
+    this.#note = note
+  }
+
+  arm(fault: Fault): void {
+    this.#armed = fault
+  }
+
+  /** Ends the ambush, whether or not it was triggered. */
+  disarm(fault: Fault): void {
+    if (this.#armed === fault) this.#armed = undefined
+  }
+
+  /** All links are restored. */
+  heal(): void {
+    this.#armed = undefined
+    this.#healed = true
+    this.#network.heal()
+  }
+
+  /** Observes a message that a machine sent. */
+  heard({ message }: Signed): void {
+    const fault = this.#armed
+    if (fault === undefined || (message.kind !== 'write' && message.kind !== 'accept')) return
+    if ((message.kind === 'accept') !== (fault.parameters.accept === 1)) return
+    const { height, regency } = message
+    if (regency <= this.#struck.regency && height <= this.#struck.height) return
+    this.#armed = undefined
+    this.#healed = false
+    const [target = 0] = fault.targets
+    this.#note(`sprung on r${target} by ${message.kind.toUpperCase()} ${height}@${regency}`)
+    this.#network.heal()
+    this.#network.cutAllBut(target)
+    const struck = { height, regency }
+    this.#struck = struck
+    this.#scheduler.after(fault.parameters.holdMs ?? 0, () => {
+      // Another ambush or a heal happened in the meantime.
+      if (this.#struck !== struck || this.#healed) return
+      this.#network.heal()
+      this.#network.cutOff([target])
+    })
+  }
+}

@@ -1,0 +1,39 @@
+import type { LineSpeed } from '../adapters/bandwidth.js'
+import type { Workload } from '../clients/workload.js'
+import type { World } from '../world.js'
+import type { Fault } from './fault.js'
+
+const UPLOAD_PAYLOAD = 'x'.repeat(4_000)
+
+/** Applies the line speeds of a history, and its faults of the kind `congestion`, which last until the heal. */
+export class Congestion {
+  readonly #world: World
+  readonly #workload: Workload
+  readonly #lines: readonly LineSpeed[]
+
+  constructor(world: World, workload: Workload, lines: readonly LineSpeed[] = []) {
+    this.#world = world
+    this.#workload = workload
+    this.#lines = lines
+    for (const [address, line] of lines.entries()) world.network.bandwidth.limit(address, line)
+  }
+
+  /** Throttles the targets, whose clients then upload large entries all at once. */
+  begin({ targets, parameters }: Fault): void {
+    const { upMbit, downMbit, uploads = 0 } = parameters
+    const args = { category: 'sim', subject: 'upload', payload: UPLOAD_PAYLOAD }
+    for (const address of targets) {
+      this.#world.network.bandwidth.limit(address, { upMbit, downMbit })
+      const { organization } = this.#world.machine(address)
+      for (let i = 0; i < uploads; i++) {
+        this.#workload.submit({ organization, who: 'vouched', contract: 'logbook', method: 'append', args })
+      }
+    }
+  }
+
+  heal(): void {
+    const { bandwidth } = this.#world.network
+    if (!bandwidth.isInUse) return
+    for (const { address } of this.#world.machines) bandwidth.limit(address, this.#lines[address] ?? {})
+  }
+}

@@ -1,0 +1,99 @@
+import type { Digest, Height } from '../../protocol/types/index.js'
+import type { Agreement } from '../checks/checkers.js'
+import { SdkUser, type Written } from '../clients/sdk-user.js'
+import type { Machine } from '../machine.js'
+import type { World } from '../world.js'
+import type { LeftBehind } from './fault.js'
+import { isIdle, recoverAt } from './recovery.js'
+
+/** Time in which each step must end, ms. */
+const STEP_MS_MAX = 120_000
+/** Time in which the replicas write a final block, ms. */
+const IDLE_MS = 2_000
+
+/** The checks of a history. */
+export interface Checks {
+  readonly agreement: Agreement
+  /** Makes them forget all blocks above a height. */
+  readonly rewind: (base: Height) => void
+  /** Tells them that a transaction must never be in the chain. */
+  readonly deny: (id: Digest) => void
+}
+
+/**
+ * A recovery that leaves final blocks behind (rule T3). One replica is cut off while a client of the SDK gets receipts
+ * from the others. Then these lose their disks, and the operators recover from the one that lags. A replica that they
+ * have overlooked continues to serve the old blocks to the client, and must halt when it meets the others again.
+ */
+export async function leaveBlocksBehind(world: World, plan: LeftBehind, checks: Checks): Promise<void> {
+  const { machines, network } = world
+  const survivor = world.machine(plan.survivor)
+  const ahead = machines.filter((machine) => machine !== survivor)
+  const overlooked = ahead.filter(({ address }) => address === plan.overlooked)
+  const lost = ahead.filter((machine) => !overlooked.includes(machine))
+  const user = new SdkUser(world, checks.agreement, [...overlooked, ...lost, survivor])
+  const kept = (await writeUntilIdle(world, user, machines, 1))?.at(-1)
+  const { running } = survivor
+  if (kept === undefined || running === undefined) return
+  network.cutOff([survivor.address])
+  const left = await writeUntilIdle(world, user, ahead, plan.receipts)
+  if (left === undefined) return
+
+  for (const machine of lost) world.loseDisk(machine)
+  network.heal()
+  network.cutOff(overlooked.map(({ address }) => address))
+  // Frames in flight would bring the blocks to the survivor.
+  for (const { address } of overlooked) network.disconnect(address, survivor.address, 0)
+  for (const machine of overlooked) machine.leftBehind = true
+  for (const machine of lost) world.start(machine)
+  const link = recoverAt(world, survivor, running)
+  const { sealed, view } = link
+  world.count('left-behind.blocks', checks.agreement.height - sealed.header.height)
+  checks.rewind(sealed.header.height)
+  const knows = (machine: Machine): boolean => machine.running?.context.views.byId(view.id) !== undefined
+  if (!(await reach(world, 'the statement reaches the replicas', () => lost.every(knows)))) return
+
+  if (plan.returnsEarly) network.heal()
+  const published = plan.isPublished ? link : undefined
+  await finish(world, 'the SDK gets its answers after the recovery', user.checkRecovery(kept, left, published))
+  for (const id of user.denied) checks.deny(id)
+  network.heal()
+  await reach(world, 'the replica with the old blocks halts', () => !machines.some(({ leftBehind }) => leftBehind))
+}
+
+/** Gets at least so many receipts. More of them close the instances that earlier faults have left open. */
+async function writeUntilIdle(
+  world: World,
+  user: SdkUser,
+  group: readonly Machine[],
+  least: number,
+): Promise<readonly Written[] | undefined> {
+  const write = async (): Promise<readonly Written[]> => {
+    const all: Written[] = []
+    while (all.length < least || !isIdle(group)) {
+      all.push(await user.write())
+      if (all.length >= least) await world.scheduler.pause(IDLE_MS)
+    }
+    return all
+  }
+  return finish(world, `the SDK gets receipts, and ${group.length} replicas become level`, write())
+}
+
+/** Runs the world until a condition holds. Returns `false` after a violation. */
+async function reach(world: World, goal: string, holds: () => boolean): Promise<boolean> {
+  const { scheduler, violations } = world
+  const isOver = (): boolean => violations.length > 0 || holds()
+  await scheduler.runUntil(scheduler.nowMs + STEP_MS_MAX, isOver)
+  if (!isOver()) world.violate('stuck', -1, `not within ${STEP_MS_MAX} ms: ${goal}`)
+  return violations.length === 0
+}
+
+/** Runs the world until a program ends. Returns nothing after a violation. */
+async function finish<T>(world: World, goal: string, program: Promise<T>): Promise<T | undefined> {
+  const results: T[] = []
+  program.then(
+    (result) => results.push(result),
+    (error: unknown) => world.violate('client', -1, String(error)),
+  )
+  return (await reach(world, goal, () => results.length > 0)) ? results[0] : undefined
+}

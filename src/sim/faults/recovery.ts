@@ -1,0 +1,97 @@
+import type { RecoveryLink } from '../../protocol/chain/index.js'
+import { recoveryBytes, recoveryDigest } from '../../protocol/codec/recovery.js'
+import type { Ledger } from '../../protocol/ports.js'
+import type { ProvenRecord, RecoverySignature } from '../../protocol/types/index.js'
+import { quorumOf } from '../../protocol/types/quorum.js'
+import { memberKeyName, organizationName } from '../genesis.js'
+import type { Machine, Running } from '../machine.js'
+import { EPOCH_MS } from '../process.js'
+import type { World } from '../world.js'
+
+/** Time to wait until no vote is in flight, and time for which the network has no quorum, ms. */
+const IDLE_MS_MAX = 90_000
+const LOST_MS = 5_000
+
+/**
+ * So many disks are lost at once that no quorum can vote. The operators then begin a new view by statement (rule T3).
+ * One survivor stores the statement, and the others receive it from their peers.
+ *
+ * The disks are lost while all replicas are idle and level. So nothing final is lost, and all checks continue to hold.
+ */
+export async function loseQuorum(world: World, lost: readonly Machine[]): Promise<void> {
+  const { scheduler } = world
+  await scheduler.runUntil(scheduler.nowMs + IDLE_MS_MAX, () => isIdle(world.machines))
+  const survivor = world.machines.find((machine) => !lost.includes(machine))
+  if (!isIdle(world.machines) || survivor?.running === undefined) return
+  const { running } = survivor
+  for (const machine of lost) {
+    world.loseDisk(machine)
+    world.start(machine)
+  }
+  await scheduler.runUntil(scheduler.nowMs + LOST_MS)
+  recoverAt(world, survivor, running)
+}
+
+/** Signs a statement whose base is the tip of a survivor, which stores it and restarts. */
+export function recoverAt(world: World, survivor: Machine, running: Running): RecoveryLink {
+  const { address } = survivor
+  const link = signedRecovery(world, running)
+  world.note(address, 'operator', `recovers at height ${link.sealed.header.height}`)
+  running.process.run(() => {
+    running.ledger.recover(link).then(
+      () => {
+        world.kill(survivor)
+        world.start(survivor)
+      },
+      (error: unknown) => world.violate('crash', address, String(error)),
+    )
+  })
+  world.count('recoveries')
+  return link
+}
+
+/** Returns whether all replicas vote, are level, and have no open instance. */
+export function isIdle(machines: readonly Machine[]): boolean {
+  const heights = new Set<number>()
+  for (const { faulty, running } of machines) {
+    const status = running?.replica.status()
+    if (faulty || status === undefined || status.silent !== undefined || status.openInstances > 0) return false
+    heights.add(status.finalized).add(running?.ledger.tip().header.height ?? 0)
+  }
+  return heights.size === 1 && !heights.has(0)
+}
+
+/** Creates the statement as `etalon recovery` does, with new keys, and signs it for a quorum of organizations. */
+function signedRecovery({ crypto, machines }: World, { context, ledger }: Running): RecoveryLink {
+  const { networkId, views } = context
+  const old = views.current.view
+  const sealed = ledger.tip()
+  const certificate = ledger.certificate(sealed.header.height)
+  if (certificate === undefined) throw new Error('the tip of a ledger has no certificate')
+  const replicas = old.replicas.map((info) => {
+    const keys = machines.find(({ id }) => id === info.id)?.keys
+    return { ...info, consensusKey: keys?.forRecovery() ?? info.consensusKey, addresses: [] }
+  })
+  const unsigned: RecoveryLink = {
+    view: { id: old.id + 1, replicas },
+    sealed,
+    certificate,
+    recovery: { reason: 'disks were lost', timeMs: EPOCH_MS, signatures: [] },
+  }
+  const statement = recoveryBytes(recoveryDigest(crypto.suite.sha256, networkId, unsigned))
+  const signers = machines.slice(0, quorumOf(old.replicas.length).votes)
+  const signatures = signers.map((signer): RecoverySignature => {
+    const { publicKey, sign } = crypto.ed25519(memberKeyName(signer.organization, 'admin'))
+    const organization = organizationName(signer.organization)
+    const key = provenRecord(ledger, `identity/keys/${publicKey}`)
+    const standing = provenRecord(ledger, `identity/organizations/${organization}`)
+    return { organization, keyType: 'ed25519', publicKey, key, standing, signature: sign(statement) }
+  })
+  return { ...unsigned, recovery: { ...unsigned.recovery, signatures } }
+}
+
+function provenRecord(ledger: Ledger, key: string): ProvenRecord {
+  const { value, proof } = ledger.prove(key)
+  if (value === undefined) throw new Error(`the state lacks ${key}`)
+  return { value, siblings: proof.siblings }
+}

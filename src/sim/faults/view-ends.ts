@@ -1,0 +1,40 @@
+import type { ViewId } from '../../protocol/types/index.js'
+import type { Workload } from '../clients/workload.js'
+import type { Machine } from '../machine.js'
+import type { World } from '../world.js'
+
+/** Transactions that keep the window full until a view has ended, and the time between them, ms. */
+const STREAM_TRANSACTIONS = 16
+const STREAM_PAUSE_MS = 15
+
+/**
+ * Steers a history to the situations of rule V1. Once a view's last height is known, clients give the leader work beyond
+ * it, and in every second view all replicas restart before they reach it.
+ */
+export class ViewEnds {
+  readonly #world: World
+  readonly #workload: Workload
+  #struck: ViewId = -1
+
+  constructor(world: World, workload: Workload) {
+    this.#world = world
+    this.#workload = workload
+  }
+
+  /** A correct machine has written a block. */
+  written({ running }: Machine): void {
+    const views = running?.context.views
+    if (views?.lastHeight() === undefined || views.current.view.id <= this.#struck) return
+    this.#struck = views.current.view.id
+    this.#workload.stream(STREAM_TRANSACTIONS, STREAM_PAUSE_MS)
+    if (this.#struck % 2 === 1) this.#world.scheduler.after(0, () => this.#restartAll())
+  }
+
+  #restartAll(): void {
+    for (const machine of this.#world.machines) {
+      if (machine.running === undefined) continue
+      this.#world.kill(machine)
+      this.#world.start(machine)
+    }
+  }
+}

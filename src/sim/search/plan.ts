@@ -1,0 +1,408 @@
+import { Random } from '../../base/random.js'
+import { quorumOf } from '../../consensus/index.js'
+import type { NetworkParameters, ReplicaId } from '../../protocol/types/index.js'
+import type { LineSpeed } from '../adapters/bandwidth.js'
+import { DRAWN_STRATEGIES, type Strategy } from '../adversary/strategies.js'
+import type { SimSnapshots } from '../boot.js'
+import { type Fault, LASTING, type Round } from '../faults/fault.js'
+import { type Address, GOOD_LINK, type LinkQuality } from '../network.js'
+import { Planner } from './planner.js'
+
+/** All faults of one history. */
+export interface Plan {
+  readonly n: number
+  /** Number of observers, at the addresses after those of the replicas and their twins. */
+  readonly observers?: number
+  /** Number of organizations, if the network is to grow and shrink among them. */
+  readonly organizations?: number
+  /** Time between two changes of such a network, ms; some minutes by default. */
+  readonly changePauseMs?: number
+  /** Views end under load, and across restarts (view-ends.ts). */
+  readonly strikesViewEnds?: boolean
+  /** Snapshots and pruning, if replicas do not keep everything. */
+  readonly snapshots?: SimSnapshots
+  /** Network parameters that differ from the defaults. */
+  readonly parameters?: Partial<NetworkParameters>
+  /** Log growth that triggers a compaction, bytes. */
+  readonly logBytesMax?: number
+  /** Maximum size of the blocks, or of the chunks of a snapshot, in an answer to a peer, bytes. */
+  readonly answerBytesMax?: number
+  /** Disks may become full, so logs hold a reserve. */
+  readonly disksFill?: boolean
+  /** CPU time of each transaction, ms; none by default. */
+  readonly transactionMs?: number
+  /** The organizations deploy and replace code, and clients use it. */
+  readonly deploysCode?: boolean
+  /** Programs embed the replicas, make calls in order, and read fresh. */
+  readonly embeds?: boolean
+  /** Transactions that a lane takes before it packs a batch. A low limit overloads the replicas. */
+  readonly gatheredMax?: number
+  /** Replicas that a second machine runs with the same key, at the addresses after those of the replicas. */
+  readonly twins?: readonly ReplicaId[]
+  /** Byzantine replicas for the whole history: at most f, including machines with other lasting faults. */
+  readonly adversaries?: readonly { readonly target: Address; readonly strategy: Strategy }[]
+  /** The line of each address; unlimited by default. */
+  readonly lines?: readonly LineSpeed[]
+  readonly link: LinkQuality
+  readonly rounds: readonly Round[]
+}
+
+const REST_MS_SPREAD = 800_000
+const REST_MS_DENSE = 10_000
+
+/** Share of histories in which disks become full, and the space left when the fault begins, bytes. */
+const FULL_DISKS_CHANCE = 0.1
+const ROOM_BYTES = [0, 2_000, 20_000, 100_000] as const
+/** Share of histories in which execution takes CPU time, and the time of a transaction, ms. */
+const BUSY_CHANCE = 0.1
+const TRANSACTION_MS = [1, 2, 4, 6] as const
+/** Keeps full proposals short enough for the timeouts that depend on their cost. */
+const BUSY_TRANSACTIONS_MAX = 16
+/** Share of histories in which the network loses so many disks that it needs a recovery. */
+const RECOVERY_CHANCE = 0.06
+/** Share of histories with short answers to replicas that lack blocks, and their sizes, bytes. */
+const SHORT_ANSWERS_CHANCE = 0.15
+const SHORT_ANSWERS_BYTES = [1, 5_000, 20_000] as const
+/** Share of histories that cut the power while certificates are only in memory, and the durations of a stall, ms. */
+const UNWRITTEN_CHANCE = 0.15
+const STALL_MS = [300, 1_500, 5_000] as const
+/** Share of histories with a fixed view that deploy code. */
+const CODE_CHANCE = 0.2
+/** Share of histories with limited links, and their speeds normally and during congestion, Mbit/s. */
+const LIMITED_LINKS_CHANCE = 0.25
+const LINE_MBIT = [1, 2, 10, 50] as const
+const CONGESTED_MBIT = [0.05, 0.25, 1, 2] as const
+/** Number of large entries that each congested replica receives. */
+const UPLOADS = [0, 10, 40, 120] as const
+/** These keep the plans of the seeds that reveal planted bugs unchanged. */
+const FULL_DISKS_SALT = 0xd1c9
+const BUSY_SALT = 0xb7ce
+const RECOVERY_SALT = 0x7320
+const SHORT_ANSWERS_SALT = 0x2f0b
+const UNWRITTEN_SALT = 0x51a7
+const SCENARIO_SALT = 0x3c5d
+const CODE_SALT = 0x10825
+const LIMITED_LINKS_SALT = 0x11e5
+const OBSERVERS_SALT = 0x0b5e
+
+/** Histories that need a certain network, and that leave no room for other lasting faults. */
+export const SCENARIOS = [
+  /** Two of seven replicas are Byzantine and act together, usually as successive leaders (adversary/coalition.ts). */
+  'collusion',
+  /** The view changes often, and one founder is Byzantine, also after its removal. */
+  'byzantine-change',
+  /** A recovery leaves final blocks behind, of which the SDK has receipts (left-behind.ts). */
+  'left-behind',
+  /** Programs embed overloaded replicas, mostly beside a Byzantine one, and often while the view changes (programs.ts). */
+  'embedded',
+  /** Replicas crash or lose a disk, and are struck again before they vote (rules D3, D4 and T2). */
+  'amnesia',
+  /** Ambushes leave locks behind, and a Byzantine leader sends SYNCs with defects (rules R6 and R7). */
+  'botched-syncs',
+  /** Like `byzantine-change`, with fewer views, which end under load and across restarts (view-ends.ts). */
+  'view-ends',
+] as const
+export type Scenario = (typeof SCENARIOS)[number]
+/**
+ * The seeds that have a scenario, modulo twenty. Dense histories look for safety bugs, so more of them are steered to the
+ * situations that the guards of the specification exist for. The other seeds reveal the planted bugs.
+ */
+export const SCENARIO_SEEDS: Readonly<Record<'plain' | 'dense', Readonly<Record<number, Scenario>>>> = {
+  plain: {
+    10: 'collusion',
+    11: 'byzantine-change',
+    12: 'left-behind',
+    14: 'amnesia',
+    15: 'embedded',
+    16: 'view-ends',
+    17: 'botched-syncs',
+  },
+  dense: {
+    0: 'amnesia',
+    5: 'botched-syncs',
+    8: 'amnesia',
+    14: 'amnesia',
+    16: 'view-ends',
+    17: 'botched-syncs',
+    18: 'collusion',
+  },
+}
+const SCENARIO_PERIOD = 20
+/** Duration of the faults in a round of `amnesia` or `botched-syncs`, ms. */
+const STEERED_MS = 14_000
+/** Changes of the view that fit into a history, if each followed its pause at once. */
+const CHANGES = 30
+/** The same for `view-ends`, which dense seeds draw. Each change costs about a hundred blocks. */
+const VIEW_ENDS = 8
+/** Time between two changes of a network with a given number of voters, ms. */
+const CHANGE_PAUSE_MS = 15_000
+
+export interface PlanOptions {
+  /** Every history has this scenario. */
+  readonly scenario?: Scenario
+  /** Almost no rest between faults. */
+  readonly dense?: boolean
+  /** Every network has limited links. */
+  readonly limitedLinks?: boolean
+  /** Every network begins with this number of voters. */
+  readonly voters?: number
+  /** Every network has this number of observers. */
+  readonly observers?: number
+  /** Every network of four, or with the given number of voters, grows and shrinks. */
+  readonly grows?: boolean
+  /** Every network of at least four has a Byzantine replica of this kind. */
+  readonly strategy?: Strategy
+}
+
+const FULL_REPLICAS_SALT = 0xf011
+
+/** In most networks that prune, up to two replicas keep every block. The others wait for them for long, briefly, or not at all. */
+function withFullReplicas(plan: Plan, random: Random): Plan {
+  if (plan.snapshots === undefined || random.chance(0.25)) return plan
+  const full = [random.below(plan.n), random.below(plan.n)]
+  return { ...plan, snapshots: { ...plan.snapshots, full, pruneWaitMs: random.pick([0, 0, 60_000, 86_400_000]) } }
+}
+
+/** Creates the plan of a seed. */
+export function makePlan(seed: number, hours: number, options: PlanOptions = {}): Plan {
+  const { dense = false, grows = false, strategy, voters, observers } = options
+  const random = new Random(seed ^ 0x5eed)
+  const isFree = !grows && strategy === undefined && voters === undefined && observers === undefined
+  const isPlain = isFree && !dense
+  const scenario =
+    options.scenario ?? (isFree ? SCENARIO_SEEDS[dense ? 'dense' : 'plain'][seed % SCENARIO_PERIOD] : undefined)
+  const n = voters ?? networkSize(random, scenario)
+  const link = { ...GOOD_LINK, delayMs: random.pick([1, 2, 5, 20, 60, 150]), jitterMs: random.pick([0, 1, 3, 10]) }
+  const rounds: Round[] = []
+  const endMs = hours * 3_600_000
+  const planner = new Planner(random, n, dense ? REST_MS_DENSE : REST_MS_SPREAD)
+  for (let atMs = 0; atMs < endMs; ) {
+    const round = planner.round()
+    rounds.push(round)
+    atMs += round.lastsMs + round.restMs
+  }
+  const other = new Random(seed ^ 0x71e3)
+  const plan: Plan = {
+    n,
+    ...(n === 4 && (other.chance(0.2) || grows) ? { organizations: 7 } : {}),
+    ...(grows && voters !== undefined ? { organizations: Math.max(7, n + 1), changePauseMs: CHANGE_PAUSE_MS } : {}),
+    ...(other.chance(0.25) ? { snapshots: { everyBlocks: 20 + other.below(60), retainBlocks: 1 } } : {}),
+    ...(other.chance(0.3) ? { logBytesMax: other.pick([4, 8, 64, 256]) * 1024 } : {}),
+    ...(other.chance(0.2) ? { parameters: smallBounds(other) } : {}),
+    link,
+    rounds,
+  }
+  const changes = scenario === 'view-ends' ? VIEW_ENDS : CHANGES
+  const attacked =
+    scenario === undefined
+      ? withAdversary(plan, new Random(seed ^ 0xb12a), strategy)
+      : withScenario(plan, new Random(seed ^ SCENARIO_SALT), scenario, Math.ceil(endMs / changes))
+  const full = withFullDisks(
+    withFullReplicas(attacked, new Random(seed ^ FULL_REPLICAS_SALT)),
+    new Random(seed ^ FULL_DISKS_SALT),
+  )
+  const recovered = withRecovery(withBusyReplicas(full, new Random(seed ^ BUSY_SALT)), new Random(seed ^ RECOVERY_SALT))
+  const short = withShortAnswers(recovered, new Random(seed ^ SHORT_ANSWERS_SALT))
+  const unwritten = withUnwrittenBlocks(short, new Random(seed ^ UNWRITTEN_SALT))
+  const limited = withLimitedLinks(unwritten, new Random(seed ^ LIMITED_LINKS_SALT), options)
+  if (observers !== undefined) return withObservers(limited, new Random(seed ^ OBSERVERS_SALT), observers)
+  return isPlain ? withCode(limited, new Random(seed ^ CODE_SALT)) : limited
+}
+
+/**
+ * In some histories, voters have limited lines, some of which are congested in most rounds. Dense histories have them
+ * only on request, because their seeds reveal the planted bugs.
+ */
+function withLimitedLinks(plan: Plan, random: Random, { dense = false, limitedLinks = false }: PlanOptions): Plan {
+  const isDrawn = random.chance(LIMITED_LINKS_CHANCE) && !dense
+  if (!isDrawn && !limitedLinks) return plan
+  const drawLine = (speeds: readonly number[]) => ({ upMbit: random.pick(speeds), downMbit: random.pick(speeds) })
+  const lines = Array.from({ length: plan.organizations ?? plan.n }, () => drawLine(LINE_MBIT))
+  const rounds = plan.rounds.map((round): Round => {
+    // An ambush depends on exact timing.
+    if (round.faults.some(({ kind }) => kind === 'ambush')) return round
+    const at = random.below(round.lastsMs / 2)
+    const parameters = { ...drawLine(CONGESTED_MBIT), uploads: random.pick(UPLOADS) }
+    const fault: Fault = { kind: 'congestion', at, until: round.lastsMs, targets: someOf(plan.n, random), parameters }
+    return { ...round, faults: [...round.faults, fault].sort((a, b) => a.at - b.at) }
+  })
+  return { ...plan, lines, rounds }
+}
+
+/** In every round, observers suffer faults of their own, of the kinds that a heal repairs. */
+function withObservers(plan: Plan, random: Random, observers: number): Plan {
+  const planner = new Planner(random, observers, REST_MS_DENSE)
+  const rounds = plan.rounds.map((round): Round => {
+    const own = planner
+      .mixedFaults(round.lastsMs)
+      .filter(({ kind }) => !LASTING.includes(kind))
+      .map((fault) => ({ ...fault, targets: fault.targets.map((index) => plan.n + index) }))
+    return { ...round, faults: [...round.faults, ...own].sort((a, b) => a.at - b.at) }
+  })
+  return { ...plan, observers, rounds }
+}
+
+/** The operators of reconfiguration.ts speak an older version of `governance`, so a network that grows deploys nothing. */
+function withCode(plan: Plan, random: Random): Plan {
+  return plan.organizations === undefined && random.chance(CODE_CHANCE) ? { ...plan, deploysCode: true } : plan
+}
+
+/**
+ * In some histories, replicas lose power after blocks have become final and before they are written (rule D1). Ledgers
+ * stall, and blackouts thaw before they strike.
+ */
+function withUnwrittenBlocks(plan: Plan, random: Random): Plan {
+  if (!random.chance(UNWRITTEN_CHANCE)) return plan
+  const thawing = (fault: Fault): Fault =>
+    fault.kind === 'blackout' ? { ...fault, parameters: { ...fault.parameters, thaw: 1 } } : fault
+  const rounds = plan.rounds.map((round): Round => {
+    const at = random.below(round.lastsMs / 2)
+    const until = at + random.pick(STALL_MS)
+    const parameters = { power: random.chance(0.7) ? 1 : 0 }
+    const stall: Fault = { kind: 'stalled-ledger', at, until, targets: someOf(plan.n, random), parameters }
+    return { ...round, faults: [...round.faults.map(thawing), stall].sort((a, b) => a.at - b.at) }
+  })
+  return { ...plan, rounds }
+}
+
+/** Draws 1 to n consecutive replicas. */
+function someOf(n: number, random: Random): readonly Address[] {
+  const first = random.below(n)
+  return Array.from({ length: 1 + random.below(n) }, (_, i) => (first + i) % n)
+}
+
+/** In some histories with a fixed view and no Byzantine replica, more disks are lost than a quorum can bear (rule T3). */
+function withRecovery(plan: Plan, random: Random): Plan {
+  const { n, organizations, adversaries, rounds } = plan
+  if (n < 4 || organizations !== undefined || adversaries !== undefined || !random.chance(RECOVERY_CHANCE)) return plan
+  const first = random.below(n)
+  const fewest = n - quorumOf(n).votes + 1
+  const lost = Array.from({ length: fewest + random.below(n - fewest) }, (_, i) => (first + i) % n)
+  const at = random.below(rounds.length)
+  return { ...plan, rounds: rounds.map((round, i) => (i === at ? { ...round, lost } : round)) }
+}
+
+/** In some histories a replica that lacks many blocks gets them in many answers. */
+function withShortAnswers(plan: Plan, random: Random): Plan {
+  if (!random.chance(SHORT_ANSWERS_CHANCE)) return plan
+  return { ...plan, answerBytesMax: random.pick(SHORT_ANSWERS_BYTES) }
+}
+
+/** In some histories transactions take CPU time, so that messages arrive while a block is executed (rule N4). */
+function withBusyReplicas(plan: Plan, random: Random): Plan {
+  if (!random.chance(BUSY_CHANCE)) return plan
+  const { proposalTransactionsMax = BUSY_TRANSACTIONS_MAX } = plan.parameters ?? {}
+  return {
+    ...plan,
+    transactionMs: random.pick(TRANSACTION_MS),
+    parameters: { ...plan.parameters, proposalTransactionsMax },
+  }
+}
+
+/** In some histories disks become full, of few replicas or of all, and have space again later. */
+function withFullDisks(plan: Plan, random: Random): Plan {
+  if (!random.chance(FULL_DISKS_CHANCE)) return plan
+  const rounds = plan.rounds.map((round): Round => {
+    const at = random.below(round.lastsMs / 2)
+    const until = at + 1 + random.below(round.lastsMs - at)
+    const targets = someOf(plan.n, random)
+    const parameters = { roomBytes: random.pick(ROOM_BYTES) }
+    const faults = [...round.faults, { kind: 'disk-full' as const, at, until, targets, parameters }]
+    return { ...round, faults: faults.sort((a, b) => a.at - b.at) }
+  })
+  return { ...plan, disksFill: true, rounds }
+}
+
+/** Proposal bounds that the few transactions of a history reach, and windows of other sizes. */
+function smallBounds(random: Random): Partial<NetworkParameters> {
+  return random.chance(0.5) ? { proposalTransactionsMax: 4 + random.below(12) } : { window: random.pick([2, 4, 16]) }
+}
+
+/** A third of the histories with a fixed view has a Byzantine replica, and no other lasting fault. */
+function withAdversary({ organizations, ...plan }: Plan, random: Random, strategy: Strategy | undefined): Plan {
+  const { n } = plan
+  const grows = organizations !== undefined && strategy === undefined
+  if (n < 4 || grows || (strategy === undefined && !random.chance(0.33)))
+    return grows ? { organizations, ...plan } : plan
+  const chosen = strategy ?? random.pick(DRAWN_STRATEGIES)
+  const rounds = plan.rounds.map(({ faults, ...round }) => ({ ...round, faults: besideAdversary(faults, n) }))
+  // If no replica prunes, none needs a snapshot.
+  const snapshots = chosen === 'drip-snapshot' ? { snapshots: { everyBlocks: 10, retainBlocks: 1 } } : {}
+  return { ...plan, ...snapshots, rounds, adversaries: [{ target: random.below(n), strategy: chosen }] }
+}
+
+/** Steered faults cost many blocks, and ordinary traffic after them adds nothing. So the rest of the round is quiet. */
+function steered({ lastsMs, restMs, faults }: Round): Round {
+  return { lastsMs: STEERED_MS, restMs: Math.max(restMs, lastsMs + restMs - STEERED_MS), faults }
+}
+
+function withScenario(
+  { organizations: _, ...plan }: Plan,
+  random: Random,
+  scenario: Scenario,
+  changePauseMs: number,
+): Plan {
+  const { n } = plan
+  const byzantine = scenario === 'collusion' ? 2 : 1
+  const rounds = plan.rounds.map((round) => ({ ...round, faults: besideAdversary(round.faults, n, byzantine) }))
+  // Replica 1 is the first leader of every view.
+  const first = random.chance(0.5) ? 1 : random.below(n)
+  const second = (first + 1 + (random.chance(0.7) ? 0 : random.below(n - 1))) % n
+  switch (scenario) {
+    case 'collusion': {
+      const strategy = random.chance(0.75) ? 'collude' : random.pick(DRAWN_STRATEGIES)
+      return { ...plan, rounds, adversaries: [first, second].map((target) => ({ target, strategy })) }
+    }
+    case 'byzantine-change': {
+      const strategy = random.chance(0.4) ? 'straddle-views' : random.pick(DRAWN_STRATEGIES)
+      const organizations = random.pick([5, 5, 7])
+      return { ...plan, rounds, organizations, changePauseMs, adversaries: [{ target: first, strategy }] }
+    }
+    case 'view-ends':
+      return { ...withScenario(plan, random, 'byzantine-change', changePauseMs), strikesViewEnds: true }
+    case 'left-behind': {
+      const leftBehind = {
+        survivor: first,
+        receipts: random.pick([1, 3, 12]),
+        ...(random.chance(0.75) ? { overlooked: second } : {}),
+        returnsEarly: random.chance(0.5),
+        isPublished: random.chance(0.3),
+      }
+      const recovers = (i: number): boolean => i === 0 || random.chance(0.2)
+      return { ...plan, rounds: rounds.map((round, i) => (recovers(i) ? { ...round, leftBehind } : round)) }
+    }
+    case 'amnesia': {
+      const planner = new Planner(random, n, REST_MS_DENSE)
+      const parameters = { ...plan.parameters, window: random.pick([1, 2, 2, 4]) }
+      const struck = rounds.map((round) => ({ ...steered(round), faults: planner.amnesia(second) }))
+      return { ...plan, parameters, rounds: struck }
+    }
+    case 'botched-syncs': {
+      const planner = new Planner(random, n, REST_MS_DENSE)
+      const ambushed = rounds.map((round) => ({ ...steered(round), faults: planner.ambushes(STEERED_MS) }))
+      return { ...plan, rounds: ambushed, adversaries: [{ target: first, strategy: 'botch-sync' }] }
+    }
+    case 'embedded': {
+      const embedding = { ...plan, embeds: true, gatheredMax: random.pick([4, 8]) }
+      const other = random.pick(['byzantine-change', 'byzantine-change', 'left-behind', 'fixed', 'lasting'] as const)
+      if (other === 'fixed') return withAdversary(embedding, random, random.pick(DRAWN_STRATEGIES))
+      return other === 'lasting' ? embedding : withScenario(embedding, random, other, changePauseMs)
+    }
+  }
+}
+
+/** Together with the Byzantine replicas, those with a jumping wall clock are less than a quorum. */
+function besideAdversary(faults: readonly Fault[], n: number, byzantine = 1): readonly Fault[] {
+  const astray = Math.max(1, quorumOf(n).votes - 1 - byzantine)
+  return faults
+    .filter(({ kind }) => !LASTING.includes(kind))
+    .map((fault) => (fault.kind === 'wall-jump' ? { ...fault, targets: fault.targets.slice(0, astray) } : fault))
+}
+
+function networkSize(random: Random, scenario: Scenario | undefined): number {
+  const die = random.below(100)
+  if (scenario !== undefined) return scenario === 'collusion' || (scenario === 'left-behind' && die < 10) ? 7 : 4
+  if (die < 78) return 4
+  if (die < 82) return 7
+  return random.pick([1, 2, 3])
+}

@@ -1,0 +1,27 @@
+import '../../base/polyfill.js'
+import { parentPort } from 'node:worker_threads'
+import type { HistoryResult } from '../history.js'
+import { makePlan, type Plan } from './plan.js'
+import { runSeed } from './run-seed.js'
+
+export interface Task {
+  readonly seed: number
+  readonly hours: number
+  /** Replaces the plan that follows from the seed. */
+  readonly plan?: Plan
+  /** Runs it twice, to check that both histories are equal. */
+  readonly twice: boolean
+}
+
+export interface Done {
+  readonly result: HistoryResult
+  readonly plan: Plan
+  /** Trace hash of the second run. */
+  readonly again?: string
+}
+
+parentPort?.on('message', async ({ seed, hours, plan = makePlan(seed, hours), twice }: Task) => {
+  const { result } = await runSeed(seed, hours, plan)
+  const again = twice ? (await runSeed(seed, hours, plan)).result.hash : undefined
+  parentPort?.postMessage({ result, plan, ...(again === undefined ? {} : { again }) } satisfies Done)
+})
