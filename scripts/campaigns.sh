@@ -3,7 +3,7 @@
 # `npm run test:campaigns -- PART...` runs only some parts.
 set -euo pipefail
 
-PARTS=(proof searches node20 releases chaos storage disks postgres links cpu simulations)
+PARTS=(proof searches node20 releases chaos invoices storage disks postgres links cpu simulations)
 [ $# -gt 0 ] || set -- "${PARTS[@]}"
 for part in "$@"; do
   if ! printf '%s\n' "${PARTS[@]}" | grep -Fx -- "$part" >/dev/null; then
@@ -107,6 +107,21 @@ chaos() {
   step 'chaos with dead names'
   expect 'ackedLost === 0 && stuck === 0 && longestGap.ms <= 10000 && Object.keys(faults).length === 3' \
     dist/bench/chaos/main.js --names --minutes 0.5 --json
+}
+
+invoices() {
+  step 'invoices paid through crashes'
+  python3 -m venv "$work/payer"
+  # setuptools writes into the folder that it builds.
+  cp -r clients/python "$work/payer/source"
+  "$work/payer/bin/pip" install --quiet "$work/payer/source" >&2
+  local -x PYTHON="$work/payer/bin/python"
+  expect 'paidOnce === 1000 && Object.values(attempts).every((it) => it.killed > 0 && it["transaction/expired"] > 0)' \
+    dist/bench/chaos/main.js invoices --json
+
+  step 'the same without idempotency keys, which must pay twice'
+  node dist/bench/chaos/main.js invoices --no-keys --json | tee "$work/no-keys.json" || true
+  node scripts/check-json.mjs "$work/no-keys.json" 'paidRepeatedly > 0'
 }
 
 storage() {

@@ -4,6 +4,7 @@ import { printJson, say, sayError } from '../../src/cli/output.js'
 import { type ChaosOptions, runChaos } from './campaign.js'
 import { runDisks } from './disks/campaign.js'
 import { FAULTS, NAME_FAULTS } from './faults.js'
+import { type InvoiceOptions, runInvoices } from './invoices/campaign.js'
 import { MODES } from './linearizability/check.js'
 import { isInNamespaces, rerunInNamespaces } from './names.js'
 import { runStorage, type StorageOptions } from './storage/campaign.js'
@@ -86,6 +87,17 @@ program
     const result = await runDisks({ seed: program.opts().seed, seeds, signal: abort.signal }, say)
     print(result, program.opts().json)
     if (result.violations.length > 0 || abort.signal.aborted) process.exitCode = 1
+  })
+
+program
+  .command('invoices')
+  .description('pay invoices through every interface while payers and replicas are killed; needs the Python client')
+  .option('--count <n>', 'number of invoices', positive, 1_000)
+  .option('--no-keys', 'retry without idempotency keys, which must fail')
+  .action(async (options: Pick<InvoiceOptions, 'count' | 'keys'>) => {
+    const result = await runInvoices({ ...options, seed: program.opts().seed, signal: abort.signal }, say)
+    print(result, program.opts().json)
+    if (result.paidOnce < options.count || result.unsettled + result.forgotten > 0) process.exitCode = 1
   })
 
 try {
