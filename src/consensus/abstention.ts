@@ -35,7 +35,7 @@ export function isBarred(state: CoreState, regency: Regency, reached?: Height): 
   return barredIn !== undefined && regency <= barredIn && !isFreed
 }
 
-/** Returns why this replica abstains in a regency, or nothing if it votes. */
+/** Returns why this replica abstains in a regency, or `undefined` if it votes. */
 export function abstentionIn(state: CoreState, regency: Regency): Abstention | undefined {
   const { asking, changedIn, lost, twin } = state.abstaining
   if (!state.options.votes) return 'following'

@@ -12,7 +12,7 @@ import { type CoreState, leader } from './state/index.js'
 
 /** Number of resend periods without a new final block after which blocks are requested from peers. */
 const STUCK_PERIODS = 4
-/** Time to wait for the next batch of a known proposal, before its block is downloaded instead, ms. */
+/** Time to wait for the next batch of a known proposal, before its block is downloaded instead, in ms. */
 const BATCH_WAIT_MS = 2_000
 /**
  * Maximum total wait for all batches of a proposal, in ms. Without it, an author could send them one at a time to stall

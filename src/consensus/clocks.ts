@@ -16,11 +16,11 @@ import { baseOf, type CoreState, leader, leads, others } from './state/index.js'
 const scaled = (state: CoreState, ms: number): number =>
   Math.min(ms * state.watch.timeoutScale, Math.max(ms, state.options.timings.timeoutMsMax))
 
-/** T_turn: time in which a leader must propose, ms. */
+/** T_turn: time in which a leader must propose, in ms. */
 const turnTimeoutMs = (state: CoreState): number =>
   scaled(state, Math.max(state.options.timings.turnMs, 4 * state.peers.roundTripMs))
 
-/** T_finish: time in which the lowest open height must become final, ms. */
+/** T_finish: time in which the lowest open height must become final, in ms. */
 export const finishTimeoutMs = (state: CoreState): number =>
   scaled(state, Math.max(state.options.timings.finishMs, 8 * state.peers.roundTripMs + 4 * state.peers.proposalMs))
 

@@ -215,7 +215,7 @@ export interface Fetch {
 }
 
 export interface CoreTimings {
-  /** Period of `tick`, ms. */
+  /** Period of `tick`, in ms. */
   readonly tickMs: number
   readonly statusMs: number
   /** Minimum delay before messages are resent, in ms. The interval between repeated STOPs is derived from it. */
@@ -230,13 +230,13 @@ export interface CoreTimings {
    */
   readonly paceTurnMs: number
   readonly paceFinishMs: number
-  /** Maximum lateness that a leader may accumulate, ms (rule L4). */
+  /** Maximum lateness that a leader may accumulate, in ms (rule L4). */
   readonly lateMsMax: number
   /** Upper bound on the exponential backoff of timeouts, in ms. */
   readonly timeoutMsMax: number
-  /** Minimum time after which missing batches of a proposal are fetched, ms. */
+  /** Minimum time after which missing batches of a proposal are fetched, in ms. */
   readonly fetchAfterMs: number
-  /** Time that a leader with open instances waits for a fuller proposal, ms. */
+  /** Time that a leader with open instances waits for a fuller proposal, in ms. */
   readonly proposeAfterMs: number
 }
 
@@ -303,7 +303,7 @@ export interface CoreOptions {
   /** W: number of instances that may be open. */
   readonly window: number
   readonly clockDriftMsMax: number
-  /** Dedup window, ms. A lane waits at most a third of it (rule L3). */
+  /** Dedup window, in ms. A lane waits at most a third of it (rule L3). */
   readonly dedupWindowMs: number
   readonly timings: CoreTimings
   /** Number of pending transactions at which the leader proposes immediately instead of waiting for more. */

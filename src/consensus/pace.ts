@@ -16,10 +16,10 @@ import { type CoreState, leader, leads } from './state/index.js'
  */
 const scale = ({ watch }: CoreState): number => watch.paceScale * watch.timeoutScale
 
-/** Time after which a proposal is late, ms. */
+/** Time after which a proposal is late, in ms. */
 const turnPaceMs = (state: CoreState): number => scale(state) * punctualMs(state)
 
-/** Time after which the lowest open height is late, ms. Longer for a full block. */
+/** Time after which the lowest open height is late, in ms. Longer for a full block. */
 function finishPaceMs(state: CoreState, height: Height): number {
   const { options } = state
   const { roundTripMs: agreedRoundTripMs, proposalMs } = state.peers

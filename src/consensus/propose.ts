@@ -14,13 +14,13 @@ import { logRegency } from './write.js'
 /** A proposal with at least this many transactions marks the network as busy for the next `BUSY_MS` ms. */
 const BUSY_TRANSACTIONS = 32
 const BUSY_MS = 500
-/** Shortest wait for a fuller proposal under load, ms. */
+/** Shortest wait for a fuller proposal under load, in ms. */
 const GATHER_MS_MIN = 5
 /** Longest wait for a fuller proposal on uncongested links, in ms. */
 const GATHER_MS_MAX = 60
-/** Minimum interval between empty blocks for abstaining peers, ms. */
+/** Minimum interval between empty blocks for abstaining peers, in ms. */
 const EMPTY_EVERY_MS = 100
-/** Time after which a peer may ask for empty blocks again, ms. */
+/** Time after which a peer may ask for empty blocks again, in ms. */
 const EMPTY_AGAIN_MS = 60_000
 
 /**

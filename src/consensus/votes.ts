@@ -99,7 +99,7 @@ export class VoteTable<V extends Vote> {
     return found
   }
 
-  /** Returns the signatures of a quorum for a choice, ascending by replica, or nothing if there are fewer. */
+  /** Returns the signatures of a quorum for a choice, ascending by replica, or `undefined` if there are fewer. */
   signatures(choice: Choice, quorum: number): readonly ReplicaSignature[] | undefined {
     if (this.count(choice) < quorum) return undefined
     return this.of(choice.regency)
@@ -110,7 +110,7 @@ export class VoteTable<V extends Vote> {
   }
 }
 
-/** Returns the certificate of a quorum of equal votes, or nothing if there is none yet. */
+/** Returns the certificate of a quorum of equal votes, or `undefined` if there is none yet. */
 export function certificateOf(
   votes: VoteTable<Write> | VoteTable<Accept>,
   view: ViewId,

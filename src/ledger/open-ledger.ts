@@ -42,7 +42,7 @@ export type LedgerOptions = LedgerLocation & {
   readonly anyContracts?: boolean
   readonly suite: Pick<CryptoSuite, 'sha256'>
   readonly logger?: Logger
-  /** Memory for pages of the state tree, bytes; 32 MiB by default. */
+  /** Memory for pages of the state tree, in bytes; 32 MiB by default. */
   readonly treeCacheBytesMax?: number
   /** Overrides the default sizes. For tests. */
   readonly indexSizes?: IndexSizes

@@ -8,7 +8,7 @@ import type { ReceiveEnd } from './stream-ends.js'
 export interface FrameReaderOptions {
   readonly from: ReplicaId
   readonly traffic: TrafficClass
-  /** Longest frame accepted, bytes. */
+  /** Longest frame accepted, in bytes. */
   readonly frameBytesMax: number
   readonly handler: FrameHandler
   /** Runs a callback after all pending events. */

@@ -33,7 +33,7 @@ export class FrameDecoder {
   #offset = 0
   #oversize = false
 
-  /** @param frameBytesMax longest accepted frame, bytes */
+  /** @param frameBytesMax longest accepted frame, in bytes */
   constructor(frameBytesMax: number) {
     this.#frameBytesMax = frameBytesMax
   }

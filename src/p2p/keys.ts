@@ -8,7 +8,7 @@ import { EtalonError } from '../base/errors.js'
 /** Authenticates a replica to its peers when they connect. It signs handshakes only; votes have their own key. */
 export type TransportKey = Ed25519PrivateKey
 
-/** Length of a raw Ed25519 seed, bytes. */
+/** Length of a raw Ed25519 seed, in bytes. */
 const SEED_BYTES = 32
 
 /** Generates a key from the system's randomness. */

@@ -6,7 +6,7 @@ import type { SendEnd } from './stream-ends.js'
 
 export interface OutboxOptions {
   readonly traffic: TrafficClass
-  /** Longest accepted frame, bytes. */
+  /** Longest accepted frame, in bytes. */
   readonly frameBytesMax: number
   /** Maximum queued bytes. Each frame is charged an extra `OUTBOX_FRAME_OVERHEAD_BYTES`. */
   readonly outboxBytesMax: number

@@ -43,9 +43,12 @@ export interface ReplicaOptions {
   /** Why this process cannot run deployed code. The replica reports it, and tells its peers. */
   readonly sandboxProblem?: string | undefined
   readonly snapshots?: SnapshotOptions
-  /** Free disk space below which clients are refused, bytes. Default: 256 MiB. */
+  /** Free disk space below which clients are refused, in bytes. Default: 256 MiB. */
   readonly diskFreeBytesMin?: number
-  /** Maximum size of the blocks, or of the chunks of a snapshot, in an answer to a peer, bytes. Default: `LIMITS.fetchReplyBytesMax`. */
+  /**
+   * Maximum size of the blocks, or of the chunks of a snapshot, in an answer to a peer, in bytes. Default:
+   * `LIMITS.fetchReplyBytesMax`.
+   */
   readonly answerBytesMax?: number
   /** Overrides for the default peer budgets (rule P1). */
   readonly budgets?: Partial<PeerBudgetOptions>
@@ -105,9 +108,9 @@ export interface PeerBudgetOptions {
 export interface LedgerMaintenanceOptions {
   /** Number of newest blocks to keep. Default: all. */
   readonly retainBlocks?: number
-  /** How long pruning waits for a full replica, ms. Default: 30 days. */
+  /** How long pruning waits for a full replica, in ms. Default: 30 days. */
   readonly pruneWaitMs?: number
-  /** Minimum interval between two maintenance steps, ms. Default: every tick. */
+  /** Minimum interval between two maintenance steps, in ms. Default: every tick. */
   readonly careMs?: number
 }
 

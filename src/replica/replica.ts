@@ -229,7 +229,7 @@ export class Replica implements ReplicaInterface {
     return releasesOf(this.#parts)
   }
 
-  /** Returns how much of the daily budget each organization has used, or nothing if no budget is set. */
+  /** Returns how much of the daily budget each organization has used, or `undefined` if no budget is set. */
   budget(): BudgetStatus | undefined {
     return this.#parts.dailyBudget.status(this.timeMs)
   }

@@ -47,7 +47,7 @@ export class Fetches {
     this.lateArrivalMs = patienceMs
   }
 
-  /** Notes that a batch or value is missing, and returns for how long that has been known, ms. */
+  /** Notes that a batch or value is missing, and returns for how long that has been known, in ms. */
   noteMissing(digest: Digest, patienceMs: number): number {
     const search: Search = this.#searches.get(digest) ?? { sinceMs: patienceMs, asked: new Set(), tries: 0, dueMs: 0 }
     this.#searches.set(digest, search)

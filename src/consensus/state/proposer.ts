@@ -18,7 +18,7 @@ export class Proposer {
   lastLargeMs = Number.NEGATIVE_INFINITY
   /** End of the wait for a fuller proposal. */
   dueMs: number | undefined
-  /** Moving average of the time from the arrival of a batch to its finality, ms. */
+  /** Moving average of the time from the arrival of a batch to its finality, in ms. */
   latencyMs = 0
   /** For each abstaining peer, the height that the leader has agreed to pass with empty blocks. */
   readonly emptyUntil = new Map<ReplicaId, { readonly height: Height; readonly grantedMs: number }>()

@@ -33,7 +33,7 @@ export class LeaderWatch {
   readonly duties = new Map<ReplicaId, Duty>()
   /** For each lane, since when this replica has held a next batch that is missing from the leader's status. */
   readonly unshown = new Map<ReplicaId, number>()
-  /** Accumulated lateness of the leader, ms. */
+  /** Accumulated lateness of the leader, in ms. */
   lateMs = 0
   /**
    * Multiplier for the pace limits. It doubles when a leader is replaced for being slow, and halves after each

@@ -147,7 +147,7 @@ class DatabaseCopy {
     for (const descriptor of this.#open.splice(0)) closeSync(descriptor)
   }
 
-  /** Returns nothing if a starting replica has just replaced the manifest. */
+  /** Returns `undefined` if a starting replica has just replaced the manifest. */
   #manifest(): LevelManifest | undefined {
     const name = this.#currentName()
     try {

@@ -12,7 +12,7 @@ export class Cache<T extends object | string | null> {
   #old = new Map<string, T>()
   #youngBytes = 0
 
-  /** @param weigh returns the approximate memory of an entry, bytes */
+  /** @param weigh returns the approximate memory of an entry, in bytes */
   constructor(bytesMax: number, weigh: (value: T, key: string) => number) {
     this.#generationBytesMax = bytesMax / 2
     this.#weigh = weigh

@@ -26,7 +26,7 @@ export interface StateTreeOptions {
   readonly root: Uint8Array
   /** Reads a stored page by its path. */
   readonly load: (path: string) => Uint8Array | undefined
-  /** Memory for cached pages, bytes; 48 MiB by default. */
+  /** Memory for cached pages, in bytes; 48 MiB by default. */
   readonly cacheBytesMax?: number
 }
 

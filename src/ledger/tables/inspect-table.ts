@@ -61,7 +61,7 @@ async function readInto(file: FileHandle, bytes: Buffer, from: number, to: numbe
   }
 }
 
-/** Verifies the checksums of a table, which LevelDB writes but never checks. Returns nothing if they all match. */
+/** Verifies the checksums of a table, which LevelDB writes but never checks. Returns `undefined` if they all match. */
 export async function inspectTable(table: Buffer): Promise<TableDamage | undefined> {
   const footer = readFooter(table)
   if (footer === undefined)

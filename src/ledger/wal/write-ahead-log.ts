@@ -13,7 +13,7 @@ export interface WriteAheadLogOptions {
   readonly logger?: Logger
   /** Returns the salt of a new file, u32; random by default. The simulator supplies its own. */
   readonly salt?: () => number
-  /** Disk space reserved for compaction and for the last write before closing, bytes; none by default. */
+  /** Disk space reserved for compaction and for the last write before closing, in bytes; none by default. */
   readonly reserveBytes?: number
 }
 

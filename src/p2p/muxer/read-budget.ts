@@ -15,7 +15,7 @@ const READ_MS_PER_SECOND = 40
  */
 const SAVED_MS_MAX = 1_000
 const FIRST_MS = 5
-/** Shortest pause, ms. */
+/** Shortest pause, in ms. */
 const PAUSE_MS_MIN = 20
 
 /**

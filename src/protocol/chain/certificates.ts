@@ -40,8 +40,8 @@ export function certificateProblem(certificate: Certificate, kind: VoteKind, vie
 }
 
 /**
- * Explains why a certificate is invalid, signatures included. Returns nothing if it is valid. Every signature must be
- * valid, not just a quorum of them.
+ * Explains why a certificate is invalid, signatures included. Returns `undefined` if it is valid. Every signature must
+ * be valid, not just a quorum of them.
  */
 export function verifyCertificate(
   certificate: Certificate,
@@ -55,7 +55,10 @@ export function verifyCertificate(
   return bad === undefined ? undefined : `the signature of replica ${bad.replica} is wrong`
 }
 
-/** Explains why a finality certificate is invalid under the keys of a view. Returns nothing if it is valid (rule N6). */
+/**
+ * Explains why a finality certificate is invalid under the keys of a view. Returns `undefined` if it is valid (rule
+ * N6).
+ */
 export function finalityProblem(
   certificate: FinalityCertificate,
   { view, members }: { readonly view: View; readonly members: Members },

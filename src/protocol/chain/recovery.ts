@@ -39,7 +39,9 @@ export interface OldView {
 export interface RecoveryChecks {
   readonly networkId: Uint8Array
   readonly suite: CryptoSuite
-  /** Explains why a certificate is invalid under the view that orders its height. Returns nothing if it is valid. */
+  /**
+   * Explains why a certificate is invalid under the view that orders its height. Returns `undefined` if it is valid.
+   */
   readonly certificateProblem: (certificate: FinalityCertificate) => string | undefined
   /** Returns whether a consensus key belongs to a known view. */
   readonly isKnownKey: (consensusKey: string) => boolean
@@ -57,8 +59,8 @@ export function isSameRecovery({ networkId, suite }: RecoveryChecks, one: Recove
 }
 
 /**
- * Explains why a recovery is invalid. Returns nothing if it is valid. Every signature must be valid, not just a quorum
- * of them. Cheap checks come first.
+ * Explains why a recovery is invalid. Returns `undefined` if it is valid. Every signature must be valid, not just a
+ * quorum of them. Cheap checks come first.
  */
 export function recoveryProblem(link: RecoveryLink, old: OldView, checks: RecoveryChecks): string | undefined {
   return (
@@ -68,7 +70,7 @@ export function recoveryProblem(link: RecoveryLink, old: OldView, checks: Recove
   )
 }
 
-/** Explains why the content of a statement is invalid, signatures aside. Returns nothing if it is valid. */
+/** Explains why the content of a statement is invalid, signatures aside. Returns `undefined` if it is valid. */
 export function statementProblem(link: RecoveryLink, old: OldView, checks: RecoveryChecks): string | undefined {
   const { view, recovery } = link
   if (view.id !== old.view.id + 1) return `it names view ${view.id - 1}, not ${old.view.id}`
@@ -122,7 +124,7 @@ function signersProblem(link: RecoveryLink, old: OldView, checks: RecoveryChecks
   return undefined
 }
 
-/** Explains why a signature does not count for its organization. Returns nothing if it does. */
+/** Explains why a signature does not count for its organization. Returns `undefined` if it does. */
 export function signatureProblem(
   link: RecoveryLink,
   signature: RecoverySignature,

@@ -96,7 +96,8 @@ export const DEFAULT_PARAMETERS: Genesis['parameters'] = {
 const VALIDITY_PART = 0.75
 
 /**
- * Returns how long a transaction is valid, ms: the requested time, or less in a network with a short `dedupWindowMs`.
+ * Returns how long a transaction is valid, in ms: the requested time, or less in a network with a short
+ * `dedupWindowMs`.
  */
 export function validityMs({ dedupWindowMs }: Genesis['parameters'], wishedMs: number): number {
   return Math.floor(Math.min(wishedMs, VALIDITY_PART * dedupWindowMs))

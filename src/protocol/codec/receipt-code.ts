@@ -15,7 +15,7 @@ import { decodeWire, encodeWire, wire } from './wire.js'
  * @limit digits: The receipt has no QR code.
  */
 export const RECEIPT_CODE_DIGITS_MAX = 7_089
-/** Maximum size of the message, bytes. A hostile code can expand to a thousand times its size. */
+/** Maximum size of the message, in bytes. A hostile code can expand to a thousand times its size. */
 export const RECEIPT_CODE_MESSAGE_BYTES_MAX = 64 * 1024
 
 const VERSION = '01'

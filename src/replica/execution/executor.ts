@@ -27,7 +27,7 @@ import { FirstStage } from './first-stage.js'
 import { headChange, readHead } from './lane-heads.js'
 import type { StagedBlock } from './staged-block.js'
 
-/** Time after which execution yields to the event loop, ms (rule N4). */
+/** Time after which execution yields to the event loop, in ms (rule N4). */
 const SLICE_MS_MAX = 5
 
 /** A value to execute, with its batches. */
@@ -215,7 +215,7 @@ export class Executor {
     }
   }
 
-  /** Returns when execution began in this turn of the event loop, ms. */
+  /** Returns when execution began in this turn of the event loop, in ms. */
   #sliceStart(): number {
     const { clock } = this.#modules
     if (this.#sliceMs === undefined) {

@@ -15,7 +15,7 @@ export interface FinalBlock {
   readonly receiptTree: MerkleTree
 }
 
-/** Reads a final block from the ledger. Returns nothing if the ledger does not have it. */
+/** Reads a final block from the ledger. Returns `undefined` if the ledger does not have it. */
 export function loadFinalBlock(ledger: Ledger, sha256: CryptoSuite['sha256'], height: Height): FinalBlock | undefined {
   const sealed = ledger.header(height)
   const receipts = ledger.receipts(height)

@@ -31,6 +31,6 @@ export interface StagedBlock {
   readonly own: ReadonlyMap<string, number>
 }
 
-/** Returns the size of keys and values, bytes. */
+/** Returns the size of keys and values, in bytes. */
 export const bytesOf = (changes: readonly StateChange[]): number =>
   changes.reduce((sum, { key, value }) => sum + key.length + (value?.length ?? 0), 0)

@@ -29,7 +29,7 @@ import { RunWriter } from './run-writer.js'
 import type { StagedBlock } from './staged-block.js'
 import { StagedBlocks } from './staged-blocks.js'
 
-/** Interval at which paused execution checks whether a damaged block has been repaired, ms. */
+/** Interval at which paused execution checks whether a damaged block has been repaired, in ms. */
 const PAUSE_MS = 100
 
 type Execute = Extract<Effect, { kind: 'execute' }>

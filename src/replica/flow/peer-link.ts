@@ -26,7 +26,7 @@ export class PeerLink {
   /** The latest queueing delay (the one-way delay minus the base delay), and when it was measured, in ms. */
   queuedMs = 0
   measuredMs = Number.NEGATIVE_INFINITY
-  /** The lowest one-way delay since the last probe, ms. It includes the offset between the two clocks. */
+  /** The lowest one-way delay since the last probe, in ms. It includes the offset between the two clocks. */
   #baseMs = Number.POSITIVE_INFINITY
   readonly #inTransit = new Map<Digest, Transmission & { readonly isProbe: boolean }>()
 

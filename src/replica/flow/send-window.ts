@@ -1,7 +1,7 @@
 import { assert } from '../../base/assert.js'
 import { KIB, MIB } from '../../base/units.js'
 
-/** Queueing delay that a lane may cause on the links to a quorum, ms. */
+/** Queueing delay that a lane may cause on the links to a quorum, in ms. */
 const TARGET_DELAY_MS = 90
 /** The window before the first measurement: 50 ms of a 10 Mbit/s line. */
 const INITIAL_BYTES = 64 * KIB
@@ -18,7 +18,7 @@ const GROWTH_MAX = 4
 const MEMORY_MS = 400
 /** The window halves whenever the load has been too light to validate it for this long, in ms. */
 const UNTESTED_MS = 10_000
-/** Age at which the base delays are measured again, because clocks drift and routes change, ms. */
+/** Age at which the base delays are measured again, because clocks drift and routes change, in ms. */
 const PROBE_INTERVAL_MS = 10_000
 /** Persistent congestion triggers an early probe once it has shrunk the window to this fraction of its former size. */
 const YIELDED_SHARE = 0.7

@@ -4,7 +4,7 @@ import type { Delivery } from './send-window.js'
 
 /** Length of the sliding window for uplink statistics, in ms. It is extended if a single delivery takes longer. */
 const RECENT_MS = 2_000
-/** Time for which transactions must keep waiting for the window before the uplink counts as the bottleneck, ms. */
+/** Time for which transactions must keep waiting for the window before the uplink counts as the bottleneck, in ms. */
 const LIMITED_AFTER_MS = 1_000
 const WARNING_INTERVAL_MS = 60_000
 

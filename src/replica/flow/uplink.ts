@@ -167,7 +167,7 @@ export class Uplink {
     return this.#watch.isLimited
   }
 
-  /** How long a quorum has recently taken to acknowledge a batch, or 0 if there was none, ms. */
+  /** How long a quorum has recently taken to acknowledge a batch, or 0 if there was none, in ms. */
   get roundTripMs(): number {
     return this.#watch.roundTripMs
   }

@@ -39,11 +39,11 @@ const FIRST_BLOCKS = 4
  * time.
  */
 const WORK_SHARE = 0.2
-/** Time after which verification yields to the event loop, ms. */
+/** Time after which verification yields to the event loop, in ms. */
 const SLICE_MS = 2
-/** Time that a peer has to begin its reply, and for which it is skipped after a failure, ms. */
+/** Time that a peer has to begin its reply, and for which it is skipped after a failure, in ms. */
 const REPLY_MS_MAX = 10_000
-/** Time after which the next peer gets its turn, because this one may be slow on purpose, ms. */
+/** Time after which the next peer gets its turn, because this one may be slow on purpose, in ms. */
 const TURN_MS = 20_000
 /**
  * Time limit for a turn that has not completed a block yet, in ms. It is longer than `TURN_MS`, because a large block
@@ -105,7 +105,7 @@ export class Backfill {
   /** Turns that ended because a request timed out. The reply is still used if it arrives before another peer's. */
   readonly #overdue = new Map<ReplicaId, Turn>()
   #requests = 0
-  /** Time spent verifying the last reply, ms. */
+  /** Time spent verifying the last reply, in ms. */
   #workMs = 0
   #taking: Promise<void> | undefined
   #cancelRest: (() => void) | undefined

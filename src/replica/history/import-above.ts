@@ -134,7 +134,7 @@ export class ImportAbove {
     return base === undefined ? block : { ...block, certificate: base.certificate }
   }
 
-  /** @returns the size of the block, bytes */
+  /** @returns the size of the block, in bytes */
   async #execute({ sealed, value, batches, certificate }: CarriedBlock): Promise<number> {
     const { ingress, ledger } = this.#modules
     const { height } = sealed.header

@@ -13,7 +13,7 @@ import type { AwaitedReplica, PruneWaitStatus } from './history-status.js'
 
 /** Default of `pruneWaitMs`: 30 days. */
 export const PRUNE_WAIT_MS = 30 * 86_400_000
-/** Minimum interval between two saves that only update the peers' claims, ms. */
+/** Minimum interval between two saves that only update the peers' claims, in ms. */
 const SAVE_MS = 10_000
 
 /** The claim assumed for a replica that has never sent a status: it may be a full replica that needs every block. */

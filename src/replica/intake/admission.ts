@@ -17,9 +17,9 @@ const WAITING_MIN = 1_024
 const QUEUE_MS_MAX = 500
 /** Minimum interval over which throughput is measured, in ms. */
 const PERIOD_MS_MIN = 500
-/** Shortest time after which a refused client may retry, ms. */
+/** Shortest time after which a refused client may retry, in ms. */
 const RETRY_MS_MIN = 250
-/** Longest time after which a refused client may retry, ms. */
+/** Longest time after which a refused client may retry, in ms. */
 const RETRY_MS_MAX = 2_000
 
 /**
@@ -84,7 +84,7 @@ export class Admission {
     return Math.min(WAITING_MAX, Math.max(WAITING_MIN, Math.ceil(this.#speed * QUEUE_MS_MAX)))
   }
 
-  /** Counts a refusal. Returns the time after which the client may retry, ms. */
+  /** Counts a refusal. Returns the time after which the client may retry, in ms. */
   refuse(): number {
     this.#refused += 1
     return this.#retryMs

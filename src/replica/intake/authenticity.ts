@@ -41,7 +41,7 @@ export class Authenticity {
     return this.#context.suite.verifyEd25519(member.consensusKey, statement, signature)
   }
 
-  /** Explains why a certificate is invalid. Returns nothing if it is valid. */
+  /** Explains why a certificate is invalid. Returns `undefined` if it is valid. */
   certificateProblem(
     certificate: Certificate,
     kind: VoteKind,
@@ -64,7 +64,7 @@ export class Authenticity {
     if (oldest !== undefined) this.#proven.delete(oldest)
   }
 
-  /** Explains which nested message or certificate of a message is invalid. Returns nothing if all are valid. */
+  /** Explains which nested message or certificate of a message is invalid. Returns `undefined` if all are valid. */
   nestedProblem({ message, proofs = [] }: Signed): string | undefined {
     if (message.kind === 'stop-data') return this.#proofsProblem(proofs)
     if (message.kind !== 'sync') return undefined

@@ -121,7 +121,7 @@ export class DailyBudget {
     }
   }
 
-  /** Returns nothing if no budget is set. */
+  /** Returns `undefined` if no budget is set. */
   status(nowMs: TimeMs): BudgetStatus | undefined {
     const dailyBytesMax = this.#bytesMax
     if (dailyBytesMax === 0) return undefined

@@ -29,9 +29,9 @@ export function defaultBudgets(n: number, window: number): PeerBudgetOptions {
 
 /** Fixed cost of a frame in bytes, so that empty frames are limited too. */
 const FRAME_OVERHEAD_BYTES = 64
-/** Shortest pause, ms. */
+/** Shortest pause, in ms. */
 const PAUSE_MS_MIN = 50
-/** Minimum interval between two log lines about the same peer and class, ms. */
+/** Minimum interval between two log lines about the same peer and class, in ms. */
 const LOG_INTERVAL_MS = 60_000
 
 const checksCounter = memoize((of: FrameClass) => `peers.checks.${of}`)

@@ -120,7 +120,7 @@ export class PeerFrames {
   readonly #replies: PeerReplies
   readonly #envelopes: PeerEnvelopes
 
-  /** @param answerBytesMax maximum size of the blocks in an answer to a peer, bytes */
+  /** @param answerBytesMax maximum size of the blocks in an answer to a peer, in bytes */
   constructor(context: ReplicaContext, modules: PeerFramesModules, answerBytesMax: number = LIMITS.fetchReplyBytesMax) {
     this.#context = context
     this.#modules = modules

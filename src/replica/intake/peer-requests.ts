@@ -133,7 +133,7 @@ export class PeerRequests {
     return time.sharesBudget(from) && !isManifest ? answering?.then(() => undefined) : undefined
   }
 
-  /** @returns the size of the reply, bytes */
+  /** @returns the size of the reply, in bytes */
   async #serveSnapshot(from: ReplicaId, request: SnapshotRequest, bytesMax: number): Promise<number> {
     const { budgets, chain, health, snapshots, time, transport } = this.#modules
     const elapsedMs = time.stopwatch()

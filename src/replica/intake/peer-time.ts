@@ -75,15 +75,15 @@ const MEASURED_MS_MAX = 50
 const DEPOSITS_MAX = 256
 /** Number of recently finalized batches remembered in each of two generations. One late copy of each is free. */
 const FINAL_MAX = 4_096
-/** Interval at which a paused peer is checked, because a refund can end the pause at any time, ms. */
+/** Interval at which a paused peer is checked, because a refund can end the pause at any time, in ms. */
 const PAUSE_MS = 25
-/** Minimum interval between two log lines about the same account, ms. */
+/** Minimum interval between two log lines about the same account, in ms. */
 const LOG_INTERVAL_MS = 60_000
 
-/** Returns the price of receiving or sending a frame, ms. */
+/** Returns the price of receiving or sending a frame, in ms. */
 export const transportMs = (bytes: number): number => PRICES_MS.frame + (bytes / MIB) * PRICES_MS.mebibyte
 
-/** Returns the price of the client signatures of a batch, ms. */
+/** Returns the price of the client signatures of a batch, in ms. */
 export const signaturesMs = ({ transactions }: Batch): number =>
   transactions.reduce((sum, { authentication: by }) => sum + (by.mode === 'signed' ? PRICES_MS[by.keyType] : 0), 0)
 

@@ -3,7 +3,7 @@ import type { Refusal } from '../interface.js'
 
 export const RETRY_AFTER_MS = 250
 /**
- * Time after which clients may retry while the disk is full, ms. An operator must free space first, so it is longer.
+ * Time after which clients may retry while the disk is full, in ms. An operator must free space first, so it is longer.
  */
 const DISK_RETRY_AFTER_MS = 5_000
 

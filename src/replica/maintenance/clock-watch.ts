@@ -49,7 +49,7 @@ export class ClockWatch {
     this.#samples.set(from, { aheadMs: clock.nowMs() - roundTripMs / 2 - peerMs, atMs })
   }
 
-  /** How far this clock is ahead of most peers, ms. Negative if it is behind, and 0 while nothing is known. */
+  /** How far this clock is ahead of most peers, in ms. Negative if it is behind, and 0 while nothing is known. */
   get aheadMs(): number {
     const nowMs = this.#modules.clock.monotonicMs()
     const recent: number[] = []

@@ -7,7 +7,7 @@ import type { Counters, Disk, Logger } from '../../protocol/ports.js'
  */
 export const FREE_BYTES_MIN = 256 * 1024 * 1024
 
-/** Interval at which a replica that halted on a full disk checks for free space, ms. */
+/** Interval at which a replica that halted on a full disk checks for free space, in ms. */
 export const ROOM_CHECK_MS = 1_000
 
 /**

@@ -4,9 +4,9 @@ import { awaitedHeight } from '../status/releases.js'
 import { networkOf } from '../status/replica-status.js'
 import type { ReplicaParts } from '../wiring.js'
 
-/** Interval at which submissions expire, and disk, keys and round trips are checked, ms. */
+/** Interval at which submissions expire, and disk, keys and round trips are checked, in ms. */
 const SWEEP_MS = 1_000
-/** Interval of maintenance steps, ms. */
+/** Interval of maintenance steps, in ms. */
 const MAINTENANCE_MS = 500
 
 /**

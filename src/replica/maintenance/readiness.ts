@@ -15,7 +15,8 @@ import { tipRecord } from './tip-record.js'
 /** Age in block time at which a readiness statement is renewed, in ms. This is half of its validity in the contract. */
 const RENEW_MS = 30_000
 /**
- * Interval at which a member submits a statement again, ms. The leader submits it first, the others one interval later.
+ * Interval at which a member submits a statement again, in ms. The leader submits it first, the others one interval
+ * later.
  */
 const CARRY_MS = 5_000
 
@@ -40,7 +41,7 @@ export class Readiness {
   readonly #modules: ReadinessModules
   readonly #allCandidates: () => CandidatesRecord | undefined
   #own: { readonly key: string; readonly said: SignedReady } | undefined
-  /** Monotonic time from which a replica's statement may be submitted, ms. */
+  /** Monotonic time from which a replica's statement may be submitted, in ms. */
   readonly #carryMs = new Map<ReplicaId, number>()
 
   constructor(context: ReplicaContext, modules: ReadinessModules) {

@@ -30,7 +30,7 @@ const CREDIT_MS = 1_000
  * clock does not advance.
  */
 const STEPS_PER_SHARE = 2
-/** Pause after a step that failed for another reason than damage, such as too many open files, ms. */
+/** Pause after a step that failed for another reason than damage, such as too many open files, in ms. */
 const RETRY_MS = 60_000
 
 export interface ScrubModules extends Pick<ReplicaModules, 'clock' | 'counters' | 'ledger' | 'logger'> {

@@ -7,7 +7,7 @@ import type { ReplicaId, RoundTrip } from '../../protocol/types/index.js'
 const SAMPLES_MS = 30_000
 /** Number of recent round-trip samples kept per peer. */
 const SAMPLES_MAX = 16
-/** Minimum interval between two pings of an idle replica, ms. */
+/** Minimum interval between two pings of an idle replica, in ms. */
 const PING_MS = 3_000
 /** Weight of a new measurement in the moving average of the cost of a proposal. */
 const NEW_SHARE = 0.1
@@ -32,7 +32,7 @@ interface Sample {
 export class Measures {
   readonly #clock: Clock
   readonly #samples = new Map<ReplicaId, Sample[]>()
-  /** Time to execute one transaction, and to sync the ledger, ms. */
+  /** Time to execute one transaction, and to sync the ledger, in ms. */
   #transactionMs = 0
   #syncMs = 0
   #pingedMs = Number.NEGATIVE_INFINITY
@@ -72,13 +72,13 @@ export class Measures {
     return sortNumbers(medians)[quorum - 2] ?? 0
   }
 
-  /** Median of the latest round trips to a peer, ms. Returns nothing if it has not answered lately. */
+  /** Median of the latest round trips to a peer, in ms. Returns `undefined` if it has not answered lately. */
   roundTripTo(id: ReplicaId): number | undefined {
     const nowMs = this.#clock.monotonicMs()
     return median(this.#samples.get(id)?.filter(({ atMs }) => nowMs - atMs <= SAMPLES_MS))
   }
 
-  /** The shortest of the latest round trips to a peer, which had the least queueing, ms; 0 if none was measured. */
+  /** The shortest of the latest round trips to a peer, which had the least queueing, in ms; 0 if none was measured. */
   shortestRoundTripTo(id: ReplicaId): number {
     return sortNumbers((this.#samples.get(id) ?? []).map(({ ms }) => ms))[0] ?? 0
   }
@@ -101,7 +101,7 @@ export class Measures {
     this.#syncMs = average(this.#syncMs, ms)
   }
 
-  /** Time that this replica needs for a proposal with this number of transactions, ms. */
+  /** Time that this replica needs for a proposal with this number of transactions, in ms. */
   proposalMs(transactions: number): number {
     return Math.min(transactions * this.#transactionMs + this.#syncMs, PROPOSAL_MS_MAX)
   }

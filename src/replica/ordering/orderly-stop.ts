@@ -3,7 +3,7 @@ import { encodeLogRecord } from '../../protocol/codec/wal.js'
 import { stopping } from '../intake/refusals.js'
 import type { ReplicaParts } from '../wiring.js'
 
-/** Longest time that a resigning leader waits for the next regency, ms. */
+/** Longest time that a resigning leader waits for the next regency, in ms. */
 const HAND_OVER_MS_MAX = 1_000
 const HAND_OVER_POLL_MS = 5
 

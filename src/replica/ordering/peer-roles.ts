@@ -4,7 +4,9 @@ import type { ReplicaContext, ReplicaModules } from '../context.js'
 import type { Chain } from '../execution/staged-chain.js'
 import { admittedPeers, isDisconnected, observersIn } from './admitted-peers.js'
 
-/** Time for which a removed peer may still fetch the blocks up to its removal, so that it can tell its operator, ms. */
+/**
+ * Time for which a removed peer may still fetch the blocks up to its removal, so that it can tell its operator, in ms.
+ */
 const LEAVE_MS = 3_000
 
 interface PeerRoleModules extends Pick<ReplicaModules, 'clock' | 'transport'> {
@@ -83,7 +85,7 @@ export class PeerRoles {
     return info !== undefined && hasObserverId(info)
   }
 
-  /** Returns the last height that a peer may fetch if it was removed, or nothing if it is still admitted. */
+  /** Returns the last height that a peer may fetch if it was removed, or `undefined` if it is still admitted. */
   lastHeightFor(peer: ReplicaId): Height | undefined {
     return this.#leaving.get(peer)?.height
   }

@@ -16,7 +16,7 @@ import type { PeerStatuses } from '../status/peer-statuses.js'
  */
 export const READ_ROUNDS_PER_SECOND_MAX = 500
 const NON_VOTER_ROUND_COST = 10
-/** Interval at which voters are asked again while their answers are missing or ahead of this replica, ms. */
+/** Interval at which voters are asked again while their answers are missing or ahead of this replica, in ms. */
 const ASK_AGAIN_MS = 100
 
 /**

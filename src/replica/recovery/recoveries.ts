@@ -16,11 +16,11 @@ import type { CurrentCore } from '../ordering/current-core.js'
 import type { ViewInForce } from '../ordering/view-schedule.js'
 import type { Health } from '../status/health.js'
 
-/** Interval at which a peer in an old view is sent the recovery, ms. */
+/** Interval at which a peer in an old view is sent the recovery, in ms. */
 const SEND_MS = 2_000
-/** Minimum interval between two recoveries that a peer may send, ms. */
+/** Minimum interval between two recoveries that a peer may send, in ms. */
 const ACCEPT_MS = 1_000
-/** Time for which a peer that sent an invalid recovery is ignored, ms. Verifying one costs many signature checks. */
+/** Time for which a peer that sent an invalid recovery is ignored, in ms. Verifying one costs many signature checks. */
 const IGNORE_MS = 10_000
 
 export interface RecoveriesModules

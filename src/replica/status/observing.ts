@@ -74,7 +74,7 @@ export class Observing {
     return !this.audits || this.#options?.allowSnapshots === true
   }
 
-  /** Returns nothing if this replica is not an observer. */
+  /** Returns `undefined` if this replica is not an observer. */
   status(): ObserverStatus | undefined {
     if (!this.isObserver) return undefined
     return defined({ lagMs: this.#lagMs(this.#voterHeights()), executedFrom: this.#modules.ledger.executedFrom() })
@@ -129,7 +129,7 @@ export class Observing {
     return this.#modules.roles.own === 'removed'
   }
 
-  /** Explains why this observer does not keep up. Returns nothing if it does. */
+  /** Explains why this observer does not keep up. Returns `undefined` if it does. */
   advice(): string | undefined {
     const { lagMs } = this.status() ?? {}
     if (lagMs === undefined) {

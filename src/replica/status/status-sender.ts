@@ -16,7 +16,7 @@ import type { SnapshotServer } from '../transfer/snapshot-server.js'
 import type { PeerStatuses } from './peer-statuses.js'
 import { ownRelease } from './releases.js'
 
-/** Minimum interval between two extra statuses to observers, so that one fetch brings several blocks, ms. */
+/** Minimum interval between two extra statuses to observers, so that one fetch brings several blocks, in ms. */
 const TELL_MS = 100
 
 export interface StatusSenderModules {

@@ -29,7 +29,7 @@ export interface Holdings {
 
 /**
  * Answers a fetch with the available data, up to the size limit. The peer requests the rest again.
- * @param blocksBytesMax size limit of the blocks, bytes
+ * @param blocksBytesMax size limit of the blocks, in bytes
  */
 export function answerFetch(
   request: FetchRequest,

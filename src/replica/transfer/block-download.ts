@@ -30,11 +30,11 @@ const AHEAD_BLOCKS_MAX = 2 * PULLS_MAX * LIMITS.fetchBlocksMax
 const BUFFERED_BYTES_MAX = 16 * MIB
 /** Extra memory charged per buffered reply, in bytes, because its frame may keep a whole socket read buffer alive. */
 const REPLY_OVERHEAD_BYTES = 64 * KIB
-/** Time for which a silent, slow or lying peer is asked only for blocks that no other peer has, ms. */
+/** Time for which a silent, slow or lying peer is asked only for blocks that no other peer has, in ms. */
 const AVOID_MS = 10_000
-/** Time for which a peer is not asked at all after a useless reply, ms. */
+/** Time for which a peer is not asked at all after a useless reply, in ms. */
 const PAUSE_MS = 1_000
-/** Interval between requests during a snapshot transfer, which will probably make the blocks unnecessary, ms. */
+/** Interval between requests during a snapshot transfer, which will probably make the blocks unnecessary, in ms. */
 const BESIDE_SNAPSHOT_MS = 5_000
 /**
  * Minimum ratio of a request's length to its expected overlap with the next request. This limits duplicate downloads.

@@ -8,7 +8,7 @@ import { GROWTH, REST_MS_MAX, ReplySize } from './reply-size.js'
 const LATE_MS_MIN = 800
 /** A silent peer is late after this multiple of the fastest peer's last reply time. */
 const LATE_FACTOR = 4
-/** Longest wait for a peer that sends nothing, on top of its pause between replies, ms. */
+/** Longest wait for a peer that sends nothing, on top of its pause between replies, in ms. */
 const SILENT_MS_MAX = 10_000
 /**
  * Time for a reply with blocks or snapshot chunks, while its bytes keep arriving.
@@ -17,16 +17,16 @@ const SILENT_MS_MAX = 10_000
 const ARRIVING_MS_MAX = 120_000
 /** Time allowed for a slowly arriving reply when there is no other peer's speed to compare with, in ms. */
 const TRIAL_MS = 30_000
-/** Time without a byte or a status after which a request counts as lost, ms. */
+/** Time without a byte or a status after which a request counts as lost, in ms. */
 const LOST_MS = 30_000
 /**
  * A peer counts as slow if another is this many times faster. The factor is above `PULLS_MAX`, so merely sharing the
  * downlink does not make a peer look slow.
  */
 const SLOW_FACTOR = 8
-/** Shortest time over which a rate is computed, because links let short bursts through at a higher speed, ms. */
+/** Shortest time over which a rate is computed, because links let short bursts through at a higher speed, in ms. */
 const RATE_MS_MIN = 250
-/** Time after which a measurement is discarded, ms. */
+/** Time after which a measurement is discarded, in ms. */
 const SAMPLE_MS = 180_000
 /** Maximum concurrent requests per transfer, each to a different peer. Late requests do not count. */
 export const PULLS_MAX = 4

@@ -9,13 +9,13 @@ import { GROWTH, REPLY_BYTES_MIN, REST_MS_MAX, ReplySize } from './reply-size.js
 
 /** Lowest probe id. Ordinary pings carry timestamps, which are far smaller, so the pongs can be told apart. */
 const PROBE_MIN = 2 ** 52
-/** Interval at which a probe is repeated while a request waits, because a reconnect loses frames, ms. */
+/** Interval at which a probe is repeated while a request waits, because a reconnect loses frames, in ms. */
 const REPROBE_MS = 1_000
 /** How long after the last final block consensus is assumed to still need the uplink, in ms. */
 const ORDERING_MS = 5_000
 /** Waiting requests of one peer. Further ones are dropped, and the peer asks again. */
 const WAITING_REQUESTS_MAX = 72
-/** Minimum interval between two log lines, ms. */
+/** Minimum interval between two log lines, in ms. */
 const LOG_INTERVAL_MS = 60_000
 
 export const isProbe = (ping: number): boolean => ping >= PROBE_MIN

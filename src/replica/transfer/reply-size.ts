@@ -1,13 +1,13 @@
 import { KIB } from '../../base/units.js'
 import { LIMITS } from '../../protocol/types/index.js'
 
-/** Time that a reply should occupy the link, on top of one round trip, ms. Votes and batches may queue behind it. */
+/** Time that a reply should occupy the link, on top of one round trip, in ms. Votes and batches may queue behind it. */
 const QUEUE_MS = 80
 /**
  * Cap on the round-trip time used for sizing, in ms, so that a peer cannot get larger replies by delaying its pongs.
  */
 const BASE_MS_MAX = 300
-/** Size of a reply before any measurement, bytes. */
+/** Size of a reply before any measurement, in bytes. */
 const FIRST_BYTES = 128 * KIB
 /** Minimum reply size. With smaller replies, requests and headers would use too much of the link. */
 export const REPLY_BYTES_MIN = 32 * KIB
@@ -33,7 +33,7 @@ export class ReplySize {
     return this.#bytes
   }
 
-  /** The part of a reply's time that does not depend on its size, ms. */
+  /** The part of a reply's time that does not depend on its size, in ms. */
   get baseMs(): number {
     return this.#baseMs
   }

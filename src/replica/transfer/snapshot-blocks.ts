@@ -40,7 +40,7 @@ export class SnapshotBlocks {
     return this.#done ? this.#descent.next + 1 : undefined
   }
 
-  /** Returns the next heights to fetch, or nothing if the blocks are complete. */
+  /** Returns the next heights to fetch, or `undefined` if the blocks are complete. */
   next(blocksMax?: number): BlockRequest | undefined {
     return this.#done ? undefined : this.#descent.request(1, blocksMax)
   }

@@ -16,7 +16,7 @@ const SNAPSHOT_BEHIND_BLOCKS_MAX = 5_000
  */
 const SETTLE_MS = 1_000
 /**
- * Time without a new final block after which this replica stops believing peers that claim to have the next one, ms.
+ * Time without a new final block after which this replica stops believing peers that claim to have the next one, in ms.
  */
 const STALL_MS = 30_000
 /** How long a peer's status remains valid, in ms. */

@@ -41,7 +41,7 @@ export class SnapshotServer {
   #held: Served[] = []
   #answers = 0
 
-  /** @param answerBytesMax maximum size of the chunks or blocks in an answer, bytes */
+  /** @param answerBytesMax maximum size of the chunks or blocks in an answer, in bytes */
   constructor(
     context: ReplicaContext,
     modules: { ledger: Ledger; logger: Logger },

@@ -11,9 +11,9 @@ import { type PeerSpeeds, PULLS_MAX, type Pull } from './peer-speeds.js'
 import { SnapshotBlocks } from './snapshot-blocks.js'
 import { SnapshotPeers } from './snapshot-peers.js'
 
-/** Time after which a peer that has not begun its reply is skipped, ms. */
+/** Time after which a peer that has not begun its reply is skipped, in ms. */
 const FETCH_MS_MAX = 5_000
-/** Time to wait for a manifest, ms. The first request makes the peer read its whole state. */
+/** Time to wait for a manifest, in ms. The first request makes the peer read its whole state. */
 const MANIFEST_MS_MAX = 60_000
 /**
  * How long to pursue a snapshot that some peers lack before trying another peer's, in ms, because its only source may
