@@ -1,12 +1,13 @@
 // Generates the static protobuf code from src/protocol/codec/etalon.proto, the types of the calls of the built-in contracts,
-// and the schemas of the HTTP API's responses.
+// the schemas of the HTTP API's responses, and the client's type of the status.
 // `--check` writes nothing and fails when the committed code is not what the schema gives.
 import { execFileSync } from 'node:child_process'
 import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { contractCalls, contractNames } from './contract-calls.mjs'
-import { responseSchemas } from './response-schemas.mjs'
+import { responseSchemas, schemasModule } from './response-schemas.mjs'
+import { statusType } from './status-type.mjs'
 
 const root = new URL('..', import.meta.url).pathname
 const wire = join(root, 'src/protocol/codec/generated')
@@ -17,6 +18,7 @@ const FILES = [
   [wire, 'wire.d.ts'],
   [join(root, 'src/contracts/generated'), 'calls.ts'],
   [join(root, 'src/node/api/generated'), 'schemas.ts'],
+  [join(root, 'src/client/generated'), 'status.ts'],
 ]
 
 const pbjs = (file, ...options) =>
@@ -44,7 +46,9 @@ pbjs('wire.js', '--dts')
 pbjs('wire.js', '--no-comments')
 
 writeFileSync(join(out, 'calls.ts'), formatted('calls.ts', contractCalls(contractNames())))
-writeFileSync(join(out, 'schemas.ts'), responseSchemas())
+const schemas = responseSchemas()
+writeFileSync(join(out, 'schemas.ts'), schemasModule(schemas))
+writeFileSync(join(out, 'status.ts'), formatted('status.ts', statusType(schemas.NodeStatus)))
 
 if (check) {
   const stale = FILES.filter(

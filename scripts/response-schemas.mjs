@@ -128,9 +128,12 @@ export function schemasOf(path) {
   return Object.fromEntries(schemas)
 }
 
+/** Returns the schema of each HTTP response by its name. */
+export const responseSchemas = () => schemasOf(RESPONSES)
+
 /** Returns the text of src/node/api/generated/schemas.ts. */
-export function responseSchemas() {
-  const schemas = Object.entries(schemasOf(RESPONSES)).sort(([a], [b]) => (a < b ? -1 : 1))
+export function schemasModule(byName) {
+  const schemas = Object.entries(byName).sort(([a], [b]) => (a < b ? -1 : 1))
   return `// Generated from ../responses.ts by \`npm run codegen\`. Do not edit.
 type Name = ${schemas.map(([name]) => `'${name}'`).join(' | ')}
 export const SCHEMAS: Readonly<Record<Name, Readonly<Record<string, unknown>>>> = {

@@ -21,6 +21,7 @@ import { type ConfirmedQuery, confirmFresh, confirmQuery } from './confirmed-que
 import { type ContractCalls, type ContractHandle, handleOf } from './contract-handle.js'
 import type { Environment } from './environment.js'
 import { dialersOf, inTurn } from './failover.js'
+import type { ReportedStatus } from './generated/status.js'
 import { LightClient } from './light-client.js'
 import {
   type AttestedMeasurement,
@@ -474,8 +475,8 @@ export class EtalonClient {
   }
 
   /** Returns one replica's self-reported status. None of it is proven. */
-  async status(): Promise<Record<string, unknown>> {
-    return this.#requests.ask('/v1/status', {}, readJson)
+  async status(): Promise<ReportedStatus> {
+    return (await this.#requests.ask('/v1/status', {}, readJson)) as ReportedStatus
   }
 
   /** Opens a streaming channel to the first reachable replica. */

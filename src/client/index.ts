@@ -127,6 +127,7 @@ export {
   revealArguments,
   type TankLevels,
 } from './fuel.js'
+export type { ReportedStatus } from './generated/status.js'
 export { keyReasonText } from './key-reason.js'
 export { type ClientSigner, ed25519Signer, type MemberKey, p256Signer, readMemberKey } from './keys.js'
 export { LightClient, type ProvenRecovery } from './light-client.js'

@@ -1,0 +1,435 @@
+// Generated from src/node/api/responses.ts by `npm run codegen`. Do not edit.
+
+/** A replica's self-reported status. It is not validated, and replicas of other releases have fewer or more fields. */
+export interface ReportedStatus extends Record<string, unknown> {
+  /** Name of the network. */
+  network: string
+  /** Hash of the network's initial contract set. */
+  contracts: string
+  /** The other members of the view. */
+  peers: {
+    /** Whether this replica is connected to it. */
+    connected: boolean
+    /** Time since its last status, in ms. Absent if none has arrived. */
+    silentForMs?: number
+    /** The release that its last status claims. */
+    release?: string
+    /** A position in the ledger, decided by one consensus instance. The genesis has height 0. */
+    finalized?: number
+    /** The height of its ledger on disk, as its last status claims. Absent up to release 0.6.0. */
+    written?: number
+    /** The sequence number of a network configuration, starting at 0. */
+    view?: number
+    /** The sequence number of a leader's term within a view, starting at 1. */
+    regency?: number
+    /** The highest height that it has accepted since this replica started, or 0. */
+    accepted: number
+    /** Median round-trip time, in ms. Absent if the peer has not answered recently. */
+    roundTripMs?: number
+    /** Round trips to the members of the view, as its last status claims. They are as old as `silentForMs`. */
+    roundTrips?: {
+      /** A replica's id, assigned when it is admitted and never reused. */
+      replica: number
+      /** Median of the latest measurements, rounded up. */
+      ms: number
+    }[]
+    /** The members that it does not hear directly, as its last status claims. Absent up to release 0.7.0. */
+    unheard?: number[]
+    /** A replica's id, assigned when it is admitted and never reused. */
+    replica: number
+    /** Id of the organization that runs the replica. */
+    organization: string
+  }[]
+  /** Size of a quorum. */
+  votesNeeded: number
+  /** Members that are absent or abstaining. */
+  silentMembers: {
+    /** Why a replica abstains. `barred`: it restarted and may have voted in the current regency (rule D3). `lost`: the disk with its earlier votes is gone (rule T2). `following`: it is not in the view, or has no key. `asking`: it has just started and asks the others for its earlier votes (rule T1). `twin`: another process uses its key (rule T5). */
+    why: string
+    /** The member votes again once a height above this one is final. Absent if unknown. */
+    until?: number
+    /** A replica's id, assigned when it is admitted and never reused. */
+    replica: number
+    /** Id of the organization that runs the replica. */
+    organization: string
+  }[]
+  /** Number of final blocks that f + 1 peers report and this replica lacks. */
+  behind: number
+  /** Who may read over HTTP: everyone, or only members and token holders. */
+  reads: string
+  /** The service that runs measuring programs. */
+  attestation: {
+    /** Whether this replica attests results. */
+    enabled: boolean
+    /** Number of queued requests. */
+    waiting: number
+    /** Time limit for one run of a program, in ms. Absent before 0.7.0. */
+    timeMsMax?: number
+  }
+  /** Bytes that each organization has added to the ledger in transactions, receipts and state growth. */
+  added?: {
+    /** Height of the last block that was counted. */
+    height: number
+    /** Blocks that were counted. Excludes blocks that came with a snapshot or were written by an earlier release. */
+    blocks: number
+    /** By organization. */
+    bytes: Record<string, number>
+  }
+  /** Daily budget usage. Absent if the network has no budget. */
+  budget?: {
+    /** Bytes that each organization may add per day. */
+    dailyBytesMax: number
+    /** When the counts reset: the next midnight in UTC. */
+    resetMs: number
+    /** What each organization has added today. */
+    bytes: Record<string, number>
+    /** A warning for each organization that has used most or all of its budget. */
+    warnings: Record<string, string>
+  }
+  /** The sequence number of a network configuration, starting at 0. */
+  view: number
+  /** Bounds of every proposal in the view (rule N1). */
+  bounds: {
+    /** Maximum number of transactions. */
+    transactionsMax: number
+    /** Maximum encoded size of its batches, in bytes. */
+    bytesMax: number
+    /** Maximum total cost of its transactions, in cost units. */
+    costMax: number
+  }
+  /** Use `executed`, which has the same value. */
+  delivered: number
+  /** Whether a replica is running. It is `halted` after an error that only an operator can resolve. */
+  health: string
+  /** Why the replica has halted or is refusing clients. */
+  problem?: string
+  /** Why the replica cannot run deployed code. It keeps working until a block calls such code. */
+  sandboxProblem?: string
+  /** The network's time, which decides when transactions expire: the time on most replicas' clocks, or the newest block's if that is later. */
+  timeMs: number
+  /** How far this replica's clock is ahead of most peers' clocks, in ms. */
+  clockAheadMs: number
+  /** Connected peers, apart from observers. */
+  connected: number[]
+  /** Why the network may have final blocks that this replica lacks. Absent while it keeps up. */
+  stale?: string
+  /** Present if this replica is an observer. */
+  observer?: {
+    /** How far its ledger lags, in ms, or 0 if it has every block that the voters report. Absent while it hears from too few of them. */
+    lagMs?: number
+    /** First height since which it has executed every block itself. Absent if the ledger of an older release cannot tell. */
+    executedFrom?: number
+    /** Present while it can reach none of the voters to which it forwards transactions. */
+    forwardingProblem?: string
+    /** The addresses in `observer.forwardTo`. */
+    forwardTo?: {
+      /** Address of the voter's API. */
+      url: string
+      /** Present while the observer cannot reach a voter there. */
+      problem?: string
+    }[]
+  }
+  /** The observers that may connect to this replica. */
+  observers?: {
+    /** Whether this replica is connected to it. */
+    connected: boolean
+    /** The height that its last status claims. Absent without a recent one. */
+    finalized?: number
+    /** A replica's id, assigned when it is admitted and never reused. */
+    replica: number
+    /** Id of the organization that runs the replica. */
+    organization: string
+  }[]
+  /** Replicas whose key appears to be in use by two processes (rule T5). */
+  twins: number[]
+  /** Number of transactions for which this replica's clients are waiting. */
+  waiting: number
+  /** Number of further transactions in the overload queue. Absent unless the replica is overloaded. */
+  queued?: number
+  /** Whether the uplink is the bottleneck. Absent up to release 0.7.0. */
+  uplink?: {
+    /** Transactions keep waiting because the links to a quorum are full. */
+    limited: boolean
+    /** Recent send rate, summed over all peers. It is 0 if the load is too light to measure. */
+    bytesPerS: number
+    /** Size of the accepted transactions that have not been sent yet. */
+    queuedBytes: number
+    /** The send window: how many bytes may be in flight, summed over all peers. */
+    windowBytes: number
+    /** How long recent batches queued on their way to a quorum. */
+    queueingDelayMs: number
+  }
+  /** Median and 99th percentile latency of recent receipts, in ms. Absent if there were none in the last minute. */
+  latencyMs?: {
+    /** Median. */
+    p50: number
+    /** 99th percentile. */
+    p99: number
+  }
+  /** The most recent leader changes since this replica started, newest first. */
+  leaderChanges: {
+    /** The sequence number of a leader's term within a view, starting at 1. */
+    regency: number
+    /** A replica's id, assigned when it is admitted and never reused. */
+    leader: number
+    /** When it happened, by this replica's clock. */
+    timeMs: number
+    /** Why this replica requested the change. Absent if it only learned of it. */
+    cause?: string
+  }[]
+  /** Batches in memory, including those that are ordered but not final. */
+  heldBatches: number
+  /** Encoded size of the batches in memory. */
+  heldBytes: number
+  /** First height from which every block is held. Older ones may be held below a gap. */
+  oldest: number
+  /** This replica's gaps, and the replicas that claim to hold every block. Absent up to release 0.6.0. */
+  history?: {
+    /** Whether this replica keeps all blocks, because it has no `retainBlocks`. */
+    full: boolean
+    /** The blocks below its tip that it lacks. */
+    gaps: {
+      /** A position in the ledger, decided by one consensus instance. The genesis has height 0. */
+      from: number
+      /** A position in the ledger, decided by one consensus instance. The genesis has height 0. */
+      to: number
+    }[]
+    /** The blocks that are damaged on its disk. It does not claim them, and fetches them again. Absent if there are none. */
+    damaged?: {
+      /** A position in the ledger, decided by one consensus instance. The genesis has height 0. */
+      from: number
+      /** A position in the ledger, decided by one consensus instance. The genesis has height 0. */
+      to: number
+    }[]
+    /** `etalon ledger prune` removed the blocks below this height, so backfill leaves them out. */
+    floor?: number
+    /** The state of backfill. Absent if there are no blocks to fetch. */
+    backfill?: string
+    /** Why a replica keeps more blocks than `retainBlocks` asks for. */
+    pruneWait?: {
+      /** Milliseconds since the Unix epoch (UTC). */
+      sinceMs: number
+      /** After this time, blocks older than `pruneWaitMs` are pruned anyway. Low disk space ends the wait earlier. */
+      untilMs: number
+      /** Whether blocks that these replicas lack are being pruned anyway. */
+      isOver: boolean
+      /** A full replica that lacks blocks which are due for pruning here. */
+      replicas: {
+        /** The lowest height that it still needs. */
+        needs: number
+        /** A replica's id, assigned when it is admitted and never reused. */
+        replica: number
+        /** Id of the organization that runs the replica. */
+        organization: string
+      }[]
+    }
+    /** The replicas that claim to hold every block, including this one. Claims are not proven. */
+    holders: {
+      /** A replica's id, assigned when it is admitted and never reused. */
+      replica: number
+      /** Id of the organization that runs the replica. */
+      organization: string
+    }[]
+    /** How many organizations (f + 1) must claim the whole history for at least one claim to be true. */
+    needed: number
+    /** Present if too few copies of the whole history are known. */
+    warning?: string
+  }
+  /** Height of the newest snapshot served here; 0 if there is none. */
+  snapshot: number
+  /** Height of the snapshot that is being fetched. */
+  pulling?: number
+  /** Progress of the ledger's background integrity check. */
+  scrub: {
+    /** Rows checked since the replica started. */
+    rows: number
+    /** Number of full passes over the ledger completed since the replica started. */
+    rounds: number
+    /** Number of damaged entries found. */
+    damaged: number
+    /** Blocks repaired by peers. */
+    repaired: number
+    /** When the last complete pass ended, even before a restart. Absent until the first one has. */
+    completedMs?: number
+    /** Time since the last complete pass ended, or since the first pass began. */
+    ageMs?: number
+    /** Whether `ageMs` exceeds 30 days. */
+    overdue?: boolean
+  }
+  /** Time of the last block before this replica's consensus key came into use. Absent if the replica is not a member, or if the ledger lacks the block. */
+  keySinceMs?: number
+  /** Time of the last block before this view. Absent if the ledger lacks the block. */
+  viewSinceMs?: number
+  /** Free space on the data folder's disk. Absent in the first second. */
+  diskFreeBytes?: number
+  /** Set while a disk operation has been pending for several seconds. */
+  diskHung?: boolean
+  /** The running voters that have not heard each other for a while. Absent if there are none. */
+  missingLinks?: {
+    /** The running voters that it claims not to hear. */
+    unheard: {
+      /** A replica's id, assigned when it is admitted and never reused. */
+      replica: number
+      /** Id of the organization that runs the replica. */
+      organization: string
+    }[]
+    /** A replica's id, assigned when it is admitted and never reused. */
+    replica: number
+    /** Id of the organization that runs the replica. */
+    organization: string
+  }[]
+  /** Set while a later view is scheduled or has begun, and this replica has not entered it. */
+  viewChanging?: boolean
+  /** The sequence number of a leader's term within a view, starting at 1. */
+  regency: number
+  /** `syncing`: the regency is installed, and its SYNC is missing. */
+  phase: string
+  /** The leader of the current regency. */
+  leader: number
+  /** Highest height that was executed speculatively, or accepted before a restart. */
+  executed: number
+  /** Highest final height. */
+  finalized: number
+  /** Why the replica abstains. Absent while it votes. */
+  silent?: string
+  /** The final height above which it votes again; 0 if unknown. */
+  silentUntil: number
+  /** Number of batches that wait to be ordered. */
+  pendingBatches: number
+  /** Number of heights on which consensus is under way. */
+  openInstances: number
+  /** Replicas computed different headers for the next height, so it cannot become final. */
+  headersDiffer: boolean
+  /** The conflicting headers with the replicas that accepted them (rule N8). */
+  headerConflict?: {
+    /** A position in the ledger, decided by one consensus instance. The genesis has height 0. */
+    height: number
+    /** The header that this replica computed. Absent if it has not executed the value. */
+    own?: string
+    /** The accepted headers, sorted by the number of replicas, highest first. */
+    accepted: {
+      /** SHA-256 as 64 lower-case hexadecimal characters: comparable with `===`, usable as a key, readable in logs. Bytes would save less than 3 % of a replica's main thread, and an accidental `===` on them would compile and be wrong. */
+      header: string
+      /** In ascending order of id. */
+      replicas: number[]
+    }[]
+  }
+  /** Set if this replica now computes a different header for the next height than the one it accepted (rule D3). */
+  changedExecution?: {
+    /** A position in the ledger, decided by one consensus instance. The genesis has height 0. */
+    height: number
+    /** The accepted header. */
+    accepted: string
+    /** The header that it computes now. */
+    executed: string
+    /** Number of other replicas that accepted the new header in the current regency. */
+    supporters: number
+    /** Number of supporters needed before this replica may accept the new header. */
+    needed: number
+  }
+  /** R: the agreed round-trip time to a quorum, in ms. */
+  roundTripMs: number
+  /** Lanes that have lost their standing with this leader, because their authors send batches to too few replicas (rule L5). */
+  withoutStanding: number[]
+  /** A replica's id, assigned when it is admitted and never reused. */
+  replica: number
+  /** Id of the organization that runs the replica. */
+  organization: string
+  /** The release of etalon that this replica runs. */
+  release: string
+  /** Identifies a contract version. */
+  contractVersions: {
+    /** Name of the contract. */
+    name: string
+    /** Its version, such as `2.1.0`. */
+    version: string
+    /** The hash that votes and receipts refer to. */
+    code: string
+    /** The sandbox engine number. Present only for code deployed from the ledger. */
+    engine?: number
+    /** Whether this version executes the next block. */
+    inForce: boolean
+    /** Set if a vote would add the contract without running its `genesis` function, so it would start with empty state. */
+    withoutInitialState?: true
+  }[]
+  /** A proposed or approved version, with the members that would stop at its first height. Deployed code has an `engine`, and is missing at the members that cannot run the sandbox. */
+  missingVersions: {
+    /** A member that lacks a version, or has not said that it has it. */
+    lacking: {
+      /** Absent if no status of the member has arrived. */
+      release?: string
+      /** A replica's id, assigned when it is admitted and never reused. */
+      replica: number
+      /** Id of the organization that runs the replica. */
+      organization: string
+    }[]
+    /** First height at which it executes. For an open proposal, this may still change on approval. */
+    from: number
+    /** Number of the proposal. */
+    proposal: number
+    /** False while the proposal is open. */
+    approved: boolean
+    /** Name of the contract. */
+    name: string
+    /** Its version, such as `2.1.0`. */
+    version: string
+    /** The hash that votes and receipts refer to. */
+    code: string
+    /** The sandbox engine number. Present only for code deployed from the ledger. */
+    engine?: number
+  }[]
+  /** Members that report that they cannot run deployed contracts and algorithms. */
+  withoutSandbox: {
+    /** Absent if no status of the member has arrived. */
+    release?: string
+    /** A replica's id, assigned when it is admitted and never reused. */
+    replica: number
+    /** Id of the organization that runs the replica. */
+    organization: string
+  }[]
+  /** Approved versions whose first height is not final yet. */
+  pendingSwitches: {
+    /** First height at which it executes. For an open proposal, this may still change on approval. */
+    from: number
+    /** Number of the proposal. */
+    proposal: number
+    /** False while the proposal is open. */
+    approved: boolean
+    /** Name of the contract. */
+    name: string
+    /** Its version, such as `2.1.0`. */
+    version: string
+    /** The hash that votes and receipts refer to. */
+    code: string
+    /** The sandbox engine number. Present only for code deployed from the ledger. */
+    engine?: number
+  }[]
+  /** Organizations that are waiting for a new admin. */
+  takeovers: {
+    /** Id of the organization. */
+    organization: string
+    /** An admin appointed to an organization by vote. */
+    admin: {
+      /** Name within the organization. */
+      name: string
+      /** Signature scheme of a key: Ed25519, or ECDSA on P-256 with SHA-256. */
+      keyType: string
+      /** 64 hex characters (Ed25519) or 66 (P-256, compressed point). */
+      publicKey: string
+    }
+    /** Number of the approved proposal. */
+    proposal: number
+    /** Block time from which the old keys are retired. */
+    dueMs: number
+    /** Organizations whose replicas have confirmed that no old keys remain. */
+    confirmations: string[]
+  }[]
+  /** Number of members that are currently voting. */
+  voting: number
+  /** Whether blocks can become final. `present`: enough members vote. `forming`: too few vote now, but absent members may return, and barred ones vote again in the next regency. `lost`: too many disks are lost, so it needs a recovery. */
+  quorum: string
+  /** When the quorum was lost, by this replica's clock. Absent while there is a quorum, or if the replica cannot tell. */
+  noQuorumSinceMs?: number
+  /** A human-readable description of the missing replicas and what to do. Absent if none is missing. */
+  advice?: string
+}
