@@ -1,0 +1,128 @@
+import { createHash } from 'node:crypto'
+import { afterEach, beforeEach, expect, it, vi } from 'vitest'
+import { nativeSuite } from '../../../src/base/crypto/native.js'
+import { LightClient } from '../../../src/client/index.js'
+import { transactionDigest } from '../../../src/protocol/codec/statements.js'
+import { encodeTransactionBody } from '../../../src/protocol/codec/transaction.js'
+import { post } from '../../support/http.js'
+import { InProcessNetwork, PATIENT, TEST_CLIENT, TEST_TOKEN, until } from '../../support/in-process.js'
+
+const WINDOW_MS = 600_000
+const FIRST = '{"subject":"scale","payload":"80 EUR","category":"fee"}'
+const REORDERED = '{ "payload": "80 EUR", "category": "fee", "subject": "scale" }'
+
+let network: InProcessNetwork
+let url: string
+let validUntil: number
+
+beforeEach(async () => {
+  network = await InProcessNetwork.start(4, PATIENT)
+  url = await network.serve(0)
+  validUntil = Date.now() + WINDOW_MS / 2
+})
+afterEach(async () => {
+  await network.close()
+  vi.restoreAllMocks()
+})
+
+async function pay(body: string, { key = 'fee-9', wait = 'final' } = {}) {
+  const headers = { authorization: `Bearer ${TEST_TOKEN}`, 'idempotency-key': key }
+  const response = await post(`${url}/v1/calls/logbook/append?validUntil=${validUntil}&wait=${wait}`, body, headers)
+  if (response.status !== 200) return await response.json()
+  return new LightClient(network.genesis, nativeSuite).readReceipt(await response.text()).proven.receipt
+}
+
+async function restart() {
+  await network.stop(0)
+  await network.start(0)
+  url = await network.serve(0)
+}
+
+function advanceClocks(ms: number) {
+  const offsetMs = Date.now() + ms - performance.now()
+  vi.spyOn(Date, 'now').mockImplementation(() => Math.round(performance.now() + offsetMs))
+}
+
+async function executed() {
+  const height = await network.written([0, 1, 2, 3])
+  return Array.from({ length: height }, (_, i) => network.get(1).ledger.receipts(i + 1)).flat().length
+}
+
+const setLinks = (change: 'disconnect' | 'reconnect', id: number, others: number[]) => {
+  for (const other of others) network.network[change](id, other)
+}
+
+it('keeps the transaction ids of 0.7.0, and recognizes a retry with reordered keys', async () => {
+  const { networkId, sha256 } = network.get(0).replica.context
+  const body = encodeTransactionBody(networkId, {
+    organization: 'org0',
+    authentication: { mode: 'vouched', client: TEST_CLIENT },
+    contract: 'logbook',
+    method: 'append',
+    args: Buffer.from(FIRST),
+    validUntilMs: validUntil,
+    nonce: createHash('sha256').update('["etalon idempotency key","meter-reader","fee-9"]').digest().subarray(0, 12),
+  })
+  const transaction = transactionDigest(sha256, networkId, body)
+  expect(await pay(FIRST, { wait: 'accepted' })).toMatchObject({ transaction })
+  expect(await pay(REORDERED)).toMatchObject({ transaction, status: 'done' })
+  expect(await executed()).toBe(1)
+  // As in 0.7.0, other arguments make another call.
+  await pay(FIRST.replace('80', '90'))
+  expect(await executed()).toBe(2)
+})
+
+it('recognizes a reordered retry after a restart, and long after the deadline', async () => {
+  const { transaction } = await pay(FIRST)
+  await restart()
+  expect(await pay(REORDERED)).toMatchObject({ transaction, status: 'done' })
+  advanceClocks(3 * WINDOW_MS)
+  await restart()
+  for (const body of [REORDERED, FIRST]) expect(await pay(body)).toMatchObject({ transaction, status: 'done' })
+  expect(await pay(FIRST, { key: 'fee-10' })).toMatchObject({ code: 'transaction/expired' })
+  expect(await executed()).toBe(1)
+})
+
+it('holds back a reordered retry until a restarted replica has caught up', async () => {
+  const { transaction } = await pay(FIRST)
+  await network.stop(0)
+  network.loseDisk(0)
+  setLinks('disconnect', 0, [1, 2, 3])
+  await restart()
+  const retry = pay(REORDERED)
+  await until(() => network.get(0).replica.status().heldBatches > 0, 'the replica packs a batch')
+  setLinks('reconnect', 0, [1, 2, 3])
+  expect(await retry).toMatchObject({ transaction, status: 'done' })
+  expect(await executed()).toBe(1)
+})
+
+it.each([
+  ['has pruned', (ledger) => ledger.prune(ledger.tip().header.height)],
+  [
+    'has damage in',
+    (ledger) => {
+      vi.spyOn(ledger, 'damaged').mockReturnValue([{ from: 2, to: 2 }])
+      vi.spyOn(ledger, 'locate').mockReturnValue(undefined)
+    },
+  ],
+])('leaves the outcome open if the replica %s the blocks of that time', async (_case, lose) => {
+  const { transaction } = await pay(FIRST)
+  advanceClocks(3 * WINDOW_MS)
+  await network.append(0, 'later')
+  await network.written([0])
+  await lose(network.get(0).ledger)
+  expect(await pay(FIRST)).toMatchObject({
+    code: 'transaction/outcome-unknown',
+    transaction,
+    remedy: expect.stringContaining('same Idempotency-Key'),
+  })
+})
+
+it('never advises a new submission while the replica lacks a block after the deadline', async () => {
+  const encoded = await network.encode(network.identity(0), 'logbook', 'append', JSON.parse(FIRST))
+  setLinks('disconnect', 0, [1, 2, 3])
+  advanceClocks(WINDOW_MS)
+  const raw = await post(`${url}/v1/transactions`, encoded.bytes, { 'content-type': 'application/octet-stream' })
+  expect(await raw.json()).toMatchObject({ transaction: encoded.id, remedy: expect.stringMatching(/^It may have/) })
+  expect(await pay(FIRST)).toMatchObject({ code: 'transaction/outcome-unknown', transaction: expect.any(String) })
+})

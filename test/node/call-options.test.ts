@@ -1,0 +1,183 @@
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { nativeSuite } from '../../src/base/crypto/native.js'
+import { EtalonClient, encodeCall } from '../../src/client/index.js'
+import { Count, defineContract, Name, object, Type, table } from '../../src/contracts/index.js'
+import { type Network, startNetwork } from '../../src/node/embedded/start-network.js'
+
+const paid = table<number>('paid')
+const till = defineContract({
+  name: 'till',
+  methods: {
+    pay: {
+      args: { invoice: Name, note: Type.Optional(object({ a: Count, b: Type.Array(object({ c: Count, d: Count }), { maxItems: 1 }) })) },
+      handler(ctx, { invoice }) {
+        paid.set(ctx.state, invoice, (paid.get(ctx.state, invoice) ?? 0) + 1)
+        return ctx.caller.organization
+      },
+    },
+  },
+  queries: { count: { args: { invoice: Name }, handler: (ctx, { invoice }) => paid.get(ctx.state, invoice) ?? 0 } },
+})
+
+let network: Network
+let client: EtalonClient
+let invoices = 0
+const nextInvoice = () => `invoice-${++invoices}`
+const keyed = (idempotencyKey, validForMs = 55_000) => ({ idempotencyKey, validUntil: Date.now() + validForMs })
+const timesPaid = (invoice) => network.nodes[0].contract(till).count({ invoice }, { fresh: true, timeoutMs: 200_000 })
+const clientWith = (options = {}) =>
+  new EtalonClient({
+    genesis: network.genesis,
+    urls: [network.nodes[0].url],
+    identity: network.adminKey('nmi'),
+    timeoutMs: 200_000,
+    ...options,
+  })
+const encode = (identity, invoice, validUntilMs) =>
+  encodeCall({ networkId: client.light.networkId, sha256: nativeSuite.sha256 }, identity, {
+    contract: 'till',
+    method: 'pay',
+    args: { invoice },
+    validUntilMs,
+  })
+
+beforeAll(async () => {
+  network = await startNetwork({ replicas: 1, observers: 1, contracts: [till] })
+  client = clientWith()
+})
+afterAll(() => network.stop())
+
+describe.each([
+  ['a voter', () => network.nodes[0]],
+  ['an observer', () => network.observers[0]],
+  ['a client', () => client],
+])('%s', (_name, caller) => {
+  const handle = (defaults = {}) => caller().contract(till, { key: network.adminKey('nmi'), ...defaults })
+
+  it('executes a keyed call once, whatever the order of its JSON keys', async () => {
+    const invoice = nextInvoice()
+    const options = keyed(invoice)
+    const receipts = await Promise.all([
+      handle().pay({ invoice, note: { a: 1, b: [{ c: 2, d: 3 }] } }, options),
+      handle().pay({ note: { b: [{ d: 3, c: 2 }], a: 1, e: undefined }, invoice }, options),
+      client.submit('till', 'pay', { note: { a: 1, b: [{ d: 3, c: 2 }] }, invoice }, options),
+    ])
+    expect(new Set(receipts.map(({ transaction }) => transaction)).size).toBe(1)
+    expect(await timesPaid(invoice)).toBe(1)
+  })
+
+  it('treats another key or no key as a new call, and keeps the key order of unkeyed calls', async () => {
+    const invoice = nextInvoice()
+    const options = keyed('a')
+    await handle().pay({ invoice }, options)
+    await handle().pay({ invoice }, { ...options, idempotencyKey: 'b' })
+    const { transaction } = await handle().pay({ note: { a: 1, b: [] }, invoice }, { validUntil: options.validUntil })
+    expect(await timesPaid(invoice)).toBe(3)
+    const { args, validUntilMs } = await client.content(transaction)
+    expect([Object.keys(args), validUntilMs]).toEqual([['note', 'invoice'], options.validUntil])
+  })
+
+  it.each([{ idempotencyKey: 'late' }, {}])('proves that an expired call never executed (%j)', async (options) => {
+    const invoice = nextInvoice()
+    const { timeMs } = await handle().pay({ invoice: nextInvoice() })
+    await expect.poll(() => Date.now()).toBeGreaterThan(timeMs + 50)
+    // The deadline is later than the newest block, so the idle network must produce another.
+    await expect(handle().pay({ invoice }, { ...options, validUntil: timeMs + 1 })).rejects.toMatchObject({
+      code: 'transaction/expired',
+      message: expect.stringMatching(/^transaction [0-9a-f]{64} never executed/),
+    })
+    expect(await timesPaid(invoice)).toBe(0)
+  })
+
+  it('leaves the outcome of a keyed call open if the replica refuses this attempt', async () => {
+    const { pay } = caller().contract({ ...till, name: 'missing' }, { key: network.adminKey('nmi') })
+    await expect(pay({ invoice: 'a' })).rejects.toMatchObject({ code: 'runtime/unknown-contract' })
+    await expect(pay({ invoice: 'a' }, keyed('a'))).rejects.toMatchObject({
+      code: 'transaction/outcome-unknown',
+      reportedCode: 'runtime/unknown-contract',
+      transaction: { id: expect.stringMatching(/^[0-9a-f]{64}$/) },
+    })
+  })
+
+  it.each([
+    ['a key without a deadline', { idempotencyKey: 'a' }, 'client/bad-arguments'],
+    ['an empty key', { idempotencyKey: '', validUntil: 1 }, 'client/bad-arguments'],
+    ['a long key', { idempotencyKey: 'a'.repeat(256), validUntil: 1 }, 'client/bad-arguments'],
+    ['a fractional deadline', { validUntil: 1.5 }, 'client/bad-arguments'],
+    ['a distant deadline', keyed('a', 86_400_000), 'transaction/valid-too-long'],
+    ['a negative timeout', { timeoutMs: -1 }, 'client/bad-arguments'],
+    ['an undefined signing key', { key: undefined }, 'client/no-identity'],
+    ['an aborted signal', { signal: AbortSignal.abort() }, 'client/cancelled'],
+    ['no time', { timeoutMs: 0 }, 'client/cancelled'],
+    ['a key and an aborted signal', { ...keyed('a'), signal: AbortSignal.abort() }, 'transaction/outcome-unknown'],
+  ])('does not execute a call with %s', async (_case, options, code) => {
+    const invoice = nextInvoice()
+    await expect(handle().pay({ invoice }, options)).rejects.toMatchObject({ code })
+    expect(await timesPaid(invoice)).toBe(0)
+  })
+
+  it('never sends a call that is cancelled while it is being signed', async () => {
+    const invoice = nextInvoice()
+    const { organization, signer } = network.adminKey('nmi')
+    const controller = new AbortController()
+    const sign = async (message) => {
+      await Promise.resolve()
+      controller.abort()
+      return signer.sign(message)
+    }
+    const options = { key: { organization, signer: { ...signer, sign } }, signal: controller.signal }
+    await expect(handle().pay({ invoice }, options)).rejects.toMatchObject({ code: 'client/cancelled' })
+    await handle().pay({ invoice })
+    expect(await timesPaid(invoice)).toBe(1)
+  })
+
+  it('cancels queries, and reports a height that is not reached in time', async () => {
+    const args = { invoice: 'a' }
+    await expect(handle({ signal: AbortSignal.abort() }).count(args)).rejects.toMatchObject({
+      code: 'client/cancelled',
+    })
+    await expect(handle().count(args, { minHeight: 1e9, timeoutMs: 20 })).rejects.toMatchObject({ code: 'read/behind' })
+  })
+
+  it('finds the outcome of a vouched, an unsent and an expired transaction', async () => {
+    const invoice = nextInvoice()
+    const vouched = await encode({ organization: 'nmi', client: 'embedded' }, invoice, Date.now() + 55_000)
+    const { height } = await network.nodes[0].outcome(vouched)
+    await handle().count({ invoice }, { minHeight: height, timeoutMs: 200_000 })
+    expect(await caller().outcome(vouched)).toMatchObject({ transaction: vouched.id, height })
+    const unsent = await encode(network.adminKey('nmi'), invoice, Date.now() + 55_000)
+    expect(await caller().outcome(unsent)).toMatchObject({ transaction: unsent.id })
+    expect(await caller().outcome(await encode(network.adminKey('nmi'), invoice, 1))).toBeUndefined()
+    expect(await timesPaid(invoice)).toBe(2)
+  })
+})
+
+it('reports an unknown outcome if a client cancels a call that it has sent', async () => {
+  const controller = new AbortController()
+  const cancelling = clientWith({
+    async fetch(url, init) {
+      const response = await fetch(url, init)
+      if (init.method === 'POST') controller.abort()
+      return response
+    },
+  })
+  const invoice = nextInvoice()
+  const error = await cancelling.submit('till', 'pay', { invoice }, { signal: controller.signal }).catch((it) => it)
+  expect(error.code).toBe('transaction/outcome-unknown')
+  expect(await client.outcome(error.transaction)).toMatchObject({ status: 'done' })
+  expect(await timesPaid(invoice)).toBe(1)
+})
+
+it("lists entries at the height of the client's last write with readYourWrites", async () => {
+  const urls = []
+  const recording = clientWith({
+    readYourWrites: true,
+    fetch(url, init) {
+      urls.push(new URL(url))
+      return fetch(url, init)
+    },
+  })
+  const { height } = await recording.submit('till', 'pay', { invoice: 'listed' })
+  expect(await recording.keys('till/paid/l')).toEqual(['till/paid/listed'])
+  expect(urls.at(-1).searchParams.get('minHeight')).toBe(`${height}`)
+})
