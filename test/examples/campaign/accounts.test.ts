@@ -11,7 +11,7 @@ import { temporaryFolder } from '../../cli/support.js'
 const run = promisify(execFile)
 const at = temporaryFolder()
 
-it('the accounts example continues after crashes with no row lost or doubled', async () => {
+it('the accounts example continues after crashes with no payment or row lost or doubled', async () => {
   writeFileSync(at('package.json'), '{ "type": "module" }')
   mkdirSync(at('node_modules'))
   symlinkSync(resolve('.'), at('node_modules', 'etalon'))
@@ -20,7 +20,7 @@ it('the accounts example continues after crashes with no row lost or doubled', a
   await run('node_modules/.bin/tsc', ['-p', 'examples/accounts', '--noCheck', '--outDir', at('dist')])
   const main = [at('dist', 'main.js'), at('data')]
 
-  for (const runsMs of [400, 1_300]) {
+  for (const runsMs of [0, 150, 400, 700, 1_300]) {
     const child = spawn(process.execPath, [...main, '1000000'], { stdio: ['ignore', 'pipe', 'inherit'] })
     onTestFinished(() => void child.kill('SIGKILL'))
     const closed = once(child, 'close')
@@ -34,9 +34,10 @@ it('the accounts example continues after crashes with no row lost or doubled', a
   const balances = [...stdout.matchAll(/(\d+) cents on the ledger, (-?\d+) in SQL/g)]
   expect(balances).toHaveLength(3)
   for (const [, onLedger, inSql] of balances) expect(inSql).toBe(onLedger)
-  // Each of the three runs has issued 10,000 cents.
   const instance = await DuckDBInstance.create(at('data', 'bank.duckdb'))
   onTestFinished(() => instance.closeSync())
   const sql = 'SELECT sum(cents)::INT, (count(*) - count(DISTINCT (call, account, cents)))::INT FROM entries'
-  expect((await (await instance.connect()).runAndReadAll(sql)).getRows()).toEqual([[30_000, 0]])
+  expect((await (await instance.connect()).runAndReadAll(sql)).getRows()).toEqual([[10_000, 0]])
+  const unrecorded = 'SELECT call FROM entries EXCEPT SELECT call FROM payments'
+  expect((await (await instance.connect()).runAndReadAll(unrecorded)).getRows()).toEqual([])
 })
