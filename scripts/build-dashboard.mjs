@@ -52,6 +52,16 @@ const withoutTableLists = {
   transform: (code, id) =>
     id.endsWith('/engine/table.ts') ? code.replace(/^ {2}async .*?^ {2}\}$/gms, '') : undefined,
 }
+/** The pages submit no transactions. */
+const withoutSubmitting = {
+  name: 'without-submitting',
+  enforce: 'pre',
+  transform(code, id) {
+    const without = (names) => code.replace(new RegExp(`^ {2}(?:${names}).*?^ {2}\\}$`, 'gms'), '')
+    if (id.endsWith('/client/submissions.ts')) return without('async |#send|#mayBeKept')
+    return id.endsWith('/client/client.ts') ? without('async #?(?:encode|submit|outcome|measure)|contract<') : undefined
+  },
+}
 /** The charts draw only straight lines. uPlot attaches its other shapes to its class, so they would stay. */
 const linearCharts = {
   name: 'linear-charts',
@@ -121,6 +131,7 @@ const common = {
     withoutChannels,
     withoutQuorums,
     withoutTableLists,
+    withoutSubmitting,
     linearCharts,
     pureTypebox,
     usedMessages(),
