@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, expect, it, vi } from 'vitest'
+import { EtalonClient } from '../../src/client/index.js'
 import { defineContract } from '../../src/contracts/index.js'
 import { type Network, startNetwork } from '../../src/index.js'
 import { silent } from '../support/in-process.js'
@@ -33,6 +34,11 @@ afterAll(() => network.stop())
 
 it.each<[string, (signal: AbortSignal) => Promise<unknown>]>([
   ['a node', (signal) => network.nodes[0].contract(stock).scan({}, { signal })],
+  [
+    'a client',
+    (signal) =>
+      new EtalonClient({ genesis: network.genesis, urls: [network.nodes[0].url] }).contract(stock).scan({}, { signal }),
+  ],
   [
     'HTTP',
     (signal) =>
