@@ -15,7 +15,7 @@ import { baseOf, type CoreState } from './state/index.js'
 /** How long to wait for responses beyond a quorum, in ms. Extra responses allow a false one to be discarded. */
 const ANSWERS_MS = 2_000
 /** A member may have lost its disk if it abstains for one of these reasons. */
-const FORGETFUL: readonly (Abstention | undefined)[] = ['lost', 'following', 'twin']
+const DISK_LOSS_REASONS: readonly (Abstention | undefined)[] = ['lost', 'following', 'twin']
 
 /**
  * Returns whether `reached` is in this view and more than two windows above `height`. By default it is the executed
@@ -118,7 +118,7 @@ export function onAnswer(state: CoreState, input: Extract<Input, { kind: 'status
   if (!abstaining.lacksBounds() || status.view !== options.view.id || !members.has(from) || from === options.self)
     return
   // A member that lost its own disk may report values that are too low, and several disks can fail in a row.
-  if (FORGETFUL.includes(status.abstention)) return
+  if (DISK_LOSS_REASONS.includes(status.abstention)) return
   const height = finality?.cid ?? 0
   if (status.final !== height && status.final !== baseOf(options)) return
   const answer = { height: status.final, requested: Math.max(status.requested, status.regency) }

@@ -96,7 +96,8 @@ function isKnown(state: CoreState, message: Accept | StopData): boolean {
   const { lost } = abstaining
   if (lost !== undefined && lost.bounds?.view !== options.view.id) return true
   const bounds = lost?.bounds
-  if (message.kind === 'stop-data') return message.regency <= Math.max(bounds?.regency ?? 0, givenUp(state))
+  if (message.kind === 'stop-data')
+    return message.regency <= Math.max(bounds?.regency ?? 0, highestPromisedRegency(state))
   return (
     message.height <= (bounds?.height ?? 0) + (bounds === undefined ? 0 : 2 * options.window) || isOwn(state, message)
   )
@@ -106,7 +107,7 @@ function isKnown(state: CoreState, message: Accept | StopData): boolean {
  * Returns the highest regency for which this replica may have sent STOPDATA. While it is still asking for its earlier
  * votes it sends none, so only the regency restored at startup counts.
  */
-function givenUp({ abstaining: { asking, begun }, regency }: CoreState): number {
+function highestPromisedRegency({ abstaining: { asking, begun }, regency }: CoreState): number {
   return asking === undefined ? Math.max(begun.regency, regency.number) : begun.regency
 }
 

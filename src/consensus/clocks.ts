@@ -1,6 +1,6 @@
 import { abstentionOf, needsRegency } from './abstention.js'
 import { codeTimeMs, isFullOfCode } from './code-cost.js'
-import { isDutyNeglected, unshownMs } from './duty.js'
+import { isDutyNeglected, unconfirmedMs } from './duty.js'
 import { isDisputed } from './header-conflict.js'
 import { eligibleDigest, windowTop } from './instances.js'
 import type { RequestCause } from './interface.js'
@@ -83,7 +83,7 @@ function lowestOpen(state: CoreState): number | undefined {
 }
 
 /** Updates the clocks. Called with every tick. */
-export function windClocks(state: CoreState): void {
+export function updateClocks(state: CoreState): void {
   const { time, watch } = state
   watch.wind(isLeadersTurn(state), lowestOpen(state), time.patienceMs)
   watch.judge(isLate(state), time.patienceMs)
@@ -98,13 +98,13 @@ export function causeToStop(state: CoreState): Exclude<RequestCause, 'join'> | u
   const { patienceMs } = state.time
   const { phaseSinceMs } = state.regency
   if (state.regency.phase === 'syncing') return patienceMs - phaseSinceMs >= syncTimeoutMs(state) ? 'sync' : undefined
-  const cause = clockThatRanOut(state)
+  const cause = expiredClock(state)
   // If replicas compute different headers, a new leader could not finalize this height or any later one either (rule
   // N8).
   return cause !== undefined && cause !== 'turn' && doHeadersDiffer(state) ? undefined : cause
 }
 
-function clockThatRanOut(state: CoreState): 'turn' | 'finish' | 'duty' | 'pace' | 'hand-over' | undefined {
+function expiredClock(state: CoreState): 'turn' | 'finish' | 'duty' | 'pace' | 'hand-over' | undefined {
   const { finish, turnSinceMs } = state.watch
   const { patienceMs } = state.time
   const codeMs = finish === undefined ? 0 : codeTimeMs(state, finish.height)
@@ -115,7 +115,7 @@ function clockThatRanOut(state: CoreState): 'turn' | 'finish' | 'duty' | 'pace' 
   if (isTooSlow(state)) return 'pace'
   // Allow one extra status period, because the leader confirms a batch only in its next status.
   const toldMs = finishTimeoutMs(state) + state.options.timings.statusMs
-  return unshownMs(state) >= toldMs ? 'hand-over' : undefined
+  return unconfirmedMs(state) >= toldMs ? 'hand-over' : undefined
 }
 
 /** Returns whether replicas disagree about the header of the next height, so that it cannot become final. */

@@ -48,16 +48,16 @@ export function isDutyNeglected({ options, quorum, time, watch }: CoreState): bo
 /**
  * Tracks the lanes whose next batch this replica holds but the leader has not confirmed in its status, despite resends.
  */
-export function noteUnshown(state: CoreState): void {
+export function noteUnconfirmed(state: CoreState): void {
   if (leads(state) || state.regency.phase !== 'normal') return
   const shows = new Set(shown(state).map(({ lane }) => lane))
   const held = state.pool.lanes().filter((lane) => state.pool.next(lane, headOf(state, lane)) !== undefined)
-  state.watch.noteUnshown(
+  state.watch.noteUnconfirmed(
     held.filter((lane) => !shows.has(lane)),
     state.time.patienceMs,
   )
 }
 
 /** Returns the longest time that any lane has waited for the leader to confirm its next batch, in ms. */
-export const unshownMs = ({ time, watch }: CoreState): number =>
-  Math.max(0, ...[...watch.unshown.values()].map((sinceMs) => time.patienceMs - sinceMs))
+export const unconfirmedMs = ({ time, watch }: CoreState): number =>
+  Math.max(0, ...[...watch.unconfirmed.values()].map((sinceMs) => time.patienceMs - sinceMs))

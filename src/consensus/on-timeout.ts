@@ -1,8 +1,8 @@
 import { abstainsUntil, abstentionOf, concludeAnswers, mayPromise, requestedRegency } from './abstention.js'
 import { askOthers } from './asking.js'
 import { fetchBlocks } from './catch-up.js'
-import { finishTimeoutMs, resendAfterMs, windClocks } from './clocks.js'
-import { noteUnshown } from './duty.js'
+import { finishTimeoutMs, resendAfterMs, updateClocks } from './clocks.js'
+import { noteUnconfirmed } from './duty.js'
 import { fetchMissing } from './fetch-missing.js'
 import { dropDead, handOver } from './hand-over.js'
 import type { Effect, Timer } from './interface.js'
@@ -48,8 +48,8 @@ function onProposeTimeout(state: CoreState, out: Effect[]): void {
 function onTick(state: CoreState, out: Effect[]): void {
   const { tickMs, statusMs } = periods(state)
   out.push({ kind: 'set-timer', timer: 'tick', afterMs: tickMs })
-  windClocks(state)
-  noteUnshown(state)
+  updateClocks(state)
+  noteUnconfirmed(state)
   askOthers(state, out)
   concludeAnswers(state, out)
   reviewRequest(state, out)

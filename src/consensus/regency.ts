@@ -115,9 +115,9 @@ function joinable(state: CoreState): Regency {
  */
 function grant(state: CoreState, { sender, message }: Signed<Stop>): void {
   const status = state.peers.statuses.get(sender)
-  const isLevel =
+  const isCaughtUp =
     status?.abstention === 'lost' && status.abstainsUntil > 0 && status.abstainsUntil < state.heights.final
-  if (message.reason !== 'barred' || !isLevel || !hasHadItsTurn(state)) return
+  if (message.reason !== 'barred' || !isCaughtUp || !hasServedMinimumTerm(state)) return
   if (sinceGrantMs(state, sender) >= GRANT_AGAIN_MS) state.requests.grant(sender, state.time.nowMs)
 }
 
@@ -125,13 +125,13 @@ const sinceGrantMs = ({ requests, time }: CoreState, replica: ReplicaId): number
   time.nowMs - (requests.grantedMs.get(replica) ?? Number.NEGATIVE_INFINITY)
 
 const isGranted = (state: CoreState, { sender }: Signed<Stop>): boolean =>
-  hasHadItsTurn(state) && sinceGrantMs(state, sender) < GRANTED_MS
+  hasServedMinimumTerm(state) && sinceGrantMs(state, sender) < GRANTED_MS
 
 /**
  * Returns whether the current leader has served for at least `GRANTED_MS`. Grants apply only after that. Otherwise a
  * liar could skip every correct leader, using one grant or several members' grants in turn.
  */
-const hasHadItsTurn = ({ regency, time }: CoreState): boolean =>
+const hasServedMinimumTerm = ({ regency, time }: CoreState): boolean =>
   regency.phase === 'normal' && time.patienceMs - regency.phaseSinceMs >= GRANTED_MS
 
 const descending = (stops: readonly Signed<Stop>[]): readonly Regency[] =>

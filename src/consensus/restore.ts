@@ -13,7 +13,7 @@ import { Instances } from './state/instances.js'
 import { Links } from './state/links.js'
 import { Peers } from './state/peers.js'
 import { Proposer } from './state/proposer.js'
-import { type Mark, RegencyInForce } from './state/regency.js'
+import { CurrentRegency, type Mark } from './state/regency.js'
 import { Requests } from './state/requests.js'
 import { Standings } from './state/standings.js'
 import { Time } from './state/time.js'
@@ -41,7 +41,7 @@ export function restore(options: CoreOptions, restored: Restored): CoreState {
     members: new Set(options.view.replicas.map(({ id }) => id)),
     time: new Time(),
     heights,
-    regency: new RegencyInForce(regency, baseOf(options), mark),
+    regency: new CurrentRegency(regency, baseOf(options), mark),
     instances,
     abstaining: new Abstaining(begun, barredIn, lostIn(options, records), asks),
     proposer: new Proposer(Math.max(height, mark?.proposed ?? 0) + 1),

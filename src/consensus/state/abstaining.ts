@@ -12,7 +12,7 @@ export interface Answer {
 }
 
 /** What the ledger and the log showed about this replica's votes at startup. */
-export interface Begun {
+export interface VotesAtStartup {
   /** Height of the ledger. */
   readonly height: Height
   /** Highest regency in the log or in the certificate at the tip. This replica may have sent STOPDATA up to it. */
@@ -40,7 +40,7 @@ export interface Lost {
  * - The replica never asks for its earlier votes while it is waiting for lost-disk bounds.
  */
 export class Abstaining {
-  readonly begun: Begun
+  readonly begun: VotesAtStartup
   /** After a crash: the regency in which this replica may have sent votes that it did not log. */
   readonly barredIn: Regency | undefined
   /**
@@ -61,7 +61,7 @@ export class Abstaining {
   twin = false
 
   /** @param asks whether to ask the others for earlier votes */
-  constructor(begun: Begun, barredIn: Regency | undefined, lost: Lost | undefined, asks: boolean) {
+  constructor(begun: VotesAtStartup, barredIn: Regency | undefined, lost: Lost | undefined, asks: boolean) {
     this.begun = begun
     this.barredIn = barredIn
     this.lost = lost
@@ -129,8 +129,8 @@ export class Abstaining {
     this.reportedChange = header
   }
 
-  audit(inForce: Regency): void {
-    assert((this.barredIn ?? 0) <= inForce, 'no bar is ahead of the regency')
+  audit(currentRegency: Regency): void {
+    assert((this.barredIn ?? 0) <= currentRegency, 'no bar is ahead of the regency')
     assert(this.barHeight === undefined || this.barredIn !== undefined, 'only a bar has a height')
     assert(this.answers.size === 0 || this.lacksBounds(), 'answers are kept only while a bound is missing')
     assert(this.asking === undefined || !this.#lacksLostBounds(), 'a replica with a lost disk has no votes to compare')

@@ -9,7 +9,7 @@ import type { Instances } from './instances.js'
 import type { Links } from './links.js'
 import type { Peers } from './peers.js'
 import type { Proposer } from './proposer.js'
-import type { RegencyInForce } from './regency.js'
+import type { CurrentRegency } from './regency.js'
 import type { Requests } from './requests.js'
 import type { Shared } from './shared.js'
 import type { Standings } from './standings.js'
@@ -31,7 +31,7 @@ export interface CoreState {
   readonly time: Shared<Time>
   // State that safety depends on.
   readonly heights: Shared<Heights>
-  readonly regency: Shared<RegencyInForce>
+  readonly regency: Shared<CurrentRegency>
   readonly instances: Instances
   readonly abstaining: Shared<Abstaining>
   readonly proposer: Shared<Proposer>

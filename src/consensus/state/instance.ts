@@ -168,10 +168,10 @@ export class OpenInstance {
     this.resends += 1
   }
 
-  audit(inForce: Regency, quorum: Quorum): void {
+  audit(currentRegency: Regency, quorum: Quorum): void {
     const { executed, lock, ownAccept, ownWrite } = this
     for (const vote of [ownWrite, ownAccept, lock]) {
-      assert((vote?.regency ?? 0) <= inForce, 'no vote or lock is ahead of the regency')
+      assert((vote?.regency ?? 0) <= currentRegency, 'no vote or lock is ahead of the regency')
     }
     for (const proof of [lock, this.certificate]) {
       assert(proof === undefined || proof.signatures.length >= quorum.votes, 'a certificate has a quorum of votes')

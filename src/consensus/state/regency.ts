@@ -38,7 +38,7 @@ const nothingAbove = (base: Height): Binding => ({ base, top: base, digests: new
  * - `stopData` holds no message for an older regency.
  * - `mark` is cleared as soon as a regency is logged (rule D4).
  */
-export class RegencyInForce {
+export class CurrentRegency {
   number: Regency
   phase: Phase
   /** When the current phase began, on the patience clock. */

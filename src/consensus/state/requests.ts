@@ -74,9 +74,9 @@ export class Requests {
     this.grantedMs.set(replica, nowMs)
   }
 
-  audit(inForce: Regency, members: ReadonlySet<ReplicaId>): void {
+  audit(currentRegency: Regency, members: ReadonlySet<ReplicaId>): void {
     const { own } = this
-    assert(own === undefined || own.regency > inForce, 'a request ends with its regency')
+    assert(own === undefined || own.regency > currentRegency, 'a request ends with its regency')
     assert(own === undefined || own.regency <= this.highest, 'a request is sent at once')
     for (const sender of this.heard.keys()) assert(members.has(sender), 'only STOPs of members are kept')
   }

@@ -32,7 +32,7 @@ export class LeaderWatch {
   finish: { readonly height: Height; readonly sinceMs: number } | undefined
   readonly duties = new Map<ReplicaId, Duty>()
   /** For each lane, since when this replica has held a next batch that is missing from the leader's status. */
-  readonly unshown = new Map<ReplicaId, number>()
+  readonly unconfirmed = new Map<ReplicaId, number>()
   /** Accumulated lateness of the leader, in ms. */
   lateMs = 0
   /**
@@ -62,7 +62,7 @@ export class LeaderWatch {
     this.turnSinceMs = undefined
     this.finish = undefined
     this.duties.clear()
-    this.unshown.clear()
+    this.unconfirmed.clear()
   }
 
   hear(member: ReplicaId): void {
@@ -123,7 +123,7 @@ export class LeaderWatch {
 
   endDuty(lane: ReplicaId): void {
     this.duties.delete(lane)
-    this.unshown.delete(lane)
+    this.unconfirmed.delete(lane)
   }
 
   /** Counts a missed proposal for each lane that has been waiting for at least the grace period. */
@@ -134,16 +134,17 @@ export class LeaderWatch {
   }
 
   /** @param lanes all lanes whose next batch this replica holds and the leader does not report */
-  noteUnshown(lanes: readonly ReplicaId[], patienceMs: number): void {
-    for (const lane of this.unshown.keys()) if (!lanes.includes(lane)) this.unshown.delete(lane)
-    for (const lane of lanes) if (!this.unshown.has(lane)) this.unshown.set(lane, patienceMs)
+  noteUnconfirmed(lanes: readonly ReplicaId[], patienceMs: number): void {
+    for (const lane of this.unconfirmed.keys()) if (!lanes.includes(lane)) this.unconfirmed.delete(lane)
+    for (const lane of lanes) if (!this.unconfirmed.has(lane)) this.unconfirmed.set(lane, patienceMs)
   }
 
   audit(isSyncing: boolean): void {
     for (const scale of [this.paceScale, this.timeoutScale])
       assert(scale >= 1 && scale <= SCALE_MAX, 'scales are bounded')
     assert(this.lateMs >= 0, 'lateness is not negative')
-    const runs = this.turnSinceMs !== undefined || this.finish !== undefined || this.duties.size + this.unshown.size > 0
+    const runs =
+      this.turnSinceMs !== undefined || this.finish !== undefined || this.duties.size + this.unconfirmed.size > 0
     assert(!runs || !isSyncing, 'no clock runs against a leader before its SYNC')
   }
 }

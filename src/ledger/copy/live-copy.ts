@@ -23,7 +23,7 @@ interface HeldFile {
 }
 
 /** A consistent snapshot of a database's files: its manifest, its logs, and the tables not copied yet. */
-interface Moment {
+interface FileSnapshot {
   readonly manifest: LevelManifest
   readonly files: readonly HeldFile[]
 }
@@ -124,7 +124,7 @@ class DatabaseCopy {
    * meanwhile. LevelDB deletes a file only after recording that in the manifest, so an unchanged manifest means that
    * none was missed.
    */
-  hold(): Moment | undefined {
+  hold(): FileSnapshot | undefined {
     const manifest = this.#manifest()
     if (manifest === undefined) return undefined
     const lacking = this.#lacking(manifest)
@@ -136,7 +136,7 @@ class DatabaseCopy {
     return { manifest, files: [...tables.flatMap((table) => table ?? []), ...logs] }
   }
 
-  finish({ manifest, files }: Moment): void {
+  finish({ manifest, files }: FileSnapshot): void {
     for (const name of this.#copied) if (!manifest.tables.has(name)) rmSync(join(this.#to, name))
     for (const file of files) this.#copy(file)
     writeNewSynced(join(this.#to, manifest.name), manifest.bytes)

@@ -10,19 +10,19 @@ export type Pages = ReadonlyMap<string, StatePage | undefined>
 
 type Entry = readonly [path: string, page: StatePage | undefined]
 /**
- * The upper pages, indexed by `placeOf`. This is an array because every write copies it, which would be much slower for
+ * The upper pages, indexed by `pageIndexOf`. This is an array because every write copies it, which would be much slower for
  * a map.
  */
 type Entries = readonly (Entry | undefined)[]
 
 /** Maps an upper page's path to a unique index. */
-const placeOf = (path: string): number => Number.parseInt(`1${path}`, 16)
+const pageIndexOf = (path: string): number => Number.parseInt(`1${path}`, 16)
 
-const NO_ENTRIES: Entries = new Array(placeOf('fff') + 1).fill(undefined)
+const NO_ENTRIES: Entries = new Array(pageIndexOf('fff') + 1).fill(undefined)
 
 function withEntries(entries: Entries, changed: Iterable<Entry>): Entries {
   const copy = entries.slice()
-  for (const entry of changed) copy[placeOf(entry[0])] = entry
+  for (const entry of changed) copy[pageIndexOf(entry[0])] = entry
   return copy
 }
 
@@ -107,7 +107,7 @@ export class PageJournal {
    * @param reader the database at this journal's tip
    */
   load(reader: RowReader, path: string): Uint8Array | undefined {
-    const entry = isUpperPage(path) ? this.#entries[placeOf(path)] : undefined
+    const entry = isUpperPage(path) ? this.#entries[pageIndexOf(path)] : undefined
     return entry === undefined ? readRow(reader, treeKey(path)) : entry[1]?.encode()
   }
 

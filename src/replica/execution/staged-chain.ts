@@ -19,7 +19,7 @@ import type { BatchStore } from '../intake/batch-store.js'
 import type { Ingress } from '../intake/ingress.js'
 import type { DiskWatchdog } from '../maintenance/disk-watchdog.js'
 import type { Measures } from '../ordering/measures.js'
-import { otherContracts } from '../status/problem-text.js'
+import { otherContractsError } from '../status/problem-text.js'
 import type { CarriedBlock, CarriedRun, CarriedSegment } from '../transfer/block-transfer.js'
 import type { ExecutedBlock } from './block-difference.js'
 import { pausedError } from './dedup-window.js'
@@ -295,7 +295,7 @@ export class Chain {
         // The genesis header commits to the contract set, so a certified block 1 with a different parent means that the
         // network started with other contracts.
         if (first?.height === 1 && this.#modules.ingress.finality(carried) !== undefined)
-          throw otherContracts(first.contracts)
+          throw otherContractsError(first.contracts)
         return await this.#checkFork(segment)
       }
       const certificate = this.#modules.ingress.finality(carried)

@@ -30,7 +30,7 @@ const RUN_BLOCKS = 256
  * - A block is executed only after a certificate has proven it final, and kept only if its header matches.
  * - `#changes` and `#executed` reflect exactly the blocks in `#run`.
  */
-export class ImportAbove {
+export class ForwardImporter {
   readonly #context: ReplicaContext
   readonly #modules: ImportModules & { readonly runtime: Runtime }
   readonly #window: DedupWindow

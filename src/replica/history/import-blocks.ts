@@ -4,7 +4,7 @@ import { chainProblem } from '../../protocol/chain/index.js'
 import { difference, type Height, type HeightRanges, nextHeight } from '../../protocol/types/index.js'
 import type { ReplicaContext, ReplicaModules } from '../context.js'
 import { Ingress } from '../intake/ingress.js'
-import { ImportAbove } from './import-above.js'
+import { ForwardImporter } from './import-above.js'
 import { importBelow } from './import-below.js'
 import { importRepairs } from './import-repairs.js'
 import {
@@ -39,7 +39,7 @@ export async function importBlocks(
   // The operator evidently wants these blocks, so lower the pruning floor and let backfill close any gaps above them.
   const lowest: Height = nextHeight(difference(ledger.held(), before), 1)
   if (lowest < ledger.floor()) await ledger.setFloor(lowest)
-  await new ImportAbove(context, modules).run()
+  await new ForwardImporter(context, modules).run()
   if (invalid !== undefined) throw invalidSource(`block ${invalid}`)
   const base = missedRecovery(modules)?.sealed.header.height ?? Infinity
   const { height } = source.tip().header
@@ -57,7 +57,7 @@ export async function importBlocks(
  */
 function refuseFork(modules: ImportModules): void {
   const { ingress, ledger, source } = modules
-  // Compare no higher than a recovery's base. Above it, this ledger may be the abandoned branch, which `ImportAbove`
+  // Compare no higher than a recovery's base. Above it, this ledger may be the abandoned branch, which `ForwardImporter`
   // detects.
   const bases = source
     .recoveries()

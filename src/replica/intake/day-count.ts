@@ -14,7 +14,7 @@ interface SavedDay {
   readonly bytes: Readonly<Record<string, number>>
 }
 
-const NOTHING: ReadonlyMap<string, number> = new Map()
+const NO_USAGE: ReadonlyMap<string, number> = new Map()
 
 /**
  * Counts the bytes that each organization has added during the UTC day of the newest block.
@@ -51,7 +51,7 @@ export class DayCount {
    * reset the counts at midnight.
    */
   on(nowMs: TimeMs): ReadonlyMap<string, number> {
-    return endOfDay(nowMs) === this.#endMs ? this.#bytes : NOTHING
+    return endOfDay(nowMs) === this.#endMs ? this.#bytes : NO_USAGE
   }
 
   saved(): SavedDay {

@@ -26,7 +26,7 @@ export class Housekeeping {
 
   start(): void {
     this.#every(SWEEP_MS, () => this.#sweep())
-    this.#every(MAINTENANCE_MS, () => this.#careForLedger())
+    this.#every(MAINTENANCE_MS, () => this.#maintainLedger())
   }
 
   stop(): void {
@@ -116,7 +116,7 @@ export class Housekeeping {
     else comparison.ask()
   }
 
-  #careForLedger(): void {
+  #maintainLedger(): void {
     const { backfill, chain, download, health, observing, pacer, pruning, repair, scrub, speeds, transfer } =
       this.#parts
     pacer.tick()

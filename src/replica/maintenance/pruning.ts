@@ -14,7 +14,7 @@ const PRUNE_STEP_BLOCKS_MAX = 1_000
 /** A step takes this share of the backlog, so that pruning outruns new blocks after waiting for a full replica. */
 const PRUNE_STEP_SHARE = 0.01
 /** Number of times in a row that a step may be postponed while blocks wait for execution. */
-const PUT_OFF_MAX = 20
+const POSTPONEMENTS_MAX = 20
 
 export interface PruningModules extends Pick<ReplicaModules, 'clock' | 'counters' | 'ledger'> {
   readonly pruneWait: Pick<PruneWait, 'limit' | 'save'>
@@ -35,7 +35,7 @@ export class Pruning {
   readonly #retainBlocks: number | undefined
   readonly #careMs: number
   #steppedMs = Number.NEGATIVE_INFINITY
-  #putOff = 0
+  #postponements = 0
   #running: Promise<void> | undefined
 
   constructor(
@@ -52,12 +52,12 @@ export class Pruning {
   /** @param busy whether blocks wait for execution */
   tick(busy: boolean): void {
     if (this.#running !== undefined) return
-    this.#putOff = busy ? this.#putOff + 1 : 0
-    if (busy && this.#putOff < PUT_OFF_MAX) return
+    this.#postponements = busy ? this.#postponements + 1 : 0
+    if (busy && this.#postponements < POSTPONEMENTS_MAX) return
     const nowMs = this.#modules.clock.monotonicMs()
     if (nowMs - this.#steppedMs < this.#careMs) return
     this.#steppedMs = nowMs
-    this.#putOff = 0
+    this.#postponements = 0
     this.#running = this.#prune()
       .catch((error: unknown) => {
         // A damaged header only delays pruning until it is repaired.

@@ -57,7 +57,7 @@ export class Readiness {
     const { header, hash } = ledger.tip()
     const key = this.#candidates(replica).find((one) => keys.signer(one.replica.consensusKey))?.replica.consensusKey
     const signer = key === undefined ? undefined : keys.signer(key)
-    if (key === undefined || signer === undefined || header.height === 0 || !this.#isLevel()) return undefined
+    if (key === undefined || signer === undefined || header.height === 0 || !this.#isCaughtUp()) return undefined
     // A candidate that lost its disk would raise the quorum size without being able to vote. Rotating an existing
     // member's key has no such effect.
     if (cores.isLostCandidate) return undefined
@@ -99,7 +99,7 @@ export class Readiness {
    * Returns whether this replica is caught up: it is in the newest known view, has heard from a member, and at most f
    * members (who may be lying) claim to be a view or more than a window ahead.
    */
-  #isLevel(): boolean {
+  #isCaughtUp(): boolean {
     const { chain, peers } = this.#modules
     const { genesis, self, views } = this.#context
     const { id: view, replicas } = views.current.view

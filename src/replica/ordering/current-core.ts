@@ -21,7 +21,7 @@ import type { RestoredLog } from './restored-log.js'
 /** Maximum number of batches kept per lane, as a multiple of the number that a correct author has pending. */
 const LANE_BATCHES_MAX_FACTOR = 2
 const VOTES_LOST: WalRecord = { kind: 'lost' }
-const NOTHING: readonly Effect[] = []
+const NO_EFFECTS: readonly Effect[] = []
 
 type Modules = Pick<ReplicaModules, 'clock' | 'counters' | 'keys' | 'ledger' | 'logger' | 'wal'>
 
@@ -157,7 +157,7 @@ export class CurrentCore {
   }
 
   step(input: Input): readonly Effect[] {
-    return this.#changing !== undefined ? NOTHING : this.#core.step(input, this.now())
+    return this.#changing !== undefined ? NO_EFFECTS : this.#core.step(input, this.now())
   }
 
   /** Stops passing inputs to the core until `renew` completes. */

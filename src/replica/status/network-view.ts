@@ -84,7 +84,7 @@ function adviceOf({ voting, needed, silent, quorum }: NetworkView, own: OwnState
     return difference === undefined ? text : `${text} ${differenceText(difference)}`
   }
   if (quorum === 'present' || (quorum === 'forming' && own.isStarting === true)) return undefined
-  const fact = `${voting} of ${needed} needed replicas can vote; ${whoAbstains(silent)}.`
+  const fact = `${voting} of ${needed} needed replicas can vote; ${nonVotersText(silent)}.`
   if (quorum === 'forming') return `${fact} Start the missing replicas and check that they can reach each other.`
   return `${fact} This will not resolve itself: bring back a surviving data folder, or have the organizations sign a statement that starts a new view: etalon recovery (docs/how-to/back-up-and-recover.md).`
 }
@@ -93,7 +93,7 @@ function adviceOf({ voting, needed, silent, quorum }: NetworkView, own: OwnState
  * Lists the members that are not voting. Unreachable ones are shown as missing rather than abstaining, since they may
  * simply be stopped.
  */
-function whoAbstains(members: readonly AbstainingMember[]): string {
+function nonVotersText(members: readonly AbstainingMember[]): string {
   const missing = members.filter(({ why }) => why === 'away').map(({ organization }) => organization)
   const others = members.filter(({ why }) => why !== 'away').map(({ organization, why }) => `${organization} (${why})`)
   const groups = [

@@ -43,7 +43,7 @@ export class Observing {
   readonly #peerId: string
   readonly #options: ReplicaOptions['observer']
   /** When this replica last had every block that the voters reported, on the monotonic clock. */
-  #levelMs = Number.NEGATIVE_INFINITY
+  #caughtUpMs = Number.NEGATIVE_INFINITY
 
   constructor(context: ReplicaContext, modules: ObservingModules, { peerId = '', observer }: ReplicaOptions) {
     this.#context = context
@@ -115,13 +115,13 @@ export class Observing {
     if (confirmed === undefined) return undefined
     const nowMs = clock.monotonicMs()
     if (chain.final >= confirmed) {
-      this.#levelMs = nowMs
+      this.#caughtUpMs = nowMs
       return 0
     }
     // Take the smaller of two upper bounds. The time since this replica was last caught up overestimates the lag under
     // constant load, and the age of its newest block does so after an idle period.
     const ageMs = clocks.networkMs() - ledger.tip().header.timeMs
-    return Math.max(0, Math.round(Math.min(nowMs - this.#levelMs, ageMs)))
+    return Math.max(0, Math.round(Math.min(nowMs - this.#caughtUpMs, ageMs)))
   }
 
   /** Whether a vote has disconnected this replica. */

@@ -32,7 +32,7 @@ export function changedError({ height, accepted, executed, supporters, needed }:
 }
 
 /** Returns the error for a certified block 1 that does not extend the local genesis header. */
-export function otherContracts(contractSet: Digest): EtalonError {
+export function otherContractsError(contractSet: Digest): EtalonError {
   return new EtalonError(
     'replica/other-contracts',
     `the first block of the network names the contract set ${contractSet}`,

@@ -35,7 +35,7 @@ const AVOID_MS = 10_000
 /** Time for which a peer is not asked at all after a useless reply, in ms. */
 const PAUSE_MS = 1_000
 /** Interval between requests during a snapshot transfer, which will probably make the blocks unnecessary, in ms. */
-const BESIDE_SNAPSHOT_MS = 5_000
+const DURING_SNAPSHOT_MS = 5_000
 /**
  * Minimum ratio of a request's length to its expected overlap with the next request. This limits duplicate downloads.
  */
@@ -115,7 +115,7 @@ export class BlockDownload {
     const reliable = sources.filter((source) => !this.#isAvoided(source) && this.#offers(source))
     const choices = reliable.length > 0 ? reliable : sources
     for (const source of choices.sort((a, b) => a.turn - b.turn)) {
-      if (transfer.height !== undefined && nowMs - this.#askedMs < BESIDE_SNAPSHOT_MS) return
+      if (transfer.height !== undefined && nowMs - this.#askedMs < DURING_SNAPSHOT_MS) return
       const { request, pausedUntilMs } = source
       const isFree = request === undefined || (request.isLate && speeds.isLost(request.pull))
       if (!isFree || nowMs < pausedUntilMs) continue

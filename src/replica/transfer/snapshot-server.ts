@@ -24,7 +24,7 @@ interface Served {
   readonly manifest: () => Promise<Uint8Array>
 }
 
-const NOTHING = { manifest: new Uint8Array(), chunks: [], blocks: [] } as const
+const EMPTY_REPLY = { manifest: new Uint8Array(), chunks: [], blocks: [] } as const
 
 /**
  * Takes periodic snapshots, and serves their manifests, chunks and blocks to peers.
@@ -126,7 +126,7 @@ export class SnapshotServer {
     } catch (error) {
       // The snapshot was dropped during the read, or a row is damaged. Other peers have it.
       this.#logger.warn({ height: request.height, problem: String(error) }, 'reading part of a snapshot failed')
-      return { height: request.height, ...NOTHING }
+      return { height: request.height, ...EMPTY_REPLY }
     } finally {
       this.#answers -= 1
     }
@@ -139,14 +139,14 @@ export class SnapshotServer {
         toHeight > this.#ledger.tip().header.height
           ? []
           : (this.#ledger.whole(toHeight)?.receipts.slice(fromReceipt - 1) ?? [])
-      return { height, ...NOTHING, blocks: rest.length === 0 ? [] : [receiptsPart(rest, this.#answerBytesMax)] }
+      return { height, ...EMPTY_REPLY, blocks: rest.length === 0 ? [] : [receiptsPart(rest, this.#answerBytesMax)] }
     }
-    if (fromHeight > 0) return { height, ...NOTHING, blocks: this.#blocks(fromHeight, toHeight, bytesMax) }
+    if (fromHeight > 0) return { height, ...EMPTY_REPLY, blocks: this.#blocks(fromHeight, toHeight, bytesMax) }
     const served = this.#find(height)
-    if (served === undefined) return { height, ...NOTHING }
+    if (served === undefined) return { height, ...EMPTY_REPLY }
     const own = served.snapshot.sealed.header.height
-    if (request.manifest) return { height: own, ...NOTHING, manifest: await served.manifest() }
-    return { height, ...NOTHING, chunks: await this.#chunks(served.snapshot, request.chunks, bytesMax) }
+    if (request.manifest) return { height: own, ...EMPTY_REPLY, manifest: await served.manifest() }
+    return { height, ...EMPTY_REPLY, chunks: await this.#chunks(served.snapshot, request.chunks, bytesMax) }
   }
 
   #find(height: Height): Served | undefined {
