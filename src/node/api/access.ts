@@ -13,16 +13,17 @@ import { RequestCounts } from './request-counts.js'
  */
 export const REQUESTS_PER_SECOND_MAX = 2_000
 
-/** Limits the requests of each client, and the web pages that may use the API. */
+/** Sets up per-client rate limiting and CORS. */
 export async function registerAccess(app: FastifyInstance, options: ApiOptions, modules: ApiModules): Promise<void> {
   const { origins = [], requestsPerSecond = REQUESTS_PER_SECOND_MAX } = options
-  // Without this, browsers let no page of another site read an answer.
+  // Without CORS headers, browsers do not let pages from other origins read a response.
   if (origins.length > 0)
     await app.register(cors, { origin: [...origins], exposedHeaders: ['retry-after', STALE_HEADER] })
   await app.register(rateLimit, {
     timeWindow: 1_000,
     store: RequestCounts,
-    // A supervisor would restart a replica whose clients have used up the limit of its address.
+    // Exempt health probes, or a supervisor would restart the replica whenever clients at its address used up the
+    // limit.
     allowList: (request) => PROBES.includes(request.routeOptions.url ?? ''),
     max: (request) => modules.quotaOf?.(clientNamed(modules, request.headers.authorization) ?? '') ?? requestsPerSecond,
     keyGenerator: (request) => clientNamed(modules, request.headers.authorization) ?? `address ${request.ip}`,

@@ -21,8 +21,8 @@ export class AddressQuota {
   }
 
   /**
-   * Returns whether the amount is available. Every amount that was taken must be returned.
-   * @param isShared the address stands for many clients, so it may use more than half
+   * Reserves an amount if it is available, and returns whether it was. The caller must `release` it later.
+   * @param isShared whether many clients share the address, in which case it may use more than half
    */
   take(address: string, amount: number, isShared = false): boolean {
     if (!(isShared || this.hasShareLeft(address, amount)) || this.#total + amount > this.#max) return false

@@ -6,7 +6,7 @@ import { ProblemError } from './problems.js'
 import { requireReader } from './readers.js'
 import type { AttestationAnswer } from './responses.js'
 
-/** The salt, followed by the raw data. */
+/** Maximum size of a request body, which is the salt followed by the raw data. */
 const BODY_BYTES_MAX = SALT_BYTES + RAW_DATA_BYTES_MAX
 
 interface Route {
@@ -33,7 +33,10 @@ const schema = {
   }),
 }
 
-/** A member signs the path. It names the replica and the hash of the body, so the signature is useless for any other. */
+/**
+ * Registers the attestation route. The member signs the URL, which contains the replica's id and the body's hash, so
+ * the signature cannot be reused for another replica or body.
+ */
 export function attestationRoutes(app: FastifyInstance, modules: RouteModules): void {
   const { context } = modules
   const senders = new WeakMap<FastifyRequest, string>()
@@ -47,7 +50,7 @@ export function attestationRoutes(app: FastifyInstance, modules: RouteModules): 
     {
       bodyLimit: BODY_BYTES_MAX,
       schema,
-      // Strangers, and members that have too much open, are turned away before their body is read.
+      // Reject unauthenticated callers, and members with too many pending requests, before reading the body.
       async preParsing(request, reply) {
         const organization = await requireReader(modules, request)
         const bytes = Math.min(Number(request.headers['content-length'] ?? BODY_BYTES_MAX), BODY_BYTES_MAX)

@@ -23,8 +23,8 @@ export const REQUEST_MS_MAX = 30_000
 const BUSY_RETRY_MS = 1_000
 
 /**
- * Closes connections above the bound, so that the ledger and the peers always have file descriptors left.
- * @returns a function that closes all connections, also later ones
+ * Caps the number of client connections, so that the ledger and the peer links always have file descriptors left.
+ * @returns a function that closes all current and future connections
  */
 export function boundConnections(server: Server, connectionsMax: number, proxies: TrustedProxies): () => void {
   const quota = new AddressQuota(connectionsMax)
@@ -35,7 +35,7 @@ export function boundConnections(server: Server, connectionsMax: number, proxies
     const isAdmitted = !isClosed && quota.take(address, 1, proxies.includes(address))
     if (!isAdmitted) {
       socket.destroy()
-      // Clients that keep a connection for later requests make room for new ones.
+      // Close idle keep-alive connections to make room for new clients.
       server.closeIdleConnections()
       return
     }
@@ -51,7 +51,10 @@ export function boundConnections(server: Server, connectionsMax: number, proxies
   }
 }
 
-/** Each open request occupies a connection of its proxy. A client gets as many of them as it would get without a proxy. */
+/**
+ * Limits the concurrent requests of each client behind a proxy. Every request occupies one of the proxy's connections,
+ * so a client gets the same share as if it connected directly.
+ */
 export function boundForwarded(app: FastifyInstance, connectionsMax: number): void {
   const quota = new AddressQuota(connectionsMax)
   app.addHook('onRequest', async ({ ip, socket }, reply) => {

@@ -37,7 +37,10 @@ interface CallRequest {
   readonly Body: unknown
 }
 
-/** A body that was parsed can still be too deep to write again. @throws ProblemError `api/invalid-request` */
+/**
+ * Serializes call arguments. A body that parsed successfully can still be nested too deeply for that.
+ * @throws ProblemError `api/invalid-request`
+ */
 function textOf(args: unknown): string {
   try {
     return argumentsText(args)
@@ -52,7 +55,8 @@ export function callRoutes(app: FastifyInstance, modules: RouteModules): void {
   const calls = new JsonCalls(modules)
 
   /**
-   * The key determines the nonce, so equal requests are one transaction. Without a key, every request is a new one.
+   * Derives the nonce from the idempotency key, so that identical requests become the same transaction. Without a key,
+   * the nonce is random.
    * @throws ProblemError `api/invalid-request`
    */
   const nonceOf = (client: string, key: string | undefined, hasValidity: boolean): Uint8Array => {
@@ -110,7 +114,10 @@ export function callRoutes(app: FastifyInstance, modules: RouteModules): void {
   )
 }
 
-/** Of all refusals, only `transaction/expired` says anything about an earlier request with the same key. */
+/**
+ * Converts a refusal into an error. With an idempotency key, it warns that an earlier attempt may have executed,
+ * because only `transaction/expired` rules that out.
+ */
 function refusedCall(refusal: Refusal, transaction: Digest, isKeyed: boolean): ProblemError {
   const problem = { ...refusal, transaction }
   if (!isKeyed || refusal.code === 'transaction/expired') return ProblemError.reported(problem)

@@ -52,7 +52,8 @@ export function channelServer(server: Server, modules: ApiModules, proxies: Trus
   let connections = 0
   const upgrade = (request: IncomingMessage, socket: Socket, head: Buffer): void => {
     const refuse = (status: string): void => {
-      // After the upgrade nothing else listens for errors, and a lost client must not cause an uncaught one.
+      // Node removes its own error listener on upgrade. Without this one, a client that disconnects would cause an
+      // uncaught error.
       socket.on('error', () => socket.destroy())
       socket.end(`HTTP/1.1 ${status}\r\nconnection: close\r\ncontent-length: 0\r\n\r\n`, () => socket.destroy())
     }
@@ -196,7 +197,7 @@ class ServerChannel {
     if (this.#socket.bufferedAmount > UNREAD_BYTES_MAX) this.#holdBack()
   }
 
-  /** A client starts with the genesis view. Every later view is proven to it once. */
+  /** Returns the view links that the client needs for these blocks and has not yet received on this channel. */
   #newViews(blocks: readonly ChannelBlock[]): { readonly views?: readonly ViewLink[] } {
     const newest = blocks.reduce((id, { finality }) => Math.max(id, finality.certificate.view), 0)
     if (newest <= this.#viewSent) return {}

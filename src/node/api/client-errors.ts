@@ -3,7 +3,10 @@ import type { Socket } from 'node:net'
 import type { ErrorCode } from '../../base/error-catalogue.js'
 import { problem } from './problems.js'
 
-/** Codes of Node for requests that do not reach the routes. All others are requests that are not HTTP. */
+/**
+ * Maps Node's errors for requests that never reach a route. Any other such error means that the request was not valid
+ * HTTP.
+ */
 const CODES: Readonly<Record<string, readonly [code: ErrorCode, detail: string]>> = {
   ERR_HTTP_REQUEST_TIMEOUT: ['api/request-timeout', 'the request did not arrive in time'],
   HPE_HEADER_OVERFLOW: [

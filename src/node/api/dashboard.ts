@@ -10,10 +10,13 @@ import { ProblemError } from './problems.js'
 
 /** The built pages. */
 const FOLDER = fileURLToPath(compiledFile('dashboard'))
-/** In a bundled program, the folder may be one of the program, whose files must not be served. */
+/**
+ * Files that identify the folder as etalon's dashboard. If etalon is bundled into another program, the path may lead to
+ * that program's files, which must not be served.
+ */
 const OWN_FILES = ['assets', 'verify.html']
 
-/** The engine of the sandbox. A page loads it to compute a result of code again. */
+/** The sandbox engine, which the dashboard loads to recompute the results of deployed code. */
 const ENGINE_FILE = 'engine-1.wasm'
 const ENGINE_FOLDER = fileURLToPath(compiledFile('sandbox'))
 
@@ -30,7 +33,7 @@ const POLICY = [
   "frame-ancestors 'none'",
 ].join('; ')
 
-/** The verification page is one file, which also works without a server. It contacts nobody. */
+/** Content security policy for the verification page, a self-contained file that makes no network requests. */
 const POLICY_ALONE = "default-src 'none'; script-src 'unsafe-inline'; style-src 'unsafe-inline'; img-src data:"
 
 /** Serves the dashboard under `/`, and returns its routes. Its addresses are relative, so a proxy may add a prefix. */
@@ -50,7 +53,7 @@ export function dashboardRoutes(app: FastifyInstance, logger: Logger): readonly 
     if (entry.isFile()) files.set(`/${path}`, path)
   }
   files.set(`/${ENGINE_FILE}`, ENGINE_FILE)
-  // One route for each file, so that no path of a request reaches the file system.
+  // Register one route per file, so that a request's path never reaches the file system.
   for (const [url, path] of files) {
     app.route({ ...hidden, method: ['HEAD', 'GET'], url, handler: (request, reply) => sendFile(path, request, reply) })
   }
@@ -66,7 +69,7 @@ async function sendFile(path: string, request: FastifyRequest, reply: FastifyRep
     .code(file.statusCode)
     .headers({
       ...file.headers,
-      // Only assets have a name that changes with their content.
+      // Only assets have content-hashed names, so only they can be cached indefinitely.
       'cache-control': path.startsWith('assets/') ? 'public, max-age=31536000, immutable' : 'no-cache',
       'content-security-policy': path === 'verify.html' ? POLICY_ALONE : POLICY,
       'x-content-type-options': 'nosniff',

@@ -9,7 +9,7 @@ export interface Operation extends Json {
   readonly parameters?: readonly (Json & { readonly name?: string })[]
 }
 
-/** What a route answers. */
+/** Describes a route's responses. */
 export interface Answer<Tag extends string = string> {
   readonly id: string
   readonly tag: Tag
@@ -17,11 +17,11 @@ export interface Answer<Tag extends string = string> {
   readonly type?: string
   /** The request body, unless the route's own schema describes it. */
   readonly body?: Json
-  /** Codes of its problems, besides those of every route. */
+  /** The route's error codes, apart from those that every route can return. */
   readonly problems?: readonly string[]
-  /** The client can ask whether its copy is still the same. */
+  /** Whether the route supports conditional requests, and can return 304. */
   readonly kept?: true
-  /** Schema of the answer 202, if the client need not wait. */
+  /** Schema of the 202 response, if the route has one. */
   readonly accepted?: Schema
   /** An observer forwards the request. */
   readonly forwarded?: true
@@ -58,13 +58,16 @@ export const headOf = (
   servers: [{ url: '/' }],
 })
 
-/** What the operations of `described` refer to. */
+/** The shared OpenAPI components that `described` refers to. */
 export const COMPONENTS: Json = {
   schemas: { Problem: SCHEMAS.Problem },
   securitySchemes: { client: { type: 'http', scheme: 'bearer' } },
 }
 
-/** Adds its name, answers and problems to an operation. @param everywhere codes of the problems of every route */
+/**
+ * Adds the id, responses and errors to an OpenAPI operation.
+ * @param everywhere the error codes that every route can return
+ */
 export function described(operation: Operation, answer: Answer, everywhere: readonly string[]): Operation {
   const { id, tag, schema, type = 'application/json', also = {}, problems = [], body, accepted, kept } = answer
   const statuses = { 200: 'The answer', ...also }
@@ -91,7 +94,7 @@ export function described(operation: Operation, answer: Answer, everywhere: read
   }
 }
 
-/** Describes problems by their status, with all codes that have it. */
+/** Builds the OpenAPI error responses, grouping the codes by HTTP status. */
 function problemsOf(codes: readonly string[]): Json {
   const byStatus = new Map<number, readonly string[]>()
   for (const code of codes) {

@@ -29,11 +29,11 @@ export const EVENT_BACKLOGS_BYTES_MAX = 64 * 1024 * 1024
 /** Maximum number of encoded blocks that are kept for other listeners. */
 const RECENT_MESSAGES_MAX = 16
 export const HEARTBEAT_MS = 15_000
-/** Heartbeats after which a new listener may take the place of a stream, if no other place is free. */
+/** Number of heartbeats for which a new stream is protected from eviction when all slots are taken. */
 export const PROTECTED_HEARTBEATS_MAX = 2
-/** A final block may not be in the ledger yet. Delay before the next look-up, ms. */
+/** Delay before retrying a block that is final but not yet in the ledger, in ms. */
 const RECHECK_MS = 10
-/** Time for which a replay reads blocks before it lets the replica work, ms. */
+/** How long a replay reads blocks before it yields to the event loop, in ms. */
 const REPLAY_TURN_MS = 5
 
 interface Filter {
@@ -42,9 +42,11 @@ interface Filter {
 }
 
 /**
- * Server-sent events: one message per final block that matches the listener's filter. The id of a message is its
- * height with the network, so a listener that reconnects resumes where it stopped. A heartbeat is an id without data,
- * which a listener notes without an event. So it does not read blocks again that did not match.
+ * Streams server-sent events: one message per final block that matches the listener's filter.
+ *
+ * A message's id contains its height and the network, so a listener that reconnects resumes where it stopped.
+ * Heartbeats carry an id but no data. They advance that position past blocks that did not match, without firing an
+ * event.
  */
 export function eventRoutes(app: FastifyInstance, modules: RouteModules): void {
   const places = new StreamPlaces(2 * EVENT_STREAMS_MAX)
@@ -72,7 +74,7 @@ export function eventRoutes(app: FastifyInstance, modules: RouteModules): void {
     },
     (request, reply) => {
       const { raw } = reply
-      // The listener may have left while it was identified. Then no event `close` would free its place.
+      // The client may have disconnected during authentication. No `close` event would then fire to free its slot.
       if (request.socket.destroyed) return void reply.hijack()
       const isAdmitted = places.take(raw, request.ip)
       if (!isAdmitted) throw new ProblemError('replica/busy', 'too many event streams', 5_000)
@@ -118,7 +120,7 @@ export function eventRoutes(app: FastifyInstance, modules: RouteModules): void {
   )
 }
 
-/** Bounds the memory that listeners hold together. */
+/** Closes the stream with the most unread data if all streams together exceed the memory limit. */
 function closeSlowest(streams: Iterable<ServerResponse>): void {
   let unread = 0
   let slowest: ServerResponse | undefined
@@ -188,8 +190,8 @@ class Messages {
 const eventOf = (name: string, data: object): string => `event: ${name}\ndata: ${JSON.stringify(data)}\n\n`
 
 /**
- * Replays from a height and then follows, each block once and in order. Loads nothing more while the listener has many
- * unread bytes.
+ * Replays blocks from a height and then follows new ones, sending each once and in order. Pauses while the listener has
+ * too much unread data.
  */
 function follow(
   modules: ApiModules,

@@ -8,7 +8,7 @@ import type { Health, Liveness, Readiness } from './responses.js'
 /** Routes that supervisors and load balancers poll. */
 export const PROBES: readonly string[] = ['/v1/health', '/v1/live', '/v1/ready']
 
-/** Answers whether the replica should be restarted, and whether it should get clients. */
+/** Registers the liveness, readiness and health probes. */
 export function healthRoutes(app: FastifyInstance, modules: ApiModules): void {
   app.get<{ Reply: Liveness }>(
     '/v1/live',

@@ -63,8 +63,8 @@ export class HeightGate {
   }
 
   /**
-   * Resolves when every height known to be final is readable, because receipts leave slightly earlier. @throws
-   * ProblemError as `reached`
+   * Resolves once every block that is final now has been written to the ledger. Receipts are sent slightly before that.
+   * @throws ProblemError as `reached`
    */
   async written(): Promise<void> {
     await this.#wait(this.#replica.status().finalized, 'read/behind', false)
@@ -78,7 +78,7 @@ export class HeightGate {
     await this.#wait(this.#readIndex(), 'state/not-final', true)
   }
 
-  /** A replica that does not know its read index must not answer. */
+  /** Returns the read index, or `Infinity` if it is unknown, so that the read keeps waiting. */
   #readIndex(): Height {
     return this.#replica.readIndex() ?? Number.POSITIVE_INFINITY
   }

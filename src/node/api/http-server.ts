@@ -3,7 +3,7 @@ import { createServer as createTlsServer } from 'node:https'
 import { HEADERS_MS_MAX, REQUEST_MS_MAX } from './bounds.js'
 import type { TlsCertificate } from './tls-certificate.js'
 
-/** Node checks at intervals whether a request takes too long. */
+/** Returns the HTTP server's timeouts. Node enforces them by polling, so the polling interval is shortened to match. */
 function timeoutsOf(requestMs: number) {
   const headersTimeout = Math.min(HEADERS_MS_MAX, requestMs)
   return {
@@ -13,13 +13,13 @@ function timeoutsOf(requestMs: number) {
     keepAliveTimeout: 72_000,
   }
 }
-/** Minimum interval between two checks for changed files, ms. A new connection triggers the check. */
+/** Minimum interval between checks for a renewed TLS certificate, in ms. New connections trigger the check. */
 const RELOAD_CHECK_MS = 1_000
 
 /**
- * A request that asks for an upgrade only if it is one to WebSocket. Java's HTTP client and `curl --http2` offer
- * `Upgrade: h2c` with ordinary requests, which a server may ignore (RFC 9110, section 7.8). Node reads and writes
- * `upgrade` to choose between its events `request` and `upgrade`.
+ * A request that ignores `Upgrade` headers other than WebSocket. Java's HTTP client and `curl --http2` send `Upgrade:
+ * h2c` with ordinary requests, which a server may ignore (RFC 9110, section 7.8). Node uses the `upgrade` property to
+ * choose between its `request` and `upgrade` events.
  */
 class Request extends IncomingMessage {
   // The base class sets `upgrade` before the fields of this class exist.

@@ -1,7 +1,10 @@
 import { Gauge, type Registry } from 'prom-client'
 import type { ApiModules } from './modules.js'
 
-/** Working links have no sample, because their number grows with the square of the voters. */
+/**
+ * Registers the gauge for missing links. Working links get no sample, because their number is quadratic in the number
+ * of voters.
+ */
 export function linkGauge(registry: Registry, { replica }: ApiModules): void {
   new Gauge({
     name: 'etalon_link_missing',

@@ -4,10 +4,10 @@ import { PROBES } from './health.js'
 import type { RouteModules } from './modules.js'
 import { requireReader } from './readers.js'
 
-/** Routes that report problems of the replica in words. */
+/** Routes whose responses can include free-text problem descriptions. */
 const REPORTS = [...PROBES, '/v1/status']
 
-/** Routes that hold no data of users. A route that is not listed here is for members only. */
+/** Routes that expose no user data. All others are restricted to members. */
 const OPEN_ROUTES = [
   ...REPORTS,
   ...['/metrics', '/v1/snapshots'],
@@ -21,22 +21,22 @@ const OPEN_ROUTES = [
 ]
 
 /**
- * Lets only members and token holders use the routes that are not known to be harmless.
- * @param pages routes of the dashboard's files
+ * Restricts all routes except the known public ones to members and token holders.
+ * @param pages the routes of the dashboard's files
  */
 export function restrictReads(app: FastifyInstance, modules: RouteModules, pages: readonly string[]): void {
   const open = new Set([...OPEN_ROUTES, ...pages])
-  // This phase follows the rate limit, which so bounds the signatures to verify, and precedes the reading of the body.
+  // `preParsing` runs after rate limiting, which bounds the signature checks, and before the body is read.
   app.addHook('preParsing', async (request) => {
     if (!open.has(request.routeOptions.url ?? '')) await requireReader(modules, request)
   })
   app.addHook('onSend', async (request, reply) => {
-    // Otherwise the answer stays on the disk of a browser after its reader has signed out.
+    // Disable caching, or the response would stay in the browser's cache after the user signs out.
     if (!open.has(request.routeOptions.url ?? '')) reply.header('cache-control', 'no-store')
   })
   app.addHook('preSerialization', async ({ routeOptions }, _reply, answer: object) => {
     if (!REPORTS.includes(routeOptions.url ?? '')) return answer
-    // A state key may name an instrument or a person. The log of the replica has it.
+    // Redact state keys, which may identify an instrument or a person. They remain in the replica's log.
     const fields = Object.entries(answer).map(([name, it]) => [name, typeof it === 'string' ? withoutStateKey(it) : it])
     return Object.fromEntries(fields)
   })

@@ -9,7 +9,7 @@ import { uplinkGauges } from './uplink-metrics.js'
 
 type Peer = ReturnType<ApiModules['replica']['peers']>[number]
 
-/** Upper bounds for the time from submission to outcome, seconds. */
+/** Bucket boundaries for the latency histograms, in seconds. */
 const LATENCY_SECONDS = [0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10, 30]
 
 /** Creates the metrics of the replica itself. Gauges and counters read their values when a monitor collects them. */
@@ -40,8 +40,8 @@ export function metricsOf(modules: ApiModules, tls?: TlsCertificate): Metrics {
 let ofProcess: Registry | undefined
 
 /**
- * Adds the metrics of the process, such as memory and CPU time. All replicas of a process share them, because their
- * observers never stop, and would keep the registry of a stopped replica, and so the replica, in memory.
+ * Adds process metrics such as memory and CPU time. All replicas in a process share one set, because prom-client's
+ * collectors cannot be stopped, and would keep a stopped replica in memory through its registry.
  */
 export function addProcessMetrics(registry: Registry): void {
   if (ofProcess === undefined) {
@@ -137,7 +137,7 @@ function replicaGauges(registry: Registry, { replica }: ApiModules): void {
       registers: [registry],
       collect() {
         const value = read()
-        // A gauge without labels begins with a sample of 0, and would keep its last one.
+        // Remove the sample explicitly. An unlabelled gauge starts at 0, and would otherwise keep its last value.
         if (value === undefined) this.remove()
         else this.set(value)
       },
@@ -223,7 +223,7 @@ function peerGauges(registry: Registry, { replica }: ApiModules): void {
   gauge('round_trip_seconds', 'Median round-trip time to the peer', ({ roundTripMs }) => seconds(roundTripMs))
 }
 
-/** Metrics with one value for each organization that they concern. */
+/** Registers the per-organization metrics. */
 function organizationGauges(registry: Registry, { added, replica }: ApiModules): void {
   const gauge = (name: string, help: string, read: () => readonly (readonly [string, number])[]) => {
     new Gauge({

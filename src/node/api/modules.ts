@@ -53,7 +53,7 @@ export interface ApiModules {
   readonly whereabouts?: () => Whereabouts
 }
 
-/** Unproven hints for a replica that looks for the voters. */
+/** Unverified address hints for a replica that is looking for the voters. */
 export type Whereabouts = Required<Pick<ViewLinks, 'addresses' | 'peerPorts'>>
 
 /** When a block reached each phase in this replica, by a monotonic clock, ms. */
@@ -62,7 +62,7 @@ export interface BlockTimes {
   readonly executing?: number
   readonly executed?: number
   readonly final?: number
-  /** Time at which it was in the ledger. */
+  /** When the block was written to the ledger. */
   readonly written: number
 }
 
@@ -70,13 +70,13 @@ export interface ApiOptions {
   readonly host: string
   /** 0 picks a free port. */
   readonly port: number
-  /** Open connections of clients. One address has half of them at most. */
+  /** Maximum number of client connections. One address may use at most half. */
   readonly connectionsMax?: number
   /** Serves HTTPS with these files. */
   readonly tls?: TlsFiles | undefined
   /** Origins of web pages that may read answers, such as `https://example.org`. None by default. */
   readonly origins?: readonly string[] | undefined
-  /** Requests per second of a client without a quota of its own. */
+  /** Default rate limit per client, in requests per second. */
   readonly requestsPerSecond?: number | undefined
   /** Addresses or ranges of reverse proxies whose header `X-Forwarded-For` names the client. */
   readonly trustedProxies?: readonly string[] | undefined
@@ -132,13 +132,13 @@ export function clientNamed({ authenticate }: ApiModules, authorization: string 
 export function clientOf(modules: ApiModules, authorization: string | undefined): { readonly client?: string } {
   if (authorization === undefined) return {}
   const client = clientNamed(modules, authorization)
-  // An embedding application may name clients freely, but only the replica may use the replica's own name.
+  // Reject the replica's reserved client name, even if an embedding program's authenticator returns it.
   if (client === undefined || client === REPLICA_CLIENT)
     throw new ProblemError('api/unauthorized', 'the bearer token is not known here')
   return { client }
 }
 
-/** Marks an observer's answers that carry no proof, so that clients leave them out when they count. */
+/** Flags an observer's unproven responses, so that clients do not count them towards a quorum of voters. */
 export const observerMark = ({ replica }: ApiModules): { readonly observer?: true } =>
   replica.isObserver() ? { observer: true } : {}
 

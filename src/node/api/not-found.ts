@@ -5,7 +5,7 @@ import { ProblemError } from './problems.js'
 export function answerUnknownRoutes(app: FastifyInstance): void {
   const routes: { readonly url: string; readonly path: RegExp; readonly method: string }[] = []
   app.addHook('onRoute', ({ url, method }) => {
-    // The answer to preflight requests of browsers has a route for every path.
+    // Skip the CORS preflight route, which matches every path.
     if (url === '*') return
     const path = new RegExp(`^${url.replace(/:[^/]+/g, '[^/]+').replace('*', '.+')}$`)
     for (const name of [method].flat()) routes.push({ url, path, method: name })
@@ -19,13 +19,16 @@ export function answerUnknownRoutes(app: FastifyInstance): void {
     reply.header('allow', allowed.join(', '))
     throw new ProblemError('api/wrong-method', `${request.method} ${path}; allowed: ${allowed.join(', ')}`)
   }
-  // Before the framework checks the body, which says nothing about an unknown route.
+  // Reject early, so that an unknown route is not reported as an invalid body.
   app.addHook('onRequest', async (request, reply) => {
     if (request.is404 || isTakenForParameter(request)) refuse(request, reply)
   })
   app.setNotFoundHandler(refuse)
 
-  /** `GET /v1/transactions/batch` would match `/v1/transactions/:id`. */
+  /**
+   * Returns whether a fixed path was mistaken for a parameter, as when `GET /v1/transactions/batch` matches
+   * `/v1/transactions/:id`.
+   */
   function isTakenForParameter(request: FastifyRequest): boolean {
     const { url = '' } = request.routeOptions
     return url.includes(':') && routes.some((route) => route.url === pathOf(request))

@@ -2,8 +2,8 @@ import { type Answer, COMPONENTS, described, type Json, type Operation, type Sch
 import { SCHEMAS } from './generated/schemas.js'
 
 /**
- * Answers of each route, for the OpenAPI document only. Answers are not filtered by these schemas, so a newer replica
- * can add members.
+ * The response schemas of each route. They are used only for the OpenAPI document, never to filter responses, so a
+ * newer replica can add fields.
  */
 
 /** The parts of an OpenAPI document that are changed here. */
@@ -38,7 +38,7 @@ const REQUEST_SCHEMAS = {
   },
 }
 
-/** Generators name their types after the schemas that are referenced. */
+/** Refers to a named schema, so that client generators give its type a meaningful name. */
 const ref = (name: keyof typeof SCHEMAS | keyof typeof REQUEST_SCHEMAS): Schema => ({
   $ref: `#/components/schemas/${name}`,
 })
@@ -175,7 +175,7 @@ const ANSWERS: Readonly<Record<string, Answer<keyof typeof TAGS>>> = {
 
 const EVERYWHERE = ['api/invalid-request', 'api/too-many-requests', 'api/internal']
 
-/** Adds names, answers and problems to the document that the routes result in. */
+/** Adds operation ids, responses and errors to the OpenAPI document generated from the routes. */
 export function completed(document: Document): Document {
   const paths = Object.entries(document.paths ?? {}).map(([path, methods]) => {
     const named = path.replace('{*}', '{key}')

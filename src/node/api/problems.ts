@@ -4,7 +4,7 @@ import type { Problem } from './responses.js'
 
 const CATALOGUE: Readonly<Record<string, ErrorEntry | undefined>> = ERRORS
 
-/** For codes of a contract that this release does not have. */
+/** Fallback entry for error codes from a contract that this release does not know. */
 const UNKNOWN: ErrorEntry = {
   title: 'The contract refused the transaction',
   remedy: 'See the documentation of the contract.',
@@ -33,7 +33,10 @@ export function reportedProblem(code: string, detail: string, retryAfterMs?: num
   }
 }
 
-/** Clients up to 0.5.0 count equal refusals by address, unless their status says that another replica may succeed. */
+/**
+ * Changes a forwarded refusal's status to 502. Clients up to 0.5.0 count matching refusals per address unless the
+ * status is retryable, and must not count an observer's as a voter's.
+ */
 export const asForwarded = (problem: Problem): Problem =>
   problem.status >= 500 || problem.status === 429 ? problem : { ...problem, status: 502 }
 

@@ -21,7 +21,7 @@ export class TrustedProxies {
     this.includes = (address) => isTrusted(address, 0)
   }
 
-  /** Returns the address of the client: the last one on the way of the request that is not a trusted proxy. */
+  /** Returns the client's address: the nearest hop in the forwarding chain that is not a trusted proxy. */
   clientOf(request: IncomingMessage): string {
     return proxyAddr(request, this.includes)
   }

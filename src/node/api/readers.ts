@@ -28,7 +28,7 @@ export async function requireReader(
   const read = parseSignedRead(authorization)
   if (read !== undefined) {
     verify(modules, read, paths)
-    // The member may have been enrolled in the block that it waits for.
+    // Wait for `minHeight` before looking up the key, because the member may have been enrolled in that very block.
     const { minHeight = '' } = request.query as { readonly minHeight?: string }
     await atLeast(modules, /^[0-9]{1,15}$/.test(minHeight) ? { minHeight } : {})
   }
@@ -36,7 +36,7 @@ export async function requireReader(
 }
 
 /**
- * Lets only members and clients of the replica's own organization read on.
+ * Requires the reader to be a member or client of this replica's own organization.
  * @throws ProblemError `api/unauthorized`
  */
 export async function requireOwnReader(modules: RouteModules, request: FastifyRequest, path: string): Promise<void> {
@@ -91,8 +91,9 @@ function verify({ context, replica }: RouteModules, read: SignedRead, paths: rea
 }
 
 /**
- * Returns the path with its query as it arrived, and as the SDK writes it. A proxy that removes a prefix may decode the
- * path, such as `%2F` in a state key. Both forms name the same resource. Blocks also share one path.
+ * Returns the paths that a reader may have signed: the URL as received, and as the SDK would encode it. They can differ
+ * because a proxy that strips a prefix may also decode the path, such as `%2F` in a state key. For block receipts, the
+ * wildcard path is accepted too.
  */
 function signedPaths({ url, params, routeOptions }: FastifyRequest): readonly string[] {
   const values = params as Readonly<Record<string, string>>
