@@ -148,7 +148,7 @@ function blockRoute(app: FastifyInstance, modules: RouteModules): void {
   )
 }
 
-/** What `etalon events` and `etalon export` read. */
+/** Registers the route for a block with all its receipts, which `etalon events` and `etalon export` use. */
 function provenBlockRoute(app: FastifyInstance, modules: RouteModules): void {
   const { context, ledger } = modules
   app.get<{ Params: { height: string }; Querystring: MinHeightQuery }>(
@@ -192,7 +192,9 @@ const EntriesQuerySchema = Type.Object({
   ),
 })
 
-/** Lists what `/v1/state/{key}` proves one by one. */
+/**
+ * Registers the route that lists state entries. It returns no proofs, which `/v1/state/{key}` provides for each key.
+ */
 function entriesRoute(app: FastifyInstance, modules: RouteModules): void {
   const { ledger } = modules
   app.get<{ Querystring: EntriesQuery }>(

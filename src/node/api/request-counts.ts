@@ -6,8 +6,8 @@ interface Window {
 }
 
 /**
- * Counts the requests of each client for the rate limit. The store of the library measures with the wall clock: after
- * that was set back, a window would last until the clock has caught up, and lock its client out for as long.
+ * A rate-limit store that uses the monotonic clock. The library's own store uses the wall clock, so setting the time
+ * back would lock clients out until the clock caught up.
  */
 export class RequestCounts implements FastifyRateLimitStore {
   /** The open windows, oldest first. */

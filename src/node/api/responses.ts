@@ -67,7 +67,7 @@ export interface Liveness {
 export interface Readiness {
   /** Whether the replica should get clients. */
   readonly ready: boolean
-  /** Why it should not. */
+  /** Why it is not ready. */
   readonly reason?: string
 }
 
@@ -157,7 +157,7 @@ export interface ProvenValue extends AtHeight, Omit<FinalityDocument, 'certifica
   readonly proof: {
     /** Hashes of the sibling subtrees; null for an empty one. */
     readonly siblings: readonly (Digest | null)[]
-    /** The leaf of another key at which the path of an absent key ends. */
+    /** For an absent key: the other key's leaf at which the path ends, if any. */
     readonly other?: { readonly keyHash: Digest; readonly valueHash: Digest }
   }
   /** The encoded header with the state root, in base64. */

@@ -46,18 +46,19 @@ export async function createApi(options: ApiOptions, modules: ApiModules): Promi
     trustProxy: !proxies.isEmpty && proxies.includes,
     clientErrorHandler: answerClientError,
     forceCloseConnections: true,
-    // A wrong type is an error of the caller and is not coerced. The schemas are constants, and compiling the
-    // meta-schema to check them would slow every start.
+    // Reject wrong types instead of coercing them. Skip schema validation, because the schemas are constants and
+    // compiling the meta-schema would slow down every startup.
     ajv: { customOptions: { coerceTypes: false, removeAdditional: false, validateSchema: false } },
     frameworkErrors: (error, _request, reply) => send(reply, problem('api/invalid-request', error.message)),
   })
   const { connectionsMax = CONNECTIONS_MAX } = options
   const closeConnections = boundConnections(app.server, connectionsMax, proxies)
-  // Node's HTTP server knows a connection only after its TLS handshake, and would wait for the others.
+  // Close the sockets explicitly. Node's HTTP server only tracks connections that have finished their TLS handshake,
+  // and would wait for the rest.
   app.addHook('preClose', async () => closeConnections())
   if (!proxies.isEmpty) boundForwarded(app, connectionsMax)
   boundBodies(app)
-  // Rejects numbers that a double would round, and repeated names.
+  // Use a strict JSON parser that rejects duplicate keys, and numbers that a double cannot represent.
   app.removeContentTypeParser('application/json')
   app.addContentTypeParser('application/json', { parseAs: 'string' }, (_request, body, done) => {
     try {
@@ -126,7 +127,7 @@ function problemOf(
 
 function excessOf({ headers, routeOptions }: FastifyRequest): string {
   const { bodyLimit } = routeOptions
-  // A body that comes in chunks is not read to its end.
+  // A chunked body is not read to the end, so its full size is unknown.
   const bytes = headers['content-length'] ?? `more than ${bodyLimit}`
   return `the body has ${bytes} bytes, and the limit is ${bodyLimit}`
 }

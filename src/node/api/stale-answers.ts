@@ -33,7 +33,10 @@ export function markStaleAnswers(app: FastifyInstance, modules: ApiModules): voi
   })
 }
 
-/** Does the same for an error, and adds the reason to its detail, which every client shows. */
+/**
+ * Marks an error as stale if newer blocks could change it. The reason is also added to `detail`, which every client
+ * displays.
+ */
 export function markStaleProblem(reply: FastifyReply, problem: Problem, { replica }: ApiModules): Problem {
   const stale = OF_MISSING_BLOCKS.has(problem.code) ? replica.status().stale : undefined
   if (stale === undefined) return problem

@@ -7,12 +7,13 @@ interface Place {
 }
 
 /**
- * The places of event streams. A listener never answers, so one that has vanished looks like one that listens. When no
- * place is free, the oldest stream therefore makes room. If its listener still exists, it resumes with its last id.
+ * Allocates the limited slots for event streams. Listeners never send anything, so a vanished one looks the same as a
+ * live one. When all slots are taken, the oldest stream is therefore evicted. If its listener is still there, it
+ * reconnects with its last event id.
  */
 export class StreamPlaces {
   readonly #quota: AddressQuota
-  /** Oldest first. */
+  /** The open streams, oldest first. */
   readonly #places = new Map<ServerResponse, Place>()
 
   constructor(max: number) {
@@ -23,7 +24,7 @@ export class StreamPlaces {
     return this.#places.keys()
   }
 
-  /** Returns whether the stream got a place. It keeps it until it closes or is replaced. */
+  /** Tries to give a stream a slot, which it keeps until it closes or is evicted. Returns whether that succeeded. */
   take(stream: ServerResponse, address: string): boolean {
     const isAdmitted = this.#quota.take(address, 1)
     if (!isAdmitted) {
@@ -41,7 +42,7 @@ export class StreamPlaces {
     return true
   }
 
-  /** Call it once the listener has an id to resume with. */
+  /** Makes a stream eligible for eviction. Call it once the listener has received an id to resume from. */
   allowReplacing(stream: ServerResponse): void {
     const place = this.#places.get(stream)
     if (place !== undefined) place.isReplaceable = true

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 import { createSecureContext, type SecureContextOptions } from 'node:tls'
 import { EtalonError } from '../../base/errors.js'
 
-/** Files in PEM. */
+/** Paths of the PEM files for TLS. */
 export interface TlsFiles {
   /** Certificate of the server, followed by those of its issuers. */
   readonly certificate: string
@@ -38,7 +38,7 @@ export class TlsCertificate {
     return Date.parse(new X509Certificate(this.#inUse.cert).validTo) / 1_000
   }
 
-  /** Reads the files again, and returns whether another certificate is in use now. Reports a lasting problem once. */
+  /** Reloads the files, and returns whether the certificate changed. A persistent problem is reported only once. */
   renew(): boolean {
     const before = this.#inUse
     try {
@@ -52,7 +52,10 @@ export class TlsCertificate {
     return this.#inUse !== before
   }
 
-  /** Compares contents, because a change of permissions or of a link leaves the time of a file as it was. */
+  /**
+   * Loads the files, and returns `known` if they are unchanged. It compares contents, because changing permissions or a
+   * symlink does not update a file's modification time.
+   */
   #load(known?: Loaded): Loaded {
     const files = this.#files
     try {
@@ -60,7 +63,8 @@ export class TlsCertificate {
       if (cert === known?.cert && key === known.key) return known
       if (cert === '' || key === '') throw new Error('a file is empty')
       const loaded = { cert, key, minVersion: 'TLSv1.2' } as const
-      // Fails for a key of another certificate, as while only one of the two files has been replaced.
+      // This throws if the key does not match the certificate, for example when only one of the files has been replaced
+      // so far.
       createSecureContext(loaded)
       return loaded
     } catch (cause) {

@@ -133,7 +133,7 @@ export function transactionRoutes(app: FastifyInstance, modules: RouteModules): 
     },
     async (request): Promise<TransactionContent> => {
       const { params } = request
-      // Texts of entries may name people, so this route is restricted even if reads are open.
+      // Arguments may contain personal data, so this route is restricted even if reads are open.
       await requireOwnReader(modules, request, `/v1/transactions/${params.id}/content`)
       await modules.gate.written()
       const location = modules.ledger.locate(params.id, Infinity)
@@ -182,13 +182,19 @@ function openOutcome({ context }: RouteModules, bytes: Uint8Array, { code }: Ref
   return { transaction: decoded.id, ...(code === 'transaction/expired' ? { remedy } : {}) }
 }
 
-/** Recognizes the Python client up to 0.5.0, which counts equal codes by address whatever their status. */
+/**
+ * Recognizes the Python client up to 0.5.0, which counts matching refusal codes per address, regardless of the HTTP
+ * status.
+ */
 const isOldPython = ({ headers }: FastifyRequest): boolean =>
   /^python-httpx\//.test(headers['user-agent'] ?? '') &&
   headers['accept-encoding'] === 'identity' &&
   !('etalon-client' in headers)
 
-/** Moves the code of a refusal into its detail if only the observer's few voters stand behind it. */
+/**
+ * Reports a forwarded refusal as `outcome-unknown` if too few voters confirmed it, so that the client does not treat it
+ * as definite.
+ */
 const uncounted = (refusal: Refusal): Refusal =>
   refusal.unconfirmed === true
     ? { kind: 'refused', code: 'transaction/outcome-unknown', detail: `unconfirmed ${refusal.code}: ${refusal.detail}` }
@@ -203,7 +209,10 @@ function transactionIn({ context, ledger }: RouteModules, height: Height, id: Di
   return all.find((transaction) => transaction.id === id)
 }
 
-/** After pruning or damage, it is unknown whether the transaction ever existed. */
+/**
+ * Returns the error for a transaction that was not found. If blocks are pruned or damaged, it must not claim that the
+ * transaction never existed.
+ */
 function unknownTransaction({ ledger }: RouteModules, id: string): ProblemError {
   const oldest = ledger.oldest()
   const damaged = ledger.damaged()[0]?.from

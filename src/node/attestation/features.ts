@@ -1,8 +1,8 @@
 import { eachSection, type Reader, SECTION } from './wasm-reader.js'
 
 /**
- * The features of profile 1: WebAssembly 2.0 without `table.grow`. Engines accept more with every release, so this decoder
- * decides, and refuses whatever it does not know. The engine still validates the module.
+ * Checks that a module uses only profile 1: WebAssembly 2.0 without `table.grow`. Engines accept more features with
+ * every release, so this decoder acts as an allowlist. The engine still validates the module.
  */
 
 const EXCEPTIONS = 'exception handling'
@@ -10,11 +10,11 @@ const THREADS = 'threads'
 const TYPED_REFERENCES = 'garbage collection or typed references'
 const MEMORIES = 'multiple memories'
 
-/** `readInstruction` returns a SIMD instruction as this plus its number. */
+/** Offset that `readInstruction` adds to SIMD opcodes. */
 export const SIMD = 0xfd00
 const END = 0x0b
 const [RETURN_CALL, RETURN_CALL_INDIRECT] = [0x12, 0x13]
-/** Numbers that no SIMD instruction has. */
+/** Unassigned SIMD opcodes. */
 const SIMD_GAPS = [154, 162, 165, 166, 175, 176, 178, 179, 180, 187, 194, 197, 198, 207, 208, 210, 211, 212, 226, 238]
 /** The `const` instructions, `ref.null` and `ref.func`. */
 const CONSTANTS = [0x41, 0x42, 0x43, 0x44, SIMD + 12, 0xd0, 0xd2]
@@ -51,7 +51,8 @@ function readLimits(reader: Reader): void {
 /** Reads what follows the prefix 0xfc: saturating conversions up to 7, and then bulk operations. */
 function readBulk(reader: Reader): void {
   const op = reader.number()
-  // Each engine has its own limit, at which this instruction reports a failure and the program continues.
+  // `table.grow` is not deterministic: it fails at an engine-specific limit, and the program can observe that and
+  // continue.
   if (op === 15) refuse('table.grow')
   if (op > 17) refuse('wide arithmetic')
   if (op === 8 || op === 9 || op >= 12) reader.number()
@@ -148,7 +149,7 @@ export interface FeatureOptions {
   readonly ignoreTailCalls?: boolean
 }
 
-/** Reads one entry of each section that can hold a newer feature. */
+/** For each section in which a disallowed feature can appear, a function that checks one entry. */
 const ENTRY_READERS: Readonly<Record<number, (reader: Reader, index: number, options: FeatureOptions) => unknown>> = {
   [SECTION.type]: readSignature,
   [SECTION.import](reader) {

@@ -2,9 +2,10 @@ import { isBetween, readInstruction, readLocals, readSignature, SIMD } from './f
 import { eachSection, HEADER_BYTES, type Reader, SECTION } from './wasm-reader.js'
 
 /**
- * WebAssembly leaves the sign and the payload of a computed NaN open, and V8 changes them when it optimizes a function.
- * This file adds code after each instruction that can compute one. The instructions are those that wasmtime's
- * `nan-canonicalization` covers. The others, such as `neg`, `copysign` and `pmin`, only move bits.
+ * Makes NaNs deterministic. WebAssembly does not specify the sign or payload of a computed NaN, and V8 changes them
+ * when it optimizes a function. This file inserts a guard after each instruction that can produce one, the same set
+ * that wasmtime's `nan-canonicalization` covers. Other instructions, such as `neg`, `copysign` and `pmin`, only move
+ * bits.
  */
 
 type Bytes = readonly number[]
@@ -27,7 +28,10 @@ const F64X2: Shape = { type: V128, pushNaN: [0xfd, 12, ...NAN_64, ...NAN_64], eq
 const [LOCAL_GET, LOCAL_TEE, DROP, I32_CONST, I32_REMAINDER] = [0x20, 0x22, 0x1a, 0x41, 0x70]
 const [SELECT, BITSELECT, ALL_TRUE] = [[0x1b], [0xfd, 82], [0xfd, 0xa3, 1]] as const
 
-/** Covers rounding, square roots, the four basic operations, `min`, `max`, and changes of precision. */
+/**
+ * Returns an instruction's result type if it can produce a NaN: rounding, square root, basic arithmetic, `min`, `max`
+ * and precision conversions.
+ */
 function shapeOf(op: number): Shape | undefined {
   if (isBetween(op, 0x8d, 0x97) || op === 0xb6) return F32
   if (isBetween(op, 0x9b, 0xa5) || op === 0xbb) return F64
@@ -37,7 +41,9 @@ function shapeOf(op: number): Shape | undefined {
   return [95, 116, 117, 122, 148].includes(simd) || isBetween(simd, 239, 245) ? F64X2 : undefined
 }
 
-/** Returns the code that follows a result, given code that tests whether it is a number. */
+/**
+ * Returns the code to insert after a floating-point result. `isNumber` is code that tests that the result is not a NaN.
+ */
 type Guard = (shape: Shape, isNumber: Bytes) => Bytes
 
 /** Replaces every computed NaN by the positive quiet NaN without a payload. */
@@ -53,7 +59,10 @@ export const withTrapAtNaN = (file: Uint8Array): Uint8Array =>
 
 const unsigned = (value: number): Bytes => (value < 128 ? [value] : [(value & 127) | 128, ...unsigned(value >>> 7)])
 
-/** Joins parts, and puts their length first. There may be too many to pass as arguments. */
+/**
+ * Concatenates the parts, and returns them with their length prefix. It takes an array, because there may be too many
+ * to spread as arguments.
+ */
 function sized(parts: readonly ArrayLike<number>[]): readonly [Bytes, Uint8Array] {
   const joined = new Uint8Array(parts.reduce((sum, { length }) => sum + length, 0))
   let at = 0
@@ -64,7 +73,10 @@ function sized(parts: readonly ArrayLike<number>[]): readonly [Bytes, Uint8Array
   return [unsigned(at), joined]
 }
 
-/** The module must be valid, or else it could refer to the added locals. No index changes, so its names still apply. */
+/**
+ * Inserts the guards into every function. The module must already be valid, or it could refer to the added locals. No
+ * index changes, so its name section stays correct.
+ */
 function rewrite(file: Uint8Array, guard: Guard): Uint8Array {
   const parts: ArrayLike<number>[] = [file.subarray(0, HEADER_BYTES)]
   const parametersOfTypes: number[] = []

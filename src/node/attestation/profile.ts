@@ -1,7 +1,7 @@
 import { checkFeatures, type FeatureOptions } from './features.js'
 import { eachSection, type Reader, SECTION } from './wasm-reader.js'
 
-/** What tools can say about a WASI module without compiling it. */
+/** Static checks on a WASI module that do not require compiling it. */
 
 /** Returns why a module is outside profile 1, or `undefined` if it is inside. */
 export function profileProblem(file: Uint8Array, options?: FeatureOptions): string | undefined {
@@ -24,8 +24,8 @@ function readAddress(reader: Reader): number {
 }
 
 /**
- * Returns a warning if a module's stack grows down into its data, where an overflow does not trap. It needs no names:
- * LLVM's linker makes the stack pointer the first global.
+ * Returns a warning if a module's stack grows down into its data, so that an overflow would not trap. It works without
+ * symbol names, because LLVM's linker makes the stack pointer the first global.
  */
 export function stackWarning(file: Uint8Array): string | undefined {
   let stackTop = 0

@@ -5,11 +5,12 @@ import { debugAlgorithm } from './debug-algorithm.js'
 import { findNaN, type LoadedProgram, loadProgram, type ProgramOutcome } from './program.js'
 import type { HostAnswer, HostOptions, HostRequest, Source } from './program-process.js'
 
-/** The main module of the child in program-process.ts. */
+/** Entry point of the child process that program-process.ts starts. */
 
 /**
- * Kills the process once it has too much memory. Letting `memory.grow` fail instead would allow a program to continue, and
- * a limit to shape its result. The parent enforces the time limit, so the deadline here only ends an orphan.
+ * A watchdog thread that kills the process if it uses too much memory. Making `memory.grow` fail instead would let the
+ * program continue, so the limit could affect its result. The parent enforces the time limit, and the deadline here
+ * only cleans up an orphaned process.
  */
 const WATCHDOG = `
 const { parentPort, workerData } = require('node:worker_threads')
@@ -33,7 +34,7 @@ const ORPHAN_GRACE_MS = 5_000
 Error.stackTraceLimit = 40
 
 const options = JSON.parse(process.argv[2] ?? '') as HostOptions
-/** The end of the current run in ms since 1970, or 0. */
+/** The current run's deadline in ms since 1970, or 0 while idle. */
 const deadline = new BigInt64Array(new SharedArrayBuffer(8))
 const programs = new Map<string, Source & { readonly run: LoadedProgram }>()
 
@@ -59,6 +60,6 @@ function answer(request: HostRequest): HostAnswer {
 
 await once(new Worker(WATCHDOG, { eval: true, workerData: { ...options, deadline } }), 'message')
 process.on('message', (request: HostRequest) => process.send?.(answer(request)))
-// An orderly exit would wait for the compiler's threads.
+// Kill the process outright, because a normal exit would wait for V8's compiler threads.
 process.on('disconnect', () => process.kill(process.pid, 'SIGKILL'))
 process.send?.('ready')

@@ -18,7 +18,7 @@ const LOADED_MAX = 8
 const OUT_OF_MEMORY = 'etalon: out of memory'
 
 export interface ProgramLimits {
-  /** For compiling and running. Starting the process does not count. */
+  /** Time limit for compiling and running a program, excluding process startup. */
   readonly timeMsMax: number
   /** Resident memory of the whole process. */
   readonly memoryBytesMax: number
@@ -57,7 +57,10 @@ export type ProgramRun = ProgramOutcome & {
   readonly memoryBytes?: number
 }
 
-/** Two versions may run the same file under different profiles. */
+/**
+ * Returns a program's cache key. It includes the profile, because two versions may run the same file under different
+ * ones.
+ */
 const keyOf = ({ hash, profile }: Program): string => `${hash} ${profile}`
 
 /** False in an application that has bundled etalon. */
@@ -88,9 +91,9 @@ export class ProgramProcess {
       const timeMs = performance.now() - startMs
       if (memoryBytes === undefined) return { ...outcome, timeMs }
       const needsSecondRun = input.diagnose === true && (program.kind === 'js' || program.profile === undefined)
-      // It has its own time limit, and the first outcome stands if it is killed.
+      // The diagnostic run has its own time limit. If it is killed, the first run's outcome is used.
       const second = needsSecondRun ? await child.ask(program, { ...input, diagnosed: outcome }) : undefined
-      // What this run has left behind must not count against the next one.
+      // Restart the child if it still holds a lot of memory, so that this does not count against the next run.
       if ((second?.memoryBytes ?? memoryBytes) > this.#limits.memoryBytesMax / 2) this.stop()
       return { ...(second?.memoryBytes === undefined ? outcome : second.outcome), timeMs, memoryBytes }
     } finally {
@@ -127,7 +130,7 @@ class Child {
   constructor(limits: ProgramLimits) {
     this.#limits = limits
     const options: HostOptions = { ...limits, outOfMemory: OUT_OF_MEMORY }
-    // The parent's environment may hold a passphrase, and its flags may open a debugger.
+    // Pass no environment or flags: the parent's may contain a passphrase or enable the debugger.
     const child = fork(MAIN, [JSON.stringify(options)], {
       env: {},
       execArgv: [],
@@ -165,7 +168,7 @@ class Child {
     try {
       return await new Promise<Reply>((resolve) => {
         this.#reply = resolve
-        // If the child has died, `close` tells why.
+        // Ignore send errors. If the child has died, its `close` event reports why.
         this.#process.send(request, () => undefined)
       })
     } finally {

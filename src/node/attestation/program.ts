@@ -14,8 +14,8 @@ import { withCanonicalNaNs, withTrapAtNaN } from './nans.js'
 import { type Ended, moduleProblem, runCommand, SURROUNDINGS } from './wasi.js'
 
 /**
- * Runs a measuring program in this thread, without limits on time or memory. So only a child process or a web worker may
- * call it. Replicas, the CLI and the dashboard all compute with this file.
+ * Runs a measuring program on the current thread, with no time or memory limit, so it must only be called in a child
+ * process or a web worker. Replicas, the CLI and the dashboard all share this code.
  */
 
 /**
@@ -81,7 +81,8 @@ const run = (module: WebAssembly.Module, input: ProgramInput, profile?: Profile)
 
 function compileWithProfile(file: Uint8Array): WebAssembly.Module {
   checkFeatures(file)
-  // Rewriting could make an invalid module valid. Compiling that one throws the reason.
+  // Rewrite only valid modules, because rewriting could make an invalid one valid. An invalid one is compiled as it is,
+  // which throws the engine's error.
   return compile(WebAssembly.validate(file as Uint8Array<ArrayBuffer>) ? withCanonicalNaNs(file) : file)
 }
 
@@ -116,8 +117,8 @@ function diagnosisOf(ended: Ended): Pick<ProgramOutcome, 'backtrace' | 'stdout'>
 }
 
 /**
- * Finds out whether a WASI program without a profile has computed a NaN. It runs a copy that traps at the first one, and
- * that behaves like the original until then. Says nothing about a module with features outside the profile.
+ * Detects whether a WASI program without a profile computed a NaN, by running a copy that traps at the first one.
+ * Returns no verdict for a module that uses features outside the profile.
  */
 export function findNaN(file: Uint8Array, input: ProgramInput, outcome: ProgramOutcome): { readonly sawNaN?: boolean } {
   try {
@@ -140,7 +141,7 @@ function checked(result: unknown, profile: Profile | undefined): ProgramOutcome 
 /** Returns what a JavaScript program is sent, or `undefined` if the raw data is not JSON. */
 export function algorithmRequest({ rawData, parameters }: ProgramInput): string | undefined {
   const json = withoutMark(fromUtf8(rawData) ?? '')
-  // Anything but one whole value could close the array, and so replace the parameters.
+  // Require a single complete JSON value. Other input could close the array and inject its own parameters.
   return isJson(json) ? `[${json},${parameters}]` : undefined
 }
 

@@ -113,7 +113,10 @@ export class AttestationService implements Attester {
     throw new ProblemError('measure/not-attesting', `replica ${self} does not attest: ${why}`)
   }
 
-  /** Makes the checks of the contract that decide who may run which program, and adds the device values to its parameters. */
+  /**
+   * Checks, as the contract would, that the caller may run this program. Returns its record, and its parameters merged
+   * with the device's calibration values.
+   */
   #versionFor({ organization, system, version }: AttestationRequest): { record: SoftwareRecord; parameters: Json } {
     const refusal = (code: string, detail: string): ProblemError => ProblemError.reported({ code, detail })
     const found = systems.get(this.#state, system)
@@ -149,7 +152,8 @@ export class AttestationService implements Attester {
       throw ProblemError.reported({ code: 'measuring/bad-input', detail: run.rejected })
     }
     counters.add('attestations.failed')
-    // Only the reason for a kill is our own text. A program could put raw data into any other.
+    // Log the reason only if the process was killed, since that text is ours. Any other message comes from the program,
+    // and could contain raw data.
     const problem = run.memoryBytes === undefined ? run.failed : 'it trapped, or its output was malformed'
     logger.warn({ organization, system, version, problem }, 'a measuring program failed')
     throw new ProblemError('measure/program-failed', `the program failed: ${run.failed}`)
