@@ -42,7 +42,10 @@ function memberAt(identity: StateView, { organization, authentication }: Call, h
   return enrolled.height <= height ? key.name : undefined
 }
 
-/** `Runtime.inForce` cannot answer this alone, because it only knows the most recently deployed code. */
+/**
+ * Returns the version of a contract that was active at `height`. `Runtime.inForce` is not enough, because it only knows
+ * the most recently deployed code.
+ */
 function versionAt(runtime: Runtime, governance: StateView, contract: string, height: Height): string | undefined {
   const effective =
     contractVersions.get(governance, contract)?.findLast(({ from }) => from <= height) ??
@@ -53,7 +56,9 @@ function versionAt(runtime: Runtime, governance: StateView, contract: string, he
 
 const initialByRuntime = new WeakMap<Runtime, Runtime['versions']>()
 
-/** Cached, because the request evicts the runtime's current contract set. */
+/**
+ * Returns the contract versions at height 0. Cached, because asking for them evicts the runtime's current contract set.
+ */
 function initialVersions(runtime: Runtime): Runtime['versions'] {
   const versions = initialByRuntime.get(runtime) ?? runtime.inForce(0, EMPTY_STATE).versions
   initialByRuntime.set(runtime, versions)

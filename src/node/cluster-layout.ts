@@ -22,7 +22,8 @@ export interface ClusterOptions {
    */
   readonly organizations?: number
   /**
-   * Keeps the further organizations out of `peers` until their replicas have run, because `doctor` warns of unknown ones.
+   * Omits the extra organizations from `peers` until their replicas have run, because `doctor` warns about unknown
+   * peers.
    * @internal
    */
   readonly listsOnlyStarted?: boolean
@@ -57,11 +58,11 @@ export type Place = Pick<ClusterObserver, 'id' | 'organization' | 'configPath'>
 export interface ClusterLayout {
   readonly genesis: Genesis
   readonly observers: readonly ClusterObserver[]
-  /** Those of the organizations, then those of the observers. */
+  /** The organizations' replicas, followed by the observers. */
   readonly places: readonly Place[]
   /** API addresses of the founding replicas. */
   readonly voterUrls: readonly string[]
-  /** By the replica that dials, then by the one that it dials. */
+  /** Indexed as `relays[dialler][target]`. */
   readonly relays: readonly (readonly LinkRelay[])[]
   readonly lease: Lease
 }
@@ -75,7 +76,10 @@ interface Lease {
 
 const leases = new Set<Lease>()
 
-/** Each claim takes a file descriptor, so a new cluster ends the leases of those that are stopped, removed or replaced. */
+/**
+ * Releases the ports of clusters that have been stopped or deleted, or that the new cluster in `folder` replaces. Each
+ * claimed port uses a file descriptor.
+ */
 function endLeasesBefore(folder: string): void {
   for (const lease of leases) {
     if (!lease.isStopped && lease.folder !== folder && existsSync(lease.folder)) continue
@@ -165,7 +169,7 @@ function writeConfigs(options: ClusterOptions, layout: ClusterLayout, p2p: reado
 }
 
 async function choosePorts({ apiPort }: ClusterOptions, count: number, observers: number) {
-  // All at once, because a released port may be assigned again.
+  // Claim all ports in one call, because a released port may be assigned again.
   const ports = await freePorts(2 * count + observers)
   const api =
     apiPort === undefined ? ports.slice(count) : Array.from({ length: count + observers }, (_, i) => apiPort + i)

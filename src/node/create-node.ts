@@ -82,16 +82,16 @@ export interface NodeParts extends Node {
   readonly counters: CounterMap
 }
 
-/** Options with deviations from the defaults, for tests and benchmarks. */
+/** Node options with extra overrides for tests and benchmarks. */
 export interface TunedOptions extends NodeOptions {
   readonly logger: Logger
   readonly timings?: Partial<CoreTimings>
   readonly lane?: Partial<LaneOptions>
   readonly proposals?: Partial<typeof DEFAULT_PROPOSALS>
   readonly budgets?: Partial<PeerBudgetOptions>
-  /** The caller keeps them to reload them. Default: those of the config. */
+  /** Pass this in to be able to reload options later. By default, it is created from the config. */
   readonly live?: LiveOptions
-  /** Called when a restart would replace a damaged table of the ledger. */
+  /** Called when the ledger has a damaged table that a restart would repair. */
   readonly onDamagedTable?: () => void
   /** Wraps the transport of the replica. */
   readonly wrapTransport?: (transport: Transport, context: ReplicaContext, keys: KeyRing) => Transport
@@ -101,7 +101,8 @@ const VOTES_LOST =
   'the data folder lacks the last votes of this key: it is new, or a copy. The replica abstains until they no longer matter'
 
 /**
- * Starts a replica as `createNode`. This is the only place that creates adapters. If one fails, it closes the others.
+ * Implements `createNode`. This is the only place that creates a replica's adapters. If startup fails, those already
+ * opened are closed.
  * @throws EtalonError, AssertionFailed
  */
 export async function startNode(given: NodeConfig, tuned: TunedOptions): Promise<NodeParts> {
@@ -191,7 +192,7 @@ export async function startNode(given: NodeConfig, tuned: TunedOptions): Promise
     const searching = { book, clock: systemClock, counters, createProber, ledger, live, logger, transport }
     const search = new VoterSearch(context, searching)
     const { verifyWorkers = verifyWorkersDefault(), contracts: modules = [] } = config
-    // Contracts that a program passes exist only in this thread.
+    // Workers cannot load contracts that were passed in as objects, because those only exist in this thread.
     const loaded = options.contracts === undefined ? { modules, contracts } : undefined
     const workers = verifyWorkers === 0 ? undefined : new WorkerPool(verifyWorkers, loaded, options.logger)
     const verifier = workers ?? inlineVerifier(nativeSuite)
@@ -252,7 +253,7 @@ export async function startNode(given: NodeConfig, tuned: TunedOptions): Promise
       },
     )
     const tip = new LedgerTip(replica, ledger)
-    // From here on the replica closes its modules.
+    // From here on, `replica.stop` closes the modules opened so far.
     opened.splice(0, opened.length, { close: () => replica.stop().finally(() => growth.saved()) })
     await replica.start()
     search.start(replica)
@@ -289,7 +290,7 @@ export async function startNode(given: NodeConfig, tuned: TunedOptions): Promise
       countStop(config)
       run.end()
     }
-    // At a second call, the data folder may already belong to the next node.
+    // Only close once. By the time of a second call, another node may be using the data folder.
     let stopping: Promise<void> | undefined
     const stop = (): Promise<void> => {
       stopping ??= close()
@@ -307,22 +308,22 @@ export async function startNode(given: NodeConfig, tuned: TunedOptions): Promise
 }
 
 /**
- * Creates a folder that only its owner can enter, or closes an existing one to others. The modes of the files in it depend
- * on the process, which may belong to another program.
+ * Creates the data folder, or restricts an existing one, so that only its owner has access. File modes cannot be relied
+ * on, because they depend on the umask, which an embedding application controls.
  */
 function createDataFolder(path: string): void {
   createPrivateFolder(path)
   try {
     if ((statSync(path).mode & 0o077) !== 0) chmodSync(path, 0o700)
   } catch {
-    // A mounted folder may belong to another user, who decides about its mode.
+    // A mounted folder may belong to another user, who controls its mode.
   }
 }
 
-/** Log data besides the batches of open heights: their values and certificates, and other records. */
+/** Space reserved in the log for everything except batches: values, certificates and other records. */
 const RESERVE_REST_BYTES = 1024 * 1024
 
-/** A compacted log holds the open heights, each with at most one full proposal. */
+/** Returns the disk space to reserve for a compacted log, which holds at most one full proposal per open height. */
 const reserveBytesOf = ({ parameters: { window, proposalBytesMax } }: Genesis): number =>
   window * proposalBytesMax + RESERVE_REST_BYTES
 
@@ -334,7 +335,10 @@ function snapshotOptions({ retainBlocks, pruneWaitMs, snapshotEveryBlocks }: Nod
   }
 }
 
-/** A wrong number would have no effect, and nobody would notice. It may also belong to a replica that joins later. */
+/**
+ * Warns about unknown replica ids in `peers`, because a typo would otherwise go unnoticed. It is not an error, because
+ * the replica may join later.
+ */
 function warnOfUnknownPeers(config: NodeConfig, known: readonly ReplicaInfo[], logger: Logger): void {
   const text = unknownPeersText(config, known)
   if (text !== undefined) logger.warn({}, text)
@@ -346,7 +350,7 @@ function* allCounters(counters: CounterMap, transport: Transport): Iterable<read
   for (const [name, count] of Object.entries(transport.counters())) yield [`p2p.${name}`, count]
 }
 
-/** For measurements only: a crash of the machine loses data. */
+/** Wraps a file system to skip `datasync`. For benchmarks only: a machine crash loses data. */
 function unsynced(fileSystem: LogFileSystem): LogFileSystem {
   const withoutSync = async (file: Promise<LogFile>): Promise<LogFile> => ({
     ...(await file),

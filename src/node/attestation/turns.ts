@@ -37,13 +37,14 @@ interface Slot {
 type Waiter = (slot: Slot | undefined) => void
 
 /**
- * Shares the processes for programs among organizations. Each organization uses one at a time, and they take turns. A
- * process serves a single organization, so that no program can meet another operator's raw data.
+ * Shares the child processes that run measuring programs among organizations. Each organization uses one process at a
+ * time, in round-robin order. A process is restarted before it serves another organization, so a program can never see
+ * another operator's raw data.
  */
 export class Turns {
   /** Least recently used first. */
   readonly #slots: Slot[]
-  /** An organization moves to the end when its run ends. */
+  /** Waiting requests by organization. An organization moves to the end when its run finishes. */
   readonly #queues = new Map<string, Waiter[]>()
   readonly #open = new Map<string, { requests: number; bytes: number }>()
   #isClosed = false
@@ -78,8 +79,8 @@ export class Turns {
   }
 
   /**
-   * Waits for the organization's turn, and lends it a process.
-   * @param signal gives up the place in the queue
+   * Waits for the organization's turn, and then runs `work` with a process.
+   * @param signal removes the request from the queue
    * @throws ProblemError `replica/stopping`
    */
   async run<T>(organization: string, signal: AbortSignal, work: (process: ProgramProcess) => Promise<T>): Promise<T> {

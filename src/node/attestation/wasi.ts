@@ -16,7 +16,10 @@ const STDERR_BYTES_MAX = 4 * KIB
 
 /** Short reads cycle through all sizes up to this prime, so that they end anywhere in a record. */
 const SHORT_READ_BYTES_MAX = 251
-/** Go's runtime exits with this status after a panic, whose report it starts with a write of its own. */
+/**
+ * How to recognize a Go panic: the runtime writes this prefix to standard error in a separate call, and exits with this
+ * status.
+ */
 const GO_PANIC = { status: 2, start: /^(panic|fatal error): /, startBytesMax: 13 }
 
 const MODULE = 'wasi_snapshot_preview1'
@@ -30,9 +33,9 @@ const BYTES_OF = { vector: 8, fdstat: 24, filestat: 64, subscription: 48, event:
 export interface Surroundings {
   /** Go does not start with a clock at zero. */
   readonly startNs: bigint
-  /** Added at each reading. */
+  /** How far the clock advances each time it is read. */
   readonly stepNs: bigint
-  /** Not 0. */
+  /** Seed of the random number generator. Must not be 0. */
   readonly seed: number
   /** Whether a read may return fewer bytes than are available, as from a pipe. */
   readonly hasShortReads?: boolean
@@ -40,7 +43,10 @@ export interface Surroundings {
 
 const USUAL = { startNs: 1_000_000_000_000_000_000n, stepNs: 1_000n, seed: 0x2545f491 }
 
-/** Measurements use `usual`. Test vectors run with all, because other runtimes have real time, randomness and pipes. */
+/**
+ * Measurements run with `usual`. Test vectors run with every variant, because other runtimes have real clocks,
+ * randomness and pipes.
+ */
 export const SURROUNDINGS = {
   usual: USUAL,
   'short-reads': { ...USUAL, hasShortReads: true },
@@ -152,7 +158,10 @@ class Host {
     this.#random = surroundings.seed
   }
 
-  /** Standard libraries import calls that a program never makes, so the missing ones return an error. */
+  /**
+   * Builds the module's imports. Unsupported calls get a stub that returns an error, because standard libraries import
+   * calls that the program never makes.
+   */
   importsOf(module: WebAssembly.Module): WebAssembly.ModuleImports {
     const calls = new Map(Object.entries(this.#calls()))
     const missing = (name: string) => (fd: number) => {
@@ -322,7 +331,7 @@ class Host {
     if (all.some(({ type, fd }) => type !== EVENT.clock && !this.#allows(type, fd))) return ERRNO.badDescriptor
     this.#nowNs = all.reduce((first, it) => (it.readyNs < first.readyNs ? it : first)).readyNs
     const ready = all.filter(({ readyNs }) => readyNs === this.#nowNs)
-    // Like wasmtime, promise only one byte of a stream.
+    // Like wasmtime, report only one byte as available on a stream.
     for (const [i, it] of ready.entries()) this.#putEvent(eventsAt, i, it).setUint8(16, it.type === EVENT.clock ? 0 : 1)
     return this.#put32(doneAt, ready.length)
   }

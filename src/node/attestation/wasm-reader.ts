@@ -48,14 +48,14 @@ export class Reader {
     if (!(this.at <= this.bytes.length)) throw new Error('it is malformed or truncated')
   }
 
-  /** Reads bytes that follow their length. */
+  /** Reads a length-prefixed byte sequence. */
   sized(): Reader {
     const length = this.number()
     this.skip(length)
     return new Reader(this.bytes.subarray(this.at - length, this.at))
   }
 
-  /** Reads entries that follow their count. */
+  /** Reads a count, and then calls `read` for each entry. */
   each(read: (reader: Reader, index: number) => unknown): void {
     for (let index = 0, count = this.number(); index < count; index++) read(this, index)
   }

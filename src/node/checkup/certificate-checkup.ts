@@ -4,7 +4,7 @@ import { TlsCertificate } from '../api/tls-certificate.js'
 import type { NodeConfig } from '../config/config.js'
 import type { Finding } from './finding.js'
 
-/** Checks the files of the certificate of the API, if it has one. */
+/** Checks the API's TLS certificate and key, if configured. */
 export function checkCertificate({ api }: Pick<NodeConfig, 'api'>): readonly Finding[] {
   if (api.tls === undefined) return []
   const what = 'tls'

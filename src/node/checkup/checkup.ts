@@ -30,7 +30,9 @@ import { sandboxFindings, sandboxProblem } from './sandbox-test.js'
 import { selfTest, slowCurvesText } from './self-test.js'
 import { unknownPeersText } from './unknown-peers.js'
 
-/** Checks everything that a replica needs of this machine, whether it runs or not. It changes nothing. */
+/**
+ * Checks that this machine meets the replica's requirements. Read-only, and safe to call while the replica is running.
+ */
 export async function checkMachine(
   config: NodeConfig,
   freeBytesMin: number,
@@ -60,7 +62,7 @@ export async function checkMachine(
   ]
 }
 
-/** Checks everything that a replica needs before its start. */
+/** Runs all checks for a replica that is not running: machine, ledger, peers and ports. */
 export async function checkStart(config: NodeConfig, freeBytesMin: number): Promise<readonly Finding[]> {
   const { finding, views, isLocked, hasCode } = await readLedger(config)
   const machine = await checkMachine(config, freeBytesMin, views, hasCode)
@@ -73,7 +75,7 @@ export async function checkStart(config: NodeConfig, freeBytesMin: number): Prom
 
 interface LedgerCheck {
   readonly finding: Finding
-  /** The views of the ledger, or that of the genesis if the ledger cannot be read. */
+  /** The views stored in the ledger, or only the genesis view if the ledger cannot be read. */
   readonly views: ViewSchedule
   /** Whether another process has opened the ledger. */
   readonly isLocked: boolean
@@ -88,7 +90,8 @@ async function readLedger(config: NodeConfig): Promise<LedgerCheck> {
   const what = 'ledger'
   const unread = (text: string): LedgerCheck => ({ finding: { what, isGood: true, text }, views, isLocked: false })
   if (!existsSync(join(folder, 'CURRENT'))) return unread('not created yet')
-  // LevelDB creates files whenever it opens a ledger. Those of another user would keep the replica from starting.
+  // LevelDB creates files whenever it opens a database. If they belonged to another user, the replica could no longer
+  // start.
   if (!isOwnFile(folder)) {
     return unread('not checked, because it belongs to another user; the peers below are taken from the genesis file')
   }
@@ -166,14 +169,14 @@ async function diskFinding({ data }: NodeConfig, freeBytesMin: number): Promise<
     : { what, isGood: false, text, remedy: 'Free up space or use a larger disk.' }
 }
 
-/** Replicas that will join are unknown as well, so this is no problem. */
+/** Warns about unknown replica ids in `peers`. It is only a warning, because the replica may join later. */
 function unknownPeers(config: NodeConfig, views: ViewSchedule): readonly Finding[] {
   const text = unknownPeersText(config, views.peers())
   const remedy = 'Correct the replica id, unless that replica has yet to join.'
   return text === undefined ? [] : [{ what: 'config', isGood: true, isWarning: true, text, remedy }]
 }
 
-/** Checks that the ports of a replica are free. Call it only while the replica does not run. */
+/** Checks that the replica's ports are free. Only call it while the replica is stopped. */
 async function checkPorts({ api, listen }: NodeConfig): Promise<Finding> {
   const ofPeers = listen.map((address) => {
     const [, host = '127.0.0.1', port = 0] = /^(?:\/ip[46]\/([^/]+))?.*\/tcp\/([0-9]+)/.exec(address) ?? []
@@ -181,7 +184,7 @@ async function checkPorts({ api, listen }: NodeConfig): Promise<Finding> {
   })
   const ports = [...new Set([api, ...ofPeers].map(({ port }) => port))]
   const taken: number[] = []
-  // In turn, because the addresses of IPv4 and IPv6 may share a port.
+  // Check one at a time, because an IPv4 and an IPv6 address may use the same port.
   for (const { host, port } of [api, ...ofPeers])
     if (!taken.includes(port) && (await isTaken(host, port))) taken.push(port)
   if (taken.length === 0) return { what: 'ports', isGood: true, text: `${ports.join(', ')} are free` }

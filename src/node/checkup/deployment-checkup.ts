@@ -5,10 +5,12 @@ import type { NodeConfig } from '../config/config.js'
 import { memoryLimitBytes, REPLICA_MEMORY_BYTES_MIN } from '../machine/memory.js'
 import type { Finding } from './finding.js'
 
-/** A `firstStartBefore` that is further ahead protects too late. */
+/**
+ * Warn if `firstStartBefore` is further in the future than this, because it gives no protection until it has passed.
+ */
 const FIRST_START_AHEAD_MS_MAX = 7 * 24 * HOUR_MS
 
-/** Returns warnings of options with which a replica starts, but fails later. */
+/** Returns warnings about settings that let a replica start, but can make it fail later. */
 export function deploymentFindings(config: NodeConfig, memoryBytes = memoryLimitBytes()): readonly Finding[] {
   return [...mountedKey(config), ...listening(config), ...memory(memoryBytes)]
 }
@@ -31,7 +33,10 @@ function mountedKey({ stateDir, firstStartBefore }: NodeConfig): readonly Findin
   )
 }
 
-/** Peers that cannot dial a replica wait until it dials them, so two such replicas never connect. */
+/**
+ * Warns if the replica does not listen where its peers dial. It can still dial out, but two such replicas would never
+ * connect to each other.
+ */
 function listening({ genesisDocument, replica, listen, observer, peers }: NodeConfig): readonly Finding[] {
   const addresses = peers?.[replica] ?? genesisDocument.replicas.find(({ id }) => id === replica)?.addresses ?? []
   if (listen.length === 0 && observer === undefined && addresses.length > 0)
@@ -42,7 +47,7 @@ function listening({ genesisDocument, replica, listen, observer, peers }: NodeCo
     )
   const versionOf = (address: string): string | undefined => /^\/(?:ip|dns)([46])\//.exec(address)?.[1]
   const served = listen.map(versionOf)
-  // A reverse proxy accepts the others.
+  // `wss` addresses are served by a reverse proxy.
   const direct = addresses.filter((address) => webSocketAddress(address)?.scheme !== 'wss')
   const missed = direct.find((address) => versionOf(address) !== undefined && !served.includes(versionOf(address)))
   if (missed === undefined || listen.length === 0 || served.includes(undefined)) return []

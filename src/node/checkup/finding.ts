@@ -1,4 +1,4 @@
-/** One thing that a replica needs, and whether this machine has it. */
+/** The result of one `etalon doctor` check. */
 export interface Finding {
   readonly what: string
   readonly isGood: boolean

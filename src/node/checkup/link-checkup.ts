@@ -31,7 +31,10 @@ export interface LinkChecks {
   readonly findings: readonly Finding[]
 }
 
-/** Dials the WebSocket addresses of replicas as a stranger, which disturbs no running process, and names each failing step. */
+/**
+ * Dials the replicas' WebSocket addresses, and reports the step at which each attempt fails. It does not use this
+ * replica's key, so running processes are not disturbed.
+ */
 export async function checkLinks(
   config: Pick<NodeConfig, 'peers' | 'security'>,
   replicas: readonly ReplicaInfo[],

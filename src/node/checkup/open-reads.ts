@@ -9,7 +9,7 @@ LOOPBACK.addAddress('::1', 'ipv6')
 export const isLoopback = (host: string): boolean =>
   host.toLowerCase() === 'localhost' || LOOPBACK.check(host, isIP(host) === 6 ? 'ipv6' : 'ipv4')
 
-/** Warns if other machines reach the API and everyone may read the ledger there. */
+/** Warns if the API is reachable from other machines and lets anyone read the ledger. */
 export function checkReads({ api }: Pick<NodeConfig, 'api'>): readonly Finding[] {
   const { host, reads, trustedProxies = [] } = api
   if (reads === 'members' || (isLoopback(host) && trustedProxies.length === 0)) return []

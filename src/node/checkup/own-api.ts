@@ -9,15 +9,15 @@ import type { NodeConfig } from '../config/config.js'
 import { readViewsPage } from '../joining/views-page.js'
 import { readRunNote } from '../startup/run-note.js'
 
-/** Time after which `etalon doctor` counts the local replica as not answering, ms. */
+/** How long `etalon doctor` waits for the local replica to respond, in ms. */
 const OWN_STATUS_MS_MAX = 8_000
 
-/** Addresses at which a server is reached that listens on all of them. */
+/** Maps each wildcard listen address to its loopback address. */
 const LOOPBACK: Readonly<Record<string, string>> = { '0.0.0.0': '127.0.0.1', '::': '::1' }
 
 /**
- * Returns the status of the replica of a config, if it runs on this machine.
- * @returns `'busy'` if the API answers, but refuses the request because of its rate limit
+ * Returns the status of the configured replica, if it is running on this machine.
+ * @returns `'busy'` if the API responds, but rate-limits the request
  */
 export async function ownStatus(config: NodeConfig): Promise<NodeStatus | 'busy' | undefined> {
   const { genesisDocument, replica } = config
@@ -34,7 +34,7 @@ export async function ownStatus(config: NodeConfig): Promise<NodeStatus | 'busy'
   return undefined
 }
 
-/** Returns the newest voters that the running replica knows, or the founders if it does not say. */
+/** Returns the voters of the latest view that the running replica knows. Falls back to the genesis view. */
 export async function ownVoters(config: NodeConfig): Promise<readonly ReplicaInfo[]> {
   let view = { id: 0, replicas: config.genesisDocument.replicas }
   for (const url of ownUrls(config)) {
@@ -50,14 +50,20 @@ export async function ownVoters(config: NodeConfig): Promise<readonly ReplicaInf
   return view.replicas
 }
 
-/** The config may leave the port open, or may have changed since the start. */
+/**
+ * Returns the URLs at which the local API may be listening. The config alone is not enough, because it may specify port
+ * 0, or may have changed since startup.
+ */
 function ownUrls({ api, data }: NodeConfig): readonly string[] {
   const host = LOOPBACK[api.host] ?? api.host
   const configured = `http${api.tls === undefined ? '' : 's'}://${isIPv6(host) ? `[${host}]` : host}:${api.port}`
   return [...new Set([api.port === 0 ? [] : configured, readRunNote(data)?.url ?? []].flat())]
 }
 
-/** The certificate is for a public name, and its issuer may be private. The request has no secret, so any is accepted. */
+/**
+ * Sends a GET request without verifying the certificate, which is issued for a public name, possibly by a private CA.
+ * This is safe because the request contains no secrets.
+ */
 function get(url: string): Promise<IncomingMessage> {
   const options = { agent: false, rejectUnauthorized: false, signal: AbortSignal.timeout(OWN_STATUS_MS_MAX) }
   return new Promise((resolve, reject) => {

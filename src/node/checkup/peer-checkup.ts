@@ -14,12 +14,12 @@ import { currentKeyFile } from '../keys/writable-keys.js'
 import type { Finding } from './finding.js'
 import { checkLinks, SILENT } from './link-checkup.js'
 
-/** Time after which `etalon doctor` counts an address as not reachable, ms. */
+/** How long `etalon doctor` waits for a TCP connection to a peer, in ms. */
 const CONNECT_MS_MAX = 3_000
 
 /**
- * Checks that something answers at the addresses of enough members, and that none of them runs another network. Call it
- * only while the replica does not run.
+ * Checks that enough voters are reachable, and that none of them belongs to another network. Only call it while the
+ * replica is stopped.
  */
 export async function checkPeers(config: NodeConfig, views: ViewSchedule): Promise<readonly Finding[]> {
   const { findings, working } = await checkLinks(
@@ -55,7 +55,10 @@ async function countPeers(config: NodeConfig, views: ViewSchedule, working: read
   return peerFinding('answer', missing, { others: others.length, needed })
 }
 
-/** @param verb what the other peers do */
+/**
+ * Reports whether enough peers are available.
+ * @param verb completes the message "n of m peers ..."
+ */
 export function peerFinding(
   verb: 'answer' | 'are connected',
   missing: readonly string[],

@@ -1,7 +1,7 @@
 import { whyOnlyForTrials } from '../../platform/system.js'
 import type { Finding } from './finding.js'
 
-/** The last day on which each line of Node with long-term support gets security fixes. */
+/** The last day of security fixes for each Node LTS release. */
 const END_OF_LIFE: Readonly<Record<number, string>> = {
   20: '2026-04-30',
   22: '2027-04-30',

@@ -2,14 +2,17 @@ import { Memory } from '../../contracts/sandbox/memory.js'
 import { machineOfCalls } from '../../contracts/sandbox/sandbox.js'
 import type { Finding } from './finding.js'
 
-/** A call through the host and back, with the answer and the fuel that engine 1 gives on every machine. */
+/**
+ * A known-answer test that includes a host call. Engine 1 must produce this answer and use this much fuel on every
+ * machine.
+ */
 const KNOWN = {
   source: 'var etalon = (request, host) => host(JSON.stringify([request.toUpperCase(), 0.1 + 0.2, String(2n ** 70n)]))',
   request: 'zähler',
   answer: '["ZÄHLER",0.30000000000000004,"1180591620717411303424"]',
   fuel: 2_475,
 }
-/** Far more than loading and calling it need. */
+/** Far more fuel than the test needs. */
 const FUEL_MAX = 1_000_000
 
 const MEMORY_PROBLEM =
@@ -18,9 +21,9 @@ const MEMORY_PROBLEM =
 let hasPassed = false
 
 /**
- * Runs code in the sandbox. Unlike the rest of the self-test, a failure does not prevent the start, because a network
- * without deployed code never needs the sandbox.
- * @returns why this thread cannot run it
+ * Tests the sandbox. Unlike the rest of the self-test, a failure does not prevent startup, because a network without
+ * deployed code never needs the sandbox.
+ * @returns why this thread cannot run the sandbox, or `undefined` if it can
  */
 export function sandboxProblem(): string | undefined {
   if (hasPassed) return undefined
@@ -35,11 +38,12 @@ export function sandboxProblem(): string | undefined {
 }
 
 function runKnownCall(): void {
-  // Queries have a second machine. Booting it would double the cost of this test, and only its memory can still fail.
-  // That is reserved first, so a process with room for one memory is not left holding it.
+  // Queries run on a second machine. Booting it would double the cost of this test, and the only extra thing that can
+  // fail is reserving its memory. Reserve that first, so that a process with room for only one memory does not keep it
+  // after the test fails.
   const queryMemory = new Memory()
   const machine = machineOfCalls()
-  // Keeps the garbage collector from releasing it any earlier.
+  // Keep `queryMemory` alive until here, so that both memories exist at the same time.
   queryMemory.written()
   machine.begin(machine.load(KNOWN.source, FUEL_MAX), FUEL_MAX, (request) => request)
   const answer = machine.send(KNOWN.request)

@@ -10,8 +10,8 @@ const UTF8: KnownAnswer = ['texts in UTF-8, which Node 22.8 corrects', () => pro
 let hasPassed = false
 
 /**
- * Checks once per process that this machine computes what all others do. A replica that does not would diverge.
- * @returns the curves that OpenSSL lacks, on which noble verifies instead
+ * Runs known-answer tests once per process. A replica that computed different results from the others would diverge.
+ * @returns the curves that OpenSSL lacks, for which the noble library is used instead
  * @throws EtalonError `system/self-test`
  */
 export function selfTest(): readonly EcdsaCurve[] {

@@ -2,8 +2,8 @@ import type { ReplicaInfo } from '../../protocol/types/index.js'
 import type { NodeConfig } from '../config/config.js'
 
 /**
- * Returns a warning if the config has addresses of replicas that are not known. They may be listed before they join, so
- * this is no error.
+ * Returns a warning if the config lists addresses for unknown replicas. This is not an error, because replicas may be
+ * listed before they join.
  */
 export function unknownPeersText(
   { peers = {} }: Pick<NodeConfig, 'peers'>,

@@ -6,7 +6,7 @@ import { usableCores } from '../machine/cgroup.js'
 import { memoryLimitBytes, workersWithin } from '../machine/memory.js'
 import { type NodeConfig, type NodeConfigFile, PROGRAM_MEMORY_BYTES_MIN } from './config.js'
 
-/** Defaults of options that depend on nothing else. */
+/** The defaults that are constants, and do not depend on the machine or on other options. */
 export const DEFAULTS = {
   contracts: [],
   checkContracts: false,
@@ -21,7 +21,8 @@ export const DEFAULTS = {
 } as const satisfies Partial<NodeConfigFile>
 
 /**
- * One worker for each core beside that of the main thread, at most four, and as many as the memory allows.
+ * Returns the default number of workers: one per core, less one for the main thread. It is capped at four, and by the
+ * available memory.
  * @param replicas number of replicas that share the cores and the memory
  */
 export const verifyWorkersDefault = (replicas = 1, cores = usableCores(), memoryBytes = memoryLimitBytes()): number =>
@@ -37,7 +38,7 @@ export function attestationOptions(
   return { ...ATTESTATION_DEFAULTS, memoryBytesMax, ...given }
 }
 
-/** Returns a config with the default of every option. `null` means none, or no limit. */
+/** Returns the config with all defaults filled in. `null` means none, or no limit. */
 export function withDefaults({ genesisDocument, ...config }: NodeConfig) {
   const founder = genesisDocument.replicas.find(({ id }) => id === config.replica)
   return {

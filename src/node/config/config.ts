@@ -26,7 +26,7 @@ export const isPeerAddress = (value: unknown): value is string =>
  * @limit addresses: `config/invalid`
  */
 export const FORWARD_URLS_MAX = 100
-/** The address of a replica's API, perhaps below a path. */
+/** Pattern for the URL of a replica's API, which may include a path prefix. */
 export const API_ADDRESS = '^https?://[^/\\s?#@]+(/[^\\s?#]*)?$'
 
 /** The contents of a config file. Relative paths are resolved against the file's folder. */
@@ -135,7 +135,10 @@ export interface NodeConfigFile {
   readonly tracing?: { readonly share: number }
 }
 
-/** A process for programs needs about half of this before it loads one. */
+/**
+ * The lowest memory limit for a measuring program's process. The process uses about half of this before it loads a
+ * program.
+ */
 export const PROGRAM_MEMORY_BYTES_MIN = 128 * 1024 ** 2
 
 const ConfigSchema = Type.Object(
@@ -237,7 +240,7 @@ export interface NodeConfig extends NodeConfigFile {
   readonly genesisDocument: Genesis
 }
 
-/** A field with more wrong letters is not recognized. */
+/** The maximum edit distance at which a correction is suggested for an unknown field. */
 const MISSPELT_LETTERS = 3
 
 const check = Compile(ConfigSchema)
@@ -292,7 +295,10 @@ export function readStoredConfig(path: string): NodeConfig {
   }
 }
 
-/** The format-2 release accepted any text as the address of a peer. Its replicas do not start, so none is needed. */
+/**
+ * Drops `peers` from an invalid format-2 config. That release accepted any text as a peer address, and the addresses
+ * are not needed because its replicas can no longer start.
+ */
 function withoutOldPeers(path: string, document: unknown): unknown {
   if (check.Check(document)) return document
   try {
@@ -304,7 +310,10 @@ function withoutOldPeers(path: string, document: unknown): unknown {
   }
 }
 
-/** An unknown field comes first: a field that is missing may only be misspelt. */
+/**
+ * Describes the most useful validation error. Unknown fields are reported first, because a missing field may just be
+ * misspelt.
+ */
 function problemOf(errors: readonly TLocalizedValidationError[]): string {
   for (const { instancePath, keyword, params, schemaPath } of errors) {
     if (keyword !== 'additionalProperties') continue
@@ -330,7 +339,7 @@ function readText(path: string, remedy?: string): string {
 }
 
 function readJson(path: string): unknown {
-  // `etalon init organization` writes the config into a folder, which is easily named instead.
+  // Users often pass the folder that `etalon init organization` created, instead of the config file in it.
   const inside = join(path, 'config.json')
   try {
     return JSON.parse(readText(path, existsSync(inside) ? `Use ${inside}.` : undefined))

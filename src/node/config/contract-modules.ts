@@ -34,7 +34,7 @@ export async function loadContracts(modules: readonly string[] = []): Promise<re
 /** Imports a user's module by its absolute path. @throws EtalonError `config/contract-module` */
 export async function importModule(path: string): Promise<Readonly<Record<string, unknown>>> {
   if (!existsSync(path)) throw unusable(path, 'does not exist')
-  // Imported, a stranger's code would run outside the sandbox.
+  // Importing a code file would run untrusted code outside the sandbox.
   if (statSync(path).isFile() && isCodeFile(withoutMark(readFileSync(path, 'utf8'))))
     throw unusable(
       path,
@@ -80,7 +80,10 @@ function contractsIn(path: string, exported: Readonly<Record<string, unknown>>):
   return named.sort((a, b) => (a.name === b.name ? compareVersions(a.version, b.version) : a.name < b.name ? -1 : 1))
 }
 
-/** A wrong definition is a fault of the operator's input here, and no bug of the program. */
+/**
+ * Validates the contract definitions. Assertion failures become config errors, because here they are caused by the
+ * operator's input and not by a bug.
+ */
 function checkDefinitions(modules: readonly string[], contracts: readonly Contract[]): void {
   try {
     new Registry(contracts, nativeSuite, CODE_HASHES)

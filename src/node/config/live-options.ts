@@ -27,7 +27,7 @@ export class LiveOptions {
     this.#useClients(config)
   }
 
-  /** Files of the certificate. The object remains the same, and a reload changes its paths. */
+  /** Paths of the certificate files. A reload updates this object in place. */
   get tls(): TlsFiles | undefined {
     return this.#tls
   }
@@ -45,7 +45,7 @@ export class LiveOptions {
     return this.#names.get(tokenHash(token))
   }
 
-  /** Returns the requests per second of a client. A name that is not known has the general limit. */
+  /** Returns a client's rate limit, in requests per second. Unknown clients get the default limit. */
   quotaOf(client: string): number {
     return this.#quotas.get(client) ?? this.#requestsPerSecond
   }
@@ -55,7 +55,7 @@ export class LiveOptions {
     this.#listeners.push(listener)
   }
 
-  /** Reads the config file again, and logs the result. Values that cannot be used leave the old ones in force. */
+  /** Reloads the config file, and logs the result. If the new values are invalid, the old ones stay in effect. */
   reload(path: string, logger: AdjustableLogger): void {
     let config: NodeConfig
     try {
@@ -81,7 +81,10 @@ export class LiveOptions {
     this.#requestsPerSecond = withDefaults(config).api.requestsPerSecond
   }
 
-  /** A broken certificate does not hold back the other options, because one of them may revoke a token. */
+  /**
+   * Switches to a new certificate. If it is broken, the error is only logged, because the same reload may also be
+   * revoking a token.
+   */
   #useCertificate(files: TlsFiles | undefined, logger: Logger): void {
     if (files === undefined || this.#tls === undefined) return
     try {
@@ -96,7 +99,7 @@ export class LiveOptions {
 const problemFields = (error: unknown): LogFields =>
   error instanceof EtalonError ? { code: error.code, problem: error.message } : { problem: String(error) }
 
-/** Returns the names of the options that differ and that a reload cannot apply. A default equals its absence. */
+/** Returns the names of changed options that need a restart. Setting an option to its default value is not a change. */
 function needingRestart(started: NodeConfig, next: NodeConfig): readonly string[] {
   const [before, after] = [optionsOf(started), optionsOf(next)]
   return Object.keys({ ...before, ...after }).filter(

@@ -51,7 +51,7 @@ export interface DevelopmentOptions {
    * later.
    */
   readonly organizations?: number
-  /** First port; each replica uses two, for peers and for the API. 0 picks free ports, known after the start. */
+  /** Each replica's peer port and API port. With 0, a free port is chosen at startup. */
   readonly ports: readonly { readonly p2p: number; readonly api: number }[]
   readonly parameters?: Partial<NetworkParameters>
   /** Additional member keys to register in the genesis, by organization id. */
