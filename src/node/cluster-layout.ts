@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs'
 import { resolve as absolute, join } from 'node:path'
 import { EtalonError } from '../base/errors.js'
 import { refuseFormat2 } from '../protocol/codec/format-2.js'
@@ -164,7 +164,11 @@ function writeConfigs(options: ClusterOptions, layout: ClusterLayout, p2p: reado
       peers,
       api: { ...config.api, host: '127.0.0.1', port: api[i] ?? 0 },
     }
-    writeFileSync(configPath, `${JSON.stringify(changed, undefined, 2)}\n`)
+    // Renaming keeps the old config intact if the program is killed here.
+    writeFileSync(`${configPath}.new`, `${JSON.stringify(changed, undefined, 2)}\n`, {
+      mode: statSync(configPath).mode,
+    })
+    renameSync(`${configPath}.new`, configPath)
   }
 }
 
