@@ -1,7 +1,7 @@
 import { ownZone, Wording } from '../../src/apps/verify/bill/wording.js'
 import { parseKey } from '../../src/apps/verify/loose-keys.js'
 import type { Proofs } from '../../src/apps/verify/smart-meter/attestation.js'
-import { type Column, readProfile } from '../../src/apps/verify/smart-meter/profile.js'
+import { type Column, readProfiles } from '../../src/apps/verify/smart-meter/profile.js'
 import { smartMeterReport } from '../../src/apps/verify/smart-meter/report.js'
 import { verifySmartMeter } from '../../src/apps/verify/smart-meter/verdict.js'
 import { toHex } from '../../src/base/bytes.js'
@@ -19,18 +19,18 @@ import { Sentences } from './parts/series.js'
 import { currentLanguage, problemText } from './texts.js'
 import { t } from './verify-texts.js'
 
-/** Gives the verdict on an export from a smart meter gateway, as `etalon verify` does. */
-export function smartMeterJudge(text: string, files: Pick<Files, 'genesis' | 'state'>): SeriesJudge {
+/** Gives the verdict on the exports from a smart meter gateway, as `etalon verify` does. */
+export function smartMeterJudge(texts: readonly string[], files: Pick<Files, 'genesis' | 'state'>): SeriesJudge {
   const wording = new Wording(currentLanguage(), ownZone())
-  let columns: readonly Column[] | undefined
+  let exports: readonly (readonly Column[])[] | undefined
   return async (question) => {
     const key = question.publicKey === undefined ? undefined : parseKey(question.publicKey, 'brainpoolP256r1')
     if (question.publicKey !== undefined && key === undefined) return { sentence: { text: t('needsMeterKey') } }
     if (files.state.length > 0 && files.genesis.length === 0) return { sentence: { text: t('noGenesis') } }
     try {
-      columns ??= readProfile(text)
+      exports ??= readProfiles(texts)
       const proofs = proofsIn(files)
-      const verdict = verifySmartMeter(nobleSuite, columns, question, { given: key && (() => key), proofs })
+      const verdict = verifySmartMeter(nobleSuite, exports, question, { given: key && (() => key), proofs })
       const { tone, sentence, note = '', summary, advice, notProven } = smartMeterReport(verdict, wording)
       const origin = proofs === undefined ? '' : originText(originOf(proofs.light, proofs.texts[0] ?? ''))
       const details = (

@@ -4,6 +4,7 @@ import { LOCALES } from '../../src/apps/verify/bill/languages.js'
 import {
   isProfile,
   isSmartMeterExport,
+  isTrudiExport,
   profileText,
   ROOT_BYTES_MAX,
   SMART_METER_BYTES_MAX,
@@ -52,7 +53,9 @@ const bytesOf = async (blob: Blob): Promise<Uint8Array> =>
 async function readFile(file: File): Promise<ReadFile> {
   const { name } = file
   if (file.type.startsWith('image/')) return readPicture(file)
-  const isExport = isSmartMeterExport(await bytesOf(file.slice(0, ROOT_BYTES_MAX)))
+  const head = await bytesOf(file.slice(0, ROOT_BYTES_MAX))
+  if (isTrudiExport(head)) return { name, kind: 'problem', text: t('trudiExport', { name }) }
+  const isExport = isSmartMeterExport(head)
   const bytesMax = isExport ? SMART_METER_BYTES_MAX : SERIES_LENGTH_MAX
   if (file.size > bytesMax)
     return { name, kind: 'problem', text: t('fileTooLarge', { name, limit: bytesMax / 2 ** 20 }) }
@@ -228,11 +231,18 @@ function verdictsOn(chosen: Chosen): readonly Judged[] {
   const attesting = hasExport(chosen) && chosen.evidence.length === 0 ? chosen.state : []
   const files = attesting.length > 0 ? { ...chosen, state: [] } : chosen
   const problems = files.problem.map(({ name, text }) => ({ name, sentence: { isGood: false, text } }))
-  const plain = files.records.map(({ name, text }) => ({
-    name,
-    sentence: { text: t('readingFiles') },
-    series: isProfile(text) ? smartMeterJudge(text, { genesis: files.genesis, state: attesting }) : recordsJudge(text),
-  }))
+  const sentence = { text: t('readingFiles') }
+  const exports = files.records.filter(({ text }) => isProfile(text))
+  const records = files.records.filter((file) => !exports.includes(file))
+  const plain = records.map(({ name, text }) => ({ name, sentence, series: recordsJudge(text) }))
+  // A gateway may not export a whole billing period at once, so all exports share one verdict.
+  if (exports.length > 0) {
+    const series = smartMeterJudge(
+      exports.map(({ text }) => text),
+      { genesis: files.genesis, state: attesting },
+    )
+    plain.unshift({ name: exports.map(({ name }) => name).join(', '), sentence, series })
+  }
   const others = [...plain, ...problems]
   const proofs = [...files.evidence, ...files.state]
   if (files.genesis.length > 0 || proofs.length === 0) return [...judgeFiles(files), ...others]

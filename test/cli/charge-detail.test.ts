@@ -83,6 +83,26 @@ describe('a charge detail record', () => {
     ])
   })
 
+  it.each([
+    ['5, 6.75', 'matches'],
+    ['5.9, 5.9', 'matches'],
+    ['1', 'matches'],
+    ['5.8750000000000004, 5.875', 'matches'],
+    ['5.90, 5.90', 'differs'],
+    ['15, 15', 'differs'],
+    ['0, 0, 0, 0, 13', 'differs'],
+    ['6, 5.99', 'undecided'],
+    ['30, -18.25', 'undecided'],
+    ['"30,0"', 'undecided'],
+  ])('with ENERGY periods of %s kWh: %s', async (volumes, verdict) => {
+    const dimensions = (volume) => `{"dimensions":[{"type":"TIME","volume":99},{"type":"ENERGY","volume":${volume}}]}`
+    const periods = `[${volumes.split(', ').map(dimensions)}]`
+    const file = cdr('11.75', undefined, { charging_periods: '!' }).replace('"!"', periods)
+    expect((await verdictOf(file)).chargeDetails).toMatchObject([{ verdict, energy: { verdict: 'matches' } }])
+    const { exit, title } = await verify(file, '--strict')
+    expect([exit, /periods/.test(title)]).toEqual(verdict === 'matches' ? [0, false] : [1, true])
+  })
+
   it("is not confused with its list's total", async () => {
     const { chargeDetails } = await verdictOf(`{"total_energy":11.75,"data":[${cdr('11.75')}]}`)
     expect(chargeDetails).toMatchObject([{ id: 'C-1', verdict: 'matches' }])

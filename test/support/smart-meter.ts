@@ -11,6 +11,7 @@ export const MIDNIGHT_MS = Date.UTC(2026, 0, 13, 23)
 export type Entry = Readonly<Record<'status' | 'time' | 'value' | 'scaler' | 'unit' | 'seal', string>>
 
 export class SmartMeterGateway {
+  instrument = 'smgw-1'
   readonly #keys = generateKeyPairSync('ec', { namedCurve: 'brainpoolP256r1' })
   readonly point = this.#keys.publicKey.export({ type: 'spki', format: 'der' }).subarray(-65).toString('hex')
 
@@ -30,8 +31,8 @@ export class SmartMeterGateway {
     const events = [['proposed', sinceMs], ['endorsed', sinceMs], ['activated', sinceMs], ...more] as const
     const history = events.map(([event, sinceMs]) => ({ event, key: 1, by: 'notified', height: 2, timeMs, sinceMs }))
     const keys = [{ number: 1, curve: 'brainpoolP256r1', key: this.point, usages: ['measure'], validUntilMs: null }]
-    const record = { instrument: 'smgw-1', type: 'smart meter gateway', keys, history }
-    return stateFile('pki/instruments/smgw-1', record, 5, timeMs)
+    const record = { instrument: this.instrument, type: 'smart meter gateway', keys, history }
+    return stateFile(`pki/instruments/${this.instrument}`, record, 5, timeMs)
   }
 }
 

@@ -97,6 +97,11 @@ export const VERIFICATION = {
   ],
   signedText: ['Signed text', 'Unterschriebener Text', 'Texto assinado'],
   notProvenTitle: ['What this does not prove', 'Was das nicht beweist', 'O que isto não prova'],
+  trudiExport: [
+    '{name} is an export from TRuDI, which is not supported. If PPC made your gateway, export the meter values from its web interface.',
+    '{name} ist ein Export aus TRuDI und wird nicht unterstützt. Stammt Ihr Gateway von PPC, exportieren Sie die Messwerte in seiner Weboberfläche.',
+    '{name} é uma exportação do TRuDI, que não é suportada. Se o gateway for da PPC, exporte as leituras pela interface web dele.',
+  ],
   packedFile: [
     '{name} is a PDF or ZIP archive, which this page cannot open. Extract the file inside it, and choose that instead.',
     '{name} ist ein PDF oder ein ZIP-Archiv, das diese Seite nicht öffnet. Speichern Sie die enthaltene Datei und wählen Sie diese.',

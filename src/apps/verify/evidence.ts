@@ -15,8 +15,8 @@ import { checkOptions } from './options.js'
 import { verifyProven } from './proven.js'
 import { verifyRecords } from './record-file.js'
 import type { GivenKey } from './signatures.js'
-import { profileText } from './smart-meter/container.js'
-import { readProfile } from './smart-meter/profile.js'
+import { isSmartMeterExport, profileText } from './smart-meter/container.js'
+import { readProfiles } from './smart-meter/profile.js'
 import { verifySmartMeter } from './smart-meter/verdict.js'
 import type { NamedBytes, TrustStore } from './x509/trust.js'
 
@@ -73,8 +73,11 @@ async function verifyKind(kind: EvidenceKind, bytes: Uint8Array, options: Eviden
     if (proof !== undefined && genesis === undefined) throw badOption('the option proof needs the option genesis')
     const proofs =
       genesis && proof !== undefined ? { light: new LightClient(genesis, nativeSuite), texts: [proof] } : undefined
-    const columns = readProfile(profileText(bytes))
-    return { kind, ...verifySmartMeter(nativeSuite, columns, options, { given: givenKey(options), proofs }) }
+    const more = named('moreExports', options.moreExports) ?? []
+    const other = more.find((it) => !isSmartMeterExport(it.bytes))
+    if (other !== undefined) throw badOption(`${other.name} is not ${KINDS[kind].name}`)
+    const exports = readProfiles([bytes, ...more.map((it) => it.bytes)].map(profileText))
+    return { kind, ...verifySmartMeter(nativeSuite, exports, options, { given: givenKey(options), proofs }) }
   }
   if (genesis === undefined) throw badOption(`${KINDS[kind].name} needs the option genesis`)
   if (!asksAge) return await verifyProven(new LightClient(genesis, nativeSuite), kind, fileText(bytes), options)

@@ -30,6 +30,8 @@ export interface EvidenceOptions {
    * revocations. For a smart meter gateway export, it attests the gateway's key, and needs `genesis`.
    */
   readonly proof?: string | undefined
+  /** Further smart meter gateway exports for the same bill, in any order. They may overlap. */
+  readonly moreExports?: readonly (Uint8Array | string)[] | undefined
   /** The meter's public key, as PEM, hexadecimal or base64. Defaults to the key stated in the file. */
   readonly publicKey?: string | undefined
   /** Curve for a public key given as a bare point. Defaults to the record's curve. */

@@ -1,7 +1,7 @@
 import { EtalonError } from '../../base/errors.js'
 import { newerFormat, refuseNewer } from '../../base/file-formats.js'
 import { fileText } from '../../base/file-text.js'
-import { isSignedData, isSmartMeterExport } from './smart-meter/container.js'
+import { isSignedData, isSmartMeterExport, isTrudiExport } from './smart-meter/container.js'
 
 /** Finds out from its content what a file is. Nothing is verified here, and the name of the file does not count. */
 
@@ -35,6 +35,7 @@ type OptionName =
   | 'user'
   | 'outlet'
   | 'offsetAt'
+  | 'moreExports'
   | (typeof AGE)[number]
 
 /** The options for time stamps. */
@@ -59,7 +60,18 @@ export const KINDS: Readonly<Record<EvidenceKind, { readonly name: string; reado
     divergence: { name: "an observer's evidence", options: ['genesis'] },
     'smart-meter-export': {
       name: 'a smart meter gateway export',
-      options: ['genesis', 'proof', 'publicKey', 'curve', 'billed', 'fromMs', 'toMs', 'register', 'serial'],
+      options: [
+        'genesis',
+        'proof',
+        'publicKey',
+        'curve',
+        'billed',
+        'fromMs',
+        'toMs',
+        'register',
+        'serial',
+        'moreExports',
+      ],
     },
     records: { name: 'a file of signed meter records', options: ['publicKey', 'curve', ...LINE] },
     certificate: { name: 'a calibration certificate', options: ['trust', 'crl'] },
@@ -104,12 +116,19 @@ export async function kindOf(bytes: Uint8Array, name: string): Promise<EvidenceK
   throw unknownKind(name, problem)
 }
 
-/** Returns the kind of a file if its first bytes show it, so that a caller can choose how to read the rest. */
+/**
+ * Returns the kind of a file if its first bytes show it, so that a caller can choose how to read the rest.
+ * @throws EtalonError `receipt/not-a-receipt` for a format that is known but unsupported
+ */
 export function kindOfHead(
   bytes: Uint8Array,
 ): 'block-export' | 'certificate' | 'series' | 'smart-meter-export' | undefined {
   const head = bytes.subarray(0, HEAD_BYTES)
   if (isSmartMeterExport(head)) return 'smart-meter-export'
+  if (isTrudiExport(head)) {
+    const remedy = "If PPC made the gateway, export the meter values from the gateway's own web interface instead."
+    throw new EtalonError('receipt/not-a-receipt', 'exports from TRuDI (VDE-AR-E 2418-6) are not supported', { remedy })
+  }
   if (isSignedData(head)) return 'certificate'
   // XML may be in UTF-16 without a byte order mark.
   const text = fileText(head).replaceAll('\0', '')

@@ -3,6 +3,7 @@ import {
   compareDecimals,
   type Decimal,
   decimalOf,
+  multiplyDecimals,
   parseDecimal,
   roundDecimal,
   subtractDecimals,
@@ -15,9 +16,12 @@ import { exactDecimal, exactText, sumOf } from './values.js'
 /** The result of comparing a billed amount with the signed energy. Numbers are exact decimal strings. */
 export interface BillVerdict {
   readonly billedKWh: string
+  /** What an amount such as `3.900` means if its point separates thousands. Present only if that seems to be meant. */
+  readonly asThousandsKWh?: string
   /**
    * `matches` if the billed amount equals, at its own number of decimal places, the signed energy rounded half up, the
-   * sum of the charges rounded that way, or the difference of the truncated readings (for one charge, those in whole Wh).
+   * sum of the charges rounded that way, or the difference of the readings, both truncated or both rounded (for one
+   * charge, to whole Wh).
    * `differs` if no energy in the range yields the billed amount, so neither a missing record nor rounding can
    * explain it.
    */
@@ -38,6 +42,10 @@ export interface Billed extends Decimal {
   readonly asThousands?: Decimal
 }
 
+/** A supplier either truncates or rounds all the readings on a bill. */
+const READING_ROUNDINGS = ['down', 'half-up'] as const
+type ReadingRounding = (typeof READING_ROUNDINGS)[number]
+
 const AMOUNT = /^(\d{1,15})(?:([.,])(\d{1,24}))?\s*(Wh|[kK][wW][hH]|MWh)$/
 const POWERS: Readonly<Record<string, number>> = { Wh: -3, MWh: 3 }
 
@@ -50,7 +58,10 @@ export function parseBilled(text: string): Billed {
     })
   if (whole === undefined) throw bad('is not a number with a unit of energy')
   const maySeparateThousands = fraction.length === 3 && /^[1-9]\d{0,2}$/.test(whole)
-  if (mark === ',' && maySeparateThousands) throw bad('has a comma that may separate thousands or decimals')
+  if (mark === ',' && maySeparateThousands)
+    throw bad(
+      `has a comma that may separate thousands or decimals: ${whole}${fraction} or ${whole}.${fraction} ${unit}`,
+    )
   const inKWh = (number: string): Decimal => parseDecimal(`${number}e${POWERS[unit] ?? 0}`) as Decimal
   const amount = withoutNoise(inKWh(`${whole}${mark === undefined ? '' : '.'}${fraction}`))
   return maySeparateThousands ? { ...amount, asThousands: inKWh(whole + fraction) } : amount
@@ -73,10 +84,12 @@ export function compareBill(billed: Billed, energies: readonly (SeriesEnergy | n
     // Digits below both a watt hour and the last one of the signed energy do not count.
     const places = Math.min(stated.places, Math.max(3, signed?.places ?? stated.places))
     const rounded = (value: Decimal): Decimal => roundDecimal(value, places, 'half-up')
-    /** Compares the amount with both ways in which an honest bill gets a total: exactly, or from rounded parts. */
+    /** Compares the amount with each way in which an honest bill gets a total: exactly, or from rounded parts. */
     const compare = (exact: Decimal, figure: Figure): number[] => {
-      const ofParts = sumOf(energies.map((it) => fromRoundedParts(it as SeriesEnergy, figure, places)))
-      return [exact, ofParts].map((it) => compareDecimals(rounded(stated), rounded(it)))
+      const ofParts = READING_ROUNDINGS.map((rounding) =>
+        sumOf(energies.map((it) => fromRoundedParts(it as SeriesEnergy, figure, places, rounding))),
+      )
+      return [exact, ...ofParts].map((it) => compareDecimals(rounded(stated), rounded(it)))
     }
     if (signed !== undefined && compare(signed, 'kWh').includes(0)) return 'matches'
     if (places === 3 && isInWholeWh(rounded(stated), energies)) return 'matches'
@@ -88,8 +101,11 @@ export function compareBill(billed: Billed, energies: readonly (SeriesEnergy | n
   const fitsAsThousands = billed.asThousands !== undefined && judge(billed.asThousands) !== 'differs'
   const verdict = own === 'differs' && fitsAsThousands ? 'undecided' : own
   const nearest = signed ?? (least !== undefined && compareDecimals(billed, least) < 0 ? least : most)
+  const isFarTooLow = least !== undefined && compareDecimals(multiplyDecimals(billed, decimalOf(10)), least) < 0
+  const meant = verdict !== own || isFarTooLow ? billed.asThousands : undefined
   return {
     billedKWh: exactText(billed),
+    ...(meant && { asThousandsKWh: exactText(meant) }),
     verdict,
     differenceKWh:
       verdict === 'undecided' || nearest === undefined ? null : exactText(subtractDecimals(billed, nearest)),
@@ -101,10 +117,10 @@ export function compareBill(billed: Billed, energies: readonly (SeriesEnergy | n
 /** OCPP carries the readings of a charge in whole Wh, truncated or rounded, and a backend bills their difference. */
 function isInWholeWh(amount: Decimal, [energy, ...others]: readonly (SeriesEnergy | null)[]): boolean {
   if (others.length > 0 || energy?.basis !== 'transactions' || energy.steps.length !== 1) return false
-  return (['down', 'half-up'] as const).some((it) => compareDecimals(amount, betweenReadings(energy, 3, it)) === 0)
+  return READING_ROUNDINGS.some((it) => compareDecimals(amount, betweenReadings(energy, 3, it)) === 0)
 }
 
-function betweenReadings({ first, last }: SeriesEnergy, places: number, rounding: 'down' | 'half-up'): Decimal {
+function betweenReadings({ first, last }: SeriesEnergy, places: number, rounding: ReadingRounding): Decimal {
   const shown = (value: SeriesEnergy['first']): Decimal =>
     roundDecimal(exactDecimal(value?.kWh ?? ''), places, rounding)
   return subtractDecimals(shown(last), shown(first))
@@ -122,11 +138,11 @@ function figureOf(energy: SeriesEnergy | null, figure: Figure): Decimal | undefi
 export const total = (energies: readonly (SeriesEnergy | null)[], figure: Figure): Decimal | undefined =>
   sumOfAll(energies.map((it) => figureOf(it, figure)))
 
-/** A bill often rounds each charge, or subtracts the readings as the display shows them, without their last digits. */
-function fromRoundedParts(energy: SeriesEnergy, figure: Figure, places: number): Decimal {
+/** A bill often rounds each charge, or subtracts readings that were truncated or rounded. */
+function fromRoundedParts(energy: SeriesEnergy, figure: Figure, places: number, readings: ReadingRounding): Decimal {
   const { basis, first, kWh, range, charges } = energy
   const isExact = figure === 'kWh' || (kWh === range?.leastKWh && kWh === range.mostKWh)
-  if (basis === 'register' && isExact && first !== null) return betweenReadings(energy, places, 'down')
+  if (basis === 'register' && isExact && first !== null) return betweenReadings(energy, places, readings)
   const round = (value: Decimal): Decimal => roundDecimal(value, places, ROUNDING[figure])
   const parts = charges.map((it) => exactDecimal(it[figure] ?? '0'))
   const rest = subtractDecimals(figureOf(energy, figure) as Decimal, sumOf(parts))

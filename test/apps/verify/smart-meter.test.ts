@@ -2,7 +2,10 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { type EvidenceOptions, parseGenesis, verifyEvidence } from '../../../src/apps/verify/index.js'
 import { kindOfHead } from '../../../src/apps/verify/kind.js'
+import { attestKeys } from '../../../src/apps/verify/smart-meter/attestation.js'
+import { nativeSuite } from '../../../src/base/crypto/native.js'
 import { DAY_MS, HOUR_MS } from '../../../src/base/units.js'
+import { LightClient } from '../../../src/client/index.js'
 import { inProcess, temporaryFolder } from '../../cli/support.js'
 import {
   type Entry,
@@ -86,6 +89,10 @@ describe('the forms of an export', () => {
     ['more than one export', XML + XML],
     ['cut off', inContainer(XML).subarray(0, 2_000)],
     ['damaged', XML.replace('<p:object', '<!DOCTYPE object>$&')],
+    ['entry 8 of a column has no status', XML.replace('</p:column>', '<entry_gateway_signed/><cut')],
+    ['has no value', XML.replace(/<e:value>.*?<\/e:value>/, '')],
+    ['more than 500000 entries', XML.replace('<p:buffer>', `$&${'<column/>'.repeat(500_000)}`)],
+    ['TRuDI', `<?xml version="1.0"?>\n<UsagePoints xmlns="http://vde.de/AR_2418-6.xsd">${'<a/>'.repeat(2 ** 21)}`],
     ['levels', XML.replace('<p:buffer>', '<a>'.repeat(20))],
   ])('rejects a file with the cause: %s', async (cause, file) => {
     await expect(check(file)).rejects.toThrow(cause)
@@ -202,4 +209,93 @@ it('the command reads a container above the limit of certificates, says where th
   writeFileSync(at('export.xml'), XML)
   expect(await inProcess('verify', at('export.xml'), '--billed', '14 kWh', ...day)).toMatchObject({ exit: 1 })
   expect(await inProcess('verify', at('export.xml'), '--serial', '12345678')).toMatchObject({ exit: 0 })
+})
+
+describe('several exports', () => {
+  const morning = xmlOf(DAY.slice(0, NOON + 1))
+  const evening = xmlOf(DAY.slice(NOON))
+
+  it('settle one bill together, in any order', async () => {
+    expect(await outcome(morning)).toBe('undecided')
+    expect(await outcome(morning, { moreExports: [inContainer(evening)] })).toBe('matches')
+    expect(await outcome(evening, { moreExports: [morning, morning], billed: '13 kWh' })).toBe('differs')
+  })
+
+  it.each([12, 25])('settle nothing if they disagree about hour %i', async (hour) => {
+    const other = xmlOf([gateway.reading(hour, { value: String(41_230_001 + hour * 5_000) })])
+    expect(await outcome(XML, { moreExports: [other] })).toBe('undecided')
+  })
+
+  it('are all named on the command line, which reports the one that is unusable', async () => {
+    const run = (second: string) => {
+      writeFileSync(at('a.xml'), morning)
+      writeFileSync(at('b.xml'), second)
+      return inProcess('verify', at('a.xml'), at('b.xml'), '--billed', '13 kWh')
+    }
+    expect(await run(evening)).toMatchObject({ exit: 0, stdout: expect.stringContaining('the bill matches') })
+    expect((await run(evening.slice(0, -40))).stderr).toContain('(export 2 of 2)')
+    expect((await run(gateway.proof())).stderr).toContain('b.xml is not a smart meter gateway export')
+  })
+})
+
+describe('a renewed key', () => {
+  const renewed = new SmartMeterGateway()
+  const xml = xmlOf([gateway.reading(0), renewed.reading(24)])
+  const proofWith = (hour: number, ...more: readonly (readonly [string, number, number])[]): string => {
+    const timeMs = Date.UTC(2026, 2, 1)
+    const events = [['activated', 1, -24], ['activated', 2, hour], ['retired', 1, hour], ...more] as const
+    const history = events.map(([event, key, at]) => ({
+      event,
+      key,
+      by: 'notified',
+      height: 2,
+      timeMs,
+      sinceMs: MIDNIGHT_MS + at * HOUR_MS,
+    }))
+    const keys = [gateway, renewed].map(({ point }, i) => ({
+      number: i + 1,
+      curve: 'brainpoolP256r1',
+      key: point,
+      usages: ['measure'],
+      validUntilMs: null,
+    }))
+    return stateFile('pki/instruments/smgw-1', { instrument: 'smgw-1', type: 'gateway', keys, history }, 5, timeMs)
+  }
+
+  it('is accepted if the proof attests each key at the time of its readings', async () => {
+    expect(await check(xml, { genesis, proof: proofWith(12) })).toMatchObject({
+      key: { key: gateway.point, source: 'attested' },
+      laterKeys: [renewed.point],
+      bill: { verdict: 'matches' },
+    })
+  })
+
+  it.each([
+    ['the proof lacks it', gateway.proof(), 'several-keys'],
+    ['it signed before the renewal', proofWith(30), 'not-entitled'],
+    ['the old key signed after the renewal', proofWith(-5), 'not-entitled'],
+    ['the old key was revoked later', proofWith(12, ['revoked', 1, 100]), 'not-entitled'],
+    ['it was suspended in between', proofWith(12, ['suspended', 2, 14], ['resumed', 2, 15]), 'not-entitled'],
+    ['it was revoked later', proofWith(12, ['revoked', 2, 100]), 'not-entitled'],
+  ])('is rejected if %s', async (_, proof, problem) => {
+    expect(await outcome(xml, { genesis, proof })).toBe(problem)
+  })
+
+  it('is not attested by the proof of another instrument', () => {
+    const other = new SmartMeterGateway()
+    other.instrument = 'smgw-2'
+    const texts = [gateway.proof(), other.proof()]
+    const readings = [gateway, other].map(({ point }) => ({ key: point, timeMs: MIDNIGHT_MS }))
+    expect(attestKeys(nativeSuite, { light: new LightClient(genesis), texts }, readings)).toBeNull()
+  })
+})
+
+it.each([
+  ['3.900', 'DIFFERS', '3.9 kWh or 3900 kWh'],
+  ['3.650', 'NOT DECIDED', '3.65 kWh or 3650 kWh'],
+  ['3,900', 'comma', '3900 or 3.900 kWh'],
+])('names both meanings of the amount %s kWh', async (amount, verdict, meanings) => {
+  writeFileSync(at('year.xml'), xmlOf([gateway.reading(0), gateway.reading(7_300)]))
+  const { stdout, stderr } = await inProcess('verify', at('year.xml'), '--billed', `${amount} kWh`)
+  expect(stdout + stderr).toMatch(new RegExp(`${verdict}.*${meanings}`, 's'))
 })

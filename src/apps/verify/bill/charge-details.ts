@@ -16,6 +16,7 @@ import {
 import { isProblem } from '../../../metrology/formats/frozen/problem.js'
 import { isOfUser, outletOf } from '../../../metrology/formats/user.js'
 import type { Checked } from '../signatures.js'
+import { comparePeriods, type PeriodsFinding } from './charge-periods.js'
 import { compareTimes, type StatedTime } from './charge-times.js'
 import { billOf, energiesIn, type RecordsBill } from './records-bill.js'
 
@@ -25,12 +26,14 @@ import { billOf, energiesIn, type RecordsBill } from './records-bill.js'
 export interface ChargeDetailVerdict {
   readonly id: string | null
   /**
-   * `differs` if the energy or a time differs, `undecided` if there is a `problem`, and otherwise the verdict on the
-   * energy.
+   * `differs` if the energy, a time or the periods differ, `undecided` if the times or periods have a `problem`, and
+   * otherwise the verdict on the energy.
    */
   readonly verdict: BillVerdict['verdict']
   readonly energy: RecordsBill
   readonly times: readonly StatedTime[]
+  /** Present if the charging periods may bill more than the signed energy. */
+  readonly periods?: PeriodsFinding
   /** Whether the signatures prove that the compared values are the start and end of the same transactions. */
   readonly wholeTransactions: boolean
   /** Why the times leave the verdict undecided even though the energy matches. */
@@ -65,7 +68,9 @@ export function compareChargeDetails(
   return lines.map(({ detail, energy: own, keys, times, doubt }) => {
     const isSpoiled = own.verdict === 'matches' && keys.some((key) => claims.get(key) === null)
     const energy = isSpoiled ? undecided(own, 'Another charge detail record bills the same signed charge.') : own
-    const plain = times.some((it) => it.verdict === 'differs') ? 'differs' : energy.verdict
+    const periods = comparePeriods(detail, own)
+    const differs = [energy, ...times].some((it) => it.verdict === 'differs')
+    const plain = differs ? 'differs' : (periods?.verdict ?? energy.verdict)
     const outcome =
       plain === 'matches' && doubt !== undefined
         ? ({ verdict: 'undecided', problem: doubt } as const)
@@ -76,6 +81,7 @@ export function compareChargeDetails(
       ...outcome,
       energy,
       times,
+      ...(periods && { periods }),
       wholeTransactions,
       ...(cancelled.has(detail) && { cancelled: true as const }),
     }

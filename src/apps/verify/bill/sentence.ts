@@ -22,7 +22,7 @@ export function sentenceOf(outcome: Outcome, wording: Wording): string {
     return wording.text(codes.has('bad-signature') || codes.has('not-checked') ? 'badSignatures' : 'notEntitled')
   if (kWh === null) return withoutEnergy(outcome, wording)
   const values = {
-    billed: wording.kWh(bill?.billedKWh ?? ''),
+    billed: billedText(bill, wording),
     shown: wording.text(outcome.basis === 'transactions' && !ofSession ? 'transactions' : 'readings'),
     energy: outcome.isPart ? wording.text('ofPart', { energy: wording.kWh(kWh) }) : wording.kWh(kWh),
   }
@@ -38,10 +38,17 @@ export function sentenceOf(outcome: Outcome, wording: Wording): string {
 }
 
 function withoutEnergy({ complete, bill }: Outcome, wording: Wording): string {
-  const billed = wording.kWh(bill?.billedKWh ?? '')
+  const billed = billedText(bill, wording)
   if (bill?.verdict === 'differs') return wording.text('differsFromRange', { billed, range: rangeText(bill, wording) })
   const result = wording.text(bill === null ? 'noEnergy' : 'unchecked', { billed })
   return wording.text(complete ? 'completeBut' : 'incompleteAnd', { result })
+}
+
+/** Formats the billed amount, with both of its meanings if its point may separate thousands. */
+export function billedText(bill: BillVerdict | null, wording: Wording): string {
+  const decimal = wording.kWh(bill?.billedKWh ?? '')
+  if (bill?.asThousandsKWh === undefined) return decimal
+  return wording.text('eitherAmount', { decimal, thousands: wording.kWh(bill.asThousandsKWh) })
 }
 
 export function rangeText({ leastKWh, mostKWh }: Pick<BillVerdict, 'leastKWh' | 'mostKWh'>, wording: Wording): string {
@@ -54,8 +61,7 @@ export function rangeText({ leastKWh, mostKWh }: Pick<BillVerdict, 'leastKWh' | 
 /** Says why a bill that is not the signed energy may still be right. */
 export function undecidedText(bill: BillVerdict, energies: readonly SeriesEnergy[], wording: Wording): string {
   const { billedKWh, leastKWh, mostKWh } = bill
-  // Only an amount that may have separated thousands is undecided far below the range.
-  if (Number(billedKWh) * 100 < Number(leastKWh)) return wording.text('thousands')
+  if (bill.asThousandsKWh !== undefined) return wording.text('thousands')
   const isBroken = energies.some(({ charges }) => charges.some(({ whole }) => !whole))
   const lack = isBroken ? ` ${wording.text('askNeighbours')}` : ''
   if (leastKWh === null || (leastKWh === '0' && mostKWh === null)) return wording.text('noLimits') + lack
@@ -68,7 +74,8 @@ export function undecidedText(bill: BillVerdict, energies: readonly SeriesEnergy
 /** Says how a billed amount relates to the signed energy. */
 export function billText(bill: BillVerdict, signedKWh: string | null, wording: Wording): string {
   const { verdict, differenceKWh } = bill
-  const billed = wording.kWh(bill.billedKWh)
+  const billed = billedText(bill, wording)
+  if (bill.asThousandsKWh !== undefined) return wording.text('billAmbiguous', { billed })
   if (differenceKWh === null) return wording.text(signedKWh === null ? 'billUnchecked' : 'billPossible', { billed })
   if (verdict === 'matches') return wording.text(differenceKWh === '0' ? 'billExact' : 'billRounded', { billed })
   const energy = wording.kWh(differenceKWh.replace('-', ''))

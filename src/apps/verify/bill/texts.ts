@@ -143,6 +143,12 @@ export const TEXTS = {
     'Die Messwerte um den Zeitraum herum begrenzen die tatsächliche Energie nicht.',
     'As leituras em torno do período não limitam a energia real.',
   ],
+  eitherAmount: ['{decimal} or {thousands}', '{decimal} oder {thousands}', '{decimal} ou {thousands}'],
+  billAmbiguous: [
+    '{billed}, depending on whether its separator marks decimals or thousands',
+    '{billed}, je nachdem, ob das Trennzeichen Dezimalstellen oder Tausender abtrennt',
+    '{billed}, conforme o separador indique decimais ou milhares',
+  ],
   thousands: [
     'The amount fits only if its point or comma separates thousands. Write it without one.',
     'Die Menge passt nur, wenn ihr Punkt oder Komma Tausender trennt. Schreiben Sie sie ohne dieses Zeichen.',

@@ -3,13 +3,14 @@ import type { CryptoSuite } from '../../../base/crypto/index.js'
 import { EtalonError } from '../../../base/errors.js'
 import type { LightClient } from '../../../client/light-client.js'
 import { instrumentStateKey } from '../../../client/pki.js'
+import type { Period } from '../../../client/series/findings.js'
 import { blockTimeOf, readStateFile } from '../../../client/state-file.js'
 import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.js'
 import { judgeKey } from '../../../metrology/rules/pki/record-verdict.js'
 
 /** What a network says about the key of a smart meter gateway. */
 export interface KeyAttestation {
-  /** Whether the key was entitled to sign from the first checked reading to the last, and has never been revoked. */
+  /** Whether each key was entitled to sign from its first checked reading to its last, and has never been revoked. */
   readonly entitled: boolean
   /** `active` if it was entitled. Otherwise the status that speaks against it, such as `proposed` or `revoked`. */
   readonly status: string
@@ -30,15 +31,39 @@ export interface Proofs {
 }
 
 /**
- * Judges a key by the newest proof that contains it.
- * @param timesMs times of the readings, sorted
+ * Judges each key at the times of the readings that it signed. Returns `null` unless the proofs contain all the keys
+ * for one instrument.
+ * @param readings sorted by time
  * @throws EtalonError `proof/not-a-proof`, and as `readStateFile`
  */
-export function attestationOf(
+export function attestKeys(
+  suite: CryptoSuite,
+  proofs: Proofs,
+  readings: readonly { readonly key: string | undefined; readonly timeMs: number }[],
+): KeyAttestation | null {
+  // The proofs are verified even if there is no reading.
+  const keys = new Set([readings[0]?.key, ...readings.map(({ key }) => key)])
+  const timesOf = (key: string | undefined): number[] => readings.filter((it) => it.key === key).map((it) => it.timeMs)
+  const period = { fromMs: readings[0]?.timeMs ?? 0, toMs: readings.at(-1)?.timeMs ?? 0 }
+  const all = [...keys].map((key) => attestationOf(suite, proofs, key, timesOf(key), period))
+  const [first] = all
+  if (!first || !all.every((it): it is KeyAttestation => it?.instrument === first.instrument)) return null
+  const endorsedBy = [...new Set(all.flatMap((it) => it.endorsedBy))]
+  return all.find(({ entitled }) => !entitled) ?? { ...first, endorsedBy }
+}
+
+/**
+ * Judges a key by the newest proof that contains it.
+ * @param timesMs times of the key's readings, sorted
+ * @param period spans the readings of all keys
+ * @throws EtalonError `proof/not-a-proof`, and as `readStateFile`
+ */
+function attestationOf(
   { sha256 }: CryptoSuite,
   { light, texts }: Proofs,
   point: string | undefined,
   timesMs: readonly number[],
+  { fromMs, toMs }: Period,
 ): KeyAttestation | null {
   const holding = texts.flatMap((text) => {
     const { key: stateKey, value, height } = readStateFile(light, sha256, text)
@@ -55,10 +80,14 @@ export function attestationOf(
   const { record, key, text } = newest
   const [firstMs = 0] = timesMs
   const lastMs = timesMs.at(-1) ?? 0
-  const changesMs = record.history.map(({ sinceMs }) => sinceMs).filter((it) => it > firstMs && it < lastMs)
+  const changesMs = record.history.map(({ sinceMs }) => sinceMs).filter((it) => it > fromMs && it < toMs)
   // Nothing proves when the readings were signed, and a thief can state any time. So any revocation voids them all.
   const against = [...timesMs, ...changesMs]
-    .map((timeMs) => judgeKey(record, key, { timeMs, anchoredMs: Number.MAX_SAFE_INTEGER }))
+    .map((timeMs) => ({ ...judgeKey(record, key, { timeMs, anchoredMs: Number.MAX_SAFE_INTEGER }), timeMs }))
+    // A key need not be active while another one signs, but a renewal must not hide a suspension or a broken seal.
+    .filter(
+      ({ timeMs, status }) => (timeMs >= firstMs && timeMs <= lastMs) || ['suspended', 'seal-broken'].includes(status),
+    )
     .find(({ verdict }) => verdict !== 'entitled')
   const endorsements = record.history.filter((it) => it.event === 'endorsed' && it.key === key.number)
   return {

@@ -8,7 +8,7 @@ import { fileText } from '../../../base/file-text.js'
  */
 
 /**
- * Smart meter gateway export. A year of quarter hours takes about 20 MiB per register.
+ * Smart meter gateway exports for one bill, in total. A year of quarter hours takes about 20 MiB per register.
  * @limit bytes: `receipt/not-a-receipt`
  */
 export const SMART_METER_BYTES_MAX = 134_217_728
@@ -18,7 +18,7 @@ export const ROOT_BYTES_MAX = 16_384
 
 export const exportTooLarge = (): EtalonError =>
   new EtalonError('receipt/not-a-receipt', `the export has more than ${SMART_METER_BYTES_MAX} bytes`, {
-    remedy: 'Download a shorter period.',
+    remedy: 'Download only the days around the start and the end of the billed period, and pass both files.',
   })
 
 export const PROFILE_NAMESPACE = 'urn:k461-dke-de:profile_generic-1'
@@ -31,6 +31,12 @@ const SIGNED_DATA = /^30(?:..){1,5}06092a864886f70d010702/
 const PEM = /^\s*-----BEGIN (?:PKCS7|CMS)-----([^-]*)/
 
 export const isSignedData = (file: Uint8Array): boolean => SIGNED_DATA.test(toHex(file.subarray(0, 20)))
+
+/** The root element of VDE-AR-E 2418-6, the format that the display software TRuDI exports. */
+const TRUDI_ROOT = /^\s*(?:<[?!][^>]*>\s*)*<(?:[\w.-]+:)?UsagePoints\s[^<>]*["']http:\/\/vde\.de\/AR_2418-6/
+
+/** @param file the whole file, or its beginning */
+export const isTrudiExport = (file: Uint8Array): boolean => TRUDI_ROOT.test(fileText(file.subarray(0, ROOT_BYTES_MAX)))
 
 export const isProfile = (text: string): boolean => ROOT.test(text.slice(0, ROOT_BYTES_MAX))
 

@@ -48,18 +48,21 @@ export const shown = ({ timeMs, kWh }: StatedReading): { timeMs: number; kWh: st
 /**
  * Returns the energy, which holds only if the caller verifies the `used` readings.
  * @param readings sorted by time
+ * @param isMerged the readings come from several exports, which must also agree outside the period
  */
 export function energyBetween(
   register: string,
   readings: readonly StatedReading[],
   { fromMs, toMs }: Period,
+  isMerged: boolean,
 ): { readonly energy: SeriesEnergy; readonly used: readonly StatedReading[] } {
   const [beforeBegin, afterBegin] = around(readings, fromMs)
   const [beforeEnd, afterEnd] = around(readings, toMs)
   const ends = [beforeBegin, afterBegin, beforeEnd, afterEnd].filter((it) => it !== undefined)
   const timesMs = ends.map(({ timeMs }) => timeMs)
   const [lowMs, highMs] = [Math.min(...timesMs), Math.max(...timesMs)]
-  const contradiction = contradictionIn(readings.filter(({ timeMs }) => timeMs >= lowMs && timeMs <= highMs))
+  const compared = isMerged ? readings : readings.filter(({ timeMs }) => timeMs >= lowMs && timeMs <= highMs)
+  const contradiction = contradictionIn(compared)
   const used = [...new Set([...ends, ...contradiction])].sort((a, b) => a.timeMs - b.timeMs)
   const common = { register, basis: 'register', steps: [], charges: [], missingRecords: null } as const
   const open = { ...common, kWh: null, first: null, last: null, range: null }

@@ -4,7 +4,7 @@ import { type Decimal, parseDecimal } from '../../../metrology/formats/frozen/de
 import { formatObis, isAccumulating, parseObis } from '../../../metrology/formats/frozen/obis.js'
 import { isProblem } from '../../../metrology/formats/frozen/problem.js'
 import { XML_TEXT_DEPTH_MAX } from '../../../metrology/formats/frozen/xml-text.js'
-import { PROFILE_NAMESPACE } from './container.js'
+import { exportTooLarge, PROFILE_NAMESPACE, SMART_METER_BYTES_MAX } from './container.js'
 
 /**
  * Reads the XML that PPC's smart meter gateways export. The format is known from little real data, so it stays out of
@@ -45,6 +45,16 @@ const SIGNED_FIELDS = Object.entries({
 })
 const LOGICAL_NAME = /^([\da-f]{12})\.([\w-]{1,64})\.sm$/i
 
+const FIELD_NAMES = new Set([...SIGNED_FIELDS.map(([name]) => name), 'smgw_signature', 'logical_name'])
+const INVALID_STATUS = /^0*[1-9a-f][\da-f]{0,15}$/i
+
+/**
+ * Entries, columns and capture objects in the smart meter gateway exports for one bill.
+ * @limit elements: `receipt/not-a-receipt`
+ */
+const EXPORT_ELEMENTS_MAX = 500_000
+const KEPT_ELEMENTS = new Set(['entry_gateway_signed', 'capture_object', 'column'])
+
 const unreadable = (cause: string): EtalonError =>
   new EtalonError('receipt/not-a-receipt', `the smart meter gateway export cannot be read: ${cause}`, {
     remedy: 'Download it from the gateway again, and do not edit it.',
@@ -52,8 +62,35 @@ const unreadable = (cause: string): EtalonError =>
 
 const quoted = (text: string): string => JSON.stringify(text.slice(0, 96))
 
-/** Returns the energy registers. Others, such as voltages, are ignored. @throws EtalonError `receipt/not-a-receipt` */
-export function readProfile(text: string): readonly Column[] {
+/**
+ * Returns the energy registers of each export for one bill. Others, such as voltages, are ignored.
+ * @throws EtalonError `receipt/not-a-receipt`
+ */
+export function readProfiles(texts: readonly string[]): readonly (readonly Column[])[] {
+  if (texts.reduce((sum, text) => sum + text.length, 0) > SMART_METER_BYTES_MAX) throw exportTooLarge()
+  let elements = 0
+  const count = (): void => {
+    elements += 1
+    if (elements > EXPORT_ELEMENTS_MAX) throw unreadable(`it has more than ${EXPORT_ELEMENTS_MAX} entries and columns`)
+  }
+  return texts.map((text, index) => {
+    try {
+      return readProfile(text, count)
+    } catch (error) {
+      if (error instanceof EtalonError && texts.length > 1) error.message += ` (export ${index + 1} of ${texts.length})`
+      throw error
+    }
+  })
+}
+
+/** An entry that the gateway marks as invalid needs nothing but its status. */
+function requireComplete(fields: Fields, number: number): void {
+  if (INVALID_STATUS.test(fields.get('status') ?? '')) return
+  const missing = SIGNED_FIELDS.find(([name]) => !fields.has(name))
+  if (missing !== undefined) throw unreadable(`entry ${number} of a column has no ${missing[0]}`)
+}
+
+function readProfile(text: string, count: () => void): readonly Column[] {
   const names = new Map<string, string>()
   const columns: (readonly [id: string, entries: Fields[]])[] = []
   let entries: Fields[] = []
@@ -61,10 +98,12 @@ export function readProfile(text: string): readonly Column[] {
   forEachElement(text, ({ name, attributes, content }, parents) => {
     const id = (): string => /\sid\s*=\s*["']([^"']*)/.exec(attributes)?.[1] ?? ''
     const parent = parents.at(-1)?.name
+    if (KEPT_ELEMENTS.has(name)) count()
     if (parent === 'entry_gateway_signed' || parent === 'capture_object') {
       if (fields.has(name)) throw unreadable(`an element ${parent} has more than one ${quoted(name)}`)
-      fields.set(name, content.trim())
+      if (FIELD_NAMES.has(name)) fields.set(name, content.trim())
     } else if (name === 'entry_gateway_signed') {
+      requireComplete(fields, entries.length + 1)
       entries.push(fields)
       fields = new Map()
     } else if (name === 'capture_object') {
@@ -102,7 +141,7 @@ export function readingsOf(columns: readonly Column[]): { readings: StatedReadin
         unreadable(`entry ${index + 1} of register ${register} cannot have the ${name} ${quoted(text(name))}`)
       const timeMs = parseTime(text('capture_time').replace(/(?<=\.\d{3})\d+/, ''))
       if (timeMs !== undefined) timesMs.push(timeMs)
-      if (/^0*[1-9a-f][\da-f]{0,15}$/i.test(text('status'))) continue
+      if (INVALID_STATUS.test(text('status'))) continue
       if (timeMs === undefined) throw bad('capture_time')
       for (const [name, form] of SIGNED_FIELDS) if (!form.test(text(name))) throw bad(name)
       const kWh = parseDecimal(`${BigInt(text('value'))}e${Number(text('scaler')) - 3}`)
@@ -111,7 +150,9 @@ export function readingsOf(columns: readonly Column[]): { readings: StatedReadin
       readings.push({ timeMs, kWh, signedText, seal: text('smgw_signature') })
     }
   }
-  return { readings: readings.sort((a, b) => a.timeMs - b.timeMs), timesMs: timesMs.sort((a, b) => a - b) }
+  // Exports overlap, and their order must not decide which copy of a reading is checked.
+  readings.sort((a, b) => a.timeMs - b.timeMs || Number(a.seal < b.seal) - Number(a.seal > b.seal))
+  return { readings, timesMs: timesMs.sort((a, b) => a - b) }
 }
 
 interface Element {

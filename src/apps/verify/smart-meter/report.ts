@@ -1,5 +1,5 @@
 import type { BillReport } from '../bill/report.js'
-import { billText, rangeText, undecidedText } from '../bill/sentence.js'
+import { billedText, billText, rangeText, undecidedText } from '../bill/sentence.js'
 import type { Wording } from '../bill/wording.js'
 import { TEXTS } from './texts.js'
 import type { SmartMeterVerdict } from './verdict.js'
@@ -50,6 +50,7 @@ export function smartMeterReport(
     summary.push([own('checked'), `${reading}: ${own(signature === 'good' ? 'good' : 'bad')}`])
   }
   if (key !== null) summary.push([own('key'), key.key])
+  for (const later of verdict.laterKeys ?? []) summary.push([own('laterKey'), later])
   if (attestation !== null) summary.push([wording.text('network'), attestation.network])
   const notProven = [own('notOthers'), own('notMeter')]
   if (attestation !== null) notProven.push(own('notLater'))
@@ -75,7 +76,7 @@ function toneOf(verdict: SmartMeterVerdict): BillReport['tone'] {
 }
 
 function sentenceOf({ energy, bill }: SmartMeterVerdict, wording: Wording): string {
-  const billed = wording.kWh(bill?.billedKWh ?? '')
+  const billed = billedText(bill, wording)
   if (!energy?.kWh) {
     if (bill?.verdict === 'differs')
       return wording.text('differsFromRange', { billed, range: rangeText(bill, wording) })

@@ -26,9 +26,9 @@ export const TEXTS = {
     'O arquivo não é válido: a assinatura de uma leitura não confere. Ela foi alterada, ou o gateway não assina como os da PPC.',
   ],
   'several-keys': [
-    "The file is not valid: different keys signed the readings. If the gateway's key was renewed, check the times before and after separately.",
-    'Die Datei ist ungültig: Die Messwerte sind mit verschiedenen Schlüsseln signiert. Wurde der Schlüssel des Gateways erneuert, prüfen Sie die Zeit davor und danach getrennt.',
-    'O arquivo não é válido: chaves diferentes assinaram as leituras. Se a chave do gateway foi renovada, verifique separadamente o período anterior e o posterior.',
+    "The file is not valid: different keys signed the readings. If the gateway's key was renewed, add a proof that contains all of its keys.",
+    'Die Datei ist ungültig: Die Messwerte sind mit verschiedenen Schlüsseln signiert. Wurde der Schlüssel des Gateways erneuert, fügen Sie einen Beweis hinzu, der alle seine Schlüssel enthält.',
+    'O arquivo não é válido: chaves diferentes assinaram as leituras. Se a chave do gateway foi renovada, adicione uma prova que contenha todas as suas chaves.',
   ],
   'other-key': [
     'The file is not valid: the key that signed it is not the one that you supplied, or is not in the proof.',
@@ -69,6 +69,7 @@ export const TEXTS = {
   good: ['signature good', 'Signatur gültig', 'assinatura válida'],
   bad: ['NO VALID SIGNATURE', 'KEINE GÜLTIGE SIGNATUR', 'SEM ASSINATURA VÁLIDA'],
   key: ['Gateway key', 'Schlüssel des Gateways', 'Chave do gateway'],
+  laterKey: ['Renewed key', 'Erneuerter Schlüssel', 'Chave renovada'],
   notOthers: [
     "That the rest of the file is genuine or complete. Only {count} of the register's {entries} entries {count|was|were} checked, and no signature of a container.",
     'Dass der Rest der Datei echt oder vollständig ist. Geprüft {count|wurde|wurden} nur {count} der {entries} Einträge des Registers und keine Signatur eines Containers.',

@@ -10,13 +10,16 @@ import { formatObis, parseObis } from '../../../metrology/formats/frozen/obis.js
 import { isProblem } from '../../../metrology/formats/frozen/problem.js'
 import { type CryptographicVerdict, checkSignature } from '../../../metrology/rules/pki/signed-record.js'
 import type { GivenKey } from '../signatures.js'
-import { attestationOf, type KeyAttestation, type Proofs } from './attestation.js'
+import { attestKeys, type KeyAttestation, type Proofs } from './attestation.js'
 import { energyBetween, shown } from './energy.js'
 import { type Column, readingsOf, type StatedReading } from './profile.js'
 
 /** The verdict on an export from a German smart meter gateway. It covers only the readings in `checked`. */
 export interface SmartMeterVerdict {
-  /** Whether one key signed all checked readings, and fits the given key or proof. See `key` for what that proves. */
+  /**
+   * Whether one key signed all checked readings, and fits the given key or proof. See `key` for what that proves.
+   * Several keys are valid only if the proof attests each for the same instrument.
+   */
   readonly valid: boolean
   /** Why the file is not valid. */
   readonly problem:
@@ -50,6 +53,8 @@ export interface SmartMeterVerdict {
    * nothing. A `given` one is the caller's, and the network vouches for an `attested` one.
    */
   readonly key: { readonly key: string; readonly source: 'stated' | 'given' | 'attested' } | null
+  /** Further attested keys, if the gateway's key was renewed between the checked readings. */
+  readonly laterKeys?: readonly string[]
   /** `null` unless a given proof contains the key. */
   readonly attestation: KeyAttestation | null
   /** `null` unless the file is valid. */
@@ -62,10 +67,10 @@ type Question = Pick<SeriesOptions, 'billed' | 'serial' | 'register' | 'fromMs' 
 
 const SCHEME = { curve: 'brainpoolP256r1', hash: 'sha256', encoding: 'compact' } as const
 
-/** @throws EtalonError `verify/bad-option`, and as `readingsOf` and `attestationOf` */
+/** @throws EtalonError `verify/bad-option`, and as `readingsOf` and `attestKeys` */
 export function verifySmartMeter(
   suite: CryptoSuite,
-  columns: readonly Column[],
+  exports: readonly (readonly Column[])[],
   question: Question,
   trusted: { readonly given?: GivenKey | undefined; readonly proofs?: Proofs | undefined },
 ): SmartMeterVerdict {
@@ -73,16 +78,22 @@ export function verifySmartMeter(
   const { fromMs: earliestMs = 0, toMs: latestMs = Number.MAX_SAFE_INTEGER } = question
   if (!Number.isInteger(earliestMs) || !Number.isInteger(latestMs) || earliestMs >= latestMs)
     throw new EtalonError('verify/bad-option', 'the period must be in whole milliseconds, and end after it begins')
+  const columns = exports.flat()
   const given = trusted.given?.(SCHEME.curve)
   const { meters, meter, registers, register } = select(columns, question)
   const { readings, timesMs } = readingsOf(columns.filter((it) => it.meter === meter && it.register === register))
   const { fromMs = timesMs[0] ?? null, toMs = timesMs.at(-1) ?? null } = question
-  const { energy, used } = energyBetween(register ?? '', readings, { fromMs: fromMs ?? 0, toMs: toMs ?? 0 })
+  const { energy, used } = energyBetween(
+    register ?? '',
+    readings,
+    { fromMs: fromMs ?? 0, toMs: toMs ?? 0 },
+    exports.length > 1,
+  )
   const seals = used.map((it) => checkSeal(suite, it))
-  const key = seals[0]?.key
-  const usedMs = used.map(({ timeMs }) => timeMs)
-  const attestation = trusted.proofs === undefined ? null : attestationOf(suite, trusted.proofs, key, usedMs)
-  const isOtherKey = given !== undefined && (given.curve !== SCHEME.curve || given.key !== key)
+  const [key, ...laterKeys] = new Set(seals.flatMap((it) => it.key ?? []))
+  const signed = seals.map((it) => ({ key: it.key, timeMs: it.reading.timeMs }))
+  const attestation = trusted.proofs === undefined ? null : attestKeys(suite, trusted.proofs, signed)
+  const isOtherKey = given !== undefined && (given.curve !== SCHEME.curve || ![key, ...laterKeys].includes(given.key))
   const problems = [
     ['no-reading', columns.length === 0],
     ['meter-unclear', meter === null],
@@ -90,7 +101,7 @@ export function verifySmartMeter(
     ['no-reading', used.length === 0],
     ['unsigned', seals.some(({ signature }) => signature === 'not-checked')],
     ['bad-signature', seals.some(({ signature }) => signature !== 'good')],
-    ['several-keys', seals.some((it) => it.key !== key)],
+    ['several-keys', laterKeys.length > 0 && attestation === null],
     ['other-key', isOtherKey || (trusted.proofs !== undefined && attestation === null)],
     ['not-entitled', attestation?.entitled === false],
   ] as const
@@ -102,6 +113,7 @@ export function verifySmartMeter(
     entries: timesMs.length,
     checked: seals.map(({ reading, signature }) => ({ ...shown(reading), signature })),
     key: valid && key !== undefined ? { key, source } : null,
+    ...(valid && laterKeys.length > 0 && { laterKeys }),
     attestation,
     energy: valid ? energy : null,
     bill: billed === undefined ? null : compareBill(billed, [valid ? energy : null]),

@@ -12,8 +12,8 @@ export const verify = declared.action(async (path, further, options) => {
   try {
     if (options.language !== undefined && options.page === undefined)
       throw usage('--language needs --page', 'Add that option, or omit this one.')
-    if (further.length > 0) return await (await import('./series-sum.js')).printSum([path, ...further], options)
     const evidence = await openEvidence(path, options.part)
+    if (further.length > 0) return await printSeveral(evidence, path, further, options)
     const stamps = checkFlags(path, evidence.kind, options)
       ? new (await import('./age.js')).AgeCheck(options)
       : undefined
@@ -61,6 +61,19 @@ function checkFlags(path: string, kind: Evidence['kind'], { json: _, part: __, .
   return checkOptions({ name: `${path}, which is ${name}`, options }, given, flagOf)
 }
 
+/** Verifies the files of one bill: exports of one gateway, or series that add up. */
+async function printSeveral(
+  first: Evidence,
+  path: string,
+  further: readonly string[],
+  options: VerifyOptions,
+): Promise<void> {
+  if (first.kind !== 'smart-meter-export')
+    return await (await import('./series-sum.js')).printSum(first, [path, ...further], options)
+  checkFlags(path, first.kind, options)
+  await (await import('./smart-meter.js')).printSmartMeter(first, options, further)
+}
+
 /** Loads only what the kind needs, which takes longer than most verifications. */
 async function print(evidence: Evidence, path: string, options: VerifyOptions, check?: Check): Promise<void> {
   switch (evidence.kind) {
@@ -69,7 +82,7 @@ async function print(evidence: Evidence, path: string, options: VerifyOptions, c
     case 'records':
       return (await import('./records.js')).printRecords(evidence, options)
     case 'smart-meter-export':
-      return (await import('./smart-meter.js')).printSmartMeter(evidence, options)
+      return await (await import('./smart-meter.js')).printSmartMeter(evidence, options)
     case 'series':
       return await (await import('./series.js')).printSeries(fileText(evidence.bytes), options, check)
     case 'ledger': {

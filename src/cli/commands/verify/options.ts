@@ -7,7 +7,10 @@ export const declared = checking('verify')
     '<file>',
     'receipt, proof, export, series, signed meter records, smart meter gateway export, calibration certificate, or data folder',
   )
-  .argument('[series...]', 'more series for the same bill; their energy is summed')
+  .argument(
+    '[series...]',
+    'more files for the same bill: series, whose energy is summed, or exports of the same smart meter gateway',
+  )
   .option(...PART)
   .option(
     '--proof <file>',

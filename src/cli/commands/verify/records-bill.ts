@@ -20,21 +20,26 @@ export function chargeDetailCard({
   id,
   energy,
   times,
+  periods,
   wholeTransactions,
   problem,
   cancelled,
 }: ChargeDetailVerdict): string {
   const name = `the charge detail record${id === null ? '' : ` ${id}`}`
-  const other = times.filter(({ verdict }) => verdict === 'differs').map(({ member }) => member)
+  const other: string[] = times.filter(({ verdict }) => verdict === 'differs').map(({ member }) => member)
+  if (periods?.verdict === 'differs') other.push('charging_periods')
+  const arePeriodsOpen = periods !== undefined && energy.verdict === 'matches' && other.length === 0
+  const doubted = problem !== undefined ? 'times' : arePeriodsOpen ? 'charging periods' : undefined
   const title =
     energy.verdict !== 'differs' && other.length > 0
       ? `${name} DIFFERS from its signed values in ${other.join(', ')}`
       : titleOf(name, energy)
   const isAssumed = !wholeTransactions && energy.leastKWh !== null
-  return card(problem === undefined ? title : `${name} is NOT DECIDED: its energy matches, but its times do not`, [
+  return card(doubted === undefined ? title : `${name} is NOT DECIDED: its energy matches, but its ${doubted} do not`, [
     ...(cancelled ? [['cancelled', 'it is a credit record or has one, so it bills nothing'] as const] : []),
     ...(problem === undefined ? [] : [['cause', problem] as const]),
     ...energyRows(energy),
+    ...(periods === undefined ? [] : [['charging_periods', periods.problem] as const]),
     ...times.map((it): Row => [it.member, timeRow(it)]),
     ...(isAssumed
       ? [['not proven', 'that the signed values are the start and end of the same transaction'] as const]

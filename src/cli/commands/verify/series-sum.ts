@@ -8,14 +8,14 @@ import { readQuestion, wordingOf } from '../../bill-period.js'
 import { lightOf } from '../../check.js'
 import { failUnless, printJson, printResult, say, usage } from '../../output.js'
 import { escaped } from '../../table.js'
-import { openEvidence } from './evidence-file.js'
+import { type Evidence, openEvidence } from './evidence-file.js'
 import type { VerifyOptions } from './options.js'
 import { reportText, seriesJson, seriesText } from './series.js'
 
 const OPTIONS = ['billed', 'register', 'user', 'from', 'to', 'zone', 'page', 'language', 'genesis', 'up', 'json']
 
 /** Verifies the series of one bill, adds them up, and prints the verdict on the sum before those on each. */
-export async function printSum(paths: readonly string[], flags: VerifyOptions): Promise<void> {
+export async function printSum(first: Evidence, paths: readonly string[], flags: VerifyOptions): Promise<void> {
   if (Object.keys(flags).some((name) => !OPTIONS.includes(name))) {
     throw usage(
       `with several files, you can use only ${OPTIONS.map((name) => `--${name}`).join(', ')}`,
@@ -25,7 +25,7 @@ export async function printSum(paths: readonly string[], flags: VerifyOptions): 
   refuseExisting(flags.page)
   const texts: string[] = []
   for (const path of paths) {
-    const evidence = await openEvidence(path)
+    const evidence = texts.length === 0 ? first : await openEvidence(path)
     if (evidence.kind !== 'series')
       throw usage(`${path} is not a series, and only series can be added up`, 'Verify it separately.')
     texts.push(fileText(evidence.bytes))

@@ -1,8 +1,8 @@
 import { LOCALES } from '../../../apps/verify/bill/languages.js'
 import type { Wording } from '../../../apps/verify/bill/wording.js'
 import { fields, html, list, section, webPage } from '../../../apps/verify/page.js'
-import { profileText } from '../../../apps/verify/smart-meter/container.js'
-import { readProfile } from '../../../apps/verify/smart-meter/profile.js'
+import { exportTooLarge, profileText, SMART_METER_BYTES_MAX } from '../../../apps/verify/smart-meter/container.js'
+import { readProfiles } from '../../../apps/verify/smart-meter/profile.js'
 import { isUnchecked, smartMeterReport } from '../../../apps/verify/smart-meter/report.js'
 import { type SmartMeterVerdict, verifySmartMeter } from '../../../apps/verify/smart-meter/verdict.js'
 import { nativeSuite } from '../../../base/crypto/native.js'
@@ -10,23 +10,24 @@ import { refuseExisting, writeNewFile } from '../../../node/files/new-file.js'
 import { readTextFile } from '../../../node/files/whole-file.js'
 import { readBillPeriod, wordingOf } from '../../bill-period.js'
 import { lightOf } from '../../check.js'
-import { failUnless, printResult, say } from '../../output.js'
-import type { Evidence } from './evidence-file.js'
+import { failUnless, printResult, say, usage } from '../../output.js'
+import { type Evidence, openEvidence } from './evidence-file.js'
 import type { VerifyOptions } from './options.js'
 import { givenKey } from './records.js'
 import { titledReport } from './series.js'
 
-/** Verifies an export from a smart meter gateway, compares it with the bill, and prints the verdict. */
-export function printSmartMeter(
+/** Verifies exports from a smart meter gateway, compares them with the bill, and prints the verdict. */
+export async function printSmartMeter(
   { kind, bytes, wrappers }: Extract<Evidence, { kind: 'smart-meter-export' }>,
   flags: VerifyOptions,
-): void {
+  furtherPaths: readonly string[] = [],
+): Promise<void> {
   const { proof, page, json } = flags
   refuseExisting(page)
   const question = { ...flags, ...readBillPeriod(flags) }
   const proofs = proof === undefined ? undefined : { light: lightOf(flags), texts: [readTextFile(proof)] }
-  const columns = readProfile(profileText(bytes))
-  const verdict = verifySmartMeter(nativeSuite, columns, question, { given: givenKey(flags), proofs })
+  const exports = readProfiles(await exportTexts(bytes, furtherPaths, flags.part))
+  const verdict = verifySmartMeter(nativeSuite, exports, question, { given: givenKey(flags), proofs })
   if (page !== undefined) {
     writeNewFile(page, pageOf(verdict, wordingOf(flags, flags.language)))
     say(`page written to ${page}`)
@@ -35,6 +36,23 @@ export function printSmartMeter(
   const limits = report.notProven.map((it) => ['not proven', it] as const)
   printResult(json, { kind, ...verdict, wrappers }, titledReport(stateOf(verdict), verdict.bill, report, limits))
   failUnless(verdict.valid && (verdict.bill === null || verdict.bill.verdict === 'matches'))
+}
+
+async function exportTexts(first: Uint8Array, paths: readonly string[], part?: string): Promise<readonly string[]> {
+  const texts = [profileText(first)]
+  let size = first.length
+  for (const path of paths) {
+    const evidence = await openEvidence(path, part)
+    if (evidence.kind !== 'smart-meter-export')
+      throw usage(
+        `${path} is not a smart meter gateway export`,
+        'Pass a proof with --proof, and verify other files separately.',
+      )
+    size += evidence.bytes.length
+    if (size > SMART_METER_BYTES_MAX) throw exportTooLarge()
+    texts.push(profileText(evidence.bytes))
+  }
+  return texts
 }
 
 const BY_SOURCE = {

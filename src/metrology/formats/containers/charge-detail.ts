@@ -6,10 +6,12 @@
 /** The members as they are written. All records of one charge detail record have the same object. */
 export interface ChargeDetail {
   readonly id: string | undefined
-  /** The names that its protocol has for the next four members. */
+  /** The names that its protocol has for `energy`, `start`, `end` and `hours`. */
   readonly names: typeof OCPI | typeof OICP
   /** In kWh. */
   readonly energy: string
+  /** The `ENERGY` volumes of OCPI's charging periods, in kWh. */
+  readonly periodEnergies: readonly string[]
   readonly start: string | undefined
   readonly end: string | undefined
   readonly hours: string | undefined
@@ -34,9 +36,9 @@ export interface ChargeDetail {
 const OCPI = { energy: 'total_energy', start: 'start_date_time', end: 'end_date_time', hours: 'total_time' } as const
 const OICP = { energy: 'ConsumedEnergy', start: 'ChargingStart', end: 'ChargingEnd', hours: 'total_time' } as const
 
-/** Puts the totals in a text of JSON in quotes. A number would lose the zeros that tell how it was rounded. */
+/** Quotes the amounts in a JSON string, to keep the trailing zeros that show how they were rounded. */
 export const withExactTotals = (json: string): string =>
-  json.replaceAll(/("(?:total_energy|total_time|ConsumedEnergy)"\s*:\s*)(-?\d[\d.eE+-]*)/g, '$1"$2"')
+  json.replaceAll(/("(?:total_energy|total_time|volume|ConsumedEnergy)"\s*:\s*)(-?\d[\d.eE+-]*)/g, '$1"$2"')
 
 /** Returns how many charge detail records a text seems to have, whether or not it is valid JSON. */
 export const countChargeDetails = (text: string): number =>
@@ -70,6 +72,7 @@ function detailOf(members: Members, names: ChargeDetail['names'], id: string | u
     id,
     names,
     energy: text(members[names.energy]) ?? '',
+    periodEnergies: volumesOf(members, 'ENERGY'),
     start: text(members[names.start]),
     // OCPI 2.1.1 has the second name.
     end: text(members[names.end] ?? members.stop_date_time),
@@ -89,13 +92,17 @@ function detailOf(members: Members, names: ChargeDetail['names'], id: string | u
   }
 }
 
+const volumesOf = (members: Members, kind: string): readonly string[] =>
+  listOf(members.charging_periods)
+    .flatMap((period) => listOf(period.dimensions))
+    .filter(({ type }) => type === kind)
+    .map(({ volume }) => text(volume) ?? '')
+
 function idleHoursOf(members: Members): number {
   const { total_parking_time: parking, total_reservation_cost: reservation } = members
-  const dimensions = listOf(members.charging_periods).flatMap((period) => listOf(period.dimensions))
-  const hoursOf = (kind: string): number =>
-    dimensions
-      .filter(({ type }) => type === kind)
-      .reduce((sum, { volume }) => sum + (typeof volume === 'number' ? volume : Number.POSITIVE_INFINITY), 0)
+  const hoursIn = (volume: string): number =>
+    /^-?\d/.test(volume) && !Number.isNaN(Number(volume)) ? Number(volume) : Infinity
+  const hoursOf = (kind: string): number => volumesOf(members, kind).reduce((sum, volume) => sum + hoursIn(volume), 0)
   const unstated = typeof reservation === 'object' && reservation !== null ? Number.POSITIVE_INFINITY : 0
   return (
     Math.max(hoursOf('PARKING_TIME'), typeof parking === 'number' ? parking : 0) +

@@ -506,6 +506,15 @@ const bills = (): Row[] => [
     bill('3.600 kWh', '3.6', 'differs', '-3495.6'),
   ],
   [
+    'readings that the supplier has rounded',
+    series([F(5, 0, 1_000_400), F(6, 2, 4_506_600)]),
+    complete('3506.2'),
+    bill('3505 kWh', '3505', 'differs', '-1.2'),
+    bill('3506 kWh', '3506', 'matches', '-0.2'),
+    bill('3507 kWh', '3507', 'matches', '0.8'),
+    bill('3508 kWh', '3508', 'differs', '1.8'),
+  ],
+  [
     'short codes of import and export',
     series(
       [0, 2].map((hours, page) =>

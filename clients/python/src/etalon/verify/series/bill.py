@@ -125,8 +125,11 @@ def compare_bill(billed: Billed, energies: Sequence[Energy | None], is_covered: 
         amount = _rounded(stated, places)
 
         def written(exact: Decimal, figure: str) -> list[Decimal]:
-            of_parts = total(_from_rounded_parts(it, figure, places) for it in energies if it)
-            return [_rounded(it, places) for it in (exact, of_parts)]
+            of_parts = [
+                total(_from_rounded_parts(it, figure, places, readings) for it in energies if it)
+                for readings in (ROUND_DOWN, ROUND_HALF_UP)
+            ]
+            return [_rounded(it, places) for it in (exact, *of_parts)]
 
         if signed is not None and amount in written(signed, "kwh"):
             return "matches"
@@ -157,11 +160,11 @@ def _is_in_whole_wh(amount: Decimal, energies: Sequence[Energy | None]) -> bool:
     )
 
 
-def _from_rounded_parts(energy: Energy, figure: str, places: int) -> Decimal:
-    """A bill often rounds each charge, or subtracts the readings as the display shows them."""
+def _from_rounded_parts(energy: Energy, figure: str, places: int, readings: str) -> Decimal:
+    """A bill often rounds each charge, or subtracts readings that were truncated or rounded."""
     is_exact = figure == "kwh" or energy.kwh == _figure(energy, "least_kwh") == _figure(energy, "most_kwh")
     if energy.basis == "register" and is_exact and energy.first and energy.last:
-        return EXACT.subtract(*(_rounded(kwh, places, ROUND_DOWN) for _, kwh in (energy.last, energy.first)))
+        return EXACT.subtract(*(_rounded(kwh, places, readings) for _, kwh in (energy.last, energy.first)))
     parts = [getattr(it, figure) or Decimal(0) for it in energy.charges]
     rest = EXACT.subtract(_figure(energy, figure) or 0, total(parts))
     lost = _most_lost_records(energy) if energy.basis == "transactions" and figure == "most_kwh" else 0

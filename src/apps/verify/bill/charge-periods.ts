@@ -1,0 +1,48 @@
+import { cleanAmount } from '../../../client/series/precision.js'
+import { exactDecimal, exactText, sumOf } from '../../../client/series/values.js'
+import type { ChargeDetail } from '../../../metrology/formats/containers/charge-detail.js'
+import {
+  compareDecimals,
+  type Decimal,
+  decimalOf,
+  parseDecimal,
+  subtractDecimals,
+} from '../../../metrology/formats/frozen/decimal.js'
+import type { RecordsBill } from './records-bill.js'
+
+/** Why the `ENERGY` volumes in an OCPI record's charging periods, from which its price is computed, do not match. */
+export interface PeriodsFinding {
+  readonly verdict: 'differs' | 'undecided'
+  /** A sentence with the figures. */
+  readonly problem: string
+}
+
+/** Checks that the periods bill no more than the meter signed. Returns `undefined` if there is nothing to report. */
+export function comparePeriods(detail: ChargeDetail, energy: RecordsBill): PeriodsFinding | undefined {
+  // A credit record may negate its volumes.
+  const parsed = detail.periodEnergies.map((it) =>
+    parseDecimal(detail.credits === undefined ? it : it.replace(/^-/, '')),
+  )
+  if (!parsed.every((it) => it !== undefined))
+    return { verdict: 'undecided', problem: 'The ENERGY volume of a charging period is not a number.' }
+  const volumes = parsed.map(cleanAmount)
+  const charged = volumes.filter(({ unscaled }) => unscaled > 0n)
+  const total = sumOf(charged)
+  if (energy.verdict === 'matches' && !exceeds(total, energy.billedKWh)) return undefined
+
+  const start = `Its charging periods add up to ${exactText(total)} kWh`
+  const lowestAsWritten = sumOf(volumes.map((it) => lowestRoundedTo(it, it.places)))
+  if (exceeds(lowestAsWritten, energy.mostKWh))
+    return { verdict: 'differs', problem: `${start}, but the signed values allow at most ${energy.mostKWh} kWh.` }
+  // JSON drops trailing zeros, and negative periods may have another tariff. Neither may hide an excess.
+  const places = volumes.reduce((finest, it) => Math.max(finest, it.places), 0)
+  if (!exceeds(sumOf(charged.map((it) => lowestRoundedTo(it, places))), energy.signedKWh)) return undefined
+  return { verdict: 'undecided', problem: `${start}, but the meter signed ${energy.signedKWh} kWh.` }
+}
+
+const exceeds = (amount: Decimal, limitKWh: string | null): boolean =>
+  limitKWh !== null && compareDecimals(amount, exactDecimal(limitKWh)) > 0
+
+/** Returns the lowest energy that rounds to a volume. Digits below a watt hour do not count, as on a bill. */
+const lowestRoundedTo = (volume: Decimal, places: number): Decimal =>
+  volume.unscaled === 0n ? volume : subtractDecimals(volume, decimalOf(5, Math.min(places, 3) + 1))
