@@ -19,7 +19,7 @@ export const adminOf =
   (method, args) =>
     client.submit(GOVERNANCE as string, method as string, args)
 
-/** Voting period on a development network, whose votes follow at once. */
+/** Voting period for proposals on a development network, where the votes are cast immediately. */
 const DEVELOPMENT_VOTE_MS = 3_600_000
 
 function resultOf({ status, code, detail, result }: VerifiedReceipt): Readonly<Record<string, unknown>> {
@@ -34,9 +34,10 @@ export async function upload(admin: Admin, { text, hash, declaration }: Contract
 }
 
 /**
- * Uploads, proposes and approves a contract on a development network, where one program holds the keys of all voters.
- * @param admins one for each organization that votes
- * @returns the proposal, and the height after which the contract is ready. There is none if more votes are needed
+ * Uploads, proposes and approves a contract on a development network, where one program holds every voter's keys.
+ * @param admins one for each voting organization
+ * @returns the proposal's id, and the height after which the contract is ready. The height is absent if more votes are
+ * needed.
  * @throws EtalonError with the code of a refusal
  */
 export async function deployByVotes(
@@ -48,14 +49,15 @@ export async function deployByVotes(
   const changes = [await upload(proposer, file)]
   const { proposal, approval } = await approveByVotes(admins, `deploy ${name} ${version}`, changes)
   if (approval === undefined) return { proposal }
-  // The next block writes an initial state. A repeated vote changes nothing, and gives an idle network that block.
+  // The contract's initial state is written in the next block. Repeat a vote, which changes nothing, to make an idle
+  // network produce that block.
   const last = genesis ? await proposer('vote', { proposal, approve: true }) : approval
   return { proposal, readyHeight: last.height }
 }
 
 /**
- * Proposes changes as the first admin, and lets the admins vote until they are approved.
- * @returns the proposal, and the receipt of the deciding vote. There is none if more votes are needed
+ * Proposes changes as the first admin, and then votes with each admin until they are approved.
+ * @returns the proposal's id, and the receipt of the deciding vote. The receipt is absent if more votes are needed.
  * @throws EtalonError with the code of a refusal
  */
 export async function approveByVotes(

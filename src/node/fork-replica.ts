@@ -11,8 +11,8 @@ interface Program {
 const ETALON_START: Program = { path: PROGRAM, args: ['start'] }
 
 /**
- * Starts the process of a replica, which sends a message once its API answers. If this process dies, the channel closes
- * and the replica stops by itself.
+ * Starts a replica as a child process, which sends an IPC message once its API is up. If this process dies, the IPC
+ * channel closes and the replica stops itself.
  * @param log file descriptor for its output
  * @throws EtalonError `cluster/start-failed`
  */

@@ -17,12 +17,15 @@ import { forwardingProblem, VoterReach } from './voter-reach.js'
  */
 export const FORWARD_WAIT_MS_MAX = 2_500
 
-/** What went wrong at one voter, or nothing if it has proven that the transaction is final. */
+/** The result of sending to one voter: a failure, or `undefined` if the voter proved that the transaction is final. */
 type Attempt = FailedAttempt | undefined
 
 type ForwarderModules = Pick<ReplicaModules, 'clock' | 'counters' | 'logger'>
 
-/** Forwards an observer's transactions to one voter after another. Like a client, it believes no single refusal. */
+/**
+ * Forwards an observer's transactions, trying the voters one after another. Like a client, it does not trust a refusal
+ * until enough voters confirm it.
+ */
 export class VoterForwarder implements Forwarder {
   readonly #context: ReplicaContext
   readonly #modules: ForwarderModules
@@ -33,7 +36,7 @@ export class VoterForwarder implements Forwarder {
   #requests: Requests
 
   constructor(urls: readonly string[], context: ReplicaContext, modules: ForwarderModules) {
-    // The check of each voter listens twice.
+    // Each voter's periodic check adds two listeners, which could trigger Node's leak warning.
     setMaxListeners(0, this.#closing.signal)
     this.#context = context
     this.#modules = modules
@@ -42,7 +45,10 @@ export class VoterForwarder implements Forwarder {
     this.#requests = this.#connect(urls)
   }
 
-  /** Resolves to nothing once the transaction is final or no longer awaited. */
+  /**
+   * Forwards a transaction. Resolves to a refusal, or to `undefined` once the transaction is final or no longer
+   * awaited.
+   */
   async forward(transaction: Transaction, settles: boolean, isAwaited: () => boolean): Promise<Refusal | undefined> {
     const { clock, counters } = this.#modules
     const send = (url: string) => this.#send(url, transaction, settles)
@@ -61,7 +67,10 @@ export class VoterForwarder implements Forwarder {
     return undefined
   }
 
-  /** Tries each voter once. Resolves to the failed attempts, or to nothing if no more are needed. */
+  /**
+   * Tries each voter once. Resolves to the failed attempts, or to `undefined` if the transaction is final or no longer
+   * awaited.
+   */
   async #askInTurn(
     send: (url: string) => Promise<Attempt>,
     isAwaited: () => boolean,
@@ -95,7 +104,10 @@ export class VoterForwarder implements Forwarder {
     return confirmedRefusal(failed, this.#needed) !== undefined
   }
 
-  /** The ledger may be in a view whose f + 1 is a single liar (rule V5). */
+  /**
+   * Fetches newer views before trusting a refusal. The observer's ledger may still be in an old, small view, where a
+   * single faulty voter would count as f + 1 (rule V5).
+   */
   async #learnViews(): Promise<void> {
     if (this.#needed < this.targets.length && !this.#closing.signal.aborted) await this.#requests.views.refresh()
   }
@@ -124,7 +136,7 @@ export class VoterForwarder implements Forwarder {
     return { kind: 'refused', ...refusal }
   }
 
-  /** f + 1 of the newest view that the replica or the voters' answers have proven. */
+  /** f + 1 for the latest proven view, whether the proof came from the replica or from the voters' responses. */
   get #witnesses(): number {
     const { newest } = this.#context.views
     const { replicas } = this.#light.newestView > newest.id ? this.#light.view : newest
@@ -148,7 +160,7 @@ export class VoterForwarder implements Forwarder {
     if (!this.#closing.signal.aborted) this.#requests = this.#connect(urls)
   }
 
-  /** Checks the voters until `close`, whenever the replica is an observer. */
+  /** Periodically checks that the voters are reachable, while the replica is an observer. `close` ends the checks. */
   watch(isObserver: () => boolean): void {
     this.#reach.watch(this.#context.genesis.network, this.#modules.clock, isObserver, this.#closing.signal)
   }

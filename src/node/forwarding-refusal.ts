@@ -5,15 +5,15 @@ import type { Refusal } from '../replica/index.js'
 /** Shortest pause before a forwarded transaction is tried again, ms. */
 export const RETRY_MS = 500
 
-/** What the voters made of a transaction that did not become final. */
+/** The voters' responses to a forwarded transaction that did not become final. */
 export interface FailedForwarding {
   /** The attempts of the last round. */
   readonly last: readonly FailedAttempt[]
-  /** The attempts of the rounds before, in which a voter was busy. */
+  /** Attempts from earlier rounds, which were retried because a voter was busy. */
   readonly earlier: readonly FailedAttempt[]
-  /** Equal refusals that end the forwarding: f + 1, or one from each voter if the observer knows fewer. */
+  /** How many matching refusals end the forwarding: f + 1, or all configured voters if there are fewer. */
   readonly needed: number
-  /** f + 1. */
+  /** How many matching refusals are sure to include a correct voter: f + 1. */
   readonly witnesses: number
   /** Why no voter can be reached, if that is known. */
   readonly problem: string | undefined
@@ -37,7 +37,8 @@ export function refusalOf({ last, earlier, needed, witnesses, problem }: FailedF
   if (retryAfterMs !== undefined)
     return { code: 'replica/busy', detail: "this observer's voters are busy", retryAfterMs }
 
-  // A faulty voter can keep a transaction that it turns away, unless it is the only one and so must be trusted.
+  // A faulty voter could refuse a transaction and still order it later. The exception is when one voter's word
+  // suffices, because that voter has to be trusted anyway.
   const wasSeen = earlier.length > 0 || last.some(wasAnswered)
   if (wasSeen && needed !== 1) return unknown
   const why = `no voter accepted it from this observer: ${problem ?? message}`

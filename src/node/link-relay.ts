@@ -3,7 +3,7 @@ import { connect, createServer, type Socket } from 'node:net'
 /** A TCP relay between two replicas, on the machine of the one that dials. It simulates distance, limited bandwidth and interruptions. */
 export interface LinkRelay {
   readonly port: number
-  /** Stops the delivery of all data, also of new connections, as a broken cable does. */
+  /** Holds back all data, including on new connections, like an unplugged cable. */
   cut(): void
   /** Delivers everything that was held back, and continues. */
   mend(): void
@@ -15,10 +15,13 @@ export interface LinkRelay {
 const IN_FLIGHT_BYTES_MAX = 64 * 1024 * 1024
 /** Resolution of timers, ms. Data that is due sooner is delivered at once. */
 const TIMER_MS = 0.5
-/** A connection stops reading while its data must wait longer than this for the uplink, ms. So connections take turns. */
+/**
+ * A connection stops reading while its data would queue for the uplink longer than this, in ms. This makes connections
+ * share the uplink fairly.
+ */
 const UPLINK_QUEUE_MS = 20
 
-/** The limited bandwidth that several relays share, in the direction away from the side that dials. */
+/** Simulates limited outbound bandwidth, shared by several relays. It applies to data sent by the dialling side. */
 export class Uplink {
   readonly #bytesPerMs: number
   #busyUntilMs = 0
@@ -36,8 +39,9 @@ export class Uplink {
 }
 
 /**
- * Relays until this process ends, and does not keep it running. So a replica can stop and start again behind its relay.
- * @param delayMs time after which data is delivered, in both directions
+ * Starts a relay. It lives as long as this process, so a replica can restart behind it, but it does not keep the
+ * process alive.
+ * @param delayMs one-way delay, in both directions
  */
 export async function startLinkRelay(
   toPort: number,

@@ -40,7 +40,10 @@ export function checkObserverCount(count: number): void {
   throw new EtalonError('client/bad-arguments', `\`observers\` cannot be ${count}`, { remedy })
 }
 
-/** Creates the files of the observers that have none. They belong to the organizations in turn, and accept their tokens. */
+/**
+ * Creates any missing observer files. Observers are assigned to organizations round-robin, and accept their
+ * organization's tokens.
+ */
 export async function prepareObservers(root: string, genesis: Genesis, count: number): Promise<ClusterObserver[]> {
   const read = (...path: string[]): unknown => JSON.parse(readFileSync(join(...path), 'utf8'))
   const observers = []

@@ -26,7 +26,8 @@ const PORTS_TO = 32_000
 const PORT_TRIES_MAX = 1_000
 
 /**
- * Finds different loopback ports that are free, and that no other process finds until this one ends or releases them.
+ * Finds and claims `count` free loopback ports. Other processes that use this function skip them until this one exits
+ * or releases them.
  * @throws EtalonError `cluster/no-port`
  */
 export async function freePorts(count: number): Promise<readonly number[]> {
@@ -57,7 +58,10 @@ export function releasePorts(ports: readonly number[]): void {
   }
 }
 
-/** Holds the UDP port of the same number. Replicas use TCP, so it tells other processes that the port is taken. */
+/**
+ * Claims a TCP port by binding the UDP port with the same number. This acts as a lock between processes, and leaves the
+ * TCP port free for the replica.
+ */
 function claim(port: number): Promise<boolean> {
   const socket = createSocket('udp4').unref()
   return new Promise((resolve) => {

@@ -11,7 +11,7 @@ const TIME_PERCENT_MAX = 20
  * @limit queries: `replica/busy` for that contract only
  */
 const WAITING_MAX = 64
-/** Time that queries may save up while there are none, ms. A burst of cheap ones then needs no timer. */
+/** How much idle time can be banked, in ms, so that a burst of cheap queries runs without pauses. */
 const SAVED_MS_MAX = 250
 
 const STOPPING: Answer = { ok: false, code: 'replica/stopping', detail: 'the node is stopping' }
@@ -37,7 +37,10 @@ export class QueryTurns {
   readonly #counters: Counters
   /** Empty while no query waits or runs. */
   readonly #queues = new Map<string, Queue>()
-  /** `usedMs` of the contract that started last. Others are raised to it, so that none saves up time while it is idle. */
+  /**
+   * The `usedMs` of the contract whose query started last. Other contracts are raised to this value, so that an idle
+   * contract cannot bank time.
+   */
   #floorMs = 0
   /** The next query may begin at this monotonic time, ms. */
   #freeMs = Number.NEGATIVE_INFINITY
@@ -62,14 +65,14 @@ export class QueryTurns {
     return await answer
   }
 
-  /** Refuses all queries that have not started, so that they do not hold up a node that stops. */
+  /** Refuses all queries that have not started, so that they do not delay shutdown. */
   close(): void {
     this.#isClosed = true
   }
 
   async #drain(): Promise<void> {
     while (this.#next() !== undefined) {
-      // The pause comes before the choice, so that a query that arrives meanwhile can go first.
+      // Pause before choosing, so that a query that arrives during the pause can go first.
       await this.#pause()
       await this.#runFirst(this.#next() as Queue)
     }
@@ -96,7 +99,7 @@ export class QueryTurns {
     this.#floorMs = queue.usedMs
     const startMs = performance.now()
     const answer = this.#isClosed ? Promise.resolve(STOPPING) : query()
-    // Its caller gets the error.
+    // The caller receives any error through `answer`.
     await answer.catch(() => undefined)
     const tookMs = performance.now() - startMs
     this.#freeMs = Math.max(this.#freeMs, startMs - SAVED_MS_MAX) + (tookMs * 100) / TIME_PERCENT_MAX

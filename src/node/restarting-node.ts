@@ -7,7 +7,7 @@ import type { NodeConfig } from './config/config.js'
 import { type NodeParts, startNode, type TunedOptions } from './create-node.js'
 import { diskOf } from './machine/disk.js'
 
-/** Time for which a replica runs between two restarts that replace tables, ms. */
+/** The minimum time between two restarts to replace damaged tables, in ms. */
 const REPLACEMENT_INTERVAL_MS = 10_000
 /**
  * Automatic restarts per day after a damaged table made writes fail.
@@ -36,7 +36,10 @@ export class RestartingNode {
   #failuresMs: readonly number[] = []
   #reopenedMs = Number.NEGATIVE_INFINITY
   #isStarted = false
-  /** Only an operator can help, and the API must keep saying why. */
+  /**
+   * Set after a halt that needs an operator. The node is not restarted then, so that the API keeps reporting the
+   * reason.
+   */
   #isHalted = false
   #restarting: Promise<void> | undefined
   #stopped = false
@@ -103,7 +106,10 @@ export class RestartingNode {
     this.#restarting ??= this.#restart()
   }
 
-  /** Rejects, which ends the process, if the node cannot be reopened for a reason that only an operator can fix. */
+  /**
+   * Waits for enough disk space, and then reopens the node. If that fails for a reason that needs an operator, the
+   * promise rejects, which ends the process.
+   */
   async #restart(): Promise<void> {
     const { data, diskFreeBytesMin = FREE_BYTES_MIN } = this.#config
     const disk = diskOf(data)
@@ -121,7 +127,7 @@ export class RestartingNode {
     const { logger } = this.#options
     if (this.#cause === 'full-disk') logger.info({}, 'the disk has room again: the replica starts again')
     else logger.warn({}, 'restarting the replica to replace a damaged table')
-    // Data that could not be written also prevents an orderly close.
+    // Ignore errors, because unwritten data also makes a graceful shutdown fail.
     await this.#node?.stop().catch(() => undefined)
     this.#node = undefined
     this.#cause = undefined

@@ -3,8 +3,8 @@ import { RESPONSE_BYTES_MAX, ResponseTooLong, responseText } from '../client/res
 import { isTooDenseForLinks } from '../protocol/codec/view-links-density.js'
 
 /**
- * `fetch` for an observer's requests to a voter. The observer parses the response on its main thread, so this rejects
- * one that would take long. Only view links make a real response large.
+ * `fetch` for an observer's requests to a voter. Responses are parsed on the main thread, so this rejects any that
+ * would be slow to parse. A legitimate response is only large if it holds view links.
  */
 export async function fetchFromVoter(url: string, init: RequestInit, bytesMax = RESPONSE_BYTES_MAX): Promise<Response> {
   const response = await fetchReplica(url, init)

@@ -17,7 +17,10 @@ import { reportedProblem } from './api/problems.js'
  * @limit transactions: The voter counts as busy.
  */
 export const FORWARDED_REQUESTS_MAX = 64
-/** Longer than the 10 s after which `fetch` gives up connecting, because that failure shows that nothing was sent. */
+/**
+ * Longer than the 10 s connection timeout of `fetch`. That one should fire first, because it proves that nothing was
+ * sent.
+ */
 const REQUEST_TIMEOUT_MS = 15_000
 /** Time for which a failed channel is not dialled again, ms. */
 const REDIAL_MS = 5_000
@@ -37,7 +40,10 @@ export class VoterLink {
   readonly #posts = new Set<AbortController>()
   #socket: WebSocket | undefined
   #channel: Promise<Channel | undefined> | undefined
-  /** Set from a failed dial until the next successful one. Meanwhile, no transaction waits for a dial. */
+  /**
+   * When to dial again. Set from a failed dial until the next successful one. During that time, transactions use HTTP
+   * instead of waiting for a dial.
+   */
   #redialAtMs: number | undefined
   #isClosed = false
 
@@ -46,7 +52,10 @@ export class VoterLink {
     this.#modules = modules
   }
 
-  /** Resolves to nothing if the voter proves that the transaction is final. Never rejects. */
+  /**
+   * Sends a transaction. Resolves to `undefined` if the voter proves that it is final, and otherwise to the failure.
+   * Never rejects.
+   */
   async send(transaction: Transaction, settles: boolean): Promise<FailedAttempt | undefined> {
     const url = this.#url
     // A channel cannot ask for settlement, and would bypass a proxy that `fetch` is configured to use.
@@ -54,7 +63,8 @@ export class VoterLink {
     if (channel === undefined) return await this.#post(transaction, settles)
     const answer = await channel.submit(transaction)
     if (answer.kind === 'final') return undefined
-    // The voter may have the lost transaction, so no later refusal counts.
+    // Retry over HTTP. The voter may already have received the transaction, so any failure now leaves the outcome
+    // unknown.
     if (answer.kind === 'lost') return (await this.#post(transaction, false)) && silence(url)
     const { code, detail, retryAfterMs } = answer
     const elsewhere = isElsewhere(reportedProblem(code, detail).status)
@@ -130,7 +140,7 @@ export function silence(url: string): FailedAttempt {
   return { url, error: new EtalonError('client/unreachable', `${url} does not answer`), elsewhere: true }
 }
 
-/** An attempt that did not reach the voter. Its cause is that of a refused connection, which `mayHaveArrived` knows. */
+/** An attempt that never reached the voter. It is marked as `ECONNREFUSED`, so that `mayHaveArrived` returns false. */
 function unsent(url: string, why: string): FailedAttempt {
   const cause = { cause: { code: 'ECONNREFUSED' } }
   return { url, error: new EtalonError('client/unreachable', `${url} ${why}`, { cause }), elsewhere: true }

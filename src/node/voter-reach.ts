@@ -12,7 +12,7 @@ import { fetchFromVoter } from './voter-fetch.js'
  * @limit ms: An idle observer reports an unreachable voter this much later.
  */
 export const VOTER_CHECK_MS = 10_000
-/** The same while a voter is unreachable, ms. */
+/** The check interval while a voter is unreachable, in ms. */
 const RECHECK_MS = 2_000
 const CHECK_TIMEOUT_MS = 5_000
 /**
@@ -72,7 +72,10 @@ export class VoterReach {
     this.#update(urls.map((url) => this.#targets.find((known) => known.url === url) ?? { url }))
   }
 
-  /** Notes how a voter answered a transaction. Any refusal but an observer's shows that it can be reached. */
+  /**
+   * Updates a voter's reachability from its response to a transaction. A refusal also shows that it is reachable,
+   * unless it comes from a replica that is not voting.
+   */
   noteAttempt(url: string, attempt: FailedAttempt | undefined): void {
     const hasFailed = attempt?.error.code === 'client/unreachable' || attempt?.error.code === 'replica/following'
     this.#note(hasFailed ? { url, problem: attempt.error.message } : { url })

@@ -20,9 +20,9 @@ export interface BlockModules {
 }
 
 /**
- * Yields the blocks of `Node.blocks`. It reads each one from the ledger when the reader asks for it. So nothing piles up
- * for a slow reader, and no crash can take back a block that a reader got.
- * @param contract only its calls are included
+ * Implements `Node.blocks`. Each block is read from the ledger on demand, so nothing is buffered for a slow consumer,
+ * and a block that was yielded cannot be lost in a crash.
+ * @param contract if given, only calls to this contract are included
  */
 export async function* followBlocks(
   modules: BlockModules,
@@ -35,7 +35,7 @@ export async function* followBlocks(
   }
   const { tip } = modules
   for (let height = from; to === undefined || height <= to; height++) {
-    // The replica shares the event loop, so it gets a turn before each old block.
+    // Yield to the event loop before each past block, so that a long replay does not starve the replica.
     if (height <= tip.height) await setImmediate()
     await tip.reached(height, signal)
     if (signal?.aborted === true) return
@@ -84,7 +84,10 @@ function readBlock({ context, ledger, runtime }: BlockModules, height: Height, o
   return { height, hash, timeMs: header.timeMs, calls }
 }
 
-/** A faulty replica can order any bytes as arguments. The call is then refused. */
+/**
+ * Parses a call's arguments, or returns `null` if they are not JSON. A faulty replica can get arbitrary bytes into a
+ * block, and the call is then refused.
+ */
 function argsOf(bytes: Uint8Array): unknown {
   try {
     return JSON.parse(fromUtf8(bytes) ?? 'null')

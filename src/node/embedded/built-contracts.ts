@@ -23,9 +23,9 @@ export function contractFileOf(text: string): ContractFile {
 }
 
 /**
- * Deploys a file, unless an earlier run in the same folder did. Resolves when every node can run it.
- * @param keys of the admins of all organizations that vote
- * @throws EtalonError `code/invalid`, `cluster/start-failed`, or with the code of a refusal by `governance`
+ * Deploys a code file, unless an earlier run in the same folder already did. Resolves once every node can run it.
+ * @param keys the admin key of each voting organization
+ * @throws EtalonError `code/invalid`, `cluster/start-failed`, or a `governance` refusal code
  */
 export async function deployOnNodes(
   nodes: readonly [Node, ...Node[]],

@@ -12,16 +12,19 @@ import type { OrderedCall, Outcome, Place, Refusal } from '../../replica/index.j
 import { type Call, type CallModules, refusalError } from './modules.js'
 import { receiptOf, settleRefused } from './outcomes.js'
 
-/** The client that a replica vouches for, unless the program names another one. */
+/** The default client name for calls from the embedding program. */
 const EMBEDDED_CLIENT = 'embedded'
-/** As for a client. A call waits for its turn for this time, ms. */
+/**
+ * Default validity period of a call, in ms, the same as in `EtalonClient`. It also bounds the time spent in the queue.
+ */
 const VALIDITY_MS = 45_000
-/** A replica may give these answers for a transaction that its peers have already. */
+/** Refusals that leave the outcome unknown, because the replica may already have sent the transaction to its peers. */
 const LEAVE_OUTCOME_OPEN: readonly string[] = ['replica/halted', 'replica/stopping', 'transaction/outcome-unknown']
 
 /**
- * Submits a call behind the earlier calls of its caller, and resolves when it is final.
- * @throws OutcomeUnknownError if it may have been executed, or may still be. After any other error, it never executes.
+ * Submits a call after the same caller's earlier calls, and resolves once it is final.
+ * @throws OutcomeUnknownError if the call may have executed, or still may. After any other error, it will never
+ * execute.
  */
 export function submitCall(modules: CallModules, call: Call, options: CallOptions): Promise<VerifiedReceipt> {
   // An async function would cost each call another promise.
@@ -43,11 +46,14 @@ function identityOf({ context }: CallModules, caller: CallerOptions): Identity {
   return key
 }
 
-/** A voter queues a call, so only an observer's voters can turn it away before it expires. */
+/**
+ * Returns how long to wait before retrying, or `undefined` for no retry. Only forwarded calls are retried, because a
+ * busy voter queues its own program's calls instead of refusing them.
+ */
 const pauseAfter = (outcome: Outcome): number | undefined =>
   outcome.kind === 'refused' && outcome.forwarded === true && isBusy(outcome) ? outcome.retryAfterMs : undefined
 
-/** A call from the moment that it is made until its outcome. */
+/** Tracks one call from submission to outcome, including retries and cancellation. */
 class PendingCall {
   readonly #modules: CallModules
   readonly #call: OrderedCall
@@ -85,7 +91,10 @@ class PendingCall {
     return await settleRefused(this.#modules, await this.#transaction, outcome)
   }
 
-  /** Withdraws the call if it has not left the queue, and returns the error that says whether it has. */
+  /**
+   * Withdraws the call if it is still queued. Returns the error for the caller, which says whether the call may still
+   * execute.
+   */
   abandon(why: Abandonment): EtalonError {
     this.#isAbandoned = true
     const sent = this.#withdraw()
@@ -116,7 +125,7 @@ class PendingCall {
     })
   }
 
-  /** @returns the transaction if it is too late, because the replica has sent it */
+  /** Tries to remove the call from the queue. Returns the transaction if the replica has already sent it. */
   #withdraw(): EncodedTransaction | undefined {
     const isWithdrawn = this.#place?.withdraw() ?? true
     return isWithdrawn || this.#transaction instanceof Promise ? undefined : this.#transaction

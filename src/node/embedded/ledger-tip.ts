@@ -3,7 +3,10 @@ import type { Ledger } from '../../protocol/ports.js'
 import type { Height } from '../../protocol/types/index.js'
 import type { Replica, ReplicaEvent } from '../../replica/index.js'
 
-/** Lets the readers of a program wait for the ledger, and tells them when it will not grow any more. */
+/**
+ * Lets an embedding program wait for the ledger to reach a height. Waiters are also woken when the replica stops or
+ * halts.
+ */
 export class LedgerTip {
   readonly #replica: Pick<Replica, 'finalHeight' | 'flush' | 'status'>
   readonly #ledger: Pick<Ledger, 'tip'>
@@ -25,7 +28,7 @@ export class LedgerTip {
     return this.#isClosed
   }
 
-  /** Takes every event of the replica. */
+  /** Must be called with every replica event. */
   observe({ kind }: ReplicaEvent): void {
     if (kind === 'closing') this.#isClosed = true
     if (kind !== 'written' && kind !== 'adopted' && kind !== 'failed' && kind !== 'closing') return
@@ -33,7 +36,7 @@ export class LedgerTip {
   }
 
   /**
-   * Resolves when the ledger has a height, the node has stopped, or the signal has aborted.
+   * Resolves once the ledger reaches `height`, the node stops, or the signal aborts.
    * @throws EtalonError `replica/halted`
    */
   async reached(height: Height, signal?: AbortSignal): Promise<void> {
@@ -44,7 +47,10 @@ export class LedgerTip {
     }
   }
 
-  /** Resolves when the ledger has all blocks that are final now. A receipt leaves before its block is written. */
+  /**
+   * Resolves once every block that is final now has been written. This is needed to read your own writes, because
+   * receipts are delivered before their block is written.
+   */
   async final(): Promise<void> {
     const { finalHeight } = this.#replica
     if (finalHeight <= this.height) return

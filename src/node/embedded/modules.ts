@@ -5,7 +5,7 @@ import type { Ledger } from '../../protocol/ports.js'
 import type { Replica, ReplicaContext } from '../../replica/index.js'
 import type { LedgerTip } from './ledger-tip.js'
 
-/** What the calls and queries of an embedding program need. They use no HTTP. */
+/** Dependencies of an embedding program's calls and queries, which bypass HTTP. */
 export interface CallModules {
   readonly context: ReplicaContext
   readonly ledger: Ledger
@@ -30,7 +30,7 @@ export function refusalError(
 
 function remedyOf(runtime: Runtime, code: string): string | undefined {
   if (code === 'runtime/signature-required') return 'Pass a member key: `node.contract(definition, { key })`.'
-  // A contract need not describe its refusals, and the reference of errors does not have them.
+  // Describing its refusal codes is optional for a contract, and the error catalogue does not list them.
   const fallback = code in ERRORS ? undefined : 'See the documentation of the contract.'
   return runtime.explain(code)?.remedy ?? fallback
 }

@@ -9,7 +9,7 @@ export function nodeReplica(modules: StatusModules & { readonly replica: Replica
     get(replica, name) {
       if (name === 'status') return status
       const member: unknown = Reflect.get(replica, name)
-      // Methods use private fields, which a proxy does not have.
+      // Bind methods to the real object, because private fields cannot be accessed through a proxy.
       return typeof member === 'function' && !Object.hasOwn(replica, name) ? member.bind(replica) : member
     },
   }) as NodeReplica & Replica

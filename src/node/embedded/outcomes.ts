@@ -37,7 +37,10 @@ export async function settleRefused(
   throw new OutcomeUnknownError(transaction, outcome.detail, refusalError(modules, outcome), outcome.code)
 }
 
-/** A block that cannot be read leaves the outcome to `settleExpired`, which reports the damage. */
+/**
+ * Looks up a transaction's receipt. Returns `undefined` if the block is damaged, and leaves it to `settleExpired` to
+ * report that.
+ */
 const storedReceipt = (modules: CallModules, { id }: EncodedTransaction): Outcome | undefined =>
   modules.tip.isClosed ? undefined : unlessDamaged(() => findReceipt(modules, id))
 

@@ -20,7 +20,7 @@ const QUERY_WAIT_MS_MAX = 45_000
 const CATCH_UP_MS_MAX = 10_000
 
 /**
- * Answers a query from a state that has all calls that are final here. Like a call, it waits while the replica is busy.
+ * Runs a query on a state that includes every call that is final on this node. Retries while the replica is busy.
  * @throws EtalonError with the code of the refusal
  */
 export async function runQuery(modules: CallModules, call: Call, options: QueryOptions): Promise<unknown> {
@@ -37,18 +37,19 @@ export async function runQuery(modules: CallModules, call: Call, options: QueryO
 
 const stopped = (): EtalonError => new EtalonError('replica/stopping', 'the node has stopped')
 
-/** A query from the moment that it is made until its answer. */
+/** Tracks one query until it is answered or abandoned. */
 class PendingQuery {
   readonly #modules: CallModules
   readonly #call: Call
-  /** What the query is waiting for: how to stop, and how to explain a timeout. */
+  /** The current wait, if any. `end` cancels it, and `late` builds the error for a timeout. */
   #wait: { readonly end: () => void; readonly late: (why: Abandonment) => EtalonError } | undefined
   /** The error that the program got when it stopped waiting. */
   #abandoned: EtalonError | undefined
 
   constructor(modules: CallModules, call: Call) {
     this.#modules = modules
-    // Arguments and answer are copied as by HTTP, so that program and contract share no object.
+    // Copy the arguments and the result through JSON, as HTTP would, so that the program and the contract never share
+    // an object.
     this.#call = { ...call, args: JSON.parse(jsonOf(call.args)) as unknown }
   }
 
@@ -72,7 +73,7 @@ class PendingQuery {
 
   #awaitQuorum(): Promise<void> {
     const { replica } = this.#modules
-    // The query reads the ledger, which can be written during the round.
+    // The query will read the ledger, so start writing it now, in parallel with the round trip to the quorum.
     replica.flush()
     return new Promise((resolve, reject) => {
       const end = replica.awaitFresh((refusal) => (refusal ? reject(refusalError(this.#modules, refusal)) : resolve()))
@@ -92,7 +93,7 @@ class PendingQuery {
     const late = ({ text }: Abandonment): EtalonError =>
       new EtalonError('read/behind', `the query failed, because ${text}: block ${height} is not final here yet`)
     this.#wait = { end: () => abort.abort(), late }
-    // Final blocks would otherwise gather for a moment before they are written.
+    // Write final blocks immediately, instead of waiting to batch them.
     const unlisten = replica.onFinal(() => replica.flush())
     replica.flush()
     await tip.reached(height, abort.signal).finally(unlisten)

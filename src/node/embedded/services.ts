@@ -25,7 +25,7 @@ export function programServices(modules: CallModules): Pick<Node, 'contract' | '
       throw new EtalonError('client/bad-arguments', '`blocks` takes an options object', { remedy })
     }
     if (options.contract !== undefined) needDefinition(options.contract)
-    // A generator would find the next height only when it is first read.
+    // Determine the start height now, because a generator's body does not run until it is first read.
     const { from = modules.replica.status().finalized + 1 } = options
     return followBlocks(modules, { ...options, from }, options.contract?.name)
   }

@@ -62,7 +62,10 @@ export interface Network {
   readonly stop: () => Promise<void>
 }
 
-/** As in `etalon up`, so that every role has a key also in a smaller network. */
+/**
+ * Always create at least this many organizations, as `etalon up` does, so that every role has a key even in a smaller
+ * network.
+ */
 const ORGANIZATIONS_MIN = 4
 /**
  * Time for the replicas of `startNetwork` to connect.
@@ -93,7 +96,7 @@ export async function startNetwork(options: NetworkOptions = {}): Promise<Networ
   const files = given.filter((it) => typeof it === 'string').map(contractFileOf)
   const own = given.filter((it) => typeof it !== 'string')
   const contracts = [...new Set([...BUILT_IN_CONTRACTS, ...own])]
-  // A wrong definition must not leave a network behind that names it.
+  // Validate the definitions first, so that an invalid contract does not end up in a genesis on disk.
   new Registry(contracts, nativeSuite, CODE_HASHES)
   for (const contract of own) assertNotAsync(contract)
   const folder = options.folder ?? mkdtempSync(join(tmpdir(), 'etalon-network-'))
@@ -102,7 +105,7 @@ export async function startNetwork(options: NetworkOptions = {}): Promise<Networ
   let prepared: LocalCluster | undefined
   const stop = async (): Promise<void> => {
     const results = await Promise.allSettled([...observers, ...nodes].flatMap((node) => node?.stop() ?? []))
-    // It runs no process, but has claimed the ports.
+    // The cluster has no processes to stop, but it holds the port claims.
     await prepared?.stop()
     if (options.folder === undefined) rmSync(folder, { recursive: true, force: true })
     throwFirst(results)
@@ -148,7 +151,10 @@ function throwFirst(results: readonly PromiseSettledResult<unknown>[]): void {
   for (const result of results) if (result.status === 'rejected') throw result.reason
 }
 
-/** Replicas that start and stop together warn of each other. The author of a contract needs none of that. */
+/**
+ * Creates a logger that only shows errors and contract warnings. Replicas warn about each other as they start and stop,
+ * which is just noise to a contract author.
+ */
 function quietLogger(replica: number): Logger {
   const logger = createLogger('warn', { replica })
   const ignore = (): void => undefined

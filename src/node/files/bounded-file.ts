@@ -2,7 +2,7 @@ import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
 import { EtalonError } from '../../base/errors.js'
 import { MIB } from '../../base/units.js'
 
-/** Reads a whole file that a user names, up to a limit. Callers add the code of the error. */
+/** Reads user-supplied files with a size limit. Callers wrap failures in their own error code. */
 
 const CHUNK_BYTES = 64 * 1024
 
@@ -19,9 +19,10 @@ export class TooLarge extends Error {
 }
 
 /**
- * Refuses a file above the limit by its size. A pipe or a device has no size, so it is read until it passes the limit.
- * @param file a path, or a descriptor that remains open
- * @throws TooLarge, and the errors of the system
+ * Reads a whole file of at most `bytesMax` bytes. A regular file's size is checked first. Pipes and devices have no
+ * size, so they are read until they end or exceed the limit.
+ * @param file a path, or a file descriptor, which is left open
+ * @throws TooLarge, or a system error
  */
 export function readBounded(file: string | number, bytesMax: number): Buffer {
   if (typeof file === 'number') return readOpen(file, bytesMax)
@@ -33,7 +34,7 @@ export function readBounded(file: string | number, bytesMax: number): Buffer {
   }
 }
 
-/** Returns in words why a file cannot be read. */
+/** Describes a read error in plain words. */
 export function reasonOf(error: unknown): string {
   const { code, message } = error as NodeJS.ErrnoException
   return code === undefined ? message : (REASONS[code] ?? code)

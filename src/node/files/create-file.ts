@@ -2,7 +2,10 @@ import { rmSync } from 'node:fs'
 import { syncFolderOf } from '../../platform/files.js'
 import { writeNewSynced } from '../../platform/private-files.js'
 
-/** The user may write into the folder but not read it, or its file system does not sync folders. */
+/**
+ * Errors to ignore when syncing a folder: the folder is writable but not readable, or the file system does not support
+ * it.
+ */
 const CANNOT_SYNC = ['EACCES', 'EPERM', 'EINVAL', 'ENOTSUP']
 
 /** Writes a new file, and syncs it and its folder. After a failure it removes the file, which would block a retry. */

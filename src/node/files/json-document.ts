@@ -4,7 +4,9 @@ import type { EtalonError } from '../../base/errors.js'
 import { parseJson } from '../../metrology/formats/containers/json-span.js'
 import { readTextFile } from './whole-file.js'
 
-/** Reads a JSON file that must match a schema. @throws EtalonError `cli/unreadable`, and that of `fail` */
+/**
+ * Reads a JSON file that must match a schema. @throws EtalonError `cli/unreadable`, or the error that `fail` creates
+ */
 export function readDocument<T extends TObject>(
   path: string,
   schema: T,

@@ -8,14 +8,14 @@ import { parseGenesis } from '../../protocol/codec/genesis.js'
 import type { Genesis } from '../../protocol/types/index.js'
 import { readBounded, TooLarge, unreadable } from './bounded-file.js'
 
-/** Limits of the files that commands read whole, by their content. */
+/** Size limits for files that commands read into memory, by kind of content. */
 export const FILE_BYTES_MAX = {
   /**
    * File with a record, container, key, signature, trusted root certificates, revocation list or schema.
    * @limit bytes: `cli/unreadable`
    */
   record: 16 * MIB,
-  /** The longest string of Node, about 512 MiB. Every export or batch that etalon can write is within it. */
+  /** Node's maximum string length, about 512 MiB. Every export or batch that etalon can write fits. */
   text: constants.MAX_STRING_LENGTH,
   /**
    * File that is only hashed. A text file, such as an export, may be about 512 MiB.
@@ -35,10 +35,9 @@ export function readTextFile(path: string, bytesMax: number = FILE_BYTES_MAX.tex
 }
 
 /**
- * Reads a file without decoding it. A file above the limit is refused by its size. A pipe or a device has no size, so
- * it is read until it passes the limit.
- * @param path 0 for standard input
- * @param refusal error for a file above the limit, if its kind has one
+ * Reads a file or stream as bytes, up to a size limit.
+ * @param path a path, or 0 for standard input
+ * @param refusal creates a more specific error for a file that is too large
  * @throws EtalonError `cli/unreadable`
  */
 export function readBinaryFile(

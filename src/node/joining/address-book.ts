@@ -6,7 +6,10 @@ import type { ReplicaInfo, TimeMs } from '../../protocol/types/index.js'
 import type { NodeConfig } from '../config/config.js'
 import { type Hint, readHints, writeHints } from './hint-file.js'
 
-/** Addresses that are remembered per transport key and source, so that a liar displaces only its own. */
+/**
+ * Addresses remembered for each pair of transport key and source. A lying source can therefore only evict its own
+ * hints.
+ */
 const FOUND_PER_KEY_MAX = 2
 /**
  * Discovered peer addresses that a replica remembers.
@@ -18,12 +21,18 @@ export const FOUND_MAX = 200
  * @limit ms: It is forgotten.
  */
 export const HINT_AGE_MS_MAX = 7 * 86_400_000
-/** Time for which a handshake at an address need not be repeated, ms. */
+/** How long a successful handshake stays valid before the address is checked again, in ms. */
 const RECENT_MS = 300_000
 
-/** Tells the transport where to dial each peer: at its entry in `peers`, or else where the view says, with hints as a fallback. */
+/**
+ * Tells the transport where to dial each peer. An entry in the config's `peers` takes precedence. Otherwise it uses the
+ * addresses in the view, with discovered addresses (hints) as a fallback.
+ */
 export class AddressBook {
-  /** The transport for the replica, which knows only the addresses in the views. */
+  /**
+   * A wrapper to give to the replica. The replica only knows the addresses in the views, so this adds the configured
+   * and discovered ones.
+   */
   readonly transport: Transport
   readonly #inner: Libp2pTransport
   readonly #clock: Pick<Clock, 'nowMs'>
@@ -43,7 +52,8 @@ export class AddressBook {
     this.#path = join(data, 'addresses')
     this.#configured = peers
     this.#found = readHints(this.#path, FOUND_MAX, clock.nowMs()).filter((hint) => !this.#isExpired(hint))
-    // Saving gives the hints of release 0.7.0 a time, so that they expire across restarts.
+    // Hints written by release 0.7.0 have no timestamp. Save them with one, so that restarts do not keep them from
+    // expiring.
     if (this.#found.length > 0) writeHints(this.#path, this.#found)
     this.transport = {
       start: (handler) => inner.start(handler),
@@ -69,12 +79,15 @@ export class AddressBook {
     })
   }
 
-  /** Every address at which a peer was found, also before the last restart. */
+  /** All discovered addresses, including those from before the last restart. */
   get found(): readonly Hint[] {
     return this.#found
   }
 
-  /** Returns a peer's addresses according to itself, the view or this replica's operator. Only these are passed on. */
+  /**
+   * Returns the addresses of a peer that come from the peer itself, the view or this replica's config. Only these are
+   * shared with others.
+   */
   firstHand({ id, peerId }: ReplicaInfo): readonly string[] {
     const found = this.#found.filter((it) => it.peerId === peerId && [peerId, it.address].includes(it.source))
     const inView = this.#admitted.find((it) => it.id === id)?.addresses ?? []
@@ -91,7 +104,10 @@ export class AddressBook {
     this.#update()
   }
 
-  /** Notes that a handshake at an address has proven a transport key. @returns whether that is news */
+  /**
+   * Records that a handshake at an address proved a transport key. @returns whether a new address was added for the
+   * peer
+   */
   note({ peerId, address, source }: Omit<Hint, 'provenMs'>, provenMs: TimeMs = this.#clock.nowMs()): boolean {
     const hint = { peerId, address, source, provenMs }
     const known = this.#found.filter((it) => it.peerId === peerId && it.address === address)
@@ -113,7 +129,10 @@ export class AddressBook {
     if (this.#found.some((hint, i) => hint !== kept[i])) this.#keep(kept)
   }
 
-  /** A hint that equals a peer's own address stays, for a start after the ledger was lost. */
+  /**
+   * Returns whether a hint can be dropped because the peer is reachable at its regular address. A hint that equals that
+   * address is kept, because it helps to find the peer after the ledger is lost.
+   */
   #isNeedless({ peerId, address }: Hint): boolean {
     const peer = this.#admitted.find((it) => it.peerId === peerId)
     if (peer === undefined || this.#inner.routeTo(peer.id) !== 'own') return false

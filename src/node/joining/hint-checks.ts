@@ -14,19 +14,27 @@ export interface HintModules extends Pick<ReplicaModules, 'logger'> {
   readonly transport: Pick<Libp2pTransport, 'mistaken'>
 }
 
-/** Finds out who listens at the addresses that a source reports. Hints from there are not followed any further. */
+/**
+ * Verifies the addresses that a source reports, by dialling them to see who is listening. Discovery is not recursive:
+ * hints reported by those listeners are ignored.
+ */
 export class HintChecks {
   readonly #modules: HintModules
   /** Addresses that are being checked. */
   readonly #pending = new Set<string>()
-  /** Hints dialled per source. A list that exceeds the budget is continued where the last search left it. */
+  /**
+   * How many hints have been dialled for each source. If a list exceeds the budget, the next search resumes where the
+   * last one stopped.
+   */
   readonly #dialled = new Map<string, number>()
 
   constructor(modules: HintModules) {
     this.#modules = modules
   }
 
-  /** Dials the addresses at once, and asks strangers there for links, one after another. */
+  /**
+   * Dials the addresses concurrently. Listeners that are not known peers are then asked for view links, one at a time.
+   */
   async check(source: string, addresses: readonly string[]): Promise<void> {
     const { accounts, createProber, reader } = this.#modules
     const chosen = this.#affordable(source, this.#unknown(source, addresses))
@@ -57,7 +65,10 @@ export class HintChecks {
     return true
   }
 
-  /** Returns the addresses that need a handshake, and credits the source with those that had one recently. */
+  /**
+   * Returns the addresses that need a handshake. Recently verified addresses are recorded under this source without
+   * being dialled again.
+   */
   #unknown(source: string, addresses: readonly string[]): readonly string[] {
     const { book, transport } = this.#modules
     const mistaken = transport.mistaken()

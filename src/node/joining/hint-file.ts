@@ -15,7 +15,10 @@ export interface Hint {
   readonly source: string
 }
 
-/** The file is only a cache, so whatever cannot be read is skipped. A hint without a past time counts as new. */
+/**
+ * Reads the hints file. It is only a cache, so unreadable content is skipped. A missing or future timestamp is replaced
+ * with the current time.
+ */
 export function readHints(path: string, countMax: number, nowMs: TimeMs): readonly Hint[] {
   try {
     const lines = readBounded(path, SETUP_FILE_BYTES_MAX).toString().split('\n', countMax)

@@ -11,7 +11,10 @@ import { readViewsPage } from './views-page.js'
  * @limit ms: The address is asked again in the next search.
  */
 export const ANSWER_MS_MAX = 10_000
-/** Prices of receiving an answer and of collecting its garbage, which a measurement misses, ms. */
+/**
+ * Estimated CPU cost of receiving a response and garbage-collecting it, in ms. It is charged separately because it
+ * falls outside the measured time.
+ */
 export const ANSWER_PRICES_MS = { chunk: 0.02, mebibyte: 25 } as const
 
 export interface LinkReaderModules extends Pick<ReplicaModules, 'clock' | 'ledger' | 'logger'> {
@@ -19,7 +22,7 @@ export interface LinkReaderModules extends Pick<ReplicaModules, 'clock' | 'ledge
   readonly stopped: AbortSignal
 }
 
-/** Reads and verifies a source's view links at the source's expense (rules V5 and P3). */
+/** Reads and verifies a source's view links, and charges the CPU time to that source's budget (rules V5 and P3). */
 export class LinkReader {
   readonly #context: ReplicaContext
   readonly #modules: LinkReaderModules
@@ -32,12 +35,12 @@ export class LinkReader {
   }
 
   /**
-   * Reads pages for as long as they prove newer views, and the account is in credit.
-   * @returns the hints of the last page, or `undefined` if the source was not asked
+   * Keeps reading pages while they prove newer views and the account has budget left.
+   * @returns the hints from the last page, or `undefined` if the source was not asked
    */
   async read(source: ViewSource, account: TimeAccount): Promise<readonly string[] | undefined> {
     const { chunk, mebibyte } = ANSWER_PRICES_MS
-    // Charged on arrival, or an answer that never ends would be free.
+    // Charge each chunk as it arrives. Otherwise a response that never ends would cost nothing.
     const onChunk = (bytes: number): void => account.charge(chunk + (bytes / MIB) * mebibyte)
     let hints: readonly string[] | undefined
     this.#followLedger()
@@ -69,7 +72,10 @@ export class LinkReader {
     }
   }
 
-  /** Valid links are free, because no source is asked for the same ones again. @throws BadAnswer */
+  /**
+   * Verifies links, and tells the replica about any newer view. Only invalid links are charged, because valid ones are
+   * never requested again. @throws BadAnswer
+   */
   #verify(links: readonly ViewLink[], account: TimeAccount, answer: Uint8Array): void {
     const { logger, replica } = this.#modules
     const elapsedMs = replica.peerTime.stopwatch()
@@ -83,7 +89,10 @@ export class LinkReader {
     if (problem !== undefined) throw new BadAnswer(`its view links are invalid (${problem})`)
   }
 
-  /** Starts from the views in the ledger, which prevail over anything that a source has sent. */
+  /**
+   * Brings the light client up to date with the ledger's views. If they conflict with what a source sent, the ledger
+   * wins.
+   */
   #followLedger(): void {
     const { genesis, suite, views } = this.#context
     const { id } = views.current.view

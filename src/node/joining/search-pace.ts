@@ -7,7 +7,7 @@ import type { ReplicaModules } from '../../replica/index.js'
 const PAUSE_MS_MIN = 1_000
 /** Longest pause between searches, ms. */
 export const PAUSE_MS_MAX = 30_000
-/** The same while no voter is connected. */
+/** The longest pause between searches while no voter is connected, in ms. */
 const CUT_OFF_PAUSE_MS_MAX = 4_000
 /**
  * Changes in one peer's connection that start a search for the voters at once. The peer regains one every ten minutes.
@@ -20,7 +20,7 @@ const PEER_CHANGES_PER_SECOND = 1 / 600
 export type Subject = ReplicaId | 'claimed-view'
 
 export interface Situation {
-  /** The addresses in the config, and the newest proven view. */
+  /** A fingerprint of the inputs that peers cannot manipulate: the configured addresses and the latest proven view. */
   readonly trusted: string
   readonly states: ReadonlyMap<Subject, string>
   readonly isCutOff: boolean
@@ -48,7 +48,7 @@ export class SearchPace {
     return this.#pauseMs >= CUT_OFF_PAUSE_MS_MAX
   }
 
-  /** Returns whether a search must start now, and assumes that it does. */
+  /** Returns whether a search is due. If so, it is recorded as started. */
   isDue(situation: Situation): boolean {
     const nowMs = this.#modules.clock.monotonicMs()
     const hasChanged = this.#hasChanged(situation, nowMs)

@@ -21,9 +21,9 @@ const HINT_DIALS_PER_SECOND = 0.5
 /** Minimum interval between two log lines about the same source, ms. */
 const LOG_INTERVAL_MS = 60_000
 
-/** The CPU time that a source's answers may cost. */
+/** A CPU time budget for processing one source's responses. */
 export interface TimeAccount {
-  /** Returns false while the account is overdrawn, and reports that. */
+  /** Returns whether there is budget left. If not, the skipped request is reported. */
   mayAsk(): boolean
   charge(ms: number): void
 }
@@ -32,7 +32,7 @@ export interface AccountModules extends Pick<ReplicaModules, 'clock' | 'counters
   readonly replica: Pick<Replica, 'peerTime'>
 }
 
-/** Limits the time and the dials that each source of the search can cause. */
+/** Limits how much CPU time and how many dials each source can cause during voter discovery. */
 export class SourceAccounts {
   readonly #context: ReplicaContext
   readonly #modules: AccountModules
@@ -50,7 +50,7 @@ export class SourceAccounts {
     return { mayAsk: () => peerTime.mayWork(peer, 'views'), charge: (ms) => peerTime.charge(peer, 'views', ms) }
   }
 
-  /** An address or URL in the config gets as much time as a peer. */
+  /** Returns the account for a configured address or URL, which has the same budget as a peer. */
   ofAddress(source: string): TimeAccount {
     const time = this.#timeOf(source)
     return {
@@ -59,7 +59,10 @@ export class SourceAccounts {
     }
   }
 
-  /** Strangers at a source's hints share one account. It is not the source's own, which may have named them in good faith. */
+  /**
+   * Returns the account shared by all unknown listeners found through a source's hints. It is separate from the
+   * source's own account, because the source may have reported them in good faith.
+   */
   ofHints(source: string): TimeAccount {
     return this.ofAddress(`hints of ${this.#payerOf(source)}`)
   }
@@ -74,7 +77,10 @@ export class SourceAccounts {
     return true
   }
 
-  /** One organization can have many candidates, so all peers that do not vote pay together. */
+  /**
+   * Returns the name of the account to charge. All non-voting peers share one, because a single organization can have
+   * many candidates.
+   */
   #payerOf(source: string): string {
     const isVoter = this.#context.views.newest.replicas.some(({ peerId }) => peerId === source)
     return isVoter || isConfigured(source) ? source : 'non-voters'
@@ -95,5 +101,7 @@ export class SourceAccounts {
   }
 }
 
-/** A source is named by its address or URL in the config, or else by its peer id. */
+/**
+ * Returns whether a source comes from the config. Such sources are named by address or URL, and all others by peer id.
+ */
 const isConfigured = (source: string): boolean => source.includes('/')

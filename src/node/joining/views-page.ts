@@ -44,7 +44,7 @@ function addressesAt(host: string, ports: readonly unknown[]): readonly string[]
   return ports.filter(Number.isInteger).map((port) => `/${kind}/${host}/tcp/${port}`)
 }
 
-/** A replica's API as a source of links. It proves no transport key. */
+/** Wraps a replica's HTTP API as a source of view links. There is no handshake, so `peerId` is empty. */
 export function sourceAt(url: string): ViewSource {
   return {
     peerId: '',

@@ -47,7 +47,7 @@ export class VoterSearch {
   readonly #tasks = new Set<Promise<unknown>>()
   /** Sources whose answer is pending. */
   readonly #asked = new Set<string>()
-  /** Why the addresses in the config were of no use. */
+  /** Why each configured address failed. */
   readonly #reasons = new Map<string, string>()
   #cancel: (() => void) | undefined
   #problem: string | undefined
@@ -63,7 +63,10 @@ export class VoterSearch {
     return this.#problem !== undefined && this.#isCutOff() ? this.#problem : undefined
   }
 
-  /** What this replica tells others that search. Each voter's first address comes first, in case they cut the list. */
+  /**
+   * Returns the addresses to share with other searching replicas. The list starts with one address per voter, in case
+   * the receiver truncates it.
+   */
   whereabouts(): Whereabouts {
     const { book, transport } = this.#modules
     const lists = this.#newest.replicas.map((voter) => book.firstHand(voter))
@@ -120,13 +123,19 @@ export class VoterSearch {
     return voters.length > 0 && !voters.some(({ id }) => connected.includes(id))
   }
 
-  /** Returns the voters whose own addresses fail. One that is connected in another way counts, so that its hints stay fresh. */
+  /**
+   * Returns the voters that are not connected through their regular addresses. This includes voters connected by
+   * another route, so that their hints keep being refreshed.
+   */
   #missing(): readonly ReplicaInfo[] {
     const { transport } = this.#modules
     return this.#otherVoters().filter(({ id }) => transport.routeTo(id) !== 'own')
   }
 
-  /** Whether a peer claims a view that this replica will not enter in the ordinary way. The claim only prompts a search. */
+  /**
+   * Returns whether a peer claims a view that is too far ahead for this replica to enter normally. The claim is not
+   * trusted, and only triggers a search.
+   */
   #seemsOutdated({ replica }: Parts): boolean {
     return replica.claimedView() > this.#newest.id + 1
   }
@@ -175,7 +184,7 @@ export class VoterSearch {
   #askPeers(parts: Parts): void {
     const { book, transport } = this.#modules
     const connections = transport.connections()
-    // An observer learns of views from the voters, and listens nowhere.
+    // Skip observers: they learn their views from the voters, and do not accept connections.
     for (const { id, peerId } of book.peers.filter((peer) => !hasObserverId(peer))) {
       const source = connections.findLast((it) => it.source.peerId === peerId)?.source
       if (source === undefined) continue

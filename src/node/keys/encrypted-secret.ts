@@ -22,7 +22,10 @@ export type EncryptedSecret = Static<typeof Encrypted>
 
 export const isEncrypted = (document: unknown): document is EncryptedSecret => check.Check(document)
 
-/** Derived keys by salt and passphrase. A running replica rewrites its file without a pause of half a second. */
+/**
+ * Cache of derived keys, by salt and passphrase. It lets a running replica rewrite its key file without blocking for
+ * half a second.
+ */
 const derived = new Map<string, Buffer>()
 
 function keyOf(passphrase: string, salt: Buffer): Buffer {

@@ -10,11 +10,10 @@ import type { NodeConfig } from '../config/config.js'
 import { readBounded, SETUP_FILE_BYTES_MAX } from '../files/bounded-file.js'
 
 /**
- * Compares the member keys that a genesis holds for an organization with those that the organization created. All founders
- * can agree on the network id of a genesis in which another person administers one of them.
+ * Checks that the genesis lists the member keys that an organization actually created. Comparing network ids is not
+ * enough: all founders could agree on a genesis that makes someone else the admin of one of them.
  */
 
-/** The result of a comparison. */
 export interface KeyComparison {
   readonly organization: string
   /** `doubtful`: the keys differ, but a rotation or an agreed change can explain it. */
@@ -22,10 +21,10 @@ export interface KeyComparison {
   readonly text: string
 }
 
-/** What an organization knows of itself. */
+/** An organization's own record of its keys. */
 interface Founder {
   readonly organization: string
-  /** Folder of `etalon init organization`. It may have lost its files. */
+  /** The folder created by `etalon init organization`. Some files may be missing. */
   readonly folder: string
   /** From the config. Unlike the key file, it stays the same after a rotation. */
   readonly foundingAdminKey?: string | undefined
@@ -45,7 +44,10 @@ const ConfigFile = Type.Object({
 const DOUBT_REMEDY =
   'If your organization has rotated this key or agreed to it, nothing is wrong. Otherwise tell the other founders at once.'
 
-/** Compares a genesis with a folder of `etalon init organization`. Returns `undefined` if it is not that of a founder. */
+/**
+ * Compares a genesis with a folder created by `etalon init organization`. Returns `undefined` if the folder does not
+ * belong to a founder.
+ */
 export function compareFolder(genesis: Genesis, folder: string): KeyComparison | undefined {
   const config = readIfValid(ConfigFile, join(folder, 'config.json'))
   if (config !== undefined) return compareReplica(genesis, config, folder)
@@ -55,14 +57,14 @@ export function compareFolder(genesis: Genesis, folder: string): KeyComparison |
   return organization === undefined ? undefined : compare(genesis, { organization, folder, otherwise: 'wrong' })
 }
 
-/** Runs the comparison for a start. @throws EtalonError `genesis/wrong-admin-key` */
+/** Checks the founding keys at startup. @throws EtalonError `genesis/wrong-admin-key` */
 export function checkFoundingKeys(config: NodeConfig, logger: Logger): void {
   const comparison = compareReplica(config.genesisDocument, config, dirname(config.keys))
   refuseWrongKeys(comparison)
   if (comparison?.verdict === 'doubtful') logger.warn({ remedy: DOUBT_REMEDY }, comparison.text)
 }
 
-/** Runs the comparison for `etalon doctor`. Equal keys need no line. */
+/** Checks the founding keys for `etalon doctor`. Reports nothing if they match. */
 export function foundingKeyFindings(config: NodeConfig): readonly Finding[] {
   const comparison = compareReplica(config.genesisDocument, config, dirname(config.keys))
   if (comparison === undefined || comparison.verdict === 'same') return []
@@ -81,7 +83,10 @@ export function refuseWrongKeys(comparison: KeyComparison | undefined): void {
 
 const wrongKeys = ({ text }: KeyComparison): EtalonError => new EtalonError('genesis/wrong-admin-key', text)
 
-/** A replica that joins later has a folder with a new admin key, even if its organization is a founder. */
+/**
+ * Compares the keys of a founding replica. Replicas that joined later are skipped, because their folder has a new admin
+ * key even if their organization is a founder.
+ */
 function compareReplica(
   genesis: Genesis,
   { replica, foundingAdminKey }: Static<typeof ConfigFile>,

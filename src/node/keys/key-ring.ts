@@ -46,8 +46,8 @@ export class FileKeyRing implements KeyRing {
   }
 
   /**
-   * Erases only keys older than the oldest of these that is held: a replica that lost its ledger does not know its
-   * newest keys.
+   * Erases the keys that are older than the oldest listed key in this ring. Newer keys are kept even if unlisted,
+   * because a replica that lost its ledger does not yet know the views that use them.
    */
   retain(publicKeys: readonly string[]): void {
     this.#named = new Set(publicKeys)
@@ -70,7 +70,8 @@ export class FileKeyRing implements KeyRing {
   }
 
   /**
-   * Changes the file first, so that no key is announced that a restart would lose.
+   * Saves the keys to the file before updating memory, so that the replica never announces a key that a restart would
+   * lose.
    * @throws EtalonError `system/refused`
    */
   #store(keys: readonly Held[], unused: readonly string[], erased = this.#erased): void {

@@ -22,9 +22,9 @@ export interface ReplicaKeys {
   readonly consensusSeeds: readonly Uint8Array[]
   /** Number of keys erased because their views had ended. */
   readonly erased: number
-  /** Public keys that were created for a recovery and have never been in a view that began here. */
+  /** Public keys that were created for a recovery, and have not been used in any view that this replica entered. */
   readonly unused?: readonly string[]
-  /** A replica has started with this file. Copies of the file tell it too, unlike the marker beside it. */
+  /** Whether a replica has started with this file. Unlike the marker file next to it, this flag survives copying. */
   readonly started?: boolean
   /** Ed25519 seed of the libp2p key, 32 bytes. */
   readonly transportSeed: Uint8Array
@@ -74,7 +74,7 @@ export function replaceReplicaKeys(path: string, keys: ReplicaKeys): void {
   )
 }
 
-/** Replaces a file that contains a secret atomically and synced. */
+/** Replaces a secret file atomically and durably. */
 export function replaceSecretFile(path: string, document: unknown): void {
   replaceFile(path, `${JSON.stringify(document, undefined, 2)}\n`)
 }
@@ -141,7 +141,7 @@ export function readSecretFile(path: string): unknown {
   return secret
 }
 
-/** Reads the JSON of a secret file as it is. @throws EtalonError `release/newer` */
+/** Parses a secret file without decrypting it. @throws EtalonError `release/newer` */
 export function parseSecret(path: string): unknown {
   const text = readSecretText(path)
   refuseNewer(newerText(text, path))

@@ -4,7 +4,10 @@ import { EtalonError } from '../../base/errors.js'
 import { readHiddenLine } from '../../platform/processes.js'
 import { readBounded, SETUP_FILE_BYTES_MAX, TooLarge } from '../files/bounded-file.js'
 
-/** By the value of ETALON_PASSPHRASE_FILE, which a program may change between two replicas. */
+/**
+ * Cached passphrases, keyed by the value of ETALON_PASSPHRASE_FILE, because a program may change it between starting
+ * two replicas.
+ */
 const known = new Map<string | undefined, string>()
 
 /**

@@ -3,7 +3,7 @@ import { ed25519PublicKey } from '../../base/crypto/native-keys.js'
 import { decodeTransportKey, peerIdOf } from '../../p2p/keys.js'
 import type { ReplicaKeys } from './keystore.js'
 
-/** Returns the public part of a replica's keys in the form of the genesis, with the newest consensus key. */
+/** Returns a replica's public keys as they appear in a genesis, using its newest consensus key. */
 export async function publicPartOfReplica(
   keys: ReplicaKeys,
 ): Promise<{ readonly consensusKey: string; readonly peerId: string }> {

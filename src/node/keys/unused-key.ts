@@ -4,9 +4,8 @@ import { ed25519PublicKey } from '../../base/crypto/native-keys.js'
 import { readReplicaKeys, replaceReplicaKeys } from './keystore.js'
 
 /**
- * Returns a consensus key that has never voted, for a recovery or an urgent rotation. Adds one to the key file, unless
- * an earlier call has done so and no view has begun with it. Only for stopped replicas: a running one would overwrite
- * the new key.
+ * Returns a consensus key that has never voted, for a recovery or an urgent rotation. It adds one to the key file,
+ * unless an unused key is already there. The replica must be stopped, or it would overwrite the new key.
  */
 export function unusedKey(path: string): string {
   const keys = readReplicaKeys(path)

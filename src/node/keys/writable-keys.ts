@@ -14,7 +14,10 @@ export const keyFileOf = ({ keys, stateDir }: NodeConfig): string =>
 export const currentKeyFile = (config: NodeConfig): string =>
   existsSync(keyFileOf(config)) ? keyFileOf(config) : config.keys
 
-/** A replica replaces its key file, and counts its starts beside it. @throws EtalonError `keys/read-only` */
+/**
+ * Checks that the key file's folder is writable, because the replica rewrites the file and keeps its start count next
+ * to it. @throws EtalonError `keys/read-only`
+ */
 export function refuseReadOnlyKeys(config: NodeConfig): void {
   const path = keyFileOf(config)
   if (!existsSync(path)) return

@@ -3,11 +3,11 @@ import { availableParallelism } from 'node:os'
 import { join, relative } from 'node:path'
 
 /**
- * The limits of a container or service, in cgroups v1 and v2. The limit of every parent holds too, but Node reads only
- * that of the process's own group, and Node 20 reads no quota of CPU time.
+ * Reads the CPU and memory limits of a container or service from cgroups v1 or v2. Node's own values are not enough: it
+ * ignores the limits of parent groups, and Node 20 ignores CPU quotas.
  */
 
-/** Returns an empty text if the file cannot be read, as on other systems than Linux. */
+/** Reads a file, or returns an empty string if it cannot be read, for example outside Linux. */
 function read(...path: readonly string[]): string {
   try {
     return readFileSync(join(...path), 'utf8')
@@ -16,7 +16,7 @@ function read(...path: readonly string[]): string {
   }
 }
 
-/** The table of mounts writes spaces and backslashes in octal. */
+/** Decodes the octal escapes that `mountinfo` uses for spaces and backslashes. */
 const unescaped = (path: string): string =>
   path.replace(/\\([0-7]{3})/g, (_, code: string) => String.fromCharCode(Number.parseInt(code, 8)))
 
@@ -37,10 +37,10 @@ function foldersOf(controller: 'cpu' | 'memory', root: string): readonly string[
   })
 }
 
-/** The files say `max` or -1 if there is no limit. */
+/** Returns the lowest limit. It ignores `max` (parsed as NaN) and -1, which both mean unlimited. */
 const least = (limits: readonly number[]): number => Math.min(...limits.filter((limit) => limit > 0))
 
-/** Returns the number of cores that this process can keep busy. @param root of the file system */
+/** Returns the number of cores that this process can keep busy. @param root the file system root */
 export function usableCores(root = '/', cores = availableParallelism()): number {
   const quotas = foldersOf('cpu', root).flatMap((folder) => [
     read(folder, 'cpu.max').split(' '),
@@ -50,7 +50,7 @@ export function usableCores(root = '/', cores = availableParallelism()): number 
   return Math.max(1, Math.min(cores, Math.floor(limit)))
 }
 
-/** Returns the lowest limit of memory, or infinity, bytes. @param root of the file system */
+/** Returns the lowest cgroup memory limit in bytes, or infinity if there is none. @param root the file system root */
 export function cgroupMemoryBytes(root = '/'): number {
   const limits = foldersOf('memory', root).flatMap((folder) => [
     ...['memory.max', 'memory.high', 'memory.limit_in_bytes'].map((name) => read(folder, name)),

@@ -11,14 +11,15 @@ export const REPLICA_MEMORY_BYTES_MIN = 512 * MIB
 const WORKER_MEMORY_BYTES = 96 * MIB
 
 /**
- * Returns the memory that this process may use, bytes: the limit of its container or service, or else that of the machine.
- * Without a limit, versions of Node report `undefined`, 0 or about 2^64 as the constrained memory.
+ * Returns how many bytes of memory this process may use: its container's or service's limit, or else the machine's
+ * total. When there is no limit, `constrainedMemory` returns `undefined`, 0 or about 2^64, depending on the Node
+ * version.
  */
 export const memoryLimitBytes = (
   constrained = Math.min(process.constrainedMemory() || Number.POSITIVE_INFINITY, cgroupMemoryBytes()),
   total = totalmem(),
 ): number => Math.min(constrained || total, total)
 
-/** Returns the number of threads for signatures that fit beside a replica. */
+/** Returns how many signature workers fit in the memory that the replica itself does not need. */
 export const workersWithin = (memoryBytes: number): number =>
   Math.max(0, Math.floor((memoryBytes - REPLICA_MEMORY_BYTES_MIN) / WORKER_MEMORY_BYTES))

@@ -1,20 +1,20 @@
 import { EtalonError } from '../../base/errors.js'
 
-/** File descriptors by use. All sockets and files of the process share one limit of the operating system. */
+/** How the process's file descriptor limit is divided. Sockets and files count against the same limit. */
 export interface OpenFiles {
-  /** Tables of LevelDB that stay open. */
+  /** Open LevelDB table files. */
   readonly ledger: number
-  /** Connections of clients. */
+  /** Client connections. */
   readonly api: number
 }
 
-/** For peers, the log, checkpoints, worker threads and Node itself. */
+/** Descriptors reserved for peers, the write-ahead log, checkpoints, worker threads and Node itself. */
 const RESERVED = 320
 /** LevelDB keeps at least 74 files of each of the two databases open. */
 const LEDGER_MIN = 148
-/** Most tables of LevelDB that stay open. */
+/** The maximum number of open LevelDB table files. */
 const LEDGER_MAX = 1_000
-/** Fewest connections of clients with which a replica starts. */
+/** A replica only starts if it has descriptors for at least this many client connections. */
 const API_MIN = 64
 /**
  * Client connections, or fewer with a low `ulimit -n`. One address may use half.
@@ -28,7 +28,8 @@ const API_MAX = 8_192
 export const OPEN_FILES_MIN = RESERVED + LEDGER_MIN + API_MIN
 
 /**
- * Divides the descriptors of this process. Without a bound, idle clients could take those that the ledger needs.
+ * Divides the process's file descriptors between the ledger and the API, so that idle clients cannot use up those that
+ * the ledger needs.
  * @throws EtalonError `system/too-few-files`
  */
 export function divideOpenFiles(limit = openFilesLimit()): OpenFiles {

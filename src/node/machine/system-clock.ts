@@ -1,11 +1,11 @@
 import type { Clock } from '../../protocol/ports.js'
 
-/** Longest interval that counts as processor time without a system call, ms. */
+/** Intervals up to this long are assumed to be all CPU time, which saves a system call. In ms. */
 const UNCHECKED_MS_MAX = 1
 
 const busy = { ms: 0, atMs: 0, cpuMs: 0 }
 
-/** Follows the monotonic clock, except while the system runs other processes. */
+/** Returns a monotonic time that excludes periods in which this process was not running on a CPU. */
 function busyMs(): number {
   let passedMs = performance.now() - busy.atMs
   busy.atMs += passedMs

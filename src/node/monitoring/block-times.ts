@@ -2,17 +2,17 @@ import type { Height } from '../../protocol/types/index.js'
 import type { ReplicaEvent } from '../../replica/index.js'
 import type { BlockTimes } from '../api/index.js'
 
-/** Follows blocks through a replica, from their execution to the ledger. */
+/** Records when each block is executed, becomes final and is written. */
 export class BlockClock {
   readonly #blocks = new Map<Height, Omit<BlockTimes, 'written'>>()
   #onWritten: (times: BlockTimes) => void = () => undefined
 
-  /** Calls back for every written block. There is one listener. */
+  /** Sets the listener for written blocks, replacing any previous one. */
   onWritten(listener: (times: BlockTimes) => void): void {
     this.#onWritten = listener
   }
 
-  /** Takes an event of the replica. @returns the blocks that are written now, by height */
+  /** Handles a replica event. @returns the times of the blocks that this event reports as written, by height */
   observe(event: ReplicaEvent, now: number): ReadonlyMap<Height, BlockTimes> {
     if (event.kind === 'effect' && event.effect.kind === 'execute') this.#note(event.effect.height, { executing: now })
     else if (event.kind === 'input' && event.input.kind === 'executed') {

@@ -6,12 +6,16 @@ import type { Watcher } from '../../base/foreign-code.js'
  * @limit ms: The replica logs the call, but cannot stop it.
  */
 export const RETURN_MS_MAX = 5_000
-/** The thread counts its own checks, so that a paused process is not taken for a stuck one. */
+/**
+ * The number of consecutive checks after which a call is reported. Counting checks instead of time avoids mistaking a
+ * suspended process for a stuck call.
+ */
 const CHECKS = 10
 
 /**
- * The program of the thread. It is a text, so that it also exists in a bundle. `running` holds the number of the call
- * that runs, or 0, and the number of its place. The line has the form of all others in the log.
+ * Source of the watchdog thread, inlined as a string so that it survives bundling. `running[0]` is the number of the
+ * current call, or 0 if there is none. `running[1]` is the index of its contract and method in `places`. The output has
+ * the same format as other log lines.
  */
 const PROGRAM = `
 const { parentPort, workerData: { running, replica } } = process.getBuiltinModule('node:worker_threads')
@@ -35,8 +39,8 @@ setInterval(() => {
 `
 
 /**
- * Names a contract that is stuck in a loop. No logger can run then, so a thread writes to standard error itself. The
- * thread starts with the first call, because most replicas run only built-in contracts.
+ * Reports a contract that is stuck in a loop. The blocked thread cannot log, so a watchdog thread writes directly to
+ * standard error. It starts on the first call, because most replicas only run built-in contracts.
  */
 export class ContractWatchdog {
   readonly #replica: number | undefined
@@ -73,7 +77,10 @@ export class ContractWatchdog {
     return number
   }
 
-  /** A failure of the thread must not become the outcome of a call, which all replicas have to agree on. */
+  /**
+   * Starts the thread, and ignores any failure. An error here must not affect a call's outcome, which has to be the
+   * same on all replicas.
+   */
   #start(): Worker | undefined {
     try {
       const workerData = { running: this.#running, replica: this.#replica }

@@ -8,7 +8,10 @@ import type { Logger } from '../../protocol/ports.js'
 import { DayCount, type ReplicaEvent } from '../../replica/index.js'
 import type { AddedBytes } from '../../replica/status/status-types.js'
 
-/** Interval at which the sums are saved while blocks are written, ms. A crash loses the blocks since then. */
+/**
+ * How often the totals are saved while blocks are being written, in ms. After a crash, blocks since the last save may
+ * be missing from them.
+ */
 const SAVE_MS = 60_000
 
 const Bytes = Type.Record(Type.String(), Type.Integer())
@@ -16,13 +19,16 @@ const Sums = Type.Object({
   height: Type.Integer(),
   blocks: Type.Integer(),
   bytes: Bytes,
-  /** Absent in a note of 0.5.0. */
+  /** Absent in files written by release 0.5.0. */
   today: Type.Optional(Type.Object({ endMs: Type.Integer(), height: Type.Integer(), bytes: Bytes })),
 })
 
-/** Sums what organizations add, and keeps the sums in a note in the data folder. Consensus never depends on it. */
+/**
+ * Counts the bytes that each organization adds to the ledger, and saves the totals in the data folder. Consensus never
+ * depends on them.
+ */
 export class LedgerGrowth {
-  /** The replica counts in it for the daily budget. It is saved with the sums. */
+  /** Today's usage, which the replica updates to enforce the daily budget. It is saved with the totals. */
   readonly today: DayCount
   readonly #path: string
   readonly #logger: Logger
@@ -48,7 +54,7 @@ export class LedgerGrowth {
 
   observe(event: ReplicaEvent, nowMs: number): void {
     if (event.kind === 'closing' || (event.kind === 'written' && nowMs - this.#savedMs >= SAVE_MS)) this.#save(nowMs)
-    // After a crash or a restore, a replica executes blocks again.
+    // Skip blocks that were already counted. A replica executes them again after a crash or a restore.
     if (event.kind !== 'final' || event.block.sealed.header.height <= this.#height) return
     this.#height = event.block.sealed.header.height
     this.#blocks += 1
@@ -56,7 +62,7 @@ export class LedgerGrowth {
       this.#bytes.set(organization, (this.#bytes.get(organization) ?? 0) + bytes)
   }
 
-  /** Resolves when the saves that have begun are over. It never rejects. */
+  /** Resolves once all pending saves have finished. Never rejects. */
   saved(): Promise<void> {
     return this.#saving
   }
@@ -81,7 +87,10 @@ export class LedgerGrowth {
   }
 }
 
-/** Without a sound note, the count begins again, which `blocks` shows. */
+/**
+ * Reads the saved totals. If the file is missing or invalid, counting restarts at zero. `blocks` shows how many blocks
+ * the totals cover.
+ */
 function savedSums(path: string): Type.Static<typeof Sums> {
   try {
     return Value.Parse(Sums, JSON.parse(readFileSync(path, 'utf8')))

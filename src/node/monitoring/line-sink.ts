@@ -3,9 +3,9 @@
  * @limit bytes: The oldest are dropped and counted.
  */
 export const LOG_BACKLOG_BYTES_MAX = 1024 * 1024
-/** Interval between attempts to write to an output that takes nothing. */
+/** Retry interval while the output is not accepting data. */
 const LOG_RETRY_MS = 50
-/** Time for which an ending process waits for a slow reader. */
+/** How long an exiting process waits for a slow reader. */
 const LOG_FLUSH_MS_MAX = 1_000
 
 const LINE_FEED = 0x0a
@@ -20,19 +20,23 @@ export type WriteSome = (bytes: Uint8Array) => number
 
 interface Entry {
   rest: Uint8Array
-  /** Lines that are lost with this entry. For a notice, those that it reports. */
+  /**
+   * How many lines are lost if this entry is dropped. For a notice, it is the number of dropped lines that it reports.
+   */
   readonly lines: number
   readonly isNotice: boolean
 }
 
 /**
- * An output for lines that never waits and never throws. While the output works, a line is written before `write` returns,
- * so a crash loses none. Lines wait for a slow reader, and the oldest are dropped if too many wait. A full or closed output
- * drops every line. When it works again, a notice in the place of the dropped lines says how many they were.
+ * A line writer that never blocks and never throws.
+ *
+ * Normally, a line is written before `write` returns, so none is lost in a crash. If the reader is slow, lines are
+ * buffered, and the oldest are dropped when the buffer is full. If the output is full or closed, all lines are dropped.
+ * Once it recovers, a notice reports how many were lost.
  */
 export class LineSink {
   readonly #writeSome: WriteSome
-  /** Its first bytes have been written, so it is not evicted. */
+  /** The partly written entry. It is kept outside the backlog so that it cannot be evicted. */
   #begun: Entry | undefined
   readonly #backlog: Entry[] = []
   #backlogBytes = 0
@@ -59,7 +63,7 @@ export class LineSink {
     while (this.#backlogBytes > LOG_BACKLOG_BYTES_MAX) this.#drop(this.#shift())
   }
 
-  /** Blocks until the waiting lines are written, but only briefly. For the end of the process. */
+  /** Blocks until the buffered lines are written, or a short timeout passes. Call it when the process exits. */
   flush(): void {
     const deadline = performance.now() + LOG_FLUSH_MS_MAX
     const cell = new Int32Array(new SharedArrayBuffer(4))

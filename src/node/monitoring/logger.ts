@@ -26,7 +26,10 @@ export function adjustableLogger(level: string, fields: Readonly<Record<string, 
 
 const LOGGER_FAILED = 'the logger of the program failed. Its further errors are only counted'
 
-/** Wraps the logger of a program, so that it never throws. The first error goes to standard error if the logger cannot take it. */
+/**
+ * Wraps an embedding program's logger so that it never throws. The first failure is reported to that logger, or to
+ * standard error if that fails too.
+ */
 export function shieldLogger(logger: Logger, counters: Counters): Logger {
   let isReported = false
   const onError = (problem: string): void => {

@@ -20,8 +20,8 @@ export function sinkOf(name: StreamName): LineSink {
 export const droppedLines = (): number => [...sinks.values()].reduce((sum, { dropped }) => sum + dropped, 0)
 
 /**
- * Leads all output of the process through the sinks, also warnings of Node and the `console` of libraries. Node's own
- * streams would end the process on an error, wait for a terminal, and buffer without a limit for a pipe.
+ * Routes all process output through the sinks, including Node's warnings and `console` calls in libraries. Node's own
+ * streams would crash on an error, block on a terminal, and buffer without limit on a pipe.
  */
 export function guardStandardStreams(): void {
   for (const name of ['stdout', 'stderr'] as const) {
@@ -34,17 +34,21 @@ export function guardStandardStreams(): void {
   }
 }
 
-/** Pipes, sockets and terminals have a handle. Node has no public way to set their mode. */
+/** Node's internal handle for pipes, sockets and terminals. There is no public API to make them non-blocking. */
 interface WithHandle {
   readonly _handle?: { setBlocking?(isBlocking: boolean): unknown } | null
 }
 
-/** Writes on the main thread, because a thread that is stuck in a write keeps the process from exiting. */
+/**
+ * Creates a non-blocking writer for a standard stream. It runs on the main thread, because a worker that is stuck in a
+ * write would keep the process from exiting.
+ */
 function withoutWaiting(name: StreamName): WriteSome {
   return (bytes) => {
     const stream = process[name]
     const handle = (stream as WithHandle)._handle
-    // Each time, because all processes that inherited a pipe share its mode, and any of them may change it.
+    // Set the mode on every write, because all processes that inherited a pipe share its mode, and any of them may
+    // change it.
     handle?.setBlocking?.(false)
     try {
       return writeSync(DESCRIPTORS[name], bytes)

@@ -8,7 +8,7 @@ import type { NodeConfig } from '../config/config.js'
 
 type OpenTelemetry = typeof import('@opentelemetry/api')
 
-/** Maximum number of traced transactions without a final block. The oldest is forgotten first. */
+/** The maximum number of traced transactions that are not final yet. The oldest is evicted first. */
 const TRACED_MAX = 10_000
 
 /** What a replica does with a transaction, in order. Each phase ends when the next one starts. */
@@ -20,7 +20,7 @@ interface Traced {
   readonly received?: number
 }
 
-/** Takes an event of the replica, with the blocks that it wrote to the ledger. */
+/** Handles a replica event. `written` holds the blocks that the event reports as written. */
 export type Observer = (event: ReplicaEvent, now: number, written: ReadonlyMap<Height, BlockTimes>) => void
 
 /**
@@ -45,7 +45,7 @@ export async function createTracing(
     try {
       tracing.observe(event, now, written)
     } catch (error) {
-      // The exporter is foreign code. It must not stop the replica.
+      // The exporter is third-party code, and must not be able to stop the replica.
       logger.warn({ problem: String(error) }, 'a trace could not be written')
     }
   }
@@ -76,7 +76,7 @@ class Tracing {
     for (const [height, times] of written) this.#write(height, times)
   }
 
-  /** Decides by the id, so that all replicas trace the same transactions. */
+  /** Samples by transaction id, so that all replicas trace the same transactions. */
   #isTraced(id: Digest): boolean {
     return Number.parseInt(id.slice(-8), 16) < this.#share * 2 ** 32
   }
@@ -105,7 +105,7 @@ class Tracing {
   #writeSpans(id: Digest, height: Height, times: readonly (number | undefined)[]): void {
     const { trace } = this.#api
     const tracer = trace.getTracer('etalon')
-    // Spans of several machines need the wall clock.
+    // Convert to wall-clock time, so that spans from different machines line up.
     const epochMs = Date.now() - performance.now()
     const write = (name: string, parent: Context, startMs = 0, endMs = 0) => {
       const attributes = { ...this.#replica, 'etalon.height': height, 'etalon.transaction': id }

@@ -3,15 +3,15 @@ import type { Ledger } from '../../protocol/ports.js'
 import type { ViewSchedule } from '../../replica/index.js'
 import type { NodeConfig } from '../config/config.js'
 
-/** Reads the views that a ledger knows, and enters the one of its next block. */
+/** Loads the views from a ledger, and enters the view that applies to its next block. */
 export function loadViews(views: ViewSchedule, ledger: Ledger): void {
   views.load(ledger, ledger.tip().header.height + 1, ledger.recoveries())
 }
 
 /**
- * Checks that the config names the replica to which the views assign this transport key. Consensus keys rotate, the
- * transport key stays.
- * @param peerId of the transport key
+ * Checks that the config names the same replica that the views associate with this transport key. The transport key is
+ * used because, unlike consensus keys, it does not rotate.
+ * @param peerId the transport key's peer id
  * @throws EtalonError `config/wrong-key`
  */
 export function checkIdentity({ replica, organization }: NodeConfig, views: ViewSchedule, peerId: string): void {

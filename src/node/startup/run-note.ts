@@ -5,11 +5,15 @@ import { checkTables, type TableCheck } from '../../ledger/index.js'
 import type { Logger } from '../../protocol/ports.js'
 
 /**
- * A replica keeps a note in its data folder while it runs. A note that the next start finds means a crash, and its cause
- * may be a read error of the disk (ledger/tables/table-check.ts). That start then looks for the error before it maps any table.
+ * A running replica keeps a marker file, the run note, in its data folder. Finding it at startup means that the last
+ * run crashed, possibly because of a disk read error (ledger/tables/table-check.ts). Startup then checks for such
+ * errors before it memory-maps any table.
  */
 
-/** Time for which a start after a crash reads tables. If that was not enough, the start after the next crash reads all. */
+/**
+ * Time limit for checking tables after a crash. If the check is incomplete and the replica crashes again, the next
+ * start checks all of them.
+ */
 const CRASH_CHECK_MS_MAX = 5_000
 
 interface RunNote {
@@ -21,7 +25,7 @@ interface RunNote {
   readonly unreadable?: string
 }
 
-/** A run of a replica, from before it opens its ledger. */
+/** One run of a replica. It begins before the ledger is opened. */
 export interface Run {
   readonly followsCrash: boolean
   /** Notes the address of the API, for `etalon doctor`. */
@@ -45,7 +49,8 @@ export function readRunNote(data: string): RunNote | undefined {
 export async function beginRun(data: string, logger: Logger, msMax = CRASH_CHECK_MS_MAX): Promise<Run> {
   const last = readRunNote(data)
   const isPartlyChecked = last !== undefined && !(await checkAfterCrash(data, last, logger, msMax))
-  // The note may belong to a process that still runs, and that will keep this one from opening the ledger.
+  // Keep the old URL. The note may belong to a process that is still running, in which case this one will fail to open
+  // the ledger.
   write(data, { ...(last?.url === undefined ? {} : { url: last.url }), isPartlyChecked })
   return {
     followsCrash: last !== undefined,
@@ -59,7 +64,8 @@ async function checkAfterCrash(data: string, last: RunNote, logger: Logger, msMa
   const readsAll = last.isPartlyChecked === true
   if (readsAll) {
     logger.warn({ data }, 'the replica crashed again; reading all tables of the ledger to rule out a failing disk')
-    // A supervisor may end a start that takes too long. The next one must not take as long again.
+    // Clear the flag first. If a supervisor kills this start for taking too long, the next one must not repeat the full
+    // check.
     write(data, { ...last, isPartlyChecked: false })
   }
   const check = await checkTables(join(data, 'ledger'), readsAll ? Number.POSITIVE_INFINITY : msMax, last.unreadable)
@@ -69,7 +75,8 @@ async function checkAfterCrash(data: string, last: RunNote, logger: Logger, msMa
 }
 
 /**
- * Reads all tables of a replica that has crashed. Call it before a command opens the ledger, which could die as well.
+ * Checks all tables if the replica has crashed. Call it before a command opens the ledger, or the command could crash
+ * in the same way.
  * @throws EtalonError `ledger/unreadable`
  */
 export async function refuseUnreadable(data: string): Promise<void> {
@@ -89,7 +96,7 @@ function write(data: string, note: RunNote): void {
   ignoringErrors(() => writeFileSync(pathOf(data), `${JSON.stringify(note)}\n`, { mode: 0o600 }))
 }
 
-/** The disk may be full. Only a diagnosis depends on the note, so the replica goes on without it. */
+/** Ignores errors such as a full disk. The note is only used for diagnosis, so the replica can run without it. */
 function ignoringErrors(change: () => void): void {
   try {
     change()

@@ -7,25 +7,30 @@ import type { NodeConfig } from '../config/config.js'
 import { type ReplicaKeys, replaceReplicaKeys } from '../keys/keystore.js'
 
 /**
- * Determines whether the data folder is the one that this key last voted with. Starts and orderly stops are counted in
- * the data folder and beside the key file. A folder that was lost, or restored from a backup (rule T2a), has a lower
- * count. If the key file was copied without the count, it still tells that a replica has started with it. A key file
- * that never changes cannot tell it, so the config names a time after which no start is the first one.
+ * Detects whether the data folder is the one that this key last voted with.
+ *
+ * Starts and graceful shutdowns are counted twice: in the data folder, and in a marker next to the key file. A data
+ * folder that was lost, or restored from a backup (rule T2a), has the lower count. If the key file was copied without
+ * its marker, its `started` flag still shows that it has been used. A read-only key file cannot hold that flag, so the
+ * config's `firstStartBefore` sets a time after which the key is assumed to have been used.
  */
 
-/** Beside the key file and not in the data folder, because it must outlive the folder. */
+/** Returns the marker's path. It is next to the key file, because it must survive the loss of the data folder. */
 export const markerOf = (config: Pick<NodeConfig, 'keys'>): string => `${config.keys}.used`
 const counterOf = (config: NodeConfig): string => join(config.data, 'starts')
 
 const isPastFirstStart = ({ firstStartBefore }: NodeConfig): boolean =>
   firstStartBefore !== undefined && Date.now() >= (parseTime(firstStartBefore) ?? 0)
 
-/** A network that one replica founded may have grown since, which only the config can tell. */
+/**
+ * Returns whether other replicas are known to exist. The config is checked as well as the genesis, because a network
+ * founded by one replica may have grown.
+ */
 const knowsOfOthers = ({ genesisDocument, observer, peers = {}, replica }: NodeConfig): boolean =>
   [...genesisDocument.replicas.map(({ id }) => id), ...Object.keys(peers).map(Number)].some((id) => id !== replica) ||
   (observer?.forwardTo ?? []).length > 0
 
-/** Returns how often the key has started or stopped, at least. */
+/** Returns a lower bound on the number of starts and stops with this key. */
 const countOfKey = (config: NodeConfig, { started = false }: ReplicaKeys): number =>
   Math.max(countIn(markerOf(config)), Number(started || isPastFirstStart(config)))
 
@@ -33,9 +38,9 @@ const countOfKey = (config: NodeConfig, { started = false }: ReplicaKeys): numbe
 export const isFirstStart = (config: NodeConfig, keys: ReplicaKeys): boolean => countOfKey(config, keys) === 0
 
 /**
- * Returns true if votes of the key may be missing here. The replica then abstains until none of them can matter any
- * more.
- * @throws EtalonError `node/votes-lost` if no other replica could tell when that is
+ * Returns whether the data folder may be missing votes that this key cast. If so, the replica abstains until those
+ * votes can no longer matter.
+ * @throws EtalonError `node/votes-lost` if there is no other replica from which to learn when it is safe to vote
  */
 export function areVotesLost(config: NodeConfig, keys: ReplicaKeys): boolean {
   const { started = false, unused = [] } = keys
@@ -52,11 +57,12 @@ export function areVotesLost(config: NodeConfig, keys: ReplicaKeys): boolean {
 }
 
 /**
- * Call this when the data folder is open. It also marks the key file as started.
- * @returns the number of this start of the key; it only grows
+ * Counts a start, and marks the key file as started. Call it once the data folder is open.
+ * @returns the start number, which always increases
  */
 export function countStart(config: NodeConfig, keys: ReplicaKeys): number {
-  // Other replicas ignore requests with a lower number than they know. Without the count, only the time is surely higher.
+  // Peers ignore requests with a lower start number than they have seen. If the count was lost, continue from the Unix
+  // time, which is sure to be higher.
   const mayHaveStarted = keys.started === true || config.firstStartBefore !== undefined
   const isCountLost = mayHaveStarted && !existsSync(markerOf(config)) && !existsSync(counterOf(config))
   const start = count(config, isCountLost ? Math.floor(Date.now() / 1_000) : 0)
@@ -64,7 +70,7 @@ export function countStart(config: NodeConfig, keys: ReplicaKeys): number {
   return start
 }
 
-/** Call this after an orderly stop. A copy of the data folder from before the stop then has a lower count. */
+/** Counts a graceful shutdown, so that any copy of the data folder made before it has a lower count. */
 export function countStop(config: NodeConfig): void {
   try {
     count(config)
@@ -73,7 +79,9 @@ export function countStop(config: NodeConfig): void {
   }
 }
 
-/** The folder's counter is written first. A crash in between leaves it ahead, which is harmless. */
+/**
+ * Increments both counters. The data folder's is written first: a crash in between leaves it ahead, which is harmless.
+ */
 function count(config: NodeConfig, above = 0): number {
   const next = Math.max(above, countIn(counterOf(config)), countIn(markerOf(config))) + 1
   replaceFile(counterOf(config), `${next}\n`)
@@ -85,8 +93,8 @@ function count(config: NodeConfig, above = 0): number {
 }
 
 /**
- * Returns the data folder with which a key file last started, if it has. The marker's path is relative, so that it also
- * holds outside a container. Releases up to 0.7.0 do not record it, so the usual one is assumed.
+ * Returns the data folder that a key file was last started with, if any. The marker stores a relative path, so that it
+ * is also valid outside a container. Releases up to 0.7.0 did not record it, so the default folder is assumed for them.
  */
 export function lastDataFolder(keys: string): string | undefined {
   const marker = markerOf({ keys })

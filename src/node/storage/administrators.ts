@@ -2,7 +2,7 @@ import { fromUtf8 } from '../../base/bytes.js'
 import type { Ledger } from '../../protocol/ports.js'
 import type { KeyType, ProvenRecord, RecoverySignature } from '../../protocol/types/index.js'
 
-/** An administrator who may sign a recovery, with the proof under the header of the ledger's tip (rule T3). */
+/** An administrator who may sign a recovery, with state proofs against the ledger's latest header (rule T3). */
 export type Administrator = Omit<RecoverySignature, 'signature'> & { readonly name: string }
 
 /** Rows read at once. */

@@ -13,7 +13,7 @@ import { hasContractsOf, missingContractsText } from './missing-contracts.js'
 /** The part of a config that says where a ledger is, and how to execute it. */
 export type LedgerConfig = Pick<NodeConfig, 'data' | 'genesisDocument' | 'contracts' | 'sync'>
 
-/** What a starting replica or a backup passes. */
+/** Extra options for a replica that is starting, or for a backup. */
 interface Starting {
   /** Folder of a copy to open instead of the ledger in the data folder. */
   readonly path?: string
@@ -43,7 +43,7 @@ export async function openConfiguredLedger(config: LedgerConfig, starting: Start
   const ledger = await openAt(path, config, runtime, options)
   try {
     if (hasContractsOf(ledger, runtime)) return ledger
-    // Programs that embed a replica know this case by the first code.
+    // Embedding programs rely on getting `ledger/other-genesis` in this case.
     const isOtherStart =
       starting.runtime !== undefined && ledger.header(0)?.header.contracts !== runtime.contractSetHash
     const message = await missingContractsText(data, ledger, runtime)
@@ -54,7 +54,10 @@ export async function openConfiguredLedger(config: LedgerConfig, starting: Start
   }
 }
 
-/** Runs a task on a copy of a ledger, whichever contracts it needs. Changes nothing in its folder. */
+/**
+ * Runs a task on a temporary copy of a ledger, without checking that its contracts are available. The original is not
+ * modified.
+ */
 export async function withLedgerCopy<T>(
   config: LedgerConfig,
   runtime: Runtime,

@@ -7,7 +7,10 @@ import { OWNER_ONLY } from '../../platform/private-files.js'
 import type { Logger } from '../../protocol/ports.js'
 import { DIVERGENCE_FILE, type DivergenceStore } from '../../replica/index.js'
 
-/** Keeps an observer's evidence in its data folder. A replica that finds the file halts, so it never replaces it. */
+/**
+ * Opens the store for an observer's evidence of divergence, in its data folder. The evidence is never overwritten,
+ * because a replica that finds the file halts.
+ */
 export async function openDivergenceStore(
   data: string,
   logger: Logger,

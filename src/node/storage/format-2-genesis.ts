@@ -5,12 +5,12 @@ import { sealHeader } from '../../protocol/codec/block.js'
 import { canonicalText, genesisHeader } from '../../protocol/codec/genesis.js'
 import type { Digest, Genesis, GenesisOrganization } from '../../protocol/types/index.js'
 
-/** Hash of the seven contracts of the format-2 release, as its headers name it. */
+/** The contract set hash in headers from the format-2 release, which had seven contracts. */
 const CONTRACT_SET = 'f4d4747238c678f4539b07557727fedf2815c39e1a976d917a74ac3c2f8445ef'
 
 type Entry = readonly [key: string, value: unknown]
 
-/** Returns the hash of block 0 of a network of the format-2 release with its built-in contracts. */
+/** Returns the hash of block 0 for a format-2 network that uses that release's built-in contracts. */
 export function format2GenesisHash(genesis: Genesis): Digest {
   const { createdMs, organizations, replicas } = genesis
   const nextReplica = Math.max(...replicas.map(({ id }) => id)) + 1

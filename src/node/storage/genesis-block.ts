@@ -28,8 +28,8 @@ export function genesisHashOf(genesis: Genesis, contracts: readonly Contract[] =
 }
 
 /**
- * Returns the option `genesisHash` of a client, or nothing if the genesis names a contract that this release lacks. Only a
- * network without any block needs the option.
+ * Returns the client's `genesisHash` option, or an empty object if the genesis names a contract that this release
+ * lacks. The option is only needed for a network with no blocks yet.
  */
 export function genesisHashOption(genesis: Genesis): { readonly genesisHash?: Digest } {
   try {

@@ -6,7 +6,10 @@ import { copyLiveLedger, linkedCopy, markedBlocks } from '../../ledger/index.js'
 import { type HeightRanges, hasHeight, nextHeight, type SealedHeader } from '../../protocol/types/index.js'
 import { type LedgerConfig, openConfiguredLedger } from './configured-ledger.js'
 
-/** Copies to make before a missing block counts as damage of the ledger, and not as a block that was just pruned. */
+/**
+ * How many times to copy the ledger before a missing block is treated as damage. The block may just have been pruned
+ * during the copy.
+ */
 const BACKUP_ATTEMPTS_MAX = 3
 
 /** The newest block of a copy, and the damaged blocks that were noticed in it. */
@@ -42,7 +45,7 @@ async function checkedTip(config: LedgerConfig, path: string): Promise<CheckedCo
   try {
     const ledger = await openConfiguredLedger(config, { path: copy.path })
     try {
-      // Pruning removes contents from the oldest upwards. This read throws if it came between the two databases.
+      // Pruning removes the oldest blocks first, so this read throws if it ran between copying the two databases.
       const lowest = nextHeight(ledger.held(), 1)
       if (!hasHeight(markedBlocks(path), lowest)) ledger.record(lowest)
       for (let from = 1; from < Infinity; ) from = await ledger.recheck({ from, to: Infinity })

@@ -15,12 +15,12 @@ import {
 } from '../../protocol/types/index.js'
 
 /**
- * A header has only the hash of its contracts. To name one that is missing, this module looks at the state, and at a note
- * that a replica leaves in its data folder.
+ * Works out which contract is missing, for error messages. A header only holds a hash of the contract set, so this
+ * module uses the state, and a list that the replica saves in its data folder.
  */
 
 const NOTE = 'contracts.json'
-/** Part of the state that belongs to no contract. */
+/** The state prefix that belongs to no contract. */
 const LANES = 'lanes'
 
 type Named = Omit<ContractVersion, 'code'>
@@ -29,7 +29,7 @@ type Named = Omit<ContractVersion, 'code'>
 export const addedVersions = ({ versions }: Runtime): readonly ContractVersion[] =>
   versions.filter((version) => !isInEveryRelease(version))
 
-/** Notes the contracts with which a replica has opened its ledger. Nothing but messages depends on the note. */
+/** Saves the list of contracts that the replica opened its ledger with. It is only used for error messages. */
 export function noteContracts(data: string, added: readonly ContractVersion[]): void {
   const path = join(data, NOTE)
   const text = `${JSON.stringify(added, undefined, 2)}\n`
@@ -87,7 +87,7 @@ async function approvedVersions(ledger: Ledger): Promise<readonly Named[]> {
   })
 }
 
-/** Returns the first part of all keys, with one read for each. */
+/** Returns the distinct first segments of all state keys, using one read per segment. */
 async function ownersOfState(ledger: Ledger): Promise<readonly string[]> {
   const names: string[] = []
   while (names.length < CONTRACT_VERSIONS_MAX) {

@@ -11,14 +11,14 @@ import type { WorkerOrder } from './worker-pool.js'
 
 const { modules } = workerData as { readonly modules: readonly string[] }
 
-// Loaded at the start, as in the main thread, because the files may be replaced later.
+// Load the contracts at startup, like the main thread, because the files may be replaced later.
 const contracts =
   modules.length === 0 ? [] : await (await import('../config/contract-modules.js')).loadContracts(modules)
 const tasks = tasksOf(contracts)
 const builtIn = tasksOf([])
 const watchdog = new ContractWatchdog()
 
-/** A method of a user's contract for each of its tasks. */
+/** Maps each custom contract's task to a method that uses it, for the watchdog's reports. */
 const owners = new Map<unknown, readonly [contract: string, method: string]>()
 for (const { name, methods } of contracts) {
   for (const [method, { ahead }] of Object.entries(methods)) {
@@ -26,7 +26,7 @@ for (const { name, methods } of contracts) {
   }
 }
 
-/** The task of a user's contract is guarded as in the main thread. */
+/** Runs a job. Tasks of custom contracts get the same guards as on the main thread. */
 function run(job: TaskJob): string | undefined {
   const owner = owners.get(job.task)
   if (owner === undefined) return runJob(job, nativeSuite)

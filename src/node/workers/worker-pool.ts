@@ -16,7 +16,7 @@ const YOUNG_MIB = 8
  */
 const WORKER_END_MS_MAX = 10_000
 
-/** A message to a worker, which answers its messages in order. A task is named by its position in `tasksOf`. */
+/** A message to a worker. Workers reply in order. Tasks are identified by their index in `tasksOf`. */
 export type WorkerOrder =
   | { readonly kind: 'end' }
   | { readonly kind: 'signatures'; readonly packed: Uint8Array<ArrayBuffer> }
@@ -27,7 +27,7 @@ export type WorkerOrder =
       readonly inputs: readonly string[]
     }
 
-/** Contracts that a worker can load too, and the modules from which it does. */
+/** The loaded contracts, and the module paths from which workers can load them too. */
 export interface LoadedContracts {
   readonly modules: readonly string[]
   readonly contracts: readonly Contract[]
@@ -35,7 +35,7 @@ export interface LoadedContracts {
 
 interface Thread {
   readonly worker: Worker
-  /** Oldest first. Each receives nothing if the worker ends before it answers. */
+  /** Callbacks that await a reply, oldest first. They get `undefined` if the worker exits first. */
   readonly pending: ((answer: unknown) => void)[]
 }
 
@@ -43,12 +43,13 @@ const WORKER_LOST =
   'a worker thread failed, so other threads do its work, which is slower. If this program is bundled, leave etalon outside the bundle'
 
 /**
- * Threads that verify client signatures and run tasks of contracts. They only save time, so no job fails with its
- * worker: the calling thread then verifies the signatures, and execution runs the tasks.
+ * Worker threads that verify client signatures and run contract tasks. They are only an optimization, so a job never
+ * fails because its worker died. Its signatures are then verified on the calling thread, and its tasks run during
+ * execution.
  */
 export class WorkerPool implements SignatureVerifier, TaskWorkers {
   readonly count: number
-  /** Those that have not ended. */
+  /** The workers that are still running. */
   #threads: readonly Thread[] = []
   readonly #numbers: ReadonlyMap<unknown, number>
   readonly #inline = inlineVerifier(nativeSuite)
@@ -88,7 +89,8 @@ export class WorkerPool implements SignatureVerifier, TaskWorkers {
 
   #start(modules: readonly string[]): void {
     const options = { workerData: { modules }, resourceLimits: { maxYoungGenerationSizeMb: YOUNG_MIB } }
-    // In a bundled program this path leads into the program's folder, where `worker.js` could be a file of its own.
+    // The file name is deliberately specific. In a bundle, this path resolves to the application's folder, which may
+    // have its own `worker.js`.
     const worker = new Worker(new URL('./signature-worker.js', import.meta.url), options)
     const thread: Thread = { worker, pending: [] }
     worker.on('message', (answer) => {
@@ -131,7 +133,10 @@ export class WorkerPool implements SignatureVerifier, TaskWorkers {
   }
 }
 
-/** Asks a worker to end. If it were terminated while it loads its modules, their files would stay open in this process. */
+/**
+ * Asks a worker to exit, and only terminates it after a timeout. Terminating a worker while it loads modules would leak
+ * their file descriptors.
+ */
 async function end(worker: Worker): Promise<void> {
   const timer = setTimeout(() => void worker.terminate(), WORKER_END_MS_MAX)
   const exit = new Promise((resolve) => worker.once('exit', resolve))
