@@ -24,9 +24,9 @@ export interface Search {
 }
 
 /**
- * Returns the receipt of an expired transaction, or nothing if it was not executed. That needs evidence which a faulty
- * or lagging replica cannot give: the word of f + 1 voters that hold all blocks of its time of validity, or else these
- * blocks themselves.
+ * Returns the receipt of an expired transaction, or `undefined` if it never executed. A single replica may be faulty or
+ * lagging, so absence needs stronger evidence: either confirmation from f + 1 voters that hold every block in its
+ * validity period, or those blocks themselves.
  * @throws EtalonError if there is no such evidence
  */
 export async function searchExpired(search: Search): Promise<VerifiedReceipt | undefined> {
@@ -44,7 +44,10 @@ export async function searchExpired(search: Search): Promise<VerifiedReceipt | u
   return requests.ask(`/v1/transactions/${transaction.id}?minHeight=${height}`, {}, readReceipt)
 }
 
-/** Returns the receipt, or nothing if the replica claims to hold the whole time of validity without it. */
+/**
+ * Asks one replica for the receipt. Returns `undefined` if it claims to hold every block in the validity period, and
+ * not to have the transaction.
+ */
 async function wordOf(search: Search, url: string, signal: AbortSignal): Promise<VerifiedReceipt | undefined> {
   const { requests, blocks, transaction, later, validFromMs, readReceipt } = search
   const path = `/v1/transactions/${transaction.id}?minHeight=${later.height}`
@@ -54,13 +57,15 @@ async function wordOf(search: Search, url: string, signal: AbortSignal): Promise
   // Only a replica that has pruned nothing gives this answer.
   if (answer.error.code === 'transaction/unknown') return undefined
   if (answer.error.code !== 'transaction/not-held') throw answer.error
-  // Asked afterwards, because the replica goes on pruning.
+  // Ask for the oldest block after the lookup, because the replica keeps pruning.
   const oldest = await blocks.edgeOf(url, 'oldest', signal)
   if (oldest === undefined || timeOf(oldest) >= validFromMs) throw answer.error
   return undefined
 }
 
-/** Reads all blocks of the time of validity, newest first. Returns the height of the one with the transaction. */
+/**
+ * Scans every block in the validity period, newest first. Returns the height of the one that contains the transaction.
+ */
 async function heightInBlocks(search: Search): Promise<Height | undefined> {
   const { blocks, transaction, validFromMs } = search
   for (let top = (await firstLater(search)) - 1; top >= 1; top -= BLOCKS_AT_ONCE) {

@@ -13,7 +13,7 @@ import type { VerifiedReceipt } from './verified-receipt.js'
 /** The parts of a verified receipt that say which key signed a record, and when. */
 export type AnchoringReceipt = Pick<VerifiedReceipt, 'events' | 'result' | 'height' | 'timeMs'>
 
-/** A key as the event of its record names it. */
+/** Identifies a key, as in the event that anchored a record. */
 interface NamedKey {
   readonly instrument: string
   readonly key: number

@@ -22,11 +22,11 @@ const ENDED_ARCHIVES_MAX = 8
 const ARCHIVE_OWNERS_MAX = 1_000
 
 export type ListedArchive = ArchiveRecord & {
-  /** Whether it is the current one, and has had no closing for too long. */
+  /** Whether this is the current archive, and its next closing is overdue. */
   readonly stopped: boolean
 }
 
-/** Returns the value of a query of pki. */
+/** Runs a `pki` query. */
 type Query = (name: 'archives' | 'archive', args: object) => Promise<unknown>
 
 /** Lists the archives by organization, the newest one first. The network must run pki 2.2.0 or later. */

@@ -6,7 +6,10 @@ import { LONG_RESPONSE_BYTES_MAX, RESPONSE_BYTES_MAX, ResponseTooLong, responseT
 import { staleError } from './stale.js'
 
 const TIMEOUT_MS = 8_000
-/** Routes whose responses grow with the data. Commands call the others on all replicas, including a faulty one. */
+/**
+ * Routes whose responses grow with the data. All other routes get a lower size limit, because commands call them on
+ * every replica, including any faulty one.
+ */
 const MAY_BE_LONG = /^\/v1\/(blocks\/.*\/|contracts|entries|evidence|transactions)/
 
 /**

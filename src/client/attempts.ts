@@ -17,12 +17,18 @@ export interface FailedAttempt {
   readonly isTooLong?: boolean
 }
 
-/** The result of asking the replicas once. With `mayPass`, asking again may help although no replica was busy. */
+/**
+ * The result of asking the replicas once. `mayPass` means that the failure may be temporary, even though no replica was
+ * busy.
+ */
 export type Round<T> =
   | { readonly value: T }
   | { readonly attempts: readonly FailedAttempt[]; readonly mayPass?: boolean }
 
-/** Returns a refusal that so many replicas gave, and that no other replica would decide differently. */
+/**
+ * Returns a refusal that at least `needed` voters gave with the same code. Failures that another replica might not
+ * share are ignored.
+ */
 export function confirmedRefusal(attempts: readonly FailedAttempt[], needed: number): EtalonError | undefined {
   const refusals = attempts.flatMap(({ error, elsewhere, observer }) => (elsewhere || observer ? [] : error))
   return refusals.find(({ code }) => refusals.filter((other) => other.code === code).length >= needed)
@@ -49,20 +55,25 @@ const AFTER_INTAKE = new Set([
 
 /** Returns whether a replica may have taken the transaction of a failed attempt, so that it may still be executed. */
 export function mayHaveArrived({ elsewhere, error }: FailedAttempt): boolean {
-  // A proxy says so if the replica behind it does not answer. Any other server is not a replica.
+  // An unexpected response with `elsewhere` comes from a proxy whose replica did not respond, and may have got through.
+  // Otherwise the server is not a replica at all.
   if (error.code === 'client/unexpected-answer') return elsewhere
   if (error.code !== 'client/unreachable') return AFTER_INTAKE.has(error.code)
   const { cause } = (error.cause ?? {}) as { readonly cause?: { readonly code?: string } }
-  // A timeout has no cause. A request that `fetch` refuses to send has one without a code.
+  // A timeout has no `cause`. If `fetch` refused to send the request, there is a `cause` without a `code`.
   return cause === undefined || (cause.code !== undefined && !NEVER_SENT.has(cause.code))
 }
 
-/** Returns whether a server received the request of a failed attempt. A faulty one can keep what it refuses. */
+/**
+ * Returns whether a server responded to the failed attempt. This matters because a faulty replica can refuse a
+ * transaction and still order it.
+ */
 export const wasAnswered = ({ error }: FailedAttempt): boolean => error.code !== 'client/unreachable'
 
 /**
- * Returns the replicas whose oversized responses are worth reading after all. There are none if more replicas suggest
- * that no such answer exists, because a liar could otherwise send hundreds of megabytes for any missing block.
+ * Returns the replicas whose oversized responses are worth downloading after all. Returns none if they are outnumbered
+ * by replicas that suggest no such data exists. Otherwise a faulty replica could send hundreds of megabytes for any
+ * missing block.
  */
 export function plausiblyLong(attempts: readonly FailedAttempt[]): readonly string[] {
   const long = attempts.filter(({ isTooLong }) => isTooLong)

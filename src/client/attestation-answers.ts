@@ -15,12 +15,12 @@ export interface ReplicaAttestation {
 
 /** What the replicas have answered so far. */
 export class Answers {
-  /** By the statement that was signed. */
+  /** Attestations, grouped by the statement that they sign. */
   readonly #groups = new Map<string, ReplicaAttestation[]>()
   readonly #independent: readonly ReplicaId[]
   failures: readonly FailedAttempt[] = []
 
-  /** @param independent the voters of neither the operator nor the manufacturer */
+  /** @param independent the voters that belong to neither the operator nor the manufacturer */
   constructor(independent: readonly ReplicaId[]) {
     this.#independent = independent
   }
@@ -41,7 +41,7 @@ export class Answers {
     return [...this.#groups.values()].flat().some((it) => it.replica === replica)
   }
 
-  /** The most signatures on one result. An independent voter breaks a tie. */
+  /** The largest group of attestations for the same result. In a tie, a group with an independent voter wins. */
   get agreeing(): readonly ReplicaAttestation[] {
     const weight = (group: ReplicaAttestation[]): number => 2 * group.length + Number(group.some(this.isIndependent))
     return [...this.#groups.values()].reduce((most, group) => (weight(group) > weight(most) ? group : most), [])
@@ -58,7 +58,7 @@ export class Answers {
     return this.dissent.some(({ parametersHash }) => parametersHash !== this.agreeing[0]?.parametersHash)
   }
 
-  /** The most refusals with one code. */
+  /** The size of the largest group of refusals with the same code. */
   get refusals(): number {
     const codes = this.failures.flatMap(({ error, elsewhere }) => (elsewhere ? [] : error.code))
     return Math.max(0, ...codes.map((code) => codes.filter((other) => other === code).length))

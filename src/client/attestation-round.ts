@@ -26,7 +26,7 @@ export interface Voter {
 /** The signatures that a result needs. */
 export interface Needs {
   readonly signatures: number
-  /** The voters of neither the operator nor the manufacturer. */
+  /** The voters that belong to neither the operator nor the manufacturer. */
   readonly independent: readonly ReplicaId[]
   /** Whether the contract refuses a result that none of them signed. */
   readonly demandsIndependent: boolean
@@ -36,11 +36,11 @@ export interface RoundModules {
   readonly clock: ClientClock
   /** f + 1. */
   readonly witnesses: number
-  /** Infinite if the caller has set its own timeout. */
+  /** How long to wait for one voter before also asking another. Infinite if the caller has set its own timeout. */
   readonly patienceMs: number
   /** Returns whether further signatures would be useless, for example after a view change. */
   isOutdated(answers: Answers): boolean
-  /** Finds out without the raw data who is behind an address. */
+  /** Identifies the voter behind a URL, without sending it the raw data. */
   voterAt(url: string): Promise<Answer<Voter>>
   send(voter: Voter, signal: AbortSignal): Promise<Answer<{ statement: string; attestation: ReplicaAttestation }>>
 }
@@ -72,7 +72,10 @@ export class AttestationRound {
     this.#startMs = modules.clock.monotonicMs()
   }
 
-  /** Returns when enough voters agree, when f + 1 refuse alike, when the round is outdated, or when no address is left. */
+  /**
+   * Collects attestations until enough voters agree, f + 1 give the same refusal, the round is outdated, or no URL is
+   * left.
+   */
   async run(): Promise<Answers> {
     try {
       while (!this.#modules.isOutdated(this.#answers) && this.#answers.refusals < this.#modules.witnesses) {
@@ -119,18 +122,27 @@ export class AttestationRound {
     return (toAgree > 0 ? open : awaited.filter(isIndependent)).length > 0 && this.#waitForAnswer(open, awaited)
   }
 
-  /** A replica may need twice as long as the slowest one that has signed. */
+  /**
+   * Returns the time until a request is overdue. It gets `patienceMs`, or twice the time of the slowest successful
+   * request if that is longer.
+   */
   #msUntilOverdue({ sentMs }: OpenRequest): number {
     const { clock, patienceMs } = this.#modules
     return sentMs + Math.max(patienceMs, 2 * this.#slowestMs) - clock.monotonicMs()
   }
 
-  /** Of f + 1 silent replicas one is correct, so asking another would only repeat a long run. With f = 0, it takes two. */
+  /**
+   * Returns whether the delay must be due to a slow program. Among f + 1 silent replicas at least one is correct, so
+   * asking another would only repeat the long run. At least two are required even if f = 0.
+   */
   #isProgramToBlame(open: readonly OpenRequest[]): boolean {
     return open.length >= Math.max(2, this.#modules.witnesses)
   }
 
-  /** Returns the first distinct voters that are not taken. Notes the addresses that cannot help. */
+  /**
+   * Picks up to `count` distinct voters that are not in `taken`. URLs that turn out to be unusable are recorded as
+   * failures.
+   */
   async #nextVoters(count: number, taken: readonly Voter[], isWanted = (_: Voter) => true): Promise<readonly Voter[]> {
     const found: Voter[] = []
     for (const url of this.#unasked) {
@@ -141,7 +153,7 @@ export class AttestationRound {
         const error = new EtalonError('measure/not-attesting', `replica ${answer.value.replica} has already signed`)
         this.#drop({ url, error, elsewhere: true })
       }
-      // Either of two addresses that claim one id may be lying, so the second one stays in line.
+      // If two URLs claim the same id, either may be lying, so the second is kept for later.
       else if (isWanted(answer.value) && ![...taken, ...found].some(({ replica }) => replica === answer.value.replica))
         found.push(answer.value)
     }
@@ -186,7 +198,10 @@ export class AttestationRound {
     return true
   }
 
-  /** Returns false if no such voter was busy, or its time is over. Otherwise the busy ones are next. */
+  /**
+   * Waits for the busy voters that match `isWanted`, and moves them to the front of the queue. Returns false if there
+   * are none, or time has run out.
+   */
   async #waitForBusy(isWanted: (voter: Voter) => boolean, msMax: number): Promise<boolean> {
     const voters = [...this.#busy.values()].filter(isWanted)
     const urls = voters.map(({ url }) => url)

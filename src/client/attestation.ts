@@ -17,7 +17,7 @@ export interface AttestationQuestion extends Pick<Attested, 'system' | 'version'
   readonly salt: Uint8Array
   readonly rawData: Uint8Array
   readonly minHeight: Height
-  /** By default, each replica gets the time that its status calls for. */
+  /** By default, each replica's timeout is derived from the time limit and queue length that it reports. */
   readonly timeoutMs: number | undefined
 }
 
@@ -64,7 +64,7 @@ export class Attesters {
   readonly #statuses = new Map<string, { readonly status: Promise<Answer<Status>>; readonly untilMs: number }>()
   /** By system. */
   readonly #parties = new Map<string, Promise<readonly string[]>>()
-  /** Collections that are under way. */
+  /** The number of `collect` calls in progress. */
   #rounds = 0
   #setting: (AttestersSetting & { readonly untilMs: number }) | undefined
 
@@ -95,7 +95,10 @@ export class Attesters {
     return parties
   }
 
-  /** @param isUseless ends the collection early, as a view change does */
+  /**
+   * Collects attestations for one measurement.
+   * @param isUseless returns true to stop early. A view change also stops the collection.
+   */
   async collect(
     question: AttestationQuestion,
     needs: Needs,
@@ -117,7 +120,8 @@ export class Attesters {
       this.#rounds -= 1
     })
     const [first] = answers.agreeing
-    // Asking those first again would show the raw data to more replicas than necessary.
+    // Deprioritize replicas that disagreed. Asking them first next time would show the raw data to more replicas than
+    // necessary.
     const dissenters = answers.dissent.map(({ url }) => ({ url, error: unproven('it dissents'), elsewhere: true }))
     if (first !== undefined && !isUseless(answers))
       this.#requests.prefer(first.url, [...answers.failures, ...dissenters])
@@ -151,7 +155,7 @@ export class Attesters {
     const { replica, timeMsMax, waiting } = status.value
     if (!this.#light.view.replicas.some(({ id }) => id === replica))
       return notAttesting(url, `replica ${replica} is not a voter`)
-    // Its queue, this client's other measurements and a run that is under way may all come first.
+    // This request may have to wait for the replica's queue, this client's other measurements, and a run in progress.
     const runs = waiting + this.#rounds + 1
     const timeoutMs = givenMs ?? Math.min(PATIENCE_MS + runs * timeMsMax, ATTESTATION_MS_MAX)
     return { value: { url, replica, timeoutMs } }

@@ -55,8 +55,8 @@ export interface BatchRecordVerdict {
 }
 
 /**
- * Sums the verdicts up. `valid`: the signature is good, and the key was entitled to make it. `undecided`: the signature is
- * good, but the proofs do not show whether the key was entitled.
+ * Reduces the verdicts to one outcome. `valid` means that the signature is good and the key was entitled to make it.
+ * `undecided` means that the signature is good, but the proofs do not show whether the key was entitled.
  */
 export function outcomeOf(it: BatchRecordVerdict): 'valid' | 'invalid' | 'undecided' | 'not-checked' {
   const { cryptographic, legal } = it
@@ -66,7 +66,7 @@ export function outcomeOf(it: BatchRecordVerdict): 'valid' | 'invalid' | 'undeci
 }
 
 const MEMBERS = ['format', 'record', 'index', 'path', 'receipt', 'instrument']
-/** Members that the leaf of a batch covers. */
+/** The record's fields that are covered by its leaf hash. */
 const RECORD_MEMBERS = ['format', 'message', 'signature', 'counter', 'timeMs', 'clock']
 
 /**
@@ -153,9 +153,9 @@ export function newestState(
 }
 
 /**
- * Judges a record that is in a batch by the newest of the state files of its instrument.
+ * Checks a batched record's signature and key against the newest of its instrument's state files.
  * @param problemOf returns why the batch cannot contain this record
- * @throws EtalonError `proof/not-proven`, and as `readStateFile`
+ * @throws EtalonError `proof/not-proven`, and the errors of `readStateFile`
  */
 export function judgeByStates(
   light: LightClient,
@@ -194,8 +194,8 @@ export function judgeByStates(
 }
 
 /**
- * A state from before the batch says nothing about events until the batch was anchored, such as a suspension. Only a
- * revocation is permanent.
+ * Downgrades a verdict that is based on a state older than the batch, because that state may miss later events such as
+ * a suspension. A revocation still stands, since it is permanent.
  */
 const withOldState = (legal: BatchLegalVerdict): BatchLegalVerdict =>
   legal.status === 'revoked' ? legal : { ...legal, verdict: 'undecided', undecided: 'proof-too-old' }
@@ -210,13 +210,13 @@ function parse(text: string): BatchRecordFile {
   return demandCovered(file as BatchRecordFile, MEMBERS)
 }
 
-/** Returns the members of a file, and none if it is not JSON. @throws EtalonError `release/newer` */
+/** Parses a record file. Returns an empty object if it is not JSON. @throws EtalonError `release/newer` */
 export function parseRecordFile<T>(text: string): Partial<T> {
   let file: Partial<T> = {}
   try {
     file = (parseExactJson(withoutMark(text)) ?? {}) as Partial<T>
   } catch {
-    // The caller rejects a file without members.
+    // The caller rejects the empty object.
   }
   refuseNewer(newerFormat(file, 'the record of a batch'))
   return file
@@ -233,7 +233,7 @@ export const hasProofs = (
   typeof receipt === 'string' &&
   (state === undefined || typeof state === 'string')
 
-/** Returns a file that has only members which its proof covers. @throws EtalonError `proof/not-proven` */
+/** Rejects a file that has fields which its proof does not cover. @throws EtalonError `proof/not-proven` */
 export function demandCovered<T extends { readonly record: BareRecord }>(file: T, members: readonly string[]): T {
   const unknown =
     Object.keys(file).find((name) => !members.includes(name)) ??

@@ -33,7 +33,10 @@ function receiptsProblem(sha256: Sha256, { sealed, receipts }: ProvenBlock): str
   return isComplete ? undefined : 'its receipts do not match its header'
 }
 
-/** Checks the header first, so that a replica cannot have more receipts decoded than a real block holds. */
+/**
+ * Checks the header and the receipt count before any receipt is decoded, so that a faulty replica cannot cause more
+ * decoding work than a real block would.
+ */
 function headProblem(light: LightClient, sha256: Sha256, { format, proof }: ProvenBlockDocument): string | undefined {
   const head = format === 'etalon-block-1' ? readBlockHead(sha256, proof) : undefined
   if (head === undefined) return undefined

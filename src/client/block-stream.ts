@@ -42,10 +42,10 @@ const AHEAD_MAX = 64
 export const LIMITED_MS_MAX = 30_000
 /** Time between attempts, ms. */
 export const RETRY_MS = 1_000
-/** Blocks that are read one by one before the iterator looks whether it has fallen behind. */
+/** How often the iterator checks whether it has fallen behind and can prefetch, in blocks. */
 const LOOK_EVERY = 64
 
-// A proxy answers with 502 while its replica is away.
+// Whether a failure may be temporary. That includes a proxy's 502 while its replica is down.
 const mayPass = ({ error, elsewhere }: FailedAttempt): boolean =>
   isPassing(error) || error.code === 'replica/halted' || (elsewhere && error.code === 'client/unexpected-answer')
 
@@ -60,8 +60,9 @@ export class BlockStream {
   #isInOutage = false
 
   /**
-   * @param isPositional keeps what `client.blocks(from)` has always done: it continues across a recovery. It cannot
-   *   report that it waits, so one address that is away does not hide that all others have pruned a block.
+   * @param isPositional keeps the original behaviour of `client.blocks(from)`. That form continues across a recovery.
+   * It also has no way to report an outage, so it throws if all other replicas have pruned a block, instead of waiting
+   * for one that is offline.
    */
   constructor(blocks: Blocks, requests: Requests, options: BlocksOptions, isPositional = false) {
     this.#blocks = blocks
@@ -82,7 +83,7 @@ export class BlockStream {
       const early = new Map<Height, Promise<BlockAnswer | undefined>>()
       let { previousHash } = this.#options
       let signerFailure: { readonly error: unknown } | undefined
-      // A request for a block that is not final occupies a replica.
+      // Only prefetch up to this height, because a request for a future block ties up a replica.
       let final = to ?? 0
       for (let height = from ?? 0; height <= (to ?? height) && !signal?.aborted; height++) {
         if (ahead > 1 && height > final && height % LOOK_EVERY === 0) final = await this.#newest()
@@ -98,7 +99,7 @@ export class BlockStream {
         const answer = await early.get(height)
         early.delete(height)
         if (answer === undefined && signerFailure !== undefined) throw signerFailure.error
-        // The failure of an early request may be over by now.
+        // If the prefetch failed, ask again. The problem may have cleared by now.
         const block = answer && 'value' in answer ? answer.value : await this.#persist(() => this.#ask(height))
         if (block === undefined || signal?.aborted) return
         if (previousHash !== undefined && this.#blocks.previousHashOf(block) !== previousHash)
@@ -156,13 +157,16 @@ export class BlockStream {
       const isQuiet = isIdle && isFuture && (wait || to === undefined)
       if (isQuiet) this.#report(undefined)
       else if (limitedMs === 0 || limitedMs > LIMITED_MS_MAX) this.#fail(attempts)
-      // Correct replicas have waited for the next block already.
+      // If enough replicas said `read/behind`, a correct one has already long-polled, so no pause is needed.
       if (behind < confirmations) await waitToRetry(RETRY_MS, { clock, signal })
     }
     return undefined
   }
 
-  /** Throws, or reports an outage. A replica that has not said `block/pruned` may have the block, so its error counts. */
+  /**
+   * Throws, or reports an outage. Errors other than `block/pruned` take precedence, because those replicas may still
+   * have the block.
+   */
   #fail(attempts: readonly FailedAttempt[]): void {
     const passing = attempts.filter(mayPass)
     const others = attempts.filter(({ error }) => error.code !== 'block/pruned')

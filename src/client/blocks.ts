@@ -23,14 +23,17 @@ export interface Tip {
   readonly block: ProvenBlockDocument | undefined
   /** Set if every replica that answered is behind or cut off, so that the network may have newer blocks. */
   readonly stale?: EtalonError | undefined
-  /** Whether one of the stale replicas is a voter that merely hears too few others, as after a restore for an audit. */
+  /**
+   * Whether one of the stale replicas is a voter whose only problem is too few peers, such as one restored for an
+   * audit.
+   */
   readonly isAlone?: boolean | undefined
 }
 
 /**
  * Time a client waits for a current replica when it needs the newest block.
  *
- * One that has just started hears no peers yet.
+ * A replica that has just started needs a moment to hear from its peers.
  * @limit ms: `read/behind`
  */
 export const STALE_WAIT_MS_MAX = 3_000
@@ -59,7 +62,7 @@ export class Blocks {
     return this.#requests.ask(pathOf(height), {}, this.#reader(height))
   }
 
-  /** The same as `at`, but returns what went wrong. */
+  /** Like `at`, but returns the failures instead of throwing. */
   ask(height: Height, signal: AbortSignal): Promise<BlockAnswer> {
     return this.#requests.askAll(pathOf(height), { signal }, this.#reader(height))
   }
@@ -90,9 +93,9 @@ export class Blocks {
   }
 
   /**
-   * Returns the newest block that a replica proves, or nothing if none has a block. Waits for a quorum of voters, as
-   * far as they answer.
-   * @param suffices ends the wait early
+   * Returns the newest block that any replica proves, or `undefined` if there are no blocks. Waits until a quorum of
+   * voters has responded, or all requests have ended.
+   * @param suffices returns true to stop waiting early
    * @throws EtalonError if no replica answers
    */
   async newest(suffices?: (tip: ProvenBlockDocument) => boolean): Promise<ProvenBlockDocument | undefined> {
@@ -101,7 +104,10 @@ export class Blocks {
     return answer.value.block
   }
 
-  /** Like `newest`, for callers that take the result for the network's newest block. */
+  /**
+   * Like `newest`, but retries briefly while all replicas are stale, and reports if they still are. Use it when the
+   * result must be the network's latest block.
+   */
   async tip(): Promise<Tip> {
     const { clock } = this.#requests
     const endMs = clock.monotonicMs() + STALE_WAIT_MS_MAX
@@ -113,7 +119,7 @@ export class Blocks {
     }
   }
 
-  /** The same as `newest`, but returns what went wrong. */
+  /** Like `newest`, but returns the failures instead of throwing. */
   async askNewest(suffices = (_: ProvenBlockDocument): boolean => false): Promise<BlockAnswer<Tip>> {
     const { urls, views } = this.#requests
     const failed: FailedAttempt[] = []

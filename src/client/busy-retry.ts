@@ -1,7 +1,7 @@
 import { confirmedRefusal, type FailedAttempt } from './attempts.js'
 import { type ClientClock, machineClock } from './environment.js'
 
-/** The one policy for repeating a request that a replica could not take. */
+/** The shared policy for retrying requests to busy replicas. */
 
 /** Shortest pause by default, whatever a replica asks for, ms. */
 const PAUSE_MS_MIN = 50
@@ -11,7 +11,7 @@ const BACKOFF_MS_MAX = 1_000
 /** Bounds of the retries of one request. */
 export interface RetryLimits {
   readonly clock?: ClientClock
-  /** Time on the monotonic clock at which no retry starts any more. None by default. */
+  /** Deadline on the monotonic clock, after which no retry starts. None by default. */
   readonly endMs?: number
   readonly pauseMsMin?: number
   /** Keeps a faulty replica from delaying a caller that has no deadline. */
@@ -22,13 +22,13 @@ export interface RetryLimits {
 
 export const isBusy = ({ code }: { readonly code: string }): boolean => code === 'replica/busy'
 
-/** Returns whether an error of a read ends without help. A long-running reader waits these out as well. */
+/** Returns whether a read error is transient, so that a long-running reader should wait and retry. */
 export const isPassing = ({ code }: { readonly code: string }): boolean =>
   /^(client\/unreachable|read\/behind|replica\/(busy|stopping)|api\/too-many-requests)$/.test(code)
 
 /**
- * Returns when the first busy replica may accept the request, ms. Returns nothing if none was busy, or if `witnesses`
- * replicas have refused alike, which no retry would change.
+ * Returns the shortest retry delay that a busy replica asked for, in ms. Returns `undefined` if none was busy, or if
+ * `witnesses` replicas gave the same refusal, which makes retrying pointless.
  */
 export function busyMs(attempts: readonly FailedAttempt[], witnesses = Infinity): number | undefined {
   const times = attempts.flatMap(({ error, retryAfterMs }) => (isBusy(error) ? (retryAfterMs ?? []) : []))
@@ -36,8 +36,8 @@ export function busyMs(attempts: readonly FailedAttempt[], witnesses = Infinity)
 }
 
 /**
- * Returns the pause for a replica that names none, ms. Without jitter, requests that were refused together would return
- * together, and leave the replica idle in between.
+ * Returns an exponential backoff in ms, for a replica that did not specify a delay. Without the jitter, requests that
+ * were refused together would retry together, and leave the replica idle in between.
  */
 export const backoffMs = (retries: number): number =>
   Math.min(PAUSE_MS_MIN * 2 ** retries, BACKOFF_MS_MAX) * (0.5 + Math.random())

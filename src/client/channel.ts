@@ -23,8 +23,8 @@ import type { EncodedTransaction } from './transaction.js'
 export type Submitted =
   | { readonly kind: 'final'; readonly proven: ProvenReceipt }
   /**
-   * The word of this one replica. Before the same call is signed again, `EtalonClient.outcome` shows whether the
-   * transaction was executed after all.
+   * A refusal by this one replica, which is not proof. Before signing the same call again, use `EtalonClient.outcome`
+   * to check that the transaction did not execute after all.
    */
   | { readonly kind: 'refused'; readonly code: string; readonly detail: string; readonly retryAfterMs: number }
   /**
@@ -62,12 +62,12 @@ export interface ChannelTiming {
   readonly timeoutMs: number
 }
 
-/** Time after the longest validity by which a correct replica has answered a transaction, ms. */
+/** A correct replica responds to every transaction within the maximum validity period plus this margin, in ms. */
 export const CHANNEL_ANSWER_MS_MAX = 30_000
 
 interface Pending {
   readonly id: Digest
-  /** The number of checks before it was submitted. */
+  /** The channel's check count when the transaction was submitted. */
   readonly checks: number
   readonly onSubmitted: (submitted: Submitted) => void
 }
@@ -97,9 +97,12 @@ export class Channel {
   #refs = 0
   #open = false
   readonly #timing: ChannelTiming
-  /** Cancels the next check. There is one while transactions are in flight. */
+  /** Cancels the next liveness check. One is scheduled whenever transactions are in flight. */
   #cancelCheck: (() => void) | undefined
-  /** Time is counted in checks, so that a client that was paused does not blame its replica. */
+  /**
+   * The number of liveness checks so far. Timeouts count checks instead of elapsed time, so that a suspended client
+   * does not blame its replica.
+   */
   #checks = 0
   #silentChecks = 0
   #onClosed = (): void => undefined
@@ -199,7 +202,7 @@ export class Channel {
     this.#end()
   }
 
-  /** Closes a connection whose other side may never confirm it. */
+  /** Closes the connection without waiting for the replica, which may never respond. */
   #abandon(): void {
     this.#socket.terminate?.()
     this.close()
@@ -222,7 +225,7 @@ export class Channel {
       this.#abandon()
       return
     }
-    // A replica answers an empty request at once.
+    // Ping the replica with an empty request, which it answers immediately.
     if (this.#silentChecks === 2) this.#socket.send(encodeChannelRequest([]))
     this.#checkLater()
   }
@@ -280,7 +283,7 @@ export class Channel {
       if (proven?.receipt.transaction !== pending.id) return false
       this.#settle(carried.ref, { kind: 'final', proven: withCertificate(proven) })
     }
-    // The copy must stay cheap in relation to these receipts.
+    // `renewed` copies the map, so only call it when that is cheap compared with handling these receipts.
     if (this.#pending.size <= 16 * receipts.length) this.#pending = renewed(this.#pending)
     return true
   }

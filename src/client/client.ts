@@ -105,7 +105,7 @@ export class EtalonClient {
   readonly #submissions: Submissions
   readonly #quorum: QuorumReads
   readonly #attesters: Attesters
-  /** Place of the newest receipt of this client's own transactions. */
+  /** The view and height of the newest receipt for this client's own transactions. */
   #newestOwn: { readonly view: number; readonly height: Height } = { view: 0, height: 0 }
 
   constructor(options: ClientOptions) {
@@ -244,7 +244,10 @@ export class EtalonClient {
     return this.#own(await this.#submissions.submit({ id, bytes, validUntilMs }, false))
   }
 
-  /** Returns 0 for bytes that are no transaction of this network. The replica reports what is wrong with them. */
+  /**
+   * Reads the expiry from an encoded transaction. Returns 0 if the bytes are invalid, and leaves it to the replica to
+   * report why.
+   */
   #validUntilMsOf(bytes: Uint8Array): number {
     const read = decodeTransaction({ networkId: this.light.networkId, sha256: this.#suite.sha256 }, bytes)
     return isRefused(read) ? 0 : read.validUntilMs
@@ -259,7 +262,7 @@ export class EtalonClient {
     return receipt
   }
 
-  /** Height that covers all own transactions, except those that a known recovery has left behind. */
+  /** A height that includes all of this client's transactions, except any that a known recovery abandoned. */
   get #ownHeight(): Height {
     const { view, height } = this.#newestOwn
     return Math.min(height, this.light.recoveries.find((recovery) => recovery.view > view)?.height ?? height)
@@ -360,7 +363,10 @@ export class EtalonClient {
     yield* new BlockStream(this.#blocks, this.#requests, options, isPositional).read()
   }
 
-  /** Unlike `height`, it accepts a stale tip: a listener that starts too early misses nothing. */
+  /**
+   * Returns the height of the next block. Unlike `height`, it accepts a stale tip, because a listener that starts too
+   * early misses nothing.
+   */
   async #nextHeight(): Promise<Height> {
     return ((await this.#blocks.newest())?.height ?? 0) + 1
   }

@@ -211,7 +211,7 @@ function unsealKey(place: DocumentPlace, sealed: Sealed, secret: Uint8Array): Ui
     const key = sealingKey(place, sealed, x25519.getSharedSecret(secret, ephemeral), ephemeral, own)
     return xchacha20poly1305(key, NONCE_ONCE).decrypt(encrypted)
   } catch {
-    // sealed to another key
+    // This entry is sealed to a different key.
     return undefined
   }
 }
@@ -262,7 +262,7 @@ export function verifyDisclosure(
   const root = fromHex(record.root, 32)
   if (root === undefined || disclosure.format !== DISCLOSURE || disclosure.document !== record.document) return false
   return disclosure.fields.every((field) => {
-    // a line break would allow one leaf to be read as two pairs of name and value
+    // With a line break in the name, one leaf could be read as two different name-value pairs.
     if (field.name.includes('\n') || fromHex(field.salt, 32) === undefined) return false
     const path = field.path.map((hex) => fromHex(hex, 32) ?? new Uint8Array(0))
     return verifyInclusion(sha256, leafHash(sha256, leafOf(field)), field.index, record.fields, path, root)

@@ -31,7 +31,7 @@ export function readQueryAnswer(text: string): QueryAnswer {
 }
 
 /**
- * Returns a result that f + 1 replicas give alike. It waits while busy replicas prevent that.
+ * Returns a result that f + 1 replicas agree on. Retries while too many replicas are busy.
  * @throws EtalonError `client/no-quorum`, or the refusal that f + 1 replicas gave
  */
 export async function confirmQuery(
@@ -47,9 +47,9 @@ export async function confirmQuery(
 }
 
 /**
- * Like `confirmQuery`, at a height that a quorum has certified. It asks all replicas at once, and passes on no height
- * that one of them claims. A refusal must be equal word for word, because it tells as much about the state as a result.
- * The read of that height has just refreshed the view.
+ * Like `confirmQuery`, but at a height that a quorum has certified. It asks all replicas in parallel, and never raises
+ * the height on one replica's claim. Refusals must match exactly, because they say as much about the state as results
+ * do. The view needs no refresh here, because reading the certified height has just done that.
  */
 export async function confirmFresh(
   requests: Requests,
@@ -64,7 +64,8 @@ export async function confirmFresh(
   }
   const once = async (): Promise<Round<ConfirmedQuery>> => {
     const { urls, witnesses } = requests
-    // So many words include f + 1 correct ones, which differ only while the state changes. A silent replica delays no retry.
+    // 2f + 1 responses include f + 1 correct ones, which only differ while the state is changing. Stop waiting at that
+    // point, so that a silent replica cannot delay the retry.
     const enough = 2 * witnesses - 1
     const isDecided = (words: readonly Word[]) => agreement(words, witnesses) ?? equalRefusal(words, witnesses)
     const suffice = (words: readonly Word[]) =>
@@ -82,7 +83,7 @@ export async function confirmFresh(
   throw noAgreement(requests, round.attempts)
 }
 
-/** Returns whether a voter has run the query, so that its word is a result or a refusal. */
+/** Returns whether a response is a voter's result or refusal from actually running the query. */
 const isOfState = (word: Word): boolean => 'value' in word || !(word.elsewhere || word.observer)
 
 function equalRefusal(words: readonly Word[], needed: number): EtalonError | undefined {

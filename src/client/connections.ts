@@ -1,7 +1,10 @@
 import { nodeProcess } from '../base/node-process.js'
 import { inForeground, names } from '../net/names.js'
 
-/** In Node, requests to a name use `names`, so that a silent name delays no other. Browsers look names up themselves. */
+/**
+ * In Node, host names are resolved through `names`, so that one hanging DNS lookup does not delay the others. Browsers
+ * do their own lookups.
+ */
 
 interface Dispatcher {
   dispatch(options: object, handler: unknown): unknown
@@ -27,7 +30,10 @@ function globalDispatcher(): Dispatcher | undefined {
   return Reflect.get(globalThis, Symbol.for(`undici.globalDispatcher.${version}`))
 }
 
-/** Returns nothing if the program has given `fetch` a dispatcher of its own, for example with a proxy or a certificate. */
+/**
+ * Returns a dispatcher that uses our DNS resolver. Returns `undefined` if the application has configured its own, for
+ * example with a proxy or a certificate.
+ */
 function dispatcher(): Dispatcher | undefined {
   const global = globalDispatcher()
   if (global?.constructor.name !== 'Agent') return undefined
@@ -39,7 +45,10 @@ function dispatcher(): Dispatcher | undefined {
 /** Returns whether `fetch` has a proxy or other settings of its own, which a plain socket would ignore. */
 export const hasCustomDispatcher = (): boolean => dispatcher() === undefined
 
-/** An agent keeps its settings under symbols. One that hides them counts as the program's own. */
+/**
+ * Returns whether an undici agent has default settings. They are stored under symbol keys. If those cannot be found,
+ * the agent is assumed to be customized.
+ */
 function isDefault(agent: Dispatcher): boolean {
   const fresh = new agent.constructor()
   const isEqual = nodeProcess?.getBuiltinModule('node:util').isDeepStrictEqual
@@ -50,7 +59,10 @@ function isDefault(agent: Dispatcher): boolean {
   return agent.dispatch === fresh.dispatch && ['options', 'factory'].every(isUnchanged)
 }
 
-/** Node's `fetch` waits five minutes for an answer, but a measuring program may run for ten. The caller's signal ends the wait. */
+/**
+ * Disables the five-minute header timeout of Node's `fetch`, because a measuring program may run for ten. The caller's
+ * signal limits the wait instead.
+ */
 const withoutTimeout = (inner: Dispatcher | undefined): Pick<Dispatcher, 'dispatch'> | undefined =>
   inner && { dispatch: (options, handler) => inner.dispatch({ ...options, headersTimeout: 0 }, handler) }
 
@@ -62,7 +74,7 @@ export function fetchReplica(url: string, init: RequestInit): Promise<Response> 
   return own === undefined ? response : inForeground(response)
 }
 
-/** Returns the addresses in their order, but those last whose names do not resolve. It looks new names up all at once. */
+/** Moves URLs whose host names do not resolve to the end of the list. New names are looked up in parallel. */
 export async function resolvedFirst(urls: readonly string[]): Promise<readonly string[]> {
   const hosts = urls.map(nameOf)
   if (urls.length < 2 || hosts.every((name) => name === undefined) || dispatcher() === undefined) return urls
@@ -70,7 +82,7 @@ export async function resolvedFirst(urls: readonly string[]): Promise<readonly s
   return [...urls.filter((_, i) => resolves[i]), ...urls.filter((_, i) => !resolves[i])]
 }
 
-/** Returns an address as an error shows it, which says whether its name is to blame. */
+/** Formats a URL for an error message, with a note if its host name does not resolve. */
 export function shownAddress(url: string): string {
   const name = nameOf(url)
   return name !== undefined && names.known(name)?.length === 0 ? `${url} (its name does not resolve)` : url

@@ -23,7 +23,10 @@ export type ContractHandle<C extends ContractCalls, MethodOptions = never, Query
     : never
 }
 
-/** Other functions take the name of a contract, so a program in JavaScript may well pass one. */
+/**
+ * Checks that the argument is a contract definition. Passing a name is an easy mistake in JavaScript, because other
+ * functions take one.
+ */
 export function needDefinition(definition: ContractCalls): void {
   if (definition?.methods !== undefined) return
   const remedy = 'Pass what `defineContract` returns, or a contract that `etalon/contracts` exports.'
@@ -32,7 +35,7 @@ export function needDefinition(definition: ContractCalls): void {
 
 type Send<O> = (name: string, args: unknown, options: O | undefined) => Promise<unknown>
 
-/** Returns a function for each method and query. If both have a name, it belongs to the method. */
+/** Builds a handle with a function for each method and query. If a method and a query share a name, the method wins. */
 export function handleOf<C extends ContractCalls, MethodOptions, QueryOptions>(
   definition: C,
   submit: Send<MethodOptions>,

@@ -37,8 +37,8 @@ export function dialersOf(
 }
 
 /**
- * Returns a function that opens the next channel. It begins after the replica of the one before, and throws the last
- * error when it has tried each replica once, or when the signal has aborted.
+ * Returns a function that opens a channel, trying replicas round-robin from where its last call stopped. It throws the
+ * last error once every replica has failed, or the signal has aborted.
  */
 export function inTurn<T>(dialers: readonly (() => Promise<T>)[], signal?: AbortSignal): () => Promise<T> {
   let next = 0
@@ -63,7 +63,7 @@ async function socketOf(
   if (options.webSocket !== undefined) return options.webSocket(url, headers)
   // `ws` in Node. package.json replaces it for browsers.
   const { default: WebSocket } = await import('#web-socket')
-  // Masks protect proxies from scripts in browsers. Zeros save both sides a pass over the bytes.
+  // Masking only exists to protect proxies from browser scripts. A zero mask saves both sides a pass over the bytes.
   const generateMask = (mask: Uint8Array): unknown => mask.fill(0)
   const settings = { headers, perMessageDeflate: false, generateMask, ...socketOptions() }
   return new WebSocket(url, settings) as unknown as WebSocketLike

@@ -3,7 +3,7 @@ import { withoutMark } from '../base/file-text.js'
 import { readViewLinks, type ViewLinkDocument } from '../protocol/codec/view-links.js'
 import type { ViewLink } from '../protocol/types/index.js'
 
-/** The members of a receipt, a state file and a line of an export that contain links. */
+/** The fields that hold view links in a receipt, a state file or a line of an export. */
 interface WithLinks {
   readonly proof?: { readonly views?: readonly ViewLinkDocument[] }
   readonly views?: readonly ViewLinkDocument[]
@@ -11,7 +11,8 @@ interface WithLinks {
 }
 
 /**
- * Returns the links in a file, unverified. A damaged file has none; its own reader says what is wrong with it.
+ * Extracts the view links from a file, without verifying them. Returns none for a damaged file, and leaves it to that
+ * file's reader to report the problem.
  * @param file its text, or its parsed JSON
  */
 export function linksIn(sha256: CryptoSuite['sha256'], file: unknown): readonly ViewLink[] {

@@ -26,7 +26,10 @@ export interface FleetBatch {
   path(index: number): readonly Uint8Array[]
 }
 
-/** Returns why an entry has no leaf of its own. Each field has a line, so only the last may contain a line break. */
+/**
+ * Returns why an entry cannot be encoded as an unambiguous leaf, if so. Fields are separated by line breaks, so only
+ * the last field may contain one.
+ */
 export function entryProblem({ instrument, key, record }: Partial<FleetEntry>): string | undefined {
   if (typeof instrument !== 'string' || !isLine(instrument)) return 'the id of the instrument is not one line of text'
   if (key === undefined || !Number.isSafeInteger(key) || key < 1) return 'the number of the key is not 1 or more'

@@ -91,7 +91,8 @@ export function readFleetRecord(
   }
   const facts = { record, instrument, key, index, count, anchored }
   const verdicts = judgeByStates(light, suite, facts, [file.state, otherState], ({ counterSigned }, keys) => {
-    // The rule of `anchor`. Anyone else could give an old record a counter of their choice.
+    // The same rule as in `pki.anchor`. Without it, any organization could attach a counter of its choice to an old
+    // record.
     if (counterSigned || organization === keys.organization) return undefined
     if (operatesSince(keys, organization, anchored.height)) return undefined
     return `the counter is not signed, and ${organization} neither registered nor operates ${instrument}`

@@ -1,13 +1,14 @@
 import type { ClientClock } from './environment.js'
 
-/** Time that an unneeded request may still take, ms. */
+/** Grace period before a request that is no longer needed is aborted, in ms. */
 const LINGER_MS = 250
 
 /**
- * Asks all addresses at once, and returns as soon as the answers so far suffice. Open requests are then aborted, so a
- * silent replica delays nobody.
- * @param ask an address whose promise rejects gives no answer
- * @param clock delays the abort, which costs the connection, so that frequent callers do not reconnect all the time
+ * Asks all URLs in parallel, and returns as soon as the answers so far are enough. The remaining requests are then
+ * aborted, so a silent replica causes no delay.
+ * @param ask makes one request. A rejection counts as no answer.
+ * @param clock if given, the abort is delayed briefly. Aborting closes the connection, so frequent callers would
+ * otherwise keep reconnecting.
  * @param cancel aborts all requests
  * @returns the answers, in order of arrival
  */

@@ -1,4 +1,7 @@
-/** Names of the client that `etalon` exports too. Importing them from there loads the whole replica. */
+/**
+ * Client exports that are also available from `etalon`. They are deprecated there, because that entry point loads the
+ * whole replica.
+ */
 export {
   /** @deprecated Import it from `etalon/client`. */
   type BatchStatement,
