@@ -16,9 +16,13 @@ function codeIn(language: string, text: string): string {
   return code
 }
 
-it('the program in the README is examples/submit.mjs, which a process test runs', () => {
+it('the program in the client guide is examples/submit.mjs, which a process test runs', () => {
   const program = readFileSync('examples/submit.mjs', 'utf8')
-  expect(README).toContain(`\`\`\`js\n${program}\`\`\``)
+  expect(readFileSync('docs/how-to/write-a-client.md', 'utf8')).toContain(`\`\`\`js\n${program}\`\`\``)
+})
+
+it('the README has at most 900 words', () => {
+  expect(README.trim().split(/\s+/).length).toBeLessThanOrEqual(900)
 })
 
 it("the README's commands start a replica, and the program of the page on embedding then runs the same one", async () => {

@@ -135,10 +135,10 @@ describe.each(WAYS)('the package %s', (way) => {
     expect(runs).toHaveLength(1)
   })
 
-  it("runs the README's program", async () => {
+  it("runs the client guide's program", async () => {
     // A program finds a global package only from inside its folder.
     const program = way === 'from git with -g' ? join(here.home, 'examples/submit.mjs') : 'readme.mjs'
-    writeFileSync(join(here.app, 'readme.mjs'), programIn(join(here.home, 'README.md')))
+    writeFileSync(join(here.app, 'readme.mjs'), programIn(join(here.home, 'docs/how-to/write-a-client.md')))
     expect(await run(here.app, node, '--import', './redirect.mjs', program)).toMatch(/^final at height \d+: done\n$/)
   })
 

@@ -141,7 +141,7 @@ test("`etalon up` runs a gateway, and saves a household's week, which is complet
   }
 })
 
-test('the commands of README.md print what it shows, in the folder of `etalon up`', async () => {
+test('the commands in the README and the tour print what they show, in the folder of `etalon up`', async () => {
   const session = join(folder, 'session.json')
   rmSync(session, { force: true })
   let isSent = false
@@ -162,6 +162,8 @@ test('the commands of README.md print what it shows, in the folder of `etalon up
   await followPage('README.md', terminal, {
     // The demo writes the fuel statement much later, so test/docs/slow/fuel.test.ts runs that command.
     select: (steps) => steps.filter(({ command }) => !command.includes('fuel survey')),
+  })
+  await followPage('docs/start.md', terminal, {
     // The household's consumption depends on the date.
     varying: [/readings add up to ([\d.]+) kWh/],
   })
