@@ -82,8 +82,12 @@ export const NETWORK = {
     'Sie erhalten das Register und stimmen nicht ab. Die Höhe gibt jeder selbst an.',
     'Recebem o registro e não votam. Cada um declara a própria altura.',
   ],
-  wholeHistory: ['Whole history', 'Vollständiger Verlauf', 'Histórico completo'],
-  heldBy: ['Claimed by: {names}', 'Nach eigener Angabe bei: {names}', 'Declarado por: {names}'],
+  wholeHistory: ['Complete ledger history', 'Vollständiger Verlauf', 'Histórico completo'],
+  heldBy: [
+    'Held by {names} (self-reported).',
+    'Gespeichert bei {names} (nach eigener Angabe).',
+    'Mantido por {names} (autodeclarado).',
+  ],
   hasGaps: [
     'This replica lacks blocks {ranges}.',
     'Dieser Replik fehlen die Blöcke {ranges}.',

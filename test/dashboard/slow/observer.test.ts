@@ -14,7 +14,7 @@ test.skipIf(!isInstalled)('an observer says what it is and counts only voters, a
   await page.getByText('4 of 4 replicas are voting').waitFor()
   await page.getByText(/^Observer lag[\d,]+ ms$/).waitFor()
   expect(await page.getByText('voting', { exact: true }).count()).toBe(4)
-  await page.getByText('Claimed by: nmi, notified, maker, utility').waitFor()
+  await page.getByText('Held by nmi, notified, maker, utility (self-reported).').waitFor()
   expect(await violations(page)).toEqual([])
 
   await page.goto(`${observer.url}/#/governance`)
