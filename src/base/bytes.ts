@@ -30,7 +30,7 @@ export const hexDigitAt = (text: string, at: number): number => DIGITS[text.char
 export function fromHex(text: string, length: number = text.length / 2): Uint8Array | undefined {
   if (text.length !== length * 2) return undefined
   const bytes = new Uint8Array(length)
-  // Stays negative once a character is no digit.
+  // Turns negative, and stays so, if any character is not a hex digit.
   let all = 0
   for (let i = 0; i < length; i++) {
     const high = hexDigitAt(text, 2 * i)
@@ -73,7 +73,7 @@ export const utf8 = (text: string): Uint8Array => encoder.encode(text)
 
 export const utf8Length = (text: string): number => NodeBuffer?.byteLength(text) ?? utf8(text).length
 
-/** Writes a text at a position of a target that has room for it. Returns the number of bytes. */
+/** Writes a string as UTF-8 into `target`, which must have enough room. Returns the number of bytes written. */
 export function writeUtf8(text: string, target: Uint8Array, at: number): number {
   if (NodeBuffer !== undefined) return NodeBuffer.prototype.utf8Write.call(target, text, at, target.length - at)
   return encoder.encodeInto(text, target.subarray(at)).written
@@ -100,7 +100,7 @@ export function concatBytes(...parts: readonly Uint8Array[]): Uint8Array {
   return out
 }
 
-/** Copies a few bytes. For them, a loop is faster than a view of the source. */
+/** Copies a small number of bytes. At that size, a loop is faster than creating a subarray. */
 export function copyFew(source: Uint8Array, from: number, length: number, target: Uint8Array, at: number): void {
   for (let i = 0; i < length; i++) target[at + i] = source[from + i] as number
 }

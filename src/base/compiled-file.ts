@@ -1,4 +1,7 @@
-/** A program that is bundled as CommonJS may have no URL. It then finds no files, but still loads. */
+/**
+ * `import.meta.url` may be undefined in a CommonJS bundle. With this fallback, the module still loads, although no
+ * files are found.
+ */
 const HERE: string = import.meta.url ?? 'file:///'
 
 /** Returns the URL of a path in dist/. This module is two folders below it, and so is the bundle that contains it. */

@@ -4,7 +4,7 @@ import { EtalonError } from './errors.js'
 export const isDamage = (error: unknown): error is EtalonError =>
   error instanceof EtalonError && error.code === 'ledger/corrupt'
 
-/** Runs a read of the ledger, and returns nothing if it meets damage. The ledger itself starts the repair. */
+/** Runs a ledger read, and returns `undefined` if the data is damaged. The ledger starts the repair itself. */
 export function unlessDamaged<T>(read: () => T): T | undefined {
   try {
     return read()

@@ -1,9 +1,9 @@
 import { nodeProcess } from './node-process.js'
 
 /**
- * Reads the WebAssembly of the sandbox from the package. The name in `imports` of package.json finds it from the sources,
- * from the compiled files and from the bundle of the command line.
- * @throws Error in a web page, and in a program that has bundled etalon
+ * Reads the sandbox's WebAssembly file. It is resolved through `imports` in package.json, which works from the sources,
+ * the compiled files and the command-line bundle.
+ * @throws Error in a browser, or in a program that bundles etalon
  */
 export function readEngineFile(): Uint8Array {
   try {

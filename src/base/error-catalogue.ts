@@ -1003,7 +1003,8 @@ export const ERROR_GROUPS = {
         remedy:
           'Clients: use another replica. Operators: free space. The replica resumes by itself when `diskFreeBytesMin` (256 MiB by default) is free.',
       },
-      // Clients of 0.5.0 stop at once on this prefix and status. They would retry a 429, and report an unknown outcome.
+      // The prefix and status are chosen so that 0.5.0 clients stop immediately. They would retry a 429, and then
+      // report an unknown outcome.
       'identity/over-budget': {
         status: 403,
         title: 'The organization has used up its daily budget',

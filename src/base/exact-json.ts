@@ -15,7 +15,7 @@ export function parseExactJson(text: string): unknown {
 }
 
 function problemOf(text: string): string | undefined {
-  /** Names of the objects around a position. Lists have none. */
+  /** A stack with the keys seen so far in each enclosing object, or `undefined` for an array. */
   const open: (Set<string> | undefined)[] = []
   let last = ''
   for (const [token] of text.matchAll(TOKENS)) {

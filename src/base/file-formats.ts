@@ -36,7 +36,7 @@ export const FILE_FORMATS: Readonly<Record<string, number>> = {
   recovery: 1,
   'recovery-candidate': 1,
   series: 1,
-  // A snapshot of format 1 has no name. Later ones begin with a line of JSON that names their format.
+  // Format 1 snapshots do not state their format. Later formats start with a line of JSON that does.
   snapshot: 1,
   'stamped-header': 1,
   state: 1,

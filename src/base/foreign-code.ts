@@ -6,12 +6,12 @@ import { nodeProcess } from './node-process.js'
  * A browser only logs such a promise.
  */
 
-/** Is told whenever the code of one call begins to run, and whenever it returns or awaits something. */
+/** Called with `true` whenever a call's code starts or resumes, and with `false` whenever it returns or awaits. */
 export type Watcher = (isRunning: boolean) => void
 
 const UNWATCHED: Watcher = () => undefined
 
-/** The call that created each promise. What runs when that promise continues belongs to the same call. */
+/** Maps each promise to the call that created it, so that its continuations are attributed to the same call. */
 const calls = new WeakMap<Promise<unknown>, Watcher>()
 let running: Watcher | undefined
 let unhandled: Promise<unknown>[] = []
@@ -47,7 +47,7 @@ function startHooks(): void {
       if (calls.has(promise)) leave()
     },
   })
-  // The calls of a block run one after another, and share the hooks until then.
+  // Keep the hooks until the next microtask, so that consecutive calls in a block do not each reinstall them.
   keepHooksUntil(Promise.resolve())
 }
 
@@ -65,7 +65,7 @@ function leave(): void {
   for (const promise of promises) keepHooksUntil(promise)
 }
 
-/** This also handles the rejection of the promise. */
+/** Keeps the hooks installed until a promise settles. This also marks its rejection as handled. */
 function keepHooksUntil(promise: Promise<unknown>): void {
   unsettled += 1
   promise.then(onSettled, onSettled)

@@ -1,4 +1,7 @@
-/** What every object inherits. They are listed, because an engine or a module may add to `Object.prototype`. */
+/**
+ * The property names that every object inherits. The list is fixed, because an engine or a module may add to
+ * `Object.prototype`.
+ */
 export const INHERITED_NAMES: ReadonlySet<string> = new Set([
   ...['__defineGetter__', '__defineSetter__', '__lookupGetter__', '__lookupSetter__', '__proto__', 'constructor'],
   ...['hasOwnProperty', 'isPrototypeOf', 'propertyIsEnumerable', 'toLocaleString', 'toString', 'valueOf'],

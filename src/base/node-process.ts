@@ -17,7 +17,7 @@ interface SourceMapEntry {
   readonly originalColumn?: number
 }
 
-/** The parts of Node's modules that code needs which also runs in browsers, and so cannot import them. */
+/** Types for the Node modules used by code that also runs in browsers, and so cannot import them. */
 interface NodeModules {
   readonly 'node:child_process': { spawn(program: string, args: readonly string[], options: object): ChildProcess }
   readonly 'node:dns': {
@@ -48,5 +48,5 @@ interface NodeProcess {
 
 const { process: found } = globalThis as { readonly process?: Partial<NodeProcess> }
 
-/** Absent in browsers, also if a bundler has added an imitation. */
+/** Node's `process`. It is `undefined` in browsers, even if a bundler has added a shim. */
 export const nodeProcess = found?.getBuiltinModule === undefined ? undefined : (found as NodeProcess)

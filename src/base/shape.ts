@@ -1,12 +1,15 @@
 /**
- * Checks of JSON documents that browsers read too. A schema library would be a third of what a page loads, and it
- * generates code, which a strict content security policy forbids.
+ * Minimal validators for JSON documents that are also read in browsers. A schema library would make up a third of the
+ * page's download, and would generate code, which a strict content security policy forbids.
  */
 
-/** Returns what is wrong with a value, after its path: `/replicas/0 must be an object`. Nothing if it is a `T`. */
+/**
+ * A validator. It returns a path followed by the problem, such as `/replicas/0 must be an object`, or `undefined` if
+ * the value is a `T`.
+ */
 export interface Shape<T> {
   (value: unknown): string | undefined
-  /** Never present. It distinguishes the shapes of different types. */
+  /** A phantom field that ties the shape to `T`. It never exists at run time. */
   readonly type?: T
 }
 

@@ -1,6 +1,6 @@
 /**
- * Wraps a callback of a program, so that its errors never reach the code that calls it.
- * @param onError receives the text of what the callback throws, or of the reason why its promise rejects
+ * Wraps an application's callback so that its errors never reach the caller.
+ * @param onError receives a description of the thrown value or the promise's rejection
  */
 export function shield<Args extends readonly unknown[]>(
   callback: (...args: Args) => unknown,
@@ -17,7 +17,10 @@ export function shield<Args extends readonly unknown[]>(
   }
 }
 
-/** The stack shows which callback failed. A program can also throw a value that has no text. */
+/**
+ * Describes a thrown value, with its stack if possible, to show which callback failed. Handles values that cannot be
+ * converted to a string.
+ */
 function textOf(error: unknown): string {
   try {
     if (error instanceof Error) return error.stack ?? error.message

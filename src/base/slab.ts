@@ -1,8 +1,8 @@
 import { utf8Length, writeUtf8 } from './bytes.js'
 
 /**
- * Returns an allocator of zeroed bytes. Small arrays share a buffer, because an array of more than 64 bytes otherwise
- * costs an allocation outside the heap. One array that is kept keeps its whole buffer alive.
+ * Returns an allocator of zeroed bytes. Small arrays share a buffer, because any array over 64 bytes otherwise needs an
+ * off-heap allocation. Keeping one array keeps its whole buffer alive.
  */
 export function slabAllocator(slabLength: number): (length: number) => Uint8Array {
   let slab = new ArrayBuffer(slabLength)

@@ -1,6 +1,6 @@
 /**
- * Sorts a few numbers in place, ascending, and returns them. Up to the size of a view, insertion is faster than
- * `Array.prototype.sort`, which allocates work space and calls back for each comparison.
+ * Sorts a short list of numbers in place, ascending, and returns it. With one number per replica, insertion sort is
+ * faster than `Array.prototype.sort`, which allocates and calls a comparator.
  */
 export function sortNumbers(numbers: number[]): number[] {
   for (let i = 1; i < numbers.length; i++) {

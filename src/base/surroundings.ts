@@ -1,8 +1,8 @@
 import { nodeProcess } from './node-process.js'
 
 /**
- * What code can read besides its arguments, and what differs between machines. To find out whether a result depends on
- * it, the code runs while one of these sources is changed. All is restored before any other code runs.
+ * Detects nondeterminism. Code is run again with one machine-dependent input altered (the clock, random numbers, the
+ * time zone or the environment), to see whether its result changes. Everything is restored before any other code runs.
  */
 
 /** The direction in which a source is changed. With 0, it gives its true values. */
@@ -11,19 +11,19 @@ export type Shift = -1 | 0 | 1
 type Restore = () => void
 type Callable = (this: unknown, ...args: unknown[]) => unknown
 
-/** One thing that differs between machines. */
+/** A source of nondeterminism. */
 export interface Source {
   /** Completes "the outcome depends on …". */
   readonly text: string
-  /** Whether it gives other values each time, also on one machine. */
+  /** Whether its values vary between runs even on the same machine. */
   readonly isUnsteady: boolean
   /** Replaces the functions that read it. @param onRead called at every use */
   change(shift: Shift, onRead: () => void): readonly Restore[]
 }
 
-/** About fifty years, and no whole number of seconds, minutes, hours or days. */
+/** About fifty years. It is deliberately not a whole number of seconds, minutes, hours or days. */
 const CLOCK_SHIFT_MS = 1_600_045_678_901
-/** Thirteen hours and a quarter, so that one of the two directions reaches another day. */
+/** 13 h 15 min, so that a shift in at least one direction changes the date. */
 const ZONE_SHIFT_MS = 47_700_000
 const LOCAL_TIME = /^(get(FullYear|Month|Date|Day|Hours|Minutes)|to(Locale)?(Date|Time)?String)$/
 const LOCAL_SETTERS = ['setFullYear', 'setMonth', 'setDate', 'setHours'] as const
@@ -157,7 +157,7 @@ export function runShifted<T>(source: Source, shift: Shift, code: () => T): T {
   return runChanged(restores, code)
 }
 
-/** Runs code again whose output on the console was seen already. */
+/** Runs code with the console muted, so that a repeated run does not print its output twice. */
 export function runMuted<T>(code: () => T): T {
   const names = ['debug', 'dir', 'error', 'info', 'log', 'table', 'trace', 'warn']
   const restores = names.map((name) => replace(console, name, () => undefined))

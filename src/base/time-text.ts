@@ -24,7 +24,10 @@ export function parseTime(text: string): number | undefined {
   return new Date(`${date}T00:00:00Z`).toISOString().startsWith(date) ? timeMs : undefined
 }
 
-/** Times in the texts of the contracts. Other numbers, such as the id of an instrument, stay as they are. */
+/**
+ * Matches timestamps in contracts' refusal messages. The context keeps it from matching other numbers, such as
+ * instrument ids.
+ */
 const STATED_TIME = /(?<= (?:at|after|time is|block time|block \d+ of) )\d{13}(?=$|[,;. ])/g
 
 /**

@@ -17,7 +17,7 @@ export class TokenBucket {
     return Math.min(this.#burst, this.#left + (Math.max(0, nowMs - this.#atMs) / 1_000) * this.#perSecond)
   }
 
-  /** Takes an amount, or gives a negative one back. Returns what is left. */
+  /** Spends tokens, or refunds them if `amount` is negative. Returns what is left. */
   spend(amount: number, nowMs: number): number {
     this.#left = this.left(nowMs) - amount
     this.#atMs = nowMs

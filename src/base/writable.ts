@@ -1,5 +1,5 @@
 /**
- * An object while it is being built. Hot paths assign its optional fields one by one: after a spread, V8 defines each
- * further field of a literal by a call into its runtime.
+ * Removes `readonly` while an object is being built. Hot paths assign optional fields one by one instead of spreading,
+ * because V8 makes a slow runtime call for every field that follows a spread.
  */
 export type Writable<T> = { -readonly [K in keyof T]: T[K] }

@@ -96,7 +96,7 @@ export class LightClient {
   /** Ascending by id, starting with the genesis view. */
   readonly #views: KnownView[]
   readonly #genesisHash: Digest | undefined
-  /** Whether the network is of the format-2 release. */
+  /** Whether the network was created by the format-2 release. */
   readonly #isFormat2: boolean
   readonly #checked = new Map<Digest, string>()
 
@@ -229,7 +229,7 @@ export class LightClient {
     const signers = signatures.map(({ replica, signature }) => `${replica}:${toHex(signature)}`)
     // The cache key covers the whole certificate, so a modified certificate is verified again.
     const fingerprint = [height, kind, view, regency, ...signers].join()
-    // Before the cache, because a recovery may have become known since.
+    // Check the view before the cache, because a recovery learned since then may have invalidated the certificate.
     const known = this.#viewOf(certificate)
     if (known === undefined) return this.#unknown(certificate)
     if (this.#checked.get(certificate.header) === fingerprint) return undefined
@@ -309,10 +309,13 @@ export class LightClient {
   }
 }
 
-/** If one of two links to a view is a recovery and they differ, one of them is void. */
+/**
+ * Checks a link against an already known view with the same id. If they differ and either is a recovery, they conflict,
+ * and the known view stands.
+ */
 function knownProblem({ hash: known, recovery }: KnownView, link: ViewLink, hash: Digest): string | undefined {
   const { view, sealed, certificate } = link
-  // Two bases for one view would mean two views.
+  // Two recoveries are only the same if they also start from the same base block.
   const isSame = known === hash && (recovery === undefined || !isRecovery(link) || recovery.sealed.hash === sealed.hash)
   if (isSame || (recovery === undefined && !isRecovery(link))) return undefined
   if (recovery === undefined) return `the recovery is void: view ${view.id} began without it`

@@ -195,7 +195,9 @@ export function readLogExport(
   return { chain, filter, entries, height: proven?.height ?? newest?.height ?? 0 }
 }
 
-/** Returns whether the neighbours prove that no entry is missing. */
+/**
+ * Checks that the entries just outside the period prove that none inside it is missing. Returns the problem, if any.
+ */
 function borderProblem(
   events: readonly ChainedEvent[],
   { fromMs = 0, toMs = Number.POSITIVE_INFINITY }: LogFilter,
@@ -234,7 +236,10 @@ const optional =
 const anything: Shape<unknown> = () => undefined
 const time = optional(integer({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER }))
 
-/** Closed, because nothing proves what a further field says. Receipts and the end are checked when they are read. */
+/**
+ * Unknown fields are rejected, because no proof would cover them. `receipts` and `end` are validated when they are
+ * read.
+ */
 const exportShape = record<Record<keyof ExportDocument, unknown>>({
   format: oneOf(FORMAT),
   chain: chainShape,

@@ -11,7 +11,10 @@ import type { VerifiedState } from './state-answer.js'
 import type { MethodArgs, MethodResult } from './typed.js'
 import type { VerifiedReceipt } from './verified-receipt.js'
 
-/** Times that the signatures are collected, if the view, the version or the device values change meanwhile. */
+/**
+ * The maximum number of attempts to collect signatures. A new attempt is needed if the view, the version or the device
+ * values change in the meantime.
+ */
 const ROUNDS_MAX = 4
 const SETTINGS_KEY = 'governance/parameters/measuring'
 
@@ -82,7 +85,8 @@ export async function measureProgram(
     const partiesAt = (atLeast: Height): Promise<readonly string[]> =>
       attesters.parties(system, () => partiesOf(system, (key) => state(key, atLeast)))
     const known = await partiesAt(least)
-    // A faulty voter could replay a state from before the registration, to pass for an independent one.
+    // If the system seems unknown, check again at the latest height. A faulty voter could serve a state from before the
+    // registration in order to appear independent.
     const parties = known.length > 0 ? known : await partiesAt(await newestHeight())
     const { view } = light
     const needs: Needs = {
@@ -90,7 +94,8 @@ export async function measureProgram(
       independent: view.replicas.filter(({ organization }) => !parties.includes(organization)).map(({ id }) => id),
       demandsIndependent: setting.independentAttester,
     }
-    // After a recalibration, the same voters are asked again. Only once, because a faulty one can feign it.
+    // Differing parameters suggest a recalibration, so ask the same voters again. Do so only once, because a faulty
+    // voter can fake this.
     const isRecalibrated = (answers: Answers): boolean => round === 1 && answers.parametersDiffer
     const answers = await attesters.collect({ ...question, minHeight: least }, needs, isRecalibrated)
     const mayRetry = round < ROUNDS_MAX
@@ -98,7 +103,8 @@ export async function measureProgram(
     const attested = suffice(answers, needs) ? attestedBy(answers) : undefined
     if (attested === undefined) {
       const error = attesters.errorOf(answers, needs)
-      // The system's log must show an attempt with such a version, so it is submitted without a result.
+      // An attempt to use a version that is not in force must appear in the system's log, so submit it without a
+      // result.
       if (error.code !== 'measure/not-in-force') throw error
     }
     const receipt = await submit({ system, version, inputHash, ...defined({ signed, attested }) })
@@ -116,7 +122,7 @@ function settingIn({ value, height }: VerifiedState): AttestersSetting {
   return { attestersMin: values?.attestersMin ?? 1, independentAttester: values?.independentAttester === true, height }
 }
 
-/** Returns a system's operator and its software's manufacturer, or nobody if the system is unknown. */
+/** Returns a system's operator and its software's manufacturer, or an empty list if the system is unknown. */
 async function partiesOf(system: string, read: (key: string) => Promise<VerifiedState>): Promise<readonly string[]> {
   const { value } = await read(`measuring/systems/${system}`)
   if (value === undefined) return []

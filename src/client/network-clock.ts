@@ -3,11 +3,11 @@ import { type ClientClock, type Environment, fetchText, machineClock } from './e
 import { gather } from './gather.js'
 
 const TIMEOUT_MS = 2_000
-/** Smaller differences do not matter, ms. */
+/** Clock offsets smaller than this are ignored, in ms. */
 const TOLERANCE_MS = 1_000
-/** Age from which the difference to the network is measured again, ms. */
+/** How often the clock offset is measured, in ms. */
 export const CLOCK_AGE_MS_MAX = 300_000
-/** The same after a measurement without a result, ms. */
+/** How soon to measure again if the replicas did not agree, in ms. */
 const RETRY_MS = 5_000
 
 /** How far this machine is ahead of one replica. */
@@ -17,9 +17,11 @@ interface Reading {
 }
 
 /**
- * The time by which transactions expire. The clock of a client may be wrong, so it asks the replicas: first, after its
- * own clock has jumped, and every few minutes. While too few of them agree, it takes the earliest time that it knows: a
- * transaction that expires too soon is settled at once, whereas one that is valid next week stays open until then.
+ * Estimates the network's time, which is used to set a transaction's expiry. The local clock may be wrong, so it asks
+ * the replicas on first use, after the local clock jumps, and every few minutes.
+ *
+ * Until enough replicas agree, it uses the earliest time that it has seen. That is the safe direction: a transaction
+ * that expires too soon is settled immediately, whereas one that is valid next week stays undecided until then.
  */
 export class NetworkClock {
   readonly #urls: readonly string[]
@@ -29,7 +31,10 @@ export class NetworkClock {
   readonly #refreshView: () => Promise<void>
   #aheadMs = 0
   #isAgreed = false
-  /** The measurement that all callers share, with the difference between the two local clocks at its start. */
+  /**
+   * The latest measurement, shared by all callers. `localMs` is wall-clock time minus monotonic time when it began, and
+   * is used to detect clock jumps.
+   */
   #latest: { readonly done: Promise<void>; readonly localMs: number } | undefined
   /** Monotonic time of the next measurement. */
   #dueMs = 0
@@ -88,7 +93,8 @@ export class NetworkClock {
     }
     const askAll = (): Promise<readonly Reading[]> => gather(this.#urls, ask, (all) => this.#agreed(all) !== undefined)
     let answers = await askAll()
-    // Keeping the time that it already uses takes no trust, so most clients never wait for the view here.
+    // Only refresh the view if the offset would change. Keeping the current offset trusts nobody, so most clients never
+    // wait here.
     const changeMs = (this.#agreed(answers) ?? this.#aheadMs) - this.#aheadMs
     if (this.#urls.length > 1 && Math.abs(changeMs) >= TOLERANCE_MS) {
       await this.#refreshView()
@@ -102,8 +108,8 @@ export class NetworkClock {
   }
 
   /**
-   * Returns a difference that enough voters measure alike. Answers differ by the time that they travel. Observers do not
-   * count, so a client with too few other addresses has to trust those, or its observers if it has no others.
+   * Returns an offset that enough voters agree on, allowing for network latency. Observers do not count. A client with
+   * too few voter URLs has to trust the ones it has, and falls back to observers only if it has none.
    */
   #agreed(answers: readonly Reading[]): number | undefined {
     const voters = answers.filter(({ observer }) => !observer)

@@ -12,8 +12,8 @@ import {
 import type { CryptoSuite } from '../base/crypto/suite.js'
 
 /**
- * Computations of meters and key owners for the contract `privacy` (docs/explanation/contracts/privacy.md): everything that is
- * random or secret.
+ * The client side of the `privacy` contract (docs/explanation/contracts/privacy.md): every computation by meters and
+ * key owners that involves randomness or secrets.
  */
 
 /**

@@ -19,7 +19,7 @@ import { type BatchStatement, type LeafRecord, leafStatement } from '../metrolog
 import type { Height, TimeMs } from '../protocol/types/index.js'
 import type { ProvenState } from './state-file.js'
 
-/** Computations and checks of the contract `pki` that clients do themselves, without trust in a replica. */
+/** Client-side computations and checks for the `pki` contract. They do not rely on any replica. */
 
 const PREFIX = 'pki/instruments/'
 
@@ -156,7 +156,7 @@ const leafOf = (sha256: CryptoSuite['sha256'], record: LeafRecord): Uint8Array =
   leafHash(sha256, utf8(leafStatement(record)))
 
 function counterOf(instrument: string, record: BareRecord, index: number): number {
-  // The curve determines how the signature is verified, not what the record says.
+  // Any curve will do here. It only affects signature verification, not the record's contents.
   const read = readAnyRecord('p256', { ...record, instrument })
   if (isProblem(read)) throw invalid(index, read.problem)
   if (read.counter === undefined) throw invalid(index, 'it has no counter')

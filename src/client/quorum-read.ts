@@ -27,14 +27,17 @@ interface Shortfall {
 export const HEIGHT_KEY = 'etalon/height'
 
 /**
- * Reads that reflect every write acknowledged before they began.
+ * Reads that reflect every write acknowledged before they began. The newest answer from a quorum has that property:
  *
- * An acknowledged write has a certificate, so a quorum of its view had accepted its block. A correct replica answers
- * `settled` reads only once every block that it has accepted is final, and any two quorums of a view share a correct
- * replica. The newest answer of a quorum therefore covers the writes of that view. It covers those of earlier views
- * because no answer from before the view counts. And there are no later views: the last header of this one would have
- * been among the answers, and it names its successor. An old view may have more than f faulty members by now, or
- * one liar may pose as its only member, so the client also asks for newer views.
+ * - Writes in the current view: an acknowledged write has a certificate, so a quorum accepted its block. Any two
+ *   quorums share a correct replica, and that replica only answers a `settled` read once every block that it accepted
+ *   is final.
+ * - Writes in earlier views: answers from before the current view are not counted.
+ * - Writes in later views: there are none. Otherwise the answers would include this view's last header, which names its
+ *   successor.
+ *
+ * The client also asks for newer views explicitly, because an old view may have more than f faulty members by now, or
+ * one liar may pose as its only member.
  */
 export class QuorumReads {
   readonly #requests: Requests
@@ -77,7 +80,8 @@ export class QuorumReads {
     }
     const path = `/v1/state/${encodeURIComponent(key)}?settled=true&minHeight=${viewStart - 1}`
     const { votes } = quorumOf(view.replicas.length)
-    // Beside the read, to save a round trip. The answers count only if the view turns out to be current.
+    // Refresh the view in parallel with the read, to save a round trip. The answers only count if the view turns out to
+    // be current.
     const refreshed = this.#requests.views.refresh()
     const answers = await gather(
       this.#requests.urls,

@@ -3,9 +3,9 @@ import type { TimeMs } from '../protocol/types/index.js'
 import type { ClientSigner } from './keys.js'
 import { signWith } from './sign-with.js'
 
-/** Validity of the signature of a read, ms. */
+/** How long a signed read request is valid, in ms. */
 const SIGNED_READ_MS = 45_000
-/** Time for which the signature for all blocks, or a failure of the signer, is used again, ms. */
+/** How long the all-blocks signature, or a signer failure, is cached, in ms. */
 const REUSED_MS = 30_000
 
 const isRecent = (sinceMs: TimeMs, nowMs: TimeMs): boolean => Math.abs(nowMs - sinceMs) < REUSED_MS
@@ -14,7 +14,10 @@ const isRecent = (sinceMs: TimeMs, nowMs: TimeMs): boolean => Math.abs(nowMs - s
 export class ReadSigner {
   readonly #networkId: Uint8Array
   #allBlocks: { readonly header: Promise<string>; readonly sinceMs: TimeMs } | undefined
-  /** One call may read ahead, or ask several replicas. Each of these reads would count as another wrong PIN. */
+  /**
+   * The signer's last failure, which is rethrown for a while. One call can trigger many reads, and on a hardware key
+   * each would count as another wrong PIN.
+   */
   #failure: { readonly error: unknown; readonly sinceMs: TimeMs } | undefined
 
   constructor(networkId: Uint8Array) {

@@ -34,8 +34,8 @@ export interface RequestOptions extends Environment {
 /** A request that may go to several replicas. */
 export interface Question extends RequestInit {
   /**
-   * Who asks. With `token`, only the replica that knows it can answer, so its refusal is final. With `member`, the client
-   * identifies itself at once. By default, it does so only to the replicas that demand it.
+   * How to authenticate. With `token`, only the replica that knows the token can answer, so its refusal is final. With
+   * `member`, credentials are sent immediately. By default, they are only sent to replicas that require them.
    */
   readonly as?: 'token' | 'member' | 'nobody'
   /** Replaces the client's timeout, ms. */
@@ -65,7 +65,10 @@ export class Requests {
   readonly #avoided = new Map<string, number>()
   /** Addresses that serve members only. */
   readonly #restricted = new Set<string>()
-  /** Monotonic time until which an address gets a signature for each block, as releases up to 0.5.0 need it. */
+  /**
+   * URLs that need a separate signature for each block, as releases up to 0.5.0 do. Each entry expires at the given
+   * monotonic time.
+   */
   readonly #perBlock = new Map<string, number>()
 
   constructor(options: RequestOptions, light: LightClient, sha256: CryptoSuite['sha256']) {
@@ -80,14 +83,17 @@ export class Requests {
     this.networkClock = new NetworkClock(this.#urls, options, () => this.confirmations, this.views.refresh)
   }
 
-  /** The addresses in order of preference, with those last that have failed recently. */
+  /** The URLs in order of preference. Those that failed recently come last. */
   get urls(): readonly string[] {
     const nowMs = this.clock.monotonicMs()
     const rank = (url: string): number => Math.max(nowMs, this.#avoided.get(url) ?? 0)
     return [...this.#urls].sort((a, b) => rank(a) - rank(b))
   }
 
-  /** The same, with those at the very end whose names do not resolve. Another `fetch` may resolve them in its own way. */
+  /**
+   * Like `urls`, but also moves unresolvable host names to the end. This is skipped for a custom `fetch`, which may
+   * resolve names differently.
+   */
   async ordered(): Promise<readonly string[]> {
     return this.#options.fetch === undefined ? resolvedFirst(this.urls) : this.urls
   }
@@ -97,12 +103,12 @@ export class Requests {
     return this.#tokenUrls ?? this.#urls
   }
 
-  /** f + 1: so many replicas include a correct one. Await `views.refresh()` before relying on that. */
+  /** f + 1, the number of replicas that must include a correct one. Await `views.refresh()` before relying on it. */
   get witnesses(): number {
     return quorumOf(this.#light.view.replicas.length).join
   }
 
-  /** Number of equal refusals that end a request: f + 1, or those of all addresses if there are fewer. */
+  /** How many matching refusals end a request: f + 1, or the number of URLs if that is smaller. */
   get confirmations(): number {
     return Math.min(this.witnesses, this.#urls.length)
   }
@@ -113,14 +119,16 @@ export class Requests {
     return token === undefined || !this.tokenUrls.includes(url) ? {} : { authorization: `Bearer ${token}` }
   }
 
-  /** Tries one replica after another, until one answers or enough of them refuse alike. */
+  /** Tries the replicas in turn, until one answers or enough of them give the same refusal. */
   async ask<T>(path: string, question: Question, read: (text: string) => T): Promise<T> {
     const answer = await this.askAll(path, question, read)
     if ('attempts' in answer) throw this.errorOf(answer.attempts)
     return answer.value
   }
 
-  /** Returns the error of failed attempts. A refusal of fewer than f + 1 replicas is marked as unconfirmed. */
+  /**
+   * Returns the error to throw for failed attempts. A refusal from fewer than f + 1 replicas is marked as unconfirmed.
+   */
   errorOf(attempts: readonly FailedAttempt[]): EtalonError {
     const confirmed = confirmedRefusal(attempts, this.witnesses)
     if (confirmed !== undefined) return confirmed
@@ -128,7 +136,9 @@ export class Requests {
     return error.code.startsWith('client/') ? error : Object.assign(error, { unconfirmed: true })
   }
 
-  /** The same as `ask`, but returns what went wrong. A stale replica's answer is used only if no other has one. */
+  /**
+   * Like `ask`, but returns the failures instead of throwing. A stale replica's answer is only used as a last resort.
+   */
   async askAll<T>(path: string, question: Question, read: (text: string) => T): Promise<Round<T>> {
     const urls = question.as === 'token' ? this.tokenUrls : await this.ordered()
     const round = await this.#askInTurn(urls, path, question, read)
@@ -166,7 +176,10 @@ export class Requests {
     return fallback ?? { attempts }
   }
 
-  /** Repeats a read while a replica is busy or the failure may pass, until the timeout. Returns the last round. */
+  /**
+   * Retries a read until the timeout, as long as a replica is busy or the failure may be temporary. Returns the last
+   * round.
+   */
   whileBusy<R extends Round<unknown>>(ask: () => Promise<R>): Promise<R> {
     const { clock, timeoutMs } = this
     return retry({ clock, endMs: clock.monotonicMs() + timeoutMs }, ask, (round) => {
@@ -175,14 +188,14 @@ export class Requests {
     })
   }
 
-  /** Tells the program if all the answers on which a result rests came from stale replicas. */
+  /** Calls `onStale` if every answer behind a result came from a stale replica. */
   reportStale(answers: readonly Pick<FailedAttempt, 'url' | 'stale'>[]): void {
     const [first] = answers
     if (first?.stale !== undefined && answers.every(({ stale }) => stale !== undefined))
       this.#options.onStale?.(staleError(first.url, first.stale))
   }
 
-  /** Notes that an address has answered where others failed, so that these are tried last for a while. */
+  /** Records that `url` succeeded after the given attempts failed. The failed URLs are tried last for a while. */
   prefer(url: string, attempts: readonly FailedAttempt[]): void {
     const failed = attempts.filter(({ error }) => !PASSING.has(error.code))
     for (const { url } of failed) this.#avoided.set(url, this.clock.monotonicMs() + AVOIDED_MS)
@@ -211,7 +224,7 @@ export class Requests {
     return this.askOne(base, path, question, read)
   }
 
-  /** Reads all blocks with one signature, unless the replica accepts only a signature of the path. */
+  /** Sends an authenticated read. Block reads share one signature, unless the replica requires one per path. */
   async #sendAsReader<T>(
     base: string,
     path: string,
@@ -231,7 +244,7 @@ export class Requests {
   async #reader(base: string, path: string): Promise<Record<string, string>> {
     const { identity } = this.#options
     if (identity === undefined || !('signer' in identity)) {
-      // Any replica can demand a token, and could then use it.
+      // Only send the token to trusted URLs. Any replica can ask for it, and could then impersonate this client.
       return this.#tokenUrls !== undefined || base === this.#urls[0] ? this.authorization(base) : {}
     }
     return { authorization: await this.readSigner.header(identity.signer, path, await this.networkClock.nowMs()) }
@@ -270,7 +283,8 @@ export class Requests {
       if (!(error instanceof UnknownView)) throw error
     }
     await this.views.follow(base, signal).catch((error: unknown) => {
-      // A refusal of the links must not pass for a refusal of the request. Block readers wait out a rate limit.
+      // Wrap the error, so that a refusal to serve the links is not mistaken for a refusal of the original request.
+      // Rate limits on reads pass through, because block readers wait and retry.
       if (!(error instanceof EtalonError) || (error.code === 'api/too-many-requests' && method === undefined))
         throw error
       throw unproven(error.message)
@@ -292,7 +306,7 @@ export const isElsewhere = (status: number): boolean => status >= 500 || [408, 4
 /** Refusals that any number of correct replicas may give while another one has the answer. */
 const NOT_HERE: ReadonlySet<string> = new Set(['transaction/not-held', 'transaction/unknown', 'block/unknown'])
 
-/** Refusals of a replica that works well, and stays preferred. */
+/** Refusals that do not suggest a problem with the replica, so it keeps its place in the order. */
 const PASSING: ReadonlySet<string> = new Set([
   ...NOT_HERE,
   'block/pruned',

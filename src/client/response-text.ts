@@ -40,7 +40,7 @@ function hasTooManyValues(text: string): boolean {
   return count > VALUES_MAX
 }
 
-/** Hangs up as soon as the body exceeds the limit. */
+/** Reads the body as text, and cancels the download as soon as it exceeds the limit. */
 async function boundedText(response: Response, bytesMax: number): Promise<string> {
   // A replacement for `fetch` may return neither headers nor a web stream.
   const declared = Number(response.headers?.get('content-length') ?? Number.NaN)

@@ -39,39 +39,47 @@ export interface SenderModules {
   /** Submits a transaction that one replica has rejected to the others, like `EtalonClient.submitEncoded`. */
   confirm(transaction: EncodedTransaction): Promise<{ readonly proven: ProvenReceipt }>
   readonly clock?: ClientClock
-  /** Nothing more is sent. */
+  /** Aborted to stop sending new calls. */
   readonly stopping: AbortSignal
-  /** No more answers are awaited. Implies `stopping`. */
+  /** Aborted to stop waiting for responses as well. Implies `stopping`. */
   readonly abandoned: AbortSignal
 }
 
 type OpenChannel = Awaited<ReturnType<SenderModules['replicas'][number]>>
 
-/** Rejections that depend on the call or on its submitter. All others concern one replica, or pass. */
+/**
+ * Permanent rejections, which are caused by the call or its submitter. All others are temporary, or specific to one
+ * replica.
+ */
 const LASTING =
   /^(?:runtime\/|identity\/|api\/unauthorized$|transaction\/(?:malformed|too-large|bad-signature|over-cost))/
 
 const isLasting = (answer: Submitted | undefined): boolean => answer?.kind === 'refused' && LASTING.test(answer.code)
 
 /**
- * Only for calls that the contract refuses when they are repeated. An expired transaction can then be signed again
- * without the proof that it was not executed.
+ * Sends calls in bulk, with congestion control and failover.
+ *
+ * Only use it for calls that the contract refuses when repeated, because it signs an expired transaction again without
+ * proof that the first one did not execute.
  */
 export class Sender {
   readonly #modules: SenderModules
   readonly #waiting: (() => void)[] = []
-  /** Starts at 1, so that a submitter whom the network refuses costs one transaction. */
+  /**
+   * The number of calls allowed in flight. It starts at 1, so that an unauthorized submitter only wastes one
+   * transaction.
+   */
   #window = 1
   /** The window doubles with each round trip up to this size, and then grows slowly. */
   #threshold = IN_FLIGHT_MAX
   #inFlight = 0
   #finals = 0
-  /** Counts the reductions of the window, so that all refusals of one burst cause only one. */
+  /** How often the window has been reduced. Used to reduce it only once for all the refusals from one burst. */
   #round = 0
   readonly #openNext: () => Promise<OpenChannel>
   #channel: Promise<OpenChannel | undefined> | undefined
   #cancelWatch: (() => void) | undefined
-  /** The last reason why a replica took no transaction. */
+  /** The latest reason why a transaction was not accepted. Cleared when one becomes final. */
   obstacle: string | undefined
 
   constructor(modules: SenderModules) {
@@ -154,7 +162,7 @@ export class Sender {
     }
   }
 
-  /** Leaves a replica that keeps its channel open, but stays silent or claims to be busy for good. */
+  /** Fails over if a replica makes no progress, because it stays silent or always claims to be busy. */
   #watch(channel: Promise<OpenChannel | undefined>): void {
     const { clock = machineClock, replicas } = this.#modules
     if (replicas.length === 1 || channel !== this.#channel || this.#cancelWatch !== undefined) return

@@ -10,10 +10,13 @@ export function withLowS(signature: Uint8Array): Uint8Array {
   return parsed.hasHighS() ? new p256.Signature(parsed.r, p256.Point.Fn.neg(parsed.s)).toBytes() : compact
 }
 
-/** The last signature that each asynchronous signer still owes. */
+/** The last queued signature request of each asynchronous signer. */
 const pending = new WeakMap<ClientSigner, Promise<Uint8Array>>()
 
-/** A device has few sessions, and locks after a few wrong PINs. So what waits behind a failure fails with it. */
+/**
+ * Requests one signature at a time, because hardware keys have few sessions. If a request fails, those queued behind it
+ * fail too, so that repeated wrong PINs do not lock the device.
+ */
 function signInTurn(signer: ClientSigner, statement: Uint8Array): Uint8Array | Promise<Uint8Array> {
   const signature = pending.get(signer)?.then(() => signer.sign(statement)) ?? signer.sign(statement)
   if (ArrayBuffer.isView(signature)) return signature

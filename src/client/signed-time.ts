@@ -49,10 +49,13 @@ export function signedTimeOfRecord(of: {
 const signedTime = (timeMs?: TimeMs, localMs?: number, clock: ClockState = 'unknown'): SignedTime | null =>
   timeMs === undefined ? null : { timeMs: localMs ?? timeMs, isLocal: localMs !== undefined, clock }
 
-/** Returns whether a record tells when it was made. */
+/** Returns whether a record has a meaningful timestamp. */
 export const isDated = (time: SignedTime | null): time is SignedTime => time !== null && time.clock !== 'unknown'
 
-/** Returns whether a time can lie in a period, whose limits are inclusive. A local time can be of any zone. */
+/**
+ * Returns whether a time could fall within a period, inclusive at both ends. For a local time, every time zone is
+ * considered.
+ */
 export function canBeWithin(
   { timeMs, isLocal }: SignedTime,
   { fromMs = Number.NEGATIVE_INFINITY, toMs = Number.POSITIVE_INFINITY }: Period,

@@ -21,7 +21,7 @@ export interface VerifiedState {
   readonly value: unknown
 }
 
-/** The replica that claims to have answered. This claim is not proven; everything else is. */
+/** A verified state answer. Only `replica` is unproven: it is the id that the responder claims. */
 export interface StateAnswer extends VerifiedState {
   readonly replica: ReplicaId
   /** Hash of the view that the header names for the next height. */
@@ -40,7 +40,7 @@ interface StateDocument extends Omit<FinalityDocument, 'certificate'> {
   }
 }
 
-/** An answer under a view that this client does not know yet. */
+/** Thrown when a response is certified by a view that this client does not know yet. */
 export class UnknownView extends Error {
   override readonly name = 'UnknownView'
 }
@@ -73,7 +73,7 @@ export function atLeast<T extends { readonly height: Height }>(least: Height, an
 }
 
 /**
- * Verifies an answer within a file. In contrast to `readStateAnswer`, every member of it must be covered by the proof.
+ * Verifies an answer stored in a file. Unlike `readStateAnswer`, it rejects any field that the proof does not cover.
  * @throws EtalonError `client/unproven`; UnknownView
  */
 export function readFiledAnswer(

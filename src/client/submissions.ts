@@ -18,7 +18,7 @@ import { type VerifiedReceipt, verifiedReceipt } from './verified-receipt.js'
 /** How long a silent replica can delay the search for an existing receipt, in ms. */
 const LOOKUP_MS = 2_000
 const EXPIRED = 'transaction/expired'
-/** Refusals that a wrong time of the client causes. */
+/** Refusals that can be caused by a wrong client clock. */
 const BY_TIME = [EXPIRED, 'transaction/valid-too-long']
 
 /** Submits transactions and finds their outcome. Decides when a program may sign the same call again. */
@@ -81,8 +81,9 @@ export class Submissions {
   }
 
   /**
-   * A faulty replica can refuse a transaction and still have it ordered. A refusal therefore counts only if f + 1
-   * replicas give it for a reason that lasts. A client with fewer addresses, or with a token, has to trust its replicas.
+   * Returns whether a refused transaction might still execute. A faulty replica can refuse a transaction and order it
+   * anyway, so a refusal only counts if f + 1 replicas give the same permanent reason. A client with fewer URLs, or
+   * with a token, has to trust its replicas.
    */
   #mayBeKept(all: readonly FailedAttempt[], last: readonly FailedAttempt[]): boolean {
     const { witnesses, urls } = this.#requests
@@ -143,8 +144,8 @@ export class Submissions {
   }
 
   /**
-   * Returns the receipt of a transaction that seems to have expired, or nothing if it was not executed and never will be.
-   * No clock decides that, but a verified block with a later time.
+   * Returns the receipt of a transaction that seems to have expired, or `undefined` if it did not execute and never
+   * will. Expiry is proven by a verified block with a later time, never by a clock.
    * @throws OutcomeUnknownError
    */
   async settle(transaction: EncodedTransaction): Promise<VerifiedReceipt | undefined> {
@@ -155,12 +156,13 @@ export class Submissions {
     try {
       let later = await this.#blocks.newest(isLater)
       if (!isLater(later)) {
-        // An idle network creates no blocks. This makes it order the transaction, which a later block then skips.
+        // An idle network produces no blocks. `settle=true` makes it order the expired transaction, which yields a
+        // later block without executing it.
         const answer = await this.#send(transaction, null, '?settle=true')
         if ('value' in answer) return answer.value
         later = await this.#blocks.newest(isLater)
       }
-      // Without a later block, only a receipt decides.
+      // Without a later block, only a receipt can settle the outcome.
       if (!isLater(later)) return await this.#requests.ask(`/v1/transactions/${id}`, {}, readReceipt)
       const validFromMs = validUntilMs - this.#light.genesis.parameters.dedupWindowMs
       const sources = { requests: this.#requests, blocks: this.#blocks, readReceipt }
@@ -171,7 +173,7 @@ export class Submissions {
     }
   }
 
-  /** Explains why no transaction becomes final, in the words of one replica. */
+  /** Explains why transactions are not becoming final, based on one replica's status. */
   async #reason(): Promise<string> {
     const requests = this.#requests
     const reports = await gather(

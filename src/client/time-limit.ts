@@ -12,7 +12,10 @@ export interface Abandonment {
   readonly cause?: unknown
 }
 
-/** Calls that share a signal share one listener, because Node warns of more than ten and adds each in linear time. */
+/**
+ * Calls with the same signal share one listener. Node warns about more than ten, and adding a listener takes linear
+ * time.
+ */
 const waitingOn = new WeakMap<AbortSignal, { readonly callbacks: Set<() => void>; readonly listener: () => void }>()
 
 /** Returns why work must not even begin, or `undefined` if it may. */
@@ -50,8 +53,8 @@ const aborted = ({ reason }: AbortSignal): Abandonment => ({
 })
 
 /**
- * Settles as the work does, unless the signal aborts or the time is up first.
- * @param abandon ends the work, and returns the error for the program
+ * Returns the result of `work`, unless the signal aborts or the timeout expires first.
+ * @param abandon cancels the work, and returns the error to throw
  */
 export function untilAbandoned<T>(
   { signal, timeoutMs = Number.POSITIVE_INFINITY }: WaitOptions,

@@ -56,7 +56,7 @@ function nextNonce(): Uint8Array {
  */
 export function jsonOf(args: unknown): string {
   const text = argumentsText(args)
-  // JSON.stringify writes `null` for numbers that JSON does not have.
+  // `JSON.stringify` turns NaN and infinities into `null`, so the full check is only needed if `null` appears.
   if (text?.includes('null') !== false && !isFiniteValue(args)) {
     throw new EtalonError('client/bad-arguments', 'the arguments contain a number that is not finite, or are undefined')
   }

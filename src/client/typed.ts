@@ -2,7 +2,10 @@ import type { BuiltInCalls } from '../contracts/generated/calls.js'
 
 /** Types of calls. Those of built-in contracts are known; calls of other contracts accept anything. */
 
-/** A name known only at run time may be any method. A literal that is no method has no type. */
+/**
+ * The type for an unlisted method name: `unknown` for a plain `string`, which could be any method, and `never` for a
+ * literal, which must be a mistake.
+ */
 type Unnamed<N> = string extends N ? unknown : never
 
 type CallOf<C, K extends 'methods' | 'queries', N> = C extends keyof BuiltInCalls

@@ -11,7 +11,7 @@ import { fetchViewsPage } from './views-page.js'
 const LAST_VIEW_ID = 999_999_999
 /** Time that one replica has to deliver the links before the next is asked as well, ms. */
 const HEAD_START_MS = 1_000
-/** A full page has more links than this. Each such number extends a download by one timeout. */
+/** A download's deadline is extended by one timeout for every this many links. A full page has more. */
 const LINKS_PER_TIMEOUT = 32
 /**
  * Time a client waits for the view of an address that timed out within the last minute.
@@ -20,7 +20,10 @@ const LINKS_PER_TIMEOUT = 32
 const SILENT_WAIT_MS_MAX = 500
 const SILENT_FOR_MS = 60_000
 
-/** Returns how many addresses a client waits for. With fewer than a third of them faulty, the rest can stay silent. */
+/**
+ * Returns how many URLs a client waits for. It does not wait for all, because up to a third may be faulty and never
+ * respond.
+ */
 export const addressesAwaited = (addresses: number): number => addresses - Math.floor((addresses - 1) / 3)
 
 export interface DiscoveryOptions extends Environment {
@@ -29,8 +32,9 @@ export interface DiscoveryOptions extends Environment {
 }
 
 /**
- * Brings a light client up to the network's current view. Whoever counts replicas must do this first: in a network that
- * has grown, an old view's f + 1 may be a single liar. View links prove themselves, so one correct answer is enough.
+ * Brings a light client up to the network's current view. This must be done before counting replicas' answers: if the
+ * network has grown, a single liar may be f + 1 in an old view. View links are self-verifying, so one correct response
+ * is enough.
  */
 export class ViewDiscovery {
   readonly #options: DiscoveryOptions
@@ -75,7 +79,8 @@ export class ViewDiscovery {
 
   async #round(): Promise<void> {
     const { urls } = this.#options
-    // The replicas take turns, because the same links from dozens of them at once would all time out on a slow line.
+    // Stagger the downloads. Fetching the same links from dozens of replicas at once would make them all time out on a
+    // slow connection.
     let turn = Promise.resolve()
     const isCurrent = async (url: string, signal: AbortSignal): Promise<boolean> => {
       const { view, isStale } = await this.#claimOf(url, signal)

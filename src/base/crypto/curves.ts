@@ -9,7 +9,7 @@ import type { EcdsaCurve } from './curve-names.js'
 type NobleCurve = ReturnType<typeof ecdsa>
 
 interface Curve {
-  /** Length of a coordinate and of a scalar, bytes; equal on these curves. */
+  /** Length of a coordinate in bytes. On these curves, a scalar has the same length. */
   readonly bytes: number
   /** Order of the group, big-endian. */
   readonly order: Uint8Array

@@ -22,7 +22,10 @@ const SHARED_LENGTH = 68 * 1024
 
 /** Shared by all calls, because an allocation outside the heap costs more than the hash of a small input. */
 const shared = new Uint8Array(SHARED_LENGTH)
-/** The beginnings of `shared` by their length, for inputs so short that a new view is a part of their cost. */
+/**
+ * Cached prefixes of `shared`, indexed by length. For short inputs, creating a subarray is a noticeable part of the
+ * cost.
+ */
 const views = new Array<Uint8Array | undefined>(2_048).fill(undefined)
 
 function inputOf(length: number): Uint8Array {

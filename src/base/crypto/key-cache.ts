@@ -1,14 +1,16 @@
 interface Kept<K> {
   readonly name: string
   readonly key: K
-  /** Since the hand last passed it. */
+  /** Whether the key has been used since the clock hand last passed it. */
   isUsed: boolean
 }
 
 /**
- * Keeps imported keys, because an import costs more than a verification. If every new key replaced an old one, a large fleet
- * that sends in turn would evict each key just before its next use, and the evicted keys would hold memory until the next
- * full garbage collection. So a full cache takes in only a key that was missed a short time ago, in place of an unused one.
+ * Caches imported keys, because importing a key costs more than verifying a signature.
+ *
+ * Once full, the cache only admits a key that also missed recently, and only evicts an unused one (the clock
+ * algorithm). If every miss caused an eviction, a large fleet sending round-robin would evict each key just before its
+ * next use, and the evicted keys would hold memory until the next full garbage collection.
  */
 export class KeyCache<K> {
   readonly #byName = new Map<string, Kept<K>>()
@@ -38,7 +40,9 @@ export class KeyCache<K> {
     return key
   }
 
-  /** Returns a free place in the ring, if the key deserves one. */
+  /**
+   * Returns the ring slot for a new key, evicting an old one if needed. Returns `undefined` if the key is not admitted.
+   */
   #placeFor(name: string): number | undefined {
     const size = this.#missed.length
     if (this.#ring.length < size) return this.#ring.length

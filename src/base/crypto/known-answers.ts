@@ -5,7 +5,7 @@ import type { EcdsaScheme } from './ecdsa.js'
 import { MerkleTree } from './merkle.js'
 import type { CryptoSuite } from './suite.js'
 
-/** Inputs whose results are known, with which a replica tests the cryptography of its machine. */
+/** Known-answer tests, which a replica uses to check its machine's cryptography. */
 
 const MESSAGE = utf8('etalon known answer')
 const OTHER_MESSAGE = utf8('etalon known answer.')

@@ -32,7 +32,7 @@ const nodeCount = (width: number): number => (width <= 1 ? width : width + nodeC
 export class MerkleTree {
   readonly #leafCount: number
   readonly #nodes: Uint8Array
-  /** Views of the nodes that paths have named. Neighbouring leaves share most of them. */
+  /** Cached subarrays for the nodes that audit paths have returned. Neighbouring leaves share most of them. */
   #views: (Uint8Array | undefined)[] | undefined
   /** 32 bytes. The root of an empty tree is SHA-256 of the empty string. */
   readonly root: Uint8Array

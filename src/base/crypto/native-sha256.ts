@@ -34,7 +34,11 @@ function isAddressSpaceLimited(): boolean {
   return existsSync(limits) && /^Max address space\s+\d/m.test(readFileSync(limits, 'utf8'))
 }
 
-/** @throws Error without WebAssembly, SIMD, address space for its memory, or the file, as in another program's bundle */
+/**
+ * Loads the SHA-256 kernel.
+ * @throws Error if WebAssembly or SIMD is unavailable, the address space is limited, or the file is missing, as in
+ * another program's bundle
+ */
 export function instantiateKernel(): KernelExports {
   if (endianness() !== 'LE') throw new Error('the processor is big-endian')
   if (isAddressSpaceLimited()) throw new Error('the address space is limited')
@@ -56,7 +60,10 @@ export function loadKernel(): NonNullable<typeof loaded> {
   return loaded
 }
 
-/** For small data, a string is the cheapest result of OpenSSL's hash: it needs no memory outside the heap. */
+/**
+ * Computes SHA-256 with OpenSSL. The digest is fetched as a string, which is cheaper for small inputs because it needs
+ * no off-heap memory.
+ */
 export function sha256(data: Uint8Array): Uint8Array {
   const out = new Uint8Array(HASH_LENGTH)
   hashInto(sha256, data, out, 0)

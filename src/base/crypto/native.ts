@@ -14,7 +14,7 @@ import type { CryptoSuite } from './suite.js'
 
 type SodiumNative = typeof sodiumNative
 
-/** Memory for imported keys in each thread, about 24,000. */
+/** Per-thread memory budget for imported keys. It holds about 24,000 keys. */
 const KEY_CACHE_BYTES_MAX = 64 * 1024 * 1024
 /** Memory of an imported key with its name, most of it in OpenSSL. */
 const KEY_BYTES = 2_800
@@ -23,17 +23,21 @@ const ED25519_SPKI_PREFIX = Buffer.from('302a300506032b6570032100', 'hex')
 
 let keys = new KeyCache<KeyObject>(Math.floor(KEY_CACHE_BYTES_MAX / KEY_BYTES))
 
-/** Gives this thread another amount of memory for imported keys, and forgets those that it has. */
+/** Replaces this thread's key cache with an empty one of the given size. */
 export function resizeKeyCache(bytesMax: number): void {
   keys = new KeyCache(Math.floor(bytesMax / KEY_BYTES))
 }
 
-/** @param prefix of the point in a SubjectPublicKeyInfo */
+/**
+ * Imports a public key, or returns it from the cache.
+ * @param prefix the DER bytes that precede the point in a SubjectPublicKeyInfo
+ */
 function keyOf(curve: EcdsaCurve | 'ed25519', point: Uint8Array, prefix: Uint8Array): KeyObject | undefined {
   const bytes = Buffer.from(point.buffer, point.byteOffset, point.length)
   return keys.get(`${curve} ${bytes.toString('latin1')}`, () => {
     try {
-      // OpenSSL 3.0 takes long to find the decoder of DER. It checks a JWK by a multiplication, which is fast only on P-256.
+      // OpenSSL 3.0 is slow to find its DER decoder. A JWK avoids that, but is validated with a point multiplication,
+      // which is only fast on P-256.
       if (curve !== 'p256' || point.length !== 65)
         return createPublicKey({ key: Buffer.concat([prefix, bytes]), format: 'der', type: 'spki' })
       const [x, y] = [bytes.toString('base64url', 1, 33), bytes.toString('base64url', 33)]
@@ -52,14 +56,17 @@ function ecdsaKey(curve: EcdsaCurve, point: Uint8Array): KeyObject | undefined {
 
 const inOpenSsl = new Map<EcdsaCurve, boolean>()
 
-/** Returns whether OpenSSL computes on a curve. Some distributions remove curves, and FIPS mode forbids some. */
+/** Returns whether OpenSSL supports a curve. Some distributions remove curves, and FIPS mode forbids some. */
 export function isInOpenSsl(curve: EcdsaCurve): boolean {
   const known = inOpenSsl.get(curve) ?? probe(goodSignature(curve))
   inOpenSsl.set(curve, known)
   return known
 }
 
-/** A wrong verdict is no missing curve. The self-test of a replica reports it. */
+/**
+ * Returns whether OpenSSL can run a verification on this curve. The result of the verification is ignored, because the
+ * replica's self-test checks that.
+ */
 function probe({ scheme, key: point, message, signature }: GoodSignature): boolean {
   const key = ecdsaKey(scheme.curve, point)
   if (key === undefined) return false
@@ -87,7 +94,10 @@ function verifyP256(publicKey: Uint8Array, message: Uint8Array, signature: Uint8
   )
 }
 
-/** OpenSSL behind the gate accepts exactly what libsodium accepts. A test over the edge-case vectors ensures this. */
+/**
+ * Verifies Ed25519 with OpenSSL. Combined with `passesGate`, it accepts exactly the same signatures as libsodium, which
+ * a test checks on edge-case vectors.
+ */
 export function verifyEd25519OpenSsl(publicKey: Uint8Array, message: Uint8Array, signature: Uint8Array): boolean {
   if (publicKey.length !== 32 || signature.length !== 64) return false
   if (!passesGate(publicKey) || !passesGate(signature.subarray(0, 32))) return false

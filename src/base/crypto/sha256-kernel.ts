@@ -13,7 +13,7 @@ export interface KernelExports
 const CALL_MESSAGES = 128
 /** Room after each message, which the kernel overwrites with padding. */
 const PADDING_BYTES = 80
-/** A call takes no further message after so many bytes, so that its input stays in the processor's cache. */
+/** No more messages are added to a call once it has this many bytes, so that its input stays in the CPU cache. */
 const CALL_BYTES = 16 * 1024
 
 /** Hashes many short messages per call. For such messages, calling OpenSSL costs more than the hash itself. */
