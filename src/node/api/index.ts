@@ -1,4 +1,5 @@
 export { REQUESTS_PER_SECOND_MAX } from './access.js'
+export { attributionAt } from './call-attribution.js'
 export type { ApiModules, ApiOptions, BlockTimes } from './modules.js'
 export { findReceipt, settleExpired } from './retries/settlement.js'
 export { type Api, createApi } from './server.js'

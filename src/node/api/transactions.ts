@@ -14,7 +14,7 @@ import {
   type Submitter,
   viewLinks,
 } from '../../replica/index.js'
-import { attributionAt } from '../call-attribution.js'
+import { attributionAt } from './call-attribution.js'
 import { atLeast, MinHeight, type MinHeightQuery, observerMark, type RouteModules, submitterOf } from './modules.js'
 import { asForwarded, ProblemError, problem, reportedProblem } from './problems.js'
 import { requireOwnReader } from './readers.js'

@@ -8,7 +8,7 @@ import { decodeReceipt } from '../../protocol/codec/block.js'
 import type { Ledger } from '../../protocol/ports.js'
 import type { Height } from '../../protocol/types/index.js'
 import type { ReplicaContext } from '../../replica/index.js'
-import { attributionAt } from '../call-attribution.js'
+import { attributionAt } from '../api/index.js'
 import type { LedgerTip } from './ledger-tip.js'
 import type { FinalCall, NodeBlock, NodeBlocksOptions } from './types.js'
 

@@ -1,17 +1,17 @@
-import { memoize } from '../base/memoize.js'
-import { readText } from '../contracts/engine/block-state.js'
-import type { StateView } from '../contracts/engine/contract.js'
-import { stateOf } from '../contracts/engine/system-contracts.js'
-import { contractVersions, GOVERNANCE } from '../contracts/governance/records.js'
-import { deployments, inForceAt } from '../contracts/governance/v2-4/records.js'
-import { IDENTITY, memberKeys, members } from '../contracts/identity/records.js'
-import type { Runtime } from '../contracts/index.js'
-import type { StateReader } from '../protocol/ports.js'
-import type { Height, Transaction } from '../protocol/types/index.js'
-import type { FinalCall } from './embedded/types.js'
+import { memoize } from '../../base/memoize.js'
+import { readText } from '../../contracts/engine/block-state.js'
+import type { StateView } from '../../contracts/engine/contract.js'
+import { stateOf } from '../../contracts/engine/system-contracts.js'
+import { contractVersions, GOVERNANCE } from '../../contracts/governance/records.js'
+import { deployments, inForceAt } from '../../contracts/governance/v2-4/records.js'
+import { IDENTITY, memberKeys, members } from '../../contracts/identity/records.js'
+import type { Runtime } from '../../contracts/index.js'
+import type { StateReader } from '../../protocol/ports.js'
+import type { Height, Transaction } from '../../protocol/types/index.js'
+import type { TransactionContent } from './responses.js'
 
 /** Who made a call, and which code handled it. */
-type CallAttribution = Pick<FinalCall, 'member' | 'version'>
+type CallAttribution = Pick<TransactionContent, 'member' | 'version'>
 
 type Call = Pick<Transaction, 'organization' | 'authentication' | 'contract'>
 
