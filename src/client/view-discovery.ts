@@ -21,7 +21,7 @@ const SILENT_WAIT_MS_MAX = 500
 const SILENT_FOR_MS = 60_000
 
 /**
- * Returns how many URLs a client waits for. It does not wait for all, because up to a third may be faulty and never
+ * Returns how many URLs a client waits for. It does not wait for all, because just under a third may be faulty and never
  * respond.
  */
 export const addressesAwaited = (addresses: number): number => addresses - Math.floor((addresses - 1) / 3)

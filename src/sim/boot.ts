@@ -31,10 +31,10 @@ const CARE_MS = 60_000
 /** Ticks and statuses are less frequent than in a real node, because they take most of the simulation's time. */
 const CALM_TIMINGS = { tickMs: 200, statusMs: 2_000 } as const
 
-/** Process numbers differ between machines. */
+/** Each machine gets its own range of this many instance numbers, so that they never collide. */
 const INSTANCES_OF_MACHINE = 1_000_000
 
-/** So small that the ledgers of a simulation write and merge runs of the transaction index. */
+/** Tiny sizes, so that even a short simulation writes and merges runs of the transaction index. */
 const INDEX_SIZES = { transactionsMax: 16, blocksMax: 8, pageBits: 1, mergeBits: 1 }
 
 const LOG_PATH = 'wal'
@@ -48,7 +48,10 @@ const silent: Logger = {
   error: () => undefined,
 }
 
-/** In histories with full disks: reserve of a log, and the free space below which clients are refused, bytes. */
+/**
+ * For histories with full disks: the log's reserved space, and the free space below which clients are refused, in
+ * bytes.
+ */
 const RESERVE_BYTES = 64 * 1024
 export const SIM_FREE_BYTES_MIN = 32 * 1024
 
@@ -81,11 +84,11 @@ export interface BootOptions {
   readonly disksFill?: boolean
   /** CPU time of each transaction, ms; none by default. */
   readonly transactionMs?: number
-  /** Whether a replica has a first stage of execution; none by default. */
+  /** Whether a replica has workers that run tasks ahead of execution. By default, none has. */
   readonly hasWorkers?: (id: number) => boolean
 }
 
-/** The environment of one life of a replica, with its callbacks. */
+/** The environment and callbacks for one run of a replica, from start to exit. */
 export interface Life {
   readonly machine: Machine
   readonly process: SimProcess
@@ -170,7 +173,10 @@ export async function boot(options: BootOptions, life: Life): Promise<Running | 
   return { process, replica, ledger, context, runtime }
 }
 
-/** A replica survives an error in a callback or a submission. Here it is a bug, and the checkers run in callbacks. */
+/**
+ * Turns an error that the replica caught in a callback or a submission into a failure. In a simulation, it always
+ * indicates a bug, and the checkers themselves run in callbacks.
+ */
 function failOnSurvived({ onHalt }: Life, { callback, problem }: LogFields, message: string): void {
   if (callback !== undefined || message === 'a submission failed') onHalt(new Error(String(problem)))
 }
@@ -190,7 +196,7 @@ function verifierOf({ suite }: SimCrypto, process: SimProcess): SignatureVerifie
   }
 }
 
-/** Multiplies its size, so that the log is compacted every few blocks. */
+/** Wraps a log to exaggerate its size, so that it is compacted every few blocks. */
 function scaled(log: WriteAheadLog, bytesMax: number, onRewrite: () => void): WriteAheadLog {
   const scale = WAL_BYTES_MAX / bytesMax
   return {

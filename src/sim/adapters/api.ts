@@ -28,7 +28,9 @@ type Handler = (request: object, reply: object) => Promise<unknown>
 const WAIT_MS = 5_000
 const POLL_MS = 50
 
-/** The routes of the real API on a simulated replica. Only the server and the wait for heights are replaced. */
+/**
+ * Serves the real API routes from a simulated replica. Only the HTTP server and the wait for a height are simulated.
+ */
 export function simApi(running: Running, runtime: Runtime): (request: SimRequest) => Promise<SimAnswer> {
   const { replica, ledger, context, process } = running
   const reached = async (height: number, code: 'state/not-final' | 'read/behind') => {

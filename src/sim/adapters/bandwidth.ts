@@ -3,7 +3,7 @@ import type { TrafficClass } from '../../protocol/ports.js'
 import type { Scheduler, SimMs } from '../scheduler.js'
 import { type BytesByClass, SendQueue } from './send-queue.js'
 
-/** A machine's access line, Mbit/s. A direction without a value is unlimited. */
+/** The bandwidth of a machine's network link, in Mbit/s. A direction with no value is unlimited. */
 export interface LineSpeed {
   readonly upMbit?: number | undefined
   readonly downMbit?: number | undefined
@@ -14,7 +14,10 @@ export const BYTES_PER_MS_PER_MBIT = 125
 /** One direction of a line. */
 class Capacity {
   bytesPerMs = Infinity
-  /** What is left of the current millisecond. Negative after an overdraft, which the next ones repay. */
+  /**
+   * Bytes that can still be sent in the current millisecond. It goes negative after an overdraft, which is repaid from
+   * later milliseconds.
+   */
   budgetBytes = 0
   /** Number of connections that compete for the budget in the current round. */
   users = 0
@@ -26,7 +29,7 @@ class Capacity {
     this.budgetBytes = Math.min(this.budgetBytes, this.bytesPerMs)
   }
 
-  /** An idle line saves nothing up. */
+  /** Refills the budget. It is capped at one millisecond's worth, so an idle link cannot bank capacity. */
   refill(nowMs: SimMs): void {
     if (nowMs === this.#refilledMs) return
     this.budgetBytes = Math.min(this.bytesPerMs, this.budgetBytes + (nowMs - this.#refilledMs) * this.bytesPerMs)
@@ -53,7 +56,7 @@ interface Connection {
   readonly down: Capacity
   readonly sent: BytesByClass
   shareBytes: number
-  /** It is in one of the lists of connections to serve. */
+  /** Whether it is already in one of the lists of connections to serve. */
   isListed: boolean
 }
 
@@ -68,7 +71,7 @@ const canSend = ({ queue, up, down }: Connection): boolean =>
 export class Bandwidth {
   readonly #scheduler: Scheduler
   readonly #lines: Line[] = []
-  /** Connections that were idle before this instant, and those that wait for the next millisecond. */
+  /** Connections that have just become active. `#backlogged` holds those that are waiting for the next millisecond. */
   readonly #fresh: Connection[] = []
   readonly #backlogged: Connection[] = []
 

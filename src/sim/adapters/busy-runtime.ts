@@ -5,8 +5,9 @@ import type { SimProcess } from '../process.js'
 const SLICE_MS_MAX = 5
 
 /**
- * Lets each transaction take CPU time, so that messages arrive between the slices of a block.
- * @param onBlocked called if the event loop is blocked for longer than rule N4 permits, ms
+ * Wraps a runtime so that each transaction takes simulated CPU time, which lets messages arrive between the slices of a
+ * block.
+ * @param onBlocked called with the duration in ms if the event loop is blocked for longer than rule N4 permits
  */
 export function busyRuntime(
   runtime: Runtime,

@@ -15,7 +15,7 @@ interface Range {
   readonly snapshot?: Snapshot
 }
 
-/** Earlier content of the rows that have changed since. */
+/** A database snapshot. It stores the old value of each row that has changed since it was taken. */
 interface Snapshot {
   readonly before: Map<string, Buffer | undefined>
   close(): Promise<void>
@@ -24,7 +24,7 @@ interface Snapshot {
 const nameOf = (key: Buffer): string => key.toString('latin1')
 const keyOf = (name: string): Buffer => Buffer.from(name, 'latin1')
 
-/** A write since the oldest one that a power failure could lose, with the earlier content. */
+/** A recent write, with the old values needed to undo it in a power failure. */
 interface Written {
   readonly rows: Rows
   readonly before: Rows
@@ -40,7 +40,7 @@ export type DatabaseCopy = ReadonlyMap<string, Buffer>
  * Probability that a write fills the log file and starts the next one. With real sizes this takes thousands of writes.
  */
 const FULL_CHANCE = 0.1
-/** Probability that a write completes the table of the full file. */
+/** Probability, per write, that the previous log file has been flushed to a table. */
 const TABLE_CHANCE = 0.2
 /**
  * Probability that a power failure leaves a damaged block in the middle of a log file, which is skipped while later
@@ -57,13 +57,16 @@ const STALL_POLL_MS = 50
  * a sync (google/leveldb#193).
  */
 export class SimDatabase {
-  /** Synced writes wait, as they do in LevelDB when its compaction falls behind. The write-ahead log is not affected. */
+  /**
+   * While set, synced writes block, as they do in LevelDB when compaction falls behind. The write-ahead log is not
+   * affected.
+   */
   isStalled = false
   readonly #disk: SimDisk
   readonly #random: Random
   #rows = new Map<string, Buffer>()
   readonly #snapshots = new Set<Snapshot>()
-  /** Oldest first; the first of them is not durable. */
+  /** All writes since the oldest one that is not durable, oldest first. */
   #written: Written[] = []
   #file = 0
   /** A synced write in progress. */
@@ -174,7 +177,10 @@ export class SimDatabase {
     this.#forget()
   }
 
-  /** Occasionally a log file is full. Some writes later its rows are in a table, and durable. */
+  /**
+   * Simulates log file rotation. Occasionally a file fills up, and a few writes later its rows are flushed to a table
+   * and become durable.
+   */
   #turnOver(): void {
     if (this.#written.length === 0) return
     const isFull = this.#random.chance(FULL_CHANCE)
@@ -190,7 +196,7 @@ export class SimDatabase {
     this.#written = first < 0 ? [] : this.#written.slice(first)
   }
 
-  /** Returns the earlier content. */
+  /** Applies a write, and returns the old values. */
   #apply(rows: Rows): Rows {
     const before = new Map<string, Buffer | undefined>()
     for (const [name, value] of rows) {
@@ -203,14 +209,20 @@ export class SimDatabase {
     return before
   }
 
-  /** The process ended. Data passed to the system remain; a write in progress may have been completed. */
+  /**
+   * Simulates the end of the process. Data already handed to the operating system survives, and a write in progress may
+   * or may not complete.
+   */
   processDied(): void {
     this.#snapshots.clear()
     if (this.#underWay !== undefined && this.#random.chance(0.5)) this.#apply(this.#underWay)
     this.#underWay = undefined
   }
 
-  /** Of the unsynced writes in a file, the oldest ones survive, or those after a damaged block. */
+  /**
+   * Simulates a power failure. In each log file, either a prefix of the unsynced writes survives, or a random subset,
+   * as if damaged blocks were skipped.
+   */
   losePower(): void {
     const written = this.#written
     const kept = this.#survivors()

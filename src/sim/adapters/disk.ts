@@ -4,7 +4,7 @@ import type { SimProcess } from '../process.js'
 
 /** Behaviour of a machine's disk, for the log and the ledger. Faults change it. */
 export interface DiskHealth {
-  /** Duration of a sync, ms, and its random extra, up to `jitterMs`. */
+  /** A sync takes `syncMs` plus a random delay of up to `jitterMs`. */
   syncMs: number
   jitterMs: number
   /** Every write fails. */
@@ -16,8 +16,8 @@ export interface DiskHealth {
 export const GOOD_DISK: DiskHealth = { syncMs: 1, jitterMs: 1, failing: false, roomBytes: Number.POSITIVE_INFINITY }
 
 /**
- * Stages of a log rewrite: the new file was created, written, synced, renamed, and its directory entry synced. A single
- * `datasync` belongs to a file in its final place.
+ * The points at which a fault can strike. The first five are the stages of a log rewrite: the new file is created,
+ * written, synced and renamed, and its folder is synced. `datasync` is an ordinary sync of the live file.
  */
 export type DiskStep = 'created' | 'written' | 'new-synced' | 'renamed' | 'replaced' | 'datasync'
 
@@ -80,7 +80,7 @@ class Inode {
     this.#length = Math.max(this.#length, end)
   }
 
-  /** Of the unsynced data, some sectors are durable and others not, in any order. Some contain garbage. */
+  /** Simulates a power failure. Any subset of the unsynced sectors may survive, and some may be corrupted. */
   losePower(random: Random): void {
     const lost = this.#unsynced
     this.#unsynced = []
@@ -230,7 +230,7 @@ export class SimDisk {
     this.begin()
   }
 
-  /** Runs before every write. */
+  /** Called before every write. Throws `EIO` if the disk is failing. */
   begin(): void {
     if (!this.health.failing) return
     this.failed = true

@@ -26,7 +26,7 @@ export class SendQueue {
     return this.#consensus.length === 0 && this.#bulk.length === 0
   }
 
-  /** Bytes that have left of an incomplete transfer frame. */
+  /** Bytes sent so far of a partly sent transfer frame. */
   get partialTransferBytes(): number {
     const [frame] = this.#bulk
     return frame?.traffic === 'transfer' ? frame.bytes - frame.leftBytes : 0

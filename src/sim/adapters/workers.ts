@@ -7,7 +7,7 @@ import type { SimProcess } from '../process.js'
 /** Delays of an answer, ms. Execution does not wait for the longest ones. */
 const DELAYS_MS = [0, 1, 1, 5, 40, 200, 400, 5_000]
 
-/** Worker threads whose answers come late and out of order, lack outputs, or are failures. */
+/** Simulates workers that respond late or out of order, omit outputs, or fail. */
 export function unreliableWorkers(
   suite: CryptoSuite,
   process: SimProcess,

@@ -26,7 +26,7 @@ interface Plot {
   readonly leader: Tools
   /** Just enough correct replicas for a quorum with the coalition. The others receive other values. */
   readonly favoured: readonly ReplicaId[]
-  /** Those that receive its ACCEPTs: none, one, or all of the favoured. */
+  /** The replicas that receive the coalition's ACCEPTs: none, one, or all of `favoured`. */
   readonly told: readonly ReplicaId[]
   readonly stopData: Map<ReplicaId, Signed<StopData>>
   readonly accepted: Set<string>
@@ -34,9 +34,12 @@ interface Plot {
 }
 
 /**
- * Byzantine replicas of a fixed view that share their keys and all that they hear. Under a correct leader, they never
- * vote and always request the next one. As leader, one of them has a value decided that few replicas know of, and
- * resigns. The next one builds the valid SYNC with the fewest locks, and proposes another value.
+ * Byzantine replicas in a fixed view that share their keys and every message they receive, and try to overturn a
+ * decision.
+ *
+ * Under a correct leader, they never vote, and always request a leader change. When one of them leads, it gets a value
+ * decided while few replicas know it, and then resigns. The next one builds the valid SYNC with the fewest locks, and
+ * proposes a different value.
  */
 export class Coalition {
   readonly #members = new Map<ReplicaId, Tools>()
@@ -105,7 +108,7 @@ export class Coalition {
     leader.count('coalition.syncs')
     for (const to of leader.members) {
       leader.send(to, chosen)
-      // It also tries the heights that its SYNC binds.
+      // Also propose the new value for the heights that the SYNC binds to other values.
       for (let height = base + 1; height <= Math.max(...claims.map(reachOf)) + 1; height++)
         for (const bytes of this.#propose(plot, { kind: 'propose', height, regency, value }, to)) leader.send(to, bytes)
     }
@@ -121,7 +124,8 @@ export class Coalition {
   #accept({ leader, favoured, told, accepted }: Plot, accept: Accept): void {
     if (accepted.has(accept.header)) return
     accepted.add(accept.header)
-    // A frame to itself reaches no replica, but the checks count it: the coalition can show the certificate at any time.
+    // A frame that the leader sends to itself reaches no other replica. The checks still count it, because the
+    // coalition could reveal the certificate at any time.
     for (const bytes of this.#signAll(accept)) for (const to of [leader.self, ...told]) leader.send(to, bytes)
     if (told.length === favoured.length) return
     leader.count('coalition.hidden-votes')

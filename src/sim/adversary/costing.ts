@@ -37,7 +37,7 @@ export const laneToLeaderAlone: MakeActor = ({ acted, codec, self }): Actor => {
   }
 }
 
-/** Room for the rest of a STOPDATA without locks, but not for a second one, bytes. */
+/** Bytes left after the padding: enough for the rest of one STOPDATA without locks, but not for a second. */
 const UNPADDED_BYTES = 256
 
 /** Sends the STOPDATA ahead of its STOP, so that it is the first one to reach the next leader. */
@@ -73,8 +73,8 @@ export const flood: MakeActor = (tools): Actor => ({
 })
 
 /**
- * Within reach and in the name of another replica: it costs each receiver a signature check, but gives no reason to
- * close the connection.
+ * Forges a vote from another replica for a plausible height. It costs each receiver a signature check, but gives it no
+ * reason to disconnect.
  */
 function forged(message: Message, view: number, { random, victim }: Tools): Uint8Array {
   const height = 'height' in message ? message.height : 1

@@ -17,7 +17,7 @@ import {
 } from '../../protocol/types/index.js'
 import { randomDigest } from './mutate.js'
 
-/** Instances for which a forged SYNC is followed by another value. */
+/** The number of heights for which a different value is proposed after a forged SYNC. */
 const FORGED_INSTANCES = 3
 /** Number of remembered frames, and the share of frames with which an old one is sent. */
 const REMEMBERED_MAX = 200
@@ -54,8 +54,8 @@ const LIES: readonly ((truth: Lie, tools: Tools) => Lie)[] = [
 ]
 
 /**
- * A lock that no replica holds, of the highest possible regency, sometimes with a certificate whose signatures are
- * invalid.
+ * Adds a made-up lock with the highest possible regency. With `proven`, it also adds a certificate with invalid
+ * signatures.
  */
 function withLock({ message, proofs }: Lie, { random, members }: Tools, proven: boolean): Lie {
   const height = message.base.height + 1
@@ -157,7 +157,7 @@ const withoutLockProofs = (sync: Sync): Sync => ({
   proofs: sync.proofs.filter(({ kind }) => kind !== 'write'),
 })
 
-/** Its SYNC has no locks, or lacks their proofs. */
+/** Forges a SYNC by removing its locks, or just their proofs. */
 export const forgeSync: MakeActor = (tools) =>
   usurp(tools, (sync) => {
     if (sync.stopData.every(({ message: { locks } }) => locks.length === 0)) return undefined
@@ -165,7 +165,7 @@ export const forgeSync: MakeActor = (tools) =>
     return { ...withoutLockProofs(sync), stopData }
   })
 
-/** A defect returns nothing if the SYNC gives it no opportunity. */
+/** Introduces one defect into a SYNC. Returns `undefined` if the defect does not apply to it. */
 type Defect = (sync: Sync, earlier: Sync | undefined, tools: Tools) => Sync | undefined
 
 const withLockProofs = (sync: Sync, change: (proof: PreparedCertificate) => PreparedCertificate): Sync | undefined =>
@@ -173,7 +173,10 @@ const withLockProofs = (sync: Sync, change: (proof: PreparedCertificate) => Prep
     ? { ...sync, proofs: sync.proofs.map((it) => (it.kind === 'write' ? change(it) : it)) }
     : undefined
 
-/** The leader claims a lock for the lowest open height that outranks all others, but has only the real proofs to show. */
+/**
+ * Adds a false lock to the leader's own STOPDATA. It is derived from a real lock, and the SYNC still carries only the
+ * real proofs.
+ */
 function withOwnLock(sync: Sync, tools: Tools, change: (real: PreparedCertificate) => Partial<Lock>): Sync | undefined {
   const real = sync.proofs.find((it) => it.kind === 'write')
   const own = sync.stopData.find(({ sender }) => sender === tools.self)
@@ -193,7 +196,7 @@ const DEFECTS: readonly Defect[] = [
   (sync) => ({ ...sync, stopData: sync.stopData.slice(1) }),
   (sync) => ({ ...sync, stopData: [...sync.stopData.slice(0, 1), ...sync.stopData.slice(0, -1)] }),
   (sync, earlier) => earlier && { ...earlier, regency: sync.regency },
-  // Only the proposals defy the locks.
+  // The SYNC stays valid. Only the proposals that follow violate its locks.
   (sync) => withLockProofs(sync, (proof) => proof),
   (sync) => withLockProofs(sync, (proof) => proof) && withoutLockProofs(sync),
   (sync) => withLockProofs(sync, (proof) => ({ ...proof, signatures: proof.signatures.slice(1) })),
@@ -203,13 +206,13 @@ const DEFECTS: readonly Defect[] = [
   (sync, _, tools) => withOwnLock(sync, tools, ({ cid }) => ({ height: cid + 1 })),
 ]
 
-/** Each SYNC gets the defect that has been used least, among those that it allows. */
+/** Gives each SYNC the least-used defect that applies to it. */
 export const botchSync: MakeActor = (tools) => {
   const forged = new Map<Regency, Sync>()
   const uses = DEFECTS.map((defect) => ({ defect, count: 0 }))
   let earlier: Sync | undefined
   const forge = (sync: Sync): Sync => {
-    // The defects that need locks come last in the list, and first among equals.
+    // Break ties in favour of the defects that need locks, which are at the end of the list.
     for (const use of uses.toReversed().sort((a, b) => a.count - b.count)) {
       const result = use.defect(sync, earlier, tools)
       if (result === undefined) continue
@@ -227,7 +230,7 @@ export const botchSync: MakeActor = (tools) => {
   })
 }
 
-/** Resends outdated messages and shows every certificate. */
+/** Resends outdated messages, and attaches old certificates to its STOPDATA. */
 export const staleCertificates: MakeActor = (tools) => {
   const { codec, random, acted, sign } = tools
   const certificates = new Map<string, Certificate>()

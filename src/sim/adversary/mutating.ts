@@ -5,7 +5,7 @@ import type { MessageKind, Signed } from '../../protocol/types/index.js'
 import { BODY_FIELDS, ENVELOPE_FIELDS, type EnvelopeField, Mutator } from './mutate.js'
 
 const MUTATE_CHANCE = 0.3
-/** Share of mutated messages of a regency change, which are rare. */
+/** Probability of mutating a STOPDATA or SYNC. It is higher because these messages are rare. */
 const MUTATE_RARE_CHANCE = 0.8
 const GARBAGE_CHANCE = 0.03
 const GARBAGE_BYTES_MAX = 300

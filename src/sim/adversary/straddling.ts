@@ -14,7 +14,7 @@ export const straddleViews: MakeActor = (tools) => {
       acted()
       const next = views()?.byId(view + 1)
       if (next === undefined) return view === 0 ? [bytes] : [sign(message, view - 1), bytes]
-      // The replicas are to enter the next view at different times.
+      // Withhold ACCEPTs from all but the victim, so that replicas enter the next view at different times.
       const usual = message.kind === 'accept' && to !== victim ? [] : [bytes]
       if (attacked.has(`${view} ${to}`)) return usual
       attacked.add(`${view} ${to}`)
@@ -29,7 +29,10 @@ export const straddleViews: MakeActor = (tools) => {
   }
 }
 
-/** Returns a value and votes for the first height of the next view: in both views, and in the names of all others. */
+/**
+ * Returns a proposal and votes for the first height of the next view, signed for both views, plus forged ACCEPTs from
+ * all other members.
+ */
 function atBorder(tools: Tools, { view, from: height }: ScheduledView, regency: number, timeMs: TimeMs): Uint8Array[] {
   const { codec, count, random, self, sign, signWith } = tools
   count('view-borders-attacked')

@@ -7,7 +7,7 @@ export const DRAWN_STRATEGIES = [
   'mutate',
   /** As leader, proposes one value to one half and another to the other half, and votes accordingly. */
   'equivocate',
-  /** The same, but only one replica receives the second value. */
+  /** Like `equivocate`, but only one replica receives the second value. */
   'equivocate-to-one',
   /** Votes for a second digest in the same instance and regency. */
   'vote-twice',

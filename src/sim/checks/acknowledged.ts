@@ -11,7 +11,7 @@ export interface Acknowledged {
   readonly at: SimMs
 }
 
-/** A refusal has no result. */
+/** Returns a receipt's parsed result, or `undefined` if it has none, as after a refusal. */
 export function resultOf({ receipt }: Acknowledged): unknown {
   const decoded = decodeReceipt(receipt)
   if (decoded === undefined || decoded.status !== 'done' || decoded.result.length === 0) return undefined

@@ -17,8 +17,8 @@ export class ProposalBoundsCheck {
   }
 
   /**
-   * Each transaction costs at least one unit. A single batch always fits, and execution skips its transactions beyond
-   * the cost bound.
+   * Checks one block against its bounds. Every transaction costs at least one unit, so the cost bound also limits their
+   * number. A single batch may always be proposed, because execution skips whatever exceeds the cost bound.
    */
   problem(height: Height, batches: readonly Batch[], executed: readonly Transaction[]): string | undefined {
     const bounds = this.#views.findLast(({ from }) => from <= height)?.bounds

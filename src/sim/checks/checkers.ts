@@ -26,7 +26,7 @@ import { type ReplicaStatus, ViewSchedule } from '../../replica/index.js'
 import type { Acknowledged } from './acknowledged.js'
 import { ProposalBoundsCheck } from './bounds-check.js'
 
-/** A checker returns a violation or nothing. No checker trusts the production code's own reports. */
+/** A description of a violation, or `undefined`. Checkers never trust the production code's own reports. */
 export type Problem = string | undefined
 
 /**
@@ -112,7 +112,10 @@ export class ChainCheck {
     return this.#views.byId(view) !== undefined
   }
 
-  /** Takes the views from a replica's ledger. Headers, on which all agree, and recoveries commit to them. */
+  /**
+   * Loads the views from a replica's ledger. They can be trusted because the agreed headers and recoveries commit to
+   * them.
+   */
   learn(ledger: Pick<Ledger, 'get' | 'recoveries'>): void {
     this.#views.load(ledger, 1, ledger.recoveries())
     this.#bounds.learn(ledger)
@@ -169,7 +172,10 @@ export class ChainCheck {
     return problem && `the certificate of ${certificate.cid}: ${problem}`
   }
 
-  /** Checks that each signer is a member of the view of its height, and that the signers form a quorum. */
+  /**
+   * Returns the quorum size for an ACCEPT's height, or `undefined` if it is not validly signed by a member of that
+   * height's view.
+   */
   votesNeeded({ sender, view, message, signature }: Signed<Accept>): number | undefined {
     const { view: known } = this.#views.at(message.height)
     if (known.id !== view || !this.#isSigned(sender, { ...message, view }, signature)) return undefined

@@ -73,7 +73,7 @@ export class LedgerCheck {
   }
 }
 
-/** An auditor has only the newest state, which must explain the contracts of every block. */
+/** Checks that a block's contract set can be derived from the latest state, which is all that an auditor has. */
 function contractsProblem({ height, contracts }: BlockHeader, runtime: Runtime, history: DeploymentHistory): Problem {
   const { hash } = runtime.inForce(height, history.at(height))
   return hash === contracts ? undefined : `block ${height} names contracts that were not in force`

@@ -8,28 +8,26 @@ import type { SimMs } from '../scheduler.js'
 import type { World } from '../world.js'
 import type { Agreement } from './checkers.js'
 
-/** Number of heights that must become final before doubled timeouts are short again, and the time for it, ms. */
+/**
+ * How many heights must become final for backed-off timeouts to return to normal, and the time allowed for that, in ms.
+ */
 const SETTLED_HEIGHTS = 6
 const SETTLE_MS_MAX = 90_000
 const SETTLE_PAUSE_MS = 700
-/**
- * Time for batches that were lost or reordered earlier to be handed over, so that no lane waits for one of them, ms.
- */
+/** Time allowed for previously lost or reordered batches to arrive, so that no lane still has a gap, in ms. */
 const LANES_WHOLE_MS = 10_000
-/** Time between two submissions to a replica, for few and for many of them, ms. */
+/** The pause between submissions to a replica, in ms: long if there are only a few, and short otherwise. */
 const CALM_PAUSE_MS = 3_000
 const BUSY_PAUSE_MS = 400
 const FEW = 5
-/** Period of ticks and statuses, and the time for which a lane collects a batch, ms. */
+/** Allowance for the tick and status intervals, and for a lane to gather a batch, in ms. */
 const SLACK_MS = 4_000
-/**
- * Time after which every replica holds the batch of a transaction, on links no longer than those of a calm network, ms.
- */
+/** The time within which every replica receives a transaction's batch in a stable network, in ms. */
 const HANDED_OVER_MS = 2_000
 
 /** Inputs from which the service bounds follow. */
 export interface ServiceTerms {
-  /** Number of replicas, which lead in turn, and so of lanes. */
+  /** The number of replicas, which is also the number of lanes and of possible leaders. */
   readonly n: number
   /** Number of faulty replicas. */
   readonly faulty: number
@@ -61,8 +59,8 @@ export function serviceMsMax(terms: ServiceTerms): SimMs {
 }
 
 /**
- * Maximum number of blocks that become final before one with a batch that every replica holds: K and a window per
- * leader.
+ * Returns how many blocks may become final before a batch that every replica holds is included: K plus one window for
+ * each leader.
  */
 export const servedBlocksMax = (terms: ServiceTerms): number =>
   (terms.faulty + 1) * (dutyProposals(terms) + terms.window)
@@ -115,7 +113,7 @@ export class LivenessCheck {
     for (const { served, handed } of taken) if (!failed()) this.#judge(served, handed, terms)
   }
 
-  /** Ends the calm period. */
+  /** Ends the stable period, and checks that no leader was replaced without a reason. */
   end(): void {
     const before = this.#regency
     this.#regency = undefined

@@ -20,23 +20,25 @@ const INSTANCES_MAX = 256
 /** What one replica has sent in one view. */
 interface Said {
   readonly view: ViewId
-  /** The message for each key that allows only one. */
+  /** The message sent for each slot that permits only one, such as the WRITE for a height and regency. */
   readonly words: Map<string, string>
   /** The highest instance that its ACCEPTs of a regency cover. Each ACCEPT includes every open height below. */
   readonly accepted: Map<Regency, Height>
-  /** Regency of its newest STOPDATA. It has given up those below. */
+  /** The regency of its latest STOPDATA. It must not vote in any earlier one. */
   left: Regency
 }
 
 /**
- * The promises on which agreement rests, checked against every message that a correct replica sends, whether or not
- * harm results (Cachin, "Yet Another Visit to Paxos", 2011; Sousa and Bessani, EDCC 2012; consensus.md). A replica
- * sends one WRITE, one PROPOSE and one ACCEPT, header included, per (height, regency), and one SYNC per regency. After
- * STOPDATA it sends nothing for a lower regency. Its STOPDATA names a lock for every height above its base that its
- * ACCEPTs cover, of their regency or a higher one. A STOP does not bind it.
+ * Checks every message from a correct replica against the rules on which agreement depends, even if breaking them does
+ * no harm in this run (Cachin, "Yet Another Visit to Paxos", 2011; Sousa and Bessani, EDCC 2012; consensus.md):
  *
- * Unlike conformance/, this check needs only the messages, so it also runs on real processes. It holds a replica to the votes
- * that it has lost, which the specification forgets: the replica may vote only where none of them matters.
+ * - It sends at most one PROPOSE, WRITE and ACCEPT (including the header) per height and regency, and one SYNC per
+ *   regency.
+ * - After a STOPDATA, it sends nothing new for a lower regency. A STOP makes no such promise.
+ * - Its STOPDATA has a lock for every height above its base that its ACCEPTs cover, from the same or a higher regency.
+ *
+ * Unlike conformance/, this check needs only the messages, so it also runs on real processes. It also remembers votes
+ * that the replica has lost, which the specification forgets, and checks that the replica never contradicts them.
  */
 export class Promises {
   readonly #sha256: Sha256
@@ -81,8 +83,9 @@ export class Promises {
 }
 
 /**
- * A replica proposes only in the view that orders the height. The specification has no PROPOSE, and says the same of votes.
- * @param orders the view of a height, as the replica knows it
+ * Checks that a replica only proposes in the view that orders the height. The specification requires this for votes,
+ * but does not model PROPOSE.
+ * @param orders returns the view for a height, as the replica knows it
  */
 export function viewProblem({ view, message }: Signed, orders: (height: Height) => ViewId): Problem {
   if (message.kind !== 'propose') return undefined

@@ -4,16 +4,17 @@ import type { Accept, Digest, Height, ReplicaId } from '../../protocol/types/ind
 const HEIGHTS_MAX = 256
 
 /**
- * A certificate exists as soon as a quorum has sent equal ACCEPTs, even if no replica has assembled it. From then on no
- * other block may become final at that height, even if every replica that knows of it loses power.
+ * Detects decisions from the ACCEPTs on the network. A block is decided as soon as a quorum has sent matching ACCEPTs,
+ * even if no replica has assembled the certificate. No other block may then become final at that height, even if every
+ * replica that knows of it loses power.
  */
 export class Ballots {
   readonly #voters = new Map<string, { readonly height: Height; readonly replicas: Set<ReplicaId> }>()
   #newest: Height = 0
 
   /**
-   * Adds an ACCEPT with a valid signature.
-   * @returns the header that it decides
+   * Records an ACCEPT whose signature is valid.
+   * @returns the header hash, if this vote completes a quorum
    */
   note(
     sender: ReplicaId,
@@ -33,7 +34,7 @@ export class Ballots {
   #forget(newest: Height): void {
     if (newest <= this.#newest) return
     this.#newest = newest
-    // An adversary can name any height, so heights far above are removed too.
+    // Only prune once the map has grown large.
     if (this.#voters.size < 4 * HEIGHTS_MAX) return
     for (const [place, { height }] of this.#voters) {
       if (height < newest - HEIGHTS_MAX) this.#voters.delete(place)

@@ -2,12 +2,12 @@ import { formatCodeFile } from '../../contracts/code/code-file.js'
 
 /** The names of the deployed contracts, which all run the same script. */
 export const DEPLOYED: readonly string[] = ['purses', 'wallets']
-/** What both purses hold together at every height. */
+/** The invariant: the two purses add up to this at every height. */
 export const TOTAL = 1_000
 
 /**
- * `move` takes from one purse and gives to the other, and `spill` runs out of fuel in between. The amount would change if
- * the variable `calls` survived a call.
+ * Returns the contract's source. `move` transfers from one purse to the other, and `spill` runs out of fuel halfway
+ * through. The total would also break if the variable `calls` persisted between calls.
  */
 const scriptOf = (version: number): string => `
   let calls = 0

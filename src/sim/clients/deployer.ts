@@ -35,7 +35,7 @@ export class Deployer {
     this.#workload = workload
   }
 
-  /** Keeps them busy until an instant. */
+  /** Generates activity until `untilMs`. */
   run(untilMs: SimMs): void {
     const { scheduler } = this.#world
     if (scheduler.nowMs >= untilMs) return

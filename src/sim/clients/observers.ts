@@ -8,7 +8,7 @@ import { EPOCH_MS } from '../process.js'
 import type { World } from '../world.js'
 import type { Workload } from './workload.js'
 
-/** Time for the votes on all observers, and for the receipts of one step, ms. */
+/** Timeouts for admitting all observers, and for the receipts of each step, in ms. */
 const ADMISSION_MS_MAX = 1_800_000
 const STEP_MS = 50_000
 

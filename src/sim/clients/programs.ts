@@ -8,7 +8,10 @@ import { TransactionMaker } from '../transactions.js'
 import type { World } from '../world.js'
 
 const PAUSE_MS_SPREAD = 2_000
-/** More than the lane of such a history takes at once, so that calls must wait. */
+/**
+ * The maximum number of calls in a burst. It exceeds what a lane accepts at once in these histories, so that calls have
+ * to queue.
+ */
 const BURST_MAX = 16
 const VALID_FOR_MS = 45_000
 const SIGNING_MS_SPREAD = 30
@@ -52,7 +55,7 @@ export class Programs {
     this.#maker = new TransactionMaker(world.crypto, world.genesis, random)
   }
 
-  /** Keeps them busy until an instant. */
+  /** Generates calls and reads until `untilMs`. */
   run(untilMs: SimMs): void {
     const { scheduler } = this.#world
     if (scheduler.nowMs >= untilMs) return
@@ -106,7 +109,10 @@ export class Programs {
     for (const it of this.#pending) if (it.decided !== undefined) it.decided = Math.min(it.decided, base)
   }
 
-  /** After a long calm, every voter that still runs must have answered its program. */
+  /**
+   * Checks that every running voter has answered all of its program's calls and reads. Call it after a long stable
+   * period.
+   */
   end(): void {
     for (const { machine, running, decided } of this.#pending) {
       if (machine.running !== running || running.replica.status().silent === 'following') continue

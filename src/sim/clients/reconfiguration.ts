@@ -18,7 +18,10 @@ const LOOK_MS = 2_000
 const PATIENCE_MS_MAX = 600_000
 const REPLICAS_MAX = 7
 const REPLICAS_MIN = 4
-/** Share of votes about proposal bounds, and a cost bound that the few transactions of a history reach. */
+/**
+ * The probability that a vote changes the proposal bounds. The cost bounds below are low enough for a history's few
+ * transactions to reach them.
+ */
 const BOUNDS_CHANCE = 0.3
 const COST_MIN = 2
 const COST_SPREAD = 8
@@ -43,7 +46,7 @@ export class Reconfiguration {
   readonly #world: World
   readonly #random: Random
   readonly #workload: Workload
-  /** Organizations with a replica, by the machine that runs it. */
+  /** Maps each organization that has a replica to the machine that runs it. */
   readonly #members = new Map<number, Machine>()
   readonly #pauseMs: SimMs | undefined
   #joiners = 0
@@ -89,7 +92,7 @@ export class Reconfiguration {
     else this.#later()
   }
 
-  /** Small bounds, or those of the genesis again (rule N1). */
+  /** Proposes either a small cost bound or the genesis value (rule N1). */
   #changeBounds(): void {
     const { proposalCostMax } = this.#world.genesis.parameters
     const costMax = this.#random.chance(0.3) ? proposalCostMax : COST_MIN + this.#random.below(COST_SPREAD)
@@ -106,7 +109,7 @@ export class Reconfiguration {
     const replica = { organization: organizationName(organization), consensusKey: keys.next(), addresses: [] }
     const change = { kind: 'add', ...replica, peerId: `joiner${this.#joiners}` }
     this.#propose(organization, [change], ({ proposal, replicas: [id = 0] }, untilMs) => {
-      // The receipt contains the number. A proposal without a receipt is ignored.
+      // The new replica's id comes from the receipt, so a proposal without a receipt is ignored.
       const machine = world.addMachine(id, organization, keys)
       world.note(machine.address, 'operator', `wants to join for org${organization}`)
       world.start(machine)
@@ -162,7 +165,7 @@ export class Reconfiguration {
     this.#later()
   }
 
-  /** It has enough votes and waits until the added replica has caught up (rule V4). */
+  /** Polls a proposal that has enough votes, but is waiting for the new replica to catch up (rule V4). */
   #awaitReady(proposal: number, untilMs: SimMs, onApproved: () => void): void {
     const { scheduler } = this.#world
     const statuses = this.#world.correct().flatMap(({ running }) => {
@@ -174,7 +177,7 @@ export class Reconfiguration {
     else scheduler.after(LOOK_MS, () => this.#awaitReady(proposal, untilMs, onApproved))
   }
 
-  /** Calls a method of governance repeatedly until there is a receipt. A refusal has no result. */
+  /** Calls a `governance` method until there is a receipt. `onResult` gets `undefined` if the call was refused. */
   #call(organization: number, method: string, args: object, untilMs: SimMs, onResult: (result: unknown) => void): void {
     const { scheduler } = this.#world
     if (this.#stopped) return

@@ -23,7 +23,7 @@ export interface Written {
 
 /** A program that uses one client of the SDK across a recovery, and checks what the client tells it. */
 export class SdkUser {
-  /** Transactions of which the client said that they were not executed, and never will be. */
+  /** Transactions that the client declared would never execute. */
   readonly denied: Digest[] = []
   readonly #world: World
   readonly #agreement: Agreement
@@ -61,7 +61,7 @@ export class SdkUser {
     })
   }
 
-  /** Has one call executed. Signs it again whenever the client says that this is safe. */
+  /** Submits a call until it executes, and signs it again whenever the client says that this is safe. */
   async write(): Promise<Written> {
     const { random, scheduler } = this.#world
     const args = { category: 'sim', subject: 'sdk', payload: '' }
@@ -74,8 +74,9 @@ export class SdkUser {
   }
 
   /**
-   * Checks the client after a recovery, with a receipt up to its base and those above it.
-   * @param published the statement, if the program gets it from the operators
+   * Checks the client's behaviour after a recovery. `kept` is a write at or below the recovery's base, and `left` are
+   * the writes that it abandoned.
+   * @param published the recovery statement, if the program receives it from the operators
    */
   async checkRecovery(kept: Written, left: readonly Written[], published?: ViewLink): Promise<void> {
     const client = this.#client
@@ -114,7 +115,7 @@ export class SdkUser {
         return receipt
       } catch (error) {
         if (!(error instanceof OutcomeUnknownError)) throw error
-        // Nobody can tell any more.
+        // The blocks have been pruned, so the outcome can no longer be determined.
         if (this.#isPruned(codeOf(error.cause))) return undefined
       }
     }

@@ -23,7 +23,7 @@ const VALID_FOR_MS_SPREAD = 30_000
 /** Validity of a transaction that only one replica receives, ms: longer than finality may take. */
 const SERVED_VALID_FOR_MS = 55_000
 
-/** Transactions that clients send on each side of a split, and the period after its start in which they do, ms. */
+/** How many transactions are sent on each side of a partition, and the period in ms over which they are spread. */
 const SIDE_TRANSACTIONS = 2
 const SIDE_SPREAD_MS = 600
 
@@ -68,7 +68,7 @@ export class Workload {
     this.#onAcknowledged = onAcknowledged
   }
 
-  /** Keeps clients busy until an instant. */
+  /** Generates client traffic until `untilMs`. */
   run(untilMs: SimMs): void {
     const { scheduler } = this.#world
     const pauseMs = this.#random.pick([1_000, 2_500, 6_000, 15_000])
@@ -119,7 +119,7 @@ export class Workload {
     for (let i = 0; i < amount; i++) this.#world.scheduler.after(i * pauseMs, () => this.submit())
   }
 
-  /** Some clients on each side of a split. */
+  /** Submits a few transactions on each side of a partition. */
   runAtSides(group: readonly Address[]): void {
     const others = this.#world.machines.map(({ address }) => address).filter((address) => !group.includes(address))
     for (const side of [group, others]) {

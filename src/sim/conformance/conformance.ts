@@ -26,7 +26,7 @@ export class Conformance {
     this.#world = world
   }
 
-  /** Returns the monitor for a machine that starts, unless it is Byzantine for good. */
+  /** Returns the monitor for a starting machine, or `undefined` if the machine is permanently Byzantine. */
   monitorOf(machine: Machine): Monitor | undefined {
     const world = this.#world
     if (machine.adversary !== undefined || machine.twin) return undefined

@@ -26,7 +26,7 @@ export class LogState {
   view: ViewId = 0
   regency: Regency = 0
   stop: Regency = 0
-  /** Present if the log ends with the mark of an orderly stop. */
+  /** Present if the log ends with a clean-shutdown record. */
   mark: Extract<WalRecord, { kind: 'mark' }> | undefined
   lost: { readonly bounds?: LostBounds } | undefined
   /** The ACCEPT records of each height, oldest first. */
@@ -84,7 +84,10 @@ export class LogState {
     return this.accepts.get(height)?.findLast((record) => record.header === header)
   }
 
-  /** Names something that an earlier state had and this one lacks. Records up to the ledger's tip may go. */
+  /**
+   * Describes something that an earlier state had and this one has lost, if any. Records up to the ledger's tip may be
+   * dropped.
+   */
   missing(earlier: LogState, tip: Height): string | undefined {
     if (earlier.view !== this.view) return earlier.view > this.view ? `view ${earlier.view}` : undefined
     if (this.regency < earlier.regency) return `regency ${earlier.regency}`

@@ -10,7 +10,7 @@ import { SpecNode } from './node.js'
 import type { Sent } from './sent.js'
 import { Steps } from './steps.js'
 
-/** A status with one of these is no answer (rule T2). */
+/** A status with one of these abstentions does not count as an answer (rule T2). */
 const NO_ANSWER: readonly (Abstention | undefined)[] = ['lost', 'following', 'twin']
 
 export interface MonitorModules {
@@ -19,25 +19,30 @@ export interface MonitorModules {
   readonly sent: Sent
   readonly codec: CodecContext
   readonly running: () => Running | undefined
-  /** Its disk may have lost what it had synced. */
+  /** Returns whether the machine's disk may have lost synced data. */
   readonly isFaulty: () => boolean
   readonly report: (problem: Problem) => void
   readonly count: (name: string) => void
 }
 
-/** Holds one machine to the specification in spec/: every step of its replica must be an action whose guards hold. */
+/**
+ * Checks one machine against the specification in spec/. Every step that its replica takes must be an action whose
+ * guards hold.
+ */
 export class Monitor {
   readonly #modules: MonitorModules
   readonly #logs = { logged: new LogState(), synced: new LogState() }
   /** Changes to the log that have not reached the disk, oldest first. */
   #unsynced: ((state: LogState) => void)[] = []
-  /** What the previous process had synced, until the next one has read its log and ledger. */
+  /**
+   * The log state that the previous process had synced. It is kept until the next process has read its log and ledger.
+   */
   #before: LogState | undefined
   #core: ReplicaCore | undefined
   #steps: Steps | undefined
   /** The messages that a core has decided to send, as opposed to copies that peers return. */
   readonly #own = new WeakSet<Message>()
-  /** The WRITEs that the last mark had to hold. */
+  /** The WRITEs that the last clean-shutdown record had to contain. */
   #markWrites: SpecNode['writes'] | undefined
 
   constructor(modules: MonitorModules) {
@@ -52,7 +57,7 @@ export class Monitor {
     this.#before = isIntact ? (this.#before ?? this.#logs.synced) : undefined
     if (!isIntact) this.#markWrites = undefined
     Object.assign(this.#logs, { logged: LogState.of(records), synced: LogState.of(records) })
-    // Whether or not the replica notices.
+    // Record the loss, whether or not the replica notices it.
     if (votesLost) this.#logs.logged.lost = {}
     this.#unsynced = []
     this.#core = undefined
@@ -80,7 +85,7 @@ export class Monitor {
     for (const effect of event.effects) this.#modules.report(this.#onEffect(effect))
   }
 
-  /** A message with this replica's signature has left it. */
+  /** Checks and records a message that this replica has sent. */
   sent(view: number, message: Message): void {
     if (view === this.#steps?.node.view.id) this.#modules.report(this.#steps.send(message))
     this.#modules.sent.note(this.#modules.self, view, message)
@@ -117,12 +122,13 @@ export class Monitor {
     const unsynced = this.#unsynced
     const covered = [...unsynced]
     await done
-    // Another sync may have covered some of them, and another process has another list.
+    // A different list means that the process has restarted. Otherwise, apply the changes that no other sync has
+    // applied yet.
     if (unsynced !== this.#unsynced) return
     while (unsynced[0] !== undefined && covered.includes(unsynced[0])) unsynced.shift()?.(this.#logs.synced)
   }
 
-  /** A process has started, adopted a snapshot or entered a view. */
+  /** Called when the replica creates a new core: at startup, after adopting a snapshot, or on entering a view. */
   #beginCore(core: ReplicaCore): void {
     const { context, ledger } = this.#modules.running() as Running
     const { view } = context.views.current
@@ -144,7 +150,7 @@ export class Monitor {
     if (regency > node.regency) this.#modules.report(this.#steps.install(regency))
   }
 
-  /** The actions `crash` and `restart from the mark`. */
+  /** Applies the specification's action `crash` or `restart from the mark`, depending on how the log ends. */
   #restored(node: SpecNode): SpecNode {
     const { logged } = this.#logs
     if (logged.view !== node.view.id) return node

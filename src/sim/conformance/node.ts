@@ -42,7 +42,7 @@ export class SpecNode {
   readonly syncs = new Map<Regency, Sync[]>()
   /** The lowest height and regency that each member has reported to this process. */
   readonly answers = new Map<ReplicaId, { readonly height: Height; readonly regency: Regency }>()
-  /** The specification's functions, as far as the guards of this node read them. */
+  /** Implementations of the specification's functions that the guards use. */
   readonly meanings: Readonly<Record<string, Meaning>>
 
   constructor(view: View, { self, window, logs, sent, viewAt }: NodeModules) {

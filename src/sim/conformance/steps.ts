@@ -56,8 +56,9 @@ export class Steps {
   }
 
   /**
-   * Evaluates the vote that a message from the leader invites, or the ACCEPT that may follow an executed block. If a single
-   * guard forbids it, `spec.blocked.GUARD` counts that: only in such a situation would a bug in that guard show.
+   * Measures guard coverage. It evaluates the WRITE that could follow a proposal, or the ACCEPT that could follow an
+   * execution. If exactly one guard forbids it, `spec.blocked.GUARD` is incremented, because only then would a bug in
+   * that guard be visible.
    */
   consider(kind: 'write' | 'accept', h: Height, v: Digest): void {
     const { node } = this
@@ -126,7 +127,10 @@ export class Steps {
     return this.#check(answer, { h, g })
   }
 
-  /** The action saves the regency and the WRITEs, so the record must have them. */
+  /**
+   * Checks a clean-shutdown record. The specification's action saves the regency and the WRITEs, so the record must
+   * contain them.
+   */
   #mark({ height: tip = 0, regency, writes }: Extract<WalRecord, { kind: 'mark' }>): Problem {
     for (const [height, write] of this.node.writes) {
       const isKept = writes.some((it) => it.height === height && it.digest === write.digest)
@@ -141,7 +145,7 @@ export class Steps {
     const { height: h, digest: v, regency } = message
     const last = node.writes.get(h)
     this.#queued.add(keyOf(message))
-    // A repetition is no new step.
+    // Repeating a WRITE is not a new step.
     if (last?.regency === regency && last.digest === v) return undefined
     const syncs = node.syncs.get(regency) ?? [NO_SYNC]
     const problems = syncs.map((sync) => this.#writeWith(h, v, sync))
@@ -188,7 +192,10 @@ export class Steps {
     }
   }
 
-  /** Follows the header down through the log. At the floor, a header hash stands for all the values up to it. */
+  /**
+   * Checks an outgoing ACCEPT by following its header chain down through the log. At the floor, the header hash
+   * represents all the values up to that height.
+   */
   #sendAccept(message: Accept): Problem {
     const { height: k, regency: r } = message
     const key = keyOf(message)
@@ -219,7 +226,11 @@ export class Steps {
       : `R1: a vote for regency ${regency} in regency ${this.node.regency}`
   }
 
-  /** @param heights those for which a guard may say something. For all others, its premise is false or a hash covers them. */
+  /**
+   * Evaluates an action's guards.
+   * @param heights the heights that the guards quantify over. At any other height, the premise is false or a hash
+   * covers it.
+   */
   #check(
     action: Action,
     parameters: Readonly<Record<string, Element>>,

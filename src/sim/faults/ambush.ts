@@ -4,10 +4,12 @@ import type { Scheduler } from '../scheduler.js'
 import type { Fault } from './fault.js'
 
 /**
- * Waits for the first WRITE or ACCEPT of a new instance or regency. At that moment only the target receives messages,
- * and shortly afterwards it is disconnected. It then holds a lock or a decision that no other replica knows of. Several
- * ambushes in sequence leave locks of several regencies, so the outcome of the next regency is not obvious. Known
- * defects of BFT-SMaRt began in such situations.
+ * A fault that waits for the first WRITE or ACCEPT of a new height or regency. From then on, only the target receives
+ * messages, and shortly afterwards it is disconnected. It is left holding a lock or a decision that no other replica
+ * knows about.
+ *
+ * Several ambushes in a row leave locks from different regencies, which makes the next leader change hard. Known bugs
+ * in BFT-SMaRt arose in such situations.
  */
 export class Ambush {
   readonly #network: SimNetwork

@@ -18,7 +18,7 @@ export class Congestion {
     for (const [address, line] of lines.entries()) world.network.bandwidth.limit(address, line)
   }
 
-  /** Throttles the targets, whose clients then upload large entries all at once. */
+  /** Throttles the targets, and makes their clients upload many large entries at once. */
   begin({ targets, parameters }: Fault): void {
     const { upMbit, downMbit, uploads = 0 } = parameters
     const args = { category: 'sim', subject: 'upload', payload: UPLOAD_PAYLOAD }

@@ -43,7 +43,7 @@ export const FAULT_KINDS = [
   'rot-log',
   'rot-ledger',
   'lost-disk',
-  /** An earlier copy returns. The replica counts as Byzantine until this is revealed (rule T1). */
+  /** The disk is restored from an earlier copy. The replica counts as Byzantine until this is detected (rule T1). */
   'old-disk',
 ] as const
 
@@ -56,7 +56,7 @@ export type FaultKind = (typeof FAULT_KINDS)[number] | 'split'
 /** Faults that a heal does not repair. Over a whole history they affect at most f replicas. */
 export const LASTING: readonly FaultKind[] = ['rot-log', 'rot-ledger', 'lost-disk', 'old-disk', 'jump']
 
-/** A fault between two instants of its round. */
+/** A fault that is active from `at` to `until` within its round. */
 export interface Fault {
   readonly kind: FaultKind
   /** ms since the start of the round. */
@@ -89,7 +89,7 @@ export interface LeftBehind {
   readonly receipts: number
   /** Another replica, which keeps these blocks; none if absent. */
   readonly overlooked?: Address
-  /** It meets the others while they begin the new view. */
+  /** Whether the overlooked replica reconnects while the others are starting the new view. */
   readonly returnsEarly: boolean
   /** The client gets the statement before any receipt of the new view. */
   readonly isPublished: boolean
