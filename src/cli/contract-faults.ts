@@ -1,7 +1,7 @@
 import { existsSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Digest } from '../protocol/types/index.js'
-import { chunksOf, entryOf, linesOf } from './log-file.js'
+import { chunksOf, entryOf, linesOf } from './files/log-file.js'
 import { say, sayError } from './output.js'
 
 /**

@@ -4,7 +4,7 @@ import { parseJson } from '../metrology/formats/containers/json-span.js'
 import { readGenesisFile, readTextFile } from '../node/files/whole-file.js'
 import type { Genesis } from '../protocol/types/index.js'
 import type { NetworkOptions } from './command.js'
-import { currentContext } from './contexts.js'
+import { currentContext } from './connect/contexts.js'
 import { usage } from './output.js'
 
 export interface Endpoint {

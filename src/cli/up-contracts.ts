@@ -11,7 +11,7 @@ import { readGenesisFile } from '../node/files/whole-file.js'
 import type { LocalCluster } from '../node/local-cluster.js'
 import { configuredRuntime, openConfiguredLedger } from '../node/storage/configured-ledger.js'
 import { say } from './output.js'
-import { submittingClient } from './submit-call.js'
+import { submittingClient } from './submit/submit-call.js'
 
 /** `etalon up` checks the modules before it changes its folder, because a replica would fail with the cause in its log. */
 

@@ -1,6 +1,6 @@
 import { afterEach, beforeAll, beforeEach, expect, it, vi } from 'vitest'
 import { endpointsOf, genesisOf } from '../../src/cli/network.js'
-import { submitterOf } from '../../src/cli/submitter.js'
+import { submitterOf } from '../../src/cli/submit/submitter.js'
 import { inProcess, lastJson, temporaryFolder } from './support.js'
 
 const at = temporaryFolder()

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { Row } from '../../src/apps/operations/replica-states.js'
-import { explain } from '../../src/cli/explanation.js'
+import { explain } from '../../src/cli/text/explanation.js'
 import type { View } from '../../src/protocol/types/index.js'
 import { networkView } from '../../src/replica/status/network-view.js'
 import type { AbstainingMember } from '../../src/replica/status/status-types.js'

@@ -1,6 +1,6 @@
 import { Registry } from 'prom-client'
 import { expect, it } from 'vitest'
-import { historyLines } from '../../src/cli/history-text.js'
+import { historyLines } from '../../src/cli/status/history-text.js'
 import { historyGauges } from '../../src/node/api/history-metrics.js'
 import type { ApiModules } from '../../src/node/api/modules.js'
 import { historyWarning } from '../../src/replica/history/history-watch.js'

@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { afterAll, beforeAll, expect, it, vi } from 'vitest'
 import { nativeSuite } from '../../src/base/crypto/native.js'
-import { readerOf } from '../../src/cli/submit-call.js'
+import { readerOf } from '../../src/cli/submit/submit-call.js'
 import { fleetBatchOf, fleetLeaf, fleetRecordFile, instrumentStateKey } from '../../src/client/index.js'
 import type { BareRecord } from '../../src/metrology/rules/pki/signed-record.js'
 import { START_MS, stationRecord } from '../contracts/pki-station.js'

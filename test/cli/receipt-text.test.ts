@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { summarize } from '../../src/apps/verify/receipt-summary.js'
-import { receiptText } from '../../src/cli/receipt-text.js'
+import { receiptText } from '../../src/cli/text/receipt-text.js'
 import type { ProvenReceipt } from '../../src/client/index.js'
 import type { ReplicaInfo } from '../../src/protocol/types/index.js'
 import { genesisOf } from '../contracts/support.js'

@@ -1,8 +1,8 @@
 import { writeFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { card, columns, wrap } from '../../src/cli/table.js'
-import { fieldsText, valueRows } from '../../src/cli/value-text.js'
-import { verdictRows } from '../../src/cli/verdict-text.js'
+import { fieldsText, valueRows } from '../../src/cli/text/value-text.js'
+import { verdictRows } from '../../src/cli/text/verdict-text.js'
 import { ocmfOf, testKey } from '../contracts/pki-support.js'
 import { inProcess, lastJson, temporaryFolder } from './support.js'
 

@@ -1,7 +1,7 @@
 import { Registry } from 'prom-client'
 import { expect, it } from 'vitest'
 import { DAY_MS } from '../../src/base/units.js'
-import { scrubLines } from '../../src/cli/scrub-text.js'
+import { scrubLines } from '../../src/cli/status/scrub-text.js'
 import { scrubGauges } from '../../src/node/api/scrub-metrics.js'
 import { CounterMap } from '../../src/node/monitoring/counters.js'
 import { Scrub } from '../../src/replica/maintenance/scrub.js'

@@ -20,11 +20,11 @@ import type { CodeRun, DebugOptions } from '../../contracts/debug/observer.js'
 import { INPUTS_LENGTH_MAX } from '../../contracts/measuring/v1-1/systems.js'
 import type { ProgramRun } from '../../node/attestation/program-process.js'
 import type { Computed } from '../../sealed/contracts/measuring/algorithms/algorithm.js'
-import { readJsonOrFile } from '../arguments.js'
-import { resultRows } from '../code-text.js'
 import { command } from '../command.js'
+import { readJsonOrFile } from '../options/arguments.js'
 import { CheckFailed, errorDocument, failUnless, printJson, printResult, say, sayError, usage } from '../output.js'
 import { card } from '../table.js'
+import { resultRows } from '../text/code-text.js'
 import { readRawBytes } from './measure/raw-data.js'
 
 export const run = command('run')

@@ -3,10 +3,10 @@ import { defined } from '../../base/defined.js'
 import { EtalonError } from '../../base/errors.js'
 import { readGenesisFile } from '../../node/files/whole-file.js'
 import { collect, command, group } from '../command.js'
-import { type Context, readContexts, writeContexts } from '../contexts.js'
+import { type Context, readContexts, writeContexts } from '../connect/contexts.js'
 import { urlsOf } from '../network.js'
 import { printResult, usage } from '../output.js'
-import { submitterOf } from '../submitter.js'
+import { submitterOf } from '../submit/submitter.js'
 import { columns } from '../table.js'
 
 const NAME = /^[a-z0-9][a-z0-9._-]{0,63}$/

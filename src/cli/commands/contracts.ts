@@ -14,12 +14,12 @@ import {
 import { readConfig } from '../../node/config/config.js'
 import { loadContracts } from '../../node/config/contract-modules.js'
 import type { ContractVersion } from '../../protocol/types/index.js'
-import { callersText } from '../code-text.js'
 import { collect, contacting, MODULE, type OptionsOf } from '../command.js'
 import { urlsOf } from '../network.js'
 import { printResult, usage } from '../output.js'
-import { argumentRows } from '../schema-text.js'
 import { columns, indent, wrap } from '../table.js'
+import { callersText } from '../text/code-text.js'
+import { argumentRows } from '../text/schema-text.js'
 
 const declared = contacting('contracts')
   .argument('[contract]', 'contract to describe in full')

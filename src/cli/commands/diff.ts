@@ -1,9 +1,9 @@
 import { type Difference, differenceAt, type Field, findFork, type Pair } from '../../apps/operations/diff.js'
 import { command } from '../command.js'
+import { askingAs } from '../connect/read-access.js'
 import { urlsOf } from '../network.js'
 import { failUnless, printResult, usage } from '../output.js'
-import { askingAs } from '../read-access.js'
-import { optionalReader } from '../submitter.js'
+import { optionalReader } from '../submit/submitter.js'
 import { card } from '../table.js'
 
 /** Finds the first height at which the blocks of two replicas differ. */

@@ -4,9 +4,9 @@ import type { ProvenBlockDocument } from '../../protocol/codec/proven-block.js'
 import { reading } from '../command.js'
 import { genesisOf, urlsOf } from '../network.js'
 import { printJson, printResult, say, wholeNumber } from '../output.js'
-import { onceStopped } from '../signals.js'
-import { optionalReader } from '../submitter.js'
-import { fieldsText } from '../value-text.js'
+import { onceStopped } from '../process/signals.js'
+import { optionalReader } from '../submit/submitter.js'
+import { fieldsText } from '../text/value-text.js'
 
 /** Prints the events of final blocks, one line each. */
 export const events = reading('events')

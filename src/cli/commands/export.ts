@@ -8,10 +8,10 @@ import { refuseFormat2 } from '../../protocol/codec/format-2.js'
 import type { Genesis, Height } from '../../protocol/types/index.js'
 import { lightOf } from '../check.js'
 import { checking, type OptionsOf, reading } from '../command.js'
+import { reportStaleExport } from '../files/stale-export.js'
 import { genesisOf, urlsOf } from '../network.js'
 import { printResult, say, usage, wholeNumber } from '../output.js'
-import { reportStaleExport } from '../stale-export.js'
-import { optionalReader } from '../submitter.js'
+import { optionalReader } from '../submit/submitter.js'
 import { card } from '../table.js'
 import { printExport } from './verify/block-export.js'
 
@@ -59,7 +59,7 @@ export const exportBlocks = declared
     if (format === undefined) refuseExisting(out, options.unproven)
     const write = async (source: BlockSource, genesis: Genesis): Promise<void> => {
       if (format === undefined) return await writeRange(source, { ...options, out })
-      const { exportTables } = await import('../export-tables.js')
+      const { exportTables } = await import('../files/export-tables.js')
       await exportTables(source, genesis, { ...options, out, format })
     }
     if (config === undefined && data === undefined) {
@@ -70,7 +70,7 @@ export const exportBlocks = declared
     }
     if (url !== undefined) throw usage('cannot export from both a replica and a data folder', 'Use only one of them.')
     // An export from a network needs no LevelDB.
-    const { dataFolderOf } = await import('../data-folder.js')
+    const { dataFolderOf } = await import('../files/data-folder.js')
     const { withStoredBlocks } = await import('../../apps/export/stored-blocks.js')
     const folder = await dataFolderOf(options)
     const { backupDamage } = await import('../../apps/operations/backup/manifest-check.js')

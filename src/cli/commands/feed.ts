@@ -7,13 +7,13 @@ import { registryOfFamilies } from '../../node/monitoring/metric-families.js'
 import { guardStandardStreams } from '../../node/monitoring/standard-streams.js'
 import { refuseFormat2 } from '../../protocol/codec/format-2.js'
 import { reading } from '../command.js'
-import { checkDatabase } from '../database-options.js'
-import { signerFailed } from '../external-signer.js'
-import { serveMetrics } from '../metrics-server.js'
 import { genesisOf, urlsOf } from '../network.js'
+import { checkDatabase } from '../options/database-options.js'
 import { EXIT, printJson, say, sayError, wholeNumber } from '../output.js'
-import { handleSignals } from '../signals.js'
-import { optionalReader } from '../submitter.js'
+import { serveMetrics } from '../process/metrics-server.js'
+import { handleSignals } from '../process/signals.js'
+import { signerFailed } from '../submit/external-signer.js'
+import { optionalReader } from '../submit/submitter.js'
 
 /** Time between two lines on the progress of a backfill, ms. */
 const REPORT_MS = 10_000

@@ -3,10 +3,10 @@ import { writeNewFile } from '../../node/files/new-file.js'
 import { compareFolder, type KeyComparison, refuseWrongKeys } from '../../node/keys/founding-keys.js'
 import type { Genesis } from '../../protocol/types/index.js'
 import { command } from '../command.js'
-import { genesisSummary, genesisText } from '../genesis-text.js'
+import { verificationPage } from '../files/verification-page.js'
 import { genesisOf } from '../network.js'
 import { printResult, say, usage } from '../output.js'
-import { verificationPage } from '../verification-page.js'
+import { genesisSummary, genesisText } from '../text/genesis-text.js'
 
 /** Shows the contents of a genesis file and its network id. Tells a founder whether it holds the founder's admin key. */
 export const genesis = command('genesis')

@@ -14,10 +14,10 @@ import {
 import { publicPartOfReplica } from '../../node/keys/replica-part.js'
 import { takeoverStatement } from '../../protocol/codec/key-statement.js'
 import { command, group, reading } from '../command.js'
-import { checkName } from '../names.js'
+import { checkName } from '../options/names.js'
 import { printResult, say } from '../output.js'
+import { votingKey, votingKeyText } from '../submit/voting-key.js'
 import { card } from '../table.js'
-import { votingKey, votingKeyText } from '../voting-key.js'
 import { addKey } from './keys-add.js'
 import { encrypt } from './keys-encrypt.js'
 

@@ -1,9 +1,9 @@
 import { timeText } from '../../base/time-text.js'
 import { command } from '../command.js'
-import { chunksOf, entryOf, linesOf } from '../log-file.js'
+import { chunksOf, entryOf, linesOf } from '../files/log-file.js'
 import { usage } from '../output.js'
 import { escaped } from '../table.js'
-import { fieldsText } from '../value-text.js'
+import { fieldsText } from '../text/value-text.js'
 
 /** Levels of the log, as pino numbers them. */
 const LEVELS = { debug: 20, info: 30, warn: 40, error: 50 } as const

@@ -1,12 +1,12 @@
 import { askFirst, queryWith } from '../../client/ask.js'
 import { withMinHeight } from '../../client/reads.js'
 import type { QueryResult } from '../../node/api/responses.js'
-import { readArguments, readHeight } from '../arguments.js'
 import { reading } from '../command.js'
+import { askingAs } from '../connect/read-access.js'
 import { urlsOf } from '../network.js'
+import { readArguments, readHeight } from '../options/arguments.js'
 import { printResult, say } from '../output.js'
-import { askingAs } from '../read-access.js'
-import { readerOf } from '../submit-call.js'
+import { readerOf } from '../submit/submit-call.js'
 
 /** Sends a query to the first replica that answers, or to all. */
 export const query = reading('query')

@@ -1,9 +1,9 @@
 import type { EtalonClient } from '../../client/index.js'
 import { writeNewFile } from '../../node/files/new-file.js'
-import { readHeight } from '../arguments.js'
 import { reading } from '../command.js'
+import { readHeight } from '../options/arguments.js'
 import { printResult, say, usage } from '../output.js'
-import { readerOf } from '../submit-call.js'
+import { readerOf } from '../submit/submit-call.js'
 
 /** Reads a key of the state and verifies the proof of its presence or absence. */
 export const state = reading('state')

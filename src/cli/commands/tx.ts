@@ -1,11 +1,11 @@
 import { timeText } from '../../base/time-text.js'
 import { refuseExisting } from '../../node/files/new-file.js'
-import { readArguments } from '../arguments.js'
 import { group, reading, submitting } from '../command.js'
+import { readArguments } from '../options/arguments.js'
 import { CheckFailed, printResult, readDuration, say, usage } from '../output.js'
-import { forget, outcomeOf, pendingTransaction } from '../pending-transactions.js'
-import { printReceipt, readerOf, submitCall } from '../submit-call.js'
-import { contentReader } from '../submitter.js'
+import { forget, outcomeOf, pendingTransaction } from '../submit/pending-transactions.js'
+import { printReceipt, readerOf, submitCall } from '../submit/submit-call.js'
+import { contentReader } from '../submit/submitter.js'
 
 /** Submits a transaction, waits until it is final, and verifies the receipt against the genesis. */
 export const submit = submitting('submit')

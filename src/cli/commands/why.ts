@@ -1,9 +1,9 @@
 import { statusOf } from '../../apps/operations/replica-states.js'
 import { contacting } from '../command.js'
-import { explain } from '../explanation.js'
 import { endpointsOf } from '../network.js'
 import { failUnless, printResult } from '../output.js'
 import { wrap } from '../table.js'
+import { explain } from '../text/explanation.js'
 
 /** Explains in sentences whether blocks become final, who does not vote and why, and what to do. */
 export const why = contacting('why').action(async (options) => {

@@ -9,8 +9,8 @@ import {
   TABLE_LINES_MAX,
 } from '../../../src/apps/readers/table/records.js'
 import { parseTable } from '../../../src/apps/readers/table/table.js'
-import { readBillPeriod } from '../../../src/cli/bill-period.js'
-import { readTime } from '../../../src/cli/times.js'
+import { readBillPeriod } from '../../../src/cli/options/bill-period.js'
+import { readTime } from '../../../src/cli/options/times.js'
 import { temporaryFolder } from '../../cli/support.js'
 
 const at = temporaryFolder()

@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process'
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
-import { pendingTransaction, submitOnce } from '../../../src/cli/pending-transactions.js'
+import { pendingTransaction, submitOnce } from '../../../src/cli/submit/pending-transactions.js'
 import {
   type EncodedTransaction,
   type EtalonClient,

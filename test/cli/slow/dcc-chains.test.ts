@@ -6,7 +6,7 @@ import { afterAll, beforeEach, describe, expect, it, vi } from 'vitest'
 import type { TrustReport } from '../../../src/apps/verify/x509/report.js'
 import { judgeTrust, readRevocationLists } from '../../../src/apps/verify/x509/trust.js'
 import { Random } from '../../../src/base/random.js'
-import { signatureRows } from '../../../src/cli/signature-text.js'
+import { signatureRows } from '../../../src/cli/text/signature-text.js'
 import { type Case, CHAIN_CASES, LIST_CASES, type Verdict } from '../../support/chain-cases.js'
 import {
   AT_MS,

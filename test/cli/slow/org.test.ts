@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { RELEASE } from '../../../src/base/release.js'
-import { ConfirmingClient } from '../../../src/cli/confirming-client.js'
+import { ConfirmingClient } from '../../../src/cli/connect/confirming-client.js'
 import { CODE_HASHES } from '../../../src/contracts/code-hashes.js'
 // The compiled program. `npm test` compiles before it tests.
 import { NodeCluster } from '../../support/node-cluster.js'

@@ -9,7 +9,7 @@ import { makeMeter, proposal, signText } from '../../../dist/src/apps/demo/meter
 import { adminIdentity } from '../../../dist/src/apps/demo/world.js'
 import { toBase64 } from '../../../dist/src/base/bytes.js'
 import { nativeSuite } from '../../../dist/src/base/crypto/native.js'
-import { verificationPage } from '../../../dist/src/cli/verification-page.js'
+import { verificationPage } from '../../../dist/src/cli/files/verification-page.js'
 import {
   batchOf,
   EtalonClient,

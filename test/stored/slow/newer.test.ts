@@ -7,7 +7,7 @@ import { crc32 } from 'node:zlib'
 import { afterAll, afterEach, describe, expect, it, vi } from 'vitest'
 import { nobleSuite } from '../../../src/base/crypto/index.js'
 import { FILE_FORMATS, newerFormat } from '../../../src/base/file-formats.js'
-import { pendingTransaction } from '../../../src/cli/pending-transactions.js'
+import { pendingTransaction } from '../../../src/cli/submit/pending-transactions.js'
 import {
   LightClient,
   openEnvelope,

@@ -7,7 +7,7 @@ import { EtalonError } from '../../../base/errors.js'
 import type { EtalonClient, Submitted } from '../../../client/index.js'
 import { group, submittingAs } from '../../command.js'
 import { printResult, readDuration, readInteger, say, usage } from '../../output.js'
-import { submittingClient } from '../../submit-call.js'
+import { submittingClient } from '../../submit/submit-call.js'
 import { card } from '../../table.js'
 import { run } from './run.js'
 

@@ -7,7 +7,7 @@ import type { EtalonClient } from '../../../client/index.js'
 import type { StationListing } from '../../../contracts/index.js'
 import { collect, submittingAs } from '../../command.js'
 import { printResult, say } from '../../output.js'
-import { readerOf, submittingClient } from '../../submit-call.js'
+import { readerOf, submittingClient } from '../../submit/submit-call.js'
 import { card } from '../../table.js'
 
 export const importRegister = submittingAs('import')

@@ -17,10 +17,10 @@ import type { QueryResult } from '../../../client/typed.js'
 import type { JudgedStation } from '../../../contracts/index.js'
 import type { Entries } from '../../../node/api/responses.js'
 import { type OptionsOf, reading } from '../../command.js'
+import { askingAs } from '../../connect/read-access.js'
 import { urlsOf } from '../../network.js'
 import { printResult, readInteger, say, usage } from '../../output.js'
-import { askingAs } from '../../read-access.js'
-import { readerOf } from '../../submit-call.js'
+import { readerOf } from '../../submit/submit-call.js'
 import { columns, escaped } from '../../table.js'
 
 /** Maximum number of entries in a ranking. */

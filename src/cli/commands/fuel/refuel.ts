@@ -17,8 +17,8 @@ import { refuseExisting } from '../../../node/files/new-file.js'
 import { readSecretFile, writeSecretFile } from '../../../node/keys/keystore.js'
 import { submitting } from '../../command.js'
 import { readInteger, say } from '../../output.js'
-import { readerOf, submitCall } from '../../submit-call.js'
-import { memberIdentity } from '../../submitter.js'
+import { readerOf, submitCall } from '../../submit/submit-call.js'
+import { memberIdentity } from '../../submit/submitter.js'
 
 const OPENING_FORMAT = 'etalon-fuel-opening-1'
 

@@ -13,7 +13,7 @@ import { counted } from '../../../apps/verify/fuel/report.js'
 import { deviationText, listingText } from '../../../apps/verify/fuel/station-report.js'
 import { reading, submittingAs } from '../../command.js'
 import { CheckFailed, failUnless, printResult, say } from '../../output.js'
-import { readerOf, submittingClient } from '../../submit-call.js'
+import { readerOf, submittingClient } from '../../submit/submit-call.js'
 import { columns, escaped, indent, wrap } from '../../table.js'
 import { STATEMENTS, withStatementOptions } from './survey.js'
 

@@ -4,7 +4,7 @@ import type { MethodResult } from '../../../client/typed.js'
 import { REPORTED_RESULTS_MAX } from '../../../contracts/fuel/v1-1/report.js'
 import { submitting } from '../../command.js'
 import { usage } from '../../output.js'
-import { submitCall } from '../../submit-call.js'
+import { submitCall } from '../../submit/submit-call.js'
 
 /** Commands that change the evidence on listed stations. */
 

@@ -6,10 +6,10 @@ import { type DispenserRecord, FINDINGS_SIZE, findingGroups } from '../../../con
 import { stationEvidence } from '../../../contracts/fuel/v1-1/records.js'
 import { writeNewFile } from '../../../node/files/new-file.js'
 import { reading } from '../../command.js'
-import { fuelText } from '../../fuel-text.js'
 import { printResult, say } from '../../output.js'
-import { readerOf } from '../../submit-call.js'
+import { readerOf } from '../../submit/submit-call.js'
 import { card } from '../../table.js'
+import { fuelText } from '../../text/fuel-text.js'
 
 export const verdict = reading('verdict')
   .description('show the verdict on a listed station or a dispenser, and its evidence')

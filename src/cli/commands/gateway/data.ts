@@ -1,7 +1,7 @@
 import { isDatabase } from '../../../apps/gateway/store/open-store.js'
 import type { Address } from '../../../apps/gateway/store/postgres/database.js'
 import { backupDamage } from '../../../apps/operations/backup/manifest-check.js'
-import { checkDatabase } from '../../database-options.js'
+import { checkDatabase } from '../../options/database-options.js'
 import { say, usage } from '../../output.js'
 
 /** The options that say where the archive of a gateway is. */

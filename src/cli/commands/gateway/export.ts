@@ -4,9 +4,9 @@ import { join } from 'node:path'
 import { writeReadings } from '../../../apps/export/readings.js'
 import { SERIES_TIME_MS_MAX } from '../../../client/series/file.js'
 import { command } from '../../command.js'
+import { readPeriod } from '../../options/times.js'
 import { printResult, say } from '../../output.js'
-import { onceStopped } from '../../signals.js'
-import { readPeriod } from '../../times.js'
+import { onceStopped } from '../../process/signals.js'
 import { addressOf, SCHEMA_OPTION, warnOfDamagedBackup } from './data.js'
 
 /** Adds the records of a gateway's batches to the table `readings`. */

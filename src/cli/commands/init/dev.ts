@@ -3,9 +3,9 @@ import { createDevelopmentNetwork } from '../../../node/config/network-files.js'
 import { readTextFile } from '../../../node/files/whole-file.js'
 import { parseGenesis } from '../../../protocol/codec/genesis.js'
 import { command } from '../../command.js'
-import { genesisSummary } from '../../genesis-text.js'
 import { printResult, readInteger, usage } from '../../output.js'
 import { columns, indent } from '../../table.js'
+import { genesisSummary } from '../../text/genesis-text.js'
 
 /** Most replicas of a network for development. */
 const REPLICAS_MAX = 31

@@ -8,9 +8,9 @@ import { refuseExisting, writeNewFile } from '../../../node/files/new-file.js'
 import { DEFAULT_PARAMETERS } from '../../../protocol/codec/genesis.js'
 import type { Genesis } from '../../../protocol/types/index.js'
 import { collect, command, MODULE, type OptionsOf } from '../../command.js'
-import { genesisSummary, genesisText } from '../../genesis-text.js'
-import { checkName } from '../../names.js'
+import { checkName } from '../../options/names.js'
 import { printResult, say, usage, wholeNumber } from '../../output.js'
+import { genesisSummary, genesisText } from '../../text/genesis-text.js'
 
 const declared = command('genesis')
   .description("found a network, step 2: create the genesis file from the founders' public files")

@@ -1,7 +1,7 @@
 import { API_ADDRESS, FORWARD_URLS_MAX } from '../../../node/config/config.js'
 import { createObserver } from '../../../node/config/observer-files.js'
 import { command } from '../../command.js'
-import { checkName } from '../../names.js'
+import { checkName } from '../../options/names.js'
 import { printResult, say, usage } from '../../output.js'
 import { columns, indent } from '../../table.js'
 import { readApi } from './organization.js'

@@ -3,7 +3,7 @@ import { createOrganization, type FounderFiles, type Settings } from '../../../a
 import { webSocketAddress } from '../../../net/peer-address.js'
 import { ROLES, type Role } from '../../../protocol/types/index.js'
 import { collect, command, type OptionsOf } from '../../command.js'
-import { checkName, readRoles } from '../../names.js'
+import { checkName, readRoles } from '../../options/names.js'
 import { printResult, readInteger, say, usage } from '../../output.js'
 import { columns, indent } from '../../table.js'
 

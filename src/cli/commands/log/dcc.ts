@@ -8,13 +8,13 @@ import { trustStoreOf } from '../../../apps/verify/x509/trust.js'
 import { EtalonError } from '../../../base/errors.js'
 import type { DccRecord, DccSignatureState } from '../../../contracts/index.js'
 import { FILE_BYTES_MAX, readBinaryFile } from '../../../node/files/whole-file.js'
-import { readCertificateBytes, readTrustFiles } from '../../certificate-files.js'
 import { collect, group, reading, submitting } from '../../command.js'
+import { readCertificateBytes, readTrustFiles } from '../../files/certificate-files.js'
+import { PART } from '../../files/wrapped-file.js'
 import { failUnless, printResult, say } from '../../output.js'
-import { certificateRows, signatureRows } from '../../signature-text.js'
-import { readerOf, submitCall } from '../../submit-call.js'
+import { readerOf, submitCall } from '../../submit/submit-call.js'
 import { card } from '../../table.js'
-import { PART } from '../../wrapped-file.js'
+import { certificateRows, signatureRows } from '../../text/signature-text.js'
 
 /** State in the record for each finding on the signature. */
 const SIGNATURE_STATES = {

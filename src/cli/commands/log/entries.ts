@@ -13,13 +13,13 @@ import type { QuantityText } from '../../../metrology/formats/frozen/quantity.js
 import { quantityText } from '../../../metrology/formats/quantity-text.js'
 import { refuseExisting, writeNewFile } from '../../../node/files/new-file.js'
 import { hashOfFile, readTextFile } from '../../../node/files/whole-file.js'
-import { readArguments } from '../../arguments.js'
 import { lightOf } from '../../check.js'
 import { checking, collect, type OptionsOf, reading, submitting } from '../../command.js'
+import { readArguments } from '../../options/arguments.js'
+import { readPeriod } from '../../options/times.js'
 import { LISTED_MAX, printResult, readInteger, say, usage } from '../../output.js'
-import { readerOf, submitCall } from '../../submit-call.js'
+import { readerOf, submitCall } from '../../submit/submit-call.js'
 import { columns } from '../../table.js'
-import { readPeriod } from '../../times.js'
 
 export const append = submitting('append')
   .description('append an entry to the log')

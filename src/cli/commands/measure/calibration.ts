@@ -10,10 +10,10 @@ import {
   deviceParametersOf,
 } from '../../../contracts/measuring/v1-3/records.js'
 import { DeviceParameters, declarationProblem } from '../../../contracts/measuring/v1-3/software.js'
-import { readJsonOrFile } from '../../arguments.js'
 import { submitting } from '../../command.js'
+import { readJsonOrFile } from '../../options/arguments.js'
 import { usage } from '../../output.js'
-import { readerOf, submitCall } from '../../submit-call.js'
+import { readerOf, submitCall } from '../../submit/submit-call.js'
 
 /** Device parameters, whose values differ between the instruments of one type. */
 

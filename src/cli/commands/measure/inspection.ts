@@ -3,9 +3,9 @@ import { measuringKeys, type SystemRecord } from '../../../contracts/measuring/r
 import { type CalibrationRecord, deviceValuesKey } from '../../../contracts/measuring/v1-3/records.js'
 import { reading } from '../../command.js'
 import { LISTED_MAX, printResult, readInteger, say } from '../../output.js'
-import { deviceValuesRows, provenanceRows } from '../../receipt-text.js'
-import { readerOf } from '../../submit-call.js'
+import { readerOf } from '../../submit/submit-call.js'
 import { columns } from '../../table.js'
+import { deviceValuesRows, provenanceRows } from '../../text/receipt-text.js'
 import { type Calibrated, changesText } from './calibration.js'
 
 /** The commands with which an inspector examines a system. */

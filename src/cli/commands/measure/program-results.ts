@@ -19,7 +19,7 @@ import { refuseExisting } from '../../../node/files/new-file.js'
 import type { Digest, Height } from '../../../protocol/types/index.js'
 import type { SubmitOptions } from '../../command.js'
 import { say, usage } from '../../output.js'
-import { journallingSubmitter, printReceipt } from '../../submit-call.js'
+import { journallingSubmitter, printReceipt } from '../../submit/submit-call.js'
 
 /** What `measure run` does for a program. */
 

@@ -20,13 +20,13 @@ import type { DeviceValues, ProfiledRecord } from '../../../contracts/measuring/
 import { refuseExisting } from '../../../node/files/new-file.js'
 import { hashOfFile, readBinaryFile } from '../../../node/files/whole-file.js'
 import type { Computed } from '../../../sealed/contracts/measuring/algorithms/algorithm.js'
-import { readJsonOrFile } from '../../arguments.js'
-import { resultRows } from '../../code-text.js'
 import type { SubmitOptions } from '../../command.js'
+import { readJsonOrFile } from '../../options/arguments.js'
 import { say, usage } from '../../output.js'
-import { deviceValuesRows } from '../../receipt-text.js'
-import { printReceipt, readerOf, submitCall, submittingClient } from '../../submit-call.js'
+import { printReceipt, readerOf, submitCall, submittingClient } from '../../submit/submit-call.js'
 import { card } from '../../table.js'
+import { resultRows } from '../../text/code-text.js'
+import { deviceValuesRows } from '../../text/receipt-text.js'
 import { type DeviceOptions, demandMeasuring, readDeviceOptions } from './calibration.js'
 
 /** What `measure propose` and `measure approve` do for a program. */

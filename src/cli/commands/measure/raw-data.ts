@@ -10,9 +10,9 @@ import { decimalOf, formatDecimal } from '../../../metrology/formats/frozen/deci
 import { RAW_DATA_BYTES_MAX } from '../../../metrology/rules/attestation.js'
 import { writeNewFile } from '../../../node/files/new-file.js'
 import { readBinaryFile } from '../../../node/files/whole-file.js'
-import { parseArguments } from '../../arguments.js'
 import { addingOptions, checking, type NetworkOptions } from '../../command.js'
 import { genesisOf } from '../../network.js'
+import { parseArguments } from '../../options/arguments.js'
 import { printResult, say, usage } from '../../output.js'
 import { card } from '../../table.js'
 

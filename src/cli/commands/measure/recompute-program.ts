@@ -23,10 +23,10 @@ import { saltedInputHash } from '../../../metrology/rules/attestation.js'
 import { profileProblem } from '../../../node/attestation/profile.js'
 import type { ProgramRun } from '../../../node/attestation/program-process.js'
 import { readTextFile } from '../../../node/files/whole-file.js'
-import { parseArguments } from '../../arguments.js'
 import type { NetworkOptions } from '../../command.js'
+import { parseArguments } from '../../options/arguments.js'
 import { say, usage } from '../../output.js'
-import { readerOf } from '../../submit-call.js'
+import { readerOf } from '../../submit/submit-call.js'
 import { readRawBytes } from './raw-data.js'
 
 /** What `measure reevaluate` does for a program. */

@@ -1,7 +1,7 @@
 import { defined } from '../../../base/defined.js'
+import { optionalTime, readTime } from '../../options/times.js'
 import { usage } from '../../output.js'
-import { submitCall } from '../../submit-call.js'
-import { optionalTime, readTime } from '../../times.js'
+import { submitCall } from '../../submit/submit-call.js'
 import { demanded, forOneOrList, NEEDED, oneOrList } from './import.js'
 import { keyNumber, REASON } from './options.js'
 

@@ -1,6 +1,6 @@
 import { reading } from '../../command.js'
 import { printResult, readInteger, say } from '../../output.js'
-import { readerOf } from '../../submit-call.js'
+import { readerOf } from '../../submit/submit-call.js'
 import { columns } from '../../table.js'
 
 /** Largest value of `--limit`: one page of the query. */

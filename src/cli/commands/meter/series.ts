@@ -5,11 +5,11 @@ import { timeText } from '../../../base/time-text.js'
 import type { LightClient } from '../../../client/index.js'
 import { parseSeries } from '../../../client/series/file.js'
 import { refuseExisting, writeNewFile } from '../../../node/files/new-file.js'
-import { readBillPeriod } from '../../bill-period.js'
 import { lightOf } from '../../check.js'
 import { checking, collect, type OptionsOf } from '../../command.js'
+import { readBillPeriod } from '../../options/bill-period.js'
 import { printResult, readInteger, say } from '../../output.js'
-import { readToken } from '../../submitter.js'
+import { readToken } from '../../submit/submitter.js'
 import { printSeries } from '../verify/series.js'
 
 const declared = checking('series')

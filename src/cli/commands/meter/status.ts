@@ -15,10 +15,10 @@ import { readTextFile } from '../../../node/files/whole-file.js'
 import { genesisHashOption } from '../../../node/storage/genesis-block.js'
 import { checking, type OptionsOf, reading } from '../../command.js'
 import { genesisOf } from '../../network.js'
+import { readTime } from '../../options/times.js'
 import { CheckFailed, failUnless, printResult, say, wholeNumber } from '../../output.js'
-import { readerOf } from '../../submit-call.js'
+import { readerOf } from '../../submit/submit-call.js'
 import { card, columns, indent } from '../../table.js'
-import { readTime } from '../../times.js'
 import { INSTRUMENT, keyNumber, NUMBER } from './options.js'
 
 /** Commands that read the record of an instrument with proof and judge it here. */

@@ -14,7 +14,7 @@ import { dialersOf } from '../../../client/failover.js'
 import { Sender } from '../../../client/sender.js'
 import { refuseExisting } from '../../../node/files/new-file.js'
 import { CheckFailed, EXIT, printResult, readDuration, say, sayError, usage, WaitText } from '../../output.js'
-import { readerOf, submittingClient } from '../../submit-call.js'
+import { readerOf, submittingClient } from '../../submit/submit-call.js'
 import type { ListOptions } from './list-options.js'
 import { grouped, ShownTally } from './shown-tally.js'
 

@@ -12,7 +12,7 @@ import { FILE_BYTES_MAX, readBinaryFile } from '../../../node/files/whole-file.j
 import { command } from '../../command.js'
 import { failUnless, printResult, usage } from '../../output.js'
 import { card } from '../../table.js'
-import { verdictRows } from '../../verdict-text.js'
+import { verdictRows } from '../../text/verdict-text.js'
 
 /** Verification by a public key alone. It needs neither a network nor a genesis file. */
 

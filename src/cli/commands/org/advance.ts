@@ -2,7 +2,7 @@ import { advance as makeBlocks, refuseStop } from '../../../apps/operations/adva
 import { missingWarnings, reportedReleases } from '../../../apps/operations/versions.js'
 import { submittingAs } from '../../command.js'
 import { printResult, readInteger, say, WaitText } from '../../output.js'
-import { submittingClient } from '../../submit-call.js'
+import { submittingClient } from '../../submit/submit-call.js'
 
 export const advance = submittingAs('advance')
   .description('produce blocks up to a height, to reach an approved switch; signed by an admin')

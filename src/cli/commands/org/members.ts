@@ -2,8 +2,8 @@ import { readMemberPart } from '../../../apps/operations/founding/public-part.js
 import type { Member } from '../../../protocol/types/index.js'
 import { type SubmitOptions, submitting } from '../../command.js'
 import { usage } from '../../output.js'
-import { submitCall } from '../../submit-call.js'
-import { submitterOf } from '../../submitter.js'
+import { submitCall } from '../../submit/submit-call.js'
+import { submitterOf } from '../../submit/submitter.js'
 import { checkNewKey } from './new-key-check.js'
 
 /** Commands for the members of the organization of the signer. */

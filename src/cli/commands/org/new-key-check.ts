@@ -6,8 +6,8 @@ import { parseSecret } from '../../../node/keys/keystore.js'
 import type { SubmitOptions } from '../../command.js'
 import { mayContinue } from '../../confirm.js'
 import { CheckFailed, say } from '../../output.js'
-import { readerOf } from '../../submit-call.js'
-import { submitterOf } from '../../submitter.js'
+import { readerOf } from '../../submit/submit-call.js'
+import { submitterOf } from '../../submit/submitter.js'
 
 interface RotateOptions extends SubmitOptions {
   readonly public: string

@@ -26,13 +26,13 @@ import { keyProblem } from '../../../contracts/identity/keys.js'
 import { refuseExisting } from '../../../node/files/new-file.js'
 import type { ProposalBounds } from '../../../protocol/types/index.js'
 import { PROPOSAL_BOUND_RANGES } from '../../../protocol/types/proposal-bounds.js'
-import { readArguments } from '../../arguments.js'
 import { collect, group, type NetworkOptions, type OptionsOf, submitting } from '../../command.js'
-import { readRoles } from '../../names.js'
 import { urlsOf } from '../../network.js'
-import { changeText } from '../../org-change.js'
+import { readArguments } from '../../options/arguments.js'
+import { readRoles } from '../../options/names.js'
 import { readDuration, readInteger, say, usage } from '../../output.js'
-import { type OwnFields, readerOf, submitCall, submittingClient } from '../../submit-call.js'
+import { changeText } from '../../submit/org-change.js'
+import { type OwnFields, readerOf, submitCall, submittingClient } from '../../submit/submit-call.js'
 
 /** A command that proposes a change. */
 const proposing = (name: string) =>

@@ -6,9 +6,9 @@ import type { EtalonClient } from '../../../client/index.js'
 import type { AuditEntry } from '../../../contracts/engine/audit.js'
 import type { MemberRecord, OrganizationRecord } from '../../../contracts/identity/records.js'
 import { reading } from '../../command.js'
-import { rolesText } from '../../org-change.js'
 import { printResult, say, usage } from '../../output.js'
-import { readerOf } from '../../submit-call.js'
+import { rolesText } from '../../submit/org-change.js'
+import { readerOf } from '../../submit/submit-call.js'
 import { card, columns, indent } from '../../table.js'
 
 /** Commands that show organizations. The answers come from one replica, without proof. */

@@ -8,13 +8,13 @@ import { timeText } from '../../../base/time-text.js'
 import type { EtalonClient } from '../../../client/index.js'
 import type { Change, ProposalRecord } from '../../../contracts/governance/records.js'
 import { quorumOf } from '../../../protocol/types/quorum.js'
-import { codeCard, codeDocument, codeRows } from '../../code-text.js'
 import { reading, submitting } from '../../command.js'
 import { urlsOf } from '../../network.js'
-import { changeDetail, changeText, isKnownChange, PROPOSAL_MAX } from '../../org-change.js'
 import { printResult, readInteger, say, usage } from '../../output.js'
-import { readerOf, submitCall } from '../../submit-call.js'
+import { changeDetail, changeText, isKnownChange, PROPOSAL_MAX } from '../../submit/org-change.js'
+import { readerOf, submitCall } from '../../submit/submit-call.js'
 import { card } from '../../table.js'
+import { codeCard, codeDocument, codeRows } from '../../text/code-text.js'
 
 const readProposal = (text: string): number => readInteger('the proposal number', text, 0, PROPOSAL_MAX)
 

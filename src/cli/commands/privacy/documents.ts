@@ -5,11 +5,11 @@ import { discloseFields, sealDocument, verifyDisclosure } from '../../../client/
 import { type DocumentRecord, privacyKeys } from '../../../contracts/index.js'
 import { networkOf } from '../../../node/config/network-id.js'
 import { refuseExisting, writeNewFile, writeNewJson } from '../../../node/files/new-file.js'
-import { readArguments } from '../../arguments.js'
 import { checking, collect, reading, submitting } from '../../command.js'
 import { genesisOf } from '../../network.js'
+import { readArguments } from '../../options/arguments.js'
 import { failUnless, printResult, say, usage } from '../../output.js'
-import { readerOf, submitCall } from '../../submit-call.js'
+import { readerOf, submitCall } from '../../submit/submit-call.js'
 import { columns } from '../../table.js'
 
 export const recipient = submitting('recipient')

@@ -7,7 +7,7 @@ import { contributionStatement, encryptReading, paillierPublicPart } from '../..
 import { quantityText } from '../../../metrology/formats/quantity-text.js'
 import { command, reading, submitting } from '../../command.js'
 import { failUnless, printResult, readInteger, say } from '../../output.js'
-import { readerOf, submitCall } from '../../submit-call.js'
+import { readerOf, submitCall } from '../../submit/submit-call.js'
 import { columns, indent } from '../../table.js'
 
 export const keygen = command('keygen')

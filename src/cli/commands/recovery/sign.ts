@@ -9,7 +9,7 @@ import { refuseExisting, writeNewJson } from '../../../node/files/new-file.js'
 import { checking } from '../../command.js'
 import { genesisOf } from '../../network.js'
 import { failUnless, say } from '../../output.js'
-import { memberIdentity } from '../../submitter.js'
+import { memberIdentity } from '../../submit/submitter.js'
 import { printStatement } from './text.js'
 
 /** Step 3 by an administrator of each organization: adds a signature to a statement. */

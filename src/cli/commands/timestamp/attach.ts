@@ -4,9 +4,9 @@ import { judgeAge } from '../../../apps/verify/age/verdict.js'
 import { headersOf } from '../../../apps/verify/proven.js'
 import { readTextFile } from '../../../node/files/whole-file.js'
 import { checking } from '../../command.js'
+import { PART } from '../../files/wrapped-file.js'
 import { genesisOf } from '../../network.js'
 import { printResult, say, sayError } from '../../output.js'
-import { PART } from '../../wrapped-file.js'
 import { openEvidence } from '../verify/evidence-file.js'
 
 export const attach = checking('attach')

@@ -9,9 +9,8 @@ import { createLogger } from '../../../node/monitoring/logger.js'
 import { registryOfFamilies } from '../../../node/monitoring/metric-families.js'
 import { guardStandardStreams } from '../../../node/monitoring/standard-streams.js'
 import { refuseFormat2 } from '../../../protocol/codec/format-2.js'
-import { readTrustFiles } from '../../certificate-files.js'
 import { collect, command, reading } from '../../command.js'
-import { serveMetrics } from '../../metrics-server.js'
+import { readTrustFiles } from '../../files/certificate-files.js'
 import { genesisOf, urlsOf } from '../../network.js'
 import {
   EXIT,
@@ -24,8 +23,9 @@ import {
   sayError,
   usage,
 } from '../../output.js'
-import { handleSignals } from '../../signals.js'
-import { optionalReader } from '../../submitter.js'
+import { serveMetrics } from '../../process/metrics-server.js'
+import { handleSignals } from '../../process/signals.js'
+import { optionalReader } from '../../submit/submitter.js'
 import { card } from '../../table.js'
 
 const DATA = ['--data <dir>', 'folder for the headers and their time stamps'] as const

@@ -7,11 +7,11 @@ import { trustStoreOf } from '../../../apps/verify/x509/trust.js'
 import { nativeSuite } from '../../../base/crypto/native.js'
 import { unreadable } from '../../../node/files/bounded-file.js'
 import { FILE_BYTES_MAX, readBinaryFile } from '../../../node/files/whole-file.js'
-import { readTrustFiles } from '../../certificate-files.js'
 import type { Check } from '../../check.js'
+import { readTrustFiles } from '../../files/certificate-files.js'
 import { genesisOf } from '../../network.js'
+import { optionalTime } from '../../options/times.js'
 import { card } from '../../table.js'
-import { optionalTime } from '../../times.js'
 import type { VerifyOptions } from './options.js'
 
 /** Judges the time stamps of the headers that the verification of a file has accepted. */

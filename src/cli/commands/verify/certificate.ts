@@ -1,10 +1,10 @@
 import { verifyCertificate } from '../../../apps/verify/dcc/verdict.js'
 import type { CertificateVerdict } from '../../../apps/verify/interface.js'
 import { trustStoreOf } from '../../../apps/verify/x509/trust.js'
-import { readTrustFiles } from '../../certificate-files.js'
+import { readTrustFiles } from '../../files/certificate-files.js'
 import { failUnless, printResult } from '../../output.js'
-import { certificateRows, signatureRows } from '../../signature-text.js'
 import { card } from '../../table.js'
+import { certificateRows, signatureRows } from '../../text/signature-text.js'
 import type { Evidence } from './evidence-file.js'
 import type { VerifyOptions } from './options.js'
 

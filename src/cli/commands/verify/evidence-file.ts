@@ -6,8 +6,8 @@ import { type EvidenceKind, HEAD_BYTES, kindOf, kindOfHead } from '../../../apps
 import { exportTooLarge, SMART_METER_BYTES_MAX } from '../../../apps/verify/smart-meter/container.js'
 import { encodingOf, fileText } from '../../../base/file-text.js'
 import { FILE_BYTES_MAX, readBinaryFile } from '../../../node/files/whole-file.js'
-import { readCertificateBytes } from '../../certificate-files.js'
-import { readUnwrapped } from '../../wrapped-file.js'
+import { readCertificateBytes } from '../../files/certificate-files.js'
+import { readUnwrapped } from '../../files/wrapped-file.js'
 
 /** A file whose kind is known. An export of blocks may be larger than the memory, so it is read line by line later. */
 export type Evidence =

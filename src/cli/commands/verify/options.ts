@@ -1,6 +1,6 @@
 import { Option } from '@commander-js/extra-typings'
 import { checking, collect, type OptionsOf } from '../../command.js'
-import { PART } from '../../wrapped-file.js'
+import { PART } from '../../files/wrapped-file.js'
 
 export const declared = checking('verify')
   .argument(

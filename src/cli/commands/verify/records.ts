@@ -2,7 +2,7 @@ import { readInstrumentPublicKey } from '../../../apps/readers/instrument-key.js
 import { verifyRecords } from '../../../apps/verify/record-file.js'
 import type { GivenKey } from '../../../apps/verify/signatures.js'
 import { KEY_CURVES } from '../../../metrology/formats/frozen/public-key.js'
-import { readQuestion } from '../../bill-period.js'
+import { readQuestion } from '../../options/bill-period.js'
 import { failUnless, printResult, usage } from '../../output.js'
 import { textOf } from '../meter/verify-offline.js'
 import type { Evidence } from './evidence-file.js'

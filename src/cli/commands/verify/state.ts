@@ -8,10 +8,10 @@ import { timeText } from '../../../base/time-text.js'
 import { readStateFile } from '../../../client/index.js'
 import { writeNewFile } from '../../../node/files/new-file.js'
 import type { Check } from '../../check.js'
-import { fuelText } from '../../fuel-text.js'
 import { printResult, say, usage } from '../../output.js'
 import { escaped, indent } from '../../table.js'
-import { valueText } from '../../value-text.js'
+import { fuelText } from '../../text/fuel-text.js'
+import { valueText } from '../../text/value-text.js'
 import type { VerifyOptions } from './options.js'
 
 /** Prints a value of the state, or the verdict that it holds. @throws EtalonError if its proof is invalid */

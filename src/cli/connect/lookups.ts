@@ -1,0 +1,26 @@
+import dns from 'node:dns'
+import { isIP, setDefaultAutoSelectFamilyAttemptTimeout } from 'node:net'
+import { inForeground, names } from '../../net/names.js'
+import { LOOKUP_MS_MAX } from '../../net/system-lookup.js'
+
+/**
+ * Lets every socket of this process connect to a name as the SDK does, also those of libraries: to databases, brokers and
+ * time-stamping authorities. Only the program may do this, because the library does not own its process.
+ */
+export function isolateLookups(): void {
+  const { lookup, autoSelectFamilyAttemptTimeout } = names.socketOptions(LOOKUP_MS_MAX)
+  // The operator may have chosen another time.
+  if (!`${process.execArgv} ${process.env.NODE_OPTIONS}`.includes('autoselection-attempt-timeout'))
+    setDefaultAutoSelectFamilyAttemptTimeout(autoSelectFamilyAttemptTimeout)
+  const original = dns.lookup
+  const isolated = (...args: Parameters<typeof lookup>): void => {
+    const [name, options] = args
+    if (!name || isIP(name) !== 0 || typeof options !== 'object') {
+      Reflect.apply(original, dns, args)
+      return
+    }
+    void inForeground(names.find(name, LOOKUP_MS_MAX))
+    lookup(...args)
+  }
+  Object.assign(dns, { lookup: isolated })
+}

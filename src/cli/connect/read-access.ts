@@ -1,0 +1,44 @@
+import { nativeSuite } from '../../base/crypto/native.js'
+import { EtalonError } from '../../base/errors.js'
+import { type Ask, askReplica } from '../../client/ask.js'
+import { Requests } from '../../client/requests.js'
+import { lightOf } from '../check.js'
+import type { NetworkOptions } from '../command.js'
+import { urlsOf } from '../network.js'
+import { staleWarner } from '../output.js'
+import { optionalReader } from '../submit/submitter.js'
+
+/**
+ * Returns `askReplica` for the reader that the options name. Only a replica that demands it learns who reads, and only
+ * a signature needs the genesis.
+ * @throws EtalonError `cli/usage`, `keys/unreadable`, `keys/too-open`, `keys/invalid`
+ */
+export function askingAs(options: NetworkOptions, { identity, token } = optionalReader(options)): Ask {
+  const urls = urlsOf(options)
+  const onStale = staleWarner()
+  let signing: Requests | undefined
+  return async (url, path, init = {}) => {
+    try {
+      return await askReplica(url, path, init, onStale)
+    } catch (error) {
+      if (!(error instanceof EtalonError && error.code === 'api/unauthorized')) throw error
+      if (identity !== undefined && 'signer' in identity) {
+        signing ??= new Requests({ urls, identity, onStale }, lightOf(options), nativeSuite.sha256)
+        const answer = await signing.askOne(url, path, { ...init, mayBeLong: true }, (text): unknown =>
+          JSON.parse(text),
+        )
+        signing.reportStale([{ ...answer, url }])
+        if ('value' in answer) return answer.value
+        throw answer.error
+      }
+      // Any replica can demand a token, and could then use it.
+      if (token === undefined || url !== urls[0]) throw error
+      return await askReplica(
+        url,
+        path,
+        { ...init, headers: { ...init.headers, authorization: `Bearer ${token}` } },
+        onStale,
+      )
+    }
+  }
+}

@@ -1,0 +1,25 @@
+import { checkedFolder, type DataFolder } from '../../apps/operations/stopped-ledger.js'
+import { readStoredConfig } from '../../node/config/config.js'
+import type { NetworkOptions } from '../command.js'
+import { genesisOf } from '../network.js'
+import { usage } from '../output.js'
+
+export interface DataOptions extends NetworkOptions {
+  readonly config?: string
+  readonly data?: string
+}
+
+/** Finds the data folder and its genesis. @throws EtalonError `cli/usage`, and as `checkedFolder` */
+export async function dataFolderOf({ config, data, ...network }: DataOptions): Promise<DataFolder> {
+  if (config !== undefined && data === undefined) {
+    const read = readStoredConfig(config)
+    return await checkedFolder({
+      data: read.data,
+      genesis: read.genesisDocument,
+      modules: read.contracts ?? [],
+      isConfigured: true,
+    })
+  }
+  if (config === undefined && data !== undefined) return await checkedFolder({ data, genesis: genesisOf(network) })
+  throw usage('no ledger given', 'Use --config FILE, or --data DIR with --genesis FILE.')
+}

@@ -1,0 +1,64 @@
+import { existsSync } from 'node:fs'
+import { formatOf } from '../../apps/verify/signatures.js'
+import { fromUtf8, toHex } from '../../base/bytes.js'
+import { readContainer } from '../../metrology/formats/containers/container.js'
+import { recordFileText } from '../../metrology/formats/containers/file-text.js'
+import { isProblem } from '../../metrology/formats/frozen/problem.js'
+import { FILE_BYTES_MAX, readBinaryFile } from '../../node/files/whole-file.js'
+import { say } from '../output.js'
+import { readUnwrapped } from './wrapped-file.js'
+
+/**
+ * Reads a record: a file, or the record itself. Files may have an `@` before their name, as in other commands.
+ * @param hasSignature whether the signature is given separately. Any text can then be the message.
+ * @throws EtalonError `cli/unreadable`, also for a missing file whose name has an extension or a folder
+ */
+export async function recordText(text: string, part?: string, hasSignature = false): Promise<string> {
+  const read = hasSignature ? messageOfFile : (path: string) => recordsOfFile(path, part)
+  if (text.startsWith('@')) return await read(text.slice(1))
+  if (text.length >= PATH_LENGTH_MAX) return text
+  const isFile = existsSync(text) || (!hasSignature && isFileName(text))
+  return isFile ? await read(text) : text
+}
+
+/** Length from which an argument cannot be the name of a file. */
+const PATH_LENGTH_MAX = 4_096
+/** A binary message doubles in hexadecimal. */
+const MESSAGE_BYTES_MAX = Math.floor(FILE_BYTES_MAX.text / 2)
+
+const isFileName = (text: string): boolean =>
+  /\.[a-z]\w{0,7}$|^\.{0,2}\//i.test(text) && !/[|;{<\n]/.test(text) && formatOf(text) === undefined
+
+async function recordsOfFile(path: string, part: string | undefined): Promise<string> {
+  const { bytes } = await readUnwrapped(path, { code: 'records/invalid', part, bytesMax: FILE_BYTES_MAX.record })
+  const text = recordFileText(bytes)
+  if (text.trim() === '') say(`${path} is empty`)
+  for (const [name, mark] of EDITS) {
+    if (!mark.test(text) || !payloadsOf(text).some((it) => mark.test(it))) continue
+    say(`a signed payload in ${path} has ${name}; if an editor or a file transfer added them, its signature is invalid`)
+  }
+  return text
+}
+
+/** Traces that editors leave in a payload, and that meters rarely write. */
+const EDITS = [
+  ['CR LF line breaks', /\r/],
+  ['trailing whitespace', /[ \t]\r?\n/],
+  ['no-break spaces', /\u00a0/],
+] as const
+
+/** Returns the payloads of the records in OCMF. */
+function payloadsOf(text: string): readonly string[] {
+  const contained = readContainer(text) ?? [{ text }]
+  if (isProblem(contained)) return []
+  return contained.flatMap(({ text: it }) =>
+    formatOf(it) === 'ocmf' ? it.slice(it.indexOf('|'), it.lastIndexOf('|')) : [],
+  )
+}
+
+/** Returns a message in hexadecimal unless it is UTF-8. Its signature covers its bytes, so nothing is converted. */
+function messageOfFile(path: string): string {
+  const bytes = new Uint8Array(readBinaryFile(path, MESSAGE_BYTES_MAX))
+  const text = fromUtf8(bytes)
+  return text === undefined || text.includes('\0') ? toHex(bytes) : text.replace(/^\uFEFF/, '')
+}

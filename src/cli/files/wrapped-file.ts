@@ -1,0 +1,31 @@
+import { isWrapperFile } from '../../apps/readers/unwrap/file.js'
+import { WRAPPER_BYTES_MAX } from '../../apps/readers/unwrap/part.js'
+import { type UnwrapOptions, type Unwrapped, unwrap } from '../../apps/readers/unwrap/unwrap.js'
+import type { EtalonError } from '../../base/errors.js'
+import { readBinaryFile } from '../../node/files/whole-file.js'
+import { say } from '../output.js'
+
+export const PART = [
+  '--part <name>',
+  'which ZIP entry, PDF attachment or worksheet to read, if there are several',
+] as const
+
+/**
+ * Reads a file of evidence, which may be in a wrapper. It says on standard error what the verdict will not cover.
+ * @param refusal error for a plain file above the limit
+ */
+export async function readUnwrapped(
+  path: string,
+  options: Omit<UnwrapOptions, 'name'>,
+  refusal?: (path: string) => EtalonError,
+): Promise<Unwrapped> {
+  const file = isWrapperFile(path)
+    ? readBinaryFile(path, WRAPPER_BYTES_MAX)
+    : readBinaryFile(path, options.bytesMax, refusal)
+  const unwrapped = await unwrap(file, { ...options, name: path })
+  for (const { part, notChecked } of unwrapped.wrappers) {
+    say(`read ${JSON.stringify(part)} in ${path}`)
+    if (notChecked.length > 0) say(`not checked: ${notChecked.join('; ')}`)
+  }
+  return unwrapped
+}

@@ -1,0 +1,82 @@
+import { expandedDate } from '../../apps/readers/lists/times.js'
+import { instantsOf, zoneNamed } from '../../apps/readers/table/zones.js'
+import type { Language } from '../../apps/verify/bill/languages.js'
+import { type LocalZone, ownZone, Wording } from '../../apps/verify/bill/wording.js'
+import { parseTime } from '../../base/time-text.js'
+import { DAY_MS } from '../../base/units.js'
+import { SERIES_TIME_MS_MAX } from '../../client/series/file.js'
+import type { SeriesOptions } from '../../client/series/verdict.js'
+import { usage } from '../output.js'
+
+/** The period of a bill. A day begins at another instant in each zone, so no zone is guessed for it. */
+
+interface PeriodOptions {
+  readonly from?: string | undefined
+  readonly to?: string | undefined
+  readonly zone?: string | undefined
+}
+
+/** Returns the zone of `--zone`, or else that of the machine. @throws EtalonError `cli/usage` */
+export function readZone(name: string | undefined): LocalZone {
+  if (name === undefined) return ownZone()
+  const offsetAt = zoneNamed(name)
+  if (offsetAt !== undefined) return { name, offsetAt }
+  throw usage(`--zone cannot be ${name}`, 'Write it like Europe/Berlin, UTC or +01:00.')
+}
+
+/** Only a zone that the user names is taken for that of a meter, because a server may be anywhere. */
+export const wordingOf = ({ zone }: PeriodOptions, language: Language = 'en'): Wording =>
+  new Wording(language, readZone(zone), zone !== undefined)
+
+/** Returns what the options ask of a series, apart from its bill. @throws EtalonError `cli/usage` */
+export function readQuestion(options: PeriodOptions & { readonly session?: string | true }): SeriesOptions {
+  const { session } = options
+  const zone = options.zone === undefined ? undefined : readZone(options.zone)
+  return {
+    ...readBillPeriod(options),
+    session: typeof session === 'string' ? readBoundary('--session', session, zone) : session,
+    offsetAt: zone?.offsetAt,
+  }
+}
+
+/**
+ * Reads the period from `--from` until just before `--to`. A date in `--to` includes its whole day.
+ * @throws EtalonError `cli/usage`
+ */
+export function readBillPeriod({ from, to, zone: name }: PeriodOptions): {
+  readonly fromMs: number | undefined
+  readonly toMs: number | undefined
+} {
+  const zone = name === undefined ? undefined : readZone(name)
+  const fromMs = from === undefined ? undefined : readBoundary('--from', from, zone)
+  const toMs = to === undefined ? undefined : readBoundary('--to', to, zone)
+  if (fromMs === undefined || toMs === undefined || fromMs < toMs) return { fromMs, toMs }
+  throw usage('--to must be after --from', 'Give the start of the period with --from, and its end with --to.')
+}
+
+function readBoundary(option: string, text: string, zone: LocalZone | undefined): number {
+  // Shorter numbers are years, dates without hyphens, or seconds.
+  const timeMs =
+    /^\d{12,15}$/.test(text) && expandedDate(text) === undefined
+      ? Number(text)
+      : (parseTime(text) ?? readLocal(option, text, zone))
+  if (timeMs !== undefined && timeMs >= 0 && timeMs <= SERIES_TIME_MS_MAX) return timeMs
+  throw usage(`${option} cannot be ${text}`, `Write it like ${EXACT}, or like 2026-03-01 with --zone.`)
+}
+
+const EXACT = '2026-03-01T00:00:00+01:00'
+
+function readLocal(option: string, text: string, zone: LocalZone | undefined): number | undefined {
+  const isDate = /^\d{4}-\d\d-\d\d$/.test(text)
+  const localMs = parseTime(isDate ? `${text}T00:00Z` : `${text}Z`)
+  if (localMs === undefined) return undefined
+  if (zone === undefined) {
+    throw usage(
+      `${option} ${text} has no time zone`,
+      `Add --zone, such as Europe/Berlin or UTC, or write it like ${EXACT}.`,
+    )
+  }
+  const [first, second] = instantsOf(localMs + (isDate && option === '--to' ? DAY_MS : 0), zone.offsetAt, false)
+  if (first !== undefined && (isDate || second === undefined)) return first
+  throw usage(`${option} ${text} is in an hour that the clocks skip or repeat`, `Write it like ${EXACT}.`)
+}

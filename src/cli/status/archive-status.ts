@@ -1,0 +1,63 @@
+import type { Row } from '../../apps/operations/replica-states.js'
+import { EtalonError } from '../../base/errors.js'
+import { timeText } from '../../base/time-text.js'
+import { type ListedArchive, listArchives, runsPki22 } from '../../client/archive-list.js'
+import { queryWith } from '../../client/ask.js'
+import type { QueryResult } from '../../node/api/responses.js'
+import type { NetworkOptions } from '../command.js'
+import { askingAs } from '../connect/read-access.js'
+import { errorDocument } from '../output.js'
+import { columns } from '../table.js'
+
+/** The part of `etalon status` on archives. It never fails, because the command is needed when replicas do. */
+
+/**
+ * Time `etalon status` spends listing archives.
+ * @limit ms: It says that they are not shown.
+ */
+const LISTING_MS_MAX = 20_000
+
+/** Asks the replica with the highest final block. `note` says why it named no archives, if the network can have any. */
+export async function archivesOf(
+  rows: readonly Row[],
+  options: NetworkOptions,
+): Promise<{
+  readonly archives?: readonly ListedArchive[]
+  readonly lines?: readonly string[]
+  readonly note?: string
+}> {
+  const [best] = rows.filter((row) => 'status' in row).sort((a, b) => b.status.finalized - a.status.finalized)
+  if (best === undefined || !runsPki22(best.status.contractVersions)) return {}
+  try {
+    const ask = askingAs(options)
+    const endMs = performance.now() + LISTING_MS_MAX
+    const archives = await listArchives(async (name, args) => {
+      if (performance.now() > endMs) throw new EtalonError('client/unreachable', `${best.url} is too slow`)
+      return ((await ask(best.url, `/v1/query/pki/${name}`, queryWith(args))) as QueryResult).value
+    }, Date.now())
+    // Formatted here, where a malformed record cannot fail the command.
+    return { archives, lines: archiveLines(archives) }
+  } catch (error) {
+    const { code } = errorDocument(error)
+    const cause = code === 'api/unauthorized' ? 'only members may read them; add --key FILE' : code
+    return { note: `archives are not shown: ${cause}` }
+  }
+}
+
+function archiveLines(archives: readonly ListedArchive[]): readonly string[] {
+  if (archives.length === 0) return []
+  const rows = archives.map(({ organization, archive, opened, ended, last, stopped }) => [
+    `${organization} ${archive}`,
+    ended === null ? (stopped ? 'STOPPED' : 'current') : `ended ${timeText(ended.timeMs)}`,
+    timeText(opened.timeMs),
+    String(last?.closing ?? 0),
+    last === null ? '-' : timeText(last.timeMs),
+  ])
+  const warnings = archives
+    .filter(({ stopped }) => stopped)
+    .map(
+      ({ organization, archive, opened, last }) =>
+        `warning: archive ${archive} of ${organization} has had no closing since ${timeText((last ?? opened).timeMs)}; later records cannot be proven in a series until its gateway makes a new closing`,
+    )
+  return ['', columns([['archive', 'state', 'opened', 'closings', 'last closing'], ...rows]), ...warnings]
+}

@@ -1,0 +1,15 @@
+import type { ReplicaState } from '../../apps/operations/replica-states.js'
+import type { OperatedReplica } from '../../protocol/types/index.js'
+
+const REMEDY = 'Check the firewalls and addresses between them, with `etalon doctor` at both ends.'
+
+const nameOf = ({ replica, organization }: OperatedReplica): string => `replica ${replica} of ${organization}`
+
+/** Names the voters that do not hear each other, and then gives the remedy once. */
+export function linkSentences(states: readonly ReplicaState[]): readonly string[] {
+  const sentences = states
+    .flatMap(({ missingLinks = [] }) => missingLinks)
+    .sort((a, b) => a.replica - b.replica)
+    .map((voter) => `Missing link: ${nameOf(voter)} does not hear ${voter.unheard.map(nameOf).join(', ')}.`)
+  return sentences.length === 0 ? [] : [...new Set(sentences), REMEDY]
+}

@@ -1,0 +1,15 @@
+import type { ReplicaState } from '../../apps/operations/replica-states.js'
+import { sizeText } from '../text/size-text.js'
+
+const REMEDY = 'Send less, reduce other traffic on the line, or get a faster one (see docs/reference/sizing.md).'
+
+/** Names each replica whose uplink is the bottleneck, and then gives the remedy once. */
+export function uplinkSentences(states: readonly ReplicaState[]): readonly string[] {
+  const sentences = states.flatMap(({ organization, replica, uplink }) => {
+    if (uplink?.limited !== true) return []
+    const mbit = (uplink.bytesPerS / 125_000).toFixed(1)
+    const facts = `it sends transactions at ${mbit} Mbit/s, with ${sizeText(uplink.queuedBytes)} waiting`
+    return `Replica ${replica} of ${organization} is limited by its uplink: ${facts}.`
+  })
+  return sentences.length === 0 ? [] : [...sentences, REMEDY]
+}

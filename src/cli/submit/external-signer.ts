@@ -1,0 +1,64 @@
+import { exec } from 'node:child_process'
+import { fromHex } from '../../base/bytes.js'
+import { nativeSuite } from '../../base/crypto/native.js'
+import { EtalonError } from '../../base/errors.js'
+import type { ClientSigner } from '../../client/index.js'
+import { withLowS } from '../../client/sign-with.js'
+import type { KeyType } from '../../protocol/types/index.js'
+
+/**
+ * Time for the `ETALON_SIGNER` command to produce one signature.
+ * @limit ms: `keys/signer-failed`
+ */
+const SIGNER_MS_MAX = 120_000
+
+/** The last signature that was requested from each command. After a failure, it stays rejected. */
+const lastSignatures = new Map<string, Promise<unknown>>()
+let reportFailure: (error: EtalonError) => void
+
+/** Resolves when the signer fails. A service must keep running then, because its supervisor would restart it. */
+export const signerFailed = new Promise<EtalonError>((resolve) => {
+  reportFailure = resolve
+})
+
+/**
+ * Returns a signer that runs a shell command, with the statement as its input and the signature as its output.
+ * It runs one command at a time, and none after a failure, because a device locks after a few wrong PINs.
+ */
+export function externalSigner(command: string, keyType: KeyType, publicKey: string): ClientSigner {
+  const key = fromHex(publicKey) as Uint8Array
+  const signNow = async (statement: Uint8Array): Promise<Uint8Array> => {
+    const output = await outputOf(command, statement)
+    // A replica could not say that the command is at fault.
+    const isGood =
+      keyType === 'p256'
+        ? nativeSuite.verifyP256(key, statement, withLowS(output))
+        : nativeSuite.verifyEd25519(key, statement, output)
+    if (isGood) return output
+    throw failed(`printed ${output.length} bytes that are not a valid signature for key ${publicKey}`)
+  }
+  const sign = (statement: Uint8Array): Promise<Uint8Array> => {
+    const signature = (lastSignatures.get(command) ?? Promise.resolve()).then(() => signNow(statement))
+    lastSignatures.set(command, signature)
+    signature.catch(reportFailure)
+    return signature
+  }
+  return { keyType, publicKey, sign }
+}
+
+const failed = (what: string): EtalonError => new EtalonError('keys/signer-failed', `the ETALON_SIGNER command ${what}`)
+
+function outputOf(command: string, input: Uint8Array): Promise<Uint8Array> {
+  return new Promise((resolve, reject) => {
+    const child = exec(command, { encoding: 'buffer', timeout: SIGNER_MS_MAX }, (error, stdout, stderr) => {
+      if (error === null) return resolve(stdout)
+      // The message of the error has the command, which may contain a PIN.
+      const how = error.killed
+        ? `returned no signature within ${SIGNER_MS_MAX / 1_000} s`
+        : `exited with ${error.signal ?? error.code}`
+      reject(failed(stderr.length === 0 ? how : `${how}: ${stderr.toString().trim()}`))
+    })
+    // A command that ends without reading is judged by its status and its output.
+    child.stdin?.on('error', () => undefined).end(input)
+  })
+}

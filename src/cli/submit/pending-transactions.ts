@@ -1,0 +1,192 @@
+import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs'
+import { homedir } from 'node:os'
+import { join } from 'node:path'
+import { setTimeout as pause } from 'node:timers/promises'
+import type { Say } from '../../apps/progress.js'
+import { fromBase64, toBase64, toHex, utf8 } from '../../base/bytes.js'
+import { nativeSuite } from '../../base/crypto/native.js'
+import { EtalonError } from '../../base/errors.js'
+import { newerFormat, refuseNewer } from '../../base/file-formats.js'
+import {
+  type EncodedTransaction,
+  type EtalonClient,
+  OutcomeUnknownError,
+  type VerifiedReceipt,
+} from '../../client/index.js'
+import { createPrivateFolder } from '../../platform/private-files.js'
+import { replaceFile } from '../../platform/replace-file.js'
+
+/**
+ * Remembers each transaction from before it is sent until its outcome is known. A repeated command continues with the
+ * same transaction, so that it cannot be executed twice, even if the first one was interrupted.
+ */
+
+/** Everything that makes two commands the same: network, submitter, contract, method and arguments. */
+export type Intent = readonly unknown[]
+
+const FORMAT = 'etalon-pending-1'
+const INTENT_LENGTH = 16
+
+const folder = (): string => join(process.env.XDG_STATE_HOME || join(homedir(), '.local', 'state'), 'etalon', 'pending')
+const hashOf = (intent: Intent): string =>
+  toHex(nativeSuite.sha256(utf8(JSON.stringify(intent)))).slice(0, INTENT_LENGTH)
+const nameOf = (intent: Intent, { id }: EncodedTransaction): string => `${hashOf(intent)}-${id}.json`
+
+/** Names of all finished files, or none if there is no folder. */
+function names(): readonly string[] {
+  try {
+    return readdirSync(folder()).filter((name) => name.endsWith('.json'))
+  } catch {
+    return []
+  }
+}
+
+/** What is known of a remembered transaction. Without either field, its outcome is unknown. */
+interface Progress {
+  /** The process that waits for its outcome. */
+  readonly pid?: number
+  /** Too few replicas refused it to rule out that a faulty one has it executed. */
+  readonly refused?: boolean
+}
+
+interface Remembered extends Progress {
+  readonly transaction: EncodedTransaction
+  readonly path: string
+}
+
+function read(name: string): Remembered | undefined {
+  const path = join(folder(), name)
+  try {
+    const { format, id, bytes, validUntilMs, pid, refused } = JSON.parse(readFileSync(path, 'utf8'))
+    refuseNewer(newerFormat({ format }, path))
+    const decoded = fromBase64(String(bytes))
+    if (format !== FORMAT || decoded === undefined) return undefined
+    return { transaction: { id, bytes: decoded, validUntilMs }, path, pid, refused }
+  } catch (error) {
+    // Passing over a newer file could execute its command twice.
+    if (error instanceof EtalonError) throw error
+    return undefined
+  }
+}
+
+const readAll = (matches: (name: string) => boolean): readonly Remembered[] =>
+  names().flatMap((name) => (matches(name) && read(name)) || [])
+
+/** Finds a remembered transaction by its id. */
+export const pendingTransaction = (id: string): EncodedTransaction | undefined =>
+  readAll((name) => name.endsWith(`-${id}.json`))[0]?.transaction
+
+/** Does nothing without a writable home folder, as in many containers. The error then names the transaction. */
+function remember(intent: Intent, transaction: EncodedTransaction, progress: Progress, say?: Say): void {
+  const { id, bytes, validUntilMs } = transaction
+  const text = JSON.stringify({ format: FORMAT, id, validUntilMs, bytes: toBase64(bytes), ...progress })
+  const path = join(folder(), nameOf(intent, transaction))
+  try {
+    createPrivateFolder(folder())
+    replaceFile(path, `${text}\n`)
+  } catch {
+    if (!existsSync(path))
+      say?.(`cannot write to ${folder()}: repeating this command would submit a second transaction`)
+  }
+}
+
+/** Transactions for which this process waits. */
+const awaited = new Set<string>()
+
+/** Equal commands that run at the same time are separate intents. */
+function isAwaited({ pid, transaction }: Remembered): boolean {
+  if (pid === undefined || pid === process.pid) return awaited.has(transaction.id)
+  try {
+    return process.kill(pid, 0)
+  } catch {
+    return false
+  }
+}
+
+/** Forgets a transaction, because its outcome is known. */
+export function forget(id: string): void {
+  for (const name of names()) if (name.endsWith(`-${id}.json`)) rmSync(join(folder(), name), { force: true })
+}
+
+/**
+ * Submits a call, or continues with the transaction of an earlier command with the same intent.
+ * @throws EtalonError, OutcomeUnknownError as `EtalonClient.submit`
+ */
+export async function submitOnce(
+  client: EtalonClient,
+  intent: Intent,
+  encode: () => Promise<EncodedTransaction>,
+  say: Say = () => undefined,
+): Promise<VerifiedReceipt> {
+  const earlier = readAll((name) => name.startsWith(`${hashOf(intent)}-`)).find((one) => !isAwaited(one))
+  const receipt = earlier && (await continueWith(client, intent, earlier, say))
+  return receipt ?? send(client, intent, await encode(), say)
+}
+
+/** Returns nothing if the transaction of an earlier command was not executed, and never will be. */
+async function continueWith(
+  client: EtalonClient,
+  intent: Intent,
+  { transaction, refused, path }: Remembered,
+  say: Say,
+): Promise<VerifiedReceipt | undefined> {
+  try {
+    if (refused === true) return await send(client, intent, transaction, say)
+    say(`the outcome of an earlier run of this command is still unknown; resuming transaction ${transaction.id}`)
+    const receipt = await client.outcome(transaction)
+    forget(transaction.id)
+    if (receipt === undefined) say('it has expired and was not executed; submitting a new one')
+    return receipt
+  } catch (error) {
+    if (error instanceof EtalonError && error.code === 'transaction/expired') return undefined
+    if (error instanceof OutcomeUnknownError) say(`to submit it again and risk executing it twice, delete ${path}`)
+    throw error
+  }
+}
+
+async function send(
+  client: EtalonClient,
+  intent: Intent,
+  transaction: EncodedTransaction,
+  say: Say,
+): Promise<VerifiedReceipt> {
+  const wasSent = pendingTransaction(transaction.id) !== undefined
+  awaited.add(transaction.id)
+  remember(intent, transaction, { pid: process.pid })
+  try {
+    const receipt = await client.submitEncoded(transaction)
+    forget(transaction.id)
+    return receipt
+  } catch (error) {
+    const { code, unconfirmed } = error as Partial<EtalonError>
+    if (error instanceof OutcomeUnknownError) remember(intent, transaction, {}, say)
+    else if (code !== 'transaction/expired' && (unconfirmed === true || wasSent))
+      remember(intent, transaction, { refused: true })
+    else forget(transaction.id)
+    throw error
+  } finally {
+    awaited.delete(transaction.id)
+  }
+}
+
+/** Interval between attempts of `etalon tx wait`, ms. */
+const RETRY_MS = 1_000
+
+/** Asks for an outcome until it is known. @param untilMs by `performance.now` */
+export async function outcomeOf(
+  client: EtalonClient,
+  transaction: EncodedTransaction,
+  untilMs: number,
+  say: Say,
+): Promise<VerifiedReceipt | undefined> {
+  for (let said = ''; ; ) {
+    try {
+      return await client.outcome(transaction)
+    } catch (error) {
+      if (!(error instanceof OutcomeUnknownError) || performance.now() > untilMs) throw error
+      if (error.message !== said) say(error.message)
+      said = error.message
+    }
+    await pause(RETRY_MS)
+  }
+}

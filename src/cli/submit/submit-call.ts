@@ -1,0 +1,149 @@
+import { summarize } from '../../apps/verify/receipt-summary.js'
+import { toHex } from '../../base/bytes.js'
+import { nativeSuite } from '../../base/crypto/native.js'
+import { refusalText } from '../../base/time-text.js'
+import type { Ask } from '../../client/ask.js'
+import { type EncodedTransaction, EtalonClient, type VerifiedReceipt } from '../../client/index.js'
+import { remedyOf } from '../../contracts/remedies.js'
+import { refuseExisting, writeNewFile } from '../../node/files/new-file.js'
+import { genesisHashOption } from '../../node/storage/genesis-block.js'
+import type { NetworkOptions, SubmitOptions } from '../command.js'
+import { ConfirmingClient } from '../connect/confirming-client.js'
+import { askingAs } from '../connect/read-access.js'
+import { causeOfFault } from '../contract-faults.js'
+import { type Endpoint, endpointsOf, genesisOf, UP_FOLDER, urlsOf } from '../network.js'
+import { CheckFailed, printResult, say, staleWarner } from '../output.js'
+import { anchoredRows, receiptText } from '../text/receipt-text.js'
+import { submitOnce } from './pending-transactions.js'
+import { optionalReader, type Submitter, submitterOf } from './submitter.js'
+
+/** Creates a client that only reads. @throws EtalonError `cli/usage`, `cli/unreadable`, `genesis/invalid` */
+export function readerOf(options: NetworkOptions, reader: Partial<Submitter> = optionalReader(options)): EtalonClient {
+  const genesis = genesisOf(options)
+  const urls = urlsOf(options)
+  return new ConfirmingClient({
+    genesis,
+    urls,
+    suite: nativeSuite,
+    onStale: staleWarner(),
+    ...genesisHashOption(genesis),
+    ...reader,
+  })
+}
+
+/**
+ * Returns a client for the submitter that the options name.
+ * @throws EtalonError `cli/usage`, `keys/unreadable`, `keys/too-open`, `keys/invalid`, `genesis/invalid`
+ */
+export function submittingClient(options: SubmitOptions) {
+  const submitter = submitterOf(options)
+  const genesis = genesisOf(options)
+  const endpoints = endpointsOf(options)
+  const urls = urlsFor(submitter, endpoints)
+  const client = new EtalonClient({ genesis, urls, suite: nativeSuite, onStale: staleWarner(), ...submitter })
+  return { client, endpoints, genesis, submitter, urls }
+}
+
+/** What a command adds to the JSON of its receipt. */
+export interface OwnFields {
+  readonly fields?: Readonly<Record<string, unknown>>
+}
+
+/** How long a submission waits for the replica that later commands read from, ms. */
+const REACHED_MS_MAX = 1_000
+
+/**
+ * Submits a call, waits until it is final, verifies the receipt against the genesis, and prints it.
+ * @param text formats the outcome of an accepted call, which is printed above the receipt
+ * @throws CheckFailed if the contract refused the transaction
+ */
+export async function submitCall(
+  contract: string,
+  method: string,
+  args: unknown,
+  options: SubmitOptions & OwnFields,
+  text: (receipt: VerifiedReceipt) => string | undefined = () => undefined,
+): Promise<void> {
+  const { client, submit } = journallingSubmitter(options)
+  refuseExisting(options.out)
+  const receipt = await submit(contract, method, args)
+  const isFault = receipt.code === 'runtime/contract-fault'
+  const cause = isFault ? await causeOfFault(options.up ?? UP_FOLDER, receipt.transaction) : undefined
+  printReceipt(client, receipt, { ...options, cause }, text)
+}
+
+/** Returns a client, and a `submit` that resumes the transaction of an interrupted command with the same intent. */
+export function journallingSubmitter(options: SubmitOptions) {
+  const { client, endpoints, submitter, urls } = submittingClient(options)
+  const { identity } = submitter
+  const member = 'signer' in identity ? identity.signer.publicKey : identity.client
+  const submit = async (contract: string, method: string, args: unknown, intent = args): Promise<VerifiedReceipt> => {
+    const encode = async (): Promise<EncodedTransaction> => {
+      const transaction = await client.encode(contract, method, args)
+      sayClock(client.clockAheadMs)
+      return transaction
+    }
+    const caller = [toHex(client.light.networkId), identity.organization, member]
+    const receipt = await submitOnce(client, [...caller, contract, method, intent], encode, say)
+    const [read] = endpoints
+    if (read !== undefined && read.url !== urls[0]) await reached(askingAs(options, { identity }), read, receipt)
+    return receipt
+  }
+  return { client, submit }
+}
+
+/**
+ * Waits until a replica has the block of a receipt. Commands that read ask the first address, and must show what was
+ * written before. The receipt is final even if that replica does not answer.
+ */
+async function reached(ask: Ask, { url }: Endpoint, { transaction, height }: VerifiedReceipt): Promise<void> {
+  const signal = AbortSignal.timeout(REACHED_MS_MAX)
+  await ask(url, `/v1/transactions/${transaction}?minHeight=${height}`, { signal }).catch(() => undefined)
+}
+
+/**
+ * Prints a verified receipt, and writes it to the file of `--out`.
+ * @param options `cause` says why the contract failed
+ * @throws CheckFailed if the contract refused the transaction
+ */
+export function printReceipt(
+  { light: { genesis, networkId } }: EtalonClient,
+  receipt: VerifiedReceipt,
+  options: {
+    readonly json?: boolean | undefined
+    readonly out?: string | undefined
+    readonly cause?: string | undefined
+  } & OwnFields,
+  text: (receipt: VerifiedReceipt) => string | undefined = () => undefined,
+): void {
+  if (options.out !== undefined) writeNewFile(options.out, receipt.file)
+  const summary = summarize(genesis, networkId, receipt.proven)
+  const file = options.out === undefined ? {} : { file: options.out }
+  const own = receipt.status === 'done' ? text(receipt) : undefined
+  // The submitter knows the data of the events. `etalon verify` shows them.
+  const events = summary.events.map(({ name }) => ({ name, data: null }))
+  const whole = receiptText(genesis, { ...summary, events }, anchoredRows(summary))
+  printResult(options.json, { ...summary, ...file, ...options.fields }, own === undefined ? whole : `${own}\n${whole}`)
+  if (options.out !== undefined) say(`receipt written to ${options.out}; anyone can verify it with \`etalon verify\``)
+  if (receipt.status === 'done') return
+  say(`error ${receipt.code}: ${refusalText(receipt.detail)}`)
+  if (options.cause !== undefined) say(`  cause: ${options.cause}`)
+  const remedy = remedyOf(receipt.code) ?? `See \`etalon contracts ${receipt.code.split('/')[0]}\` for this code.`
+  say(`  what to do: ${remedy} Nothing was changed.`)
+  throw new CheckFailed()
+}
+
+/** Tells the user that the clock of this machine is wrong. The transaction has the time of the network. */
+function sayClock(aheadMs: number): void {
+  if (aheadMs === 0) return
+  const difference = `${Math.round(Math.abs(aheadMs) / 1_000)} s ${aheadMs > 0 ? 'ahead of' : 'behind'}`
+  say(`this machine's clock is ${difference} the network; using the network's time`)
+}
+
+/** Returns only the organization's own replica for a client with a token, because only that replica vouches for it. */
+function urlsFor({ identity, token }: Submitter, endpoints: readonly Endpoint[]): readonly string[] {
+  const own = endpoints.filter(({ organization }) => organization === identity.organization)
+  const others = endpoints.filter(({ organization }) => organization !== identity.organization)
+  const chosen = token !== undefined && own.length > 0 ? own : [...own, ...others]
+  return chosen.map(({ url }) => url)
+}

@@ -1,0 +1,11 @@
+import type { ProposalBounds } from '../../protocol/types/index.js'
+
+/** Formats the given bounds of a proposal. */
+export function boundsText({ transactionsMax, bytesMax, costMax }: Partial<ProposalBounds>): string {
+  const parts = [
+    [transactionsMax, 'transactions'],
+    [bytesMax, 'bytes'],
+    [costMax, 'cost units'],
+  ] as const
+  return parts.flatMap(([bound, unit]) => (bound === undefined ? [] : `${bound} ${unit}`)).join(', ')
+}

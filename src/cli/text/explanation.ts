@@ -1,0 +1,147 @@
+import { type ReplicaState, type Row, statesIn, twinsIn } from '../../apps/operations/replica-states.js'
+import { timeText } from '../../base/time-text.js'
+import type { OperatedReplica } from '../../protocol/types/index.js'
+import type { AbstainingMember } from '../../replica/status/status-types.js'
+import { linkSentences } from '../status/link-text.js'
+import { uplinkSentences } from '../status/uplink-text.js'
+
+/** Why a member does not vote, and what ends this. */
+const SILENCE: Readonly<Record<string, readonly [reason: string, end: string]>> = {
+  asking: [
+    'it has just started and is asking its peers for its earlier votes',
+    'it will vote within a second of their replies',
+  ],
+  away: ['its peers are not hearing from it', 'start it and check that they can reach it'],
+  barred: ['it crashed in this regency', 'it will vote again after the next leader change'],
+  'disk-hung': ['its disk is hung', 'it will vote again when the disk responds'],
+  following: ['it is catching up, or its key file has no key for this view', 'its own status shows which'],
+  lost: ['its disk was lost or replaced', 'it will vote again once its earlier votes no longer matter'],
+  'other-network': [
+    'it is on a different network or protocol version',
+    'compare its network id (`etalon genesis`) and release with those of its peers',
+  ],
+  twin: ['two processes are using its key', 'stop both, and start the one with the newest data folder'],
+}
+
+/** State of the network in sentences, as its replicas report it. */
+export interface Explanation {
+  /** Blocks can become final, and no replica has a problem. */
+  readonly isWell: boolean
+  readonly sentences: readonly string[]
+}
+
+/** Explains the state of the network from the answers of its replicas. */
+export function explain(rows: readonly Row[]): Explanation {
+  const states = statesIn(rows)
+  const twins = twinsIn(rows)
+  const isTwin = ({ replica }: ReplicaState): boolean => twins.some((twin) => twin.replica === replica)
+  const [seen] = [...states].sort(
+    (a, b) => Number(isTwin(a)) - Number(isTwin(b)) || b.voting - a.voting || b.finalized - a.finalized,
+  )
+  const best = seen && withTwins(seen, twins)
+  const unanswered = rows.flatMap((row) => ('status' in row ? [] : [row]))
+  const silentUrls = unanswered.map(({ url, error }) => `${url} is not responding (${error}).`)
+  if (seen === undefined || best === undefined)
+    return { isWell: false, sentences: ['No replica is responding.', ...silentUrls] }
+  const problems = states.flatMap(({ organization, health, problem }) =>
+    problem === undefined ? [] : [`${organization} ${health === 'halted' ? 'halted' : 'has a problem'}: ${problem}`],
+  )
+  // A replica that only follows, or that the others do not hear, knows more about itself than they do.
+  // One of two processes with the same key hears little, so its report misleads.
+  const reports = states.flatMap((state) =>
+    state.advice === undefined ||
+    newIn(state.advice, best).length === 0 ||
+    state.advice === best.advice ||
+    isTwin(state)
+      ? []
+      : [`Replica ${state.replica} of ${state.organization} reports: ${state.advice}`],
+  )
+  const { advice = [] } = best
+  const troubles = [...problems, ...silentUrls, ...reports].concat(advice)
+  const links = linkSentences(states)
+  if (cannotTell(seen)) return { isWell: false, sentences: [uncertainty(seen), ...links, ...troubles] }
+  const told = areAway(unanswered.length, best, states) ? silentUrls : []
+  const silentMembers = best.silentMembers.filter(
+    (member) => !explainsItself(member, states) && !isOnlyUnlinked(member, best),
+  )
+  const isWell = best.quorum === 'present' && troubles.length === 0 && twins.length === 0
+  const sentences = [
+    verdict(best, isWell && best.silentMembers.length === 0 && links.length === 0),
+    ...silentMembers.map((member) => silence(member, best)),
+    ...links,
+    leadership(best),
+    ...uplinkSentences(states),
+    ...troubles.filter((text) => !told.includes(text)).flatMap((text) => newIn(text, best)),
+  ]
+  return { isWell, sentences }
+}
+
+/** Whether silent addresses belong to members that the others do not hear either, so that these were named already. */
+function areAway(addresses: number, { peers, silentMembers }: ReplicaState, states: readonly ReplicaState[]): boolean {
+  const missing = peers.filter(({ replica }) => !states.some((state) => state.replica === replica))
+  const isAway = ({ replica }: OperatedReplica) =>
+    silentMembers.some((it) => it.replica === replica && it.why === 'away')
+  return addresses === missing.length && missing.every(isAway)
+}
+
+/** How a replica begins its advice if too few members vote. Older releases say "may". */
+const SHORTAGE = /^\d+ of \d+ needed replicas (?:can|may) vote; [^.]*\. /
+
+/** Returns the part of an advice that the sentences about silent members do not contain. */
+const newIn = (advice: string, { quorum }: ReplicaState): readonly string[] =>
+  quorum === 'forming' && SHORTAGE.test(advice) ? [] : [advice.replace(SHORTAGE, '')]
+
+/** A replica that has just started or only follows hears too little, and may know an old view. */
+const cannotTell = ({ noQuorumSinceMs, quorum }: ReplicaState): boolean =>
+  quorum === 'forming' && noQuorumSinceMs === undefined
+
+function uncertainty({ organization, replica, silent }: ReplicaState): string {
+  const why = silent === 'following' ? 'is only following the network' : 'has just started'
+  return `Replica ${replica} of ${organization} ${why}, so it cannot tell whether blocks are being finalized. Use --url to ask another replica.`
+}
+
+/** Adds the twins that other replicas have noticed. They do not count as voting. */
+function withTwins(state: ReplicaState, twins: readonly OperatedReplica[]): ReplicaState {
+  const isTwin = ({ replica }: OperatedReplica): boolean => twins.some((twin) => twin.replica === replica)
+  const others = state.silentMembers.filter((member) => !isTwin(member))
+  const silentMembers = [...others, ...twins.map((twin) => ({ ...twin, why: 'twin' as const }))]
+  const voting = state.voting + state.silentMembers.length - silentMembers.length
+  const quorum = state.quorum === 'present' && voting < state.votesNeeded ? 'forming' : state.quorum
+  return { ...state, silentMembers, voting, quorum }
+}
+
+/** Only a replica that follows knows the reason. If it answers, its advice says it. */
+const explainsItself = ({ replica, why }: AbstainingMember, states: readonly ReplicaState[]): boolean =>
+  why === 'following' && states.some((state) => state.replica === replica && state.advice !== undefined)
+
+/** A member that other voters still hear is running, so nobody should be told to start it. */
+const isOnlyUnlinked = ({ replica, why }: AbstainingMember, { missingLinks = [] }: ReplicaState): boolean =>
+  why === 'away' && missingLinks.some(({ unheard }) => unheard.some((peer) => peer.replica === replica))
+
+function verdict(
+  { finalized, noQuorumSinceMs, observer, peers, queued = 0, quorum, voting, votesNeeded, waiting }: ReplicaState,
+  isHealthy: boolean,
+): string {
+  const votes = `${voting} of ${peers.length + (observer === undefined ? 1 : 0)} replicas are voting (${votesNeeded} needed).`
+  if (quorum === 'present') {
+    const pending = waiting + queued
+    const overload = queued === 0 ? '' : `, including ${queued} queued because of overload`
+    const queue = pending === 0 ? 'No transactions are pending.' : `Pending transactions: ${pending}${overload}.`
+    return `${isHealthy ? 'Healthy' : 'Blocks are being finalized'}: ${votes} The final height is ${finalized}. ${queue}`
+  }
+  const since = noQuorumSinceMs === undefined ? '' : ` since ${timeText(noQuorumSinceMs)}`
+  return `No quorum${since}: ${votes} No blocks can be finalized after height ${finalized}.`
+}
+
+function silence({ replica, organization, why, until }: AbstainingMember, { quorum }: ReplicaState): string {
+  const [reason, end] = SILENCE[why] ?? [why, 'see its status']
+  // Its votes cease to matter at a later height, which is never reached.
+  if (quorum === 'lost' && why === 'lost') return `Replica ${replica} of ${organization} is not voting: ${reason}.`
+  const height = until === undefined ? '' : `, at the latest when height ${until + 1} is final`
+  return `Replica ${replica} of ${organization} is not voting: ${reason}; ${end}${height}.`
+}
+
+function leadership({ leader, organization, peers, regency, replica }: ReplicaState): string {
+  const name = leader === replica ? organization : peers.find((peer) => peer.replica === leader)?.organization
+  return `Replica ${leader}${name === undefined ? '' : ` of ${name}`} is the leader (regency ${regency}).`
+}

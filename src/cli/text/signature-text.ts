@@ -1,0 +1,61 @@
+import type { Certificate } from '../../apps/verify/dcc/certificate.js'
+import type { SignatureReport, TrustReport, ValidSignature } from '../../apps/verify/x509/report.js'
+
+/** The contents of a calibration certificate in words. */
+export function certificateRows({
+  hash,
+  items,
+  laboratory,
+  performed,
+}: Certificate): readonly (readonly [string, string])[] {
+  return [
+    ['file', `sha256 ${hash}`],
+    ['laboratory', laboratory],
+    ...items.map(({ name, identifications }) => {
+      return ['item', [name, ...identifications.map(({ value }) => value)].join(', ')] as const
+    }),
+    ['calibrated', performed.begin === performed.end ? performed.begin : `${performed.begin} to ${performed.end}`],
+  ]
+}
+
+/** The findings on a signature in words, one line each: signature, signer, trust, revocation and time. */
+export function signatureRows(report: SignatureReport): readonly (readonly [string, string])[] {
+  switch (report.state) {
+    case 'none':
+      return [['signature', 'none']]
+    case 'invalid':
+      return [['signature', `INVALID: ${report.why}`]]
+    case 'unsupported':
+      return [['signature', `not checked: ${report.why}`]]
+    case 'valid':
+      return [
+        ['signature', `valid for the whole file, by ${report.signer}`],
+        ['signer', report.certificateSigned ? "the signature covers the signer's certificate" : KEY_ONLY],
+        [
+          'signed',
+          report.signingTime === null ? 'at an unknown time' : `${report.signingTime}, according to the signer`,
+        ],
+        ['trust', trustText(report.trust)],
+        ...(report.trust.state === 'not-checked' ? [] : ([['revocation', revocationText(report)]] as const)),
+      ]
+  }
+}
+
+const REVOCATION = {
+  'not-revoked': '',
+  revoked: 'REVOKED: ',
+  'not-checked': 'unknown: ',
+} as const satisfies Record<TrustReport['revocation'], string>
+
+const KEY_ONLY =
+  'ONLY THE KEY IS PROVEN: the signature does not cover its certificate, so anyone can swap in another certificate for the same key'
+
+function revocationText({ trust: { revocation, revocationWhy }, certificateSigned }: ValidSignature): string {
+  const limit = certificateSigned || revocation !== 'not-revoked' ? '' : ', but another one for the same key may be'
+  return REVOCATION[revocation] + revocationWhy + limit
+}
+
+function trustText({ state, why, at }: TrustReport): string {
+  if (state === 'not-checked') return `not checked: ${why}`
+  return `${state === 'trusted' ? 'the signer was trusted' : 'NOT TRUSTED'} at ${at}: ${why}`
+}
