@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 import module from 'node:module'
 import '../base/polyfill.js'
-import { isolateLookups } from './connect/lookups.js'
+import { isolateLookups } from './lookups.js'
 
 /** Time in ms that open handles of a finished command may keep the process alive. */
 const LINGER_MS = 1_000

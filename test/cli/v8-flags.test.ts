@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process'
 import { expect, it } from 'vitest'
-import { V8_FLAGS } from '../../src/cli/process/v8-flags.js'
+import { V8_FLAGS } from '../../src/cli/v8-flags.js'
 
 const node = (...args) => execFileSync(process.execPath, args, { encoding: 'utf8' })
 
@@ -11,7 +11,7 @@ it('sets only flags that this version of Node knows', () => {
 
 it('stops the young generation at 32 MiB, unless the operator has sized it', () => {
   const script = `import { getHeapSpaceStatistics } from 'node:v8'
-    import { limitYoungGeneration } from './dist/src/cli/process/young-generation.js'
+    import { limitYoungGeneration } from './dist/src/cli/young-generation.js'
     if (process.argv[1] === 'hidden') process.execArgv = []
     limitYoungGeneration()
     const survivors = []

@@ -1,4 +1,4 @@
-import { V8_FLAGS } from '../../src/cli/process/v8-flags.js'
+import { V8_FLAGS } from '../../src/cli/v8-flags.js'
 
 export const WORKER_FLAGS = [
   // Trades memory for fewer garbage collections. On Node 24, they would take half the CPU time of some test files.

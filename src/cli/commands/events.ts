@@ -4,7 +4,7 @@ import type { ProvenBlockDocument } from '../../protocol/codec/proven-block.js'
 import { reading } from '../command.js'
 import { genesisOf, urlsOf } from '../network.js'
 import { printJson, printResult, say, wholeNumber } from '../output.js'
-import { onceStopped } from '../process/signals.js'
+import { onceStopped } from '../signals.js'
 import { optionalReader } from '../submit/submitter.js'
 import { fieldsText } from '../text/value-text.js'
 

@@ -8,9 +8,9 @@ import { guardStandardStreams } from '../../node/monitoring/standard-streams.js'
 import { RestartingNode } from '../../node/restarting-node.js'
 import { command } from '../command.js'
 import { EXIT, exitOf, printJson, say, sayError, usage } from '../output.js'
-import { handleSignals } from '../process/signals.js'
-import { V8_FLAGS } from '../process/v8-flags.js'
-import { limitYoungGeneration } from '../process/young-generation.js'
+import { handleSignals } from '../signals.js'
+import { V8_FLAGS } from '../v8-flags.js'
+import { limitYoungGeneration } from '../young-generation.js'
 
 /** Removes all rights of others from new files. */
 const OWNER_ONLY = 0o077

@@ -20,7 +20,7 @@ import { refuseFormat2 } from '../../protocol/codec/format-2.js'
 import { collect, command, MODULE, type OptionsOf } from '../command.js'
 import { logIn, reportFaults } from '../contract-faults.js'
 import { failUnless, printJson, readDuration, readInteger, say, usage, wholeNumber } from '../output.js'
-import { onceStopped } from '../process/signals.js'
+import { onceStopped } from '../signals.js'
 import { deployOn, foundingContracts, resumedContracts } from '../up-contracts.js'
 
 /** Largest value of `--replicas`. */

@@ -6,7 +6,7 @@ import { SERIES_TIME_MS_MAX } from '../../../client/series/file.js'
 import { command } from '../../command.js'
 import { readPeriod } from '../../options/times.js'
 import { printResult, say } from '../../output.js'
-import { onceStopped } from '../../process/signals.js'
+import { onceStopped } from '../../signals.js'
 import { addressOf, SCHEMA_OPTION, warnOfDamagedBackup } from './data.js'
 
 /** Adds the records of a gateway's batches to the table `readings`. */

@@ -11,6 +11,7 @@ import { guardStandardStreams } from '../../../node/monitoring/standard-streams.
 import { refuseFormat2 } from '../../../protocol/codec/format-2.js'
 import { collect, command, reading } from '../../command.js'
 import { readTrustFiles } from '../../files/certificate-files.js'
+import { serveMetrics } from '../../metrics-server.js'
 import { genesisOf, urlsOf } from '../../network.js'
 import {
   EXIT,
@@ -23,8 +24,7 @@ import {
   sayError,
   usage,
 } from '../../output.js'
-import { serveMetrics } from '../../process/metrics-server.js'
-import { handleSignals } from '../../process/signals.js'
+import { handleSignals } from '../../signals.js'
 import { optionalReader } from '../../submit/submitter.js'
 import { card } from '../../table.js'
 

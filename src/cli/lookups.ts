@@ -1,7 +1,7 @@
 import dns from 'node:dns'
 import { isIP, setDefaultAutoSelectFamilyAttemptTimeout } from 'node:net'
-import { inForeground, names } from '../../net/names.js'
-import { LOOKUP_MS_MAX } from '../../net/system-lookup.js'
+import { inForeground, names } from '../net/names.js'
+import { LOOKUP_MS_MAX } from '../net/system-lookup.js'
 
 /**
  * Lets every socket of this process connect to a name as the SDK does, also those of libraries: to databases, brokers and

@@ -2,7 +2,7 @@ import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import type { Registry } from 'prom-client'
-import { readInteger, usage } from '../output.js'
+import { readInteger, usage } from './output.js'
 
 /**
  * Serves `GET /metrics`, and `GET /health` if there is one, until the process ends.
