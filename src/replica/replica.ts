@@ -209,7 +209,7 @@ export class Replica implements ReplicaInterface {
     return this.#laneTakeover
   }
 
-  /** Makes an idle network produce a block, by ordering an expired transaction that every replica skips (rule L11). */
+  /** Makes an idle network produce a block, by ordering an expired transaction that every replica skips. */
   requestBlock(): void {
     const { lane } = this.#parts
     if (this.isRunning() && this.hasLane() && lane.isIdle) lane.add(expiredCall(this.context))

@@ -39,7 +39,7 @@ export function encodeVouched({ networkId, sha256 }: ReplicaContext, fields: Tra
 const busy = (detail: string): Refusal => ({ kind: 'refused', code: 'replica/busy', detail, retryAfterMs: 1_000 })
 
 /**
- * Recognizes a retried HTTP call even if its JSON keys come in another order, which gives it another id (rule L11).
+ * Recognizes a retried HTTP call even if its JSON keys come in another order, which gives it another id.
  *
  * Invariant: of all encodings of one call, only one can execute. This process submits only the first that it receives.
  * Before that, it waits until no batch of an earlier process can execute any more, and searches the ledger.

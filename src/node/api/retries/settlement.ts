@@ -53,7 +53,7 @@ export async function advanceUntil(
 }
 
 /**
- * Determines the outcome of a transaction whose deadline has passed (rule L11). It reports `transaction/expired` only
+ * Determines the outcome of a transaction whose deadline has passed. It reports `transaction/expired` only
  * if the ledger holds every block that could contain the transaction, and a later one.
  * @param findEquivalent searches for a transaction that has another id, but stands for the same call
  */
