@@ -15,7 +15,7 @@ it.each([
   expect(buildLevelFor([`test/${name}.test.ts`])).toBe(level)
 })
 
-it('compiles an edit and its reversal without the whole compiler, and rejects a syntax error until it is fixed', () => {
+it('transpiles an edit and its revert without a full build, and fails on a syntax error until it is fixed', () => {
   const root = mkdtempSync(join(tmpdir(), 'etalon-transpile-'))
   onTestFinished(() => rmSync(root, { recursive: true }))
   mkdirSync(join(root, 'src'))

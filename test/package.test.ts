@@ -22,7 +22,7 @@ describe('the npm package', () => {
     expect([...files].filter((path) => /^dist\/src\/(cli|apps\/(gateway|operations))\//.test(path))).toEqual([])
   })
 
-  it.each(['cli', 'library'])('has the terms of the license of every package in the %s bundle', (name) => {
+  it.each(['cli', 'library'])('includes the licence text of every package in the %s bundle', (name) => {
     const entries = readFileSync(`dist/bundle/${name}/licenses.txt`, 'utf8').split(`\n${'-'.repeat(80)}\n`)
     expect(entries.length).toBeGreaterThan(100)
     expect(entries.pop()).toContain(readFileSync('LICENSE', 'utf8'))
@@ -47,7 +47,7 @@ describe('the npm package', () => {
     expect(pages.flatMap((page) => linksOutside(files, page, readFileSync(page, 'utf8')))).toEqual([])
   })
 
-  it('would not pass with a link to a file that only the checkout has', () => {
+  it('fails the link check if a page links to a file that exists only in the checkout', () => {
     const text = '[a](../src/index.ts) [b](../test/#top) [c](../examples/) [d](start.md#top) [e](https://example.org/a)'
     expect(linksOutside(files, 'docs/page.md', text)).toEqual([
       'docs/page.md: ../src/index.ts',

@@ -113,7 +113,7 @@ describe('a recovery', () => {
     expect(problem(withSignatures([...good.recovery.signatures.slice(0, 2), inForce]))).toBeUndefined()
   })
 
-  it('cannot be signed for another organization or with an unknown key', async () => {
+  it('cannot be signed on behalf of another organization or with an unknown key', async () => {
     const own = await signedBy(1, 'admin 1')
     const foreign = { ...own, organization: 'org2', standing: (await signedBy(2, 'admin 2')).standing }
     const first = good.recovery.signatures.slice(0, 2)

@@ -11,7 +11,7 @@ describe('parseExactJson', () => {
     '1e-400',
     '1e400',
     '[{"a":12345678901234567890}]',
-  ])('refuses the number in %s, which would be changed', (text) => {
+  ])('rejects the number in %s, which would lose precision', (text) => {
     expect(() => parseExactJson(text)).toThrow(/^the number .* would be changed/)
   })
 
@@ -23,7 +23,7 @@ describe('parseExactJson', () => {
   )
 
   it.each(['{"a":1,"a":1}', '{"a":1,"\\u0061":2}', '[{"b":{"a":[],"c":"a","a":0}}]'])(
-    'refuses the repeated name in %s',
+    'rejects the duplicate key in %s',
     (text) => {
       expect(() => parseExactJson(text)).toThrow(/occurs twice/)
     },
@@ -38,12 +38,12 @@ describe('parseExactJson', () => {
     )
   })
 
-  it('keeps every double that is written with its own digits', () => {
+  it('round-trips every double in its shortest decimal form', () => {
     fc.assert(fc.property(fc.double({ noNaN: true, noDefaultInfinity: true }), (it) => isExactNumber(String(it))))
   })
 })
 
-it('judges a number with millions of zeros, which would take hours in quadratic time', () => {
+it('handles a number with millions of zeros in less than quadratic time', () => {
   const zeros = '0'.repeat(3_000_000)
   expect([isExactNumber(`1.${zeros}1`), isExactNumber(`1.${zeros}`)]).toEqual([false, true])
 })

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { fromHex, toHex } from '../../src/base/bytes.js'
 
-it('reads every byte back', () => {
+it('round-trips every byte value', () => {
   const bytes = Uint8Array.from({ length: 256 }, (_, byte) => byte)
   expect(fromHex(toHex(bytes))).toEqual(bytes)
   expect(fromHex('')).toEqual(new Uint8Array())
@@ -11,6 +11,6 @@ it.each(['0', '000', 'AB', '0g', 'g0', '0:', '/0', ' 0', '0\u0130', '\u{1f600}']
   expect(fromHex(text)).toBeUndefined()
 })
 
-it('refuses another length', () => {
+it('rejects a string of the wrong length', () => {
   expect([fromHex('00', 2), fromHex('0000', 1)]).toEqual([undefined, undefined])
 })

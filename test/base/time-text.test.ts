@@ -20,7 +20,7 @@ it.each([
 })
 
 it.each(['2026-02-30T00:00:00Z', '2026-02-29T12:00:00+01:00', '2026-04-31T00:00:00Z', '2026-13-01T00:00:00Z'])(
-  'refuses %s, which is no date',
+  'rejects %s, which is not a date',
   (text) => {
     expect(parseTime(text)).toBeUndefined()
   },
@@ -44,7 +44,7 @@ it.each([
     'the block time 1797987717888, got block 7 of 1797987717888',
     'the block time 2026-12-23T…, got block 7 of 2026-12-23T',
   ],
-])('shows the times of the refusal %j', (detail, text) => {
+])('formats the timestamps in the refusal %j as dates', (detail, text) => {
   expect(refusalText(detail).replaceAll(/(?<=-23T)[\d:.]+Z/g, '…')).toBe(`${text}…`)
 })
 

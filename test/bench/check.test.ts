@@ -12,7 +12,7 @@ it.each([
   expect(pairs).toBe(client.length)
 })
 
-it('accepts a rise against a release only if the newest section of the changelog names its scenario', () => {
+it('accepts a slowdown against a release only if the newest changelog section names its scenario', () => {
   const changelog =
     '# Changelog\n\n## 2\n\n- "refuels"\n- **Slower.** "200 clients, signed"\n\n## 1\n\n- **Slower.** "one client"\n'
   const announced = ['refuels', '200 clients', '200 clients, signed', 'one client'].filter((it) =>
@@ -27,6 +27,6 @@ it.each([
   [[1, 1.02], false],
   [[1.02, 1, 1], true],
   [[1, Number.NaN], false],
-])('knows from the ratios %j that the median of three pairs passes: %s', (ratios, expected) => {
+])('decides early from the ratios %j whether the median of three pairs passes: %s', (ratios, expected) => {
   expect(isMedianWithin(ratios, 3, 1.015)).toBe(expected)
 })

@@ -12,7 +12,7 @@ const seriesOf = (replicas: number, replica: number, marks: readonly object[]) =
     figures: [{ replica }],
   }) as unknown as Series
 
-it('the plots of a report mark each point as its row is marked, and explain the letters', () => {
+it("a report's plots carry the same warning marks as its table rows, with a legend", () => {
   const plots = Object.fromEntries(plotsOf([seriesOf(16, 6, [cold]), seriesOf(4, 1, [])]))
   expect(plots['replicas.svg']).toMatchObject({
     lines: [

@@ -46,7 +46,7 @@ it('writes a table with both versions and the ratio', () => {
   expect(table).toContain('| CPU per transaction and replica, v | 2.00 | 1.00 | 0.50 |')
 })
 
-it('shows each mark of any run of a row once', () => {
+it("shows each warning mark from a row's runs once", () => {
   const scenario = { name: 'one', auth: 'vouched', clients: 1, replicas: 4, delayMs: 0 } as const
   const marked = { ...RESULT, marks: [{ letter: 'c', text: 'the cost was still falling' }] }
   const results = [RESULT, marked, marked]
@@ -55,7 +55,7 @@ it('shows each mark of any run of a row once', () => {
   expect(comparison({ ...series, results: [RESULT] }, series)).toContain('| marks |  | the cost was still falling |')
 })
 
-it('writes numbers with the digits that matter', () => {
+it('rounds numbers to their significant digits', () => {
   expect([0.123, 12.34, 1_234.5].map(numberText)).toEqual(['0.12', '12.3', '1,235'])
 })
 

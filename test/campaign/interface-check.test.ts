@@ -306,7 +306,7 @@ const ADDITIONS: readonly Plant[] = [
   [`${PYTHON}/transaction.py`, END, '    planted: int = 0\n'],
 ]
 
-describe('the check of the interface', () => {
+describe('the interface compatibility check', () => {
   const build = mkdtempSync(join(tmpdir(), 'etalon-planted-'))
   let findings: readonly string[]
 

@@ -26,7 +26,7 @@ beforeAll(async () => {
 afterAll(() => node.close())
 
 describe('etalon backup', () => {
-  it('copies a replica that runs, which goes on', async () => {
+  it('copies a running replica without stopping it', async () => {
     expect(lastJson(await backup('early'))).toMatchObject({ replica: 0, height: 1 })
     expect(running.replica.status().health).toBe('running')
     await node.stop()
@@ -52,7 +52,7 @@ describe('etalon backup', () => {
 it.each([
   ['its newest blocks', /\.log$/, 'not match the manifest'],
   ['its manifest', /^manifest/, 'manifest.json is missing'],
-])('no command passes a backup that has lost %s', async (what, lost, detail) => {
+])('every command rejects a backup that has lost %s', async (what, lost, detail) => {
   const ofNode = await RealNode.create()
   onTestFinished(() => ofNode.close())
   // The second start moves the first block into a table, so the backup opens without its logs.

@@ -73,7 +73,7 @@ describe('etalon events', () => {
 describe('etalon export', () => {
   const verify = (file: string) => inProcess('export', 'verify', at(file), '--genesis', at('genesis.json'), '--json')
 
-  it('writes blocks that verify offline, also across a change of the view', async () => {
+  it('writes blocks that verify offline, even across a change of the view', async () => {
     await network.start(1)
     await network.changeView([{ kind: 'add', ...testReplica(1) }], [0])
     await until(() => network.get(0).replica.status().view === 1, 'the view begins')

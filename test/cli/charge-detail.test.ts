@@ -119,7 +119,7 @@ describe('a charge detail record', () => {
     expect((await verify(cdr(energy))).exit).toBe(exit)
   })
 
-  it('is not decided if it cuts the last digit, which fails only with --strict', async () => {
+  it('is undecided if its last digit is truncated, which fails only with --strict', async () => {
     const { exit, stdout } = await verify(cdr('11.7'))
     expect([exit, stdout]).toEqual([0, expect.stringMatching(/NOT DECIDED.*Only rounding/s)])
     expect((await verify(cdr('11.7'), '--strict')).exit).toBe(1)
@@ -138,7 +138,7 @@ describe('a charge detail record', () => {
     ['start_date_time', '2026-03-01 10:54:00+0100'],
     ['end_date_time', '2026-03-01T12:00:00'],
     ['total_time', 2],
-  ])('fails for another %s, unless the clock of the meter was not set', async (member, value) => {
+  ])("fails if its %s is wrong, unless the meter's clock was not set", async (member, value) => {
     const { exit, title } = await verify(cdr('11.75', undefined, { [member]: value }))
     expect([exit, title]).toEqual([1, `the charge detail record C-1 DIFFERS from its signed values in ${member}`])
     const unset = record(1, 'B', 10, 100_000, { TM: ocmfTime(START_MS, 'U') })
@@ -197,7 +197,7 @@ describe('a charge detail record', () => {
     ['6.5', 'XYZ', 'matches', /^null$/],
     ['6.7', undefined, 'differs', /^null$/],
     ['7', 'XYZ', 'undecided', /adds more than 1 %/],
-  ])('of %s kWh for a signed 6.512, from the operator %s in a list, is %s', async (energy, party_id, verdict, why) => {
+  ])('billing %s kWh for a signed 6.512, listed under operator %s, is %s', async (energy, party_id, verdict, why) => {
     const other = [record(7, 'B', 10.01, 200_000), record(8, 'E', 11, 206_512)]
     const [, found] = (await verdictOf(`[${cdr('11.75')},${cdr(energy, other, { id: '2', party_id })}]`)).chargeDetails
     expect([found.verdict, `${found.energy.problem}`]).toEqual([verdict, expect.stringMatching(why)])
@@ -229,7 +229,7 @@ describe('a charge detail record', () => {
     }
   })
 
-  it('is compared without the records between its begin and its end, and says what that leaves open', async () => {
+  it('is compared even if intermediate records are missing, and reports what is then unproven', async () => {
     const { exit, stdout } = await verify(cdr('31.75', [BEGIN, record(5, 'E', 11, 111_750)]))
     expect([exit, stdout]).toEqual([1, expect.stringMatching(/DIFFERS.*not proven +that the signed values are/s)])
   })
@@ -274,7 +274,7 @@ describe('--billed with signed records', () => {
     expect([refuted.exit, refuted.stdout]).toEqual([1, expect.stringContaining('11.75 kWh more than signed')])
   })
 
-  it('fails for the begin of one transaction and the end of another', async () => {
+  it('fails if the start and the end belong to different transactions', async () => {
     const { exit, title } = await verify([BEGIN, second[1]].join('\n'), '--billed', '208 kWh')
     expect([exit, title]).toEqual([1, expect.stringContaining('NOT DECIDED')])
   })
@@ -299,7 +299,7 @@ describe('--billed with signed records', () => {
   it.each([
     ['with', 'differs', [0x2000_0000, 0x1000_0000]],
     ['without', 'undecided', [0, 0]],
-  ])('bounds a charge of Alfen %s its signed commands', async (_, verdict, [begin, end]) => {
+  ])('bounds the energy of an Alfen charge %s its signed commands', async (_, verdict, [begin, end]) => {
     const weak = testKey('secp192r1', 3_790)
     const file = [alfenRecord(weak, { value: 100_000, status: begin }), alfenRecord(weak, { later: 30, status: end })]
     const { bill } = await verdictOf(file.join('\n'), { billed: '99 kWh' })

@@ -60,7 +60,7 @@ describe('org propose code', () => {
     ['the code threw', 'genesis.absent.field'],
     ['genesis has no context', 'host(\'["fact","timeMs"]\')'],
     ['ran out of fuel', '(() => { for (;;); })()'],
-  ])('uploads nothing if the genesis fails: %s', async (problem, entries) => {
+  ])("uploads nothing if the contract's genesis function fails: %s", async (problem, entries) => {
     const text = withGenesis(entries)
     expect(lastJson(await propose(text)).error).toMatchObject({
       code: 'code/invalid',
@@ -69,7 +69,7 @@ describe('org propose code', () => {
     expect((await inProcess('code', 'show', hashOf(text))).stderr).toContain('code/unknown')
   })
 
-  it('uses the genesis of the network, and does not run that of a replacement', async () => {
+  it("uses the network's genesis file, and skips the genesis function of replacement code", async () => {
     const needsOneReplica = withGenesis("[{ key: 'share', value: 1 / genesis.replicas.length }]", 'shares')
     expect(() => new TestNetwork([needsOneReplica])).toThrow('its genesis failed')
     expect(lastJson(await approve(await propose(needsOneReplica))).result).toMatchObject({ status: 'approved' })
@@ -98,7 +98,7 @@ it('org vote refuses to approve a failing genesis that another tool proposed, an
 it.each([
   ['50', /^$/],
   ['0.5', /^warning: fees cannot start on a sample network: its genesis failed: .*not an integer/],
-])('code build tries a genesis that stores %s, and writes the file', async (share, stderr) => {
+])('code build runs a genesis function that stores %s, and writes the file', async (share, stderr) => {
   const source = `import { defineContract } from 'etalon/contracts'
 export default defineContract({ name: 'fees', genesis: () => [{ key: 'share', value: ${share} }], methods: {} })`
   writeFileSync(at('fees.js'), source)
@@ -106,7 +106,7 @@ export default defineContract({ name: 'fees', genesis: () => [{ key: 'share', va
   expect(outcome).toMatchObject({ exit: 0, stderr: expect.stringMatching(stderr) })
 })
 
-it('a genesis runs until code has been in force under the name', () => {
+it('a genesis function runs only if no code has been active under that name', () => {
   const decision = (code: string | null, from: number): Deployment => ({ code, from }) as Deployment
   expect(runsGenesis([])).toBe(true)
   expect(runsGenesis([decision('a', 5)])).toBe(false)

@@ -45,7 +45,7 @@ it('shows origins on request', async () => {
   expect(await text('--origin')).toMatch(/^logLevel +file +warn$/m)
 })
 
-it('finds the config of a network of `etalon up`, and otherwise says what to give', async () => {
+it('finds the config of an `etalon up` network, and otherwise says which option to pass', async () => {
   const before = process.cwd()
   try {
     process.chdir(at())

@@ -15,7 +15,7 @@ beforeEach(() => {
 })
 afterEach(() => vi.unstubAllEnvs())
 
-it('names a network that commands use unless options select another one', async () => {
+it('sets the default network, which options can override', async () => {
   const key = at('network', 'nmi', 'admin.key.json')
   const add = ['context', 'add', 'trial', '--url', `${URL}/`, '--genesis', genesis, '--key', key]
   expect((await inProcess(...add)).exit).toBe(0)

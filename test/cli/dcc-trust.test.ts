@@ -47,7 +47,7 @@ describe('a signature', () => {
     })
   })
 
-  it('is verified with the certificate of the signer, wherever it stands among others', () => {
+  it("is verified with the signer's certificate, wherever it appears in the list", () => {
     const certificates = [authority.certificate, laboratory.certificate]
     for (const order of [certificates, [...certificates].reverse()]) {
       const { signature } = read(signedDcc(laboratory, { certificates: order }))
@@ -95,7 +95,7 @@ describe('trust in the signer', () => {
     })
   })
 
-  it('needs a chain to an anchor, also over certificates in the signature', async () => {
+  it('needs a chain to a trust anchor, which may use certificates embedded in the signature', async () => {
     expect(trustOf(reported(signedDcc(laboratory), NOW_MS))).toMatchObject({ state: 'trusted', anchor: 'CN=Authority' })
     expect(trustOf(reported(signedDcc(laboratory), NOW_MS, [], laboratory))).toMatchObject({ state: 'trusted' })
     expect(trustOf(reported(signedDcc(laboratory), NOW_MS, [], await newSigner('Authority')))).toMatchObject({
@@ -177,7 +177,7 @@ describe('a signed container (.p7m)', () => {
   })
 })
 
-describe('sizes as in use', () => {
+describe('real-world file sizes', () => {
   it('reads sets of instruments and long identifiers', () => {
     const { certificate } = read(unsignedDcc('I'.repeat(200), 300))
     expect([certificate.identifier.length, certificate.items.length]).toEqual([200, 300])

@@ -202,7 +202,7 @@ describe('checkSignature', () => {
       changed('signed-rsa', /(<ds:Signature [\s\S]*<\/ds:Signature>)/, '$1$1'),
       'more than one signature',
     ],
-  ])('does not judge %s', (_, bytes, why) => {
+  ])('gives no verdict on %s', (_, bytes, why) => {
     expect(checkSignature(bytes)).toEqual({ state: 'unsupported', why: expect.stringContaining(why) })
   })
 })

@@ -9,7 +9,7 @@ import { stateOf } from './states.js'
 const lost: AbstainingMember = { replica: 1, organization: 'notified', why: 'lost', until: 56 }
 const away: AbstainingMember = { replica: 2, organization: 'maker', why: 'away' }
 
-it('explains a network that works', () => {
+it('describes a healthy network', () => {
   expect(explain([0, 1, 2, 3].map((id) => stateOf(id)))).toEqual({
     isWell: true,
     sentences: [
@@ -24,7 +24,7 @@ it('counts queued transactions as pending', () => {
   expect(sentences[0]).toContain('Pending transactions: 1030, including 6 queued because of overload.')
 })
 
-it('explains who does not vote, and what ends this', () => {
+it('explains which replicas are not voting, and when they will resume', () => {
   const { isWell, sentences } = explain([stateOf(0, { voting: 3, silentMembers: [lost], waiting: 2 })])
   expect(isWell).toBe(true)
   expect(sentences.slice(0, 2)).toEqual([
@@ -33,7 +33,7 @@ it('explains who does not vote, and what ends this', () => {
   ])
 })
 
-it('explains since when a network stands still, and names silent addresses and halted replicas', () => {
+it('reports how long a network has been stalled, with unresponsive addresses and halted replicas', () => {
   const standing = { voting: 2, silentMembers: [lost, away], quorum: 'forming', noQuorumSinceMs: 0 } as const
   const halted = stateOf(3, { ...standing, health: 'halted', problem: 'replica/disk-full: The disk is full.' })
   const rows: readonly Row[] = [stateOf(0, standing), halted, { url: 'http://maker', error: 'client/unreachable' }]
@@ -46,20 +46,20 @@ it('explains since when a network stands still, and names silent addresses and h
   expect(sentences).toContain('http://maker is not responding (client/unreachable).')
 })
 
-describe('says nothing twice', () => {
+describe('does not repeat itself', () => {
   const also: AbstainingMember = { replica: 3, organization: 'utility', why: 'away' }
   const unanswered = (id: number): Row => ({ url: `http://127.0.0.1:800${id}`, error: 'client/unreachable' })
   const silence = ({ replica, organization }: AbstainingMember) =>
     `Replica ${replica} of ${organization} is not voting: its peers are not hearing from it; start it and check that they can reach it.`
   const leads = 'Replica 1 of notified is the leader (regency 5).'
 
-  it('if one replica is away, and its address does not answer', () => {
+  it('if one replica is offline and its address does not respond', () => {
     const seen = { voting: 3, silentMembers: [away] }
     const { isWell, sentences } = explain([stateOf(0, seen), stateOf(1, seen), unanswered(2), stateOf(3, seen)])
     expect([isWell, ...sentences.slice(1)]).toEqual([false, silence(away), leads])
   })
 
-  it('if so many are away that no block can become final', () => {
+  it('if too many replicas are offline to finalize blocks', () => {
     const view = { replicas: [0, 1, 2, 3].map((id) => ({ id, organization: `${id}` })) } as unknown as View
     const own = { id: 0, silentUntil: 0 }
     const { advice = '' } = networkView(view, own, { statuses: new Map() }, 0)
@@ -97,7 +97,7 @@ describe('a replica that only follows', () => {
   const advice = 'This replica does not vote yet: it is still catching up.'
   const seen = { voting: 3, silentMembers: [following] }
 
-  it('gives the reason itself, and nobody guesses another one', () => {
+  it('reports its own reason, so that no other is guessed', () => {
     const own = stateOf(3, { ...seen, advice })
     expect(explain([own]).sentences).toEqual([
       'Blocks are being finalized: 3 of 4 replicas are voting (3 needed). The final height is 40. No transactions are pending.',
@@ -117,7 +117,7 @@ describe('a replica that only follows', () => {
   })
 })
 
-it('reports two processes with one key if any replica has noticed, and ignores what these say', () => {
+it('reports two processes with one key if any replica has noticed, and ignores their statuses', () => {
   const misled = { voting: 1, quorum: 'forming', advice: 'Start the missing replicas.' } as const
   const { sentences } = explain([stateOf(0), stateOf(1, { twins: [2] }), stateOf(2, misled), stateOf(3)])
   expect(sentences).toEqual([
@@ -127,7 +127,7 @@ it('reports two processes with one key if any replica has noticed, and ignores w
   ])
 })
 
-it('promises no end of the silence if too many disks are lost', () => {
+it('does not promise that voting will resume if too many disks are lost', () => {
   const { sentences } = explain([stateOf(0, { voting: 2, silentMembers: [lost], quorum: 'lost' })])
   expect(sentences).toContain('Replica 1 of notified is not voting: its disk was lost or replaced.')
 })

@@ -25,7 +25,7 @@ describe('files from other programs', () => {
     ['base64', Buffer.from(record).toString('base64'), Buffer.from(spki).toString('base64')],
     ['colons', record, spki.replaceAll(/..(?!$)/g, '$&:')],
     ['binary-point', record, Buffer.from(key.compressed, 'hex')],
-  ])('give the verdict of the clean file: %s', async (name, file, publicKey) => {
+  ])('get the same verdict as the clean file: %s', async (name, file, publicKey) => {
     const { exit, stdout, stderr } = await verify(name, file, publicKey)
     expect([exit, stdout, stderr]).toEqual([0, expect.stringMatching(/^signature good/), ''])
   })
@@ -40,7 +40,7 @@ describe('files from other programs', () => {
     expect(stderr).toContain(`has ${trace}`)
   })
 
-  it('are called empty if they are', async () => {
+  it('are reported as empty if they have no content', async () => {
     expect(await verify('empty', '')).toMatchObject({ exit: 1, stderr: expect.stringContaining('is empty') })
   })
 })

@@ -35,7 +35,7 @@ describe('a file on the command line', () => {
     expect(stderr).toContain('cannot read standard input: it is longer than the limit')
   })
 
-  it.each([readSecretText, readStoredConfig])('is refused by its size if it is a secret or a config (%#)', (read) => {
+  it.each([readSecretText, readStoredConfig])('is rejected if it is an oversized secret or config (%#)', (read) => {
     writeFileSync(at('secret'), '', { mode: 0o600 })
     truncateSync(at('secret'), 2 ** 30)
     expect(() => read(at('secret'))).toThrow('it has 1073741824 bytes')
@@ -53,7 +53,7 @@ describe('a file on the command line', () => {
     ['meter check-record', GENESIS],
     ['log verify-export', GENESIS],
     ['genesis', []],
-  ])('is refused by its size of 1 GiB: %s', async (command, options) => {
+  ])('is rejected as too large at 1 GiB: %s', async (command, options) => {
     writeFileSync(at('large'), '')
     truncateSync(at('large'), 2 ** 30)
     const outcome = await inProcess(...command.split(' '), at('large'), ...options, '--json')
@@ -68,16 +68,16 @@ describe('etalon meter verify', () => {
     ['absent.xml', KEY],
     ['./absent record', KEY],
     ['absent.ocmf', [...KEY, '--format', 'ocmf']],
-  ])('calls the missing file %s missing (%#)', async (name, options) => {
+  ])('reports that the file %s does not exist (%#)', async (name, options) => {
     const { exit, stderr } = await inProcess('meter', 'verify', name, ...options)
     expect([exit, stderr]).toEqual([2, expect.stringContaining(`cannot read ${name}: the file does not exist`)])
   })
 
-  it.each([[[]], [KEY]])('says that a word is no file (%#)', async (options) => {
+  it.each([[[]], [KEY]])('reports an argument that is not a file (%#)', async (options) => {
     expect((await inProcess('meter', 'verify', 'absent', ...options)).stderr).toContain('no file with this name exists')
   })
 
-  it('does not take the content of a file for the name of another', async () => {
+  it("does not treat a file's contents as a file name", async () => {
     writeFileSync(at('pointer'), `@${at('absent')}`)
     expect((await inProcess('meter', 'verify', at('pointer'), ...KEY)).stdout).toMatch(/^signature malformed/)
   })

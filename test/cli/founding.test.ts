@@ -66,7 +66,7 @@ const all = (verdict: string) => [verdict, verdict, verdict]
 const WRONG = all('genesis/wrong-admin-key')
 
 describe('the admin key in a genesis', () => {
-  it('is confirmed, also after a rotation and without the files of the administrator', async () => {
+  it('is confirmed, even after a rotation and without the files of the administrator', async () => {
     await found('right')
     const shown = await inProcess('genesis', at('right', 'genesis.json'), '--json')
     expect(lastJson(shown).adminKey).toMatchObject({ organization: 'right', verdict: 'same' })
@@ -84,7 +84,7 @@ describe('the admin key in a genesis', () => {
     expect(existsSync(at('replaced', 'data'))).toBe(false)
   })
 
-  it('is refused beside a member that the founder did not add', async () => {
+  it('is rejected if the organization has a member that the founder did not add', async () => {
     await found('added', (members) => [...members, { ...stranger, name: 'second' }])
     expect(await verdicts('added')).toEqual(WRONG)
     copyFileSync(at('added.json'), at('added', 'public.json'))
@@ -99,7 +99,7 @@ describe('the admin key in a genesis', () => {
     expect(await verdicts('old')).toEqual(all('warning'))
   })
 
-  it('is compared with the folder that --founder names, also without a replica', async () => {
+  it('is compared with the folder that --founder names, even without a replica', async () => {
     await found('host')
     await init('guest')
     edit<{ organization: object }>(

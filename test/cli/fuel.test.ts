@@ -34,7 +34,7 @@ describe('etalon fuel', () => {
     ['no lists', '{}'],
     ['a text among the levels', '{"before":[1,2],"after":[3,"4"]}'],
     ['fractions', '{"before":[0.5],"after":[1]}'],
-  ])('rejects levels with %s, and writes no opening', async (_, levels) => {
+  ])('rejects levels with %s, and writes no opening file', async (_, levels) => {
     const refused = await commit(levels)
     expect([refused.exit, refused.stderr]).toEqual([2, expect.stringContaining('cli/bad-arguments')])
     expect(existsSync(at('opening.json'))).toBe(false)
@@ -75,7 +75,7 @@ describe('etalon fuel', () => {
     expect(levelsOf('distance in km', frozen)).toThrow('showed 80.0 over 87 km (rows 4 to 6)')
   })
 
-  it('does not overwrite an opening', async () => {
+  it('does not overwrite an existing opening file', async () => {
     const opening = secret('kept.json', '{}')
     const refused = await commit('{"before":[1],"after":[2]}', opening)
     expect([refused.exit, refused.stderr]).toEqual([2, expect.stringContaining('cli/exists')])

@@ -31,7 +31,7 @@ const filling: HistoryStatus = {
   warning: 'Only one.',
 }
 
-it('shows the holders according to the replica that sees the most, and the gaps of each', () => {
+it("lists who holds the history according to the best-informed replica, and each replica's gaps", () => {
   expect(historyLines([{ ...nmi, history: pruning }, { ...lab, history: filling }, nmi])).toEqual([
     'whole history claimed by: maker',
     'replica 0 of nmi lacks blocks 1 to 40; it prunes old blocks',
@@ -42,7 +42,7 @@ it('shows the holders according to the replica that sees the most, and the gaps 
   expect(historyLines([nmi])).toEqual([])
 })
 
-it('exports the same as metrics', async () => {
+it('exports the same information as metrics', async () => {
   const registry = new Registry()
   const history = { ...filling, pruneWait: pruning.pruneWait }
   historyGauges(registry, { replica: { status: () => ({ history }) } } as unknown as ApiModules)
@@ -62,6 +62,6 @@ it.each([
   ['a voter and its observer', [nmi, { ...nmi, replica: 9 }], 1, 2, undefined],
   ['two copies in one of four organizations', [nmi, { ...nmi, replica: 9 }], 2, 5, /only by nmi, but at least 2/],
   ['f + 1 organizations', [nmi, lab], 2, 4, undefined],
-])('judges the copies of %s', (_, holders, needed, replicas, warning) => {
+])('assesses the number of history copies for %s', (_, holders, needed, replicas, warning) => {
   expect(historyWarning(holders, needed, replicas)).toEqual(warning && expect.stringMatching(warning))
 })

@@ -83,7 +83,7 @@ beforeAll(async () => {
 afterAll(() => network?.close())
 
 describe('LedgerAudit', () => {
-  it('accepts the blocks of a network, also when they are executed again', () => {
+  it('accepts the blocks of a network, even when they are executed again', () => {
     for (const replay of [false, true]) {
       const audit = auditOf(genesis, replay)
       expect(problemsIn(audit, ...blocks)).toEqual([])
@@ -91,7 +91,7 @@ describe('LedgerAudit', () => {
     }
   })
 
-  it('reports another genesis in every certificate and in the first block', () => {
+  it('reports a genesis mismatch in every certificate and in the first block', () => {
     const problems = problemsIn(auditOf(testGenesis(4, { endorsements: 2 })), first)
     expect(problems).toHaveLength(2)
     expect(problems[1]).toContain('the chain begins with block')

@@ -65,7 +65,7 @@ it('takes the intact blocks from a ledger that is too damaged to start', async (
   expect(stderr).toContain(`backup/damaged: block ${newest} of the source`)
 })
 
-it('names the cause if the source is no usable copy', async () => {
+it('reports why a source is unusable', async () => {
   const errorOf = async (source: string) => lastJson(await importFrom(source, '--json'))
   mkdirSync(files.path('empty'))
   expect(await errorOf(files.path('empty'))).toMatchObject({ error: { code: 'cli/no-ledger' } })

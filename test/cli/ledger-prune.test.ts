@@ -26,7 +26,7 @@ it('keeps the blocks of the dedup window, which other replicas may need', async 
   expect((await command('--keep', '0')).exit).toBe(2)
 })
 
-it('removes all others, and leaves a ledger that is valid', async () => {
+it('removes all older blocks, and leaves a valid ledger', async () => {
   const config = readConfig(files.path('config.json'))
   const { genesisDocument: genesis } = config
   const parameters = { ...genesis.parameters, dedupWindowMs: 0, window: 1 }

@@ -24,7 +24,7 @@ import { temporaryFolder } from './support.js'
 
 const at = temporaryFolder()
 
-describe('a table that is read in pieces', () => {
+describe('a table that is read in chunks', () => {
   async function rowsIn(file: TableFile): Promise<Row[]> {
     const rows: Row[] = []
     for await (const row of file.rows()) rows.push(row)
@@ -35,7 +35,7 @@ describe('a table that is read in pieces', () => {
     return TableFile.open(at('table.csv'))
   }
 
-  it.each(['utf8', 'utf16le', 'latin1'] as const)('has the rows of the whole text in %s', async (encoding) => {
+  it.each(['utf8', 'utf16le', 'latin1'] as const)('yields the same rows as the full text in %s', async (encoding) => {
     const row = `m;"${'x'.repeat(1_000)}\r\nb"\r\n`
     const head = `id;note\r\n${row.repeat(250)}m;`
     // A line break spans two pieces, and only the second piece shows that the text is not ASCII.
@@ -45,7 +45,7 @@ describe('a table that is read in pieces', () => {
     expect(rows.at(-1)).toEqual({ line: 503, cells: ['Zähler', 'ü'] })
   })
 
-  it('names the line of a quote that is not closed, without reading on without bounds', async () => {
+  it('reports the line of an unclosed quote, without unbounded reading', async () => {
     await expect(rowsIn(await open('id,key\na,b\nc,"d\ne,f\n'))).rejects.toThrow('line 3: a quote is not closed')
     await expect(rowsIn(await open(`id,key\nc,"d\n${'e,f\n'.repeat(20_000)}`))).rejects.toThrow(
       'line 2: the row has more',
@@ -60,7 +60,7 @@ describe('a table that is read in pieces', () => {
   })
 })
 
-it('a cell of a report begins no formula, and reads as it was', () => {
+it('a report cell cannot start a formula, and round-trips unchanged', () => {
   const text = fc.string({ unit: fc.constantFrom(...'=+-@\'",;\t\n 01.ea'), maxLength: 8 })
   fc.assert(
     fc.property(text, (cell) => {
@@ -72,7 +72,7 @@ it('a cell of a report begins no formula, and reads as it was', () => {
   )
 })
 
-it.each(ECDSA_CURVES)('a compressed key of %s reads as the contract reads it', (curve) => {
+it.each(ECDSA_CURVES)('parses a compressed %s key the same way as the contract', (curve) => {
   const { compressed } = testKey(curve, 5)
   const spki = toBase64(Buffer.concat([CURVES[curve].spki.compressed, fromHex(compressed) as Uint8Array]))
   const did = multikeyOf({ curve, compressed })
@@ -127,7 +127,7 @@ describe.concurrent('the sender', () => {
     [refused('replica/busy'), 'unsent'],
     [{ kind: 'lost' }, 'unknown'],
     [refused('runtime/invalid-arguments'), 'rejected'],
-  ])('knows after %j and a stop that the call is %s', async (answer, kind) => {
+  ])('after the responses %j and a stop, reports the call as %s', async (answer, kind) => {
     const { sender, stop } = scripted(() => {
       stop.abort()
       return answer
@@ -135,26 +135,29 @@ describe.concurrent('the sender', () => {
     expect((await sender.deliver({})).kind).toBe(kind)
   })
 
-  it('does not believe a rejection that the other replicas contradict, and leaves the liar', async () => {
+  it('ignores a rejection that other replicas contradict, and switches away from the lying replica', async () => {
     const answer = (count: number) => (count === 1 ? refused('identity/unknown-member') : final())
     const { sender, received } = scripted(answer, { confirm: async () => final() })
     expect([await sender.deliver({}), await sender.deliver({})]).toMatchObject([{ kind: 'final' }, { kind: 'final' }])
     expect(received).toEqual(['a1', 'b2'])
   })
 
-  it.each(['replica/busy', 'transaction/expired'])('leaves a replica that says %s for good', async (code) => {
-    const timers: (() => void)[] = []
-    const clock = { after: (_: number, callback: () => void) => timers.push(callback) && (() => undefined) }
-    const { sender, received } = scripted(
-      (count) => {
-        if (count === 2) timers[0]()
-        return count > 2 ? final() : refused(code)
-      },
-      { clock },
-    )
-    await sender.deliver({})
-    expect(received.map(([replica]) => replica)).toEqual(['a', 'a', 'b'])
-  })
+  it.each(['replica/busy', 'transaction/expired'])(
+    'switches away from a replica that keeps responding with %s',
+    async (code) => {
+      const timers: (() => void)[] = []
+      const clock = { after: (_: number, callback: () => void) => timers.push(callback) && (() => undefined) }
+      const { sender, received } = scripted(
+        (count) => {
+          if (count === 2) timers[0]()
+          return count > 2 ? final() : refused(code)
+        },
+        { clock },
+      )
+      await sender.deliver({})
+      expect(received.map(([replica]) => replica)).toEqual(['a', 'a', 'b'])
+    },
+  )
 
   it('keeps many calls in flight, and fewer at a replica that is busy', async () => {
     async function sendTo(capacity: number) {
@@ -201,7 +204,7 @@ describe('the look-up', () => {
     expect(answers).toHaveLength(2)
   })
 
-  it('shows that a row is done whose transaction was executed before its answer was lost', async () => {
+  it('reports a row as done if its transaction executed but the response was lost', async () => {
     chain.enliven('twice', testKey('ed25519', 2))
     const { sender } = scripted(() => {
       chain.suspend('twice')
@@ -224,7 +227,7 @@ describe('the look-up', () => {
   })
 })
 
-it('the progress has a bar only on a terminal', () => {
+it('shows a progress bar only on a terminal', () => {
   const tally = Object.assign(new ShownTally('registered', false), { rows: 4_000, done: 999, refused: 1 })
   expect(tally.progress(10_000, false)).toBe('1,000 of 4,000 rows, 1 refused, 30 s left')
   expect(tally.progress(60_000, true)).toBe('[#####---------------] 1,000 of 4,000 rows, 1 refused, 3 min left')

@@ -66,7 +66,7 @@ it('prints one line for each entry, whatever its text contains', async () => {
   expect(JSON.parse(stdout)).toEqual(JSON.parse(entry))
 })
 
-it('prints an endless line in parts, and calls a folder a folder', async () => {
+it('prints an overlong line in chunks, and reports a path that is a folder', async () => {
   writeFileSync(at('log'), 'x'.repeat(1_500_000))
   const parts = (await inProcess('logs', at('log'))).stdout.trimEnd().split('\n')
   expect([parts.length, parts.join('').length]).toEqual([2, 1_500_000])

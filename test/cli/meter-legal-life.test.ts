@@ -72,7 +72,7 @@ afterAll(async () => {
 
 const anchor = (record: string, meter = 1) => by('utility', 'meter', 'anchor', `m-${meter}`, record)
 
-it('lets in the earlier readings of a fleet that was endorsed without a time', async () => {
+it('admits the earlier readings of a fleet that was endorsed without a start time', async () => {
   const attested = await by('notified', 'meter', 'import', list, '--curve', 'p256', '--attest', 'register')
   expect(attested.stderr).toContain('without --since, records from before this endorsement are not valid')
   expect((await anchor(reading(1, 1))).stderr).toContain('pki/not-endorsed')
@@ -81,7 +81,7 @@ it('lets in the earlier readings of a fleet that was endorsed without a time', a
   expect(await anchor(reading(1, 1))).toMatchObject({ exit: 0, stderr: '' })
 })
 
-it('warns before the id of a user goes on the ledger, without repeating it', async () => {
+it('warns before a user id is written to the ledger, without printing the id', async () => {
   const { exit, stderr } = await anchor(reading(1, 2, { IS: true, IT: 'ISO14443', ID: '1F2D3A4F' }))
   expect([exit, stderr]).toEqual([0, expect.stringMatching(/^warning: the record has a user id/)])
   expect(stderr).not.toContain('1F2D3A4F')
@@ -131,7 +131,7 @@ it('keeps the unsigned counters of the old operator valid, but only from before 
   expect(await json('maker', 'meter', 'import', list, ...IMPORT)).toMatchObject({ already: 3, refused: 0 })
 })
 
-it('takes one instrument in place of a list', async () => {
+it('accepts a single instrument instead of a list', async () => {
   for (const [organization, args, result] of [
     ['nmi', ['set-verification', 'm-2', '--until', '2099-01-01T00:00:00Z'], { untilMs: Date.UTC(2099, 0) }],
     ['nmi', ['correct-serial', 'm-2', '--serial', 'S-02', '--reason', 'zero lost'], { previousSerial: 'S-2' }],

@@ -33,7 +33,7 @@ beforeEach(() => {
 const submit = (...args: readonly string[]) => inProcess('tx', 'submit', ...args)
 
 describe('before the first transaction', () => {
-  it('shows the state of the genesis, proven by the genesis', async () => {
+  it('shows the initial state, verified against the genesis file', async () => {
     const early = await inProcess('state', 'identity/organizations/nmi', '--up', up, '--json')
     expect(early.exit).toBe(0)
     expect(lastJson(early)).toMatchObject({ present: true, height: 0, value: { id: 'nmi' } })
@@ -258,7 +258,7 @@ function htmlServer(): Promise<Server> {
 }
 
 describe('etalon bench', () => {
-  it('measures a running network, once it may write', async () => {
+  it('benchmarks a running network only when allowed to write to it', async () => {
     const options = ['bench', '--clients', '3', '--for', '300ms', '--up', up, '--key', key, '--json'] as const
     expect(await inProcess(...options)).toMatchObject({ exit: 2 })
     const measured = await inProcess(...options, '--yes')

@@ -108,7 +108,7 @@ describe('etalon contracts', () => {
     expect(lastJson(await inProcess('contracts', '--json'))).toHaveProperty('refusals')
   })
 
-  it('lists the alternatives to an unknown name', async () => {
+  it('suggests the valid names for an unknown one', async () => {
     const contract = await inProcess('contracts', 'logbok')
     expect([contract.exit, contract.stderr]).toEqual([2, expect.stringContaining('identity, logbook, measuring, pki')])
     const method = await inProcess('contracts', 'logbook', 'apend')

@@ -131,7 +131,7 @@ describe('etalon recovery draft', () => {
     await refused(draft(first, candidate(1, { base: fork }), third, fourth), 'recovery/forked')
   })
 
-  it('rejects files that belong to another network or are no candidates', async () => {
+  it('rejects files that belong to another network or are not candidate files', async () => {
     const [first, ...rest] = candidates() as [string, ...string[]]
     await refused(draft(candidate(0, { network: '11'.repeat(32) }), ...rest), 'recovery/other-network')
     writeFileSync(file('other.json'), JSON.stringify(testGenesis(4, { window: 3 })))
@@ -140,7 +140,7 @@ describe('etalon recovery draft', () => {
     await refused(draft(file('genesis.json')), 'recovery/bad-file')
   })
 
-  it('needs a new key for every replica', async () => {
+  it('needs a new key forevery replica', async () => {
     const old = candidate(1, { consensusKey: genesis.replicas[1]?.consensusKey })
     const [first, , third, fourth] = candidates() as [string, string, string, string]
     await refused(draft(first, old, third, fourth), 'recovery/not-proven')

@@ -30,7 +30,7 @@ function outcomes(...steps: (readonly [atMs: number, row: Row])[]): string {
   return steps.map(([atMs, row]) => check.judge([row], atMs).outcome).join(' ')
 }
 
-describe('a stop is safe only by reports that are late enough to show a failure', () => {
+describe('the safe-to-stop check waits for statuses recent enough to reveal a failure', () => {
   const healthy = rowOf(4)
 
   it('of a link', () => {
@@ -60,11 +60,11 @@ describe('a stop is safe only by reports that are late enough to show a failure'
     )
   })
 
-  it('from the same replica', () => {
+  it('and requires them all from the same replica', () => {
     expect(outcomes([0, healthy], [8_000, rowOf(4, {}, { replica: 1 })])).toBe('pending unsafe')
   })
 
-  it('although they trail a busy network', () => {
+  it('even if they lag slightly behind a busy network', () => {
     expect(outcomes([0, healthy], [8_000, rowOf(4, {}, { finalized: 90 })])).toBe('pending safe')
   })
 })
@@ -100,7 +100,7 @@ it('checks several replicas together, by what each of them sees', () => {
   expect(judged(rowOf(4), rowOf(4)).outcome).toBe('safe')
 })
 
-it('lets an observer stop at once, but no voter with it', () => {
+it('lets an observer stop immediately, but not together with a voter', () => {
   const down = { 3: { connected: false } }
   const observer = rowOf(4, down, { replica: 99, observer: {} })
   expect(outcomes([0, observer])).toBe('safe')
@@ -108,18 +108,18 @@ it('lets an observer stop at once, but no voter with it', () => {
 })
 
 it.each([{ unheard: ids(7) }, { finalized: 1e9 }, { regency: 1e9 }, { view: 9 }])(
-  'a peer that claims %j discredits no other',
+  'a peer that claims %j cannot discredit other peers',
   (lie) => {
     expect(judged(rowOf(7, { 3: lie })).outcome).toBe('safe')
   },
 )
 
-it('bears eight separate missing links among 28 voters, but not nine', () => {
+it('tolerates eight disjoint missing links among 28 voters, but not nine', () => {
   const cut = (count: number) => Object.fromEntries(ids(count).map((i) => [2 * i + 1, { unheard: [2 * i + 2] }]))
   expect([8, 9].map((count) => judged(rowOf(28, cut(count))).outcome)).toEqual(['safe', 'unsafe'])
 })
 
-it('finds a fully linked group exactly if trying all groups does', () => {
+it('finds a fully connected group whenever a brute-force search does', () => {
   const pairs = ids(8).flatMap((a) => ids(a).map((b): Pair => [a, b]))
   const groups = ids(2 ** 8).map((bits) => ids(8).filter((id) => (bits >> id) & 1))
   const agrees = fc.property(fc.subarray(pairs), (missing) => {

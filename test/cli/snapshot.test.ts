@@ -29,7 +29,7 @@ it('lists the snapshots of running replicas', async () => {
   await files.stop()
 })
 
-it('carries the state of a stopped replica to an empty data folder', async () => {
+it("copies a stopped replica's state to an empty data folder", async () => {
   const exported = await inProcess('snapshot', 'export', at('snapshot'), '--config', config, '--json')
   expect(exported.exit).toBe(0)
   const { height, header } = lastJson(exported)

@@ -33,19 +33,22 @@ it('counts queued transactions as waiting', async () => {
   expect((await status([url])).stdout).toMatch(new RegExp(` 1030 +${url}`))
 })
 
-it.each(['status', 'why'])('%s names the replicas that their uplink limits, and still succeeds', async (command) => {
-  const uplink = { limited: true, bytesPerS: 1_100_000, queuedBytes: 1_900_000, windowBytes: 1, queueingDelayMs: 90 }
-  const unlimited = await Promise.all([serve(0), serve(1, { uplink: { ...uplink, limited: false } })])
-  const limited = await Promise.all([serve(2, { uplink }), serve(3, { uplink })])
-  const run = (urls: readonly string[]) => inProcess(command, ...urls.flatMap((url) => ['--url', url]))
-  expect((await run(unlimited)).stdout).not.toMatch(/uplink|sizing/)
-  const { exit, stdout } = await run([...unlimited, ...limited])
-  expect(exit).toBe(0)
-  expect(stdout.replace(/\s+/g, ' ')).toContain(
-    'Replica 2 of maker is limited by its uplink: it sends transactions at 8.8 Mbit/s, with 1.9 MB waiting.',
-  )
-  expect(stdout.match(/uplink|sizing\.md/g)).toEqual(['uplink', 'uplink', 'sizing.md'])
-})
+it.each(['status', 'why'])(
+  '%s names the replicas that are limited by their uplink, and still succeeds',
+  async (command) => {
+    const uplink = { limited: true, bytesPerS: 1_100_000, queuedBytes: 1_900_000, windowBytes: 1, queueingDelayMs: 90 }
+    const unlimited = await Promise.all([serve(0), serve(1, { uplink: { ...uplink, limited: false } })])
+    const limited = await Promise.all([serve(2, { uplink }), serve(3, { uplink })])
+    const run = (urls: readonly string[]) => inProcess(command, ...urls.flatMap((url) => ['--url', url]))
+    expect((await run(unlimited)).stdout).not.toMatch(/uplink|sizing/)
+    const { exit, stdout } = await run([...unlimited, ...limited])
+    expect(exit).toBe(0)
+    expect(stdout.replace(/\s+/g, ' ')).toContain(
+      'Replica 2 of maker is limited by its uplink: it sends transactions at 8.8 Mbit/s, with 1.9 MB waiting.',
+    )
+    expect(stdout.match(/uplink|sizing\.md/g)).toEqual(['uplink', 'uplink', 'sizing.md'])
+  },
+)
 
 it('names the replicas that do not answer', async () => {
   const urls = await Promise.all([serve(0), serve(1), serve(3)])
@@ -65,7 +68,7 @@ it('says what it waits for, once for each reason', async () => {
   ])
 })
 
-it('does not call a network down that one replica sees working, and names whose advice it is', async () => {
+it('does not report the network as down if one replica sees it working, and attributes the advice', async () => {
   const late = { quorum: 'forming', voting: 1, noQuorumSinceMs: 0, advice: 'This replica catches up.' } as const
   const { stdout } = await status(await Promise.all([serve(0), serve(1), serve(3, late)]))
   expect(stdout).not.toContain('been stalled')

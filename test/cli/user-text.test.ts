@@ -24,11 +24,11 @@ const CODES = [
   '2066',
 ]
 
-describe.each(CODES)('a text with the character U+%s', (code) => {
+describe.each(CODES)('a string containing U+%s', (code) => {
   const text = `a${String.fromCharCode(Number.parseInt(code, 16))}b`
   const shown = `a\\u${code}b`
 
-  it('stays in its cell, title or sentence', () => {
+  it('cannot break out of its cell, title or sentence', () => {
     expect(
       columns([
         [text, 'x'],
@@ -56,7 +56,7 @@ describe('a serial number with a line break', () => {
   const verify = (...more: readonly string[]) =>
     inProcess('meter', 'verify', at('record'), '--public-key', at('key'), ...more)
 
-  it('forges no row', async () => {
+  it('cannot forge a table row', async () => {
     const { stdout } = await verify()
     expect(stdout.match(/^ *signature +\w+/gm)).toEqual(['signature bad', '  signature  BAD'])
     expect(stdout).toContain('7\\u000a  signature  good\\u202e\\u009b\n')
@@ -74,9 +74,12 @@ it('prints an error in two lines, whatever it quotes', async () => {
   expect(stderr).toMatch(/^error cli\/unreadable: .*absent\\u000avalid.*\n {2}what to do: .*\n$/)
 })
 
-it.each(['good', 'bad', 'malformed', 'not-checked'])('calls only a good signature good in a finding: %s', (verdict) => {
-  const quality = { findings: ['signature-not-der'] }
-  const text = columns(verdictRows({ key: 1, cryptographic: { verdict }, legal: null, knownAtHeight: null, quality }))
-  expect(text).toContain('not in the DER encoding')
-  expect(text.includes('good')).toBe(verdict === 'good')
-})
+it.each(['good', 'bad', 'malformed', 'not-checked'])(
+  'describes a signature as good in a finding only if it is valid: %s',
+  (verdict) => {
+    const quality = { findings: ['signature-not-der'] }
+    const text = columns(verdictRows({ key: 1, cryptographic: { verdict }, legal: null, knownAtHeight: null, quality }))
+    expect(text).toContain('not in the DER encoding')
+    expect(text.includes('good')).toBe(verdict === 'good')
+  },
+)

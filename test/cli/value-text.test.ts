@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { fieldsText, valueRows, valueText } from '../../src/cli/text/value-text.js'
 
-it('shows each field in its own line, nested ones below their name', () => {
+it('shows each field on its own line, with nested fields below their parent', () => {
   const value = { counter: 4, range: { min: 1, max: 2 }, keys: [1, 2], changes: [{ kind: 'admit' }], sinceMs: 1.7e12 }
   expect(valueText(value).split('\n')).toEqual([
     'counter   4',
@@ -22,7 +22,7 @@ it('leaves out empty fields', () => {
   )
 })
 
-it('gives the rows of a card, with the label in the first one', () => {
+it('returns card rows, with the label only in the first', () => {
   expect(valueRows('result', { a: 1, b: 2 })).toEqual([
     ['result', 'a  1'],
     ['', 'b  2'],

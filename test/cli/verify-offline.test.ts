@@ -40,7 +40,7 @@ describe('verification by a public key alone', () => {
     })
   })
 
-  it('fails for a changed record, for another key, and for text that is no record', async () => {
+  it('fails for an altered record, a different key, and input that is not a record', async () => {
     const changed = await verify(record.replace('112.50', '12.50'))
     expect([changed.exit, changed.stdout]).toEqual([1, expect.stringMatching(/^signature bad/)])
     writeFileSync(at('other'), testKey('p256', 922).key)
@@ -49,7 +49,7 @@ describe('verification by a public key alone', () => {
     expect([nonsense.exit, lastJson(nonsense)]).toMatchObject([1, { cryptographic: { verdict: 'malformed' } }])
   })
 
-  it('accepts a JWS with a fraction in its time, and states no subject', async () => {
+  it('accepts a JWS with a fractional timestamp, and reports no subject', async () => {
     const jws = jwsOf('ES256', key, '{"sub":"meter","iat":1767225600.25,"counter":4}')
     const { exit, stdout } = await verify(jws, '--format', 'jws', '--json')
     expect([exit, JSON.parse(stdout)]).toMatchObject([0, { counter: 4, quality: { timeMs: 1767225600250 } }])
@@ -100,7 +100,7 @@ describe('records of other formats', () => {
   const weak = testKey('secp192r1', 923)
   const offline = (text: string, ...more: readonly string[]) => inProcess('meter', 'verify', text, ...more)
 
-  it('are recognised, and the file of the key needs no curve', async () => {
+  it("are recognized without naming the key's curve", async () => {
     writeFileSync(at('weak'), weak.key.slice(2))
     for (const [text, format] of [
       [alfenRecord(weak), 'alfen'],

@@ -29,7 +29,7 @@ describe('a failed submission', () => {
 describe('the error of several attempts', () => {
   const silent = attempt('client/unreachable')
 
-  it('is the answer of a replica, if there is one', () => {
+  it("is a replica's own error, if any replica responded", () => {
     expect(errorOf([silent, attempt('replica/busy'), silent]).code).toBe('replica/busy')
   })
 

@@ -47,23 +47,23 @@ async function collect(voters: readonly Behaviour[], independent: readonly numbe
 }
 
 describe('an independent voter', () => {
-  it('is among the f + 1 that are asked, wherever its address is', async () => {
+  it('is among the f + 1 attesters, wherever its URL is in the list', async () => {
     expect(await collect([1, 1, 1], [2])).toMatchObject({ signed: [2], saw: [2] })
     expect(await collect([1, 1, 1, 1], [2, 3])).toMatchObject({ signed: [0, 2], saw: [0, 2] })
     expect(await collect([1, 1, 1], [])).toMatchObject({ signed: [0], saw: [0] })
   })
 
-  it('is replaced by another independent one, and only then by a party', async () => {
+  it('is replaced by another independent voter before an interested one is tried', async () => {
     expect(await collect([1, 1, DOWN, 1], [2, 3])).toMatchObject({ signed: [0, 3], saw: [0, 2, 3] })
     expect(await collect([1, DOWN, DOWN], [1, 2])).toMatchObject({ signed: [0], failed: [1, 2] })
   })
 
-  it('is waited for while it is busy, but not for ever', async () => {
+  it('is waited for while it is busy, but not forever', async () => {
     expect(await collect([1, 1, [BUSY, BUSY, 1]], [2])).toMatchObject({ signed: [2], saw: [2], failed: [] })
     expect(await collect([1, 1, BUSY], [2])).toMatchObject({ signed: [0], seconds: 30 })
   })
 
-  it('is not replaced by a party if it refuses, or if the network demands it', async () => {
+  it('is not replaced by an interested voter if it refuses, or if the network requires independence', async () => {
     expect(await collect([1, 1, 'measuring/not-calibrated'], [2])).toMatchObject({ signed: [], saw: [2] })
     expect(await collect([1, 1, DOWN], [2], true)).toMatchObject({ signed: [], saw: [2] })
     expect(await collect([1, 1, 1, 1], [], true)).toMatchObject({ saw: [] })
@@ -71,17 +71,17 @@ describe('an independent voter', () => {
   })
 })
 
-describe('the wait', () => {
+describe('waiting for attestations', () => {
   it('lasts as long as a slow program runs, without showing the raw data to a third voter', async () => {
     expect(await collect([300, 550, 1, 1], [0, 1])).toEqual({ signed: [0, 1], saw: [0, 1], failed: [], seconds: 550 })
     expect(await collect([500], [0])).toMatchObject({ signed: [0], seconds: 500 })
   })
 
-  it('takes one more voter to tell a slow program from a silent voter if f is 0', async () => {
+  it('asks one more voter to distinguish a slow program from an unresponsive voter when f is 0', async () => {
     expect(await collect([200, 200, 200], [2])).toMatchObject({ signed: [2], saw: [0, 2], seconds: 200 })
   })
 
-  it('goes on past silent voters, and reports them', async () => {
+  it('skips unresponsive voters, and reports them', async () => {
     expect(await collect([SILENT, 1, 1, 1], [0, 1])).toEqual({
       signed: [1, 2],
       saw: [0, 1, 2],
@@ -93,7 +93,7 @@ describe('the wait', () => {
     expect(await collect([SILENT, 1, [BUSY, 1], DOWN], [0, 1])).toMatchObject({ signed: [1, 2], seconds: 32 })
   })
 
-  it('still takes the signature of an overdue voter', async () => {
+  it('still accepts a late signature', async () => {
     expect(await collect([100, 1, DOWN, DOWN], [0, 1])).toMatchObject({ signed: [0, 1], seconds: 100 })
   })
 })

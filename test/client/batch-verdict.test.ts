@@ -49,7 +49,7 @@ describe('a record whose time zone is not signed', () => {
     expect(legal).toMatchObject({ verdict: 'entitled', timeMs: null, possibleMs: [first, last] })
   })
 
-  it('cannot be moved out of a suspension by another zone', () => {
+  it('cannot escape a suspension by assuming a different time zone', () => {
     const suspended = instrumentWith([
       ['suspended', '03-01T08:45'],
       ['resumed', '04-01T00:00'],
@@ -71,7 +71,7 @@ describe('a record whose time zone is not signed', () => {
     expect(judge(suspended, record).legal).toMatchObject({ verdict: 'not-entitled', status: 'suspended' })
   })
 
-  it('was made before it was anchored', () => {
+  it('is never dated later than its anchoring', () => {
     const suspended = instrumentWith([['suspended', '03-01T12:00']])
     expect(judge(suspended, record).legal.verdict).toBe('undecided')
     const early = judge(suspended, record, utc('03-01T11:59')).legal

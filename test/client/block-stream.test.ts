@@ -49,7 +49,7 @@ describe('client.blocks', () => {
     [{ from: 2, to: 9, ahead: 3 }, [2, 3, 4]],
     [{ from: 2, to: 3 }, [2, 3]],
     [{ from: 64, ahead: 4 }, [66, 64, 65, 66]],
-  ])('reads ahead, but only final blocks that are wanted: %j', async (options, expected) => {
+  ])('prefetches only final blocks within the requested range: %j', async (options, expected) => {
     const asked: number[] = []
     const counting: Replica = (url) => {
       if (url.includes('/blocks/')) asked.push(Number(url.split('=')[1]))
@@ -70,7 +70,7 @@ describe('client.blocks', () => {
     expect(await read(clientOf(...replicas).blocks({ from: 1, to: 3 }))).toEqual(expected)
   })
 
-  it('waits for the replica that has the blocks if it is told to, and says so once', async () => {
+  it('waits on request for the replica that has the blocks, and reports this once', async () => {
     const outages: unknown[] = []
     const client = clientOf(pruned, pruned, pruned, atFirst(9, away))
     const blocks = client.blocks({ from: 1, to: 2, wait: true, onOutage: (error) => outages.push(error?.message) })
@@ -84,7 +84,7 @@ describe('client.blocks', () => {
     expect(await read(clientOf(quiet, away).blocks({}), 2)).toEqual([8, 9])
   })
 
-  it('notices that the block before was left behind', async () => {
+  it('detects that a recovery discarded the previous block', async () => {
     const above = (height: number) =>
       read(clientOf(whole).blocks({ from: 3, to: 3, previousHash: blockAt(height).hash }))
     expect([await above(2), await above(1)]).toEqual([[3], ['block/left-behind']])
@@ -104,7 +104,7 @@ describe('client.blocks', () => {
     expect(await read(clientOf(whole).blocks(options))).toEqual(['client/bad-arguments'])
   })
 
-  it('waits in its short form, but not for a single address if all others have pruned', async () => {
+  it('waits when called with positional arguments, unless all but one address report pruning', async () => {
     expect(await read(clientOf(atFirst(3, away)).blocks(1), 2)).toEqual([1, 2])
     expect(await read(clientOf(away, pruned, pruned, pruned).blocks(1))).toEqual(['block/pruned'])
   })

@@ -29,7 +29,7 @@ function clientOf(...answers: readonly (() => Response)[]) {
 describe.each(['query', 'confirmedQuery'] as const)('%s', (method) => {
   const ask = (client: EtalonClient): Promise<unknown> => client[method]('probe', 'ask', {})
 
-  it('waits for as long as a busy replica asks, and at least a moment', async () => {
+  it('waits as long as a busy replica asks, with a minimum delay', async () => {
     const { client, pauses } = clientOf(busy(1_000), busy(0), ANSWER)
     expect(await ask(client)).toEqual(method === 'query' ? 7 : expect.objectContaining({ value: 7 }))
     expect(pauses).toEqual([1_000, 50])
@@ -41,7 +41,7 @@ describe.each(['query', 'confirmedQuery'] as const)('%s', (method) => {
     expect(pauses).toEqual([1_000, 1_000, 1_000])
   })
 
-  it('does not repeat a refusal', async () => {
+  it('does not retry after a refusal', async () => {
     const { client, pauses } = clientOf(REFUSAL, ANSWER)
     await expect(ask(client)).rejects.toMatchObject({ code: 'probe/no' })
     expect(pauses).toEqual([])

@@ -41,13 +41,13 @@ it.each([
   [0, 50],
   [3, 400],
   [5_000, 1_000],
-])('spreads the backoff after %i retries around %i ms', (retries, meanMs) => {
+])('jitters the backoff after %i retries around %i ms', (retries, meanMs) => {
   const pauses = Array.from({ length: 100 }, () => backoffMs(retries))
   expect(new Set(pauses).size).toBeGreaterThan(1)
   for (const pauseMs of pauses) expect(Math.abs(pauseMs - meanMs)).toBeLessThanOrEqual(meanMs / 2)
 })
 
-it('waits for the first busy replica, unless enough others have refused alike', () => {
+it('waits for the first busy replica, unless enough others gave the same refusal', () => {
   const attempt = (code: string, retryAfterMs: number) => {
     return { url: code, error: EtalonError.reported(code, code), elsewhere: code === 'replica/busy', retryAfterMs }
   }

@@ -32,7 +32,7 @@ afterAll(() => network.close())
 it.each<[string, Partial<ClientOptions>]>([
   ['signed', {}],
   ['vouched', { identity: { organization: 'org0', client: TEST_CLIENT }, token: TEST_TOKEN }],
-])('a channel has %s calls executed in order, across messages and past a refused one', async (_, options) => {
+])('a channel executes %s calls in order, across messages and after a refused call', async (_, options) => {
   const client = clientOf(options)
   const REFUSED = 70
   const calls = Array.from({ length: 200 }, (_, i) =>
@@ -53,7 +53,7 @@ it.each<[string, Partial<ClientOptions>]>([
   expect(places).toEqual(places.toSorted((a, b) => a - b))
 })
 
-it('a call that is sent again is overtaken, unless its receipt is awaited', async () => {
+it('later calls can overtake a resent call, unless its receipt is awaited', async () => {
   let isBusy = (): boolean => false
   const client = clientOf({
     urls: urls.slice(0, 1),

@@ -38,7 +38,7 @@ async function read(client: EtalonClient): Promise<readonly string[]> {
 }
 
 describe('eventsOfChain', () => {
-  it('reads from the end in the state back to the first event', async () => {
+  it("walks back from the chain's head in the state to the first event", async () => {
     expect(await read(clientOf())).toEqual(['c', 'b', 'a'])
     expect(await read(clientOf({}, null))).toEqual([])
   })

@@ -6,7 +6,7 @@ import { EtalonClient, parseGenesis } from '../../src/client/index.js'
 const up = (name: string) => async () => name
 const down = (name: string) => () => Promise.reject(new Error(name))
 
-it('passes over a replica that is down, and continues after the last one that was used', async () => {
+it('skips a replica that is down, and resumes after the last one used', async () => {
   const open = inTurn([up('a'), down('b'), up('c')])
   expect([await open(), await open(), await open()]).toEqual(['a', 'c', 'a'])
 })
@@ -17,7 +17,7 @@ it('gives up after each replica was tried, or after a stop', async () => {
   await expect(inTurn([])()).rejects.toMatchObject({ code: 'client/unreachable' })
 })
 
-it('a confirmed query does not begin again with the replica that failed', async () => {
+it('a confirmed query does not start with the replica that failed last time', async () => {
   const genesis = parseGenesis(
     readFileSync(new URL('../fixtures/f2da1a4/network/genesis.json', import.meta.url), 'utf8'),
   )

@@ -93,7 +93,7 @@ describe('the tree of a fleet batch', () => {
   const record = { format: 'etalon-1', message: 'a\nb', counter: 3, signature: 'c2ln' } as const
   const entry = { instrument: 'm', key: 2, record }
 
-  it('has the documented leaf, which is not that of a batch of one instrument', () => {
+  it('uses the documented leaf encoding, which differs from that of single-instrument batches', () => {
     const text = '\0etalon pki fleet leaf 1\nm\n2\netalon-1\n3\n\n\nc2ln\na\nb'
     expect(toHex(fleetLeaf(sha256, entry))).toBe(createHash('sha256').update(text).digest('hex'))
     expect(treeOf([entry]).statement.root).not.toBe(batchOf(sha256, 'm', [record]).statement.root)
@@ -108,7 +108,7 @@ describe('the tree of a fleet batch', () => {
     expect(() => fleetLeaf(sha256, odd)).toThrow(expect.objectContaining({ code: 'records/invalid' }))
   })
 
-  it('refuses no leaves, a short leaf, and a position that it lacks', () => {
+  it('rejects an empty tree, a short leaf, and an out-of-range position', () => {
     expect(() => fleetBatchOf(sha256, [])).toThrow('at least one record')
     expect(() => fleetBatchOf(sha256, [new Uint8Array(32), new Uint8Array(31)])).toThrow('leaf 2 is not a hash')
     expect(() => treeOf([entry]).path(1)).toThrow(RangeError)
@@ -185,21 +185,21 @@ describe('the proof of a record of a fleet batch', () => {
     expect(() => read(changed(change()))).toThrow(message)
   })
 
-  it('does not pass for a record whose counter the ledger checked', () => {
+  it('cannot pose as a record whose counter the ledger checked', () => {
     expect(() => readBatchRecord(maker.light, nativeSuite, files[1] ?? '')).toThrow('not a record of a batch')
     const { record, index, path, receipt, state } = JSON.parse(files[1] ?? '')
     const old = JSON.stringify({ format: 'etalon-batch-record-1', record, index, path, receipt, instrument: state })
     expect(() => readBatchRecord(maker.light, nativeSuite, old)).toThrow('does not belong to a batch')
   })
 
-  it('decides nothing with a state from before the batch, or without a state', async () => {
+  it('is undecided without a state proof, or with one older than the batch', async () => {
     const old = changed({ state: other.before })
     expect(read(old).legal).toMatchObject({ verdict: 'undecided', undecided: 'proof-too-old' })
     expect(read(old, await stateOf(two.id)).legal?.verdict).toBe('entitled')
     expect(read(changed({ state: undefined })).cryptographic.verdict).toBe('not-checked')
   })
 
-  it('counts from a third organization only if the counter is signed', async () => {
+  it('is accepted from a third-party organization only if the counter is signed', async () => {
     const [signed, unsigned] = await anchored([entryOf(two, 4), bare(two)], stranger)
     expect(read(signed)).toMatchObject({ organization: 'org2', legal: { verdict: 'entitled' } })
     expect(() => read(unsigned)).toThrow('org2 neither registered nor operates m-2')

@@ -31,7 +31,7 @@ beforeAll(async () => {
 })
 afterAll(() => network.close())
 
-it('reads a network without blocks, and writes none', async () => {
+it('reads from a network without blocks, and does not create one', async () => {
   const read = clientOf(...[0, 1, 2, 3].map(live)).confirmedQuery('identity', 'member', memberArgs('admin'), FRESH)
   expect(await read).toMatchObject({ height: 0, value: { name: 'admin' } })
   for (const id of [0, 1, 2, 3]) expect(network.get(id).replica.status()).toMatchObject({ executed: 0, waiting: 0 })
@@ -63,7 +63,7 @@ describe('after a write that one replica lacks and another one hides', () => {
       'stateFile',
       async (client, options) => readStateFile(client.light, nativeSuite.sha256, await client.stateFile(key, options)),
     ],
-  ])('%s sees it only with the option', async (_, read) => {
+  ])('%s sees the write only with `fresh`', async (_, read) => {
     const seen = (fresh: boolean) => read(unlucky(), { fresh }).then((it) => JSON.stringify(it), String)
     expect(await seen(false)).not.toContain('"name":"late"')
     expect(await seen(true)).toContain('"name":"late"')
@@ -78,7 +78,7 @@ describe('after a write that one replica lacks and another one hides', () => {
     expect(await client.receipt(receipt.transaction, FRESH)).toMatchObject({ height: receipt.height })
   })
 
-  it('passes on no height that a liar claims', async () => {
+  it('does not propagate a height claimed by a lying replica', async () => {
     const demanded = new Set<string | null>()
     const watched = (id: number) =>
       answering(id, (url, init) => {
@@ -91,14 +91,14 @@ describe('after a write that one replica lacks and another one hides', () => {
     expect(JSON.stringify(value)).toContain('"late"')
   })
 
-  it('counts no answer below the certified height', async () => {
+  it('ignores responses below the certified height', async () => {
     const old = answering(0, () => Response.json({ height: 0, value: 'same' }))
     const current = (id: number) => answering(id, () => Response.json({ height: receipt.height, value: 'same' }))
     const read = clientOf(old, current(1), current(2)).confirmedQuery('probe', 'ask', {}, FRESH)
     expect(await read).toMatchObject({ height: receipt.height })
   })
 
-  it('takes a refusal in the words of f + 1 replicas', async () => {
+  it('accepts a refusal only if f + 1 replicas word it identically', async () => {
     const forging = answering(0, () => problem('identity/unknown-member', 403, { detail: 'forged' }))
     await expect(member(clientOf(forging, live(1), live(2)), 'nobody')).rejects.toMatchObject({
       code: 'identity/unknown-member',
@@ -186,7 +186,7 @@ describe('while the state changes', () => {
   })
 })
 
-it('lets a slow replica finish its answer, which keeps the connection, but not for long', async () => {
+it('briefly lets a slow replica finish its response, to keep the connection open', async () => {
   const timers = new Map<() => void, number>()
   const after = (ms: number, callback: () => void) => {
     timers.set(callback, ms)
@@ -204,7 +204,7 @@ it('lets a slow replica finish its answer, which keeps the connection, but not f
   expect(signals.map((it) => it?.aborted)).toEqual([true, true, true])
 })
 
-it('shares a round among concurrent reads, but none that started before a read', async () => {
+it('shares a round among concurrent reads, but never one that began before the read', async () => {
   await network.written([0, 1, 2, 3])
   const held = Promise.withResolvers<void>()
   let answered = 0

@@ -64,7 +64,7 @@ describe('commitments', () => {
     expect(nobleSuite.verifyEd25519(key as Uint8Array, utf8(text), signature as Uint8Array)).toBe(true)
   })
 
-  it('of two different readings have different texts', () => {
+  it('differ for different readings', () => {
     const id = fc.stringMatching(/^[A-Za-z0-9][A-Za-z0-9._:-]{0,20}$/)
     const reading = fc.record({
       vehicle: id,

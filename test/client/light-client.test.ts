@@ -117,7 +117,7 @@ describe('the proof of a header', () => {
     expect(client.headerProblem(sealed, { ...FINALITY, ...change })).toMatch(problem)
   })
 
-  it('is not a certificate of WRITEs', () => {
+  it('cannot be a certificate of WRITE votes', () => {
     const { kind: _, ...rest } = certificate
     const write = { kind: 'write', ...rest } as unknown as FinalityCertificate
     expect(light().headerProblem(SEALED, { headers: ABOVE, certificate: write })).toMatch(/of kind write/)
@@ -129,7 +129,7 @@ describe('documents with headers in their proof', () => {
     ...{ receipt: RECEIPT, receiptBytes: RECEIPT_BYTES, index: 0, path: [], sealed: SEALED, finality: FINALITY },
   }
 
-  it('are receipt files', () => {
+  it('include receipt files', () => {
     const file = formatProvenReceipt(networkId, proven)
     expect(light().readReceipt(file)).toHaveProperty('proven')
     const { proof } = JSON.parse(file) as { proof: { headers: string[] } }
@@ -139,7 +139,7 @@ describe('documents with headers in their proof', () => {
     expect(light().readReceipt(file.replace('"regency": 4', '"regency": 5'))).toHaveProperty('problem')
   })
 
-  it('are answers to a read of the state', () => {
+  it('include responses to state reads', () => {
     const answer = {
       ...{ replica: 2, value: null, proof: { siblings: [] }, header: toBase64(SEALED.bytes) },
       ...finalityDocument(FINALITY),

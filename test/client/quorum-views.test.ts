@@ -79,7 +79,7 @@ describe('after replica 4 has replaced replica 3', () => {
       expect(await read(clientOf(...oldQuorum(), live(0), live(4)), 'second')).toMatchObject({ name: 'second' })
     })
 
-    it('counts no answer whose replica withholds the link', async () => {
+    it('ignores a response whose replica withholds the view link', async () => {
       const silent = [1, 2, 3].map((id) => lagging(endOfFirst, id))
       await expect(read(clientOf(...silent), 'second')).rejects.toMatchObject(NO_QUORUM)
     })
@@ -94,7 +94,7 @@ describe('after replica 4 has replaced replica 3', () => {
       expect(await read(stand.clientOf(network, [0, 1, 2].map(entering)), 'second')).toMatchObject({ name: 'second' })
     })
 
-    it('counts neither the former member, nor a liar twice that poses as another voter', async () => {
+    it('ignores the former member, and counts a replica that impersonates another only once', async () => {
       const posing = liar(await stand.record(urls[0] ?? '', 'second'), 0)
       await expect(read(clientOf(live(0), live(1), live(3), posing), 'second')).rejects.toMatchObject(NO_QUORUM)
     })
@@ -115,7 +115,7 @@ describe('after the view has grown to five', () => {
       expect(await read(clientOf(...[0, 1, 2, 4].map(live)), 'third')).toMatchObject({ name: 'third' })
     })
 
-    it('counts no answer from before the newest view that it has learned', async () => {
+    it('ignores responses from before the newest known view', async () => {
       const old = [0, 1, 2, 4].map((id) => lagging(endOfFirst, id, live(id)))
       await expect(read(clientOf(...old), 'second')).rejects.toMatchObject(NO_QUORUM)
       const informed = clientOf(...[0, 1, 2, 4].map((id) => liar(endOfFirst, id)))
@@ -133,7 +133,7 @@ describe('after the view has shrunk to four', () => {
   })
 })
 
-it('returns no block that a recovery has left behind, once it knows of that recovery', async () => {
+it('does not return a block that a known recovery discarded', async () => {
   const { replica, ledger } = network.get(0)
   const { networkId, views } = replica.context
   const old = views.current.view

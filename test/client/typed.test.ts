@@ -15,7 +15,7 @@ it('calls of built-in contracts have the types of their schemas', () => {
   }>()
 })
 
-it('a wrong literal name of a built-in method has no arguments; a name known only at run time accepts any', () => {
+it('a misspelled built-in method accepts no arguments, while a name known only at run time accepts any', () => {
   expectTypeOf<MethodArgs<'logbook', 'apend'>>().toBeNever()
   expectTypeOf<MethodArgs<'logbook', string>>().toBeUnknown()
   expectTypeOf<MethodArgs<'of-your-own', 'method'>>().toBeUnknown()

@@ -82,7 +82,7 @@ describe('a client learns the newest view', () => {
   })
 })
 
-it('goes on with the view that it knows if every address fails', async () => {
+it('continues with the view that it knows if every address fails', async () => {
   expect(await discoveryAt([refusing, silent]).refresh()).toEqual({ view: 0, ms: TIMEOUT_MS })
 })
 
@@ -92,7 +92,7 @@ it('downloads the links once, and asks once for all concurrent callers', async (
   expect(asked).toEqual({ views: 28, links: 1 })
 })
 
-it('waits in full for a silent address only once a minute', async () => {
+it('waits the full timeout for an unresponsive address at most once a minute', async () => {
   const { refresh, skip } = discoveryAt([{}, silent])
   expect([(await refresh()).ms, (await refresh()).ms]).toEqual([TIMEOUT_MS, 500])
   await skip(60_000)

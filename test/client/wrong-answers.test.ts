@@ -63,21 +63,21 @@ describe('a proven receipt', () => {
 })
 
 describe('the absence of an expired transaction', () => {
-  it('is not believed from replicas that have pruned the start of its validity', async () => {
+  it('is not accepted from replicas that have pruned the start of its validity period', async () => {
     const client = clientOf({ count: 4, oldest: 20, answer: () => refusal('transaction/not-held', 410) })
     expect(await client.outcome(validFrom(timeAt(20) + 1))).toBeUndefined()
     // The pruned block 19 has the same time.
     await expect(client.outcome(validFrom(timeAt(20)))).rejects.toBeInstanceOf(OutcomeUnknownError)
   })
 
-  it('is not believed from one replica if the first block of its validity contains it', async () => {
+  it('is not accepted from one replica if the first block of its validity period contains it', async () => {
     const client = clientOf({})
     expect(await client.outcome(validFrom(timeAt(2)))).toBeUndefined()
     await expect(client.outcome(validFrom(timeAt(2), idAt(2)))).rejects.toBeInstanceOf(OutcomeUnknownError)
   })
 })
 
-it('takes no refusal of a resent transaction as its outcome, because the first one may have arrived', async () => {
+it('does not treat the refusal of a resent transaction as its outcome, because the first attempt may have arrived', async () => {
   const client = clientOf({ count: 4, answer: () => refusal('identity/unknown-member', 403) })
   await expect(client.submitEncoded(validFrom(NOW_MS))).rejects.toMatchObject({ code: 'identity/unknown-member' })
   await expect(client.outcome(validFrom(NOW_MS))).rejects.toBeInstanceOf(OutcomeUnknownError)
@@ -97,7 +97,7 @@ describe('a proven block', () => {
   })
 })
 
-it('takes the content of a transaction only for its own id', async () => {
+it("accepts a transaction's content only if it matches the requested id", async () => {
   const { id, bytes } = JSON.parse(recorded(`home/etalon/pending/${PENDING}`))
   const client = clientOf({ answer: () => Response.json({ transaction: bytes }) })
   expect(await client.content(id)).toMatchObject({ contract: 'logbook', args: { payload: 'unanswered' } })

@@ -39,7 +39,7 @@ describe('N4: speculative execution', () => {
     expect(kinds(effects).indexOf('execute')).toBeGreaterThan(placeOf(effects, 'write', 'message'))
   })
 
-  it('runs in order, each height on the one below', () => {
+  it('runs in order, with each height building on the previous one', () => {
     const one = new OneReplica(SELF)
     expect(all([...one.prepare(3), ...one.prepare(2)], 'execute')).toEqual([])
     expect(all(one.prepare(1), 'execute').map(({ height }) => height)).toEqual([1, 2, 3])
@@ -131,7 +131,7 @@ describe('N5: ACCEPT', () => {
     expect(sent(one.giveBatch(1), 'accept')).toHaveLength(1)
   })
 
-  it('waits for every open height below', () => {
+  it('waits forevery open height below', () => {
     const one = new OneReplica(SELF)
     one.giveBatch(1)
     one.propose(1)
@@ -174,7 +174,7 @@ describe('N5: ACCEPT', () => {
     expect(sent(one.writes(1, one.value(1), 3), 'accept')).toMatchObject([{ height: 1, regency: 3, digest }])
   })
 
-  it('stays within a window above the ledger, not above blocks that are final in memory only', () => {
+  it('stays within one window of the written ledger, even if later blocks are final in memory', () => {
     const one = new OneReplica(2, { window: 2 })
     one.decide(1)
     one.decide(2)
@@ -212,7 +212,7 @@ describe('N6: a certificate', () => {
     expect(one.core.status().finalized).toBe(2)
   })
 
-  it('decides whatever peer sends it, and waits for the value and the batches', () => {
+  it('decides its height no matter which peer sends it, and waits for the value and batches', () => {
     const one = new OneReplica(SELF)
     const value = one.value(1)
     const certificate = finality(1, 1, value.digest, headerOf('', value.digest))

@@ -26,7 +26,7 @@ it('repeats its request as soon as a peer has answered, or blocks were adopted',
   expect(blocksAsked(install(one, 1, 8))).toEqual([{ from: 9, to: 200 }])
 })
 
-it('downloads nothing on the claim of f peers while it keeps up', () => {
+it('does not download blocks on the word of only f peers while it is keeping up', () => {
   const one = new OneReplica(2)
   one.decide(1)
   expect(blocksAsked(one.hear(PEER, { final: 200 }))).toEqual([])

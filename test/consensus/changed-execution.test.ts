@@ -52,17 +52,20 @@ const support = (one: OneReplica, sender: number, header = NEW, regency = 3) =>
   one.give(sender, { kind: 'accept', height: 1, regency, digest: one.value(1).digest, header })
 
 describe('D3: a replica whose execution changed', () => {
-  it.each(['restart', 'stopAndRestart'] as const)('writes, but accepts only with the support of others: %s', (how) => {
-    const one = changed({ how })
-    expect(one.core.status().silent).toBeUndefined()
-    expect(one.core.status().changedExecution).toEqual({
-      ...{ height: 1, accepted: OLD, executed: NEW, supporters: 0, needed: 2 },
-    })
-    expect(sent(one.wait(1_000), 'write')).not.toEqual([])
-    expect(sent(support(one, 0), 'accept')).toEqual([])
-    expect(sent(support(one, 1), 'accept')).toMatchObject([{ height: 1, regency: 3, header: NEW }])
-    expect(one.core.status().changedExecution).toBeUndefined()
-  })
+  it.each(['restart', 'stopAndRestart'] as const)(
+    'sends WRITE, but sends ACCEPT only if others support the new header: %s',
+    (how) => {
+      const one = changed({ how })
+      expect(one.core.status().silent).toBeUndefined()
+      expect(one.core.status().changedExecution).toEqual({
+        ...{ height: 1, accepted: OLD, executed: NEW, supporters: 0, needed: 2 },
+      })
+      expect(sent(one.wait(1_000), 'write')).not.toEqual([])
+      expect(sent(support(one, 0), 'accept')).toEqual([])
+      expect(sent(support(one, 1), 'accept')).toMatchObject([{ height: 1, regency: 3, header: NEW }])
+      expect(one.core.status().changedExecution).toBeUndefined()
+    },
+  )
 
   it('reports the change once', () => {
     const one = acceptedOld()
@@ -80,7 +83,7 @@ describe('D3: a replica whose execution changed', () => {
     expect(sent(one.wait(1_000), 'accept')).toEqual([])
   })
 
-  it('blames no leader for the height, and accepts nothing above it', () => {
+  it('does not blame the leader for that height, and sends no ACCEPT above it', () => {
     const one = changed()
     one.giveBatch(2)
     const effects = [...one.propose(2, one.value(2), 3), ...one.writes(2, one.value(2), 3), ...one.wait(10_000)]
@@ -121,7 +124,7 @@ describe('D3: a replica whose execution changed', () => {
   })
 })
 
-describe('D3: after an orderly stop', () => {
+describe('D3: after a graceful shutdown', () => {
   function restarted(): OneReplica {
     const one = acceptedOld()
     one.stopAndRestart()
@@ -146,7 +149,7 @@ describe('D3: after an orderly stop', () => {
     expect(sent(one.prepare(2), 'accept')).toMatchObject([{ height: 2, regency: 1 }])
   })
 
-  it('is joined by the others at once while their headers differ, even if a quorum votes', () => {
+  it('has its leader change request joined immediately while headers differ, even if a quorum is voting', () => {
     const one = new OneReplica(2)
     one.prepare(1)
     support(one, 2, NEW, 1)

@@ -138,7 +138,7 @@ describe('L4: doubled timeouts', () => {
     expect([11, 12].map(waitIn)).toEqual([16, 2])
   })
 
-  it('leave the cost of a proposal out of the wait for a SYNC, so that a silent leader that sends statuses costs little', () => {
+  it('exclude the proposal cost from the SYNC timeout, so that a stalling leader causes little delay', () => {
     const one = new OneReplica(2)
     one.step({ kind: 'measured', roundTripMs: 0, proposalMs: 2_000 })
     one.stops(one.others, 3)
@@ -164,7 +164,7 @@ describe('L4: doubled timeouts', () => {
     expect(waits).toEqual([16, 8, 4, 2])
   })
 
-  it('no f members can raise the round trip on which the clocks depend', () => {
+  it('f members cannot inflate the round-trip time on which the timeouts depend', () => {
     const one = new OneReplica(2)
     one.step({ kind: 'measured', roundTripMs: 10, proposalMs: 0 })
     one.hear(0, { roundTripMs: 10 })
@@ -205,7 +205,7 @@ describe('L4: a leader is not blamed for', () => {
     }
   })
 
-  it.each([500, 1_000, 2_000])('slow ticks of %i ms, but they do not keep a leader that does nothing', (everyMs) => {
+  it.each([500, 1_000, 2_000])('slow ticks of %i ms, although an idle leader is still replaced', (everyMs) => {
     const one = new OneReplica(2)
     one.giveBatch(1)
     let waitedMs = 0

@@ -13,7 +13,7 @@ const batchesOf = (effects: Parameters<typeof sent>[0]) =>
   Object.fromEntries(sent(effects, 'propose').map(({ height, value }) => [height, value.batches.length]))
 
 describe('code from the ledger', () => {
-  it('N1: is proposed within the cost that execution will charge, and voters go by the agreed cost', () => {
+  it('N1: is proposed within its actual execution cost, while voters check the agreed cost', () => {
     const leader = new OneReplica(1, { bounds })
     leader.giveBatch(1, 3)
     leader.take(testBatch(0, 1), 1, { expectedCost: 2_500 })
@@ -26,7 +26,7 @@ describe('code from the ledger', () => {
     expect(sent(voter.propose(1, voter.valueOf(batches.map(({ digest }) => digest))), 'write')).toHaveLength(1)
   })
 
-  it('L4: makes the leader wait while half a block of it is open', () => {
+  it("L4: makes the leader wait while open heights hold half a block's worth of it", () => {
     const leader = new OneReplica(1, { bounds })
     const [first] = sent(leader.take(testBatch(0, 1), 1, ofCode(2_001)), 'propose')
     expect(batchesOf([...leader.giveBatch(2), ...leader.wait(300)])).toEqual({ 1: 1 })
@@ -34,7 +34,7 @@ describe('code from the ledger', () => {
     expect(batchesOf([...leader.accepts(1, first?.value), ...leader.wait(100)])).toEqual({ 2: 1 })
   })
 
-  it('L4: stops the turn clock meanwhile, and gives its height a millisecond for each unit', () => {
+  it("L4: pauses the turn clock during that wait, and extends its height's timeout by 1 ms per cost unit", () => {
     const waitedMs = (cost: number, hasMoreWork: boolean): number => {
       const one = new OneReplica(2, { bounds: { ...bounds, costMax: 400 } })
       one.take(testBatch(0, 1), 1, ofCode(cost))

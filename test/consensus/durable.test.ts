@@ -14,7 +14,7 @@ const TICK = DEFAULT_TIMINGS.tickMs
 
 const kindsOf = (one: OneReplica): string[] => one.log.map(({ kind }) => kind)
 
-describe('D2: before a message is sent, the disk has', () => {
+describe('D2: before a message is sent, the log contains', () => {
   it.each([1, 2])('the regency, before the first WRITE, PROPOSE or SYNC in it, replica %i', (self) => {
     const one = new OneReplica(self)
     const effects = [...one.giveBatch(1), ...(self === 1 ? [] : one.propose(1))]
@@ -32,7 +32,7 @@ describe('D2: before a message is sent, the disk has', () => {
     expect(one.core.status().regency).toBe(3)
   })
 
-  it('nothing if nothing was sent: neither the first start nor the next one is barred', () => {
+  it('nothing if nothing was sent, so the replica is not barred after a restart', () => {
     const one = new OneReplica(2)
     one.wait(1_000)
     one.restart()
@@ -126,7 +126,7 @@ describe('D3: after a crash', () => {
   })
 })
 
-describe('D4: an orderly stop', () => {
+describe('D4: a graceful shutdown', () => {
   it('lets the next start vote in the same regency, without contradicting earlier votes', () => {
     const one = new OneReplica(2)
     one.giveBatch(1)
@@ -140,7 +140,7 @@ describe('D4: an orderly stop', () => {
     expect(sent(one.propose(2, one.value(1, 1)), 'write')).toMatchObject([{ height: 2, regency: 1 }])
   })
 
-  it('keeps a leader from repeating a proposal, and lets it continue above once it has the old one back', () => {
+  it('keeps a leader from proposing a height twice, and lets it continue once it has refetched its old proposal', () => {
     const leader = new OneReplica(1)
     leader.giveBatch(1)
     leader.stopAndRestart()
@@ -172,7 +172,7 @@ describe('D4: an orderly stop', () => {
     expect(sent([...again, ...leader.wait(1_000)], 'sync')).toEqual([])
   })
 
-  it('ends when the mark is deleted, synced, before the first message', () => {
+  it('deletes and syncs the clean-shutdown record before sending its first message', () => {
     const one = new OneReplica(2)
     one.giveBatch(1)
     one.propose(1)
@@ -185,7 +185,7 @@ describe('D4: an orderly stop', () => {
     expect(one.core.status().silent).toBe('barred')
   })
 
-  it('lasts while the replica sends nothing', () => {
+  it('keeps its clean-shutdown record as long as the replica sends nothing', () => {
     const one = new OneReplica(2)
     one.giveBatch(1)
     one.propose(1)
@@ -195,7 +195,7 @@ describe('D4: an orderly stop', () => {
     expect(one.core.status().silent).toBeUndefined()
   })
 
-  it('of a barred replica leaves no mark', () => {
+  it('writes no clean-shutdown record if the replica is barred', () => {
     const one = new OneReplica(2)
     one.giveBatch(1)
     one.propose(1)
@@ -218,7 +218,7 @@ describe('D4: an orderly stop', () => {
     for (const accept of again) expect(accept).toEqual(before)
   })
 
-  it('does not repeat it if execution gives another header, and bars the replica in that regency (D3)', () => {
+  it('does not repeat the ACCEPT if execution gives another header, and bars the replica in that regency (D3)', () => {
     const one = new OneReplica(2)
     one.prepare(1)
     one.stopAndRestart()
@@ -255,7 +255,7 @@ describe('D4: an orderly stop', () => {
     ])
   })
 
-  it('makes a leader resign once, and nobody else', () => {
+  it('makes a leader resign exactly once, and a follower not at all', () => {
     const leader = new OneReplica(1)
     expect(sent(leader.core.resign(), 'stop')).toMatchObject([{ regency: 2, reason: 'resign' }])
     expect(new OneReplica(2).core.resign()).toEqual([])
@@ -303,7 +303,7 @@ describe('D5: a compacted log', () => {
     expect(said?.status.requested).toBeGreaterThanOrEqual(4)
   })
 
-  it('has a STOP without any consequence (T2 needs it)', () => {
+  it('keeps a STOP that had no effect, because T2 needs it', () => {
     const one = new OneReplica(2)
     one.giveBatch(1)
     expect(one.waitFor('stop', 5_000)).toBeLessThan(5_000)
@@ -313,7 +313,7 @@ describe('D5: a compacted log', () => {
     expect(all(one.wait(600), 'send-status')[0]?.status.requested).toBe(2)
   })
 
-  it('has the mark of an orderly stop while nothing was sent, and the bar of a crash', () => {
+  it('keeps the clean-shutdown record while nothing was sent, and the voting bar after a crash', () => {
     const stopped = new OneReplica(2)
     stopped.giveBatch(1)
     stopped.propose(1)

@@ -18,7 +18,7 @@ function follower() {
 const writes = (one: OneReplica, regency: number) => one.writes(1, one.value(1), regency)
 
 describe('N3: WRITEs of a later regency', () => {
-  it('make no lock that the STOPDATA of a lower one would name', () => {
+  it('form no lock that a STOPDATA for an earlier regency would report', () => {
     const one = follower()
     writes(one, 3)
     const [stopData] = sent(one.stops(one.others, 2), 'stop-data')

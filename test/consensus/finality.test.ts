@@ -6,7 +6,7 @@ import { OneReplica } from './specification/one-replica.js'
 const where = (cluster: Cluster): string => cluster.nodes.map((node) => JSON.stringify(node.core.status())).join('\n')
 
 describe('N6: a decided block', () => {
-  it('becomes final everywhere, even if the decider is gone and a needed replica wants another leader', () => {
+  it('becomes final everywhere, even if the deciding replica is down and a needed voter has sent STOP', () => {
     for (let seed = 1; seed <= 20; seed++) {
       const cluster = new Cluster(4, seed)
       // Replica 3 gets the batch but no votes, so it requests another leader. Only replica 0 learns the decision.
@@ -61,7 +61,7 @@ describe('N6: a decided block', () => {
 })
 
 describe('N7: a slow disk', () => {
-  it('delays the replica until it has written, instead of filling its memory', () => {
+  it('throttles the replica instead of filling its memory', () => {
     const one = new OneReplica(2, { window: 4 })
     const ahead = 4 + UNWRITTEN_MAX
     for (let height = 1; height <= ahead + 20; height++) one.decide(height)

@@ -36,7 +36,7 @@ describe('N8: headers that differ', () => {
     expect(sent(one.wait(one.options.dedupWindowMs), 'stop')).toEqual([])
   })
 
-  it('f + 1 others name another header than this replica', () => {
+  it('detects that f + 1 other replicas voted for a different header', () => {
     const one = new OneReplica(2)
     one.prepare(1)
     accept(one, 0, OTHER)
@@ -53,7 +53,7 @@ describe('N8: headers that differ', () => {
     expect(one.waitFor('stop', 5_000)).toBeLessThan(5_000)
   })
 
-  it('headers of different regencies or values do not differ', () => {
+  it('headers for different regencies or values are not a divergence', () => {
     const one = new OneReplica(2)
     one.prepare(1)
     for (const sender of [0, 1]) {
@@ -66,7 +66,7 @@ describe('N8: headers that differ', () => {
     expect(one.core.status().headersDiffer).toBe(false)
   })
 
-  it('a certificate of another header than the computed one does not make the block final: the blocks are fetched', () => {
+  it('a certificate for a different header does not finalize the local block, and triggers a fetch', () => {
     const one = new OneReplica(2)
     one.prepare(1)
     one.hear(0, { final: 1 })
@@ -76,7 +76,7 @@ describe('N8: headers that differ', () => {
     expect(one.core.status().finalized).toBe(0)
   })
 
-  it('a speculative header that another binding replaces is no divergence', () => {
+  it('a speculative header replaced by a newly bound value is not a divergence', () => {
     const one = new OneReplica(2)
     one.prepare(1)
     one.prepare(2)

@@ -13,7 +13,7 @@ const named = (effects: readonly Effect[]) => sent(effects, 'propose').map(({ va
 const heldBy = (one: OneReplica) => all(one.wait(DEFAULT_TIMINGS.statusMs), 'send-status')[0]?.status.lanes ?? []
 
 describe('L1: lanes are numbered without gaps', () => {
-  it('a leader proposes what continues a lane, and nothing else', () => {
+  it('a leader proposes only batches that continue a lane', () => {
     const leader = new OneReplica(1)
     expect(named([...leader.giveBatch(2), ...leader.wait(100)])).toEqual([])
     expect(named(leader.giveBatch(1))).toEqual([[digest(1), digest(2)]])
@@ -32,7 +32,7 @@ describe('L1: lanes are numbered without gaps', () => {
     expect(named(leader.giveBatch(1, 0, 2))).toEqual([[digest(1, 0, 2), digest(2, 0, 2)]])
   })
 
-  it('of two batches at one place, only one can be executed', () => {
+  it('only one of two batches with the same number can be executed', () => {
     const leader = new OneReplica(1)
     const other = { ...testBatch(0, 1), digest: digestOf('another batch of that place') }
     leader.giveBatch(1)
@@ -61,7 +61,7 @@ describe('L1: lanes are numbered without gaps', () => {
     expect(named(one.giveBatch(2)).flat()).toEqual([digest(2)])
   })
 
-  it('a leader that lacks a block below names no batch that the block may contain', () => {
+  it('a leader that lacks an earlier block proposes no batch that the block might contain', () => {
     const leader = new OneReplica(2)
     leader.giveBatch(1)
     const base = { height: 1, regency: 1, digest: leader.value(1, 3).digest, header: digestOf('block 1') }
@@ -73,7 +73,7 @@ describe('L1: lanes are numbered without gaps', () => {
     expect(named([...effects, ...leader.wait(200)])).toEqual([])
   })
 
-  it('a leader proposes again what an older regency executed without binding it', () => {
+  it('a leader re-proposes batches that an older regency executed but did not bind', () => {
     const leader = new OneReplica(2)
     leader.giveBatch(1)
     leader.propose(1)
@@ -87,7 +87,7 @@ describe('L1: lanes are numbered without gaps', () => {
 })
 
 describe('L2: held vectors', () => {
-  it('show up to which place each lane is held without a gap', () => {
+  it('report the highest batch number held without a gap in each lane', () => {
     const one = new OneReplica(2)
     for (const number of [1, 2, 4]) one.giveBatch(number)
     one.giveBatch(1, 3)
@@ -98,7 +98,7 @@ describe('L2: held vectors', () => {
   })
 })
 
-describe('L3: the circle of lanes', () => {
+describe('L3: the round robin over lanes', () => {
   it('has a pointer that only moves forward, and so serves each lane in turn', () => {
     const leader = new OneReplica(1, { bounds: { transactionsMax: 1, bytesMax: 1_000, costMax: 100 } })
     const served: string[] = []
@@ -126,7 +126,7 @@ function serveOther(one: OneReplica, height: number): Effect[] {
 }
 
 describe('L3: duty', () => {
-  it('begins when the leader reports the batch, and ends its regency after too many free proposals without it', () => {
+  it('starts when the leader reports holding a batch, and ends the regency if too many proposals omit it', () => {
     const one = new OneReplica(2)
     one.giveBatch(1, 3)
     shows(one, 3, 1)
@@ -206,7 +206,7 @@ describe('L3: duty', () => {
 describe('L3: hand-over', () => {
   const place: LanePlace = { incarnation: 1, number: 1 }
 
-  it('sends a batch to every peer that does not report it: the author to all, others first to the leader', () => {
+  it('sends a batch to peers that lack it: its author sends to all, and other holders to the leader first', () => {
     const author = new OneReplica(0)
     author.giveBatch(1)
     for (const id of [2, 3]) author.hear(id, { lanes: [{ lane: 0, ...place }] })
@@ -223,7 +223,7 @@ describe('L3: hand-over', () => {
     expect(all(author.wait(800), 'send-batch')).toEqual([])
   })
 
-  it('waits longer on a long path', () => {
+  it('waits longer on a high-latency link', () => {
     const author = new OneReplica(0)
     author.step({ kind: 'measured', roundTripMs: 2_000, proposalMs: 0 })
     for (const id of author.others) author.hear(id, { roundTripMs: 2_000 })
@@ -254,7 +254,7 @@ describe('L3: hand-over', () => {
     expect(asked).toEqual([1, 2, 3, 5, 8, 13, 23, 33])
   })
 
-  it('replaces a leader that never reports a batch, after T_finish and a status', () => {
+  it('replaces a leader that never reports holding a batch, after T_finish plus a status period', () => {
     const one = new OneReplica(2)
     one.giveBatch(1, 3)
     let waitedMs = 0

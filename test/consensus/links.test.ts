@@ -16,8 +16,8 @@ function hearOnly(one, peers, periods, status = () => INTACT) {
   return all(effects.flat(), 'send-status').at(-1).status.links.broken
 }
 
-describe('L10: a replica that does not hear a member', () => {
-  it('asks one peer that does, until the link is back', () => {
+describe('L10: a replica that receives nothing from a member', () => {
+  it('asks one connected peer to relay until the link is restored', () => {
     const one = new OneReplica(0)
     const status = (peer) => (peer === 2 ? broken([1, 1]) : INTACT)
     expect(hearOnly(one, [2, 3], 2, status)).toEqual([])
@@ -35,7 +35,7 @@ describe('L10: a replica that does not hear a member', () => {
     expect(hearOnly(one, [2, 3], 3)).toEqual([{ replica: 1, via: 3 }])
   })
 
-  it('asks no peer on 0.7.0', () => {
+  it('does not ask a 0.7.0 peer to relay', () => {
     expect(hearOnly(new OneReplica(0), [2, 3], 3, () => ({}))).toEqual([{ replica: 1, via: 1 }])
   })
 })
@@ -53,7 +53,7 @@ describe('L10: a relay', () => {
     expect(deliver()).toEqual([])
   })
 
-  it('carries one source per peer, however many a liar requests, and none for a peer that has gone', () => {
+  it('relays one source per peer however many are requested, and none for a disconnected peer', () => {
     const one = new OneReplica(2)
     one.hear(0, broken([1, 2], [3, 2]))
     expect(all(one.writes(1), 'relay')).toHaveLength(1)
@@ -79,7 +79,7 @@ describe('L4: an offline leader', () => {
     ['more than f members are unheard', [4, 5, 6], undefined],
   ])('is not assumed if %s', (_, heard, stopping) => expect(waitMs(heard, stopping)).toBe(finishMs))
 
-  it('earns the next leader no extra time', () => {
+  it("does not increase the next leader's timeouts", () => {
     const one = new OneReplica(0, {}, 7)
     hearOnly(one, [1, 4, 5, 6], 3)
     for (const regency of [2, 3, 4]) one.stops([0, 1, 4, 5, 6], regency)
@@ -88,7 +88,7 @@ describe('L4: an offline leader', () => {
   })
 })
 
-describe('L6: of the members that could repair a loss', () => {
+describe('L6: among the members that could resend a lost message', () => {
   const HOLDS = { ...INTACT, lanes: [{ lane: 0, incarnation: 1, number: 1 }] }
   const replicas = (ids) => ids.map((id) => new OneReplica(id, {}, 7))
   const senders = (ones, kind, act) => ones.filter((one) => all(act(one), kind).length > 0).length
@@ -108,13 +108,13 @@ describe('L6: of the members that could repair a loss', () => {
   it.each([
     ['a current peer', INTACT, [1, 2, 4, 6]],
     ['a peer on 0.7.0', {}, [6, 6, 6, 6]],
-  ])('R3: as many as needed resend an installation to %s', (_, status, expected) => {
+  ])("R3: only as many as needed resend the regency's STOPs to %s", (_, status, expected) => {
     const ones = replicas([1, 2, 3, 4, 5, 6])
     for (const one of ones) one.stops(one.others, 2)
     expect(expected.map(() => senders(ones, 'send-installation', (one) => one.hear(0, status)))).toEqual(expected)
   })
 
-  it('R3: only the new leader forwards an installation to peers that hear every STOP', () => {
+  it("R3: only the new leader forwards the regency's STOPs to peers that receive them all directly", () => {
     const targets = replicas([2, 3]).map((one) => {
       hearOnly(one, one.others, 1, (peer) => (peer === 6 ? broken([0, 4]) : INTACT))
       return all(one.stops(one.others, 2), 'send-installation')[0].to

@@ -28,7 +28,7 @@ function follow(one: OneReplica, from: number, to: number, regency = 1): void {
   }
 }
 
-describe('T2: the question for the bounds', () => {
+describe("T2: the request for a lost disk's voting bounds", () => {
   it('needs answers from a quorum of others, and waits a moment for the rest', () => {
     const one = lost()
     one.hear(0, {})
@@ -50,13 +50,13 @@ describe('T2: the question for the bounds', () => {
     expect(one.core.status().silentUntil).toBe(3 + 2 * WINDOW)
   })
 
-  it('ignores the highest of more than a quorum of answers, which may be false', () => {
+  it('discards the highest response if it has more than a quorum, because that one may be false', () => {
     const one = lost({}, [{ kind: 'lost' }], 7)
     for (const id of one.others) one.hear(id, { requested: id === 0 ? 1_000_000 : 1 })
     expect(one.log.at(-1)).toMatchObject({ kind: 'lost', bounds: { regency: 1 } })
   })
 
-  it('ignores answers of another view and of strangers', () => {
+  it('ignores responses from another view and from non-members', () => {
     const one = lost()
     one.hear(0, { view: 1 })
     one.hear(9, {})
@@ -131,7 +131,7 @@ describe('T2: a replica with a lost disk', () => {
     expect(ask()).toBeGreaterThan(0)
   })
 
-  it('is granted nothing if it has not caught up, or its disk is not lost', () => {
+  it('is not granted a regency change unless it has caught up and its disk was really lost', () => {
     const one = new OneReplica(2)
     follow(one, 1, 2 * WINDOW + 1)
     one.wait(5_000)
@@ -164,7 +164,7 @@ describe('T2: a replica with a lost disk', () => {
     expect(cluster.run(30_000, () => cluster.node(2).core.status().silent === undefined)).toBe(true)
   })
 
-  it('is judged for every vote: without a height that was only in memory, it abstains again', () => {
+  it('is rechecked before every vote, and abstains again if it loses a height that was only in memory', () => {
     const one = told()
     follow(one, 1, 2 * WINDOW)
     one.decide(9)
@@ -196,7 +196,7 @@ describe('T2: a replica with a lost disk', () => {
     expect(sent(memory.stops(memory.others, 3), 'stop-data')).toEqual([])
   })
 
-  it('reports at least G + 1 as requested, because STOPs of its earlier life still count', () => {
+  it('reports at least G + 1 as requested, because STOPs from before the disk loss still count', () => {
     const one = told([1, 3, 1])
     expect(all(one.wait(600), 'send-status')[0]?.status.requested).toBe(4)
   })

@@ -69,7 +69,7 @@ describe('the regency change', () => {
     cluster.checkAgreement()
   })
 
-  it('takes no timeout if the leader stops in order, nor in a rolling restart of all (D4)', () => {
+  it('needs no timeout if the leader shuts down gracefully, even in a rolling restart (D4)', () => {
     const cluster = new Cluster(4, 3)
     for (const id of [1, 2, 3, 0, 1, 2]) {
       cluster.resign(id)
@@ -84,7 +84,7 @@ describe('the regency change', () => {
     cluster.checkAgreement()
   })
 
-  it('survives a simultaneous crash of all', () => {
+  it('survives a simultaneous crash of all replicas', () => {
     for (let seed = 1; seed <= 30; seed++) {
       const cluster = new Cluster(4, seed)
       for (let i = 0; i < 8; i++) cluster.submit(i % 4)

@@ -41,8 +41,8 @@ function acceptAt(one: OneReplica, height: number): Accept {
   return said ?? expect.fail(`no ACCEPT of ${height}`)
 }
 
-describe('T1: the question for own votes', () => {
-  it('is asked at every start, and repeated until all have answered', () => {
+describe("T1: the request for a replica's own earlier votes", () => {
+  it('is sent at every start, and repeated until all peers have responded', () => {
     const one = asking()
     expect(all(one.restart(), 'ask')).toEqual([{ kind: 'ask', to: [0, 1, 3] }])
     expect(silent(one)).toBe('asking')
@@ -68,7 +68,7 @@ describe('T1: the question for own votes', () => {
     expect(all(follower.wait(1_000), 'ask')).toEqual([])
   })
 
-  it('delays all votes, which leave with the last answer', () => {
+  it('holds back all votes until the last needed response', () => {
     const one = asking()
     const early = [...one.prepare(1), ...one.wait(500)]
     expect([...sent(early, 'write'), ...sent(early, 'accept')]).toEqual([])
@@ -106,7 +106,7 @@ describe('T1: the question for own votes', () => {
     expect(silent(one)).toBe('barred')
   })
 
-  it('leaves the mark unchanged if the replica stops in order meanwhile', () => {
+  it('keeps the clean-shutdown record if the replica shuts down gracefully meanwhile', () => {
     const one = freed()
     one.giveBatch(1)
     expect(sent(one.propose(1), 'write')).toHaveLength(1)
@@ -151,19 +151,19 @@ describe('T1: the disk counts as lost if others return', () => {
     expect(silent(one)).toBe('lost')
   })
 
-  it('one of these in an answer after the first Q - 1', () => {
+  it('an unknown vote in a response after the first Q - 1', () => {
     const one = freed()
     told(one, 3, accept(7))
     expect(silent(one)).toBe('lost')
   })
 
-  it('one of these in a certificate from any peer', () => {
+  it('an unknown vote in a certificate from any peer', () => {
     const one = freed()
     one.learn(finality(3, 1, digestOf('value 3'), digestOf('header 3')))
     expect(silent(one)).toBe('lost')
   })
 
-  it('one of these with fetched blocks', () => {
+  it('an unknown vote in fetched blocks', () => {
     const one = freed()
     const certificate = markVerified(finality(1, 1, digestOf('value 1'), digestOf('header 1')))
     one.step({ kind: 'adopted', blocks: [], certificate, kept: true })
@@ -182,7 +182,7 @@ describe('T1: the disk counts as lost if others return', () => {
 })
 
 describe('T1: the disk does not count as lost for', () => {
-  it('votes in the log, after a crash and after an orderly stop', () => {
+  it('votes in the log, after a crash and after a graceful shutdown', () => {
     for (const next of ['restart', 'stopAndRestart'] as const) {
       const one = freed()
       const said = acceptAt(one, 1)
@@ -214,7 +214,7 @@ describe('T1: the disk does not count as lost for', () => {
     expect(silent(one)).toBe('barred')
   })
 
-  it('votes in the log of the start, if the blocks were caught up with meanwhile', () => {
+  it('votes that were in the log at startup, even after it has caught up past them', () => {
     const one = freed()
     const said = acceptAt(one, 1)
     one.restart()
@@ -271,7 +271,7 @@ describe('T5: a second process with the key', () => {
     expect(one.core.status()).toMatchObject({ silent: 'twin', silentUntil: 0 })
   })
 
-  it('ends all votes and requests until the next start, and leaves no mark', () => {
+  it('stops all votes and requests until the next start, and prevents a clean-shutdown record', () => {
     const one = freed()
     one.step({ kind: 'twin' })
     expect(silent(one)).toBe('twin')

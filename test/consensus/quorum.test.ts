@@ -10,7 +10,7 @@ describe('quorums, for n from 1 to 100', () => {
     for (const { n, f } of all) expect(3 * f + 1 <= n && n <= 3 * f + 3).toBe(true)
   })
 
-  it('share a correct replica, any two of them', () => {
+  it('intersect pairwise in a correct replica', () => {
     for (const { n, f, votes } of all) expect(2 * votes - n).toBeGreaterThanOrEqual(f + 1)
   })
 
@@ -22,11 +22,11 @@ describe('quorums, for n from 1 to 100', () => {
     for (const { n, f, votes } of all) expect(n - f).toBeGreaterThanOrEqual(votes)
   })
 
-  it('of STOPDATA meet every decision in a correct replica', () => {
+  it('of STOPDATA intersect every deciding quorum in a correct replica', () => {
     for (const { n, f, votes, stopData } of all) expect(votes + stopData - n).toBeGreaterThanOrEqual(f + 1)
   })
 
-  it('to join contain a correct replica, and can be reached without the faulty ones', () => {
+  it('for joining a STOP include a correct replica, and can be reached without the faulty ones', () => {
     for (const { n, f, join } of all) {
       expect(join).toBe(f + 1)
       expect(join).toBeLessThanOrEqual(n - f)

@@ -14,7 +14,7 @@ describe('F1: the read index', () => {
     expect([one.core.status().executed, one.core.readIndex()]).toEqual([3, 2])
   })
 
-  it('survives a crash that takes back a final block', () => {
+  it('survives a crash that loses an unwritten final block', () => {
     const one = new OneReplica(2)
     one.decide(1)
     one.restart(0)

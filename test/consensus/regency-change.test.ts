@@ -28,7 +28,7 @@ function wishing(): OneReplica {
   return one
 }
 
-it('R2: a later core of the same process continues with higher numbers of STOPs', () => {
+it('R2: a new core in the same process continues with higher STOP numbers', () => {
   const firstStopAfter = (idleMs: number) => {
     const one = new OneReplica(SELF)
     one.wait(idleMs)
@@ -60,7 +60,7 @@ describe('R1: a STOP is a request', () => {
     expect(all(one.accepts(1), 'final')).toHaveLength(1)
   })
 
-  it('the new regency comes with the reason: that of this replica, or else that of the leader', () => {
+  it("the new regency records this replica's reason for the change, or else the leader's", () => {
     const change = (effects: readonly Effect[]) => all(effects, 'regency-installed')[0]
     const one = wishing()
     expect(change(one.stops(one.others, 2))).toMatchObject({ regency: 2, leader: 2, cause: 'turn' })
@@ -72,7 +72,7 @@ describe('R1: a STOP is a request', () => {
     })
   })
 
-  it('a quorum of them installs the regency; the STOPDATA abandons all below', () => {
+  it('a quorum of STOPs installs the regency, and STOPDATA abandons all earlier ones', () => {
     const one = new OneReplica(SELF)
     one.giveBatch(1)
     expect(sent(one.stops([0, 1], 2), 'stop-data')).toEqual([])
@@ -103,7 +103,7 @@ describe('R2: requests for another leader', () => {
   const isJoined = (effects: readonly Effect[], regency = 2) =>
     sent(effects, 'stop').some((stop) => stop.regency === regency)
 
-  it('are joined at f + 1, and not before', () => {
+  it('are joined once f + 1 replicas have sent them, and not before', () => {
     const one = new OneReplica(SELF)
     expect(isJoined([...one.stop(0, 2), ...one.stop(0, 2), ...one.wait(100)])).toBe(false)
     expect(isJoined(one.stop(3, 2))).toBe(true)
@@ -117,7 +117,7 @@ describe('R2: requests for another leader', () => {
     expect(isJoined(one.stop(0, 2))).toBe(true)
   })
 
-  it('have no effect after their sender withdrew them, and an old one does not return', () => {
+  it('have no effect once withdrawn, and cannot be revived by a replay', () => {
     const one = new OneReplica(SELF)
     const stop = (regency: number, number: number, start = 1): Message => {
       return { kind: 'stop', regency, reason: 'unserved', start, number }
@@ -130,7 +130,7 @@ describe('R2: requests for another leader', () => {
     expect(isJoined(one.give(0, stop(2, 1, 2)))).toBe(true)
   })
 
-  it('of an earlier start are old, whatever their number', () => {
+  it('from before a restart are stale, whatever their number', () => {
     const one = new OneReplica(SELF)
     one.give(0, { kind: 'stop', regency: 0, reason: 'unserved', start: 2, number: 1 })
     one.give(0, { kind: 'stop', regency: 2, reason: 'unserved', start: 1, number: 99 })
@@ -238,7 +238,7 @@ describe('R10: evidence', () => {
   const evidence = (first: Signed, second: Signed) =>
     ({ kind: 'evidence', first: markVerified(first), second: markVerified(second) }) as const
 
-  it('is sent to all, and a replica that alone received it stays in step', () => {
+  it('is broadcast, so that a replica that alone received it stays in sync', () => {
     const one = new OneReplica(SELF)
     one.take(testBatch(0, 1))
     const effects = [...one.propose(1), ...one.propose(1, one.value(1, 3))]
@@ -255,7 +255,7 @@ describe('R10: evidence', () => {
     expect(one.step(evidence(proposal(1), proposal(2))).filter(({ kind }) => kind === 'send-evidence')).toEqual([])
   })
 
-  it('replaces nobody if it belongs to another regency', () => {
+  it('does not replace the leader if it belongs to another regency', () => {
     const one = new OneReplica(SELF)
     one.changeTo(3, THREE)
     expect(one.step(evidence(proposal(1, 1), proposal(2, 1)))).toEqual([])

@@ -16,7 +16,7 @@ function choose(messages: readonly StopData[], proofs: readonly Certificate[] = 
   return typeof choice === 'string' ? choice : { ...choice, bindings: [...choice.bindings] }
 }
 
-describe('the choice of a regency change', () => {
+describe('the values chosen in a regency change', () => {
   it('R7: starts above the highest proven height', () => {
     expect(choose([say({ base: baseAt(3) }), say({ base: baseAt(5) }), say()])).toMatchObject({ base: 5, top: 5 })
   })
@@ -127,7 +127,7 @@ describe('the choice of a regency change', () => {
 
 /** See also test/consensus/specification/pitfalls.test.ts. */
 describe('R4: the form of a STOPDATA', () => {
-  it('passes', () => {
+  it('is accepted if it is well-formed', () => {
     expect(problem({ base: baseAt(2), locks: [lock(3, 4), lock(6, 1)] })).toBeUndefined()
     expect(problem({})).toBeUndefined()
   })

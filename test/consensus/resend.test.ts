@@ -8,8 +8,8 @@ import { all, lock, OneReplica, sent } from './specification/one-replica.js'
 
 const { resendMs, tickMs } = DEFAULT_TIMINGS
 
-describe('L6: repetition', () => {
-  it('sends again what an instance waits for, after a while without news, and less often each time', () => {
+describe('L6: retransmission', () => {
+  it('resends the messages that a stalled instance needs, with backoff', () => {
     const one = new OneReplica(2)
     one.giveBatch(1)
     one.propose(1)
@@ -64,7 +64,7 @@ describe('L6: repetition', () => {
     expect(lock(1, 1, digest)).toMatchObject({ digest })
   })
 
-  it('holds back a WRITE from before an orderly stop until the window reaches it again (N2)', () => {
+  it('holds back a WRITE from before a graceful shutdown until the window reaches it again (N2)', () => {
     const one = new OneReplica(2)
     const top = 1 + one.options.window
     one.decide(1)
@@ -111,7 +111,7 @@ describe('L6: answers', () => {
   })
 })
 
-describe('L6: one lost message costs about one repetition, and no regency', () => {
+describe('L6: one lost message costs about one retransmission, and no leader change', () => {
   const kinds: readonly MessageKind[] = ['propose', 'write', 'accept']
   const cases = kinds.flatMap((kind) => [0, 1, 2, 3].map((to) => [kind, to] as const))
 
@@ -132,7 +132,7 @@ describe('L6: one lost message costs about one repetition, and no regency', () =
     expect(ids.every((id) => cluster.node(id).regencies === 1)).toBe(true)
   })
 
-  it('under load, for many messages: a proposal that arrives before the one below is no fault', () => {
+  it('for many messages under load, where out-of-order proposals are not a fault', () => {
     for (let seed = 1; seed <= 10; seed++) {
       const cluster = new Cluster(4, seed)
       cluster.passes = (from, _to, message) => message?.kind !== 'propose' || from !== 1 || !cluster.random.chance(0.3)

@@ -15,7 +15,7 @@ describe('L6: an idle replica', () => {
     expect(statuses(one, 20_000)).toBe(10)
   })
 
-  it('sends it as often as before once a batch waits', () => {
+  it('returns to the normal status rate once a batch is pending', () => {
     const one = new OneReplica(2)
     one.wait(10_000)
     one.giveBatch(1)

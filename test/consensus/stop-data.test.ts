@@ -312,7 +312,7 @@ describe('R7: the result of a SYNC', () => {
     expect(sent([...effects, ...other], 'write').map(({ digest }) => digest)).toEqual([one.value(1).digest])
   })
 
-  it('binds nothing below the base, and brings its certificate', () => {
+  it("binds nothing below the base, and delivers the base's certificate", () => {
     const one = new OneReplica(2)
     one.prepare(1)
     const header = headerOf('', one.value(1).digest)
@@ -359,7 +359,7 @@ describe('R8: votes across regencies', () => {
 })
 
 describe('R9: a SYNC with a base below a certified height', () => {
-  it('is answered to all with the certificate', () => {
+  it("makes the replica broadcast that height's certificate", () => {
     const one = new OneReplica(2)
     one.decide(1)
     const effects = one.changeTo(3, NONE)

@@ -52,11 +52,11 @@ describe('V3: a new view', () => {
     expect(sent(leader.wait(1_000), 'propose').every(({ height }) => height === FIRST)).toBe(true)
   })
 
-  it('does not do so as the genesis view', () => {
+  it('does not produce an empty first block if it is the genesis view', () => {
     expect(sent(new OneReplica(1).wait(1_000), 'propose')).toEqual([])
   })
 
-  it('replaces a leader that does not begin it', () => {
+  it('replaces a leader that fails to propose its first block', () => {
     expect(start(0).waitFor('stop', 5_000)).toBeLessThan(2_000)
   })
 })
@@ -106,7 +106,7 @@ describe('V1: a view that ends', () => {
     expect(sent(one.stops([1, 2, 3], 2), 'stop-data')[0]?.locks.map(({ height }) => height)).toEqual([FIRST, FIRST + 1])
   })
 
-  it('does not end by speculative blocks: the last height counts once its block is final (V2)', () => {
+  it('is not ended by a speculative block: its last height applies only once that block is final (V2)', () => {
     const one = new OneReplica(2)
     one.executes = false
     one.prepare(1)
@@ -121,7 +121,7 @@ describe('V1: a view that ends', () => {
     expect(cids(one.propose(4), 'write')).toEqual([])
   })
 
-  it('replaces a leader that does not complete it', () => {
+  it('replaces a leader that fails to propose its remaining blocks', () => {
     expect(start(0, ends).waitFor('stop', 5_000)).toBeLessThan(2_000)
   })
 })

@@ -70,7 +70,7 @@ describe('N2: the window', () => {
     expect(sent(one.propose(3), 'write')).toHaveLength(1)
   })
 
-  it('keeps WRITEs above it, and counts them once it has moved', () => {
+  it('buffers WRITEs above it, and counts them once it advances', () => {
     const one = new OneReplica(SELF)
     for (let height = 1; height <= 5; height++) one.prepare(height)
     expect(sent(one.stops([0, 1, 3], 2), 'stop-data')[0]?.locks.map(({ height }) => height)).toEqual([1, 2, 3, 4])
@@ -108,7 +108,7 @@ describe('N2a: WRITE', () => {
     expect(sent(one.giveBatch(1, 3), 'write')).toHaveLength(1)
   })
 
-  it('needs no disk, except that the log names the regency before the first one', () => {
+  it('needs no disk write, except to log the regency before the first WRITE', () => {
     const one = new OneReplica(SELF)
     for (let height = 1; height <= 2; height++) one.giveBatch(height)
     const first = one.propose(1)
@@ -223,7 +223,7 @@ describe('L7: the time of a proposal', () => {
     expect(sent(one.propose(1), 'write')).toHaveLength(1)
   })
 
-  it('costs seconds, not ten minutes, if two of four clocks are ahead by ten minutes for four seconds', () => {
+  it('delays the network by only seconds if two of four clocks briefly jump ten minutes ahead', () => {
     for (let seed = 1; seed <= 5; seed++) {
       const cluster = new Cluster(4, seed)
       for (const id of [1, 2]) cluster.clockErrorMs.set(id, 600_000)
@@ -290,7 +290,7 @@ describe('N1a: batches of a proposal', () => {
     return { one, value, deliver, effects: deliver() }
   }
 
-  it('enter a full lane up to the bounds', () => {
+  it('are accepted into a full lane, up to the proposal bounds', () => {
     expect(sent(proposed(4).effects, 'write')).toHaveLength(1)
   })
 

@@ -54,7 +54,7 @@ describe('parseArguments', () => {
     '[9007199254740991,1.0,100e-2,{"1.5":"1e-400"}]',
     '{"a:b":"c:d"}',
     ' null ',
-  ])('takes %s', (text) => {
+  ])('accepts %s', (text) => {
     expect(parseArguments(utf8(text))).toEqual({ value: JSON.parse(text) })
   })
 
@@ -134,11 +134,11 @@ describe('explain', () => {
     [{ name: 'a', list: [] }, 'list: expected a list of 1 to 2 entries'],
     [{ name: 'a', list: [{ x: 0 }, { x: 2 }] }, 'list[1].x: expected an integer from 0 to 1'],
     [{ name: 'a', more: 1 }, 'unknown argument more; expected name, count, kind, on, list'],
-  ])('names the place and the expected value: %j', (value, words) => {
+  ])('reports the path and the expected value: %j', (value, words) => {
     expect(explain(SCHEMA, value)).toBe(words)
   })
 
-  it('shows no name from outside that could be harmful in a log', () => {
+  it('does not echo untrusted property names that could be harmful in a log', () => {
     expect(shown('pki.propose')).toBe('pki.propose')
     for (const name of ['', 'a\nb', '\u001b[31m', 'x'.repeat(69), '<script>']) expect(shown(name)).toMatch(/not shown/)
   })

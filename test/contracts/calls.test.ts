@@ -59,14 +59,14 @@ type DeclaredCalls = {
   }
 }
 
-it('declared calls and those of the schemas and handlers are assignable to each other', () => {
+it('the declared call types match those inferred from the schemas and handlers', () => {
   const toDeclared = (calls: InferredCalls): DeclaredCalls => calls
   const toInferred = (calls: DeclaredCalls): InferredCalls => calls
   expectTypeOf(toDeclared).toBeFunction()
   expectTypeOf(toInferred).toBeFunction()
 })
 
-it('a method fits only a contract that has its refusal codes, or one that leaves them open', () => {
+it('a method type-checks only in a contract that declares its refusal codes, or declares none', () => {
   const method = defineMethod({
     summary: 'Refuses.',
     args: object({}),

@@ -41,7 +41,7 @@ describe('canonical JSON', () => {
     fc.assert(fc.property(value, (it) => void expect(encodeCanonical(shuffled(it))).toBe(encodeCanonical(it))))
   })
 
-  it('is a fixed point', () => {
+  it('is unchanged when parsed and encoded again', () => {
     fc.assert(
       fc.property(value, (it) => {
         const once = encodeCanonical(it)
@@ -94,15 +94,18 @@ describe('canonical JSON', () => {
   it.each<[Json, string]>([
     [0.5, 'a value'],
     [{ a: 1, parts: [{ share: 1 }, { share: 0.5 }] }, 'the field parts.1.share'],
-  ])('names the place in %j only to the author, because a contract can store the message', (value, place) => {
-    expect.assertions(2)
-    try {
-      encodeCanonical(value)
-    } catch (error) {
-      expect(String(error)).toBe('NotCanonical: a number is not an integer')
-      expect(faultText(error)).toBe(`${place} cannot be stored: a number is not an integer`)
-    }
-  })
+  ])(
+    "reveals the error's path in %j only to the author, because a contract could store the message",
+    (value, place) => {
+      expect.assertions(2)
+      try {
+        encodeCanonical(value)
+      } catch (error) {
+        expect(String(error)).toBe('NotCanonical: a number is not an integer')
+        expect(faultText(error)).toBe(`${place} cannot be stored: a number is not an integer`)
+      }
+    },
+  )
 
   it('accepts the documented number of levels', () => {
     expect(encodeCanonical(deep(JSON_DEPTH_MAX - 1))).toHaveLength(JSON_DEPTH_MAX * 2)

@@ -91,7 +91,7 @@ describe('defineContract', () => {
     [{ name: 'a', methods: { x: () => 1 } }, 'a x must be an object with the function `handler`'],
     [{ name: 'a', methods: { x: { role: ['nmi'], handler() {} } } }, 'a x has the unknown field role'],
     [{ name: 'a', queries: { x: { args: { by: 'number' }, handler() {} } } }, 'the argument by needs a schema'],
-  ])('names the mistake in a definition that no compiler has checked (%#)', (outline, mistake) => {
+  ])('reports the mistake in a definition that was not type-checked (%#)', (outline, mistake) => {
     expect(() => defineContract(outline as never)).toThrow(mistake)
   })
 
@@ -104,7 +104,7 @@ describe('defineContract', () => {
   })
 })
 
-it('a cell has the type of all values like its initial one', () => {
+it("a cell's type is widened from its initial value", () => {
   expectTypeOf(cell('count', 0)).toEqualTypeOf<Cell<number>>()
   expectTypeOf(cell('open', false)).toEqualTypeOf<Cell<boolean>>()
   expectTypeOf(cell('state', 'new' as 'new' | 'old')).toEqualTypeOf<Cell<'new' | 'old'>>()
@@ -116,7 +116,7 @@ it('a cell has the type of all values like its initial one', () => {
   expect([annotated, list, generic(1)].map((it) => it.get(new Map()))).toEqual(['new', [], 1])
 })
 
-describe('a contract that votes add', () => {
+describe('a contract added by vote', () => {
   const supply = cell('supply', 0)
   const tokens = defineContract({
     name: 'tokens',
@@ -146,7 +146,7 @@ describe('a contract that votes add', () => {
     return network.submit('nmi', 'tokens', 'burn', {}).result
   }
 
-  it('starts with its initial state in its first block, and only then', () => {
+  it('gets its initial state in its first block, and not again', () => {
     const next = { ...tokens, version: '1.1.0' }
     expect(new TestNetwork([tokens]).submit('nmi', 'tokens', 'burn', {}).result).toBe(999)
     const network = new TestNetwork([tokens, next], { versions: { tokens: null } })
@@ -156,7 +156,7 @@ describe('a contract that votes add', () => {
     expect(switchTo(network, next)).toBe(997)
   })
 
-  it('starts empty under another hash if it does not opt in, as it did in 0.4.0', () => {
+  it('starts empty and with a different hash unless it opts in, as in 0.4.0', () => {
     expect(switchTo(new TestNetwork([asIn040], { versions: { tokens: null } }), asIn040)).toBe(-1)
     expect(codeHashOf(asIn040, nativeSuite)).not.toBe(codeHashOf(tokens, nativeSuite))
   })

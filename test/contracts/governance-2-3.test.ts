@@ -67,7 +67,7 @@ describe.each([ed25519Signer, p256Signer].map((it) => it(new Uint8Array(32).fill
       },
     )
 
-    it('takes no key that has not signed for this organization', async () => {
+    it('rejects a key without a proof of possession for this organization', async () => {
       const chain = start()
       expect(await propose(chain, 'another')).toBe('governance/bad-key')
       expect(await propose(chain)).toBe('')
@@ -75,7 +75,7 @@ describe.each([ed25519Signer, p256Signer].map((it) => it(new Uint8Array(32).fill
       expect(vote(chain)).toBe('void')
     })
 
-    it('has no proof under 2.2.0', async () => {
+    it('does not accept a proof of possession under 2.2.0', async () => {
       expect(await propose(start('2.2.0'), 'late')).toBe('runtime/invalid-arguments')
     })
   },

@@ -68,14 +68,14 @@ describe('a later vote on a contract with a pending switch', () => {
     expect(await planned(chain)).toEqual(expected)
   })
 
-  it('leaves a switch within the window, also to the same version', async () => {
+  it('does not change a switch that is due within the window, even to the same version', async () => {
     const chain = start()
     decide(chain, to('2.2.0', 0))
     decide(chain, to('2.2.0', 900))
     expect(await planned(chain)).toEqual(['2.2.0 12', '2.2.0 900'])
   })
 
-  it('refuses steps of one proposal that contradict each other, and a cancellation of nothing', () => {
+  it('refuses contradictory steps in one proposal, and cancelling a switch that does not exist', () => {
     const chain = start()
     expect(propose(chain, to('2.2.0', 500), to('2.1.0', 400)).code).toBe('governance/bad-version')
     expect(propose(chain, CANCEL).receipt.detail).toBe('no switch of pki is more than a window ahead')

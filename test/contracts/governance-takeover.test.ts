@@ -108,7 +108,7 @@ describe('a new admin for an organization', () => {
     expect([THIEF, NEW].map((it) => acts(chain, signedBy(it)))).toEqual([false, true])
   })
 
-  it('waits for more than f replicas, and for the last admin, so that a liar cannot spare a key', async () => {
+  it('waits for more than f replicas and for the last admin, so that a faulty replica cannot keep a key alive', async () => {
     const chain = start()
     enroll(chain, 'thief', THIEF)
     decide(chain, await replacement())
@@ -159,7 +159,7 @@ describe('a new admin for an organization', () => {
     expect(retire('body', ['operator'])).toMatchObject({ value: { retired: 0 }, events: [] })
   })
 
-  it('waits for at most 32 organizations, including the earlier ones of its proposal', async () => {
+  it('can be pending for at most 32 organizations, counting earlier changes in the same proposal', async () => {
     const chain = start()
     const changes = []
     for (let i = 0; i < 33; i++) {
@@ -175,7 +175,7 @@ describe('a new admin for an organization', () => {
     expect([changes[32], changes[0]].map((it) => propose(chain, it).code)).toEqual(['governance/bad-takeover', ''])
   })
 
-  it('is carried out by replicas of the view alone', async () => {
+  it('can be carried out only by replicas in the current view', async () => {
     const chain = start()
     decide(chain, await replacement())
     chain.timeMs += DELAY_MS
@@ -222,7 +222,7 @@ const vote = (chain, sent, proposal, approve = true) =>
 const approve = (chain, id) => VIEW.map(({ organization: from }) => vote(chain, { from }, id))[2].value.status
 const proposalOf = async (chain, id) => (await chain.ask('governance.proposal', { id })).value
 
-describe('what the old keys left open', () => {
+describe('pending proposals and votes by the old keys', () => {
   /** The thief approves proposal 1, rejects proposal 2, and opens proposal 3, all during the delay. */
   async function afterTheft(governance) {
     const chain = start({ governance })
@@ -234,7 +234,7 @@ describe('what the old keys left open', () => {
     return { chain, events: takeOver(chain).events }
   }
 
-  it('is cleared by the takeover, so the new admin votes afresh', async () => {
+  it('are cleared by the takeover, so the new admin votes afresh', async () => {
     const { chain, events } = await afterTheft('2.5.0')
     expect(events.slice(1)).toEqual([{ name: 'governance/closed', data: { proposal: 3, status: 'withdrawn' } }])
     expect((await chain.ask('governance.candidates', {})).value).toEqual([])
@@ -243,7 +243,7 @@ describe('what the old keys left open', () => {
     expect(vote(chain, signedBy(NEW), 2).value).toMatchObject({ approvals: 1, rejections: 0 })
   })
 
-  it('stays in 2.4.0', async () => {
+  it('are kept under 2.4.0', async () => {
     const { chain } = await afterTheft('2.4.0')
     expect((await proposalOf(chain, 3)).status).toBe('open')
     expect(vote(chain, { from: 'body' }, 1).value.status).toBe('approved')
@@ -269,7 +269,7 @@ describe.each(['2.2.0', '2.3.0', '2.4.0'])('a switch back to governance %s', (ve
     decide(chain, switchTo(version))
   })
 
-  it('keeps out a takeover until it is cancelled, and voids those that are proposed', async () => {
+  it('blocks takeovers until it is cancelled, and voids proposed ones', async () => {
     const [chain, change] = [start(), await replacement()]
     for (const it of [change, ROLES]) propose(chain, it)
     decide(chain, switchTo(version, 1_000), switchTo('2.5.0', 2_000))
@@ -292,7 +292,7 @@ describe.each(['2.2.0', '2.3.0', '2.4.0'])('a switch back to governance %s', (ve
     }
   })
 
-  it('is no obstacle once it is history', async () => {
+  it('does not block a takeover once it has been superseded', async () => {
     const chain = start()
     decide(chain, switchTo(version, 20), switchTo('2.5.0', 21))
     while (chain.height < 21) chain.block()

@@ -123,7 +123,7 @@ describe('V4: a joining replica must catch up', () => {
     return vote(chain, 'ptb', 0)
   }
 
-  it('delays an approved proposal, which takes effect a window after the statement', async () => {
+  it('delays an approved proposal until a window after the replica reports that it is ready', async () => {
     const chain = start()
     expect(approved(chain).value).toMatchObject({ status: 'open', approvals: 2, needed: 2, waitsFor: [3] })
     expect(await view(chain)).toMatchObject({ id: 0 })
@@ -133,7 +133,7 @@ describe('V4: a joining replica must catch up', () => {
     expect(await view(chain)).toMatchObject({ id: 1, from: chain.height + WINDOW + 1 })
   })
 
-  it('waits for every replica, and a statement is valid for one minute of block time', () => {
+  it('waits forevery new replica, whose readiness is valid for one minute of block time', () => {
     const chain = start()
     const fifth = { ...FOURTH, organization: 'grid', consensusKey: ed25519Key(22), peerId: 'peer4' }
     propose(chain, [
@@ -158,7 +158,7 @@ describe('V4: a joining replica must catch up', () => {
     expect(vote(chain, 'body', 0).value).toMatchObject({ status: 'approved' })
   })
 
-  it('refuses a statement for an expired proposal', () => {
+  it('refuses a readiness statement for an expired proposal', () => {
     const chain = start()
     propose(chain, [{ kind: 'add', ...FOURTH }], 'maker', 2_000)
     chain.block()
@@ -166,7 +166,7 @@ describe('V4: a joining replica must catch up', () => {
     expect(ready(chain).code).toBe('governance/not-open')
   })
 
-  it('replaces older statements by newer ones only', () => {
+  it('replaces a readiness statement only with a newer one', () => {
     const chain = start()
     propose(chain, [{ kind: 'add', ...FOURTH }])
     const said = { height: chain.height, timeMs: chain.timeMs }

@@ -10,7 +10,7 @@ const append = (chain: Chain, args: object) =>
   })
 
 describe('logbook.append', () => {
-  it('adds a fact to the receipt and nothing to the state', () => {
+  it('records the entry in the receipt without changing the state', () => {
     const chain = new Chain()
     const { receipt, value, events } = append(chain, { payload: 'seal 42 opened', references: ['a', 'b'] })
     const payloadHash = hashOf('seal 42 opened')
@@ -96,7 +96,7 @@ describe('logbook.record', () => {
     expect(end(chain, 'categories/c')).toMatchObject({ counter: 2, last: id(three) })
   })
 
-  it('keeps the digits of quantities, and converts units into their canonical form', () => {
+  it('preserves the significant digits of quantities, and canonicalizes their units', () => {
     const { events } = recorded(new Chain(), {
       quantities: [quantity, { name: 'a', value: '1', unit: '\\metre\\metre' }],
     })
@@ -126,7 +126,7 @@ describe('logbook.record', () => {
     expect(chain.faults).toEqual([])
   })
 
-  it('lists subjects and categories with the ends of their chains', async () => {
+  it('lists subjects and categories with the heads of their chains', async () => {
     const chain = new Chain()
     for (const subject of ['b', 'a', 'b']) recorded(chain, { subject, category: 'c', payload: 'x' })
     expect(await chain.ask('logbook.subjects')).toMatchObject({

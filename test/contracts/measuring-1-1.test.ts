@@ -11,7 +11,7 @@ import { genesisOf, hashOf } from './support.js'
 /** Version 1.1.0: algorithms as code, and raw data that an instrument signs. */
 
 describe('an algorithm as code', () => {
-  it('computes only once it is approved, and its finding names its hash', async () => {
+  it('runs only once approved, and its result includes its hash', async () => {
     const bench = new Bench()
     const proposed = bench.proposeCode(NET)
     bench.register('plain', 'scale')
@@ -29,7 +29,7 @@ describe('an algorithm as code', () => {
     })
   })
 
-  it('is run by no method that costs less, and by no query', async () => {
+  it('cannot be run by a cheaper method or by a query', async () => {
     const bench = new Bench().withCode(fileOf('for (;;);'))
     expect(bench.measure('plain', '1.0.0', BRAKE).code).toBe('measuring/other-method')
     const hashes = { inputHash: hashOf(''), findingHash: hashOf('') }
@@ -46,7 +46,7 @@ describe('an algorithm as code', () => {
     expect(bench.chain.changes).toEqual([])
   })
 
-  it('does not run if 1.0.0 approved it, which keeps no code', () => {
+  it('does not run if it was approved under 1.0.0, which does not store code', () => {
     const bench = new Bench()
     bench.proposeCode(NET)
     bench.register('plain', 'scale')
@@ -55,7 +55,7 @@ describe('an algorithm as code', () => {
     expect(bench.code('plain', LOAD).value).toMatchObject({ reason: 'code-changed' })
   })
 
-  it('is neither kept nor counted while it is only proposed', () => {
+  it('is not retained or counted toward the quota while it is only proposed', () => {
     const bench = new Bench()
     const proposed = bench.proposeCode(NET)
     expect(bench.value('kept-code/maker')).toBeUndefined()
@@ -63,7 +63,7 @@ describe('an algorithm as code', () => {
     expect(bench.approve(proposed, 'inmetro').code).toBe('measuring/unknown-code')
   })
 
-  it('has 9.8 million fuel', () => {
+  it('has a budget of 9.8 million fuel', () => {
     const file = fileOf(`for (let n = JSON.parse(request)[0].n; n > 0; n--); return '["problem","none"]'`)
     const fuelOf = (n: number): number => runAlgorithm(file, { n }, {}).fuel
     const perTurn = (fuelOf(20_000) - fuelOf(10_000)) / 10_000
@@ -72,7 +72,7 @@ describe('an algorithm as code', () => {
     expect(() => fuelOf(turnsFor(9_801_000))).toThrow('ran out of fuel')
   })
 
-  it('gets the same raw data in any order of their members', () => {
+  it('receives the same raw data regardless of JSON key order', () => {
     const file = fileOf('return JSON.stringify(["problem", request])')
     expect(runAlgorithm(file, { b: 1, a: 2 }, {})).toMatchObject({ problem: '[{"a":2,"b":1},{}]' })
   })
@@ -119,7 +119,7 @@ describe('an algorithm as code', () => {
     expect(() => runAlgorithm(answering(result), {}, {})).toThrow('its answer is malformed')
   })
 
-  it.each(['{"gram":1,"gram":900}', '{"gram":900.5}', '[]', '{'])('does not get the raw data %s', (inputs) => {
+  it.each(['{"gram":1,"gram":900}', '{"gram":900.5}', '[]', '{'])('is not run on the raw data %s', (inputs) => {
     expect(new Bench().withCode().code('plain', {}, { inputs }).code).toBe('measuring/bad-input')
   })
 
@@ -127,7 +127,7 @@ describe('an algorithm as code', () => {
     expect(() => runAlgorithm(fileOf('return host("[]")'), {}, {})).toThrow('cannot use the ledger')
   })
 
-  it('is counted once for its manufacturer, also if no approval is needed', () => {
+  it("counts once toward its manufacturer's quota, even if no approval is needed", () => {
     const bench = new Bench({ parameters: { ...genesisOf().parameters, endorsements: 0 } })
     bench.plant('kept-code/maker', 255)
     expect(bench.proposeCode(NET).value).toMatchObject({ status: 'approved' })
@@ -147,7 +147,7 @@ describe.each(['scale', 'brake'])('signed raw data of the system %s', (system) =
     expect(bench.signed(system, 8).value).toMatchObject({ signed: { gap: 2 } })
   })
 
-  it('count once, also in another system, with another version and under another key', () => {
+  it('cannot be reused, even with another system, version or key', () => {
     const bench = new Bench({ contracts: { ...foundingVersions(), measuring: '1.2.0' } }).withInstrument()
     expect(bench.signed(system, 5, { version: '9.0.0' }).value).toMatchObject({ outcome: 'refused-version' })
     expect(bench.signed(system, 5).value).toMatchObject({ outcome: 'measured' })
@@ -190,7 +190,7 @@ describe.each(['scale', 'brake'])('signed raw data of the system %s', (system) =
     expect(bench.signed(system, 1).code).toBe('measuring/key-not-valid')
   })
 
-  it('are demanded by every method', () => {
+  it('are required by every method', () => {
     const bench = new Bench().withInstrument()
     expect(bench.measure(system, '1.0.0', BRAKE).code).toBe('measuring/unsigned')
     expect(bench.code(system, inputs).code).toBe('measuring/unsigned')
@@ -208,13 +208,13 @@ it('the statement of raw data has six lines', () => {
   expect(statement).toBe('etalon measuring raw data 1\nab\ni\ns\n7\n{"a":[1],"b":"é"}')
 })
 
-it('the statement has the canonical JSON of the contracts', () => {
+it('the statement uses the same canonical JSON as the contracts', () => {
   const inputs = { 10: [{ z: null, y: -1 }], 9: true, '\uffff': '"\n', '\u{1f600}': {} }
   const statement = rawDataStatement({ network: 'ab', instrument: 'i', system: 's', counter: 7, inputs })
   expect(statement.split('\n').slice(5)).toEqual([encodeCanonical(inputs)])
 })
 
-it('1.0.0 knows neither code nor instruments, and says nothing of the origin', () => {
+it("1.0.0 supports neither code nor instruments, and does not report the data's origin", () => {
   const bench = new Bench({ contracts: { ...foundingVersions(), measuring: '1.0.0' } })
   bench.approved('brake-2', '1.0.0')
   expect(bench.register('b', 'brake', { instrument: 'meter' }).code).toBe('runtime/invalid-arguments')

@@ -32,7 +32,7 @@ describe("an instrument's counters", () => {
     ])
   })
 
-  it('account for every missing result in a random order with repetitions', () => {
+  it('account forevery missing result in a random order with repetitions', () => {
     const bench = new DeviceBench().withProgram()
     const random = new Random(7)
     const used = new Set<number>()
@@ -58,7 +58,7 @@ describe("an instrument's counters", () => {
     ])
   })
 
-  it('stay used from before the upgrade, and across a vote back', () => {
+  it('remain used after an upgrade, and after a vote to downgrade', () => {
     const bench = new DeviceBench().switchTo('1.2.0').withProgram()
     expect(places(bench, [3, 5])).toEqual([
       [0, undefined],
@@ -126,7 +126,7 @@ describe('the files of a pending proposal', () => {
     expect(proposals.slice(0, 2).map((it) => bench.approve(it, 'inmetro').code)).toEqual(['', ''])
   })
 
-  it('fill a limit, and the refusal says how to make room', () => {
+  it('count toward a quota, and the refusal says how to free space', () => {
     const bench = new DeviceBench()
     for (const number of [1, 2, 3, 4]) expect(bench.proposeFull(number).code).toBe('')
     expect(outcomeOf(bench.beginUpload(0))).toMatch(
@@ -137,7 +137,7 @@ describe('the files of a pending proposal', () => {
     expect(filesOf(bench)).toHaveLength(20)
   })
 
-  it('are released by a withdrawal during a vote back, and 1.2.0 can still upload', () => {
+  it('are released by a withdrawal after a downgrade, and 1.2.0 can still upload', () => {
     const bench = new DeviceBench()
     for (const number of [1, 2, 3, 4]) bench.proposeFull(number)
     bench.switchTo('1.2.0').withdrawAs('body')
@@ -186,7 +186,7 @@ describe('a version of a program', () => {
     )
   })
 
-  it('is approved only by those who cite its ranges', () => {
+  it('can be approved only by repeating its parameter ranges', () => {
     const bench = new DeviceBench()
     const proposed = bench.proposeDeclaring([GAIN])
     const cited = [undefined, [{ ...GAIN, maximum: 5 }], [GAIN]]
@@ -277,7 +277,7 @@ describe('device values', () => {
     expect(outcomeOf(new DeviceBench().withDevice().calibrate(values))).toContain(detail)
   })
 
-  it('cannot be set by the ranges of a version that is not approved', () => {
+  it('cannot be set against the ranges of an unapproved version', () => {
     const bench = new DeviceBench().withDevice()
     bench.proposeDeclaring([{ ...GAIN, maximum: 9_000 }], { version: '2.0.0' })
     expect(outcomeOf(bench.calibrate({ gainPpm: 9_000 }, 'maker', { version: '2.0.0' }))).toContain('not-approved')

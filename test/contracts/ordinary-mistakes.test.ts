@@ -39,7 +39,7 @@ function networkOf(contract: Contract, options: TestNetworkOptions = {}) {
 
 afterEach(() => vi.restoreAllMocks())
 
-describe('a change of an object that the engine hands out', () => {
+describe('mutating an object provided by the engine', () => {
   const bookings = cell<{ names: string[] }>('bookings', { names: [] })
   const objects: Record<string, (ctx: Parameters<Handler>[0]) => object> = {
     'the initial value of a cell': (ctx) => bookings.get(ctx.state).names,
@@ -49,7 +49,7 @@ describe('a change of an object that the engine hands out', () => {
     'the crypto suite': (ctx) => ctx.crypto,
   }
 
-  it.each(Object.entries(objects))('reaches no other call: %s', async (_, objectOf) => {
+  it.each(Object.entries(objects))('does not affect other calls: %s', async (_, objectOf) => {
     const handler: Handler = (ctx, { n }) => {
       const wasChanged = 9 in objectOf(ctx)
       Object.assign(objectOf(ctx), { 9: 'changed' })
@@ -66,7 +66,7 @@ describe('a change of an object that the engine hands out', () => {
     ])
   })
 
-  it('does not reach the genesis of the replica', () => {
+  it("does not affect the replica's genesis", () => {
     const genesis = genesisOf()
     const before = structuredClone(genesis)
     const contract = defineContract({
@@ -81,7 +81,7 @@ describe('a change of an object that the engine hands out', () => {
   })
 })
 
-describe('a promise of a contract', () => {
+describe('a promise created by a contract', () => {
   const later = async (ctx: { refuse(code: 'probe/no', detail: string): never }) => {
     await new Promise(setImmediate)
     ctx.refuse('probe/no', 'too late')
@@ -105,7 +105,7 @@ describe('a promise of a contract', () => {
     return seen
   }
 
-  it.each(Object.entries(mistakes))('ends no process: %s', async (_, [mistake, code]) => {
+  it.each(Object.entries(mistakes))('cannot crash the process: %s', async (_, [mistake, code]) => {
     const handler = (ctx: unknown) => mistake(ctx as never) as null
     const query = async (ctx: Parameters<QueryOutline['handler']>[0]) => {
       await ctx.list('', 1)
@@ -135,7 +135,7 @@ describe('a promise of a contract', () => {
     expect(call().fault?.message).toContain('the handler returned a promise')
   })
 
-  it('of an async method stops a test at once, and only warns a replica, whose ledger may need the contract', () => {
+  it('from an async method fails a test immediately, but only causes a warning on a replica', () => {
     const probe = probeOf(() => null)
     const contract = { ...probe, methods: { call: { ...probe.methods.call, handler: later as never } } }
     expect(() => new TestNetwork([contract])).toThrow('the method call of probe is async')
@@ -205,7 +205,7 @@ describe('a method that depends on more than the ledger', () => {
     expect([call(1).code, call(2).code, call(0).code]).toEqual(['', '', 'runtime/contract-fault'])
   })
 
-  it('gets a warning if only a query shows it', async () => {
+  it('causes only a warning if the nondeterminism is in a query', async () => {
     const total = { sum: 0 }
     const { call, ask, warnings } = networkOf(
       probeOf(
@@ -251,7 +251,7 @@ describe('a query', () => {
   const reports = table<string>('reports')
   const file: Handler = (ctx, { n }) => reports.set(ctx.state, `r${n}`, 'x'.repeat(n))
 
-  it('sees one height in a test too', async () => {
+  it('reads from a single height in tests too', async () => {
     const count = async (ctx: Parameters<QueryOutline['handler']>[0]) => (await reports.list(ctx)).length
     const { call, ask } = networkOf(probeOf(file, async (ctx) => [await count(ctx), await count(ctx)]))
     call(1)
@@ -283,7 +283,7 @@ describe('a query', () => {
     await expect(ask()).rejects.toMatchObject({ code: 'runtime/contract-fault', remedy })
   })
 
-  it('gives no answer of its own after its state was lost, even if it catches the error', async () => {
+  it('cannot return a result after its state became unreadable, even if it catches the error', async () => {
     const contract = probeOf(file, (ctx) =>
       ctx.list('', 1).then(
         () => 'listed',
@@ -303,7 +303,7 @@ describe('a query', () => {
   })
 })
 
-it('an id that shares its key with another one keeps that key, and gets one warning', () => {
+it("an id that collides with another's key keeps that key, and causes one warning", () => {
   const files = table<number, [string, string]>('files')
   const Part = Type.String({ maxLength: 8 })
   const contract = defineContract({
@@ -325,7 +325,7 @@ it('an id that shares its key with another one keeps that key, and gets one warn
   expect(warnings).toMatchObject([{ method: 'put', problem: expect.stringContaining('table files has a slash') }])
 })
 
-it('a thrown value that is no error is shown by its content', () => {
+it('a thrown value that is not an Error is shown by its content', () => {
   const thrown = (value: unknown) =>
     networkOf(
       probeOf(() => {

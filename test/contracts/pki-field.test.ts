@@ -56,7 +56,7 @@ it('accepts a record that the instrument signed as proof of possession', async (
   expect(chain.record({ instrument: 'charger', ...recordOf() }).code).toBe('pki/not-endorsed')
 })
 
-it('accepts the attestation of an authority, with the time since when the key is in use', async () => {
+it("accepts an authority's attestation, with the time from which the key was in use", async () => {
   const chain = new FieldChain()
   expect(chain.bring({}).code).toBe('')
   expect(await chain.possession()).toBe('none')

@@ -135,7 +135,7 @@ it('throws without a time, instead of calling the instrument unknown', async () 
   })
 })
 
-it('adds nothing to a file that does not call it', async () => {
+it('is not bundled into a code file that does not call it', async () => {
   const source = "export default defineContract({ name: 'plain', methods: {} })"
   const plain = await built(`import { instrumentStatus } from 'etalon/contracts'\n${source}`)
   for (const trace of ['instrumentStatus', 'seal-broken', '"instruments"']) {

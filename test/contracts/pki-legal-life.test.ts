@@ -16,7 +16,7 @@ const periodic = (seconds: number) => [{ at: seconds, value: seconds, reason: 'C
 const EXPIRED = ['verification-expired']
 
 describe('the period of verification', () => {
-  it('gives a finding from its end on, in the result, the event and the query, until it is renewed', async () => {
+  it('produces a finding in the result, event and query from its expiry until it is renewed', async () => {
     const chain = new LifeChain()
     const set = chain.life('setVerification', 'body', { sinceMs: 0, untilMs: at(100) })
     expect(set.events).toMatchObject([{ name: 'pki/verified', data: { instrument: 'station', untilMs: at(100) } }])
@@ -34,7 +34,7 @@ describe('the period of verification', () => {
     expect([chain.findings('F3', periodic(199)), chain.findings('F4', periodic(200))]).toEqual([EXPIRED, []])
   })
 
-  it('judges a record without a time by its block, and a local time only if it is late in every zone', () => {
+  it('uses block time for a record without a time, and flags a local time only if it is late in every zone', () => {
     const findingsAfter = (untilMs: number, record: (chain: LifeChain) => { value: object }) => {
       const chain = new LifeChain()
       chain.timeMs += 48 * HOUR_MS
@@ -48,9 +48,12 @@ describe('the period of verification', () => {
     expect(findingsAfter(earliestMs + 1, local)).not.toContain(EXPIRED[0])
   })
 
-  it.each(['setVerification', 'correctSerial', 'correctEndorsement'])('%s is not for the operator', (method) => {
-    expect(new LifeChain().life(method, 'grid').code).toBe('identity/not-authorized')
-  })
+  it.each(['setVerification', 'correctSerial', 'correctEndorsement'])(
+    '%s cannot be called by the operator',
+    (method) => {
+      expect(new LifeChain().life(method, 'grid').code).toBe('identity/not-authorized')
+    },
+  )
 })
 
 describe('the expiry of a key', () => {
@@ -79,13 +82,13 @@ describe('the expiry of a key', () => {
     expect([kept, shortened, before].map(expiryOf)).toEqual([untilMs, untilMs - 1, null])
   })
 
-  it('does not bind a key for another usage', () => {
+  it('does not apply to a key with another usage', () => {
     const chain = expiring()
     chain.addKey('meter', three, { usages: ['tls'] })
     expect(expiryOf(chain)).toBeNull()
   })
 
-  it('gives way only to a period that an authority sets, once it has passed', () => {
+  it('can be extended after it has passed only by a period that an authority sets', () => {
     const chain = expiring()
     chain.timeMs = untilMs
     expect(chain.rotate('meter', two, three).code).toBe('pki/expired')
@@ -130,7 +133,7 @@ describe('an exchange', () => {
     expect(statusAt(chain.stored(), 1, at(100) + 1)).toBe('retired')
   })
 
-  it('also ends a key that was replaced after its time', () => {
+  it('also retires a key that was replaced after the time of the exchange', () => {
     const chain = new LifeChain().withSuccessor()
     chain.rotate('station', key, three)
     chain.life('exchange', 'maker', { sinceMs: at(100) })
@@ -140,7 +143,7 @@ describe('an exchange', () => {
     ])
   })
 
-  it('must fit both histories', () => {
+  it("must be consistent with both instruments' histories", () => {
     const chain = new LifeChain().withSuccessor()
     chain.enliven('third', three)
     const problem = (instrument: string, successor: string, sinceMs = at(100), from = 'maker') =>
@@ -179,7 +182,7 @@ describe('corrections', () => {
     expect(chain.stored().history.at(-1)).toMatchObject({ event: 'corrected', serial: 'M-7', previousSerial: 'M-1' })
   })
 
-  it('list an instrument of an earlier version with its next event', async () => {
+  it('add an instrument from an earlier version to the index at its next event', async () => {
     const chain = new LifeChain('2.1.0')
     chain.switchTo('2.2.0')
     expect(await found(chain, 'M-1')).toEqual([])
@@ -188,7 +191,7 @@ describe('corrections', () => {
     expect(await found(chain, 'M-1')).toEqual(['station'])
   })
 
-  it('move the begin of a key as far as all endorsers agree, and keep what was known before', () => {
+  it("backdate a key's start as far as all endorsers agree, and preserve what was known before", () => {
     const chain = new LifeChain()
     const steps = [[chain.height, at(3)]]
     for (const [from, sinceMs, activeSinceMs] of [
@@ -212,7 +215,7 @@ describe('corrections', () => {
     expect(chain.findings('F1', periodic(-100))).toEqual([])
   })
 
-  it('count for an endorsement that is still to come, and activate nothing', () => {
+  it('apply to a future endorsement, but do not activate a key', () => {
     const chain = new LifeChain()
     chain.register('meter', two)
     chain.endorse('meter', 'body')

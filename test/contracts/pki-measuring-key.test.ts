@@ -34,7 +34,7 @@ it('returns none for an instrument without a measuring key', () => {
   expect(measuringKey(viewOf(chain.state, 'pki'), 'meter', chain.timeMs)).toBeUndefined()
 })
 
-it('costs more to verify a signature of an instrument, because its curve may be slow', () => {
+it("charges more to verify an instrument's signature, because its curve may be slow", () => {
   const costly = BUILT_IN_CONTRACTS.flatMap(({ name, methods }) =>
     Object.entries(methods).flatMap(([method, { cost }]) => (cost === SIGNATURE_COST ? `${name}.${method}` : [])),
   )

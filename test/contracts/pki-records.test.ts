@@ -169,7 +169,7 @@ describe('OCMF', () => {
     )
   })
 
-  it('reports the concerns about a record', () => {
+  it('reports quality findings for a record', () => {
     const chain = new ModernChain()
     chain.enliven('meter', one, { serial: 'M-9' })
     chain.block()
@@ -186,7 +186,7 @@ describe('OCMF', () => {
     })
   })
 
-  it('accepts no arguments that the record itself contains', () => {
+  it('rejects arguments that duplicate fields of the record', () => {
     const chain = new ModernChain()
     chain.enliven('meter', one)
     chain.block()
@@ -302,7 +302,7 @@ describe('batches', () => {
   })
 })
 
-it('no record makes the contract fail', () => {
+it('no record can make the contract fault', () => {
   const chain = new ModernChain()
   chain.enliven('meter', one, { operator: 'grid' })
   const [{ record }] = JSON.parse(readFileSync('test/vectors/ocmf/openssl.json', 'utf8')) as [{ record: string }]
@@ -335,7 +335,7 @@ it('no record makes the contract fail', () => {
 })
 
 describe('verify', () => {
-  it('finds the key among all keys of the instrument, and judges with the knowledge of a height', async () => {
+  it("finds the signing key among all the instrument's keys, and judges it as of a given height", async () => {
     const chain = new ModernChain()
     chain.enliven('meter', one)
     const at = chain.timeMs

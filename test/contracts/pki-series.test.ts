@@ -44,7 +44,7 @@ it('changes one state key for a record', async () => {
   expect(await countersOf(chain)).toEqual([11])
 })
 
-it('keeps the counters where programs of 0.1.0 read them, from the first batch on', async () => {
+it('keeps the counters where 0.1.0 programs read them, starting with the first batch', async () => {
   const chain = chainOf('2.1.0')
   chain.own('meter', one, 1)
   expect(chain.batch(chain.batchOf('meter', 1, 9), one).code).toBe('pki/counter-replayed')
@@ -54,7 +54,7 @@ it('keeps the counters where programs of 0.1.0 read them, from the first batch o
   expect(await countersOf(chain)).toEqual([10])
 })
 
-it('keeps the counters of an old key when the first batch is of a new one', async () => {
+it("keeps an old key's counters when the first batch is signed by a new key", async () => {
   const chain = chainOf('2.1.0')
   chain.own('meter', one, 5)
   chain.rotate('meter', one, two)
@@ -110,7 +110,7 @@ it('2.2.0 writes every counter where programs of 0.1.0 and of 0.2.0 read it', ()
   }
 })
 
-it.each(['2.0.0', '2.1.0'])('2.2.0 continues what %s left, and that version continues after it', async (version) => {
+it.each(['2.0.0', '2.1.0'])('2.2.0 continues from the state of %s, and vice versa', async (version) => {
   const chain = chainOf(version)
   chain.own('meter', one, 5)
   switchTo(chain, '2.2.0')

@@ -145,7 +145,7 @@ const recordOf = (chain: MeterChain): InstrumentRecord =>
   JSON.parse(new TextDecoder().decode(chain.state.get('pki/instruments/m'))) as InstrumentRecord
 
 describe('statusAt', () => {
-  it('agrees with an oracle that replays the commands, at every time and for the knowledge of every height', () => {
+  it('agrees with a reference model forevery time and every as-of height', () => {
     const seen = new Set<KeyStatus>()
     fc.assert(
       fc.property(fc.array(step, { maxLength: 24 }), (steps) => {
@@ -184,7 +184,7 @@ describe('statusAt', () => {
     )
   })
 
-  it('never changes for the knowledge of a height, regardless of later events', () => {
+  it('never changes as of a given height, regardless of later events', () => {
     fc.assert(
       fc.property(fc.array(step, { minLength: 4, maxLength: 12 }), (steps) => {
         const chain = new MeterChain()

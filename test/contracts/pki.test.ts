@@ -33,7 +33,7 @@ describe('keys and signatures from clients of fabpki', () => {
   })
 })
 
-describe('the life of a key', () => {
+describe("a key's life cycle", () => {
   it('starts with a proposal and continues with endorsements until it is active', async () => {
     const chain = new Chain()
     const proposed = chain.propose('meter', key)
@@ -130,7 +130,7 @@ describe('the life of a key', () => {
 })
 
 describe('revocation', () => {
-  it('can start before the block, and a later one only earlier', () => {
+  it('can be backdated, and a second revocation can only move it earlier', () => {
     const chain = new Chain()
     chain.activate('meter', key)
     expect(chain.revoke('meter', 4_500).value).toEqual({
@@ -145,7 +145,7 @@ describe('revocation', () => {
     expect(chain.revoke('meter', 4_000).code).toBe('pki/already-revoked')
   })
 
-  it('has two time axes: the queried time, and the time of knowledge', async () => {
+  it('distinguishes the queried time from the height at which the facts were known', async () => {
     const chain = new Chain()
     chain.activate('meter', key) // Proposed at height 1 (2 s), active at height 3 (4 s).
     chain.block()
@@ -295,7 +295,7 @@ describe('verify', () => {
     expect(await verdicts(chain, { timeMs: 4_500 })).toMatchObject({ legal: { verdict: 'not-entitled' } })
   })
 
-  it('judges the counter', async () => {
+  it('reports whether the counter is valid', async () => {
     const chain = new Chain()
     chain.activate('meter', key)
     const quality = async (counter: number) => {

@@ -17,7 +17,7 @@ describe('a Paillier key', () => {
     expect(new Privacy(new Chain()).registerKey(wrong).code).toBe('privacy/key-inconsistent')
   })
 
-  it('with an invalid proof is not registered, with an outcome that still counts the check', async () => {
+  it("with an invalid proof is not registered, but still counts toward the block's check limit", async () => {
     const it = new Privacy(new Chain())
     const { receipt, value, events } = it.registerKey({ roots: OTHER_PUBLIC.roots })
     expect([receipt.status, value.outcome, events[0]?.name]).toEqual(['done', 'rejected', 'privacy/key-rejected'])
@@ -86,7 +86,7 @@ describe('a sum', () => {
 describe('a confidential document', () => {
   const to = (organization: string) => ({ organization, member: 'admin', version: 1 })
 
-  it('is committed to, with its ciphertext if it is short', () => {
+  it('is stored as a commitment, with its ciphertext if that is short', () => {
     const bytes = utf8('ciphertext')
     const args = { ciphertextHash: toHex(nativeSuite.sha256(bytes)), ciphertext: toBase64(bytes) }
     expect(new Privacy(new Chain()).publish(args).value).toMatchObject({ onLedger: true })

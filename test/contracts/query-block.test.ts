@@ -29,7 +29,7 @@ describe("a query's height and time", () => {
   it.each<[string, Contract | string]>([
     ['a trusted module', trusted],
     ['deployed code', deployed],
-  ])('belong to the block at which it began, and stand still without blocks, in %s', async (_, contract) => {
+  ])('come from the block at which the query began, and do not advance without blocks, in %s', async (_, contract) => {
     const network = new TestNetwork([contract])
     network.advance(1_000)
     const { height, timeMs } = network.submit('maker', 'probe', 'call', {})
@@ -40,17 +40,17 @@ describe("a query's height and time", () => {
     expect(await network.query('probe', 'ask')).toEqual({ height: height + 1, timeMs: timeMs + 1_000 })
   })
 
-  it('do not come with a caller', async () => {
+  it('are available without exposing a caller', async () => {
     await expect(new TestNetwork([deployed]).query('probe', 'who')).rejects.toThrow('only a method has a caller')
   })
 
-  it.each(['height', 'timeMs'])('stay hidden from a file that asks for %s as 0.6.0 did', async (fact) => {
+  it.each(['height', 'timeMs'])('are not exposed to a code file that requests %s as 0.6.0 did', async (fact) => {
     const network = new TestNetwork([handWritten(`return '["done",' + host('["fact","${fact}"]') + ']'`)])
     expect(network.submit('maker', 'probe', 'call', {}).status).toBe('done')
     await expect(network.query('probe', 'ask')).rejects.toThrow('only a method has a caller and a block')
   })
 
-  it('are never made up for a reader that knows no time', async () => {
+  it('are never invented if the reader has no block time', async () => {
     const genesis = genesisOf()
     const { runtime } = new Chain([...BUILT_IN_CONTRACTS, trusted], {
       ...genesis,

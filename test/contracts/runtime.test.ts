@@ -273,7 +273,7 @@ describe('a block', () => {
     expect(chain.state.entries.has('trial/a')).toBe(false)
   })
 
-  it('knows enrolled and retired members immediately', () => {
+  it('sees enrolled and retired members immediately', () => {
     const key = p256Key(77)
     const robot = { mode: 'signed', keyType: 'p256', publicKey: key.compressed } as const
     const entry = { from: 'maker', authentication: robot, args: { category: 'a', subject: 'b', payload: '' } }
@@ -339,7 +339,7 @@ describe('determinism', () => {
     )
   })
 
-  it('predicts the refusals of execution, and admits nothing malformed', () => {
+  it("admission predicts execution's refusals, and rejects all malformed calls", () => {
     fc.assert(
       fc.property(sent, ([{ method, args }, from, signed]) => {
         const chain = new Chain()
@@ -395,7 +395,7 @@ describe('admission', () => {
     expect(refusal?.code).toBe('identity/unknown-key')
   })
 
-  it('names the place and the expected value', () => {
+  it('reports the path and the expected value of a bad argument', () => {
     const chain = new Chain()
     const { receipt } = chain.send('logbook.append', { from: 'grid', client: 'c', args: { category: 'a', subject: 7 } })
     expect(receipt.detail).toBe('subject: expected a string of 1 to 128 characters')
@@ -465,7 +465,7 @@ describe('the contract set', () => {
   const all = [identity, logbook, pki]
   const propose: Method = pki.methods.propose
 
-  it('has a hash that depends on versions, schemas and rules, but not on texts', () => {
+  it('has a hash that depends on versions, schemas and rules, but not on descriptions', () => {
     const hash = set(all).contractSetHash
     expect(hash).toMatch(/^[0-9a-f]{64}$/)
     expect(set(all).contractSetHash).toBe(hash)

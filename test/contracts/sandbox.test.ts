@@ -51,7 +51,7 @@ describe('code that reaches a limit', () => {
   })
 })
 
-describe('the surroundings of code', () => {
+describe('sandbox globals', () => {
   it.each(['Date.now()', 'new Date().getTime()', 'Math.random()'])(
     'have no %s, and the message names ctx.timeMs',
     (read) => {
@@ -59,13 +59,13 @@ describe('the surroundings of code', () => {
     },
   )
 
-  it('have nothing of the host, the zone UTC, and one NaN', () => {
+  it('expose nothing from the host, use UTC, and have a single NaN value', () => {
     const nan = 'new Uint32Array(Float32Array.of(Math.sqrt(globalThis.x ?? -1), 0 * Infinity).buffer)'
     const body = `return [typeof process, typeof require, typeof fetch, new Date(0).getHours(), ...${nan}]`
     expect(returning(body)().result).toEqual(['undefined', 'undefined', 'undefined', 0, 0x7fc0_0000, 0x7fc0_0000])
   })
 
-  it('keep nothing of an earlier call', () => {
+  it('keep no state from an earlier call', () => {
     const call = returning(
       'Array.prototype.n = ([].n ?? 0) + 1; globalThis.m = (globalThis.m ?? 0) + 1; return [[].n, m]',
     )
@@ -96,7 +96,7 @@ describe('the host', () => {
     ['for (let n = 0; ; n++) host(JSON.stringify(["set", "k" + n, n]))', 'at most 256 keys'],
     ['host()', 'crashed'],
     ['throw { toString() { throw 1 } }', 'cannot be shown'],
-  ])('trusts nothing that comes out: %s', (body, detail) => {
+  ])('validates everything that the sandbox returns: %s', (body, detail) => {
     const receipt = callOf(handWritten(body))()
     expect(receipt).toMatchObject({
       code: 'runtime/contract-fault',
@@ -112,7 +112,7 @@ describe('the host', () => {
     }
   })
 
-  it('makes no receipt of a failure of its own', async () => {
+  it('does not turn its own failure into a receipt', async () => {
     const network = new TestNetwork([handWritten('return \'["done",1]\'')])
     vi.spyOn(Machine.prototype, 'send').mockImplementation(() => {
       throw new RangeError('Maximum call stack size exceeded')
@@ -121,7 +121,7 @@ describe('the host', () => {
     await expect(network.query('probe', 'ask')).rejects.toThrow(StateUnreadable)
   })
 
-  it('takes no good signature for a bad one at the end of its own stack', () => {
+  it('does not report a valid signature as invalid when its own stack overflows', () => {
     const secret = new Uint8Array(32)
     const signed = [ed25519.getPublicKey(secret), secret, ed25519.sign(secret, secret)].map((bytes) => [...bytes])
     const request = JSON.stringify(['verifyEd25519', ...signed])
@@ -139,7 +139,7 @@ describe('the host', () => {
     expect(verdict).toBe('true')
   })
 
-  it('refuses an engine with other bytes', () => {
+  it('rejects an engine whose bytes differ', () => {
     const bytes = Uint8Array.from(readEngineFile())
     bytes[bytes.length - 1] ^= 1
     expect(() => provideEngine(bytes)).toThrow('the engine has the hash')
@@ -201,7 +201,7 @@ it('a contract with an npm library gives the same receipts and answers as a trus
   expect(deployed[1]).toEqual([['1188.81', '1188.81', 'test'], ['1188.81']])
 })
 
-it('only the sandbox runs the pattern of a stranger, with fuel', async () => {
+it('untrusted regular expressions run only in the sandbox, where they consume fuel', async () => {
   const file = await built(`const args = { text: Type.String({ maxLength: 99, pattern: '^(a+)+$' }) }
     export default defineContract({ name: 'probe', methods: { call: { args, handler: () => 0 / 0 } } })`)
   const network = new TestNetwork([file])

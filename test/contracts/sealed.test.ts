@@ -52,7 +52,7 @@ describe('released identities', () => {
 })
 
 describe('the sealed sources', () => {
-  it.each(Object.entries(SEALS))('of %s are all that it imports', (name, { files }) => {
+  it.each(Object.entries(SEALS))('of %s include everything that it imports', (name, { files }) => {
     expect([...new Set(reachedFrom(`contracts/measuring/algorithms/${name}.ts`))].sort()).toEqual(files)
   })
 

@@ -107,7 +107,7 @@ describe('settings of a contract', () => {
 })
 
 describe('the code of a contract', () => {
-  it('has a hash for every built-in contract', () => {
+  it('has a hash forevery built-in contract', () => {
     const names = BUILT_IN_CONTRACTS.map(({ name, version }) => `${name}@${version}`)
     const later = [
       'pki@2.1.0',

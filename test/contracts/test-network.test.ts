@@ -55,7 +55,7 @@ describe('a test network', () => {
     expect(() => network.submit('maker', 'probe', 'look', {})).toThrow('the test network has no keys of maker')
   })
 
-  it('gives each call a block and an id of its own, and lets time pass only forwards', () => {
+  it('gives each call its own block and id, and only lets time move forward', () => {
     const network = new TestNetwork([probe], { timeMs: 1_000 })
     const look = () => network.submit('nmi', 'probe', 'look', {})
     const [first, second] = [look(), look()]
@@ -83,7 +83,7 @@ describe('a test network', () => {
     expect(await network.query('probe', 'keys', { after: '\uFF21' })).toEqual(['\u{1F4CF}'])
   })
 
-  it('tells the cause of a fault, and of nothing else', async () => {
+  it('reports the cause of a fault, but not of an ordinary refusal', async () => {
     const network = new TestNetwork([probe])
     expect(network.submit('nmi', 'probe', 'halve', { key: 'a', whole: 1 })).toMatchObject({
       code: 'runtime/contract-fault',

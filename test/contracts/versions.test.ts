@@ -81,7 +81,7 @@ describe('the next version of a contract', () => {
     expect(['kept', 'changed', 'added'].map((name) => call(chain, name).value.says)).toEqual(['kept', 'new', 'added'])
   })
 
-  it('changes nothing for a release that has it, until the vote', () => {
+  it('has no effect until it is approved by vote', () => {
     const [old, next] = [start([FIRST]), start([FIRST, SECOND])]
     expect(next.runtime.contractSetHash).toBe(old.runtime.contractSetHash)
     expect(costs((it) => next.runtime.costOf(it))).toEqual(costs((it) => old.runtime.costOf(it)))
@@ -97,7 +97,7 @@ describe('the next version of a contract', () => {
     expect(costs((it) => chain.runtime.highestCostOf(it))).toEqual([2, 4, 7])
   })
 
-  it('charges the initial costs if it is a whole definition, as release 0.1.0 did', () => {
+  it("charges the initial version's costs if it is a standalone definition, as in 0.1.0", () => {
     const { follows: _, ...whole } = SECOND
     const chain = start([FIRST, whole])
     switchTo(chain, whole)
@@ -127,7 +127,7 @@ describe('the next version of a contract', () => {
       expect(() => nextVersion(FIRST, { version })).toThrow('above 1.9.0')
   })
 
-  it('is described once it is in force', () => {
+  it('appears in the description once it is active', () => {
     const { runtime, state } = start([FIRST, SECOND])
     const described = (...at: Parameters<typeof runtime.describe>) => runtime.describe(...at).contracts.at(-1)?.version
     expect([described(), described(runtime.inForce(1, state).versions)]).toEqual(['1.10.0', '1.9.0'])
@@ -135,7 +135,7 @@ describe('the next version of a contract', () => {
 })
 
 describe('arguments', () => {
-  it('are judged alike if a module has extended every object', () => {
+  it('are validated the same way if a module has extended Object.prototype', () => {
     const send = () =>
       start([]).send('logbook.append', { from: 'grid', client: 'c', args: { extra: 1 } }).receipt.detail
     const expected = send()
@@ -148,8 +148,8 @@ describe('arguments', () => {
   })
 })
 
-describe('a contract that votes add', () => {
-  it('is not in the set of a lower height that executes again after a rollback', () => {
+describe('a contract added by vote', () => {
+  it('is not active at a lower height that is re-executed after a rollback', () => {
     const late = { ...FIRST, byVotes: true } as const
     const chain = start([late])
     switchTo(chain, late)
@@ -177,7 +177,7 @@ describe('the versions in a genesis', () => {
     ])
   })
 
-  it('put a contract in force that would otherwise wait for votes', () => {
+  it('activate a contract that would otherwise need a vote', () => {
     expect(call(start([{ ...FIRST, byVotes: true }], { dial: '1.9.0' }), 'kept').code).toBe('')
     expect(call(start([{ ...FIRST, byVotes: true }], {}), 'kept').code).toBe('runtime/unknown-contract')
   })
@@ -192,7 +192,7 @@ describe('the versions in a genesis', () => {
     [{ dial: '1.10.0' }, 'dial 1.10.0'],
     [{ pki: '99.0.0' }, 'pki 99.0.0'],
     [{ constructor: '1.0.0' }, 'constructor 1.0.0'],
-  ])('must be there: %j', (named, missing) => {
+  ])('must exist in this release: %j', (named, missing) => {
     const error = { code: 'runtime/contract-missing', message: expect.stringContaining(missing) }
     expect(() => start([FIRST], named)).toThrow(expect.objectContaining(error))
   })
@@ -223,11 +223,11 @@ describe('the versions in a genesis', () => {
       expect(pkiOf([found])?.version).toBe('2.0.0')
     })
 
-    it('with a changed copy in the place of one', () => {
+    it('with a modified copy replacing one', () => {
       expect(pkiOf([{ ...first, queries: { ...first.queries } }], foundingVersions())?.version).toBe('2.0.0')
     })
 
-    it('with a version of its own whose number a later release uses', () => {
+    it('with a custom version whose number a later release also uses', () => {
       const own = nextVersion(first, { version: newest.version })
       expect(pkiOf([...named('pki'), own], foundingVersions())?.code).toBe(codeHashOf(own, nativeSuite))
     })

@@ -4,7 +4,7 @@ import { completed } from '../../dashboard/src/fuel/region.js'
 import { emptyFinding } from '../../src/contracts/fuel/methods/analyse.js'
 
 describe('a CSV download', () => {
-  it('quotes its cells as RFC 4180 says', () => {
+  it('quotes its cells according to RFC 4180', () => {
     expect(
       csvText([
         ['a,b', 'say "no"'],
@@ -43,7 +43,7 @@ describe('the rows of a download', () => {
     expect(csvRows(rows).map(String)).toEqual(['value,unit,id', ',,a', '-1.5,K,b'])
   })
 
-  it('are complete up to the limits, and marked beyond them', async () => {
+  it('are complete up to the limits, and marked as truncated beyond them', async () => {
     expect(await collected(numbers(CSV_ROWS_MAX))).toEqual([CSV_ROWS_MAX, undefined])
     expect(await collected(numbers(CSV_ROWS_MAX + 1))).toEqual([CSV_ROWS_MAX, 'limit'])
     expect(await collected(numbers(20, 'x'.repeat(CSV_LENGTH_MAX / 10)))).toEqual([9, 'limit'])
@@ -53,7 +53,7 @@ describe('the rows of a download', () => {
     expect(await collected(numbers(Number.POSITIVE_INFINITY), (count) => count < 3)).toEqual([3, undefined])
   })
 
-  it('include the dispensers that the query of the ranking leaves out', () => {
+  it('include the dispensers that the ranking query omits', () => {
     const findings = Array.from({ length: 103 }, (_, i) => ({
       ...emptyFinding(`pump-${i}`, 0),
       conformingPpm: i,

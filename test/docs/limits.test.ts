@@ -23,7 +23,7 @@ const EXEMPT = /^(sim|sealed|codec\/generated)\//
 const uncommented = (source: string): string[] =>
   [...source.matchAll(BOUND)].flatMap(([, above = '', name = '']) => (above.endsWith('*/') ? [] : name))
 
-describe('a bound in the source', () => {
+describe('a limit constant in the source', () => {
   it('has a doc comment', () => {
     const files = readdirSync('src', { recursive: true, encoding: 'utf8' })
     const missing = files

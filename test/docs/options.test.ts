@@ -6,7 +6,7 @@ import { createProgram } from '../../src/cli/program.js'
 const optionsOf = ({ commands }: Command): string[] =>
   commands.flatMap((command) => [...command.options.flatMap(({ long }) => long ?? []), ...optionsOf(command)])
 
-it.each(['cli.md', 'etalon.1'])('%s has every option, also those under a heading of one command', async (file) => {
+it.each(['cli.md', 'etalon.1'])('%s documents every option, including those grouped under a heading', async (file) => {
   const page = readFileSync(`docs/reference/${file}`, 'utf8').replaceAll('\\-', '-')
   const options = optionsOf((await createProgram()) as Command)
   expect(options).toContain('--mqtt-client-id')

@@ -21,12 +21,12 @@ describe('the entry points of the package', () => {
    * The number of instantiated types measures the work of the compiler independently of the machine. A schema library in
    * one public type costs two million.
    */
-  it('compile without errors and without much work', () => {
+  it('compile without errors and within the type-checking budget', () => {
     expect(ts.getPreEmitDiagnostics(program).map(({ messageText }) => messageText)).toEqual([])
     expect(program.getInstantiationCount()).toBeLessThan(20_000)
   })
 
-  it('have an example for every function and class that is not deprecated', () => {
+  it('have an example forevery function and class that is not deprecated', () => {
     const exported = ENTRIES.flatMap((path) => {
       const file = program.getSourceFile(path)
       const module = file && checker.getSymbolAtLocation(file)

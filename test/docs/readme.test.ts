@@ -25,7 +25,7 @@ it('the README has at most 900 words', () => {
   expect(README.trim().split(/\s+/).length).toBeLessThanOrEqual(900)
 })
 
-it("the README's commands start a replica, and the program of the page on embedding then runs the same one", async () => {
+it("the README's commands start a replica, which the embedding guide's program can then run", async () => {
   const [peerPort, apiPort] = await freePorts(2)
   const text = README.replaceAll('4011', String(peerPort)).replaceAll('8011', String(apiPort))
   const [network = ''] = /--url \S+ --genesis [^`]+/.exec(text) ?? []

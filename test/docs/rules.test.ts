@@ -50,7 +50,7 @@ describe('the rules of the protocol', () => {
     expect(missing(tests, defined)).toEqual([])
   })
 
-  it('would be missed if one had no code, no test or no definition', () => {
+  it('are reported if one lacks code, a test or a definition', () => {
     expect(missing(['N1', 'N99'], citedIn(['/** Bounds (rules N1 and N2). */']))).toEqual(['N99'])
     expect(missing(['N1', 'D4'], titledIn(["it('N1: a proposal is bounded', () => {})"]))).toEqual(['D4'])
   })

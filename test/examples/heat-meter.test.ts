@@ -27,7 +27,7 @@ describe.skipIf(!hasClang)('the heat meter in C', () => {
     expect([checks[0].holds, amounts[0].amount]).toEqual([true, '4624.59'])
   })
 
-  it("corrects the volume by the meter's own value", () => {
+  it("corrects the volume with the meter's calibration value", () => {
     const corrected = run(`${HEADER}1000,70,30`, '{"differenceMinKelvin":3,"priceMicro":100000,"volumePpm":-2000}')
     expect(corrected).toEqual(run(`${HEADER}998,70,30`))
   })

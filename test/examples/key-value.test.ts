@@ -5,7 +5,7 @@ import { TestNetwork } from '../../src/contracts/index.js'
 import { startNetwork } from '../../src/index.js'
 import { silent } from '../support/in-process.js'
 
-it('a lease holds until its time, can be renewed, and ends for queries only with the next block', async () => {
+it('a lease lasts until it expires, can be renewed, and looks expired to queries only after the next block', async () => {
   const network = new TestNetwork([store])
   const swap = (expected: string | undefined, value: string): string =>
     network.submit('maker', 'store', 'swap', { key: 'lock', expected, value, leaseMs: 1_000 }).status
@@ -20,7 +20,7 @@ it('a lease holds until its time, can be renewed, and ends for queries only with
   expect([swap('ada', 'ada'), swap(undefined, 'bo')]).toEqual(['refused', 'done'])
 })
 
-it('a watch that starts during writes misses and repeats none, and reports an expiry', async () => {
+it('a watch that starts during writes sees each exactly once, and reports an expiry', async () => {
   const { nodes, stop } = await startNetwork({ replicas: 1, contracts: [store], logger: silent })
   onTestFinished(stop)
   const handle = nodes[0].contract(store)

@@ -20,7 +20,7 @@ const failOnce = (database, message) =>
     throw new Error(message)
   })
 
-describe('H5: a mark', () => {
+describe('H5: a damage mark', () => {
   it.each(['content', 'header'])(
     'is set by a failed read of a %s, survives a crash, and hides nothing else',
     async (space) => {
@@ -41,7 +41,7 @@ describe('H5: a mark', () => {
   )
 
   it.each(['Corruption: bad block type', 'IO error: /denied/000005.ldb: Input/output error'])(
-    'follows "%s", and clears when a read verifies',
+    'is set after the error "%s", and clears when a read verifies',
     async (message) => {
       const { database, ledger } = await written()
       failOnce(database, message)
@@ -54,7 +54,7 @@ describe('H5: a mark', () => {
     },
   )
 
-  it.each(['Too many open files', 'Permission denied'])('does not follow "%s"', async (reason) => {
+  it.each(['Too many open files', 'Permission denied'])('is not set after the error "%s"', async (reason) => {
     const { database, ledger } = await written(4)
     const message = `IO error: /data/000005.ldb: ${reason}`
     for (const read of [() => ledger.receipts(3), () => ledger.get('height/1')]) {

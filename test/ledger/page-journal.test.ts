@@ -84,7 +84,7 @@ describe('the journal of pages', () => {
     },
   )
 
-  it('writes a fraction of the bytes of the pages', async () => {
+  it('writes far fewer bytes than the full pages', async () => {
     const database = memoryDatabase()
     const ledger = await openWith({ database }, { journalSizes: { pagesMin: 32, bytesMax: 2 ** 22 } })
     await append(ledger, many(5_000, 'first'))
@@ -95,7 +95,7 @@ describe('the journal of pages', () => {
     expect(second).toBeLessThan(100 * 4 * 45)
   })
 
-  it('is known to the scrub, also in a step that sees a write before its writer does', async () => {
+  it('is taken into account by the scrub, even if the scrub sees a write before it is acknowledged', async () => {
     let during: Promise<readonly unknown[]> | undefined
     let ledger: LevelLedger | undefined
     const database = watched(
@@ -113,7 +113,7 @@ describe('the journal of pages', () => {
     expect(await during).toEqual([])
   })
 
-  it('is part of a snapshot, and ends with the adoption of one', async () => {
+  it('is included in a snapshot, and is cleared when one is adopted', async () => {
     const database = memoryDatabase()
     const [from, to] = [await openWith({ database: memoryDatabase() }, ALWAYS), await openWith({ database }, ALWAYS)]
     await append(to, many(60, 'first'))
@@ -125,7 +125,7 @@ describe('the journal of pages', () => {
     expect([await problemsOf(database), await scrubbed(to)]).toEqual([[], []])
   })
 
-  it.each([0, 1, 2])('is damaged without its row %i', async (row) => {
+  it.each([0, 1, 2])('is reported as damaged if row %i is missing', async (row) => {
     const database = memoryDatabase()
     const ledger = await openWith({ database }, ALWAYS)
     for (const value of ['a', 'b', 'c']) await append(ledger, many(30, value))

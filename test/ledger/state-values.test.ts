@@ -33,7 +33,7 @@ function slowRows(initial: Record<string, string>) {
   return { values, rows, ends, singles, text, write }
 }
 
-it('needs no read for a key that was read ahead, present or not', async () => {
+it('needs no disk read for a prefetched key, whether or not it exists', async () => {
   const { values, ends, singles, text } = slowRows({ a: '1' })
   const read = values.prefetch(['a', 'b'])
   ends[0]?.()
@@ -41,7 +41,7 @@ it('needs no read for a key that was read ahead, present or not', async () => {
   expect([text('a'), text('b'), singles]).toEqual(['1', undefined, []])
 })
 
-it('drops a value that a write has overtaken, also if its key is read ahead again', async () => {
+it('discards a prefetched value that a write has made stale, even if the key is prefetched again', async () => {
   const { values, ends, text, write } = slowRows({ a: '1', b: '1' })
   const old = values.prefetch(['a', 'b', 'c'])
   for (const key of ['a', 'b', 'c']) write(key, '2')
@@ -55,7 +55,7 @@ it('drops a value that a write has overtaken, also if its key is read ahead agai
   expect(text('b')).toBe('3')
 })
 
-it('leaves a damaged row to the read that needs it', async () => {
+it('defers the error for a damaged row until the row is actually read', async () => {
   const { values, rows, ends } = slowRows({ a: '1' })
   rows.get('sa')?.fill(0x32, 0, 1)
   const read = values.prefetch(['a'])

@@ -154,7 +154,7 @@ test('keeps synced records after a crash, and loses records that were only appen
   expect(texts((await open(disk)).records())).toEqual(['synced'])
 })
 
-test('combines the syncs of one turn into one write and one fdatasync', async () => {
+test('combines the syncs of one event loop turn into one write and one fdatasync', async () => {
   const disk = new MemoryDisk()
   const log = await open(disk)
   const before = disk.operations.length

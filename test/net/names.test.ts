@@ -16,7 +16,7 @@ function setup(records: Map<string, readonly string[]>) {
   return { names: new Names(lookUp, () => time.ms), asked, time }
 }
 
-it('has one lookup of a silent name under way, and only its first callers wait', async () => {
+it('keeps one lookup pending for an unresponsive name, and makes only its first callers wait', async () => {
   const { names, asked, time } = setup(new Map([['live', ['192.0.2.1']]]))
   void names.find('silent', HOUR_MS)
   expect(await names.find('live', HOUR_MS)).toEqual(['192.0.2.1'])
@@ -26,7 +26,7 @@ it('has one lookup of a silent name under way, and only its first callers wait',
   expect(asked).toEqual(['silent', 'live'])
 })
 
-it('follows a name that moves, and keeps its last addresses for a while if it fails or is silent', async () => {
+it('follows DNS changes, and keeps the last addresses for a while if lookups fail or hang', async () => {
   const records = new Map([['a', ['192.0.2.1']]])
   const { names, time } = setup(records)
   const later = (): Promise<readonly string[]> => {

@@ -46,12 +46,12 @@ function blocks(source: string): boolean {
   return importedBy(source).some((name) => HELPERS.includes(name))
 }
 
-it('only the listed files of a replica wait for a disk sync', () => {
+it('only the listed source files use blocking disk syncs', () => {
   const files = readdirSync('src', { recursive: true }).filter((file) => /^(?!(apps|cli|sim)\/).*\.ts$/.test(file))
   expect(files.filter((file) => blocks(sourceOf(file))).sort()).toEqual(Object.keys(BLOCKING).sort())
 })
 
-it('a node calls them only to start and to stop', () => {
+it('a node uses blocking syncs only at startup and shutdown', () => {
   const calls = sourceOf('node/create-node.ts').match(new RegExp(`\\b(${HELPERS.join('|')})(?=\\()`, 'g'))
   expect(calls).toEqual(['withWritableKeys', 'noteContracts', 'countStart', 'countStop'])
 })

@@ -4,7 +4,7 @@ import { inProcess } from '../cli/support.js'
 import { avoidMidnight } from '../support/midnight.js'
 import { RealNode } from '../support/real-node.js'
 
-it('keeps the count across a restart, refuses on every path, and shows it to operators', async () => {
+it('persists budget usage across a restart, enforces it on every route, and shows it to operators', async () => {
   await avoidMidnight()
   const files = await RealNode.create()
   onTestFinished(() => files.close())

@@ -36,7 +36,7 @@ it('an embedding program gets answers to more parallel queries than the queue ho
   expect(node.counters.get('refused.replica/busy')).toBeGreaterThan(refusedBefore)
 })
 
-it('its query gives up after 45 s', async () => {
+it("an embedding program's query gives up after 45 s", async () => {
   const now = performance.now.bind(performance)
   const query = vi.spyOn(node.runtime, 'query').mockResolvedValue({ ok: false, code: 'replica/busy', detail: '' })
   vi.spyOn(performance, 'now').mockImplementation(() => now() + (query.mock.calls.length < 2 ? 0 : 45_000))

@@ -52,7 +52,7 @@ const FAILURES: readonly [string, () => unknown][] = [
 ]
 
 describe.each(FAILURES)('a callback that %s', (_, fail) => {
-  it('robs no other listener or submission, and is logged and counted', async () => {
+  it('does not affect other listeners or submissions, and is logged and counted', async () => {
     const { node, errors, encode } = await start()
     const heights: number[] = []
     node.replica.onFinal(fail)
@@ -128,7 +128,7 @@ describe('every submission gets one answer', () => {
     expect(node.replica.status().health).toBe('stopped')
   })
 
-  it('in whatever stage a stop finds it', async () => {
+  it('at whatever stage it is when the replica stops', async () => {
     const { node, encode, submit } = await start()
     const answers: (readonly string[])[] = []
     for (const bytes of await Promise.all(Array.from({ length: 20 }, encode))) {
@@ -151,7 +151,7 @@ describe('every submission gets one answer', () => {
     expect(answers).toEqual([['runtime/unknown-method'], ['replica/halted'], ['replica/halted']])
   })
 
-  it('if it is not even bytes', async () => {
+  it('even if it is not a byte array', async () => {
     const { node, submit } = await start()
     expect(submit(undefined as never)).toEqual(['api/internal'])
     expect(node.replica.status().health).toBe('running')

@@ -5,7 +5,7 @@ import { contractReports } from '../../src/node/monitoring/contract-reports.js'
 import { CounterMap } from '../../src/node/monitoring/counters.js'
 import { silent, testGenesis } from '../support/in-process.js'
 
-it('the log names a query that awaits something for too long, and no other', async () => {
+it('logs only those queries that await something for too long', async () => {
   vi.useFakeTimers()
   onTestFinished(() => void vi.useRealTimers())
   const after = (ms: number) => ({ handler: () => new Promise<null>((resolve) => setTimeout(resolve, ms, null)) })

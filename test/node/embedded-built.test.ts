@@ -33,7 +33,7 @@ it('deploys a built file next to a module, and has it ready on every replica', a
   expect((await nodes[0].contract(module).call()).result).toBe('trusted')
 })
 
-it('deploys only new files in a kept folder, and never runs other code than it was given', async () => {
+it('deploys only new files in a reused folder, and never runs code other than what it was given', async () => {
   const start = (...contracts: readonly string[]) =>
     startNetwork({ replicas: 1, folder: at('kept'), contracts, logger: silent })
   await expect(start(fileOf('1.0.0', 0.5))).rejects.toThrow('the genesis of probe 1.0.0 fails on this network')
@@ -44,7 +44,7 @@ it('deploys only new files in a kept folder, and never runs other code than it w
   expect(await nodes[0].contract(probe).ask()).toEqual(['1.1.0', 19])
 })
 
-it('refuses a text that is not a built contract, before it creates the folder', async () => {
+it('rejects a string that is not a built contract, before creating the folder', async () => {
   const started = startNetwork({ folder: at('none'), contracts: ['weights.js'] })
   await expect(started).rejects.toMatchObject({ code: 'code/invalid', remedy: expect.stringContaining('not its path') })
   expect(existsSync(at('none'))).toBe(false)

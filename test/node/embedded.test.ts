@@ -156,13 +156,13 @@ describe('a network in this process', () => {
       await expect(handle.flood()).rejects.toMatchObject({ remedy: expect.stringContaining('smaller page') })
   })
 
-  it('fails a call that reads the clock, and goes on', async () => {
+  it('fails a call that reads the clock, and keeps running', async () => {
     const handle = network.nodes[0].contract(counter)
     expect(await handle.stamp()).toMatchObject({ status: 'refused', code: 'runtime/contract-fault' })
     expect((await handle.add({ by: 0 })).status).toBe('done')
   })
 
-  it('answers every query from one height, which it knows with its time, while transfers run', async () => {
+  it('answers each query from a single block, with its height and time, while transfers run', async () => {
     const handle = network.nodes[0].contract(bank)
     await handle.open()
     const overHttp = clientOf('maker').contract(bank)
@@ -219,7 +219,7 @@ describe('a network in this process', () => {
 })
 
 describe('a network of one', () => {
-  it('continues from a named folder, and tells every caller and reader about its stop', async () => {
+  it('resumes from a named folder, and notifies every caller and reader when it stops', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'etalon-embedded-'))
     onTestFinished(() => rmSync(folder, { recursive: true }))
     const options = { replicas: 1, contracts: [counter], folder, logger: silent, parameters }

@@ -24,7 +24,7 @@ function start(changes: Partial<NodeConfigFile>) {
   return startNode(readConfig(path('config.json')), { logger: silent })
 }
 
-it('refuses the number of another replica', async () => {
+it("rejects another replica's id", async () => {
   await expect(start({ replica: 2 })).rejects.toMatchObject({
     code: 'config/wrong-key',
     message: 'the key file belongs to replica 1 of notified, but the config names replica 2',

@@ -42,7 +42,7 @@ it('changes nothing while its file cannot be written, and offers only a key that
 })
 
 describe('a key created for a recovery', () => {
-  it('is unused until a view with it begins, also after restarts, and then used permanently', () => {
+  it('is unused until a view with it begins, even after restarts, and then used permanently', () => {
     expect(open().isUnused(made)).toBe(true)
     expect(open().isUnused(first)).toBe(false)
     expect(open().signer(made)).toBeDefined()
@@ -81,7 +81,7 @@ describe('a key created for a recovery', () => {
     expect(readReplicaKeys(path)).toMatchObject({ erased: 1, unused: [] })
   })
 
-  it('is erased with its mark when a later key is in force', () => {
+  it('is erased along with its marker once a later key is active', () => {
     const keys = open()
     keys.retain([first])
     const next = keys.next()

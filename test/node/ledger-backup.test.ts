@@ -9,7 +9,7 @@ import { readConfig } from '../../src/node/config/config.js'
 import { backUpLedger } from '../../src/node/storage/ledger-backup.js'
 import { RealNode } from '../support/real-node.js'
 
-it('copies again if the oldest block was pruned between the two databases, and refuses a ledger that lacks it', async () => {
+it('retries if the oldest block was pruned between copying the two databases, and rejects a ledger that lacks it', async () => {
   const node = await RealNode.create()
   onTestFinished(() => node.close())
   node.configure({ sync: false })

@@ -15,7 +15,7 @@ function started(name, logger = silent) {
   return new LedgerGrowth(at(name), logger)
 }
 
-it('keeps its sums across a restart, counts no block twice, and says how many it has counted', async () => {
+it('keeps its totals across a restart, counts no block twice, and reports how many it has counted', async () => {
   const first = started('restart')
   for (const event of [final(1, { a: 5 }), final(2, { a: 1, constructor: 2 }), { kind: 'closing' }])
     first.observe(event, 0)
@@ -34,7 +34,7 @@ it('saves its sums every minute, so that a crash loses little', async () => {
   expect(started('crash').sums()).toEqual({ height: 1, blocks: 1, bytes: { a: 5 } })
 })
 
-it.each(['{"hei', '{"height":1,"blocks":1,"bytes":{"a":{}}}'])('begins again if its note is %s', (text) => {
+it.each(['{"hei', '{"height":1,"blocks":1,"bytes":{"a":{}}}'])('starts over if its saved totals are %s', (text) => {
   started('damaged')
   writeFileSync(at('damaged', 'added-bytes.json'), text)
   expect(started('damaged').sums()).toEqual({ height: 0, blocks: 0, bytes: {} })

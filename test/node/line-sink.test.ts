@@ -39,7 +39,7 @@ describe('LineSink', () => {
     expect([begun, reported(notice), rest]).toEqual([lines[0], 7, lines.slice(8)])
   })
 
-  it('drops lines on a full volume, and begins a new line after a cut one', () => {
+  it('drops lines on a full volume, and starts a new line after a truncated one', () => {
     const out = output(6, 'ENOSPC')
     for (const text of ['one\n', 'two\n', 'three\nfour\n']) out.sink.write(text)
     expect(out.sink.dropped).toBe(3)

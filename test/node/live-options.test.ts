@@ -45,14 +45,14 @@ describe('a reload', () => {
     ['config/invalid', 'did you mean logLevel', () => node.configure({ clients: [], logLevl: 'debug' })],
     ['config/invalid', 'not JSON', () => writeFileSync(path, '{"format":')],
     ['config/unreadable', 'config.json', () => rmSync(path)],
-  ])('keeps everything after %s (%s)', (code, why, spoil) => {
+  ])('keeps the old settings after %s (%s)', (code, why, spoil) => {
     const live = new LiveOptions(readConfig(path))
     spoil()
     expect(reload(live)).toEqual({ level: 'warn', problems: [{ code, problem: expect.stringContaining(why) }] })
     expect(live.authenticate('old')).toBe('billing')
   })
 
-  it('names the options that need a restart, each time, but no default that was written out', () => {
+  it('always lists the changed options that need a restart, but ignores explicitly written defaults', () => {
     const live = new LiveOptions(readConfig(path))
     const api = { ...node.config().api, port: 1, tls: writeCertificate(node.path(), 'a.example') }
     node.configure({ retainBlocks: 7, sync: true, api })

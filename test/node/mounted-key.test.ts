@@ -49,10 +49,13 @@ describe('a key file that never changes', () => {
     await expect(files.start()).rejects.toThrow('`firstStartBefore` has passed')
   })
 
-  it.each(['tomorrow', '2026-07-01', '2026-07-01T12:00:00'])('is not protected by the time %s', async (time) => {
-    const files = await create({ firstStartBefore: time })
-    expect(() => readConfig(files.path('config.json'))).toThrow('must be a time with a time zone')
-  })
+  it.each(['tomorrow', '2026-07-01', '2026-07-01T12:00:00'])(
+    'is not protected by the firstStartBefore value %s',
+    async (time) => {
+      const files = await create({ firstStartBefore: time })
+      expect(() => readConfig(files.path('config.json'))).toThrow('must be a time with a time zone')
+    },
+  )
 })
 
 it('warns of an unprotected key, a missing IP version, and too little memory', async () => {

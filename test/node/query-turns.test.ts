@@ -58,7 +58,7 @@ describe('with a contract whose queries are heavy', () => {
     expect(ran.slice(0, ran.lastIndexOf('light')).filter((it) => it === 'heavy')).toHaveLength(3)
   })
 
-  it('remembers its time when it sends one query after another', async () => {
+  it('keeps charging its time across consecutive queries', async () => {
     const { ran, ask } = setUp()
     ask('light', 5, 60)
     void (async () => {
@@ -68,7 +68,7 @@ describe('with a contract whose queries are heavy', () => {
     expect(ran.slice(0, ran.lastIndexOf('light')).filter((it) => it === 'heavy')).toHaveLength(3)
   })
 
-  it('gives a newcomer no credit for the time before it arrived', async () => {
+  it('gives a new contract no credit for the time before its first query', async () => {
     const { ran, ask } = setUp()
     ask('heavy', 100, 20)
     await vi.advanceTimersByTimeAsync(5_000)

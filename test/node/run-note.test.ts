@@ -21,7 +21,7 @@ async function tableIn(data: string): Promise<string> {
 }
 
 describe('the start after a crash', () => {
-  it('finds a read error at the latest after the second crash, and then at once', async () => {
+  it('finds a read error by the second crash at the latest, and immediately after that', async () => {
     const data = at('large')
     const table = await tableIn(data)
     rmSync(table)

@@ -18,7 +18,7 @@ afterEach(() => node.close())
 const check = () => areVotesLost(readConfig(node.path('config.json')), readReplicaKeys(node.path('keys.json')))
 
 describe('the last votes of a key', () => {
-  it('are in the data folder after an orderly stop, and also without the count beside the key file', async () => {
+  it('are in the data folder after a graceful shutdown, even without the start counter beside the key file', async () => {
     await node.stop()
     expect(check()).toBe(false)
     rmSync(node.path('keys.json.used'))
@@ -43,7 +43,7 @@ describe('the last votes of a key', () => {
     expect(countStart(readConfig(node.path('config.json')), keys)).toBeGreaterThan(1_000_000)
   })
 
-  it('V5: can be outlived in a network that has grown from one replica', async () => {
+  it('V5: may be lost without blocking the start, in a network that has grown from one replica', async () => {
     await node.stop()
     rmSync(node.path('data'), { recursive: true })
     node.configure({ peers: { 0: node.config().listen } })

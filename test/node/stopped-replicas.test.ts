@@ -14,7 +14,7 @@ async function runOnce(files: RealNode): Promise<WeakRef<object>> {
   return new WeakRef(node.replica)
 }
 
-it('a stopped replica leaves the memory of its program', async () => {
+it('a stopped replica can be garbage-collected', async () => {
   const files = await RealNode.create()
   onTestFinished(() => files.close())
   const replicas = [await runOnce(files), await runOnce(files)]

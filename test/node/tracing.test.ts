@@ -41,7 +41,7 @@ const spansOf = (id: string) =>
   exporter.getFinishedSpans().filter(({ attributes }) => attributes['etalon.transaction'] === id)
 const replicaOf = ({ attributes }: ReadableSpan) => attributes['etalon.replica']
 
-it('writes what all replicas do with a transaction into one trace, for the configured share', async () => {
+it("records all replicas' work on a transaction in one trace, at the configured sampling rate", async () => {
   const ids: string[] = []
   network.get(0).replica.onFinal(({ transactions }) => ids.push(...transactions))
   const ofShare = (traced: boolean) => ids.filter((id) => Number.parseInt(id.slice(-8), 16) < 2 ** 31 === traced)

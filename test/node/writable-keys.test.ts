@@ -9,7 +9,7 @@ import { RealNode } from '../support/real-node.js'
 const files = await RealNode.create()
 afterAll(() => files.close())
 
-it('leaves the folder of the key file as it is if another one is given for the state', async () => {
+it("does not modify the key file's folder if a separate state folder is set", async () => {
   files.configure({ stateDir: 'state' })
   const config = readConfig(files.path('config.json'))
   const before = readdirSync(dirname(config.keys)).sort()

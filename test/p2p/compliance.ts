@@ -131,7 +131,7 @@ export function transportCompliance(name: string, createFabric: () => Fabric): v
         expect(a.transport.send(b.id, 'consensus', frameOf(1))).toBe(true)
       })
 
-      it('delivers one frame at a time to a handler that stalls at each', async () => {
+      it('delivers one frame at a time to a handler that stalls on every frame', async () => {
         const [a, b] = await pair()
         const frames = Array.from({ length: 100 }, () => frameOf(20 * KIB))
         b.stall('batch')

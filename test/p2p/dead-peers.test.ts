@@ -20,7 +20,7 @@ async function pair(names?: Names) {
   return { a, b, port, connected }
 }
 
-it('dials past the silent names of a peer, and then the last address of a name that has died', async () => {
+it("skips a peer's unresponsive DNS names, and falls back to the last known address", async () => {
   const live = new Set(['localhost'])
   let nowMs = 0
   const lookUp = (name: string): Promise<string[]> =>
@@ -36,7 +36,7 @@ it('dials past the silent names of a peer, and then the last address of a name t
   await connected()
 })
 
-it('dials the other IP version if a name has no other, as earlier releases did', async () => {
+it('dials the other IP version if a name has no address of the requested one, as earlier releases did', async () => {
   const { a, b, port, connected } = await pair(new Names(async () => ['127.0.0.1']))
   a.transport.setPeers([{ ...b.info(), addresses: [`/dns6/localhost/tcp/${port}`] }])
   await connected()
@@ -52,7 +52,7 @@ it('uses only the IP version that an address names', async () => {
   await connected()
 })
 
-it('dials a peer while more dials hang than libp2p runs by default', async () => {
+it("dials a peer even when more dials are hanging than libp2p's default limit", async () => {
   const { a, b, connected } = await pair()
   const sockets: Socket[] = []
   const silent = createServer((socket) => sockets.push(socket.on('error', () => {}))).listen(0, '127.0.0.1')

@@ -58,7 +58,7 @@ describe('FrameDecoder', () => {
     }
   })
 
-  it('waits within a frame', () => {
+  it('waits for the rest of an incomplete frame', () => {
     const decoder = new FrameDecoder(LIMIT)
     const bytes = encode(Uint8Array.of(1, 2, 3))
     for (let i = 0; i < bytes.length - 1; i++) {
@@ -94,7 +94,7 @@ describe('FrameDecoder', () => {
     }
   })
 
-  it('allocates memory by arrived bytes, not by the announced length', () => {
+  it('allocates memory for the bytes received, not for the announced length', () => {
     const decoders: FrameDecoder[] = []
     const header = new Uint8Array(FRAME_HEADER_BYTES)
     writeFrameHeader(header, 0, 1_000_000_000)

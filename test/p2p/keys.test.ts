@@ -45,7 +45,7 @@ describe('protocol ids', () => {
 })
 
 describe('back-off', () => {
-  it('doubles from the shortest to the longest delay, half of it random', () => {
+  it('doubles from the shortest to the longest delay, with 50 % jitter', () => {
     const { backoffMsMin, backoffMsMax } = DEFAULT_LIMITS
     expect(backoffMs(DEFAULT_LIMITS, 0, 0)).toBe(backoffMsMin / 2)
     expect(backoffMs(DEFAULT_LIMITS, 1, 0)).toBe(backoffMsMin)

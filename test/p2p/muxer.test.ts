@@ -86,7 +86,7 @@ describe('the multiplexer', () => {
     expect(own.status).toBe('open')
   })
 
-  it('keeps unread chunks without the buffer around them, and only a limited number', async () => {
+  it('keeps a limited number of unread chunks, without retaining their backing buffers', async () => {
     const [, own] = multiaddrConnectionPair()
     const mux = muxer({ ...OPTIONS, windowBytes: 1_000_000 })().createStreamMuxer(own) as Muxer
     mux.addEventListener('stream', () => undefined)
@@ -148,7 +148,7 @@ describe('the multiplexer', () => {
     ['bytes of no stream', 100, Buffer.concat([message(1, 7, 60_000), Buffer.alloc(60_000)])],
     ['messages without data', 10, Buffer.concat(Array(1_000).fill(message(2, 7, 0)))],
     ['small chunks', 1_000, message(2, 7, 0)],
-  ])('P4: pauses a connection that sends %s, until it has paid', async (_, times, chunk) => {
+  ])('P4: pauses a connection that sends %s until its budget recovers', async (_, times, chunk) => {
     vi.useFakeTimers({ toFake: ['setTimeout', 'performance'] })
     onTestFinished(() => void vi.useRealTimers())
     const [, own] = multiaddrConnectionPair()

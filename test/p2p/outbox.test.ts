@@ -133,7 +133,7 @@ describe('OutgoingLink', () => {
     return { link, ends, counters, turn, runTurn }
   }
 
-  it('writes the output of one turn in one write, in a later turn', () => {
+  it("coalesces one event loop turn's frames into a single deferred write", () => {
     const { link, ends, turn, runTurn } = createLink()
     link.open(ends)
     for (let i = 0; i < 100; i++) link.send('consensus', frameOf(200))

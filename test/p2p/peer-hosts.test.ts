@@ -83,7 +83,7 @@ describe('PeerHosts', () => {
   })
 })
 
-it('a transport admits a peer with a DNS name while it refuses all strangers', async () => {
+it('a transport admits a peer with a DNS name even while it refuses all unknown hosts', async () => {
   const fabric = new Libp2pFabric('both', { strangersPerSecondMax: 0 })
   onTestFinished(() => fabric.close())
   const [a, b] = [await fabric.open(1), await fabric.open(2)]

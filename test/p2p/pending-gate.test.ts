@@ -37,7 +37,7 @@ function setup() {
 }
 
 describe('PendingGate', () => {
-  it('closes the oldest stranger to make room for the next', () => {
+  it('closes the oldest unauthenticated socket to make room for a new one', () => {
     const { gate, cut, socket, count } = setup()
     const sockets = ['a', 'b', 'c', 'd', 'e'].map(socket)
     expect(sockets.map((s) => gate.admit(s))).toEqual([true, true, true, true, true])
@@ -77,7 +77,7 @@ describe('PendingGate', () => {
     expect(count('handshake')).toBe(1)
   })
 
-  it('P4: limits the handshakes of each host of a peer, also across lookups', () => {
+  it('P4: limits the handshakes of each host of a peer, even across lookups', () => {
     const { gate, time, socket } = setup()
     const admitted = (host: string): number => {
       gate.setPeerHosts(new Set(['p', 'q']))
@@ -88,7 +88,7 @@ describe('PendingGate', () => {
     expect(admitted('p')).toBe(8)
   })
 
-  it('limits strangers per second, per host and in total, but not peers', () => {
+  it('rate-limits unknown hosts individually and in total, but not peers', () => {
     const { gate, time, socket, count } = setup()
     const admitted = (host: string, times: number): number =>
       Array.from({ length: times }, () => gate.admit(socket(host))).filter(Boolean).length

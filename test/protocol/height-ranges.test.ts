@@ -18,7 +18,7 @@ const HEIGHTS = Array.from({ length: 12 }, (_, i) => i + 1)
 const rangesOf = (heights: readonly number[]): HeightRanges =>
   heights.reduce((ranges: HeightRanges, height) => union(ranges, heightsFrom(height, height)), [])
 
-it('computes with ranges as with sets of heights', () => {
+it('range operations agree with the same operations on sets of heights', () => {
   fc.assert(
     fc.property(fc.shuffledSubarray(HEIGHTS), fc.shuffledSubarray(HEIGHTS), (a, b) => {
       const [one, other] = [rangesOf(a), rangesOf(b)]
@@ -52,6 +52,6 @@ it.each([
   expect(areHeightRanges(pairs.map(([from = 0, to = 0]) => ({ from, to })))).toBe(false)
 })
 
-it('describes ranges', () => {
+it('formats ranges as text', () => {
   expect(rangesText(rangesOf([1, 2, 3, 9]))).toBe('1 to 3, 9')
 })

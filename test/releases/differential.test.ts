@@ -37,7 +37,7 @@ describe.each(testedSince('1e5742b'))('this build and the release %s', async (re
   })
 
   // One seed has one number of endorsements, and with none of them nothing can be endorsed.
-  it.runIf(SEEDS.length >= 3)('were compared on a success of every method and query', () => {
+  it.runIf(SEEDS.length >= 3)('were compared on a successful call of every method and query', () => {
     const calls = [...newest.values()].flatMap(({ name, methods, queries }) => [
       ...Object.keys(methods).map((method) => `method ${name}.${method}`),
       ...Object.keys(queries).map((query) => `query ${name}.${query}`),

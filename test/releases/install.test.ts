@@ -95,7 +95,7 @@ describe.each(WAYS)('the package %s', (way) => {
     expect(await up?.stop()).toBe(0)
   })
 
-  it('is a folder of its own, with the version of the checkout', async () => {
+  it("is installed as a separate copy, with the checkout's version", async () => {
     expect(lstatSync(here.home).isDirectory()).toBe(true)
     expect(await etalon('--version')).toContain(version)
   })
@@ -267,7 +267,7 @@ describe.each(WAYS)('the package %s', (way) => {
       })
     }
 
-    it('compiles the contract of their own as released, passes its tests, and runs it as a module', async () => {
+    it('compiles their custom contract as released, passes its tests, and runs it as a module', async () => {
       const project = home('own-contract')
       const types = ['--typeRoots', resolve('node_modules/@types')]
       await run(project, node, resolve('node_modules/typescript/bin/tsc'), ...types)
@@ -313,7 +313,7 @@ describe.each(WAYS)('the package %s', (way) => {
       expect(await example('fuel-app.mjs')).toContain('measured 29.75 L at market-1: counted')
     })
 
-    it('compiles all of them, and runs the contract of their own in an embedded node', async () => {
+    it('compiles all of them, and runs their custom contract in an embedded node', async () => {
       const compile = [
         '-p',
         'examples',

@@ -11,7 +11,7 @@ const batchOf = (lane, ...transactions) => ({
   bytes: new Uint8Array(transactions.reduce((sum, { bytes }) => sum + bytes.length, 10)),
 })
 
-it('charges a caller for what it caused, and a replica for what it repeated or sent in the name of others', () => {
+it("charges a caller for its own transactions, and a replica for duplicates and for those it sent in others' names", () => {
   const [own, repeated, forged, last] = [100, 100, 5_000, 7].map((length) => sized('victim', length))
   const executed = {
     transactions: [own, forged, last],
@@ -28,7 +28,7 @@ it('charges a caller for what it caused, and a replica for what it repeated or s
   expect(Object.fromEntries(ownBytes(executed))).toEqual({ victim: 100 + 20 + 300 + (7 + 2) })
 })
 
-it('gets from the runtime the exact growth of the state, and none for a caller that is not identified', () => {
+it('gets the exact state growth from the runtime, and none for an unidentified caller', () => {
   const chain = new Chain(BUILT_IN_CONTRACTS, genesisOf({ replicas: REPLICAS }))
   const size = () =>
     [...chain.state.entries].reduce((sum, [key, value]) => sum + Buffer.byteLength(key) + value.length, 0)

@@ -25,7 +25,7 @@ function lengthMax(): number {
 }
 
 describe('the queue of a replica', () => {
-  it('holds the transactions of half a second, at the present speed', () => {
+  it('holds half a second of transactions at the current throughput', () => {
     work(5_000)
     expect(lengthMax()).toBeCloseTo(2_500, -2)
     work(10_000)
@@ -65,20 +65,20 @@ describe('the queue of a replica', () => {
     expect(lengthMax()).toBe(WAITING_MAX)
   })
 
-  it('keeps a part for refused transactions that return', () => {
+  it('reserves some capacity for retries of refused transactions', () => {
     expect(admission.refusal('first', 1_024)).toBe(250)
     expect([admission.refusal('new', 512), admission.refusal('new', 511)]).toEqual([250, undefined])
     expect(admission.refusal('first', 1_023)).toBeUndefined()
     expect(admission.refusal('new', 1_023)).toBeUndefined()
   })
 
-  it('is whole again after the refused ones have gone elsewhere', () => {
+  it('releases that reserve once the refused clients have gone elsewhere', () => {
     admission.refusal('first', 1_024)
     work(10, 1)
     expect(admission.refusal('new', 1_023)).toBeUndefined()
   })
 
-  it('lets refused clients retry less often while they are many', () => {
+  it('lengthens the retry delay while many clients are being refused', () => {
     const retryAfter = (refused: number) => {
       for (let i = 1; i < refused; i++) admission.refusal(`${i}`, 1_024)
       const retryMs = admission.refusal('last', 1_024)

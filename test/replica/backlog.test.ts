@@ -13,7 +13,7 @@ describe('a fair queue', () => {
     ])
   })
 
-  it('gives a connection a third and a client half, never overflows, and frees what was taken', () => {
+  it('limits a connection to a third and a client to half of the queue, and frees dequeued space', () => {
     const queue = new FairQueue(900)
     const fill = (client, connection) =>
       Array.from({ length: 1_000 }).filter(() => queue.push(client, connection, 0, 1)).length
@@ -74,7 +74,7 @@ describe('the backlog', () => {
     expect(seen.granted.slice(3)).toEqual([1, 3, 5])
   })
 
-  it('denies what has waited too long, and warns once', () => {
+  it('refuses transactions that have waited too long, and warns once', () => {
     const { backlog, seen, add } = backlogOf(0)
     add([1])
     seen.nowMs = BACKLOG_MS_MAX - 1
@@ -86,7 +86,7 @@ describe('the backlog', () => {
     expect([seen.denied, seen.warnings]).toEqual([[1], [{ queued: 2 }]])
   })
 
-  it('denies what does not fit, even if it is empty', () => {
+  it('refuses a transaction that does not fit, even an empty one', () => {
     const { backlog, seen, add } = backlogOf(0)
     const fitting = Math.floor(BACKLOG_BYTES_MAX / 3 / 1_024)
     add([...Array(fitting + 1).keys()], undefined, new Uint8Array(0))
@@ -108,7 +108,7 @@ describe('an overloaded replica', () => {
   }
   const placeOf = ({ block, index }) => block.sealed.header.height * 10_000 + index
 
-  it('orders a burst in sequence, and lets other clients pass it', async () => {
+  it('keeps a burst in order, and lets other clients overtake it', async () => {
     const { replica, encode, submit, outcomes } = await overloaded(1_100)
     expect(replica.status()).toMatchObject({ waiting: 1_024, queued: 76 })
     const queued = submit(await encode('other'), { client: 'other', address: 'a' })
@@ -127,7 +127,7 @@ describe('an overloaded replica', () => {
     expect(await Promise.all(outcomes)).toMatchObject([{ code: 'replica/busy', retryAfterMs: 250 }, { kind: 'final' }])
   })
 
-  it('answers its queue when it stops', async () => {
+  it('responds to all queued transactions when it stops', async () => {
     const { network, outcomes } = await overloaded(3_000)
     await network.stop(0)
     expect((await outcomes).at(-1)).toMatchObject({ code: 'replica/stopping' })

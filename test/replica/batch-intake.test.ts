@@ -99,7 +99,7 @@ it('P3: a batch costs a forwarder less than its author', () => {
 })
 
 describe('P2: batches of peers', () => {
-  it('that proposals name wait up to 8 MiB for each forwarder', () => {
+  it('that proposals reference are queued up to 8 MiB per forwarding peer', () => {
     const { one, give, named } = intake()
     const batches = Array.from({ length: 64 }, (_, i) => full(FLOOD, i + 1))
     for (const { digest } of batches) named.add(digest)
@@ -117,7 +117,7 @@ describe('P2: batches of peers', () => {
     expect(begun.at(-1)).toMatchObject({ lane: VICTIM, number: 1 })
   })
 
-  it.each([0, 3, 6])('of lane %i wait for at most two of each other lane, if those are flooded', async (lane) => {
+  it.each([0, 3, 6])('in lane %i wait for at most two batches from each flooded lane', async (lane) => {
     const { begun, give, end } = intake()
     const flooded = [0, 1, 2, 3, 4, 5, 6].filter((other) => other !== lane)
     for (const other of flooded) for (let number = 1; number <= 6; number++) void give(full(other, number))
@@ -206,7 +206,7 @@ describe('P2: batches with costly signatures', () => {
     return { ...batch, transactions: batch.transactions.map((it) => ({ ...it, authentication })) }
   }
 
-  it('are verified in an unbroken run from the start of a lane, before the core holds any, and despite a resend', () => {
+  it('are verified consecutively from the start of a lane, even before the core holds any, and despite a resend', () => {
     const { begun, give } = intake()
     for (const number of [1, 2, 1, 3, 5, 6]) void give(signed(number))
     expect(begun.map(({ number }) => number)).toEqual([1, 2, 3])
@@ -229,7 +229,7 @@ describe('P2: batches with costly signatures', () => {
     expect(begun.map(({ number }) => number)).toEqual([7])
   })
 
-  it('cost their author the signatures once while they are skipped, and again when they are verified', () => {
+  it('are charged to their author once when skipped, and again when verified', () => {
     const { begun, give, held, paid } = intake()
     for (let i = 0; i < 3; i++) void give(signed(2))
     expect([begun.length, Math.round(paid.get(FLOOD))]).toEqual([0, 30])

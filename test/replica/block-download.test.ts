@@ -152,7 +152,7 @@ describe('T6: downloading blocks', () => {
     ['trickles', { bytesPerMs: 1 }],
     ['sends one block just before each deadline', { ...GOOD, delayMs: 700, blocksMax: 1 }],
     ['sends garbage quickly', { bytesPerMs: 100_000, fault: 'forges' }],
-  ])('leaves a peer that %s', (_, faulty) => {
+  ])('switches away from a peer that %s', (_, faulty) => {
     const test = new Downloading([faulty, GOOD, GOOD], 600)
     expect(test.run()).toBeLessThan(4_000)
     expect(test.asked.filter(({ peer }) => peer === 0)).toHaveLength(1)
@@ -167,7 +167,7 @@ describe('T6: downloading blocks', () => {
     expect(test.run()).toBeLessThan(10_000)
   })
 
-  it('keeps no later blocks from a peer that it did not ask for them', () => {
+  it('discards later blocks that it did not request from that peer', () => {
     const test = new Downloading([GOOD], 8)
     test.step()
     for (const peer of [0, 3]) test.download.onReply(peer, recordsOf(5, 8), 1_000)

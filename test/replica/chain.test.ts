@@ -164,7 +164,7 @@ const tip = () => ledger.tip().header.height
 const since = (mark: number) => told.slice(mark)
 
 describe('speculative blocks', () => {
-  it('are rolled back with another value below them, and stay with the same one', async () => {
+  it('are rolled back if a lower height gets a different value, and kept if it gets the same one', async () => {
     const [a, b, c] = [valueAt(1), valueAt(2), valueAt(3)]
     await run(1, [a, b, c])
     expect(counters.get('blocks-executed')).toBe(3)
@@ -194,7 +194,7 @@ describe('speculative blocks', () => {
 })
 
 describe('a certificate', () => {
-  it('makes all below it final, in order, and they are written with it in one run', async () => {
+  it('finalizes all lower blocks in order, and they are written together', async () => {
     const values = [valueAt(1), valueAt(2), valueAt(3), valueAt(4)]
     const blocks = await peerBlocks(values)
     await run(1, values)

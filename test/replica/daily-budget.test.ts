@@ -60,7 +60,7 @@ it('counts neither a block that is executed again after a restart, nor a skipped
   expect(budget.status(NOON)?.bytes).toEqual({ a: 600 })
 })
 
-it('exempts votes, key changes, revocations, settling and the replica, but no upload', () => {
+it("exempts votes, key changes, revocations, expiry proofs and the replica's own calls, but not uploads", () => {
   const { accepts } = budgetOf(1_000)
   const exempt = ['governance.propose', 'governance.vote', 'identity.rotate', 'identity.retire', 'pki.revoke']
   const others = ['governance.upload', 'measuring.upload', 'measuring.uploadFile', 'governance.ready', 'own.vote']

@@ -9,7 +9,7 @@ import { SimDisk } from '../../src/sim/adapters/disk.js'
 import { SimProcess } from '../../src/sim/process.js'
 import { Scheduler } from '../../src/sim/scheduler.js'
 
-it('D2: a promise that was logged just before a new core began survives a power cut', async () => {
+it('D2: a record logged just before a new core starts survives a power cut', async () => {
   const scheduler = new Scheduler()
   const disk = new SimDisk(new Random(1))
   const process = new SimProcess(

@@ -99,7 +99,7 @@ describe('F2: a fresh read', () => {
     expect(read.outcomes).toEqual(['fresh'])
   })
 
-  it('does not trust a view that links have proven to be over', async () => {
+  it('does not trust a view that view links prove to have ended', async () => {
     const { reads, begin, wait, answer, views, second } = reader()
     views.newest = second
     const read = begin()
@@ -120,7 +120,7 @@ describe('F2: a fresh read', () => {
     expect(read.outcomes).toEqual(['fresh'])
   })
 
-  it('neither counts nor answers for a replica that does not know its votes', async () => {
+  it("does not count or report this replica's read index while its own votes are unknown", async () => {
     const { reads, begin, wait, answer, cores } = reader()
     cores.readIndex = () => undefined
     const read = begin()
@@ -131,7 +131,7 @@ describe('F2: a fresh read', () => {
     expect(read.outcomes).toEqual(['fresh'])
   })
 
-  it('asks again until it is abandoned, except a release that cannot answer', async () => {
+  it('keeps asking until it is cancelled, but skips releases that cannot respond', async () => {
     const { reads, begin, wait, answer, sent, peers } = reader()
     peers.note(3, statusOf({ final: 5, release: { version: '0.6.0', contracts: [] } }), 0)
     const read = begin()
@@ -158,7 +158,7 @@ describe('F2: a fresh read', () => {
   it.each([
     ['a voter', {}, 1],
     ['an observer', undefined, 10],
-  ])('keeps the rounds of %s within their rate', async (_, signer, divisor) => {
+  ])('rate-limits the rounds of %s', async (_, signer, divisor) => {
     const { reads, wait, views, cores } = reader()
     views.at = () => ({ view: viewOf(0, [0]) })
     cores.signer = signer

@@ -33,7 +33,7 @@ function live(start: number, head: LanePlace, room = () => Infinity): { readonly
   return { lane, pack }
 }
 
-it('no life of an author uses an incarnation of an earlier one, even if no batch of it was executed', () => {
+it('a restarted author never reuses an incarnation, even if none of its batches executed', () => {
   // The head is ahead of the start counter, because a view change began another incarnation.
   const head = { incarnation: 6, number: 4 }
   const used = [6, 7, 8].map((start) => live(start, head).pack())
@@ -58,7 +58,7 @@ it('continues above the head if the start counter was lost', () => {
   expect(second.incarnation).toBeGreaterThan(first.incarnation)
 })
 
-it('leaves an incarnation of an earlier life that it learns of while it catches up', () => {
+it('abandons its incarnation if it learns during catch-up that an earlier process used it', () => {
   const NOTHING = { incarnation: 0, number: 0 }
   // Both lives are the first start by their own count: the second one has only the key file.
   const earlier = live(1, NOTHING)

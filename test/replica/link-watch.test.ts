@@ -23,7 +23,7 @@ it('reports a link only once it has been missing for a while', () => {
   expect([missing(statuses, 9), missing(statuses)]).toEqual([[], ['1 misses 2']])
 })
 
-it('tells a voter that is down from one that only this replica misses', () => {
+it('distinguishes a voter that is down from one that only this replica cannot reach', () => {
   expect(missing([broken(3), broken(3)])).toEqual([])
   expect(missing([broken(), broken()])).toEqual(['0 misses 3'])
 })

@@ -11,7 +11,7 @@ const ROUNDS = 5
 
 describe('N4a: transactions', () => {
   // Two calls of the costliest methods fill a block. The longest one takes less than 1 s, and more on a slow machine.
-  it.each([1_000, 3_000])('that hold every thread for %i ms cost only their time', async (transactionMs) => {
+  it.each([1_000, 3_000])('that block every thread for %i ms cause only that much delay', async (transactionMs) => {
     const random = new Random(1)
     const world = new World({ n: 4, random, link: GOOD_LINK, transactionMs })
     const { scheduler, machines } = world

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import type { Clock } from '../../src/protocol/ports.js'
 import { Measures } from '../../src/replica/ordering/measures.js'
 
-it('tells others only the round trips to peers that answered lately', () => {
+it('publishes round-trip times only for peers that responded recently', () => {
   let nowMs = 1_000
   const measures = new Measures({ monotonicMs: () => nowMs } as Clock)
   const ping = measures.ping() ?? expect.fail()

@@ -19,7 +19,7 @@ const heard = (...peers: readonly (Status | undefined)[]): Heard => ({
 })
 
 describe('T4: the state of the network', () => {
-  it('is present while a quorum votes, and names the members that abstain', () => {
+  it('is `present` while a quorum votes, and lists the members that abstain', () => {
     const seen = networkView(view, SELF, heard(status(), status(), status('barred', 33)), NOW_MS)
     expect(seen).toEqual({
       voting: 3,
@@ -29,19 +29,19 @@ describe('T4: the state of the network', () => {
     })
   })
 
-  it('is forming while too few vote but the absent ones may return', () => {
+  it('is `forming` while too few vote, but the absent members may return', () => {
     const seen = networkView(view, SELF, heard(status(), undefined, undefined), NOW_MS)
     expect(seen).toMatchObject({ voting: 2, quorum: 'forming' })
     expect(seen.advice).toContain('missing: maker, utility.')
   })
 
-  it('is lost when too many disks are lost to ever reach a quorum, and names the way out', () => {
+  it('is `lost` when too many disks are lost to ever reach a quorum, and explains how to recover', () => {
     const seen = networkView(view, SELF, heard(status(), status('lost'), status('lost')), NOW_MS)
     expect(seen).toMatchObject({ voting: 2, quorum: 'lost' })
     expect(seen.advice).toContain('etalon recovery')
   })
 
-  it('counts a member as away when its last status is old', () => {
+  it('counts a member as offline when its last status is old', () => {
     const { statuses } = heard(status(), status(), status())
     const old = { statuses: new Map([...statuses].map(([id, { status }]) => [id, { status, atMs: 0 }])) }
     expect(networkView(view, SELF, old, NOW_MS)).toMatchObject({ voting: 1, quorum: 'forming' })
@@ -53,7 +53,7 @@ describe('T4: the state of the network', () => {
     expect(seen.advice).toContain('abstaining: maker (twin), utility (lost).')
   })
 
-  it('names the members that run another network, and tells a replica without a quorum to compare', () => {
+  it('lists members on another network, and advises a replica without a quorum to compare genesis files', () => {
     const alone = networkView(view, SELF, { statuses: new Map(), strangers: [1, 2, 3] }, NOW_MS)
     expect(alone.silent.map(({ why }) => why)).toEqual(['other-network', 'other-network', 'other-network'])
     expect(alone.advice).toMatch(

@@ -53,7 +53,7 @@ describe("L8: one caller's calls", () => {
     expect([(await direct).kind, network.get(0).counters.get('refused.replica/busy')]).toEqual(['final', 0])
   })
 
-  it('keep the order of their places when their signatures arrive in another, and a rejected one says so', async () => {
+  it('keep their queue order when their signatures complete out of order, and report a rejected call', async () => {
     const { network, encode, enqueue, finish } = await stalled()
     const key = network.identity(0)
     const forger = { ...key, signer: { ...key.signer, sign: () => new Uint8Array(64) } }
@@ -77,7 +77,7 @@ describe("L8: one caller's calls", () => {
     expect([withdrawn.outcomes, network.get(0).counters.get('transactions')]).toEqual([[], calls.length])
   })
 
-  it('are not held back for ever by one that is never signed', async () => {
+  it('are not held back forever by one that is never signed', async () => {
     const { encode, enqueue, send, finish } = await stalled()
     const unsigned = enqueue(await encode(VOUCHED, -1))
     expect(await finish([unsigned, await send()])).toEqual(['replica/busy', expect.any(Number)])

@@ -25,7 +25,7 @@ it.each([0, 1, 2, 3, 40, 300])('reads and changes a state of %i keys as the ledg
   }
 })
 
-it('never takes a withheld key for an absent one', () => {
+it('never mistakes a withheld key for an absent one', () => {
   const state = new PartialState(sha256, stateRootOf(sha256, [{ key: 'test/key', value: utf8('1') }]), [])
   expect(() => state.get('test/key')).toThrow('is missing')
   expect(state.isIncomplete).toBe(true)

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import { defaultBudgets, PeerBudgets } from '../../src/replica/intake/peer-budgets.js'
 import { silent } from '../support/in-process.js'
 
-it.each(['checks', 'bytes'] as const)('P1: a quiet peer saves up %s for one burst, and no more', (unit) => {
+it.each(['checks', 'bytes'] as const)('P1: an idle peer accumulates at most one burst of %s', (unit) => {
   let nowMs = 0
   const options = defaultBudgets(4, 8)
   const clock = { monotonicMs: () => nowMs, after: () => () => undefined }

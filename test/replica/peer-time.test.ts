@@ -4,7 +4,7 @@ import { PeerTime } from '../../src/replica/intake/peer-time.js'
 import { testBatch } from '../consensus/cluster.js'
 import { silent } from '../support/in-process.js'
 
-it('P3: tasks run early only while their author can pay, and a deposit returns once', () => {
+it('P3: tasks run early only while their author has budget, and the charge is refunded only once', () => {
   const clock = { monotonicMs: () => 0, after: () => () => undefined }
   const time = new PeerTime({ clock, logger: silent, counters: { add: () => undefined } })
   const pay = (number: number, lane = 1): boolean => time.payTasks(testBatch(lane, number), 20_000)
@@ -13,7 +13,7 @@ it('P3: tasks run early only while their author can pay, and a deposit returns o
   expect([pay(2), pay(3)]).toEqual([true, false])
 })
 
-it('P3: each height is free once, and only in ascending order', () => {
+it('P3: the first fetch of each height is free, but only in ascending order', () => {
   const mark = new HighWaterMark()
   expect([1, 1, 5, 2, 3].map((height) => mark.advance(height))).toEqual([true, false, true, false, false])
   expect([mark.advance(6, 9), mark.advance(9, 12), mark.advance(12), mark.advance(13)]).toEqual([
@@ -24,14 +24,14 @@ it('P3: each height is free once, and only in ascending order', () => {
   ])
 })
 
-it('P3: each part of a snapshot is free once', () => {
+it('P3: the first fetch of each snapshot part is free', () => {
   const served = new ServedParts()
   const requests = [['a', 7], ['b'], ['c', 'a'], ['d', 'd'], []]
   expect(requests.map((parts) => served.add(10, parts))).toEqual([true, true, false, false, false])
   expect(served.add(20, ['a'])).toBe(true)
 })
 
-it('O3: greedy non-voters share one budget, and neither a modest one nor a voter waits for them', () => {
+it('O3: greedy non-voters share one budget, and delay neither a light user nor a voter', () => {
   let nowMs = 0
   const clock = { monotonicMs: () => nowMs, after: () => () => undefined }
   const [voter, modest] = [1, 100]

@@ -21,7 +21,7 @@ it('concludes nothing from the silence of others right after the start', () => {
   expect(warnings).toEqual(['too few replicas vote: no block can become final'])
 })
 
-it('notices at once that a quorum is lost that it has seen', () => {
+it('detects immediately when an established quorum is lost', () => {
   const clock = { monotonicMs: () => 0, nowMs: () => 7, after: () => () => undefined, soon: () => undefined }
   const watch = new QuorumWatch({ clock, logger: silent })
   watch.check(at('present'))
@@ -29,7 +29,7 @@ it('notices at once that a quorum is lost that it has seen', () => {
   expect([watch.isStarting, watch.sinceMs]).toEqual([false, 7])
 })
 
-it('gives no advice to start others that this replica may not have heard yet', () => {
+it('does not advise starting peers whose first status may still be on its way', () => {
   const replicas = [0, 1, 2, 3].map((id) => ({ id, organization: `org${id}` }) as ReplicaInfo)
   const heard = { statuses: new Map() }
   const advice = (isStarting: boolean) =>

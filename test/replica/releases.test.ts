@@ -46,7 +46,7 @@ describe('the versions that members lack', () => {
     expect(seenBy(proposed(), statusWith(READY), statusWith(READY)).missingVersions).toEqual([])
   })
 
-  it('name a member with the first release, and one that was not heard', () => {
+  it('are reported for a member on the first release, and for one without a status', () => {
     const lacking = [
       { replica: 1, organization: 'ptb', release: '0.1.0' },
       { replica: 2, organization: 'body' },
@@ -55,7 +55,7 @@ describe('the versions that members lack', () => {
     expect(seenBy(proposed(), statusWith()).missingVersions).toEqual([missing])
   })
 
-  it('name this replica, and a member with other code under the same number', () => {
+  it('are reported for this replica, and for a member with different code under the same version', () => {
     const other = { ...READY, contracts: [{ ...VERSION, code: '0'.repeat(64) }] }
     expect(seenBy(proposed([]), statusWith(READY), statusWith(other)).missingVersions[0]?.lacking).toEqual([
       { replica: 0, organization: 'inmetro', release: RELEASE },
@@ -69,7 +69,7 @@ describe('the versions that members lack', () => {
     expect(seenBy(chain).missingVersions).toEqual([])
   })
 
-  it('include an approved one. Once it runs, only members that say so lack it', () => {
+  it('include an approved version, and once it is active only for members that report lacking it', () => {
     const chain = proposed()
     approve(chain)
     const statuses = [statusWith({ version: '0.2.0', contracts: [] })]

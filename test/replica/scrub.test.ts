@@ -56,7 +56,7 @@ it.each([
   },
 )
 
-it('speeds up after damage, asks for a restart for a table, and halts only for the state', async () => {
+it('speeds up after damage, requests a restart for a damaged table, and halts only for damaged state', async () => {
   const { share, events } = await scrubbing({
     days: 0,
     damage: [{ height: 3 }, { table: '000005.ldb' }, { detail: 'state' }],

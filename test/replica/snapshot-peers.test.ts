@@ -24,7 +24,7 @@ function isConvinced(prunes: boolean, claim: typeof FAR, ids: readonly number[],
   })
 }
 
-describe('a replica gives up its blocks for a snapshot', () => {
+describe('a replica falls back from blocks to a snapshot', () => {
   it.each([
     ['keeps all blocks, and peers have pruned', false, PRUNED],
     ['prunes, and peers have pruned', true, PRUNED],
@@ -33,7 +33,7 @@ describe('a replica gives up its blocks for a snapshot', () => {
     expect([isConvinced(prunes, claim, [3]), isConvinced(prunes, claim, [2, 3])]).toEqual([false, true])
   })
 
-  it('T3: below the base of a recovery, also if the only survivor has pruned and f others are not ahead', () => {
+  it('T3: below the base of a recovery, even if the only survivor has pruned and f others are not ahead', () => {
     expect(isConvinced(false, PRUNED, [3], 61, [2])).toBe(true)
     expect(isConvinced(false, PRUNED, [3], 61, [8])).toBe(false)
     expect(isConvinced(false, PRUNED, [3], 60, [1, 2])).toBe(false)

@@ -13,7 +13,7 @@ function suspects(isConnectedAt: (second: number) => boolean, isHeardAt = (_seco
   return watch.isShadowed
 }
 
-it('T5: suspects a second process also if its connections come and go, but not if its peers are gone', () => {
+it('T5: suspects a second process even if its connections come and go, but not if its peers are gone', () => {
   expect(suspects((second) => second % 4 === 0)).toBe(true)
   expect(suspects((second) => second === 0)).toBe(false)
 })
@@ -32,7 +32,7 @@ it('T5: does not suspect a second process while it is cut off, or when its links
   ).toBe(true)
 })
 
-it('T5: logs once that a peer abstains because of a second process, also if it saw only one of them', () => {
+it('T5: logs once that a peer abstains because of a second process, even if it saw only one of them', () => {
   const errors = []
   const logger = { ...silent, error: (facts, message) => errors.push([facts, message]) }
   const watch = new TwinWatch({ self: 0, instance: 1 }, { counters: new CounterMap(), logger })

@@ -16,7 +16,7 @@ function record(id: number, from: number): ViewRecord {
   return { id, from, replicas, bounds: genesisBounds(genesis.parameters) }
 }
 
-it('derives the view of a height from a state with speculative blocks, as from the final blocks later', () => {
+it('derives the same view for a height from speculative blocks as from the final ones', () => {
   const [second, third] = [record(1, 20), record(2, 30)]
   const rows = new Map<string, Uint8Array>()
   for (const one of [second, third]) rows.set(governanceKeys.view(one.id), utf8(JSON.stringify(one)))
@@ -30,7 +30,7 @@ it('derives the view of a height from a state with speculative blocks, as from t
   expect([1, 19, 20, 29, 30, 99].map((height) => views.at(height).hash)).toEqual(before)
 })
 
-it('knows since which height the views contain the present key of a replica', () => {
+it("reports the height from which a replica's current key has been in the view", () => {
   const views = new ViewSchedule(nativeSuite.sha256, genesis)
   const rotated = record(3, 40)
   const replicas = rotated.replicas.map((info) => (info.id === 1 ? { ...info, consensusKey: 'ab'.repeat(32) } : info))

@@ -21,7 +21,7 @@ it('leaves the rest of a plan unchanged', () => {
   expect({ ...rest, rounds: others }).toEqual(makePlan(3, 0.2, { dense: true }))
 })
 
-it('throttles an upload until the heal', async () => {
+it('throttles an upload until the fault heals', async () => {
   const random = new Random(1)
   const world = new World({ n: 2, random, link: GOOD_LINK })
   const workload = new Workload(world, random, () => undefined)

@@ -4,7 +4,7 @@ import { compare, hasPython } from '../support/compare-interface.js'
 if (!hasPython) console.warn('python3 is not installed, so the interface of the Python client is not compared')
 
 describe('the interface', () => {
-  it('has all that the releases had', () => {
+  it('includes everything that earlier releases offered', () => {
     expect(compare()).toEqual({ status: 0, stderr: '', findings: [] })
   })
 

@@ -20,7 +20,7 @@ function evaluate(body: string) {
 }
 
 describe('the library bundle', () => {
-  it('exports the same values under the same names as the compiled modules, and shares them alike', () => {
+  it('exports the same names and values as the compiled modules, and shares them between entry points in the same way', () => {
     // Each value gets a number, so two entry points that export one class must show the same number.
     const describeAll = (specifiers: readonly string[]) =>
       evaluate(`
@@ -52,7 +52,7 @@ describe('the library bundle', () => {
     expect(recognized).toEqual([true, true, true])
   })
 
-  it('leaves out the sealed sources, the guest, and what the host chooses', () => {
+  it('excludes the sealed sources, the sandbox guest, and host-provided packages', () => {
     const code = readdirSync(FOLDER)
       .map((file) => readFileSync(join(FOLDER, file), 'utf8'))
       .join('\n')

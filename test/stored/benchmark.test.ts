@@ -29,7 +29,7 @@ describe.each(OPENED)('the benchmark results of %s', (release) => {
     expect(describeFolder(at('benchmark'))).toEqual(before)
   })
 
-  it('give the same answer, table and kinds of plots without a new run, if they name this version', async () => {
+  it('reproduce the same output, table and plots without a new run, if they are labelled with this version', async () => {
     const at = copy(release)
     const { setup, runs } = jsonOf(at('benchmark/results.json'))
     changeJson(at('benchmark/results.json'), { setup: { ...(setup as object), etalon: RELEASE } })

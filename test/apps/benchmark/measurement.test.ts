@@ -70,7 +70,7 @@ function queue(eachMs) {
   }
 }
 
-it('gives the known figures of a history with a stall of two seconds', async () => {
+it('computes the expected figures for a run with a two-second stall', async () => {
   const beganMs = performance.now() + 1_005
   const isStalled = (ms) => ms >= beganMs + 4_000 && ms < beganMs + 6_000
   const { load } = await connect((nowMs) => (isStalled(nowMs + 20) ? beganMs + 6_000 : nowMs + 20))
@@ -85,7 +85,7 @@ it('gives the known figures of a history with a stall of two seconds', async () 
   expect(figures).toMatchObject({ backlog: 'level', generatorLimited: false })
 })
 
-it('lets no transaction of a drained warm-up count in the measurement, or delay it', async () => {
+it('keeps warm-up transactions from counting in the measurement or delaying it', async () => {
   const { load } = await connect(queue(130))
   load.setClients(100)
   await vi.advanceTimersByTimeAsync(1_000)
@@ -102,7 +102,7 @@ it('fails a warm-up whose transactions get no answer', async () => {
   expect(await settled(failure)).toContain('3 warm-up transactions were still unanswered')
 })
 
-it('marks a backlog that grows, and one that shrinks', async () => {
+it('flags both a growing and a shrinking backlog', async () => {
   const growing = (await connect(queue(12.5))).load
   growing.setRate(100)
   expect((await measured(growing, { rate: 100 })).figures).toMatchObject({ backlog: 'grew' })
@@ -120,7 +120,7 @@ it('says why everything was refused, and does not blame the generator', async ()
   expect(run).toMatchObject({ refusal: 'runtime/invalid-arguments: too long', figures: { done: 0, p50Ms: null } })
 })
 
-it('begins at the replica of its first client, and of its turn', async () => {
+it('starts at the replica assigned to its first client, and rotates from there', async () => {
   const closed = await connect((nowMs) => nowMs + 1_000, { replicas: 4, firstClient: 5 })
   closed.load.setClients(2)
   const open = await connect((nowMs) => nowMs + 1, { replicas: 4 })
@@ -134,7 +134,7 @@ it('begins at the replica of its first client, and of its turn', async () => {
   expect(open.arrivals).toEqual([0, 0, 1, 0])
 })
 
-it('sees a cost that falls, however long the samples run', () => {
+it('detects a falling cost regardless of the sampling duration', () => {
   const samples = (count, cpuAt) => Array.from({ length: count + 1 }, (_, i) => ({ cpuMicros: cpuAt(i), finalized: i }))
   for (const count of [9, 900]) expect(costFall(samples(count, Math.sqrt))).toBeCloseTo(0.233, 2)
   expect(costFall(samples(9, (i) => (i === 0 ? 0 : 1_000 + i)))).toBe(0)

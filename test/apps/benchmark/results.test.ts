@@ -40,7 +40,7 @@ describe('the figures of a run', () => {
     expect(isLimited(6, { lags: histogram(5, 100) })).toBe(false)
   })
 
-  it('say that the replicas were cold, by the CPU time of each, although the cost is level', () => {
+  it('flag replicas as cold from their CPU time, even if the cost is steady', () => {
     const level = [70, 80, 90, 100].map((seconds, finalized) => ({ cpuMicros: seconds * 1e6, finalized }))
     const figuresOf = (settings) => {
       const usages = [{ cpuMicros: 1, verifyMicros: 1, rssMiB: 1 }]
@@ -66,7 +66,7 @@ describe('the figures of a run', () => {
     expect(lettersOf({ slowLeaderAtMs: 0 }, { warmUp: { ms: 1, costs: falling } })).toEqual(['c'])
   })
 
-  it('state no latency if everything was refused', () => {
+  it('report no latency if every transaction was refused', () => {
     const refused = run({}, load(0, 0, { refused: 100, lags: histogram(30, 100) }))
     expect(refused.figures.generatorLimited).toBe(false)
     expect(refused.figures).toMatchObject({ tps: 0, p50Ms: null, p99Ms: null, cpuMicrosPerTxReplica: null })
@@ -118,7 +118,7 @@ describe('a folder of results', () => {
     return folder
   }
 
-  it('knows its runs by all their settings, and mixes in none from other machines', () => {
+  it('identifies runs by all their settings, and excludes those from other machines', () => {
     const path = temporary()
     new ResultFolder(path, HERE).add(run({}, load(100, 2)))
     expect(new ResultFolder(path, HERE).find(SETTINGS)?.figures.tps).toBe(100)
@@ -131,7 +131,7 @@ describe('a folder of results', () => {
     ['results.json', '{"cut', 'not a result file from etalon bench run'],
     ['results.json', 'null', 'not a result file from etalon bench run'],
     ['results.json', '{"format":"etalon-benchmark-2"}', 'newer release'],
-  ])('leaves a foreign %s alone: %s', (name, text, cause) => {
+  ])('does not overwrite an unrelated %s: %s', (name, text, cause) => {
     const file = join(temporary(), name)
     writeFileSync(file, text)
     expect(() => new ResultFolder(join(file, '..'), HERE)).toThrow(cause)

@@ -32,14 +32,14 @@ it('logs in to fewer machines at once than sshd allows by default', async () => 
   expect(logins.most).toBeLessThan(10)
 })
 
-it('gives other machines no loopback address, unless the user has named it', async () => {
+it('does not give other machines a loopback address unless the user specified it', async () => {
   const [localhost, node2] = [{ destination: 'localhost' }, { destination: 'node2' }]
   expect(await addressesOf(localhost, node2)).toEqual(['towards 192.0.2.2', '192.0.2.2'])
   expect(await addressesOf(localhost, { destination: 'tunnel' }, {})).toEqual(['127.0.0.1', '::1', '127.0.0.1'])
   expect(await addressesOf({ ...localhost, address: '127.0.0.2' }, node2)).toEqual(['127.0.0.2', '192.0.2.2'])
 })
 
-it('asks the system from which address it reaches another', async () => {
+it('asks the operating system which local address reaches a remote host', async () => {
   const agent = new Agent()
   expect(await agent.addressTowards('127.0.0.5').finally(() => agent.stop())).toBe('127.0.0.1')
 })

@@ -29,7 +29,7 @@ async function operationsOf(gateway: Caller): Promise<Map<string, Operation>> {
 const closed = (schema: object): object =>
   JSON.parse(JSON.stringify(schema).replaceAll('"additionalProperties":true', '"additionalProperties":false'))
 
-describe('the description of a gateway', () => {
+describe("a gateway's OpenAPI document", () => {
   it('has exactly the routes of the server, and needs no token', async () => {
     const routes: string[] = []
     const watch = (message: unknown): void => {
@@ -45,7 +45,7 @@ describe('the description of a gateway', () => {
     expect(new Set([...operations.values()].map((it) => it.operationId)).size).toBe(operations.size)
   })
 
-  it('has every parameter, status and field of a call of each route', async () => {
+  it('documents every parameter, status and response field of each route', async () => {
     const meter = await world.enrol()
     const gateway = await world.startArchive()
     const operations = await operationsOf(gateway)
@@ -115,7 +115,7 @@ describe('the description of a gateway', () => {
 })
 
 describe('an unknown instrument', () => {
-  it('is told from one without records, by the routes and by the command', async () => {
+  it('is distinguished from one without records, both over HTTP and on the command line', async () => {
     const [silent, unknown] = [await world.enrol(), newMeter()]
     const gateway = await world.start()
     await gateway.healthy()

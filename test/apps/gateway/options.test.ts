@@ -23,7 +23,7 @@ describe('etalon gateway', () => {
   })
 })
 
-describe('the usual number of workers', () => {
+describe('the default number of workers', () => {
   it.each([
     [1, 8_192, 0],
     [3, 8_192, 3],
@@ -37,7 +37,7 @@ describe('the usual number of workers', () => {
     expect(usualWorkers(cores, mebibytes * 2 ** 20)).toBe(workers)
   })
 
-  it('follows the limit of the container', () => {
+  it("respects the container's resource limit", () => {
     const limit = vi.spyOn(process, 'constrainedMemory').mockReturnValue(2 ** 30)
     onTestFinished(() => limit.mockRestore())
     expect(usualWorkers(16)).toBe(2)
@@ -45,7 +45,7 @@ describe('the usual number of workers', () => {
 })
 
 describe('topics', () => {
-  it('name the instrument where a filter says so', () => {
+  it('identify the instrument if the topic filter captures it', () => {
     const topics = new Topics(['meters/{instrument}/records', '$share/all/site/+/{instrument}/#', 'other/#'])
     expect(topics.filters).toEqual(['meters/+/records', '$share/all/site/+/+/#', 'other/#'])
     const seen = ['meters/a/records', 'site/1/b', 'site/1/c/x/y', 'other/d/records', 'meters/e/records/more']

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import { keepOfArchive, noteKeep } from '../../../src/apps/gateway/sharing/retention.js'
 import { initialCounts } from '../../../src/apps/gateway/store/counts.js'
 
-it('the longest --keep holds until as many gateways agree, also while one is down', () => {
+it('the longest --keep applies until all gateways agree, even while one is down', () => {
   const { sharing } = initialCounts()
   const beat = (member: string, keepMs: number, ...others: string[]) => {
     sharing.members = Object.fromEntries([member, ...others].map((it) => [it, 1]))
@@ -13,7 +13,7 @@ it('the longest --keep holds until as many gateways agree, also while one is dow
   expect([beat('c', 40, 'b'), beat('b', 40), beat('d', 0, 'b')]).toEqual([40, 40, 0])
 })
 
-it('a gateway that has crashed disputes nothing', () => {
+it('a crashed gateway causes no retention conflict', () => {
   const { sharing } = initialCounts()
   Object.assign(sharing, { members: { old: 1, new: 2 }, keeps: { old: 400 } })
   noteKeep(sharing, 'new', 40, [])

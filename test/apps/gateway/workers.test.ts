@@ -27,7 +27,7 @@ it('gives the same outcomes with worker threads as without', async () => {
   expect(await world.verify(await threaded.proof(at(meter.instrument, 5)))).toMatchObject({ valid: true })
 })
 
-it('fails the job of a worker that dies, or whose directory cannot be read, and judges the next one', async () => {
+it('fails the job if its worker dies or cannot read its directory, and processes the next job', async () => {
   let reads = 0
   const judges = new JudgePool(1, async (keys) =>
     reads++ === 0 ? Promise.reject(new Error('away')) : keys.map(() => undefined),

@@ -56,7 +56,7 @@ describe('an expected result', () => {
     heat({ tolerance: 1 }),
     heat({ value: '72,038' }),
     heat({ value: '72.038', tolerance: '-1' }),
-  ])('is malformed as %j', (document) => {
+  ])('is rejected as malformed: %j', (document) => {
     expect(() => compare(document)).toThrow(expect.objectContaining({ code: 'cli/bad-arguments' }))
   })
 })

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { Refused } from '../../../src/apps/postgres/permanent-errors.js'
 import { settingsOf } from '../../../src/apps/postgres/settings.js'
 
-describe('a URL of PostgreSQL', () => {
+describe('a PostgreSQL URL', () => {
   it.each([
     [
       'u@[::1]:1,b/d',
@@ -38,7 +38,7 @@ describe('a URL of PostgreSQL', () => {
     'u:secret@h/d?sslmode=secret',
     'u:secret@h/d?port=1,2',
     'u:secret@h/d?connect_timeout=soon',
-  ])('is refused without its password: %s', (rest) => {
+  ])('is rejected without revealing its password: %s', (rest) => {
     const read = () => settingsOf(`postgres://${rest}`, {})
     expect(read).toThrow(Refused)
     expect(read).not.toThrow('secret')

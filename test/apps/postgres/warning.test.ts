@@ -8,7 +8,7 @@ const CERTIFICATE = "does not check the server's certificate; write sslmode=veri
 const NAME = "does not check the name in the server's certificate; write sslmode=verify-full"
 const PLAIN = 'and may use plain text; write sslmode=verify-full'
 
-describe('the warning of weak TLS', () => {
+describe('the weak TLS warning', () => {
   const at = temporaryFolder()
   const warningOf = (rest: string, env: NodeJS.ProcessEnv = {}): string | undefined =>
     tlsWarningOf(settingsOf(`postgres://u@${rest}`, env))

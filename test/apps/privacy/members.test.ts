@@ -20,6 +20,6 @@ it('names the members of a cohort', async () => {
   expect((await membersBy(['a', 'b'])).map(({ instrument }) => instrument)).toEqual(['a', 'b'])
 })
 
-it.each(['a', 'a a', 'a x'])('believes no replica that lists the members a and b as %s', async (listed) => {
+it.each(['a', 'a a', 'a x'])("rejects a replica's response that lists members a and b as %s", async (listed) => {
   await expect(membersBy(listed.split(' '))).rejects.toMatchObject({ code: 'client/unproven' })
 })

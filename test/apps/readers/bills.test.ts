@@ -9,7 +9,7 @@ const at = temporaryFolder()
 it.each([
   ['k Wh', 'kWh'],
   ['Energy (Wh)', 'Wh'],
-])("reads a backend's list of charges, with the energy under the title %s", async (title, unit) => {
+])("reads a backend's charge list whose energy column is named %s", async (title, unit) => {
   const row = 'm,2026-03-02 10:00,2026-03-02 10:00,04A1,2,0.4'
   writeFileSync(at('charges.csv'), `meter,startTimestamp,stopTimestamp,idTag,outlet,${title}\n${row}\n`)
   const options = { columns: undefined, zone: () => 0, isEndExcluded: false, isOfCharges: true } as const
@@ -68,11 +68,11 @@ it.each([
   ['CP1,2', 'CP3,1', { problem: expect.stringContaining('may be the meter m4 or m5') }],
   ['118436', '9', { problem: 'the stop value is below the start value' }],
   ['2026-03-02T11:00:00.000Z,118436', '"",""', { problem: 'the session has not ended' }],
-])('reads a row of SteVe in which %s is %s', async (from, to, bill) => {
+])('reads a SteVe row in which %s is %s', async (from, to, bill) => {
   expect(await billsOf(STEVE.replace(from, to), BY_CONNECTOR)).toMatchObject([bill])
 })
 
-it('takes the names of the help in --column, and the order of dates from an option', async () => {
+it('accepts the documented names in --column, and the date order as an option', async () => {
   const [text, columns] = ['box,from,last,billed\nm,01/11/2026,01/12/2026,5', ['meter=box', 'to=last']]
   expect(await billsOf(text, { columns })).toEqual([{ problem: expect.stringContaining('--dates dmy') }])
   expect(await billsOf(text, { columns, order: 'dmy' })).toMatchObject([{ toMs: Date.UTC(2026, 11, 2) }])

@@ -139,11 +139,11 @@ describe('the evidence in interval data', () => {
   it.each([
     ['29/03/2026', 23, '03-28T23:00 230 null'],
     ['25/10/2026', 25, '10-24T22:00 250 null'],
-  ])('counts the hours of %s through to %i', async (date, hours, expected) => {
+  ])('counts the hours of %s up to %i', async (date, hours, expected) => {
     expect(await outcome(table('Fecha;Hora;Wh', hours, (i) => `${date};${i + 1};10`))).toBe(expected)
   })
 
-  it('separates the two hours that a table sorted by local time has in pairs', async () => {
+  it('separates the repeated daylight saving hour in a table sorted by local time', async () => {
     const times = ['01:30', '02:00', '02:00', '02:30', '02:30', '03:00']
     const { energy } = await read(table('Start;Wh', 6, (i) => `25.10.2026 ${times[i]};${i}`))
     expect(energy.energyWattHour).toEqual([0, 1, 3, 2, 4, 5])

@@ -53,7 +53,7 @@ describe('a register of stations', () => {
     expect(rows).toEqual(['0e18d0d3-ed38|Tank, Rast "Nord"|Ringweg 7a|Musterstadt||'])
   })
 
-  it('gets ids from addresses if it has none, and they outlast a new name and a new order', async () => {
+  it('derives missing ids from addresses, and keeps them when stations are renamed or reordered', async () => {
     const header = 'Provincia;Municipio;Dirección;Rótulo'
     const lines = ['LEÓN;Villa;CALLE UNA, 1;SOL', 'LEÓN;Villa;CALLE DOS, 2;LUNA', 'LEÓN;Villa;CALLE DOS, 2;MAR']
     const idsOf = async (...some: string[]) => (await read(header, ...some)).rows.map((it) => it.split('|')[0])
@@ -111,7 +111,7 @@ describe('a station of a statement', () => {
     ['an address of two stations', { name: 'Posto Sol', address: 'Rua A 5' }, undefined],
     ['a highway without a number', { name: 'Posto Rio', address: 'Rod BR 116 s/n' }, undefined],
     ['a closed station', { name: 'Posto Fim', address: 'Rua B 9' }, undefined],
-  ])('is matched only beyond doubt: by %s', (_, place, station) => {
+  ])('is matched only if the match is unambiguous: by %s', (_, place, station) => {
     expect(matcher.find({ id: '', name: '', address: '', city: 'SAO PAULO', taxId: '', ...place })?.station).toBe(
       station,
     )

@@ -17,7 +17,7 @@ const sampled = (value: string): string => line('MeterValues', { sampledValue: [
 const rowsOf = (...lines: string[]) =>
   keysInLog(lines.join('\r\n')).list.trim().replaceAll('"', '').split(/\r?\n/).slice(1)
 
-it('takes an announced key, and its serial number only once the key has signed it', () => {
+it('accepts an announced key, but its serial number only after the key has signed it', () => {
   expect(rowsOf(announced('M 1', key.key))).toEqual([`M-1,${key.key},p256,,CP1`])
   expect(rowsOf(sampled(recordOf(key, 'M1')), announced('M1', key.key))).toEqual([`M1,${key.key},p256,M1,CP1`])
 })
@@ -29,14 +29,14 @@ it('takes the key that comes with a signed value of OCPP 2.0.1, unless its signa
   expect(keysInLog(event(other.key))).toMatchObject({ count: 0, notes: [expect.stringContaining('records of M1')] })
 })
 
-it('reads the base32 of Alfen, and lists a key once', () => {
+it("reads Alfen's base32 keys, and lists each key once", () => {
   const printed = base32nopad.encode(Buffer.from(weak.compressed, 'hex')).toLowerCase().replaceAll(/.{4}/g, '$& ')
   expect(rowsOf(announced('ALF1', printed), sampled(alfenRecord(weak)))).toEqual([
     `ALF1,${weak.key},secp192r1,0a01545354000000b002,CP1`,
   ])
 })
 
-it('names a key that cannot be read, and goes on after a cut line', () => {
+it('reports an unreadable key, and continues after a truncated line', () => {
   const log = [announced('M1', 'no key at all'), sampled(recordOf(key, 'M2')).slice(0, -90), announced('M3', other.key)]
   expect(keysInLog(log.join('\n'))).toMatchObject({ count: 1, notes: ['line 1 announces a key that cannot be read'] })
 })
@@ -77,7 +77,7 @@ it.each([
   expect(rowsOf(log.join('\r'))).toEqual(rowsOf(...log))
 })
 
-it('takes neither a time nor a log level for a station', () => {
+it('does not mistake a timestamp or log level for a station', () => {
   const frame = JSON.stringify([2, '1', 'MeterValues', signedValue(key, 'M1')])
   expect(rowsOf(`10:00:01 received ${frame}`, `[INFO] ${frame}`)).toEqual([`M1,${key.key},p256,M1,`])
 })

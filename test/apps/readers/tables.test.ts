@@ -65,13 +65,13 @@ describe('the table reader', () => {
     expect(() => tableOf(text)).toThrow(message)
   })
 
-  it('refuses a file by its size', async () => {
+  it('rejects a file that is too large', async () => {
     writeFileSync(at('large.csv'), '')
     truncateSync(at('large.csv'), TABLE_BYTES_MAX + 1)
     await expect(readTableText(at('large.csv'))).rejects.toThrow(`more than the limit of ${TABLE_BYTES_MAX} bytes`)
   })
 
-  it('returns every value that a number can mean', () => {
+  it('returns every possible interpretation of an ambiguous number', () => {
     const cells = ['1.234', '1,234.5', '1.234,5', '0,125', '1 234', '0x10', '1,2,3', '']
     expect(cells.map(possibleNumbers)).toEqual([[1.234, 1234], [1234.5], [1234.5], [0.125], [1234], [], [], []])
     expect([['1.234'], ['1.234', '2,5'], ['1.5', '2,5']].map(decimalMarkOf)).toEqual([undefined, ',', undefined])
@@ -90,13 +90,13 @@ describe('the table reader', () => {
     expect(readDate(cell, 'dmy')?.iso).toBe(iso)
   })
 
-  it('takes the order of day and month only from dates that prove it', () => {
+  it('infers the order of day and month only from unambiguous dates', () => {
     const columns = [['04/03/2026'], ['04/03/2026', '13/03/2026'], ['03/13/2026'], ['13/03/2026', '03/13/2026']]
     expect(columns.map(dateOrdersOf)).toEqual([['dmy', 'mdy'], ['dmy'], ['mdy'], []])
   })
 })
 
-it('takes no compact date in an option for milliseconds', () => {
+it('does not mistake a compact date in an option for milliseconds', () => {
   expect(readTime('--until', '2051222399000')).toBe(2_051_222_399_000)
   expect(() => readTime('--until', '20341231235959')).toThrow('--until cannot be')
   expect(() => readBillPeriod({ to: '20341231235959' })).toThrow('--to cannot be')

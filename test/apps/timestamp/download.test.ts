@@ -35,12 +35,12 @@ describe('a download', () => {
     [307, 'POST /a/new query Basic secret'],
     [308, 'POST /a/new query Basic secret'],
     [300, 'the answer has the HTTP status 300'],
-  ])('gets after the status %i: %s', async (status, expected) => {
+  ])('handles status %i: %s', async (status, expected) => {
     const origin = await serve({ '/a/old': to('new', status) })
     expect(await outcome(`${origin}/a/old`, POST)).toBe(expected)
   })
 
-  it('gives the password to no other origin, nor to an address which that one names', async () => {
+  it('never sends the password to another origin, or to a URL that the other origin redirects to', async () => {
     const routes = {}
     const other = await serve(routes)
     const origin = await serve({ '/away': to(`${other}/new`), '/round': to(`${other}/back`) })
@@ -75,7 +75,7 @@ describe('a download', () => {
     expect(await outcome(`${origin}/nowhere`)).toBe('the answer has the HTTP status 302')
   })
 
-  it('bounds the answer after a redirect, and names its address without the query', async () => {
+  it('limits the response size after a redirect, and reports the URL without its query string', async () => {
     const origin = await serve({
       '/old': to('/new?key=secret'),
       '/new?key=secret': (response) => response.end(Buffer.alloc(1_048_577)),

@@ -46,7 +46,7 @@ describe('a list with only dates', () => {
       [dated(2, 23.5), dated(3, 8.4), dated(4, 5.1)],
       'undecided undecided undecided',
     ],
-  ])('has %s', async (_, rows, expected) => {
+  ])('handles %s', async (_, rows, expected) => {
     expect(await results(station(...NIGHTS), rows)).toBe(expected)
   })
 
@@ -92,7 +92,7 @@ it.each([
   ])
 })
 
-it('goes by the times if the meter signs no card, and still finds a charge that two cards pay for', async () => {
+it('matches by time if the meter signs no card, and still detects a charge billed to two cards', async () => {
   const meter = station([1, 2, 5_000, ''], [3, 4, 6_000, ''])
   const checked = await billingRun(meter, [
     timed('01:00', '02:00', 5),

@@ -24,7 +24,7 @@ describe('the comparison with an XML schema', () => {
     expect(() => problemOf('<a>1</a>', INCLUDING, '\n<a')).toThrow('1.xsd, line 2: ')
   })
 
-  it('opens no schema of an earlier call', () => {
+  it('does not reuse a schema from an earlier call', () => {
     expect(problemOf('<a>1</a>', INCLUDING, schema(ELEMENT))).toBeUndefined()
     expect(() => problemOf('<a>1</a>', INCLUDING)).toThrow('failed to load "1.xsd"')
   })

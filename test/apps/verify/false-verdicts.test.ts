@@ -25,7 +25,7 @@ describe('an export of blocks', () => {
   })
 })
 
-it('calls no record of a fleet batch valid without the keys of its instrument', async () => {
+it("does not accept a record from a fleet batch without its instrument's keys", async () => {
   const file = JSON.stringify({ ...JSON.parse(recorded('files/fleet-record.json')), state: undefined })
   expect(await verifyEvidence(file, { genesis: GENESIS })).toMatchObject({
     valid: false,
@@ -33,7 +33,7 @@ it('calls no record of a fleet batch valid without the keys of its instrument', 
   })
 })
 
-it('judges the receipt of a record by a newer proof, which shows a revocation that dates back', async () => {
+it("checks a record's receipt against a newer proof that shows a backdated revocation", async () => {
   const network = new InProcessNetwork(1, PATIENT, { endorsements: 1 }, 2)
   onTestFinished(() => network.close())
   await network.start(0)
@@ -58,7 +58,7 @@ it('judges the receipt of a record by a newer proof, which shows a revocation th
   })
 })
 
-it('trusts no signer whose certificate a laboratory has issued, which is no CA', async () => {
+it('does not trust a signer whose certificate was issued by a laboratory that is not a CA', async () => {
   const anchor = await newSigner('Anchor')
   const laboratory = await newSigner('Laboratory', { issuer: anchor })
   const forger = await newSigner('Forger', { issuer: laboratory })

@@ -20,7 +20,7 @@ it('finds a certificate with too few signatures, or with those of another block'
   }
 })
 
-it.each(['aa', 'bb'])('finds that transaction %s has another receipt when it is executed again', (changed) => {
+it.each(['aa', 'bb'])('detects that replaying transaction %s produces a different receipt', (changed) => {
   const ids = ['aa', 'bb']
   const receiptsWith = (refused: string): Receipt[] =>
     ids.map((id) => {

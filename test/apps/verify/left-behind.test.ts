@@ -20,7 +20,7 @@ const verdictOn = (file: string, proof?: string): Promise<unknown> =>
     (error) => error.message,
   )
 
-describe('a block that a recovery left behind', () => {
+describe('a block discarded by a recovery', () => {
   const linkLine = JSON.stringify({ format: 'etalon-view-1', link })
   it.each<[string, (side: Side) => Promise<unknown>]>([
     ['a record of a batch', (it) => verdictOn(it.batchRecord(state))],
@@ -49,7 +49,7 @@ describe('a block that a recovery left behind', () => {
     expect(light.readReceipt(kept.receipt)).not.toHaveProperty('problem')
   })
 
-  it('has the stated verdicts in the vectors', () => {
+  it('gets the verdicts listed in the test vectors', () => {
     const files: Files = JSON.parse(readFileSync(VECTORS, 'utf8'))
     const judge = judgeOf(files)
     expect(files.cases.map(({ base, edit }) => judge(base, edit))).toEqual(files.cases.map(({ verdict }) => verdict))

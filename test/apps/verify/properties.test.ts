@@ -72,7 +72,7 @@ beforeAll(async () => {
 })
 
 describe('the encoding of XML', () => {
-  it('is found for any text', () => {
+  it('is detected for arbitrary text', () => {
     const latin1 = fc.string({ unit: fc.integer({ min: 0x20, max: 0xff }).map((it) => String.fromCharCode(it)) })
     const declared = (name: string, text: string): string => `<?xml version="1.0" encoding="${name}"?><a>${text}</a>`
     const property = fc.property(fc.string({ unit: 'binary' }), latin1, (text, narrow) => {
@@ -143,7 +143,7 @@ describe('a damaged file', () => {
     await fc.assert(property, RUNS)
   })
 
-  it('never clears a revoked signer if it is the revocation list or the anchor', async () => {
+  it('never makes a revoked signer trusted, whether it is the revocation list or the trust anchor', async () => {
     const revocationOf = async (anchor: Uint8Array, list: Uint8Array) => {
       const verdict = await verdictOf(files.xml, { trust: [anchor], crl: [list] })
       return verdict?.kind === 'certificate' && verdict.signature.state === 'valid'
@@ -169,7 +169,7 @@ it.each([
   ['open comments', '<!--'],
   ['members', '{"format" '],
   ['white space', ' '],
-])('ends for 2 MB of %s, which quadratic time would not', async (_, part) => {
+])('is processed in less than quadratic time for 2 MB of %s', async (_, part) => {
   const file = Buffer.alloc(2_000_000, part)
   expect((await verdictOf(file))?.valid).not.toBe(true)
   expect(await verdictOf(files.xml, { trust: [file] })).toBeUndefined()

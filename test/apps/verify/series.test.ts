@@ -34,13 +34,13 @@ describe('the records of one file', () => {
     )
   })
 
-  it('lack the end of a transaction that only begins', () => {
+  it('are reported as incomplete if a transaction has no end', () => {
     expect(summaryOf(begin)).toEqual(['good end-missing'])
     expect(summaryOf(begin, stationRecord('T2', session(300, 101)))).toEqual(['good end-missing', 'good'])
     expect(summaryOf(begin, stationRecord('T9', session(300, 101)))).toEqual(['good end-missing', 'good'])
   })
 
-  it('have a gap between a begin and the end of another transaction', () => {
+  it('are reported to have a gap if the start and end belong to different transactions', () => {
     expect(summaryOf(begin, stationRecord('T8', [END]))).toEqual(['good', 'good counter-gap'])
   })
 

@@ -82,7 +82,7 @@ describe('an XML signature', () => {
     ['SigningCertificateV2', 'sha256'],
     ['SigningCertificateV2', 'sha512'],
     ['SigningCertificate', 'sha1'],
-  ] as const)('holds only with the certificate in %s, by %s', (name, hash) => {
+  ] as const)('is valid only with the certificate referenced in %s, by %s', (name, hash) => {
     const covered = properties([authority, named], name, hash)
     expect(signatureOf(signed(keyInfo(named), covered))).toMatchObject(AS_SIGNED)
     expect(signatureOf(signed(keyInfo(other, authority, named), covered))).toMatchObject(AS_SIGNED)
@@ -132,13 +132,13 @@ describe('a signed container', () => {
     ['signingCertificate', '12', 'sha1', undefined],
     ['signingCertificateV2', '47', 'sha256', undefined],
     ['signingCertificateV2 with SHA-512', '47', 'sha512', '2.16.840.1.101.3.4.2.3'],
-  ] as const)('holds only with the first certificate in %s', (_, type, hash, algorithm) => {
+  ] as const)('is valid only with the first certificate in %s', (_, type, hash, algorithm) => {
     const attribute = naming([named, other], type, hash, algorithm)
     expect(signatureOf(signed(named, attribute))).toMatchObject(AS_SIGNED)
     expect(signatureOf(signed(other, attribute))).toEqual(SWAPPED)
   })
 
-  it('proves only the key without such an attribute, and nothing with an unknown digest', () => {
+  it('proves only the key without a signing-certificate attribute, and nothing if its digest is unknown', () => {
     expect(signatureOf(signed(other))).toMatchObject(KEY_ONLY)
     expect(signatureOf(signed(other, naming([named], '47', 'md5', '1.2.840.113549.2.5'))).state).toBe('unsupported')
   })

@@ -73,7 +73,7 @@ describe('the forms of an export', () => {
     ['capture_time', { time: `${LAST.time}4`, value: LAST.value.slice(1) }],
     ['capture_time', { time: LAST.time.slice(0, -1), value: `Z${LAST.value}` }],
     ['capture_time', { status: '', time: `0${LAST.time}` }],
-  ])('rejects characters that moved under a good signature: %s %j', async (field, moved) => {
+  ])('rejects characters moved between fields despite a valid signature: %s %j', async (field, moved) => {
     await expect(check(xmlOf(DAY.with(END, { ...LAST, ...moved })))).rejects.toThrow(`cannot have the ${field}`)
   })
 
@@ -98,14 +98,14 @@ describe('the forms of an export', () => {
     await expect(check(file)).rejects.toThrow(cause)
   })
 
-  it('does not take a file that quotes an export for one', () => {
+  it('does not mistake a file that quotes an export for an export', () => {
     const quoting = [JSON.stringify({ note: XML.replaceAll('"', "'") }), `<values>${XML}</values>`]
     expect(quoting.map((it) => kindOfHead(Buffer.from(it)))).toEqual([undefined, undefined])
   })
 })
 
 describe('a bill', () => {
-  it('rests on the two readings at its ends, and names them', async () => {
+  it('is checked against the readings at both ends of its period, which are listed', async () => {
     const { checked, entries, key } = await check(xmlOf(DAY.with(NOON, { ...(DAY[NOON] as Entry), seal: '00' })))
     expect(checked).toEqual([
       { timeMs: MIDNIGHT_MS + 1_000, kWh: '4123', signature: 'good' },

@@ -46,7 +46,7 @@ async function expectHarmless(alter: (records: readonly BlockRecord[]) => readon
 }
 
 describe('one Byzantine member', () => {
-  it('cannot leave a replica behind with a run of blocks that fits into no frame', async () => {
+  it('cannot stall a replica with a run of blocks that is too large for any frame', async () => {
     const attack = await new ScriptedAttack(1).start()
     const most = Array<number>(10).fill(48_000)
     const rest = 40_000 + LIMITS.batchBytesMax - attack.batch(1, [...most, 40_000]).bytes.length
@@ -77,7 +77,7 @@ describe('one Byzantine member', () => {
     expect(attack.status(0).regency).toBe(2)
   })
 
-  it('L4: gains no time as leader by proposals above a gap', async () => {
+  it('L4: cannot extend its time as leader by proposing above a gap', async () => {
     const attack = await new ScriptedAttack(1).start()
     attack.send(attack.correct, attack.batch(1))
     for (let height = 2; height <= 5; height++) {
@@ -87,7 +87,7 @@ describe('one Byzantine member', () => {
     expect(attack.status(0).regency).toBe(2)
   })
 
-  it('T1: cannot keep a restarted replica asking with STOPDATA that it forged into a SYNC', async () => {
+  it("T1: cannot stall a restarted replica's vote recovery by forging STOPDATA in a SYNC", async () => {
     const attack = await new ScriptedAttack(3).start()
     const message = stopDataOf(Number.MAX_SAFE_INTEGER)
     const signature = new Uint8Array(64)
@@ -102,7 +102,7 @@ describe('one Byzantine member', () => {
     expect(await attack.serves()).toBe(true)
   })
 
-  it('L3: cannot depose a correct leader by filling its lane there behind a gap', async () => {
+  it("L3: cannot depose a correct leader by filling the leader's copy of its lane behind a gap", async () => {
     const attack = await new ScriptedAttack(3).start()
     for (let number = 2; number <= 100; number++) attack.send([1], attack.batch(number))
     await attack.run(500)
@@ -112,7 +112,7 @@ describe('one Byzantine member', () => {
     expect(attack.status(0).finalized).toBeGreaterThan(0)
   })
 
-  it('L3: cannot hide a batch from a correct leader behind an evicted one at the same place', async () => {
+  it('L3: cannot hide a batch from a correct leader behind an evicted batch with the same number', async () => {
     const attack = await new ScriptedAttack(3).start()
     const hidden = attack.batch(2)
     const filling = Array.from({ length: 62 }, (_, i) => attack.batch(4 + i))

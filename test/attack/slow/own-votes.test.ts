@@ -112,7 +112,7 @@ it('votes although one member never answers', async () => {
   expect(attacker.inbox.some(({ frame }) => frame.kind === 'ask')).toBe(true)
 })
 
-it('answers only a few of many queries', async () => {
+it('rate-limits its responses to vote queries', async () => {
   await votes(0)
   attacker.inbox.length = 0
   const startMs = skippingClock.monotonicMs()

@@ -458,14 +458,14 @@ describe('batches', () => {
     }
   })
 
-  it('cannot crowd out the batches of other replicas', async () => {
+  it("cannot crowd out other replicas' batches", async () => {
     for (let i = 0; i < 400; i++) attacker.sendBatch(attacker.batch([(await good(`flood ${i}`)).bytes]).bytes)
     const outcomes = await Promise.all(CORRECT.map((id) => network.append(id, 'between')))
     for (const outcome of outcomes) expect(outcome).toMatchObject({ kind: 'final' })
   })
 })
 
-describe('pulls', () => {
+describe('fetch requests', () => {
   it('of absurd ranges are answered within the limit of a response, or not at all', async () => {
     for (let i = 0; i < LIMITS.fetchBlocksMax + 6; i++) await network.append(0, `${i}`)
     const height = await level(0)

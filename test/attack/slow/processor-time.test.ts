@@ -46,17 +46,20 @@ afterEach(async () => {
 })
 
 describe('P3: a peer', () => {
-  it.each(['batches', 'pulls'] as const)('has useless batches verified only within its time for %s', async (of) => {
-    const behindGap = (i: number) => member.batch([transaction], { place: { incarnation: 1, number: i + 2 } }).bytes
-    const batches = Array.from({ length: 64 }, (_, i) => behindGap(i))
-    if (of === 'pulls') member.reply({ batches }, 0)
-    else for (const batch of batches) member.sendBatch(batch, 0)
-    const verified = () => count('client-signatures-checked')
-    await until(() => count(`peers.throttled.${of}`) > 0 || verified() === batches.length, 'the pause')
-    const allowedMs = SAVED_MS_MAX[of] + (WASTE_MS_PER_SECOND[of] * (skippingClock.monotonicMs() - startedMs)) / 1_000
-    expect(verified()).toBeLessThanOrEqual(allowedMs / STEP_MS + 1)
-    expect(await network.append(0, 'meanwhile')).toMatchObject({ kind: 'final' })
-  })
+  it.each(['batches', 'pulls'] as const)(
+    'has its useless batches verified only within its CPU time budget for %s',
+    async (of) => {
+      const behindGap = (i: number) => member.batch([transaction], { place: { incarnation: 1, number: i + 2 } }).bytes
+      const batches = Array.from({ length: 64 }, (_, i) => behindGap(i))
+      if (of === 'pulls') member.reply({ batches }, 0)
+      else for (const batch of batches) member.sendBatch(batch, 0)
+      const verified = () => count('client-signatures-checked')
+      await until(() => count(`peers.throttled.${of}`) > 0 || verified() === batches.length, 'the pause')
+      const allowedMs = SAVED_MS_MAX[of] + (WASTE_MS_PER_SECOND[of] * (skippingClock.monotonicMs() - startedMs)) / 1_000
+      expect(verified()).toBeLessThanOrEqual(allowedMs / STEP_MS + 1)
+      expect(await network.append(0, 'meanwhile')).toMatchObject({ kind: 'final' })
+    },
+  )
 
   it('pays nothing for batches that become final, nor for one late copy of each', async () => {
     for (let round = 1; round <= 6; round++) {

@@ -122,7 +122,7 @@ describe('the signer', () => {
     await expectRefusal(foreign, 403, 'transaction/foreign-vouching', headers)
   })
 
-  it('must sign where vouching is not allowed, and may do what its kind permits', async () => {
+  it("must sign where vouching is not allowed, and is limited to its member kind's permissions", async () => {
     const authentication = { mode: 'vouched', client: TEST_CLIENT } as const
     const enroll = { contract: 'identity', method: 'enroll' }
     const headers = { authorization: `Bearer ${TEST_TOKEN}` }

@@ -77,7 +77,7 @@ describe('signatures that satisfy the cofactored equation', () => {
     return [...found]
   }
 
-  it('are valid exactly if they satisfy the cofactorless one, and neither A nor R has small order', () => {
+  it('are valid if and only if they also satisfy the cofactorless equation, and neither A nor R has small order', () => {
     // 8 points of small order in 14 encodings, 1 of prime order, and 7 of mixed order.
     expect([keys.length, commitments.length]).toEqual([22, 22])
     let valid = 0
@@ -192,7 +192,7 @@ describe('forged edge cases', () => {
     }
   })
 
-  it('accept views into larger memory', () => {
+  it('accept views into a larger buffer', () => {
     const it = signed(20)
     const within = (part: Uint8Array) => {
       const memory = new Uint8Array(part.length + 9)

@@ -17,23 +17,26 @@ function cacheOf(size: number) {
   }
 }
 
-it('keeps a fleet that fits', () => {
+it('caches all keys of a fleet that fits', () => {
   const round = cacheOf(100)
   expect([round(0, 100), round(0, 100)]).toEqual([0, 100])
 })
 
-it.each([1_100, 1_500, 2_000, 4_000, 20_000])('keeps as many keys as it has room for if %i send in turn', (fleet) => {
-  const round = cacheOf(1_000)
-  expect(Array.from({ length: 8 }, () => round(0, fleet))).toEqual([0, ...Array(7).fill(1_000)])
-})
+it.each([1_100, 1_500, 2_000, 4_000, 20_000])(
+  'stays full instead of thrashing when %i meters send in turn',
+  (fleet) => {
+    const round = cacheOf(1_000)
+    expect(Array.from({ length: 8 }, () => round(0, fleet))).toEqual([0, ...Array(7).fill(1_000)])
+  },
+)
 
-it('turns to another fleet', () => {
+it('evicts old keys when a different fleet becomes active', () => {
   const round = cacheOf(100)
   round(0, 100)
   expect(Array.from({ length: 100 }, () => round(100, 150)).at(-1)).toBe(50)
 })
 
-it('keeps no invalid key', () => {
+it('does not cache invalid keys', () => {
   const cache = new KeyCache<string>(1)
   expect([cache.get('a', () => undefined), cache.get('b', () => 'b'), cache.get('b', () => 'again')]).toEqual([
     undefined,

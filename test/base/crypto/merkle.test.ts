@@ -46,7 +46,7 @@ describe('MerkleTree', () => {
     )
   })
 
-  it('matches the definition for every size', () => {
+  it('matches the definition forevery size', () => {
     for (let size = 0; size <= 130; size++) {
       expect(toHex(treeOf(size).root), `${size}`).toBe(toHex(rootByDefinition(leavesOf(size))))
     }
@@ -158,7 +158,7 @@ describe('verifyInclusion', () => {
   })
 })
 
-it('judges many paths together as it judges each of them', () => {
+it('gives the same results for a batch of paths as for each path alone', () => {
   const flipped = (bytes, at) => bytes.with(at % bytes.length, bytes[at % bytes.length] ^ 1)
   const changes = [
     (claim) => claim,

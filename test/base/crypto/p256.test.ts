@@ -98,7 +98,7 @@ describe('transactions: compressed key, r || s, low S', () => {
     expect(verdict('verifyP256', compressed, message, derOf(r, s))).toBe(false)
   })
 
-  it('return false, and do not throw, for every other length', () => {
+  it('return false, and do not throw, forevery other length', () => {
     const { message, compressed, r, s } = signed()
     for (let length = 0; length < 100; length++) {
       if (length !== 64) expect(verdict('verifyP256', compressed, message, random.bytes(length))).toBe(false)
@@ -256,7 +256,7 @@ describe('points', () => {
     expect(verdict('verifyP256', key, message, compactOf(r, s))).toBe(false)
   })
 
-  it('finds x that have no point, and x + p of one that has', () => {
+  it('finds x coordinates that are not on the curve, and non-canonical ones (x + p) that are', () => {
     expect(lonely.length).toBeGreaterThan(10)
     expect(p256Point(concatBytes(Uint8Array.of(2), bigEndian(5n)))).toBeDefined()
   })

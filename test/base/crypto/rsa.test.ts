@@ -22,7 +22,7 @@ const DIGEST = toHex(nativeSuite.sha256(message))
 const INFO = `3031300d060960864801650304020105000420${DIGEST}`
 const padded = (end: string) => `0001${end.padStart(508, 'f')}`
 
-describe('RSA signatures of OpenSSL', () => {
+describe('RSA signatures made by OpenSSL', () => {
   it.each(['sha256', 'sha384', 'sha512'] as const)('verify with %s', (hash) => {
     const signature = new Uint8Array(sign(hash, message, privateKey))
     expect(verifyRsa({ curve: 'rsa', hash }, modulus, message, signature)).toBe(true)
@@ -31,7 +31,7 @@ describe('RSA signatures of OpenSSL', () => {
     expect(verifyRsa({ curve: 'rsa', hash }, modulus, concatBytes(message, message), signature)).toBe(false)
   })
 
-  it('are refused after any change, and in a second form', () => {
+  it('are rejected after any change, or in an alternative encoding', () => {
     for (const at of [0, 100, 255]) {
       const changed = good.slice()
       changed[at] = (changed[at] ?? 0) ^ 1

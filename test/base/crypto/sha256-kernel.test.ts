@@ -22,7 +22,7 @@ function expectHashes(kernel, prefixLength, lengths) {
 describe('the SHA-256 kernel agrees with OpenSSL', () => {
   const kernel = new Sha256Kernel(instance, noFallback, LIMITS.transactionBytesMax + 53)
 
-  it.each([0, 1, 53])('for every length up to ten blocks, in every lane, after a prefix of %i bytes', (prefix) => {
+  it.each([0, 1, 53])('forevery length up to ten blocks, in every lane, after a prefix of %i bytes', (prefix) => {
     for (let length = 0; length <= 640; length++) expectHashes(kernel, prefix, Array(5).fill(length))
   })
 
@@ -55,7 +55,7 @@ it.each(['hashEach', 'hashPairs'])('the self-test finds a kernel whose %s is wro
 it.runIf(process.platform === 'linux').each([
   ['WebAssembly', 'true', 'delete globalThis.WebAssembly'],
   ['address space', `ulimit -v ${28 << 20}`, ''],
-])('hashes are the same without %s for the kernel', (cause, shell, first) => {
+])('produces the same hashes if the kernel lacks %s', (cause, shell, first) => {
   const script = `import { cryptoAnswers } from './dist/src/base/crypto/known-answers.js'
     import { nativeSuite } from './dist/src/base/crypto/native.js'
     import { loadKernel } from './dist/src/base/crypto/native-sha256.js'

@@ -19,7 +19,7 @@ describe('sha256', () => {
     }
   })
 
-  it('is equal in all implementations, for every length around the block size, and in every form of the result', () => {
+  it('is equal in all implementations, forevery length around the block size, and in every form of the result', () => {
     const lengths = [
       ...Array.from({ length: 200 }, (_, i) => i),
       ...Array.from({ length: 40 }, (_, i) => 492 + i),
@@ -42,7 +42,7 @@ describe('sha256', () => {
     }
   })
 
-  it('takes a text as the bytes that TextEncoder gives, also once the code is optimized', () => {
+  it('hashes a string as its TextEncoder bytes, even after JIT optimization', () => {
     const prefix = Uint8Array.of(4)
     const texts = [
       '',

@@ -47,7 +47,7 @@ afterEach(() => {
   vi.restoreAllMocks()
 })
 
-it('continues with the same transaction until its outcome is known', async () => {
+it('reuses the same transaction until its outcome is known', async () => {
   const first = transaction('1')
   await expect(submitOnce(clientWith({}), INTENT, async () => first)).rejects.toMatchObject({ transaction: first })
   expect(pendingTransaction(first.id)).toEqual(first)
@@ -88,7 +88,7 @@ function leftBy(pid: number | undefined, intent: readonly unknown[], sent: Encod
   })
 }
 
-it('continues a command that was killed while it waited, but not one that still runs', async () => {
+it('resumes a command that was killed while waiting, but not one that is still running', async () => {
   const client = clientWith({ submit: receipt('new'), outcome: receipt('earlier') })
   await leftBy(spawnSync(process.execPath, ['--version']).pid, ['killed'], transaction('7'))
   expect(await submitOnce(client, ['killed'], async () => transaction('8'))).toEqual(receipt('earlier'))
@@ -107,7 +107,7 @@ it('keeps a transaction whose refusal is unconfirmed, and forgets one that f + 1
   expect(client.submitEncoded).toHaveBeenCalledExactlyOnceWith(transaction('c'))
 })
 
-it.each([0, 1_000])('continues once with a transaction whose note failed to update after %i bytes', async (bytes) => {
+it.each([0, 1_000])('resumes a transaction once if its pending note was truncated after %i bytes', async (bytes) => {
   const intent = ['full disk', bytes]
   const failing = clientWith({})
   failing.submitEncoded.mockImplementation(async (sent) => {

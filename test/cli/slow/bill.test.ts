@@ -39,7 +39,7 @@ describe('etalon verify SERIES', () => {
     expect(text).toMatch(/not proven That the meter measured correctly.* forge .* after 5 Mar 2026, 01:30/)
   })
 
-  it('gives the verdict of the library in JSON, without the steps', async () => {
+  it("prints the library's verdict as JSON, without the steps", async () => {
     const verdict = await verifyEvidence(GOOD, { genesis: parseGenesis(GENESIS), billed: '30 kWh' })
     if (verdict.kind !== 'series' || verdict.energy === null) throw new Error('the energy is missing')
     const { steps, ...energy } = verdict.energy
@@ -85,7 +85,7 @@ describe('etalon verify SERIES', () => {
     expect(text).toMatch(/it hides other records.* 2 transactions with an end in the period/)
   })
 
-  it('lists ten findings of a kind, and counts the others', async () => {
+  it('lists at most ten findings of each kind, and counts the rest', async () => {
     const meter = household(3)
     for (let gap = 0; gap < 13; gap++) meter.records.splice(30 + 2 * gap, 1)
     const { text } = await verify(firstDays(meter, 3))
@@ -114,7 +114,7 @@ describe('etalon verify SERIES', () => {
     expect([exit, stderr]).toEqual([2, expect.stringMatching(message)])
   })
 
-  it('recognizes a series by its head, also if a tool has sorted and indented it', async () => {
+  it('recognizes a series from its first bytes, even if a tool has sorted and indented it', async () => {
     const sorted = Object.entries(JSON.parse(firstDays(household(3, HOUR_MS / 4), 3))).sort(([a], [b]) =>
       a < b ? -1 : 1,
     )
@@ -152,7 +152,7 @@ describe('the page of a series', () => {
   it.each([
     ['de', 'de', 'Sie nennt 30 kWh, aber die signierten Messwerte ergeben 28,8 kWh', '1. März 2026', 'Eichbehörde'],
     ['pt', 'pt-BR', 'ela indica 30 kWh, mas as leituras assinadas somam 28,8 kWh', '1 mar. 2026', 'Guarde a conta'],
-  ])('speaks %s, and says what to do', async (language, tag, ...texts) => {
+  ])('is translated into %s, including its advice', async (language, tag, ...texts) => {
     const page = await pageOf(withGap(), '--billed', '30 kWh', '--zone', 'UTC', '--language', language)
     for (const text of [`<html lang="${tag}">`, ...texts]) expect(page.replaceAll(/<\/?span>/g, '')).toContain(text)
     expect(page.slice(page.indexOf('<main>'))).not.toMatch(/\b(?:the|record|undefined)\b|[{}]/i)
@@ -169,7 +169,7 @@ describe('the page of a series', () => {
       expect(others.map(names)).toEqual([names(english), names(english)])
   })
 
-  it('has the verdict, no script, and no address', async () => {
+  it('contains the verdict, but no scripts or URLs', async () => {
     const page = await pageOf(GOOD, '--billed', '30 kWh')
     expect(page.replaceAll(/<\/?span>/g, '')).toContain(
       '<h1>The bill differs: it states 30 kWh, but the signed readings add up to 28.8 kWh.</h1>',
@@ -178,7 +178,7 @@ describe('the page of a series', () => {
     expect((await verify(GOOD, '--page', at(`page-${pages}`))).exit).toBe(2)
   })
 
-  it('enlarges the signed energy of a charge, and not its card', async () => {
+  it("highlights a charge's signed energy rather than its card", async () => {
     const meter = new Meter().charge(START_MS + DAY_MS / 3, START_MS + DAY_MS / 2, 18_432, '04A1A1A1A1')
     const page = await pageOf(seriesText(meter, START_MS, START_MS + DAY_MS), '--session')
     expect(page).toMatch(/class="energy"><dl><dt>[^<]*<\/dt><dd>[^<]*<\/dd><dt>[^<]*<\/dt><dd>18.432 kWh<.*04A1A1A1A1/)
@@ -198,7 +198,7 @@ describe('the page of a series', () => {
     expect(bars.join(' ')).toBe('Mar 2026,297.6 Apr 2026,288 May 2026,297.6 Jun 2026,288')
   })
 
-  it('keeps the text of a file as text, and names an exchange in its verdict', async () => {
+  it('escapes text from the file, and mentions a meter exchange in its verdict', async () => {
     const meter = household(3).event('exchanged', START_MS + DAY_MS, { successor: '<b>\u202e' })
     const page = await pageOf(firstDays(meter, 3))
     expect(page).toContain('replaced by &#60;b&#62;\ufffd on')

@@ -92,7 +92,7 @@ describe('etalon code build', () => {
     ['and the limit is 262144', probe('', `handler: () => '${'a'.repeat(270_000)}'`)],
     ['bad.ts is not saved as UTF-8', Buffer.from(probe('// Größe'), 'latin1')],
     ['it exports 0 contracts or algorithms', 'export const answer = 42'],
-  ])('says in one line: %s', async (cause, source) => {
+  ])('reports the error in one line: %s', async (cause, source) => {
     const outcome = await build('bad.ts', source)
     expect(lastJson(outcome).error).toMatchObject({ code: 'code/invalid', message: expect.stringContaining(cause) })
     expect([outcome.exit, outcome.stderr]).toEqual([1, expect.not.stringContaining('\\u000a')])
@@ -110,7 +110,7 @@ describe('etalon code build', () => {
   })
 })
 
-it('a built file keeps its hash after git or an editor on Windows, and other damage is named', async () => {
+it('a built file keeps its hash after git or a Windows editor rewrites it, and other damage is reported', async () => {
   const { hash } = lastJson(await build('plain.ts', probe('')))
   const text = readFileSync(at('built.js'), 'utf8')
   const read = (content: string | Uint8Array): string => readBuiltFile(write('copy.js', content), 'contract').hash

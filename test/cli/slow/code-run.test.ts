@@ -200,7 +200,7 @@ describe('etalon code run with a contract', () => {
     })
   })
 
-  it('goes on after a refusal, and then fails', async () => {
+  it('continues after a refusal, and exits with an error', async () => {
     const outcome = await runCalls(register, register, { method: 'absent' }, { query: 'weights' })
     const codes = lastJson(outcome).calls.map(({ error }) => error?.code)
     expect([outcome.exit, ...codes]).toEqual([1, undefined, 'weights/exists', 'runtime/unknown-method', undefined])

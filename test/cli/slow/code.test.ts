@@ -82,7 +82,7 @@ it.each([[['0'.repeat(64)]], [['--proposal', '7']], [['pki']]])('finds no code f
   expect([lastJson(outcome).error, existsSync(at('none.js'))]).toMatchObject([{ code: 'code/unknown' }, false])
 })
 
-it('treats it like any other contract, and prints its texts as text', async () => {
+it('treats deployed code like any other contract, and escapes its strings', async () => {
   const added = await by('maker', 'tx', 'submit', 'notes', 'add', '{"word":"aa"}', '--out', at('receipt.json'))
   transaction = /^transaction (\w+)/.exec(added.stdout)?.[1] ?? ''
   const expected: readonly (readonly [Outcome, string])[] = [
@@ -102,7 +102,7 @@ it('treats it like any other contract, and prints its texts as text', async () =
   }
 })
 
-it('runs its pattern only in the sandbox', async () => {
+it("evaluates a deployed contract's regular expression only in the sandbox", async () => {
   expect((await by('maker', 'tx', 'submit', 'notes', 'add', SLOW)).stderr).toContain('ran out of fuel')
   expect((await inProcess('query', 'notes', 'all', SLOW)).stderr).toContain('ran out of fuel')
 })
@@ -128,7 +128,7 @@ it.skipIf(!isInstalled)('the dashboard shows the proposal, the contract and a ca
   await shows('notes/added')
 })
 
-it('retires it, and a backup replays without any file', async () => {
+it('retires a deployed contract, after which a backup replays without the code file', async () => {
   expect((await by('maker', 'org', 'propose', 'retire', 'notes')).stdout).toContain('proposal 1: retire notes')
   await by('nmi', 'org', 'vote', '1', '--approve')
   expect((await by('maker', 'tx', 'submit', 'notes', 'add', '{"word":"a"}')).stderr).toContain('runtime/unknown-')

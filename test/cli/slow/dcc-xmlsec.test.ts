@@ -164,7 +164,7 @@ describe('the reader of certificates', () => {
     expect(codeOf(file)).toBe(code)
   })
 
-  it('gives a verdict or a coded error for any damage, and never calls other fields valid', async () => {
+  it('returns a verdict or a coded error for any damage, and never accepts altered fields', async () => {
     const signed = signedDcc(await newSigner('Laboratory'))
     const { hash: _, ...fields } = readCertificateFile(Buffer.from(signed)).certificate
     const piece = fc.oneof(

@@ -64,7 +64,7 @@ it('does not warn of the configs that `up` writes, which list only the replicas 
   expect(await up()).toEqual(['0', '2'])
 })
 
-it('finds what is missing on the machine of a replica that does not run', async () => {
+it('finds missing prerequisites for a stopped replica', async () => {
   const ports = await freePorts(8)
   const pairs = [0, 1, 2, 3].map((id) => ({ p2p: ports[id] ?? 0, api: ports[id + 4] ?? 0 }))
   await createDevelopmentNetwork({ folder: at('network'), replicas: 4, ports: pairs, createdMs: Date.now() })
@@ -89,7 +89,7 @@ it('finds what is missing on the machine of a replica that does not run', async 
   ])
 })
 
-it('warns of addresses of a replica that the genesis lacks', async () => {
+it('warns about addresses for a replica that is not in the genesis file', async () => {
   const files = await RealNode.create()
   const warn = vi.spyOn(silent, 'warn')
   try {
@@ -106,7 +106,7 @@ it('warns of addresses of a replica that the genesis lacks', async () => {
   }
 })
 
-it('asks a running replica about itself', async () => {
+it("queries a running replica's status", async () => {
   const files = await RealNode.create()
   try {
     await files.start()
@@ -189,7 +189,7 @@ it('counts the members of the current view, not those of the genesis', async () 
   expect([isGood, text]).toEqual([false, expect.stringMatching(/^2 of 4 peers answer \(3 needed\); no answer from/)])
 })
 
-it('says that a process has the data folder if the replica does not answer', async () => {
+it('reports that a process has locked the data folder if the replica does not respond', async () => {
   const files = await RealNode.create()
   const ledger = await openConfiguredLedger(readConfig(files.path('config.json')))
   try {

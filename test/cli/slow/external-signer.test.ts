@@ -58,7 +58,7 @@ describe('a signature with a high s', () => {
     ['r || s', device],
     ['DER', deviceOf(secret, 'der')],
     ['a promise', { ...device, sign: async (statement) => device.sign(statement) }],
-  ])('as %s is made low for transactions, reads and other statements', async (_, signer) => {
+  ])('in %s format is normalized to low s for transactions, reads and other statements', async (_, signer) => {
     const client = clientOf(signer)
     const { status, transaction } = await client.submit('logbook', 'append', NOTE)
     expect(status).toBe('done')
@@ -84,7 +84,7 @@ describe('a signature with a high s', () => {
     expect([await statusWith(device), await statusWith(p256Signer(secret))]).toEqual([401, 200])
   })
 
-  it('is made low in the file of an organization that is proposed', async () => {
+  it("is normalized to low s in a proposed organization's file", async () => {
     const { keyType, publicKey, sign } = deviceOf(p256.utils.randomSecretKey())
     const members = [{ name: 'admin', keyType, publicKey, kind: 'admin' }]
     const organization = { id: 'lab', name: 'Lab', roles: ['nmi'], members }
@@ -102,7 +102,7 @@ describe('the command of ETALON_SIGNER', () => {
     return inProcess('tx', 'submit', 'logbook', 'append', JSON.stringify(NOTE), '--key', key, '--json')
   }
 
-  it('may print a high s', async () => {
+  it('may return a signature with a high s', async () => {
     const program = `import { p256 } from "@noble/curves/nist.js"
       import { buffer } from "node:stream/consumers"
       const { r, s } = p256.Signature.fromBytes(p256.sign(await buffer(process.stdin), Buffer.from("${toHex(secret)}", "hex")))

@@ -138,12 +138,12 @@ describe('`etalon fuel pool`', () => {
     ['by name, but far away', '31,-40,Comet Mill', ''],
     ['with the name of another in town', '30.0000,-40,Orbit East', ''],
     ['with the name of one in another region', '30.0000,-40,Gas Point', '1'],
-  ])('matches a station only beyond doubt: %s', async (_, where, id) => {
+  ])('matches a station only if the match is unambiguous: %s', async (_, where, id) => {
     const { rows } = await pool({ 'a/a.csv': fuelio([`2026-01-15 08:00,1500,40,1,${where},,0,110`]) })
     expect(rows[0]['station id']).toBe(id)
   })
 
-  it('keeps names as text in the terminal and in a spreadsheet', async () => {
+  it('escapes names for the terminal and for spreadsheets', async () => {
     const { rows, stdout } = await pool({
       'a/a.csv': fuelio(['2026-01-15,1500,40,1,30.06,-40,,,0,110', '2026-01-16,1900,41,1,,,x\u001b[2J,,0,110']),
     })
@@ -155,7 +155,7 @@ describe('`etalon fuel pool`', () => {
     expect(rows.map(({ litres }) => litres)).toEqual(['40', '17.31', '41.53'])
   })
 
-  it('says what each member lacks', async () => {
+  it('reports the data that each member is missing', async () => {
     const files = { 'a/a.csv': FUELLY, 'b/photo.png': '' }
     expect(lastJson(await pool(files, '--json')).members.map(({ lacks }) => lacks)).toEqual([
       [
@@ -258,7 +258,7 @@ describe('`etalon fuel pool`', () => {
     )
   })
 
-  it('counts no distance across an export that it left out', async () => {
+  it('does not count distance across a skipped export', async () => {
     const { rows } = await pool({
       'a/1.csv': fuelio(ROWS.slice(2)),
       'a/2.csv': '\0',
@@ -321,7 +321,7 @@ describe("a club's survey", () => {
   it.each([
     ['accuse a station', 0, 0.4, 'inconclusive'],
     ['cover for one', 0.1, -0.4, 'lead'],
-  ])('lets no member %s', async (_, shortage, claimed, verdict) => {
+  ])('does not let a member %s', async (_, shortage, claimed, verdict) => {
     const honest = await resultOf(members(6, shortage))
     const found = await resultOf([...members(6, shortage), ...invented(claimed)])
     expect(found.verdict).toBe(verdict)
@@ -329,7 +329,7 @@ describe("a club's survey", () => {
     expect(found.uncertaintyPpm).toBeLessThan(1.1 * honest.uncertaintyPpm)
   })
 
-  it('lets no member fake a shortage at weekends', async () => {
+  it('does not let a member fake a shortage at weekends', async () => {
     const [fair, short] = [invented(0), invented(0.3)]
     const rows = fair.map((it, i) => ({
       ...(new Date(it.timeMs).getUTCDay() % 6 === 0 ? short[i] : it),
@@ -338,7 +338,7 @@ describe("a club's survey", () => {
     expect((await resultOf([...members(6), ...rows])).verdict).toBe('inconclusive')
   })
 
-  it('lets no member invent a season', () => {
+  it('does not let a member fake a seasonal effect', () => {
     const place = {}
     const year = (member, perMonth, inJanuary) =>
       Array.from({ length: 12 * perMonth }, (_, i) => ({
@@ -350,7 +350,7 @@ describe("a club's survey", () => {
     expect(seasonOf([...honest, year('liar', 100, 0.3)])(honest[0][0])).toBe(-0.05)
   })
 
-  it("is not chosen by a cooperative's column, and takes no second file", async () => {
+  it("is not triggered by a cooperative's member column, and rejects a second file", async () => {
     expect(lastJson(await run(members(6), { ...CARD, ...LEVELS, Member: () => 7 })).isPool).toBe(false)
     const { stdout } = await run(members(6), POOL, write('card.csv', table(members(6), CARD)))
     expect(stdout).toContain('cannot be joined with other files')

@@ -58,7 +58,7 @@ afterAll(async () => {
   await network?.close(false)
 })
 
-it('repeats a report whose files need options and names, after they were renamed', async () => {
+it('repeats a report that needs per-file options, after its files were renamed', async () => {
   await list('joined')
   const all = trips({ startMs: monthsAgoMs(4), days: 90, shortage: 0.1 })
   const own = all.filter(({ vehicle }) => vehicle === '101')
@@ -122,7 +122,7 @@ describe('a station that bills 30 L and delivers 27 L', () => {
 })
 
 describe('etalon fuel import', () => {
-  it('sends only what changed, and closes what is missing only if told to', async () => {
+  it('sends only changes, and closes missing stations only on request', async () => {
     const text = 'id;name;address\n007;A;Road 1\n8;B;Road 2\n9;C;Road 3\n'
     expect(await list('it', text, '--dry-run')).toMatchObject({ added: 3, dryRun: true })
     expect(await list('it', text)).toMatchObject({ added: 3 })
@@ -141,7 +141,7 @@ describe('etalon fuel import', () => {
     ])
   })
 
-  it('names new owners, unless they are said to be the same', async () => {
+  it('reports new owners, unless they are declared to be unchanged', async () => {
     await list('fr', 'id;name;address\n1;Alpha;Road 1\n')
     expect(await list('fr', 'id;name;address\n1;Beta;Road 1\n', '--same-owners')).toMatchObject({ updated: 1, sold: 0 })
     expect(await list('fr', 'id;name;address\n1;Gamma;Road 1\n')).toMatchObject({ updated: 1, sold: 1 })
@@ -173,7 +173,7 @@ describe('etalon fuel report', () => {
     })
   })
 
-  it('publishes a station with another address only after the fleet has matched it, and keeps that', async () => {
+  it('publishes a station with a different address only after the fleet has matched it, and remembers the match', async () => {
     await list('b')
     const text = withRows(statement(), (cells, i) =>
       cells[3] === SHORT && i % 2 === 0 ? cells.with(4, '=Comet').with(5, 'Airport Rd') : undefined,
@@ -199,7 +199,7 @@ describe('etalon fuel report', () => {
     expect((await refuelsAt(file(text))).unmatched).toBe(1)
   })
 
-  it('counts the months after an inspection, keeps those before it visible, and is repeated so', async () => {
+  it('counts only the months after an inspection, keeps earlier ones visible, and can be repeated', async () => {
     await list('d')
     const day = new Date(monthsAgoMs(4) + 86_400_000).toISOString().slice(0, 10)
     expect((await by('utility', 'inspect', `d/${SHORT}`, '--passed', '--date', day)).exit).toBe(0)
@@ -214,7 +214,7 @@ describe('etalon fuel report', () => {
     expect(await repeat(at('d-nmi.json'), path)).toEqual([0, null])
   })
 
-  it('says what it would do to better evidence, and to that of another reporter', async () => {
+  it("warns before it replaces stronger evidence, or another reporter's", async () => {
     await list('e')
     await report('nmi', 'e', file(statement()), '--submit')
     const warnings = async (fleet: string, text: string, ...more: string[]) =>
@@ -253,7 +253,7 @@ describe('etalon fuel report', () => {
 })
 
 describe('etalon fuel repeat', () => {
-  it('confirms a report until a newer one replaces it, and no changed file', async () => {
+  it('confirms a report until a newer one replaces it, and rejects a changed file', async () => {
     await list('c')
     const path = file(statement())
     await report('nmi', 'c', path, '--submit')

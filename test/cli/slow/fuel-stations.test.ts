@@ -139,16 +139,13 @@ describe('the evidence on a station', () => {
     expect(oneLine((await inProcess('verify', await evidenceOn(station))).stdout)).toMatch(words)
   })
 
-  it.each(['sp/accused', 'sp/visited'])(
-    'keeps the texts of %s as text, in a terminal and on a page',
-    async (station) => {
-      const page = at(`page-${++files}.html`)
-      const { stdout } = await inProcess('verify', await evidenceOn(station), '--page', page)
-      expect(oneLine(stdout)).toContain(SHOWN_NAME)
-      expect(readFileSync(page, 'utf8')).toContain('&#60;img src=x')
-      expect(readFileSync(page, 'utf8')).not.toMatch(/<img|\u202e/)
-    },
-  )
+  it.each(['sp/accused', 'sp/visited'])('escapes the strings of %s, in a terminal and on a page', async (station) => {
+    const page = at(`page-${++files}.html`)
+    const { stdout } = await inProcess('verify', await evidenceOn(station), '--page', page)
+    expect(oneLine(stdout)).toContain(SHOWN_NAME)
+    expect(readFileSync(page, 'utf8')).toContain('&#60;img src=x')
+    expect(readFileSync(page, 'utf8')).not.toMatch(/<img|\u202e/)
+  })
 
   it('gives no verdict and no page if it was changed', async () => {
     const file = JSON.parse(readFileSync(await evidenceOn('sp/fair'), 'utf8'))
@@ -161,7 +158,7 @@ describe('the evidence on a station', () => {
     expect(existsSync(at('changed.html'))).toBe(false)
   })
 
-  it('has a page, unlike other proofs of the state', async () => {
+  it('can be rendered as a page, unlike other state proofs', async () => {
     await inProcess('state', 'fuel/registers/sp', '--out', at('register.json'))
     const refused = await inProcess('verify', at('register.json'), '--page', at('register.html'))
     expect([refused.exit, refused.stderr]).toEqual([2, expect.stringContaining('--page does not apply')])
@@ -169,7 +166,7 @@ describe('the evidence on a station', () => {
 })
 
 describe('the evidence on a dispenser', () => {
-  it.each(['p1', 'p3'])('leads with %s, in a file with the members of every state file', async (dispenser) => {
+  it.each(['p1', 'p3'])('starts with %s, in a file that has the standard state file fields', async (dispenser) => {
     const path = await evidenceOn(dispenser)
     const { stdout } = await inProcess('verify', path, '--page', `${path}.html`)
     const sentence = `The last analysis of the region north found the dispenser ${dispenser} inconclusive.`
@@ -195,7 +192,7 @@ describe('the evidence on a dispenser', () => {
     expect(await warns()).toBe(true)
   })
 
-  it('shows all dispensers of a file without a mark, as earlier releases wrote it', async () => {
+  it('shows all dispensers in a file from an earlier release that does not select one', async () => {
     await inProcess('state', 'fuel/findings/north/00', '--out', at('unmarked.json'))
     const { stdout } = await inProcess('verify', at('unmarked.json'))
     expect(stdout).toContain('findings on 3 dispensers of the region north')

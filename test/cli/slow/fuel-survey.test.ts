@@ -67,7 +67,7 @@ describe('a survey', () => {
     },
   )
 
-  it('finds a shortage of the size that it says it could show, and mostly misses half of it', async () => {
+  it('detects a shortage of the reported detectable size, and usually misses one half as large', async () => {
     const atShort = async (share: number, seed: number) => {
       const { stations } = await survey(
         statement({ vehicles: 15, shortage: ({ id }) => (id === SHORT ? share : 0) }, seed),
@@ -140,7 +140,7 @@ describe('a survey', () => {
     expect([leads(found), found.stations[0]?.contrast]).toMatchObject([[SHORT], { when, month }])
   })
 
-  it('blames no station for what all show at weekends, or for being generous then', async () => {
+  it('accuses no station of a weekend effect that all share, or of over-delivering at weekends', async () => {
     const shortage = ({ id }, timeMs: number) => (new Date(timeMs).getUTCDay() % 6 > 0 ? 0 : id === SHORT ? -0.05 : 0.1)
     expect(leads(await survey(statement({ vehicles: 80, shortage })))).toEqual([])
   })
@@ -150,7 +150,7 @@ describe('a survey', () => {
     expect((await survey(text)).unjudged).toMatchObject({ stations: 3, litres: 93 })
   })
 
-  it('says why it can judge nothing', async () => {
+  it('explains why it cannot assess any station', async () => {
     const { stdout, exit } = await inProcess('fuel', 'survey', file(statement({ vehicles: 2 })))
     expect([exit, stdout]).toEqual([0, expect.stringContaining('none has three vehicles')])
   })
@@ -275,7 +275,7 @@ describe('several files', () => {
     expect(found.files[0]?.joined).toMatchObject({ refuels: 720, partners: 720 })
   })
 
-  it('give no level to a refuel that two rises may belong to', async () => {
+  it('assign no level to a refuel that matches two level rises', async () => {
     const twice = telematics((i) => (i === 0 ? 20 : 0), [rows[0], ...rows])
     const found = await survey(card(), file(twice))
     expect(reasons(found)).toMatchObject({
@@ -377,7 +377,7 @@ describe('a file that cannot be surveyed', () => {
   it.each([
     [3, 'has more than 2 GiB'],
     [1.9, 'the file is not text'],
-  ])('is refused unread if it has %s GiB and little text', async (size, cause) => {
+  ])('is rejected without being read if it has %s GiB and little text', async (size, cause) => {
     const path = file(HEADER)
     truncateSync(path, Math.round(size * 2 ** 30))
     expect((await inProcess('fuel', 'survey', path)).stderr).toContain(cause)
@@ -385,7 +385,7 @@ describe('a file that cannot be surveyed', () => {
 })
 
 describe('the page of a survey', () => {
-  it('plots each station, keeps names as text, and has no plate or driver', async () => {
+  it('plots each station, escapes names, and contains no licence plate or driver', async () => {
     const text = withRows(statement(), (cells) => (cells[3] === SHORT ? cells.with(4, '<script>\u001b[2J') : undefined))
     const { stdout } = await inProcess('fuel', 'survey', file(text), '--page', at('page.html'))
     const page = readFileSync(at('page.html'), 'utf8')

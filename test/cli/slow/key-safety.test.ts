@@ -35,7 +35,7 @@ function passphraseFile(text) {
   return at(text)
 }
 
-it.skipIf(!hasScript)('asks for every new passphrase twice, and a typo changes nothing', async () => {
+it.skipIf(!hasScript)('asks forevery new passphrase twice, and a typo changes nothing', async () => {
   await newAdmin('typed', 'typed.json')
   const before = readFileSync(at('typed'), 'utf8')
   const encrypt = (...lines) => typing(lines, 'keys', 'encrypt', at('typed'))

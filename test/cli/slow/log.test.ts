@@ -244,7 +244,7 @@ describe('etalon log dcc', () => {
     expect((await log('dcc', 'check', broken)).stdout).toContain('INVALID: ')
   })
 
-  it('registers no certificate whose signature does not hold, unless told so, and then records it', async () => {
+  it('registers a certificate with an invalid signature only on request, and records that it is invalid', async () => {
     const laboratory = await newSigner('Laboratory')
     const genuine = at('genuine.xml')
     const broken = at('not-genuine.xml')

@@ -80,7 +80,7 @@ describe('device parameters', () => {
     expect((await done('notified', ...approval)).stderr).toMatch(/tare=200.*tare=50.*tare from 0 to 500/s)
   })
 
-  it('are those of the time in results, logs and recomputations', async () => {
+  it('use the values that applied at the time, in results, logs and recomputations', async () => {
     const { privateKey, publicKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' })
     const pem = fileWith('s.pem', privateKey.export({ type: 'pkcs8', format: 'pem' }))
     const key = ['--public-key', fileWith('s.pub', publicKey.export({ type: 'spki', format: 'pem' }))]
@@ -136,7 +136,7 @@ describe('a profile', () => {
     }
   })
 
-  it('is checked by the proposer and the approver, who are also warned of the stack', async () => {
+  it('is checked by the proposer and the approver, who are also warned about the stack layout', async () => {
     const plain = Buffer.from(wasiProgram())
     const exports = plain.indexOf('memory') - 4
     const exceptionTag = [13, 3, 1, 0, 8]
@@ -186,7 +186,7 @@ describe('a profile', () => {
     expect((await as('notified', ...approval('2.0.0'))).stderr).toContain('outside profile 1: it uses tail calls')
   })
 
-  it('is missing from a result that differs, so a NaN may explain that', async () => {
+  it('is reported as missing if a result differs, because a NaN could be the cause', async () => {
     const measurement = { system: 'lab', version: '3.0.0', rawData: utf8('~') }
     const client = clientOf(async (url, init) => {
       const response = await fetch(url, init)

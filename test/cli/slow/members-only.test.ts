@@ -41,7 +41,7 @@ it.each([
   'org proposals',
   'meter list',
   'log list --subject s',
-])('etalon %s reads with a key or a token, and names both otherwise', async (line) => {
+])('etalon %s authenticates with a key or a token, and suggests both if it has neither', async (line) => {
   const run = (...reader: string[]) => {
     const words = line.split(' ').map((word) => ({ ID: transaction, FILE: at(`${files++}`) })[word] ?? word)
     return inProcess(...words, ...network(), ...reader)
@@ -58,7 +58,7 @@ it('diff and keys show read with a key', async () => {
   expect(shown.stdout).toContain('votes as replica 0')
 })
 
-it('the key of the context reads, and is opened only if a replica demands it', async () => {
+it("uses the context's key for reads, and opens it only if a replica requires it", async () => {
   vi.stubEnv('XDG_CONFIG_HOME', at('config'))
   const use = async (genesis: string, address: string, keyFile: string) => {
     const name = `context-${files++}`

@@ -69,7 +69,7 @@ const codesOf = (result: object) =>
   )
 
 describe('meter import', () => {
-  it('rehearses, registers, continues and attests, and sends no row twice', async () => {
+  it('supports a dry run, registration, resuming and attestation, and sends no row twice', async () => {
     const all = meters('a', 150)
     const list = listOf(all)
     const before = net.submissions()
@@ -219,7 +219,7 @@ describe('meter import', () => {
     expect((await net.shown(two.id)).status).toBe('proposed')
   })
 
-  it('stops at once for a submitter who may not do it', async () => {
+  it('stops immediately if the submitter is not authorized', async () => {
     const args = ['import', listOf(meters('g', 20)), ...TYPE]
     const before = net.submissions()
     expect(await net.json('utility', ...args)).toMatchObject({ exit: 1, error: { code: 'identity/not-authorized' } })
@@ -322,7 +322,7 @@ describe('events for a list', () => {
     }
   })
 
-  it('does not count a row as done that is so only in part', async () => {
+  it('does not count a partly completed row as done', async () => {
     const ids = await active('k')
     await net.json('nmi', 'suspend', '--list', file('id,key number,reason', 'k-0,,one', 'k-1,1,other'))
     const earlier = await net.json('nmi', 'suspend', '--list', file('k-0', 'k-9'), '--reason', 'r', '--since', '1')
@@ -352,7 +352,7 @@ describe('events for a list', () => {
     ['import LIST --type t', 'has no column public-key'],
     ['import LIST --endorse --valid-until 1', '--valid-until does not apply'],
     ['import LIST --attest hearsay', '--attest cannot be'],
-  ])('refuses the usage %s', async (line, message) => {
+  ])('rejects the invalid usage %s', async (line, message) => {
     const args = line.split(' ').map((it) => (it === 'LIST' ? file('instrument', 'm-1') : it))
     expect(await net.json('nmi', ...args)).toMatchObject({
       exit: 2,

@@ -59,7 +59,7 @@ async function alive(instrument: string, key: string): Promise<void> {
 
 const iso = (ms = Date.now()) => new Date(ms).toISOString()
 
-describe('the life of a key', () => {
+describe("a key's life cycle", () => {
   it('begins with a type approval and ends with a proof that is verified offline', async () => {
     writeFileSync(at('certificate.pdf'), 'certificate')
     await done(
@@ -127,7 +127,7 @@ describe('the life of a key', () => {
     vi.stubEnv('ETALON_URL', replica?.url ?? '')
   })
 
-  it('goes on with a new key that a record or an authority proves', async () => {
+  it('continues with a new key that is proven by a record or attested by an authority', async () => {
     const old = instrumentKey('worn', 'P-256')
     await alive('m-rotated', old)
     const [next, last] = [testKey('p256', 941), testKey('p256', 942)]
@@ -152,7 +152,7 @@ describe('the life of a key', () => {
     expect([refused.exit, refused.stdout]).toEqual([2, expect.stringContaining('RSA keys cannot be registered')])
   })
 
-  it('rejects proofs that were changed, belong to another network, or are no proofs', async () => {
+  it('rejects proofs that were changed or belong to another network, and files that are not proofs', async () => {
     const key = instrumentKey('prover', 'P-256')
     await alive('m-proof', key)
     const out = at('good.proof.json')
@@ -278,7 +278,7 @@ describe('records', () => {
     expect([other.exit, lastJson(other)]).toEqual([1, expect.objectContaining({ cryptographic: { verdict: 'bad' } })])
   })
 
-  it('are anchored with a line on what programs cannot read', async () => {
+  it('are anchored with a note about fields that are not machine-readable', async () => {
     const key = instrumentKey('unreadable', 'P-256')
     await alive('m-20', key)
     const ending = async (counter: number, message: string) => {
@@ -526,7 +526,7 @@ describe('records', () => {
 describe('meters in the field', () => {
   const since = ['--since', '2026-01-01T00:00:00Z']
 
-  it('registers a charger by its record, and anchors the record without being told the format', async () => {
+  it("registers a charger from its record, and detects the record's format when anchoring", async () => {
     const key = testKey('secp192r1', 71)
     writeFileSync(at('mennekes.xml'), mennekesXml(key))
     writeFileSync(at('mennekes.pub'), key.key)
@@ -558,7 +558,7 @@ describe('meters in the field', () => {
     expect((await meter('readings', 'edl')).stdout).toContain('NOT DECIDED')
   })
 
-  it('anchors the records of a container in the order of their counters, and goes on after one that it has', async () => {
+  it("anchors a container's records in counter order, and skips one that is already anchored", async () => {
     const [begin, end] = [stationRecord('T1', [BEGIN]), stationRecord('T2', [END])]
     const values = [end, begin, end].map((it) => `<value><signedData>${it}</signedData></value>`)
     writeFileSync(at('bill.xml'), `<values>${values.join('')}</values>`)

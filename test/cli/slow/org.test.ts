@@ -253,7 +253,7 @@ describe('rules', () => {
 })
 
 describe('votes', () => {
-  it('are told how to vote, with the key that this needs', async () => {
+  it('come with instructions that name the required key', async () => {
     const { stdout } = await by('maker', 'propose', 'roles', 'maker', 'manufacturer')
     expect(stdout).toMatch(/; vote with: etalon org vote \d+ --approve --key ADMIN-KEY\n/)
   })
@@ -357,7 +357,7 @@ describe('votes', () => {
 })
 
 describe('records', () => {
-  it('count for the organization that added them, in the status and in the metrics', async () => {
+  it('are attributed to the organization that added them, in the status and the metrics', async () => {
     const added = async () => lastJson(await inProcess('status', '--json')).replicas[0].added.bytes
     const before = await added()
     const args = JSON.stringify({ category: 'a', subject: 'b', payload: 'c'.repeat(3_000) })

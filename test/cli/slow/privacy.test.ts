@@ -55,7 +55,7 @@ describe('etalon privacy, sums', () => {
     )
   })
 
-  it('says that a secret is not that of the cohort, and submits nothing', async () => {
+  it('reports a secret that does not belong to the cohort, and submits nothing', async () => {
     const opened = await privacy('open', 'c-1', '--secret', at('other.key.json'), '--key', key)
     expect(opened).toMatchObject({ ...fails('keys/invalid'), stdout: '' })
     expect(opened.stderr).toContain('other.key.json is not the secret of the key sums, which cohort c-1 uses')

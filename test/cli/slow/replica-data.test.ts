@@ -88,7 +88,7 @@ describe('etalon verify', () => {
 })
 
 describe('etalon start', () => {
-  it('rejects an invalid hash to abandon', async () => {
+  it('rejects an invalid hash for the header to abandon', async () => {
     const refused = await inProcess('start', at('up', 'nmi', 'config.json'), '--abandon-header', 'abc', '--json')
     expect([refused.exit, lastJson(refused)]).toMatchObject([2, { error: { code: 'cli/usage' } }])
   })
@@ -100,7 +100,7 @@ describe('etalon start', () => {
     expect([wiped.exit, wiped.stderr]).toEqual([1, expect.stringContaining('error node/votes-lost')])
   })
 
-  it('lets only its user read the data', () => {
+  it('makes the data readable only by its own user', () => {
     const data = at('up', 'nmi', 'data')
     const paths = ['.', 'ledger', ...filesIn(data)]
     expect(paths).toContain('wal')
@@ -121,7 +121,7 @@ describe('etalon ledger verify', () => {
     expect([locked.exit, locked.stderr]).toEqual([1, expect.stringContaining('error ledger/locked')])
   })
 
-  it('succeeds after the replica has stopped, also when transactions are executed again', async () => {
+  it('succeeds after the replica has stopped, even when transactions are executed again', async () => {
     await cluster.stop()
     const holds = await inProcess('ledger', 'verify', '--config', config())
     expect(holds.exit).toBe(0)
@@ -136,7 +136,7 @@ describe('etalon ledger verify', () => {
     expect(transactions).toBe(2)
   })
 
-  it('reports blocks that the end of the ledger lost, and keeps the evidence', async () => {
+  it('reports blocks lost from the end of the ledger, and keeps the evidence', async () => {
     cpSync(at('up', 'nmi', 'data'), at('shortened'), { recursive: true })
     const [log = expect.fail()] = filesIn(at('shortened', 'ledger')).filter((name) => name.endsWith('.log'))
     truncateSync(at('shortened', 'ledger', log), statSync(at('shortened', 'ledger', log)).size - 1)

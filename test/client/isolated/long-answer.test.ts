@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net'
 import { expect, it, onTestFinished } from 'vitest'
 import { fetchReplica } from '../../../src/client/connections.js'
 
-it("an attestation outlasts the time that Node's fetch waits for an answer", async () => {
+it("an attestation can take longer than the default timeout of Node's fetch", async () => {
   void Response.name
   const key = Symbol.for(`undici.globalDispatcher.${Number.parseInt(process.versions.undici, 10) >= 8 ? 2 : 1}`)
   const original = Reflect.get(globalThis, key)

@@ -85,7 +85,7 @@ describe('a transaction that a program stored as id and bytes', () => {
 })
 
 describe('an error with its remedy as the third argument', () => {
-  it('has a code of its own, the remedy and the cause', () => {
+  it('keeps its custom code, remedy and cause', () => {
     const error = new etalon.EtalonError('scale/empty', 'no load', 'put it on', { cause: 7 })
     expect(error).toMatchObject({ code: 'scale/empty', message: 'no load', remedy: 'put it on', cause: 7 })
   })
@@ -120,7 +120,7 @@ describe('`certificate`', () => {
 })
 
 describe('an embedded node', () => {
-  it('has its parts, and `delivered` in its status', async () => {
+  it('still exposes its deprecated parts, and `delivered` in its status', async () => {
     const { height } = await maker.submit('logbook', 'append', ENTRY)
     await expect.poll(() => node.ledger.tip().header.height, { timeout: 120_000 }).toBeGreaterThanOrEqual(height)
     expect(node.replica.status().delivered).toBeGreaterThanOrEqual(height)
@@ -153,7 +153,7 @@ describe('an embedded node', () => {
 })
 
 describe('the metric etalon_events_total', () => {
-  it('has the same counts as the metrics of their own', async () => {
+  it('has the same counts as the dedicated metrics', async () => {
     await maker.submit('logbook', 'append', ENTRY)
     const text = await (await fetch(`${node.url}/metrics`)).text()
     const [, count] = /^etalon_submissions_total (\d+)$/m.exec(text) ?? []
@@ -202,7 +202,7 @@ describe('`etalon/contracts`', () => {
     expect(contracts.fuel.parameters.defaults).toBe(contracts.fuel.settings.defaults)
   })
 
-  it('refuses the key of a certificate without its organization, which would prove a false absence', () => {
+  it('rejects a certificate key without its organization, which would falsely prove absence', () => {
     expect(() => Reflect.apply(contracts.logbookKeys.dcc, undefined, ['CLN-1'])).toThrow(
       'expected an organization and an identifier',
     )

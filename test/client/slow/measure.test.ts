@@ -87,7 +87,7 @@ it('reports a missing calibration, and then asks a voter of neither the operator
   expect((await operatorOf([3, 2]).measure()).receipt.result.attestation.independent).toBe(false)
 })
 
-it("does not take the operator's voter for an independent one because it replays an old state", async () => {
+it("does not mistake the operator's voter for an independent one when it replays an old state", async () => {
   for (const url of urls) await clientOf('nmi', { urls: [url] }).state('measuring/logs/flat', { minHeight })
   const client = clientOf('utility', {
     urls: urls.toReversed(),
@@ -100,7 +100,7 @@ it("does not take the operator's voter for an independent one because it replays
   expect(receipt.result.attestation.independent).toBe(true)
 })
 
-it('records a result after a recalibration that overtakes it', async () => {
+it('records a result even if a recalibration happens while it is computed', async () => {
   const { client, measure } = operatorOf([0, 1, 2, 3])
   const codes: string[] = []
   const overtaken = async (args) => {

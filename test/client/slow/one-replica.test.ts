@@ -65,7 +65,7 @@ describe('the outcome of an expired transaction', () => {
     await expect(client.outcome(await expired(client))).rejects.toBeInstanceOf(OutcomeUnknownError)
   })
 
-  it('is not denied by a single replica whose blocks contain it', async () => {
+  it("is not reported as unexecuted on one replica's word if the blocks contain it", async () => {
     const honest = clientOf()
     const transaction = await honest.encode('logbook', 'append', entry())
     const { height } = await honest.submitEncoded(transaction)
@@ -86,7 +86,7 @@ describe('a refusal', () => {
       path === '/v1/transactions' ? refusal(code) : honest()
 
   it.each(['transaction/expired', 'transaction/bad-signature'])(
-    '%s of one replica is tried at the next',
+    'with %s from one replica is retried at the next',
     async (code) => {
       const receipt = await clientOf({ fetch: firstLies(refusing(code)) }).submit('logbook', 'append', entry())
       expect(receipt.status).toBe('done')
@@ -102,13 +102,13 @@ describe('a refusal', () => {
     })
   })
 
-  it('does not count if the request only took too long', async () => {
+  it('is not assumed if the request merely timed out', async () => {
     const slow: ClientOptions['fetch'] = async (url, init) =>
       init.method === 'POST' && !url.startsWith(urls[3]) ? refusal('api/request-timeout', 408) : fetch(url, init)
     expect((await clientOf({ fetch: slow }).submit('logbook', 'append', entry())).status).toBe('done')
   })
 
-  it('is marked unless f + 1 replicas gave it', async () => {
+  it('is marked as unconfirmed unless f + 1 replicas gave it', async () => {
     const errorAt = (some: readonly string[]) =>
       clientOf({ urls: some })
         .submitEncoded({ id: '', bytes: Uint8Array.of(1) })
@@ -161,7 +161,7 @@ describe('reads', () => {
     await expect(unknown).rejects.toMatchObject({ code: expect.stringMatching(/^identity\//) })
   })
 
-  it('of commands are confirmed, or say that they are not', async () => {
+  it('by CLI commands are confirmed, or say that they are not', async () => {
     writeFileSync(at('genesis.json'), JSON.stringify(network.genesis))
     const run = (count: number, ...words: string[]) =>
       inProcess(...words, '--genesis', at('genesis.json'), '--url', urls.slice(0, count).join())
@@ -172,12 +172,12 @@ describe('reads', () => {
     expect(await run(1, ...query)).toMatchObject({ exit: 1, stderr: expect.stringContaining('client/no-quorum') })
   })
 
-  it('of a quorum say if the reader is not known', async () => {
+  it('from a quorum report an unauthorized reader', async () => {
     const client = clientOf({ identity: undefined, fetch: async () => refusal('api/unauthorized', 401) })
     await expect(client.quorumState('a/b')).rejects.toMatchObject({ code: 'api/unauthorized' })
   })
 
-  it('give a token only to its own replica, whichever demands it', async () => {
+  it('send a token only to its own replica, no matter which replica asks for it', async () => {
     const receivers = async (options: Partial<ClientOptions>) => {
       const found = new Set<string>()
       const demanding: ClientOptions['fetch'] = async (url, { headers }) => {
@@ -196,18 +196,21 @@ describe('reads', () => {
 describe('the time of the network', () => {
   const MINUTE_MS = 60_000
 
-  it('is not that of one replica', async () => {
+  it('cannot be decided by a single replica', async () => {
     const client = clientOf({ fetch: firstLies(forging('/v1/status', { timeMs: Date.now() + 60 * MINUTE_MS })) })
     const { validUntilMs } = await client.encode('logbook', 'append', entry(), 0)
     expect(Math.abs(validUntilMs - Date.now())).toBeLessThan(MINUTE_MS)
   })
 
-  it.each([-60, 60])('is the earliest known one while too few answer, and one is wrong by %i min', async (minutes) => {
-    const lie = firstLies(forging('/v1/status', { timeMs: Date.now() + minutes * MINUTE_MS }))
-    const client = clientOf({ urls: [urls[0], 'http://127.0.0.1:1'], fetch: lie })
-    const { validUntilMs } = await client.encode('logbook', 'append', entry(), 0)
-    expect(validUntilMs).toBeLessThan(Date.now() + (Math.min(0, minutes) + 1) * MINUTE_MS)
-  })
+  it.each([-60, 60])(
+    'is the earliest known time if too few replicas respond and one is off by %i min',
+    async (minutes) => {
+      const lie = firstLies(forging('/v1/status', { timeMs: Date.now() + minutes * MINUTE_MS }))
+      const client = clientOf({ urls: [urls[0], 'http://127.0.0.1:1'], fetch: lie })
+      const { validUntilMs } = await client.encode('logbook', 'append', entry(), 0)
+      expect(validUntilMs).toBeLessThan(Date.now() + (Math.min(0, minutes) + 1) * MINUTE_MS)
+    },
+  )
 
   it('is measured again when the clock of the client jumps', async () => {
     let errorMs = 0

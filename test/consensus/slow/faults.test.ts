@@ -70,7 +70,7 @@ function serve(
   return took
 }
 
-describe('D1, N5: a decision never rests on knowledge that a crash takes back', () => {
+describe('D1, N5: a decision never depends on data that a crash can lose', () => {
   it('the only replica that decided a height keeps its block, whatever replica loses power afterwards', () => {
     for (let seed = 1; seed <= 20; seed++) {
       const cluster = new Cluster(4, seed, { window: 8 })
@@ -103,7 +103,7 @@ describe('D1, N5: a decision never rests on knowledge that a crash takes back', 
   })
 })
 
-describe('L1, L3, L4: progress for some is not service to all', () => {
+describe('L1, L3, L4: a leader must serve every lane, not just make progress', () => {
   it('replaces a leader that proposes empty values', () => {
     const cluster = new Cluster(4, 1)
     const changes = countChanges(cluster)
@@ -113,7 +113,7 @@ describe('L1, L3, L4: progress for some is not service to all', () => {
     expect(Math.max(...took.values())).toBeLessThan(5_000)
   })
 
-  it('lets a leader that proposes just in time cost at most T_turn per proposal', () => {
+  it('limits the delay from a leader that proposes at the last moment to T_turn per proposal', () => {
     const cluster = new Cluster(4, 2, { window: 8 })
     const changes = countChanges(cluster)
     let lastMs = cluster.nowMs
@@ -175,7 +175,7 @@ describe('L1, L3, L4: progress for some is not service to all', () => {
 })
 
 describe('L4, L7: clocks', () => {
-  it('a wall clock that is an hour ahead and then right does not keep a replica from requesting another leader', () => {
+  it('a wall clock that is an hour ahead and then corrected does not prevent a leader change request', () => {
     const cluster = new Cluster(4, 5)
     cluster.clockErrorMs.set(0, 3_600_000)
     cluster.clockErrorMs.set(2, 3_600_000)
@@ -203,7 +203,7 @@ describe('L4, L7: clocks', () => {
   })
 })
 
-describe('L6: one lost message costs one repetition', () => {
+describe('L6: one lost message costs one retransmission', () => {
   const LOST = ['propose', 'write', 'accept'] as const
   it.each(LOST.flatMap((kind) => [50, 200, 5_000].map((everyMs) => ({ kind, everyMs }))))(
     '$kind, with a batch every $everyMs ms and one replica down',
@@ -233,7 +233,7 @@ describe('L6: one lost message costs one repetition', () => {
   )
 })
 
-describe('R10: evidence puts no replica out of step', () => {
+describe('R10: evidence does not desynchronize replicas', () => {
   it('it reaches all if only one replica saw it, and the leader is replaced', () => {
     const cluster = new Cluster(4, 9)
     const changes = countChanges(cluster)
@@ -250,7 +250,7 @@ describe('R10: evidence puts no replica out of step', () => {
   })
 })
 
-describe('L4, L6: long paths', () => {
+describe('L4, L6: high-latency links', () => {
   it.each([150, 400, 1_500])('%d ms one way: no leader is replaced once the round trip is known', (oneWayMs) => {
     const cluster = new Cluster(4, 10)
     cluster.delayMs = () => oneWayMs

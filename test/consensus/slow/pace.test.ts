@@ -65,7 +65,7 @@ describe('L4: the pace of a leader', () => {
     expect(ms).toBeLessThanOrEqual(2 * lateMsMax)
   })
 
-  it('keeps a leader within the pace', () => {
+  it('keeps a leader that meets the pace limits', () => {
     const turn = () => paceTurnMs - tickMs
     const finish = () => paceFinishMs - tickMs
     expect(serve(new OneReplica(2), { turn, finish, heights: 600 })).toBeUndefined()
@@ -81,14 +81,14 @@ describe('L4: the pace of a leader', () => {
     expect(serve(new OneReplica(2), { turn, heights: 200 })).toBeDefined()
   })
 
-  it('does not count a long path as lateness', () => {
+  it('does not count network latency as lateness', () => {
     const one = new OneReplica(2)
     one.step({ kind: 'measured', roundTripMs: 500, proposalMs: 0 })
     for (const id of one.others) one.hear(id, { roundTripMs: 500 })
     expect(serve(one, { turn: () => 1_500, finish: () => 2_500, heights: 60 })).toBeUndefined()
   })
 
-  it('gives small proposals no time for the cost of a full one', () => {
+  it('does not give small proposals the time allowance of a full one', () => {
     const one = new OneReplica(2)
     one.step({ kind: 'measured', roundTripMs: 0, proposalMs: 500 })
     expect(serve(one, { turn: () => 0.9 * turnMs, heights: 60 })).toBeDefined()
@@ -97,14 +97,14 @@ describe('L4: the pace of a leader', () => {
     expect(serve(other, { turn: () => 0, finish: () => 0.9 * finishMs, heights: 60 })).toBeDefined()
   })
 
-  it('judges neither this replica as leader nor an idle network', () => {
+  it('is not enforced while this replica leads or the network is idle', () => {
     const leader = new OneReplica(1)
     leader.giveBatch(1)
     expect(sent(leader.wait(finishMs - 100), 'stop')).toEqual([])
     expect(sent(new OneReplica(2).wait(MINUTES_10), 'stop')).toEqual([])
   })
 
-  it('doubles the time of the next leader, until ten minutes without lateness have passed', () => {
+  it("doubles the next leader's allowance, until ten minutes pass without lateness", () => {
     const one = new OneReplica(2)
     const slow = { turn: () => 0.9 * turnMs, heights: 60 }
     expect(serve(one, slow)).toBeDefined()
@@ -162,11 +162,11 @@ describe('L4: a leader that withholds the batches that it proposes', () => {
     ["the author's copy was merely slow", { from: 1, tries: 3 }],
     ['a peer that was not asked overtakes its answer', { from: 0, tries: 1 }],
     ['it happens rarely', { idleMs: 600 }],
-  ])('stays if %s', (_, delivery) => {
+  ])('is not replaced if %s', (_, delivery) => {
     expect(withhold(ledBy3(), { regency: 3, ...delivery })).toBeUndefined()
   })
 
-  it('stays once f + 1 leaders were replaced for their pace, because then the network is slow', () => {
+  it('is not replaced once f + 1 leaders were replaced for their pace, which indicates a slow network', () => {
     const one = new OneReplica(2)
     expect(withhold(one, {})).toBeDefined()
     one.changeTo(3, NONE)

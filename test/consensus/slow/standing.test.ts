@@ -48,7 +48,7 @@ describe('L5: standing', () => {
     expect(one.core.status().withoutStanding).toEqual([AUTHOR])
   })
 
-  it('lets the leader forward the batches of a lane without it, and name them once a quorum reports them', () => {
+  it('makes the leader forward the batches of a lane that lost it, and propose them once a quorum holds them', () => {
     const one = withoutStanding()
     const effects = one.giveBatch(4, AUTHOR)
     expect(all(effects, 'send-batch')).toMatchObject([{ to: [0, 2], digest: digest(4) }])
@@ -56,7 +56,7 @@ describe('L5: standing', () => {
     expect(named(shows(one, 2, 4))).toEqual([digest(4)])
   })
 
-  it('delays a batch for at most half of the punctual time, and other lanes not at all', () => {
+  it('delays a batch by at most half the pace limit, and does not delay other lanes', () => {
     const one = withoutStanding()
     const timer = all(one.giveBatch(4, AUTHOR), 'set-timer')
     expect(timer).toMatchObject([{ timer: 'propose', afterMs: WAIT_MS }])
@@ -66,7 +66,7 @@ describe('L5: standing', () => {
     expect(named(one.wait(20, 10))).toContain(digest(4))
   })
 
-  it("forwards no more than a share of the leader's send window, but names at once what a quorum holds", () => {
+  it("limits forwarding to part of the leader's send window, but proposes immediately what a quorum holds", () => {
     const one = withoutStanding()
     one.step({ kind: 'measured', roundTripMs: 0, proposalMs: 0, windowBytes: 500 })
     const give = (number) => one.take({ ...testBatch(AUTHOR, number), bytes: new Uint8Array(100) })
@@ -89,7 +89,7 @@ describe('L5: standing', () => {
     }
   })
 
-  it('is lost for no lane if it would be more than f: then the network is slow', () => {
+  it('is kept by all lanes if more than f would lose it, which indicates a slow network', () => {
     const one = withoutStanding()
     for (const number of [1, 2, 3]) {
       const effects = [...one.giveBatch(number, 2), ...one.wait(100)]
@@ -123,7 +123,7 @@ describe('a trickle of small batches under load', () => {
     expect(trickle(underLoad(new OneReplica(LEADER, ROOMY)), 1)).toBe(6)
   })
 
-  it('causes no more if its lane has no standing', () => {
+  it('causes no extra proposals if its lane has lost its standing', () => {
     expect(trickle(underLoad(withoutStanding(new OneReplica(LEADER, ROOMY))), 4)).toBe(5)
   })
 
@@ -195,7 +195,7 @@ describe('L5: an author that sends only to the leader', () => {
     expect(regencies).toEqual([1, 1, 1, 1])
   })
 
-  it('does not do so on long paths with lost messages either', () => {
+  it('does not cause a leader change on slow, lossy links either', () => {
     const cluster = new Cluster(4, 7, { window: 8 })
     cluster.delayMs = (from, to) => (from === 0 || to === 0 ? 300 : 20)
     cluster.lossRate = 0.05

@@ -34,7 +34,7 @@ function afterLoneWish(seed: number, silent?: number): { cluster: Cluster; diges
   return { cluster, digest }
 }
 
-describe('a replica that alone requested another leader and returns', () => {
+describe('a replica that reconnects after being the only one to request a leader change', () => {
   it('gets its batch ordered within seconds, in the regency that it wanted to leave', () => {
     for (let seed = 1; seed <= 5; seed++) {
       const { cluster, digest } = afterLoneWish(seed)
@@ -54,17 +54,20 @@ describe('a replica that alone requested another leader and returns', () => {
     }
   })
 
-  it.each([1, 2, 3])('nor when replica %i is silent and the others have the work', (silent) => {
-    const { cluster } = afterLoneWish(1, silent)
-    const left = [0, 1, 2, 3].filter((id) => id !== silent)
-    cluster.passes = (from) => from !== 0
-    const digest = cluster.submit(left[1] ?? 1)
-    cluster.run(3_000)
-    cluster.passes = () => true
-    const done = cluster.run(20_000, () => left.every((id) => cluster.isFinal(id, digest)))
-    expect(done, situation(cluster)).toBe(true)
-    cluster.checkAgreement()
-  })
+  it.each([1, 2, 3])(
+    'does not block progress when replica %i is silent and the others have the pending work',
+    (silent) => {
+      const { cluster } = afterLoneWish(1, silent)
+      const left = [0, 1, 2, 3].filter((id) => id !== silent)
+      cluster.passes = (from) => from !== 0
+      const digest = cluster.submit(left[1] ?? 1)
+      cluster.run(3_000)
+      cluster.passes = () => true
+      const done = cluster.run(20_000, () => left.every((id) => cluster.isFinal(id, digest)))
+      expect(done, situation(cluster)).toBe(true)
+      cluster.checkAgreement()
+    },
+  )
 
   it('does not support a later request of another replica, because it withdrew its own', () => {
     const { cluster, digest } = afterLoneWish(3)
@@ -79,7 +82,7 @@ describe('a replica that alone requested another leader and returns', () => {
     expect(cluster.nodes.map(({ regencies }) => regencies)).toEqual([1, 1, 1, 1])
   })
 
-  it('gets its transaction answered in the runtime', async () => {
+  it('gets a receipt for its transaction when run as a full replica', async () => {
     // Only replica 0 ever wants another leader, however slow the machine is.
     const network = new InProcessNetwork(4, PATIENT)
     try {

@@ -21,7 +21,7 @@ const NONE = [
 
 const problem = (message: StopData): string | undefined => stopDataProblem(message, { window: WINDOW, firstHeight: 1 })
 
-describe('R7: "nothing yet" differs from the first regency', () => {
+describe('R7: having no lock is different from a lock in the first regency', () => {
   it('two locks of the first regency and one empty report bind the value', () => {
     const locks = [lock(1, 1, digestOf('decided'))]
     const reports = [{ locks }, { locks }, {}].map((changes) => stopDataOf(REGENCY, changes))
@@ -96,7 +96,7 @@ describe('R6: a proof is checked for its height, kind and regency', () => {
     expect(problem(stopDataOf(REGENCY, { base, locks: [claimed] }))).toBeUndefined()
   })
 
-  it('the signature of a vote covers all of them', () => {
+  it("a vote's signature covers its height, kind and regency", () => {
     const vote = {
       view: 0,
       kind: 'accept',

@@ -45,7 +45,7 @@ function analysed(errors: Readonly<Record<string, number>>): Forecourt {
 }
 
 describe('analyse', () => {
-  it('returns a verdict with its evidence for every dispenser, and the producer', async () => {
+  it('returns a verdict with its evidence forevery dispenser, and the producer', async () => {
     const field = analysed({ d7: -83_382 })
     const result = field.analyse()
     expect(result.value).toMatchObject({
@@ -110,7 +110,7 @@ describe('analyse', () => {
     expect((await field.verdict('d8')).cusumMilli).toBeLessThan(2_000)
   })
 
-  it('ignores expired anchors: only differences are known then, and no dispenser is suspect', async () => {
+  it('ignores expired reference dispensers, so only differences are known and nobody is a suspect', async () => {
     const field = analysed({ d7: -83_382 })
     field.timeMs += SETTINGS.anchorMs
     expect(field.analyse().value).toMatchObject({ anchors: 0, suspects: 0 })

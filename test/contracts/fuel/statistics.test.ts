@@ -44,7 +44,7 @@ describe('integers', () => {
     )
   })
 
-  it('lnRatioPpm is equally exact near 1, the range of errors of fuel', () => {
+  it('lnRatioPpm is just as accurate near 1, where fuel errors lie', () => {
     fc.assert(
       fc.property(
         fc.integer({ min: 1_000_000, max: 100_000_000 }),
@@ -163,7 +163,7 @@ describe('linear systems in fixed point', () => {
     )
   })
 
-  it('have a solution with a dispenser without any data', () => {
+  it('are solvable even if one dispenser has no data', () => {
     const factors = factor([[0], [0, UNIT]])
     expect(solve(factors, [0, 5 * UNIT])).toEqual([0, 5 * SOLUTION_ONE])
   })
@@ -194,7 +194,7 @@ function* course(seed: number, errorPpm: number, refuels: number) {
 const MPE = 3_005
 
 describe('the sequential test', () => {
-  it('can be evaluated after every refuel: at 5 % it raises few false alarms, a naive test a third (Ville 1939)', () => {
+  it('raises few false alarms at 5 % when evaluated after every refuel, unlike a naive test (Ville 1939)', () => {
     let alarms = 0
     let naive = 0
     for (let seed = 0; seed < 400; seed++) {
@@ -319,7 +319,7 @@ describe('selection among many dispensers', () => {
     expect(fraudPpm).toBeGreaterThan(500_000)
   })
 
-  it('probabilities are at most one million, also without any dispenser', () => {
+  it('probabilities never exceed one million ppm, even with no dispensers', () => {
     fc.assert(
       fc.property(
         fc.array(fc.tuple(fc.integer({ min: -400_000, max: 400_000 }), fc.integer({ min: 100, max: 90_000 }))),

@@ -35,7 +35,7 @@ describe('the evidence of one result', () => {
     expect(evidenceOf({ deviationPpm, uncertaintyPpm }, margin) / 1_000).toBeCloseTo(expected, 1.7)
   })
 
-  it('raises an uncertainty to half the margin', () => {
+  it('uses half the margin as the minimum uncertainty', () => {
     const of = (uncertaintyPpm: number) => evidenceOf({ deviationPpm: -25_000, uncertaintyPpm }, 10_000)
     expect(of(1)).toBe(of(5_000))
     expect(of(6_000)).toBeLessThan(of(5_000))
@@ -43,7 +43,7 @@ describe('the evidence of one result', () => {
 })
 
 describe('the verdict on a station', () => {
-  it('is suspect by two fleets, although the owner never registered', async () => {
+  it('is `suspect` once two fleets report it, even if the owner never registered', async () => {
     expect(await accused().verdict('a')).toMatchObject({
       name: 'Posto a',
       address: 'Rua a 1',
@@ -59,13 +59,13 @@ describe('the verdict on a station', () => {
     expect([stationVerdict, finding?.loneAccuser, results.length]).toEqual(['lead', 'bus', 3])
   })
 
-  it('lets no organization clear a station, or bend its deviation', async () => {
+  it('cannot be cleared or skewed by a single organization', async () => {
     const chain = accused()
     chain.report('van', [result('a', 50, { uncertaintyPpm: 1, vehicles: 9_999, refuels: 99_999 })])
     expect(await chain.verdict('a')).toMatchObject({ stationVerdict: 'suspect', finding: { deviationPpm: -100_000 } })
   })
 
-  it('is never suspect by odometers, also with one fleet that claims levels', async () => {
+  it('is never `suspect` from odometer data, even if one fleet claims to have tank levels', async () => {
     const chain = accused(FLEETS.slice(1), { method: 'odometer', deviationPpm: -250_000 })
     chain.report('bus', [result('a', -25)])
     expect(await chain.verdict('a')).toMatchObject({ stationVerdict: 'lead', finding: { loneAccuser: null } })
@@ -77,7 +77,7 @@ describe('the verdict on a station', () => {
     expect((await chain.verdict('a')).stationVerdict).toBe('lead')
   })
 
-  it('ends a year after the period', async () => {
+  it('expires a year after the reported period', async () => {
     const chain = accused()
     const endMs = Date.parse('2027-07-01')
     expect(await chain.verdict('a', endMs - 1)).toMatchObject({
@@ -96,7 +96,7 @@ describe('the verdict on a station', () => {
     expect(await chain.verdict('a')).toMatchObject({ stationVerdict: 'lead', finding: { loneAccuser: 'van' } })
   })
 
-  it('loses the results of an expelled organization, and follows new settings, at the next change', async () => {
+  it("drops an expelled organization's results and applies new settings at the next update", async () => {
     const chain = accused(['bus', 'cab', 'van'])
     chain.decide({ kind: 'expel', organization: 'van' })
     chain.list(['a'])
@@ -118,7 +118,7 @@ describe('the verdict on a station', () => {
 describe('an inspection', () => {
   const inspect = (chain: SurveyChain) => chain.must('inspectStation', 'watch', { station: 'sp/a', passed: true })
 
-  it('keeps the earlier suspicion visible, also after a second one and after clean reports', async () => {
+  it('keeps the earlier suspicion visible, even after a second one and after clean reports', async () => {
     const chain = accused()
     chain.report('bus', [result('b', -2)])
     inspect(chain)
@@ -150,7 +150,7 @@ describe('an inspection', () => {
 })
 
 describe('the ranking', () => {
-  it('puts what several fleets found before the leads of one', async () => {
+  it('ranks stations found by several fleets above single-fleet leads', async () => {
     const chain = new SurveyChain()
     chain.list(['d'], { city: 'Itu', area: 'SP' })
     for (const fleet of ['bus', 'cab', 'post']) {
@@ -192,7 +192,7 @@ describe('the ranking', () => {
     expect([...chain.state.entries.keys()].filter((key) => key.startsWith('fuel/station-ranks/'))).toHaveLength(320)
   })
 
-  it('says so if long texts leave no room for all stations, and pages through them', async () => {
+  it('reports when long strings keep some stations out of the response, and supports paging', async () => {
     const chain = new SurveyChain()
     for (let first = 0; first < 160; first += 16) {
       const ids = Array.from({ length: 16 }, (_, i) => `s${first + i}`)
@@ -216,7 +216,7 @@ describe('the ranking', () => {
 })
 
 describe('a report in several calls', () => {
-  it('leaves the hash of all its results, and takes no part twice or out of order', async () => {
+  it('stores the hash of all its results, and rejects repeated or out-of-order parts', async () => {
     const chain = new SurveyChain()
     const survey = hashOf('statement')
     const results = ['a', 'b', 'c'].map((id) => result(id, -1))
@@ -274,7 +274,7 @@ describe('refusals', () => {
 })
 
 describe('the switch from 1.0.0', () => {
-  it('keeps voted settings and stations, and still takes settings without those of surveys', async () => {
+  it('keeps voted settings and stations, and still accepts settings without survey fields', async () => {
     const chain = new SurveyChain('1.0.0')
     const values = (samplesMin: number) => JSON.stringify({ ...released.defaults, samplesMin })
     chain.decide({ kind: 'parameters', contract: 'fuel', values: values(7) })

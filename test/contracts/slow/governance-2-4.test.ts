@@ -84,7 +84,7 @@ describe('deployed code', () => {
     expect(history.map(({ code }) => code?.length)).toEqual([64, 64, undefined, 64])
   })
 
-  it('answers queries as soon as it is decided, unless its initial state is still to be written', async () => {
+  it('answers queries as soon as it is approved, unless its initial state has yet to be written', async () => {
     const { network, govern, upload, propose, vote } = start()
     const queries = [
       { name: 'version', summary: '', args: { type: 'object', additionalProperties: false }, refusals: [] },
@@ -127,7 +127,7 @@ describe('deployed code', () => {
     )
   })
 
-  it('takes a name whether or not a replica has a module that waits for votes under it, and then keeps it', () => {
+  it('claims its name even if a replica has an unapproved module with that name, and keeps it', () => {
     const waiting = defineContract({ name: 'probe', byVotes: true, methods: { call: { handler: () => 'module' } } })
     const network = new TestNetwork([waiting, counter()], { versions: { probe: null } })
     expect(network.submit('maker', 'probe', 'call', {}).result).toEqual([11, '1.0.0'])
@@ -140,7 +140,7 @@ describe('deployed code', () => {
     expect(proposed.code).toBe('governance/bad-version')
   })
 
-  it('is proposed only as its file declares it, once in a proposal, and with a higher version', () => {
+  it('must be proposed as its file declares, once per proposal, and with a higher version', () => {
     const { upload, propose } = start(counter())
     const [next, again] = [counter({ version: '1.1.0' }), counter({}, 1)]
     const detailOf = (...changes: object[]) => propose(...changes).detail
@@ -159,7 +159,7 @@ describe('deployed code', () => {
     expect(network.submit('maker', 'probe-7', 'call', {}).result).toEqual([1, '1.0.1'])
   })
 
-  it('counts the earlier changes of a proposal towards that limit', () => {
+  it('counts earlier changes in the same proposal toward the contract limit', () => {
     const { upload, propose } = start(...Array.from({ length: 31 }, (_, n) => handWritten('', { name: `probe-${n}` })))
     const [first, second] = [counter(), counter({ name: 'other' })]
     for (const file of [first, second]) upload(file)
@@ -185,16 +185,19 @@ describe('deployed code', () => {
     ])
   })
 
-  it('stops no block if its initial state or its loading fails', () => {
+  it('does not halt the block if its initialization or loading fails', () => {
     const { network } = start()
     expect(() => network.deploy(handWritten('for (;;);', { genesis: true }))).toThrow('its genesis failed')
     network.deploy(`${handWritten('', { version: '1.1.0' })}; for (;;);`)
     expect(network.submit('maker', 'probe', 'call', {}).detail).toContain('ran out of fuel')
   })
 
-  it.each(['["invalid",""]', '["refused","probe/no",""]'])('stops no block if its initial state is %s', (answer) => {
-    expect(() => start(handWritten(`return '${answer}'`, { genesis: true }))).toThrow('its genesis failed')
-  })
+  it.each(['["invalid",""]', '["refused","probe/no",""]'])(
+    'does not halt the block if its initial state is %s',
+    (answer) => {
+      expect(() => start(handWritten(`return '${answer}'`, { genesis: true }))).toThrow('its genesis failed')
+    },
+  )
 })
 
 describe('an upload', () => {
@@ -255,7 +258,7 @@ it.each([
   ['a method or query twice', (file: string) => file.replace(/(?<="queries": \[)(.*?\n {4}\})/s, '$1,$1')],
   ['open object', (file: string) => file.replace('"additionalProperties": false', '"minimum": 1')],
   ['nested deeper', (file: string) => file.replace('"reads": []', `"reads": ${'['.repeat(9_000)}${']'.repeat(9_000)}`)],
-])('a file of code is refused with the cause: %s', (cause, change) => {
+])('an invalid code file is refused with the reason: %s', (cause, change) => {
   expect(readCodeFile(counter())).toMatchObject({ name: 'probe' })
   expect(readCodeFile(change(counter()))).toEqual({ problem: expect.stringContaining(cause) })
 })

@@ -291,7 +291,7 @@ describe('versions of contracts', () => {
     expect(say(chain).value).toMatchObject({ version: '1.0.0' })
   })
 
-  it('add only the first one to the initial contract set', () => {
+  it('contribute only their first version to the initial contract set', () => {
     const genesis = () => [{ key: 'first', value: 1 }]
     const chain = start({ ...OLD, genesis }, { ...NEW, genesis: () => [{ key: 'first', value: 2 }] })
     const entries = chain.runtime.genesisState().filter(({ key }) => key.startsWith('dial/'))
@@ -336,7 +336,7 @@ describe('room for proposals', () => {
     }
   })
 
-  it('limits the replicas that would be added, so that their list fits into a value of the state', () => {
+  it('limits pending replica additions, so that their list fits into one state value', () => {
     const chain = admitted(13)
     const adding = (count: number) =>
       Array.from({ length: count }, (_, i) => ({

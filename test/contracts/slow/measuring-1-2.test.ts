@@ -17,7 +17,7 @@ const MIB = 1024 * 1024
 const OTHER = hashOf('other')
 
 describe('the statements', () => {
-  it('are those of docs/reference/proofs.md', () => {
+  it('match docs/reference/proofs.md', () => {
     const about = { network: 'n', system: 's', inputHash: 'i' }
     expect(inputHashStatement({ ...about, instrument: 'm', counter: 5 })).toBe(
       'etalon measuring raw data 2\nn\nm\ns\n5\ni',
@@ -77,7 +77,7 @@ describe('an attested result', () => {
     expect([code, receipt.detail]).toEqual(['measuring/not-attested', expect.stringContaining(detail)])
   })
 
-  it('counts the voters of the view that orders its block: no candidate, no future voter, no former one', () => {
+  it('counts only voters of the view that orders its block, not candidates or future or former voters', () => {
     const bench = new ProgramBench().withProgram()
     bench.plantInGovernance(governanceKeys.candidates, [{ proposal: 0, replica: voter(4) }])
     const outcome = (replicas: readonly number[], view: number) => {
@@ -97,14 +97,14 @@ describe('an attested result', () => {
     [1, 2],
     [3, 3],
     [100, 4],
-  ])('needs, with the setting attestersMin %i, %i of four voters', (attestersMin, needed) => {
+  ])('with attestersMin set to %i needs %i of four voters', (attestersMin, needed) => {
     const bench = new ProgramBench().withProgram()
     bench.plantInGovernance('governance/parameters/measuring', { values: { attestersMin } })
     const codeWith = (count: number) => bench.record({ attested: bench.attested([0, 1, 2, 3].slice(0, count)) }).code
     expect([codeWith(needed - 1), codeWith(needed)]).toEqual(['measuring/not-attested', ''])
   })
 
-  it("is bound to the instrument's counter, and takes only the statement on the salted hash", () => {
+  it("is bound to the instrument's counter, and accepts only a signature over the salted hash", () => {
     const bench = new ProgramBench().withProgram()
     expect(bench.recordSigned(3, { signed: bench.signedHash(4) }).code).toBe('measuring/not-attested')
     const about = { network: bench.network, instrument: 'meter', system: 'metered', counter: 3 }
@@ -194,7 +194,7 @@ describe('the files of a program', () => {
     expect(bench.proposeProgram({ version: '2.0.0' }, wasiProgram({ padding: 1 })).code).toBe('measuring/too-much-code')
   })
 
-  it('do not run if an earlier version approved them, which keeps none', () => {
+  it('do not run if they were approved under an earlier version, which does not store them', () => {
     const bench = new ProgramBench()
     bench.proposeProgram()
     bench.register('flat', 'heat')

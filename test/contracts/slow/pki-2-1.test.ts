@@ -122,7 +122,7 @@ describe('findings between records', () => {
     expect(findingsOf(['T1', [BEGIN]], ['T3', session(300, '101', '102')])).toEqual(['', 'counter-gap'])
   })
 
-  it('does not miss an end that can be in a batch', () => {
+  it('does not report a missing transaction end that may be in a batch', () => {
     const chain = new StationChain('2.1.0')
     chain.findings('T1', [BEGIN])
     const args = { ...chain.batchOf('station', 2, 5), stream: 'ocmf-T' }
@@ -200,7 +200,7 @@ describe('meters in the field', () => {
     expect([code, receipt.detail]).toEqual(['pki/bad-record', 'the SML file contains no signature'])
   })
 
-  it('takes the end of a process in PCDF after its unfinished record, and nothing else with that counter', () => {
+  it('accepts a PCDF end record after its unfinished record, but no other record with that counter', () => {
     const chain = chainWith(strong)
     const unfinished = pcdfRecord(strong, { SP: '0', CT: '260301101500', RV: '0004.000*kWh' })
     expect(findings(anchor(chain, 'pcdf', unfinished))).toEqual(['end-missing'])
@@ -210,7 +210,7 @@ describe('meters in the field', () => {
     expect(anchor(chain, 'pcdf', pcdfRecord(strong)).code).toBe('pki/counter-replayed')
   })
 
-  it('counts both readings of a record of Mennekes', () => {
+  it('counts both readings in a Mennekes record', () => {
     const chain = chainWith(weak)
     const next = (...rest: [number, [number, number], number, number]) =>
       findings(anchor(chain, 'mennekes', mennekesXml(weak, ...rest))).filter((it) => it.startsWith('counter'))

@@ -47,7 +47,7 @@ describe.each(VERSIONS)('within a record, pki %s', (version) => {
 })
 
 describe.each(VERSIONS)('between records, pki %s', (version) => {
-  it('reports a value below that of the begin in another record, and of the last transaction', () => {
+  it("reports a value that is lower than the transaction's start, or than the previous transaction", () => {
     const chain = new StationChain(version)
     expect(chain.findings('T1', [BEGIN])).toEqual([])
     expect(chain.findings('T2', [{ ...END, value: '90.0' }])).toEqual(['value-decreasing'])
@@ -81,7 +81,7 @@ describe.each(VERSIONS)('between records, pki %s', (version) => {
     expect(chain.findings('T7', [event(602)])).toEqual([])
   })
 
-  it('remembers times and registers over an anchored batch', () => {
+  it('remembers times and register values across an anchored batch', () => {
     const chain = new StationChain(version)
     expect(chain.findings('T1', [BEGIN])).toEqual([])
     const { instrument: _, ...batch } = chain.batchOf('station', 2, 5)

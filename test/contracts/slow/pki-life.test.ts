@@ -83,7 +83,7 @@ describe('type approval', () => {
     })
   })
 
-  it('runs out', () => {
+  it('expires', () => {
     const chain = new MeterChain()
     chain.approveType('A', { validUntilMs: chain.timeMs + 1_500 })
     chain.block()
@@ -140,7 +140,7 @@ describe('suspension', () => {
 })
 
 describe('expiry', () => {
-  it('ends a key without an event, and frees its usage for another one', async () => {
+  it("ends a key's validity without an event, and frees its usage for another key", async () => {
     const chain = new MeterChain()
     chain.enliven('meter', one, { validUntilMs: chain.timeMs + 5_500 })
     expect(chain.own('meter', one, 1).code).toBe('')
@@ -184,7 +184,7 @@ describe('rotation', () => {
     ).toBe('pki/bad-co-signature')
   })
 
-  it('in an emergency needs the authority, not the old key, which is revoked as of a time', async () => {
+  it('in an emergency needs the authority instead of the old key, which is revoked from a given time', async () => {
     const chain = new MeterChain()
     chain.enliven('meter', one)
     expect(chain.emergencyRotate('meter', two, 0, {}, 'body').code).toBe('identity/not-authorized')
@@ -263,7 +263,7 @@ describe('a full history', () => {
     expect(chain.faults).toEqual([])
   })
 
-  it('fits into a value of the state even with the longest texts', () => {
+  it('fits into one state value even with the longest strings', () => {
     const chain = new MeterChain()
     const reason = '\u{1f50f}'.repeat(128)
     chain.enliven('m'.repeat(96), three, {

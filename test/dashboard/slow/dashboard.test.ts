@@ -173,36 +173,39 @@ test.skipIf(!isInstalled)('the browser rejects a receipt that was changed on its
   await close(page)
 })
 
-test.skipIf(!isInstalled)('the declared refuels open on the cheating dispenser, and repeat the analysis', async () => {
-  const page = await open('fuel')
-  const refuels = page.getByRole('link', { name: 'Declared refuels' })
-  await refuels.click()
-  await page.getByText('Your browser reran the analysis and found the same evidence as this replica.').waitFor()
-  await page.getByRole('combobox', { name: 'Dispenser' }).selectOption('market-1')
-  await page.getByText('An inspection settles the verdict on market-1:').waitFor()
-  await page.getByRole('combobox', { name: 'Dispenser' }).selectOption('market-2')
-  const ranking = page.getByRole('region', { name: 'Which dispensers to inspect first' }).getByRole('row')
-  expect(await ranking.nth(1).textContent()).toMatch(/market-2.*suspect/)
-  await page.getByLabel('Verdict').selectOption('suspect')
-  await expect.poll(() => ranking.count(), { timeout: WAIT_MS }).toBe(2)
-  expect(page.url()).toMatch(/#\/fuel\/refuels\?dispenser=market-2&verdict=suspect$/)
-  await ranking.getByRole('link', { name: 'Proof' }).click()
-  await page.getByText('Your browser checked the record against the state').waitFor()
+test.skipIf(!isInstalled)(
+  'the declared refuels page opens on the cheating dispenser, and can repeat the analysis',
+  async () => {
+    const page = await open('fuel')
+    const refuels = page.getByRole('link', { name: 'Declared refuels' })
+    await refuels.click()
+    await page.getByText('Your browser reran the analysis and found the same evidence as this replica.').waitFor()
+    await page.getByRole('combobox', { name: 'Dispenser' }).selectOption('market-1')
+    await page.getByText('An inspection settles the verdict on market-1:').waitFor()
+    await page.getByRole('combobox', { name: 'Dispenser' }).selectOption('market-2')
+    const ranking = page.getByRole('region', { name: 'Which dispensers to inspect first' }).getByRole('row')
+    expect(await ranking.nth(1).textContent()).toMatch(/market-2.*suspect/)
+    await page.getByLabel('Verdict').selectOption('suspect')
+    await expect.poll(() => ranking.count(), { timeout: WAIT_MS }).toBe(2)
+    expect(page.url()).toMatch(/#\/fuel\/refuels\?dispenser=market-2&verdict=suspect$/)
+    await ranking.getByRole('link', { name: 'Proof' }).click()
+    await page.getByText('Your browser checked the record against the state').waitFor()
 
-  // The region with the suspect is also the first by name, so the replica now lists it last.
-  await page.route('**/v1/entries?prefix=fuel%2Fregions*', async (route) => {
-    const response = await route.fetch()
-    await route.fulfill({ response, json: { entries: (await response.json()).entries.toReversed() } })
-  })
-  await page.getByRole('link', { name: 'Fuel', exact: true }).click()
-  await refuels.click()
-  const regions = page.getByRole('region', { name: 'Regions' })
-  expect(await regions.locator('[aria-current]').textContent()).toBe('north')
-  expect(await regions.getByRole('link').first().textContent()).toBe('south')
-  await close(page)
-})
+    // The region with the suspect is also the first by name, so the replica now lists it last.
+    await page.route('**/v1/entries?prefix=fuel%2Fregions*', async (route) => {
+      const response = await route.fetch()
+      await route.fulfill({ response, json: { entries: (await response.json()).entries.toReversed() } })
+    })
+    await page.getByRole('link', { name: 'Fuel', exact: true }).click()
+    await refuels.click()
+    const regions = page.getByRole('region', { name: 'Regions' })
+    expect(await regions.locator('[aria-current]').textContent()).toBe('north')
+    expect(await regions.getByRole('link').first().textContent()).toBe('south')
+    await close(page)
+  },
+)
 
-test.skipIf(!isInstalled)('the page about fuel is short on a phone, and shows more stations on request', async () => {
+test.skipIf(!isInstalled)('the fuel page is short on a phone, and shows more stations on request', async () => {
   const page = await open('fuel')
   await page.setViewportSize(PHONE)
   const ranking = page.getByRole('region', { name: 'Which stations to inspect first' })
@@ -223,7 +226,7 @@ test.skipIf(!isInstalled)('the page about fuel is short on a phone, and shows mo
   await close(page)
 })
 
-test.skipIf(!isInstalled)('links to the page about fuel from earlier releases show what they did', async () => {
+test.skipIf(!isInstalled)('fuel page links from earlier releases still show the same content', async () => {
   const page = await open('fuel?verdict=suspect')
   const dispensers = page.getByRole('region', { name: 'Which dispensers to inspect first' }).locator('tbody tr')
   await page.waitForURL(/#\/fuel\/refuels\?verdict=suspect$/)
@@ -246,7 +249,7 @@ test.skipIf(!isInstalled)('links to the page about fuel from earlier releases sh
   await close(page)
 })
 
-test.skipIf(!isInstalled)('the page about measuring computes an old result again from its raw data', async () => {
+test.skipIf(!isInstalled)('the measuring page recomputes an old result from its raw data', async () => {
   const page = await open('measuring')
   await page.getByText('superseded by 2.0.0').waitFor()
   const faulty = page.getByRole('row').filter({ hasText: '1.0.0' }).filter({ hasText: 'measured' })
@@ -261,7 +264,7 @@ test.skipIf(!isInstalled)('the page about measuring computes an old result again
   await close(page)
 })
 
-test.skipIf(!isInstalled)('the page about measuring runs code from the ledger in the sandbox', async () => {
+test.skipIf(!isInstalled)('the measuring page runs deployed code in the sandbox', async () => {
   const { folder } = processes.cluster
   const file = join(folder, 'taximeter.js')
   const measure = async (organization: string, ...args: readonly string[]): Promise<void> => {
@@ -403,54 +406,57 @@ test.skipIf(!isInstalled)('the browser runs a program, also a withdrawn one, and
   await close(page)
 })
 
-test.skipIf(!isInstalled)('a false result is different, and a trap or a loop gives no verdict', async () => {
-  const { wasi, falseResults } = await programs()
-  const page = await open('measuring')
-  const choose = async (rawData: string): Promise<void> => {
-    const form = await page.locator('main form').elementHandle()
-    const transaction = page.getByLabel('Result transaction ID')
-    await transaction.fill(falseResults[rawData])
-    // The page renders again while the user is typing, as it does after each block.
-    await page.evaluate((name) => {
-      location.hash = `#/measuring?${new URLSearchParams(location.hash.split('?')[1])}&software=${name}`
-    }, `v${rawData[0]}`)
-    await expect
-      .poll(() => page.getByLabel('Software, hash or certificate').inputValue(), { timeout: WAIT_MS })
-      .toBe(`v${rawData[0]}`)
-    expect(await transaction.inputValue()).toBe(falseResults[rawData])
-    await page.keyboard.press('Tab')
-    await form?.waitForElementState('hidden')
-    await page.getByLabel('Raw data file').setInputFiles(upload(rawData))
-    await page.getByLabel('Salt file').setInputFiles(wasi.saltFile)
-  }
-  const failed = 'The program failed in your browser, which says nothing about the recorded result: '
-  for (const [rawData, expected] of [
-    ['123', 'Your browser computed a different result.checksum0'],
-    ['~', 'Your browser computed a different result.checksum4'],
-    ['!too cold', 'Your browser computed a different result.Raw data rejectedtoo cold'],
-    ['T', `${failed}it stopped: unreachable`],
-  ]) {
-    await choose(rawData)
-    expect(await computeAgain(page)).toContain(expected)
-  }
+test.skipIf(!isInstalled)(
+  'a forged result is reported as different, and a trap or endless loop gives no verdict',
+  async () => {
+    const { wasi, falseResults } = await programs()
+    const page = await open('measuring')
+    const choose = async (rawData: string): Promise<void> => {
+      const form = await page.locator('main form').elementHandle()
+      const transaction = page.getByLabel('Result transaction ID')
+      await transaction.fill(falseResults[rawData])
+      // The page renders again while the user is typing, as it does after each block.
+      await page.evaluate((name) => {
+        location.hash = `#/measuring?${new URLSearchParams(location.hash.split('?')[1])}&software=${name}`
+      }, `v${rawData[0]}`)
+      await expect
+        .poll(() => page.getByLabel('Software, hash or certificate').inputValue(), { timeout: WAIT_MS })
+        .toBe(`v${rawData[0]}`)
+      expect(await transaction.inputValue()).toBe(falseResults[rawData])
+      await page.keyboard.press('Tab')
+      await form?.waitForElementState('hidden')
+      await page.getByLabel('Raw data file').setInputFiles(upload(rawData))
+      await page.getByLabel('Salt file').setInputFiles(wasi.saltFile)
+    }
+    const failed = 'The program failed in your browser, which says nothing about the recorded result: '
+    for (const [rawData, expected] of [
+      ['123', 'Your browser computed a different result.checksum0'],
+      ['~', 'Your browser computed a different result.checksum4'],
+      ['!too cold', 'Your browser computed a different result.Raw data rejectedtoo cold'],
+      ['T', `${failed}it stopped: unreachable`],
+    ]) {
+      await choose(rawData)
+      expect(await computeAgain(page)).toContain(expected)
+    }
 
-  await choose('L')
-  const noWorkers = () => expect.poll(() => page.workers(), { timeout: 30_000 }).toEqual([])
-  await noWorkers()
-  await Promise.all([page.waitForEvent('worker'), page.getByRole('button', { name: 'Compute again' }).click()])
-  await page.getByRole('button', { name: 'Cancel' }).click()
-  await noWorkers()
-  expect(await page.getByText(/Computing|Your browser computed|The program failed|abort/).count()).toBe(0)
+    await choose('L')
+    const noWorkers = () => expect.poll(() => page.workers(), { timeout: 30_000 }).toEqual([])
+    await noWorkers()
+    await Promise.all([page.waitForEvent('worker'), page.getByRole('button', { name: 'Compute again' }).click()])
+    await page.getByRole('button', { name: 'Cancel' }).click()
+    await noWorkers()
+    expect(await page.getByText(/Computing|Your browser computed|The program failed|abort/).count()).toBe(0)
 
-  // Only the time limit passes sooner.
-  await page.evaluate(() => {
-    const original = setTimeout
-    Object.assign(globalThis, { setTimeout: (run, ms) => original(run, ms === 600_000 ? 300 : ms) })
-  })
-  expect(await computeAgain(page)).toBe(`${failed}it ran for more than 10 minutes`)
-  await noWorkers()
-  await close(page)
-})
+    // Only the time limit passes sooner.
+    await page.evaluate(() => {
+      const original = setTimeout
+      Object.assign(globalThis, { setTimeout: (run, ms) => original(run, ms === 600_000 ? 300 : ms) })
+    })
+    expect(await computeAgain(page)).toBe(`${failed}it ran for more than 10 minutes`)
+    await noWorkers()
+    await close(page)
+  },
+)
 
 test.skipIf(!isInstalled)('a NaN may explain a different result of a program without a profile', async () => {
   const { wasi, withoutProfile } = await programs()
@@ -464,7 +470,7 @@ test.skipIf(!isInstalled)('a NaN may explain a different result of a program wit
   }
 })
 
-test.skipIf(!isInstalled)('the page about the logbook finds entries, and says how to read their text', async () => {
+test.skipIf(!isInstalled)('the logbook page finds entries, and explains how to read their text', async () => {
   const page = await open('logbook')
   await page.getByText('DCC-26-0017').waitFor()
   await page.getByLabel('Name starts with').fill('weigh')
@@ -507,7 +513,7 @@ test.skipIf(!isInstalled)('a reader saves a page with its filters, and opens it 
   await close(page)
 })
 
-test.skipIf(!isInstalled)('the page about governance shows missing votes, and links the given ones', async () => {
+test.skipIf(!isInstalled)('the governance page shows missing votes, and links to those already cast', async () => {
   const page = await open('governance')
   await page.getByText('Approvals: 0 of 1 needed. Yet to vote: nmi.').waitFor()
   expect(await page.getByText('Approvals: ').count()).toBe(1)
@@ -517,14 +523,14 @@ test.skipIf(!isInstalled)('the page about governance shows missing votes, and li
   await close(page)
 })
 
-test.skipIf(!isInstalled)('the page about privacy lets the browser check a sum', async () => {
+test.skipIf(!isInstalled)('the privacy page lets the browser verify a sum', async () => {
   const page = await open('privacy')
   await page.getByRole('link', { name: 'Check the sum' }).click()
   await page.getByText(/Your browser checked the sum of street-7: [0-9]+ W h from 6 meters/).waitFor()
   await close(page)
 })
 
-test.skipIf(!isInstalled)('a demo that is started again continues, and repeats nothing', async () => {
+test.skipIf(!isInstalled)('a restarted demo resumes without repeating transactions', async () => {
   await lastScene()
   await demo.stop()
   demo = startDemo()
@@ -591,7 +597,7 @@ test.skipIf(!isInstalled)('the explorer names instrument and submitter, and filt
   await close(page)
 })
 
-test.skipIf(!isInstalled)('a table obeys a filter that is typed in the moment when it appears', async () => {
+test.skipIf(!isInstalled)('a table applies a filter that is typed while it is loading', async () => {
   const page = await open('api')
   await page.evaluate(() => {
     const observer = new MutationObserver(() => {
@@ -752,7 +758,7 @@ async function show(page: Page, address: string): Promise<void> {
 }
 
 test.skipIf(!isInstalled)(
-  'calibrations are shown, and a result is recomputed with the values of its time',
+  'calibrations are shown, and a result is recomputed with the values that applied then',
   async () => {
     const folder = await (await programs()).withDeviceValues()
     const page = await open('measuring?system=shop&program=scale+1.0.0')
@@ -782,7 +788,7 @@ test.skipIf(!isInstalled)(
 )
 
 test.skipIf(!isInstalled)(
-  'no page is wider than a phone, no table hides a column there, and no name covers its value',
+  'on a phone, no page overflows, no table hides a column, and no label overlaps its value',
   async () => {
     const page = await open('api')
     await page.setViewportSize(PHONE)

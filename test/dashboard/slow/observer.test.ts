@@ -3,7 +3,7 @@ import { isInstalled, launchBrowser, violations } from '../../support/browser.js
 import { RealObserver } from '../../support/real-observer.js'
 
 // Needs Chromium, which CI installs.
-test.skipIf(!isInstalled)('an observer says what it is and counts only voters, and a voter lists it', async () => {
+test.skipIf(!isInstalled)('an observer identifies itself and counts only voters, and a voter lists it', async () => {
   const [observer, browser] = await Promise.all([RealObserver.create(), launchBrowser()])
   onTestFinished(() => browser.close().then(() => observer.close()))
   await observer.start(observer.voters)

@@ -112,7 +112,7 @@ describe.skipIf(!isInstalled)('a series in the browser', () => {
     ['an incomplete series', withGap, ''],
     ['a forged record', withForgery, ''],
     ['a forged record, without WebCrypto', withForgery, 'delete Crypto.prototype.subtle'],
-  ])('has the sentences of the command for %s', async (_, series, script) => {
+  ])('uses the same wording as the command for %s', async (_, series, script) => {
     await open(series(), script)
     await says(/^The (signed|file)/)
     const printed = (await verify()).stdout.replaceAll(/\s+/g, ' ')
@@ -139,7 +139,7 @@ describe.skipIf(!isInstalled)('a series in the browser', () => {
     await says(/^large.json is larger than 32 MiB/)
   })
 
-  it('needs only the series on a published page, which speaks German and takes no other genesis', async () => {
+  it('needs only the series on a published page, which supports German and rejects other genesis files', async () => {
     await inProcess('genesis', at('genesis.json'), '--page', at('published.html'))
     await page?.close()
     page = await browser.newPage({ viewport: { width: 390, height: 800 }, timezoneId: 'UTC', locale: 'de-DE' })
@@ -170,7 +170,7 @@ describe.skipIf(!isInstalled)('a series in the browser', () => {
     expect([await isTooWide(), await violations(page)]).toEqual([false, []])
   })
 
-  it('gives a driver a clear yes for one session', async () => {
+  it("confirms a driver's bill for a single session", async () => {
     await open(ofDriver())
     await says(/it hides other records/)
     await page.getByLabel('The bill is for').selectOption({ index: 1 })
@@ -179,7 +179,7 @@ describe.skipIf(!isInstalled)('a series in the browser', () => {
     expect(await page.locator('.headline.good').count()).toBe(1)
   })
 
-  it('chooses an only session, and shows its times and its card', async () => {
+  it('preselects the only session, and shows its times and card', async () => {
     await open(seriesText(oneCharge(), START_MS, START_MS + DAY_MS))
     const chosen = page.getByLabel('The bill is for').locator('option:checked')
     await expect.poll(() => chosen.textContent(), WAIT).toBe('1 Mar 2026, 09:00–10:00')
@@ -194,7 +194,7 @@ describe.skipIf(!isInstalled)('a series in the browser', () => {
     await says(/cannot be checked/)
   })
 
-  it('takes a plain signed record, and is good only with the key on the meter', async () => {
+  it("accepts a plain signed record, and shows success only with the meter's own key", async () => {
     await open(GOOD)
     writeFileSync(at('charge.ocmf'), oneCharge().records[1]?.record.message ?? '')
     await choose('charge.ocmf')

@@ -68,7 +68,7 @@ describe.skipIf(!isInstalled)('the dashboard of a network with listed stations',
     await cardOf(page, 'Station sp/hilly').getByText('lead', { exact: true }).waitFor()
   })
 
-  test('keeps names and notes as text, also for a spreadsheet', async () => {
+  test('escapes names and notes, including in spreadsheet downloads', async () => {
     const page = await open('#/fuel?station=sp/visited')
     expect(await cardOf(page, 'Station sp/visited').textContent()).toContain(ODD_NAME.replace('\u202e', '\ufffd'))
     // The ranking is a query of its own, which may be answered after that of the station.

@@ -144,7 +144,7 @@ test.skipIf(!isInstalled)('a page without a server says whether its receipt is v
   expect(await page.getByRole('alert').count()).toBe(1)
 })
 
-test.skipIf(!isInstalled)('a page without a server links and prints nothing that leads nowhere', async () => {
+test.skipIf(!isInstalled)('the standalone page has no dead links, on screen or in print', async () => {
   await openAlone(files.reading)
   await says(/^Valid: .* key was entitled/)
   await page.getByText('The key may have been revoked after height').waitFor()
@@ -285,7 +285,7 @@ test.skipIf(!isInstalled)('the page judges each of several files, by the newest 
 })
 
 test.skipIf(!isInstalled)(
-  'the page rejects a file if another one contains the recovery that left it behind',
+  'the page rejects a file if another file contains the recovery that discarded its block',
   async () => {
     const { genesis, kept, lost, inNewView } = await recoveryFiles()
     const chosen = {
@@ -323,7 +323,7 @@ test.skipIf(!isInstalled)('a photo of a printed receipt is enough to verify it',
   await says(/^No readable QR code was found in empty.png/)
 })
 
-test.skipIf(!isInstalled)('a printed receipt says if its proof is too long for a code', async () => {
+test.skipIf(!isInstalled)('a printed receipt says if its proof is too long for a QR code', async () => {
   const printed = await browser.newPage()
   await printed.addInitScript(() => {
     class Expanding extends TransformStream {
@@ -389,7 +389,7 @@ test.skipIf(!isInstalled)('the camera reads a printed receipt, and turns itself 
   })
 })
 
-test.skipIf(!isInstalled)('the camera says what other codes contain, until the reader closes it', async () => {
+test.skipIf(!isInstalled)('the scanner shows the content of other QR codes until the user closes it', async () => {
   await withCamera(/^http/, async (seeing) => {
     const opened = await openCamera(seeing, ALONE)
     await opened.getByText('This code does not contain an etalon receipt. It says: http').waitFor()

@@ -107,7 +107,7 @@ describe.skipIf(!hasHelm)('the Helm chart', () => {
     }
   })
 
-  it('follows the options, and lets peers and Prometheus reach a replica that is not ready', () => {
+  it('applies its options, and lets peers and Prometheus reach a replica that is not ready', () => {
     const rendered = render(OPTIONAL)
     const { config, folderOf } = mount(rendered, files.path('pod-with-tls'))
     expect(config.listen).toEqual(['/ip4/0.0.0.0/tcp/4001', '/ip6/::/tcp/4001'])

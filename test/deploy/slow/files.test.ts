@@ -18,7 +18,7 @@ interface Service {
   readonly environment: Readonly<Record<string, string>>
 }
 
-it('the services of compose.yaml found one network, give the gateways their files, and keep both', async () => {
+it("the services in compose.yaml create one network and the gateways' files, and persist both", async () => {
   const text = readFileSync('compose.yaml', 'utf8').replaceAll('$$', '$')
   const all = parse(text, { merge: true }).services as Record<string, Service>
   const services = Object.fromEntries(Object.entries(all).filter(([, { profiles }]) => profiles === undefined))
@@ -66,7 +66,7 @@ it('the services of compose.yaml found one network, give the gateways their file
   expect(new Set(secrets).size).toBe(3)
 })
 
-it('the health check of the image follows the replica', async () => {
+it("the image's health check reflects the replica's health", async () => {
   const files = await RealNode.create()
   onTestFinished(() => files.close())
   const check = async (probe: string) =>
@@ -80,7 +80,7 @@ it('the health check of the image follows the replica', async () => {
 const hasSystemd = spawnSync('systemd-analyze', ['--version']).status === 0
 if (!hasSystemd) console.warn('skipped: systemd-analyze (Debian package systemd) is not installed')
 
-it.skipIf(!hasSystemd).each(['etalon.service', 'etalon-gateway.service'])('systemd has no objection to %s', (unit) => {
+it.skipIf(!hasSystemd).each(['etalon.service', 'etalon-gateway.service'])('systemd accepts the unit %s', (unit) => {
   const { status, stderr } = spawnSync('systemd-analyze', ['verify', `deploy/${unit}`], { encoding: 'utf8' })
   // It reports an unknown setting, but still succeeds.
   expect([status, stderr.split('\n').filter((line) => line.includes(unit))]).toEqual([0, []])

@@ -129,7 +129,7 @@ it('shows what the commands for stopped replicas print', async () => {
   expect(differences.filter((text) => text !== undefined)).toEqual([])
 })
 
-it('leaves out only examples that the page has', () => {
+it('skips only examples that exist on the page', () => {
   const commands = stepsOf(page).map(({ command }) => command)
   const starts = [...Object.keys(LEFT_OUT), ...Object.keys(BEFORE)]
   expect(starts.filter((start) => !commands.some((command) => command.startsWith(start)))).toEqual([])

@@ -176,7 +176,7 @@ describe.skipIf(!isInstalled)('widget.html', () => {
 })
 
 describe('embedded-node.mjs', () => {
-  it('reports final blocks, and stops in order', async () => {
+  it('reports final blocks, and shuts down gracefully', async () => {
     const reported = printed(replica, /^final height \d+: 1 transactions$/m)
     await clientOf('nmi').submit('logbook', 'append', ENTRY)
     await reported

@@ -143,36 +143,39 @@ function networkWith(...contracts: readonly (Contract | string)[]): TestNetwork 
   return network
 }
 
-it('knows every file that defines an example contract', () => {
+it('covers every file that defines an example contract', () => {
   const search = ['grep', '-l', '-F', 'defineContract({', '--', 'README.md', 'docs', 'examples']
   expect(execFileSync('git', search).toString().trim().split('\n').sort()).toEqual(Object.keys(EXAMPLES).sort())
 })
 
-it.each(Object.entries(EXAMPLES))('the contract in %s gives the same results both ways', async (path, example) => {
-  const { module, file } = await example.load(path)
-  const { name, methods, queries } = module
-  const [trusted, deployed] = [networkWith(module), networkWith(file)]
-  // Deploying takes blocks, and a query may return its height.
-  const addBlock = (network: TestNetwork): number =>
-    network.submit('maker', 'logbook', 'append', { category: 'note', subject: 'block', payload: 'padding' }).height
-  const height = addBlock(deployed)
-  while (addBlock(trusted) < height);
-  for (const step of example.steps) {
-    if ('query' in step) {
-      expect(await deployed.query(name, step.query, step.args)).toEqual(
-        await trusted.query(name, step.query, step.args),
-      )
-      continue
+it.each(Object.entries(EXAMPLES))(
+  'the contract in %s gives the same results as a module and as deployed code',
+  async (path, example) => {
+    const { module, file } = await example.load(path)
+    const { name, methods, queries } = module
+    const [trusted, deployed] = [networkWith(module), networkWith(file)]
+    // Deploying takes blocks, and a query may return its height.
+    const addBlock = (network: TestNetwork): number =>
+      network.submit('maker', 'logbook', 'append', { category: 'note', subject: 'block', payload: 'padding' }).height
+    const height = addBlock(deployed)
+    while (addBlock(trusted) < height);
+    for (const step of example.steps) {
+      if ('query' in step) {
+        expect(await deployed.query(name, step.query, step.args)).toEqual(
+          await trusted.query(name, step.query, step.args),
+        )
+        continue
+      }
+      const { code, detail, result, events } = trusted.submit(step.by, name, step.method, step.args)
+      const receipt = deployed.submit(step.by, name, step.method, step.args)
+      expect(code).toBe(step.code ?? '')
+      expect(receipt).toEqual({ ...receipt, code, detail, result, events })
+      expectSpareFuel(file, step.method, receipt)
     }
-    const { code, detail, result, events } = trusted.submit(step.by, name, step.method, step.args)
-    const receipt = deployed.submit(step.by, name, step.method, step.args)
-    expect(code).toBe(step.code ?? '')
-    expect(receipt).toEqual({ ...receipt, code, detail, result, events })
-    expectSpareFuel(file, step.method, receipt)
-  }
-  const called = example.steps.map((step) => ('query' in step ? step.query : step.method))
-  expect(new Set(called)).toEqual(new Set([...Object.keys(methods), ...Object.keys(queries)]))
-})
+    const called = example.steps.map((step) => ('query' in step ? step.query : step.method))
+    expect(new Set(called)).toEqual(new Set([...Object.keys(methods), ...Object.keys(queries)]))
+  },
+)
 
 describe('the migration loop of examples/own-contract/README.md', () => {
   const [OWNER, LABORATORY] = ['o'.repeat(64), 'l'.repeat(64)]

@@ -29,7 +29,7 @@ async function entriesOf(genesis: Genesis, steps: readonly Step[]) {
 const text = brotliDecompressSync(readFileSync(FILE)).toString()
 const { engine, genesis, networks } = JSON.parse(text) as History
 
-it('the history of the engine is the pinned one', () => {
+it("the engine's recorded history matches its pinned hash", () => {
   expect({ history: hashOf(text), engine }).toEqual({ history: PINNED, engine: ENGINE_HASH })
 })
 

@@ -88,7 +88,7 @@ describe.each(historyNames())('the history of %s', (name) => {
   })
 
   if (code === null) return
-  it('is that of a version of this build, with the same hash and declaration', () => {
+  it('belongs to a version in this build, with the same hash and declaration', () => {
     const versions = THIS_BUILD.BUILT_IN_CONTRACTS.filter((it) => `${it.name}@${it.version}` === name)
     expect(versions.map((it) => THIS_BUILD.codeHashOf(it, THIS_BUILD.suite))).toEqual([code])
     expect(versions.flatMap(declaredBy)).toEqual(declared)
@@ -133,7 +133,7 @@ describe('the histories', () => {
     expect(new Set(used)).toEqual(new Set(['brake-1', 'brake-2', 'energy-1', 'speed-1']))
   })
 
-  it('analyse refuels to every verdict, for every reason, and count them in every way', () => {
+  it('cover every refuel verdict, reason and counting outcome', () => {
     const found = (member: string) => stored('fuel@1.0.0', 'fuel/findings/', member)
     expect(found('verdict')).toEqual(new Set(['conforming', 'inconclusive', 'suspect']))
     expect(found('bases')).toEqual(new Set(['sequential', 'posterior', 'cusum']))
@@ -141,7 +141,7 @@ describe('the histories', () => {
     expect(new Set(eventsOf('fuel@1.0.0', 'fuel/refuelled').map(({ counting }) => counting)).size).toBe(10)
   })
 
-  it('judge stations to every verdict, also before an inspection, with results of every standing', () => {
+  it('cover every station verdict and result standing, including before an inspection', () => {
     const valuesOf = (event: string, member: string) => new Set(eventsOf('fuel@1.1.0', event).map((it) => it[member]))
     expect(valuesOf('fuel/station-judged', 'stationVerdict')).toEqual(new Set(['suspect', 'lead', 'inconclusive']))
     expect(valuesOf('fuel/station-judged', 'earlierVerdict')).toEqual(new Set(['suspect', 'lead', null]))
@@ -191,7 +191,7 @@ it.each(
 // The scenario of pki has every curve and every form of a signature. Governance verifies Ed25519 and P-256.
 const GOVERNANCE = ['governance@2.2.0', 'governance@2.3.0']
 it.each(shortOrLong(GOVERNANCE, ['pki@2.0.0', 'pki@2.1.0', 'pki@2.2.0', ...GOVERNANCE]))(
-  'has the same outcomes with the suite of noble: %s',
+  'has the same outcomes with the noble crypto suite: %s',
   async (name) => {
     const entries = entriesOf(name)
     const scenario = entries.slice(

@@ -141,7 +141,7 @@ test('names the damaged row when a read fails', async () => {
   await ledger.close()
 })
 
-test('detects a replaced block: at any height by verification, and near the tip when the ledger is opened', async () => {
+test('detects a replaced block at any height during verification, and near the tip on opening', async () => {
   const blocks = TAIL_BLOCKS + 8
   for (const height of [5, blocks - 2]) {
     const database = await written(blocks)
@@ -162,7 +162,7 @@ test('detects a replaced block: at any height by verification, and near the tip 
   }
 })
 
-test('detects by verification a consistent state that does not match the state root', async () => {
+test('verification detects a self-consistent state that does not match the state root', async () => {
   for (const [key, value] of [
     ['height/2', 'other'],
     ['planted', 'new'],
@@ -174,7 +174,7 @@ test('detects by verification a consistent state that does not match the state r
   }
 })
 
-test('detects by verification wrong, missing and superfluous entries and pages of the index', async () => {
+test('verification detects wrong, missing and extra index entries and pages', async () => {
   const database = await written()
   const [[key, value] = expect.fail()] = await database.iterator(spaceRange('index')).all()
   const page = openRow(key, value)
@@ -302,7 +302,7 @@ test('does not treat a folder as new when LevelDB opens it as an empty one', () 
     await expect(openWith({ path })).rejects.toMatchObject({ code: 'ledger/corrupt' })
   }))
 
-test('refuses a folder whose mark of its network is damaged or names another one', () =>
+test('rejects a folder whose network marker is damaged or names another network', () =>
   inFolder(async (path) => {
     await (await openWith({ path })).close()
     for (const [text, code] of [
@@ -340,7 +340,7 @@ test('reports an error with a remedy when a table of LevelDB was truncated', () 
     await expect(openWith({ path })).rejects.toMatchObject({ code: 'ledger/corrupt', remedy: expect.any(String) })
   }))
 
-test('detects damage in the files of LevelDB by verification', () =>
+test("verification detects damage in LevelDB's files", () =>
   inFolder(async (path) => {
     await (await openWith({ path })).close()
     const raw = rawDatabase(path)

@@ -101,7 +101,7 @@ beforeAll(async () => {
 })
 
 describe('rule H1: adopting a snapshot', () => {
-  it('keeps the old blocks and finds their transactions, also after a restart', async () => {
+  it('keeps the old blocks and finds their transactions, even after a restart', async () => {
     const database = memoryDatabase()
     const ledger = await withGap(database)
     expect([ledger.oldest(), ledger.executedFrom(), ledger.header(6)]).toEqual([12, 16, undefined])
@@ -111,7 +111,7 @@ describe('rule H1: adopting a snapshot', () => {
     expect(await verifyLedger({ database }, { suite })).toMatchObject({ oldest: 12, older: [{ from: 1, to: 5 }] })
   })
 
-  it('leaves no gap, and the released format, if its blocks reach the old tip', async () => {
+  it('leaves no gap and keeps the old format if its blocks reach the old tip', async () => {
     const database = memoryDatabase()
     const ledger = await ledgerOf(5, database)
     await adopt(ledger, 4, 15)
@@ -242,7 +242,7 @@ describe('pruning', () => {
     expect(await formatOf(database)).toBe(5)
   })
 
-  it('counts as the decision of the operator if an older release did it, also after a snapshot', async () => {
+  it('by an older release is treated as intentional, even after a snapshot', async () => {
     const database = memoryDatabase()
     await (await ledgerOf(9, database)).prune(4)
     expect((await openWith({ database })).floor()).toBe(1)

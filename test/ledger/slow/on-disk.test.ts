@@ -236,7 +236,7 @@ describe('the contents of blocks', () => {
       expect(await readFile(table)).toEqual(before)
     }))
 
-  it('get no folder in a ledger of an older format, whose release would fail on it', () =>
+  it('get no folder in an older-format ledger, because that release would fail on it', () =>
     inFolder(async (path) => {
       const older = rawDatabase(path)
       await older.put(metaKey('format'), sealRow(metaKey('format'), new Uint8Array(36).with(3, 4)))
@@ -254,7 +254,7 @@ describe('the contents of blocks', () => {
 })
 
 describe('a cached value', () => {
-  it('follows every write, also if it was read during the write', () =>
+  it('stays current after every write, even if it was read during the write', () =>
     inFolder(async (path) => {
       const ledger = await openWith({ path })
       for (const text of ['one', 'two', undefined, 'three']) {

@@ -26,35 +26,37 @@ async function expectShows(pin: PinnedState, state: ReadonlyMap<string, string>,
   expect(listed.map(({ key, value }) => [key, textOf(value)])).toEqual(expected.slice(0, limit))
 }
 
-it.each(shortOrLong([1, 2], [1, 2, 3, 4, 5, 6, 7, 8]))('a pin shows its height through later writes, seed %i', (seed) =>
-  inFolder(async (folder) => {
-    const ledger = await openWith({ path: `${folder}/ledger` })
-    const random = new Random(seed)
-    let state = new Map([['network/name', 'test']])
-    const pins: { pin: PinnedState; state: typeof state }[] = []
-    const check = () => Promise.all(pins.map((it) => expectShows(it.pin, it.state, random)))
-    for (let height = 1; height <= 20; height++) {
-      const keys = new Set(Array.from({ length: random.pick([1, 20, 600]) }, () => random.pick(KEYS)))
-      const next = new Map(state)
-      for (const key of keys) {
-        if (state.has(key) && random.chance(0.4)) next.delete(key)
-        else next.set(key, `${height}`)
+it.each(shortOrLong([1, 2], [1, 2, 3, 4, 5, 6, 7, 8]))(
+  'a pinned state is unaffected by later writes, seed %i',
+  (seed) =>
+    inFolder(async (folder) => {
+      const ledger = await openWith({ path: `${folder}/ledger` })
+      const random = new Random(seed)
+      let state = new Map([['network/name', 'test']])
+      const pins: { pin: PinnedState; state: typeof state }[] = []
+      const check = () => Promise.all(pins.map((it) => expectShows(it.pin, it.state, random)))
+      for (let height = 1; height <= 20; height++) {
+        const keys = new Set(Array.from({ length: random.pick([1, 20, 600]) }, () => random.pick(KEYS)))
+        const next = new Map(state)
+        for (const key of keys) {
+          if (state.has(key) && random.chance(0.4)) next.delete(key)
+          else next.set(key, `${height}`)
+        }
+        const changes = [...keys]
+          .sort(compareUtf8)
+          .map((key) => ({ key, value: next.has(key) ? utf8(`${height}`) : undefined }))
+        const writing = ledger.append([nextBlock(ledger, { changes })])
+        // The pin begins before the write, or while it is under way.
+        if (random.chance(0.5)) await new Promise(setImmediate)
+        pins.push({ pin: ledger.pin(), state: ledger.tip().header.height === height ? next : state })
+        const during = check()
+        await writing
+        state = next
+        await Promise.all([during, check()])
+        if (pins.length > 4) pins.splice(random.below(pins.length), 1)[0]?.pin.release()
       }
-      const changes = [...keys]
-        .sort(compareUtf8)
-        .map((key) => ({ key, value: next.has(key) ? utf8(`${height}`) : undefined }))
-      const writing = ledger.append([nextBlock(ledger, { changes })])
-      // The pin begins before the write, or while it is under way.
-      if (random.chance(0.5)) await new Promise(setImmediate)
-      pins.push({ pin: ledger.pin(), state: ledger.tip().header.height === height ? next : state })
-      const during = check()
-      await writing
-      state = next
-      await Promise.all([during, check()])
-      if (pins.length > 4) pins.splice(random.below(pins.length), 1)[0]?.pin.release()
-    }
-    await ledger.close()
-  }),
+      await ledger.close()
+    }),
 )
 
 function withRows(bytesMax: number) {
@@ -78,7 +80,7 @@ function withRows(bytesMax: number) {
 
 const overtaken = expect.objectContaining({ code: 'read/overtaken' })
 
-it('ends the oldest pin when it needs too much memory, and keeps the younger one', async () => {
+it('evicts the oldest pin when it uses too much memory, and keeps the newer one', async () => {
   const { pins, write } = withRows(1_500)
   const older = pins.pin()
   await write(10)
@@ -90,7 +92,7 @@ it('ends the oldest pin when it needs too much memory, and keeps the younger one
   expect(younger.get('k1')).toEqual(Buffer.from('old'))
 })
 
-it('reads nothing without a pin, and stops reading when the last one is released', async () => {
+it('reads old values only while a pin exists', async () => {
   const { pins, reads, write } = withRows(2 ** 30)
   await write(1_000)
   expect(reads).toEqual([])
@@ -101,7 +103,7 @@ it('reads nothing without a pin, and stops reading when the last one is released
   expect(reads).toEqual([256])
 })
 
-it('gives no value of another height if the old rows cannot be read, and reports a damaged one', async () => {
+it("never returns another height's value if old rows cannot be read, and reports a damaged row", async () => {
   const { pins, before, write } = withRows(2 ** 30)
   const pin = pins.pin()
   before.getMany = async (keys) => keys.map(() => sealRow(stateKey('other'), utf8('old')))

@@ -260,7 +260,7 @@ describe('a write that the disk refuses', () => {
     ['storing', ({ staging }) => staging.putBlock(2, utf8('block'))],
     ['sorting out', ({ staging }) => staging.missing([])],
     ['removing', ({ staging }) => staging.clear()],
-  ])('is the last one, if it was for %s fetched parts', async (_, write) => {
+  ])('stops all further writes, if it was for %s fetched parts', async (_, write) => {
     const database = memoryDatabase()
     await (await openWith({ database })).staging.putBlock(1, utf8('block'))
     const ledger = await openWith({ database: failingOnce(database) })
@@ -269,7 +269,7 @@ describe('a write that the disk refuses', () => {
     await expect(appendBlocks(ledger, 1)).rejects.toMatchObject(FAILED)
   })
 
-  it('is no damage while the opening creates a ledger, or finishes an adoption or pruning', async () => {
+  it('is not reported as damage while opening creates a ledger or finishes an adoption or pruning', async () => {
     const database = memoryDatabase()
     const reopen = async (): Promise<LevelLedger> => {
       await expect(openWith({ database: failingOnce(database) })).rejects.toMatchObject(FAILED)

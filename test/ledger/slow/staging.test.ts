@@ -119,7 +119,7 @@ describe.each([
     expect(one.tip().hash).toBe(other.tip().hash)
   })
 
-  it('is refused on a branch that the written state has left, but not on an equal state', async () => {
+  it('is rejected on a branch that diverges from the written state, unless the states are equal', async () => {
     const ledger = await open()
     const [one, two] = nextRun(ledger, [{ changes: overlapping(0) }, { changes: overlapping(1) }]) as [
       NewBlock,

@@ -99,7 +99,7 @@ async function heal(path) {
 
 it('computes the check value of CRC-32C', () => expect(crc32c(Buffer.from('123456789'))).toBe(0xe3069283))
 
-describe('a table of contents', () => {
+describe('a table in the block contents database', () => {
   it.each([
     ['a flipped bit', flip((bytes) => offsetOf(bytes, 10)), [10]],
     ['a flipped bit in a compressed page', flip((bytes) => offsetOf(bytes, 80)), [80]],
@@ -185,7 +185,7 @@ it.each([
   ['its state', (table) => truncateSync(table, pageBefore(Buffer.from('k'))(readFileSync(table)))],
   ['its manifest', (table) => rmSync(join(table, '../CURRENT'))],
   ['its headers', (table) => rmSync(table)],
-])('a source that has lost a block and %s gives all other blocks, and does not change', async (what, damage) => {
+])('a source that has lost a block and %s yields all other blocks, and is not modified', async (what, damage) => {
   const { path, table } = copy()
   flip((bytes) => offsetOf(bytes, 80))(table)
   damage(join(path, tablesOf(path, '').at(-1).name))
@@ -215,7 +215,7 @@ it('lists the damaged heights and files when it verifies a ledger', async () => 
   })
 })
 
-it('restores no row that a transaction may have imitated', async () => {
+it('does not restore a row that transaction data could have forged', async () => {
   const database = memoryDatabase()
   await appendBlocks(await openWith({ database }), 4)
   const keys = [1, 2, 3, 4].map((height) => heightKey('content', height))

@@ -29,7 +29,7 @@ describe('a page of the transaction index', () => {
   const digest = fc.uint8Array({ minLength: 32, maxLength: 32 }).map((bytes) => Buffer.from(bytes).toString('hex'))
   const location = fc.record({ height: fc.integer({ min: 1, max: 2 ** 40 - 1 }), index: fc.nat(2 ** 24 - 1) })
 
-  it('contains exactly the transactions with its bits, however often it is split', () => {
+  it('contains exactly the transactions with its bit prefix, however often it is split', () => {
     fc.assert(
       fc.property(fc.array(fc.tuple(digest, location)), fc.integer({ min: 1, max: 5 }), (located, bits) => {
         const all = new Map(located)
@@ -330,7 +330,7 @@ describe('the transaction index', () => {
       return { block, database, ledger, pages: async () => (await database.keys(spaceRange('index')).all()).length }
     }
 
-    it('does not deny a transaction, and waits for the repair of the block', async () => {
+    it("does not report a transaction as absent, and waits for the block's repair", async () => {
       const { block, database, ledger, pages } = await damaged()
       expect(ledger.locate(known)).toEqual({ height: 4, index: 1 })
       for (const id of [hidden, unknown]) expect(() => ledger.locate(id)).toThrow('content row at height 3')

@@ -42,7 +42,7 @@ describe('the XML of the transparency software', () => {
     expect(textsOf(container)).toEqual([ocmf, ocmf, alfen, alfen, sml, toBase64(bytesOf(sml)), xml])
   })
 
-  it('states format and key', () => {
+  it("declares each record's format and key", () => {
     const signed = `<signedData format="OCMF">${ocmf}</signedData><publicKey encoding="hex"> ${strong.key} </publicKey>`
     expect(readContainer(values(signed))).toEqual([{ format: 'ocmf', text: ocmf, publicKey: strong.key }])
     const encrypted = '<encodedData format="OCMF">3082</encodedData>'
@@ -50,7 +50,7 @@ describe('the XML of the transparency software', () => {
   })
 })
 
-describe('a bill of Mennekes', () => {
+describe('a Mennekes bill', () => {
   it('contains each charging process as it was written', () => {
     const processes = [mennekesXml(weak), mennekesXml(weak, 340_000)]
     const bill = `<Billing><Customer/><Periods><Period>${processes.join('\n')}</Period></Periods></Billing>`
@@ -113,7 +113,7 @@ describe('readContainer', () => {
     expect(textsOf(`${alfen}\r\n${alfen}\n`)).toEqual([alfen, alfen])
   })
 
-  it('reads the SML files of a capture, which begins and ends anywhere', () => {
+  it('reads the SML files in a capture that starts and ends mid-message', () => {
     const [first, second] = [householdSml(), sml]
     expect(textsOf(`${first.slice(40)}${first}${second}${first.slice(0, 80)}`)).toEqual([first, second])
     expect(textsOf(`${first.slice(40)} ${first.toUpperCase()}`)).toEqual([first])
@@ -122,13 +122,13 @@ describe('readContainer', () => {
     expect(textsOf(`${first}${first.slice(0, 80)}`)).toBeUndefined()
   })
 
-  it('knows texts that are no container', () => {
+  it('recognizes input that is not a container', () => {
     expect([ocmf, alfen, sml, mennekesXml(weak), '{"a":1}', '', '<a/>'].map(readContainer)).toEqual(
       Array.from({ length: 7 }),
     )
   })
 
-  it('has limits', () => {
+  it('enforces its size limits', () => {
     const many = values(...Array.from({ length: CONTAINER_RECORDS_MAX + 1 }, () => '<signedData/>'))
     expect([many, ' '.repeat(CONTAINER_LENGTH_MAX + 1)].map(readContainer)).toEqual([
       { problem: `the container has more than ${CONTAINER_RECORDS_MAX} records` },

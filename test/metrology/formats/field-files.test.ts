@@ -83,7 +83,7 @@ describe('a file of records', () => {
     ['in XML below a title', `Receipt\n${values(...both)}`],
     ['in XML in base64 in OCPP', ocpp(JSON.stringify({ signedMeterData: base64(values(...both.map(base64))) }))],
     ['in one element of XML', values(both.join('\n'))],
-  ])('may have them %s', (_, file) => {
+  ])('may contain records %s', (_, file) => {
     expect(textsOf(file)).toEqual(both)
   })
 
@@ -97,7 +97,7 @@ describe('a file of records', () => {
     expect(textsOf(encoded(first))).toEqual([first])
   })
 
-  it('is no container if it is one record with what its format allows', () => {
+  it('is not a container if it holds just one record and the framing that its format allows', () => {
     const records = [multiLine(1), `\u0002${pcdfRecord(strong)}\u0003`, wrapped(toBase64(bytesOf(edl40Sml(weak))))]
     const others = [`<?xml version="1.0"?>${mennekesXml(weak).replace(/^<\?.*?\?>/, '')}`, first.slice(0, 25)]
     expect([...records, ...others, 'a'.repeat(300), '[3,"m",{}]\n[3,"n",{}]'].map(readContainer)).toEqual(
@@ -114,7 +114,7 @@ describe('a file of records', () => {
     expect(verdictsOf(file)).toEqual(['good', 'good'])
   })
 
-  it('reads the line breaks in XML as line feeds, unless only the payload has others', () => {
+  it('normalizes XML line breaks to line feeds, unless only the payload uses others', () => {
     const files = [values(multiLine(1)).replaceAll('\n', '\r\n'), values(multiLine(1, '\r\n'))]
     expect(files.map(verdictsOf)).toEqual([['good'], ['good']])
   })
@@ -132,7 +132,7 @@ describe('a damaged record beside a good one', () => {
   })
 
   it.each([90, 120, ocpp(second).length - 2])(
-    'takes only its line of a log, if that is cut after %i characters',
+    'affects only its own log line if it is truncated after %i characters',
     (length) => {
       const log = [ocpp(first), ocpp(second).slice(0, length), ocpp(first)].join('\n')
       const damage = 'line 2 begins a message with signed data that is cut off or not JSON'
@@ -140,7 +140,7 @@ describe('a damaged record beside a good one', () => {
     },
   )
 
-  it('is named by its line if it cannot be told apart', () => {
+  it('is reported by line number if it cannot be isolated', () => {
     const files = [
       `${ocpp(first)}\n${JSON.stringify(JSON.parse(ocpp(second)), null, 1).slice(0, -90)}`,
       `${first}\n\n${multiLine(2).replace(/OCMF/g, 'OMF')}`,
@@ -206,7 +206,7 @@ describe('recordFileText', () => {
     expect(formatOf(recordFileText(bytesOf(edl40Sml(weak))))).toBe('sml')
   })
 
-  it('lets an archive be named', () => {
+  it('preserves enough of an archive to identify it in an error', () => {
     const problem = 'the file is compressed with gzip; unpack it'
     expect(readContainer(recordFileText(gzipSync(first)))).toEqual({ problem })
   })
@@ -236,7 +236,7 @@ describe('parseKeyText', () => {
     expect(parseKeyText(point)).toEqual({ problem: expect.stringContaining('say the curve') })
   })
 
-  it('names what is wrong', () => {
+  it('explains why a key is invalid', () => {
     expect([pem + pem, pem.replaceAll('PUBLIC', 'PRIVATE')].map((it) => parseKeyText(it))).toEqual([
       { problem: 'it has 2 keys; keep only that of the meter' },
       { problem: 'it is a private key; pass its public key' },

@@ -155,7 +155,7 @@ describe('JWS', () => {
     }
   })
 
-  it('states what is its own', () => {
+  it('exposes its counter, subject and time', () => {
     expect(parseJws(vectors[0]?.jws ?? '')).toMatchObject({
       counter: 12,
       subject: 'meter-jws',
@@ -222,7 +222,7 @@ describe('JWS', () => {
 })
 
 describe('base64url', () => {
-  it('is base64 with other letters', () => {
+  it('is base64 with a different alphabet', () => {
     fc.assert(
       fc.property(fc.uint8Array(), (bytes) => {
         expect(fromBase64Url(toBase64Url(bytes))).toEqual(bytes)
@@ -268,5 +268,5 @@ describe('quantities that messages state', () => {
     '{"value":[],"unit":"\\\\watt"}',
     '{"value":1,"unit":"\\\\watt","uncertainty":"0.1"}',
     '{"value":1,"unit":"\\\\watt","obis":"1.8.0"}',
-  ])('are a problem in %s', (message) => expect(quantityOf(message)).toHaveProperty('problem'))
+  ])('are reported as invalid in %s', (message) => expect(quantityOf(message)).toHaveProperty('problem'))
 })

@@ -215,11 +215,11 @@ describe('records that cannot be read', () => {
     ['mennekes', '<Other/>', 'the root element is not ChargingProcess'],
     ['signed-meter-value', '<signedMeterValue/>', 'encodedMeterValue is not 320 bytes'],
     ['ocmf', `OCMF|${'x'.repeat(RECORD_LENGTH_MAX)}|{}`, `more than ${RECORD_LENGTH_MAX} characters`],
-  ])('as %s have a problem', (format, text, problem) => {
+  ])('are reported as invalid when read as %s', (format, text, problem) => {
     expect(problemOf(format, text)).toContain(problem)
   })
 
-  it('have no format', () => {
+  it('are not assigned a format', () => {
     expect(['', 'nonsense', '{}', '<a/>', '1b1b1b1b', toHex(new Uint8Array(40))].map(meterFormatOf)).toEqual(
       Array.from({ length: 6 }),
     )
@@ -227,7 +227,7 @@ describe('records that cannot be read', () => {
 })
 
 describe('OCMF', () => {
-  it('has the same interface', () => {
+  it('has the same interface as the other formats', () => {
     const text = ocmfOf(strong, 'ECDSA-secp256r1-SHA256', { FV: '1.0', PG: 'T1', MS: 'M-1', RD: [] })
     expect(read(text)).toMatchObject({ stream: 'ocmf-T', counter: 1, serials: ['M-1'], publicKey: undefined })
     expect(verdicts(read(text), strong)).toEqual(['good', 'good'])

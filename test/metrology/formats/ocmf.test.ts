@@ -110,8 +110,8 @@ it('the units of the format have a canonical D-SI form', () => {
   expect(read(changed('kWh', 'min')).readings).toMatchObject([{ value: '1.5', unit: undefined }])
 })
 
-describe('what is not a record', () => {
-  it('is not the template of these tests', () => {
+describe('input that is not a record', () => {
+  it("differs from these tests' template, which is valid", () => {
     expect(read(withReading(READING)).readings).toMatchObject([{ value: '1.5' }])
     expect(
       read(build(`{"PG":"T1","RD":[${READING},{"TM":"2018-07-24T13:23:04,000+0200 S"}]}`)).readings[1],
@@ -143,7 +143,7 @@ describe('what is not a record', () => {
     expect(parseOcmf(text)).toHaveProperty('problem')
   })
 
-  it('never makes it throw', () => {
+  it('never makes the parser throw', () => {
     const [{ record }] = VECTORS as [Vector]
     fc.assert(
       fc.property(fc.nat(record.length), fc.nat(20), fc.string({ unit: 'binary', maxLength: 6 }), (at, cut, text) => {
@@ -154,7 +154,7 @@ describe('what is not a record', () => {
   })
 })
 
-describe('what cannot be interpreted, but does not prevent the verification', () => {
+describe('fields that cannot be interpreted, but do not prevent verification', () => {
   it.each<[string, string, string]>([
     ['a payload that is not JSON', build('{PG}'), 'the payload cannot be read'],
     ['a payload that is a list', build('[]'), 'the payload cannot be read'],
@@ -199,7 +199,7 @@ describe('what cannot be interpreted, but does not prevent the verification', ()
   })
 })
 
-describe('what the format allows, although it is rare', () => {
+describe('rare but valid input', () => {
   it.each<[string, string, object]>([
     ['a value with an exponent', changed('1.5', '1.5e3'), { value: '1.5e3' }],
     ['a time before 1970 of a clock that was never set', changed('2018-07-24', '1969-12-31'), { timeMs: -45_476_000 }],
@@ -208,7 +208,7 @@ describe('what the format allows, although it is rare', () => {
     expect(read(text)).toMatchObject({ notes: [], readings: [reading] })
   })
 
-  it('a bar within the payload', () => {
+  it('a vertical bar inside the payload', () => {
     expect(read(build(`{"PG":"T1","X":"|","RD":[${READING}]}`))).toMatchObject({ notes: [], counter: 1 })
   })
 
@@ -294,7 +294,7 @@ describe('JSON with the original text of numbers', () => {
   })
 })
 
-describe('the work for inherited fields', () => {
+describe('the cost of inheriting fields', () => {
   it('does not depend on unknown fields', () => {
     const first = new Map([
       ['ST', 'G'],
@@ -304,7 +304,7 @@ describe('the work for inherited fields', () => {
     expect(parseReadings([first, new Map()]).readings.map(({ meter }) => meter)).toEqual(['G', 'G'])
   })
 
-  it('does not depend on their length: an overlong text is not read', () => {
+  it('does not depend on field length, because overlong strings are skipped', () => {
     const { readings } = parseReadings([
       new Map([['TM', `2018-07-24T13:22:04,000+0200${' '.repeat(31_000)}`]]),
       new Map(),

@@ -92,7 +92,7 @@ describe('a file of records', () => {
     fc.assert(property, RUNS)
   })
 
-  it('has its records in their order, whatever words are between them', () => {
+  it('yields its records in order, whatever text lies between them', () => {
     const { ocmf, alfen, pcdf } = RECORD_PARSERS
     const record = fc.constantFrom(ocmf.samples[0], alfen.samples[0], pcdf.samples[0])
     const words = fc.stringMatching(/^[\w :.,()äß-]{0,60}$/)

@@ -173,7 +173,7 @@ describe('did:key', () => {
     expect(parsePublicKey(did)).toHaveProperty('problem')
   })
 
-  it('does not exist for curves without a number', () => {
+  it('is not defined for curves without a multicodec code', () => {
     expect(CURVES.filter((vector) => didKeyOf(read(vector.spki)) === undefined).map(({ curve }) => curve)).toEqual([
       'brainpoolP256r1',
       'brainpoolP384r1',
@@ -185,7 +185,7 @@ describe('did:key', () => {
 })
 
 describe('base58', () => {
-  it('is inverted by decoding', () => {
+  it('round-trips', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 60 }), (bytes) => {
         expect(fromBase58(toBase58(bytes))).toEqual(bytes)

@@ -16,7 +16,7 @@ const GOOD: QuantityText = {
 
 /** D-SI 2.2, realQuantityType with expandedMU; GUM (JCGM 100), clause 6. */
 describe('parseQuantity', () => {
-  it('keeps the texts, including trailing zeros', () => {
+  it('preserves the original digits, including trailing zeros', () => {
     const quantity = parseQuantity(GOOD)
     expect(quantity).toMatchObject({
       text: GOOD,

@@ -10,12 +10,15 @@ describe('times of records', () => {
     expect(parseIsoTime(text)).toEqual({ timeMs: Date.parse(text), offsetMs })
   })
 
-  it('can be short', () => {
+  it('can use a short form', () => {
     expect(parseShortTime('260301100005')).toEqual({ timeMs: Date.UTC(2026, 2, 1, 10, 0, 5) })
   })
 
-  it.each(['', '2026-03-01T10:00:00', '2026-02-30T10:00:00Z', '2026-03-01 10:00:00Z'])('%s is none', (text) => {
-    expect(parseIsoTime(text)).toEqual({ problem: expect.stringContaining('is not a time') })
-    expect(parseShortTime(text)).toEqual({ problem: expect.stringContaining('is not a time') })
-  })
+  it.each(['', '2026-03-01T10:00:00', '2026-02-30T10:00:00Z', '2026-03-01 10:00:00Z'])(
+    '%s is not a valid time',
+    (text) => {
+      expect(parseIsoTime(text)).toEqual({ problem: expect.stringContaining('is not a time') })
+      expect(parseShortTime(text)).toEqual({ problem: expect.stringContaining('is not a time') })
+    },
+  )
 })

@@ -32,13 +32,13 @@ describe('a key beside the record', () => {
     expect(await verdictsOf(file)).toBe('good,good,not-checked')
   })
 
-  it('neither replaces an assigned key, nor accuses the record of another meter', async () => {
+  it("neither overrides an assigned key nor invalidates another meter's record", async () => {
     expect(await verdictsOf([{ record, publicKey: otherSpki }, { spki }])).toBe('bad')
     expect(await verdictsOf([{ record, publicKey: spki }, { foreign }])).toBe('good,not-checked')
   })
 })
 
-describe('OCMF over two fields of OCPI', () => {
+describe('an OCMF record split across two OCPI fields', () => {
   const [, payload = '', seal = ''] = record.split('|')
   const ocpi = (plain_data: string, signed_data: string) => ({
     public_key: spki,
@@ -67,7 +67,7 @@ it.each([' ', '\t', '\u00a0', '\n', "'", 'Begin: '])('reads a quoted record afte
   }
 })
 
-it('names the limit of records, and advises to split the file', async () => {
+it('reports the record limit, and suggests splitting the file', async () => {
   const xml = `<values>${`<value><signedData>${record}</signedData></value>`.repeat(1_002)}</values>`
   await expect(verifyEvidence(xml)).rejects.toMatchObject({
     message: 'the file is too large: the container has more than 1000 records',

@@ -131,7 +131,7 @@ describe('parseUnit', () => {
     ['-005', '\\ampere\\tothe{-5}'],
     ['0', '\\one'],
     ['-0', '\\one'],
-  ])('accepts the exponent %s, as the examples of PTB have it', (text, canonical) => {
+  ])("accepts the exponent %s, which occurs in PTB's examples", (text, canonical) => {
     expect(parseUnit(`\\ampere\\tothe{${text}}`)).toMatchObject({ canonical })
   })
 

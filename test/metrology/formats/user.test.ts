@@ -24,7 +24,7 @@ it.each([
   ['mennekes', 'cafe', samples.mennekesXml(weak)],
   ['signed-meter-value', 'cafe', samples.signedMeterValue(weak)],
   ['etalon-1', undefined, '{"ID":"not a field of the format"}'],
-])('finds in a record of the format %s the user %s', (format, user, message) => {
+])('a record in %s format yields the user %s', (format, user, message) => {
   expect(userOf({ format, message })).toBe(user)
   expect(namesUser({ format, message })).toBe(user !== undefined)
 })

@@ -27,7 +27,7 @@ describe('parseXmlText', () => {
     expect(rootOf('<a>x<![CDATA[<b>&amp;]]></a>').text).toBe('x<b>&amp;')
   })
 
-  it('knows where an element begins and ends', () => {
+  it("reports each element's start and end offsets", () => {
     const text = '<r><p a="1">x</p><q><p/></q></r>'
     expect(elementsNamed(rootOf(text), 'p').map(({ span }) => text.slice(...span))).toEqual(['<p a="1">x</p>', '<p/>'])
   })

@@ -7,9 +7,9 @@ import { modelOf } from '../state.js'
 import { VARIANTS } from '../variants.js'
 import { replay, walkOnce } from '../walk.js'
 
-describe('written histories', () => {
+describe('scripted histories', () => {
   it.each(HISTORIES)(
-    '$name is safe under the rules, and not without one ($plant)',
+    '$name is safe with all rules, and unsafe without one ($plant)',
     ({ scope, actions, plant, broken }) => {
       expect(replay(modelOf(scope, 4), actions)).toBe('')
       expect(replay(modelOf({ ...scope, plant }, 4), actions, broken)).toContain(broken)

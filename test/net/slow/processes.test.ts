@@ -55,7 +55,7 @@ function clientOf(names: readonly string[]): string {
     const client = new EtalonClient({ genesis, urls: ${JSON.stringify(names.map(at))}, timeoutMs: 900_000 })`
 }
 
-it('a client passes several silent names, looks each up once, and ends while the lookups hang', async () => {
+it('a client skips several unresponsive names, looks up each once, and exits while the lookups hang', async () => {
   const { printed, asked } = await run(`${clientOf([...SILENT, 'live.invalid'])}
     const answers = await Promise.all(Array.from({ length: 10 }, () => client.status()))
     const channel = await client.channel()
@@ -82,7 +82,7 @@ it('a client keeps the dispatcher that its program has given to fetch', async ()
   expect([`http://${printed}`, asked]).toEqual([at('gone.invalid'), []])
 })
 
-it('in the command line, the sockets of libraries follow the same rules', async () => {
+it("in the CLI, third-party libraries' sockets use the same lookup rules", async () => {
   const { printed } = await run(`
     import { once } from 'node:events'
     import { connect, getDefaultAutoSelectFamilyAttemptTimeout } from 'node:net'
@@ -96,7 +96,7 @@ it('in the command line, the sockets of libraries follow the same rules', async 
   expect(printed).toBe(`${ADDRESS_MS_MAX}`)
 })
 
-it('a replica whose own name is silent finishes the search for a second process with its key', async () => {
+it('a replica whose own name does not resolve still finishes its duplicate process check', async () => {
   const { printed } = await run(`
     import '${built('base/polyfill')}'
     import { findKeyOwner } from '${built('p2p/key-owner')}'
@@ -110,7 +110,7 @@ it('a replica whose own name is silent finishes the search for a second process 
 it.each([
   ['with', process.env.PATH],
   ['without', '/nowhere'],
-])('the system is asked %s getent', async (_, path) => {
+])('resolves names through the system %s getent', async (_, path) => {
   // The C library answers this form of an address without a server.
   const { printed } = await run(`
     import { inForeground, names } from '${built('net/names')}'
@@ -143,11 +143,11 @@ it.each([
   expect(printed).toBe('127.0.0.1')
 })
 
-it('a name that a sound getent does not find takes no thread of Node', async () => {
+it('a name that a working getent cannot find does not occupy a Node thread', async () => {
   expect(await lookUp('127.1')).toEqual({ printed: '', asked: ['127.1', 'localhost'] })
 })
 
-it('a name is never passed as an option', async () => {
+it('a host name is never interpreted as a command-line option', async () => {
   expect(await lookUp('--help')).toEqual({ printed: '', asked: [] })
 })
 

@@ -47,7 +47,7 @@ describe('GET /v1/events', () => {
     expect(heights(await blockEvents(`${url}/v1/events`, upTo(5), '3'))).toEqual([4, 5])
   })
 
-  it('resumes after the last event id even if the URL contains a start height, as browsers repeat it', async () => {
+  it('resumes after the last event id even if the URL has a start height, which browsers resend', async () => {
     expect(heights(await blockEvents(`${url}/v1/events?from=1`, upTo(5), '3'))).toEqual([4, 5])
   })
 

@@ -51,7 +51,7 @@ async function enroll(name: string, { keyType, publicKey }: ClientSigner): Promi
   })
 }
 
-it('a signature for all blocks opens nothing else', async () => {
+it('a signature for reading all blocks authorizes no other route', async () => {
   const headers = await signed(signerOf(0), '/v1/blocks/*/receipts')
   expect((await get('/v1/blocks/1/receipts?minHeight=1', headers)).status).toBe(200)
   for (const path of ['/v1/blocks/1', `/v1/transactions/${transaction}/content`, '/v1/state/v1/blocks/1/receipts'])
@@ -93,7 +93,7 @@ describe('a client whose key is in a device', () => {
     expect([await readAll(client), signer.sign.mock.calls.length]).toEqual([[1, 2, 3, 4], 5])
   })
 
-  it('does not ask it again after a failure', async () => {
+  it('does not ask the device again after a failure', async () => {
     const { client, signer } = deviceClient(() => {
       throw new Error('wrong PIN')
     })
@@ -102,7 +102,7 @@ describe('a client whose key is in a device', () => {
     expect(signer.sign).toHaveBeenCalledOnce()
   })
 
-  it('asks for one signature at a time, and for none that waited behind a failure', async () => {
+  it('requests one signature at a time, and drops queued requests after a failure', async () => {
     const { client, signer } = deviceClient(async () => {
       await new Promise((resolve) => setTimeout(resolve, 20))
       throw new Error('wrong PIN')
@@ -117,7 +117,7 @@ describe('a client whose key is in a device', () => {
   })
 })
 
-it('every route is known to be harmless, or needs a token or the signature of a member', async () => {
+it("every route is either listed as public, or needs a token or a member's signature", async () => {
   const { paths } = (await (await get('/openapi.json')).json()) as { paths: Record<string, object> }
   const values: Record<string, string> = {
     id: transaction,
@@ -157,7 +157,7 @@ it('a refusal does not tell whether something exists, however the path is writte
   for (const path of ['/v1/%62locks/1', '/v1/blocks/1?/v1/health', '/v1/state/..%2Fhealth']) await refused(get(path))
 })
 
-it('no cache keeps what a member has read', async () => {
+it('responses to members are not cacheable', async () => {
   expect((await get(`/v1/transactions/${transaction}`, BEARER)).headers.get('cache-control')).toBe('no-store')
 })
 
@@ -181,7 +181,7 @@ it('pages of listed sites may send credentials', async () => {
   expect([response.status, response.headers.get('access-control-allow-headers')]).toEqual([204, 'authorization'])
 })
 
-it('open reports do not name the state key in which replicas differ', async () => {
+it('public reports do not reveal the state key on which replicas differ', async () => {
   const { replica } = network.get(0)
   const problem = differenceText({ field: 'stateRoot', stateKey: `pki/"${SECRET}"` })
   vi.spyOn(replica, 'status').mockReturnValue({ ...replica.status(), health: 'halted', problem })

@@ -157,7 +157,7 @@ it('returns the content of a transaction to clients of the organization, verifie
   expect(() => readContent(context, transaction, { transaction: 'AAAA' })).toThrow('does not belong to transaction')
 })
 
-it('returns the content of a transaction right after its receipt, while final blocks gather', async () => {
+it("returns a transaction's content right after its receipt, before its block is written", async () => {
   for (let i = 0; i < 4; i++) {
     const { transaction } = await client.submit('logbook', 'append', entry(`entry ${i}`))
     const headers = { authorization: `Bearer ${TEST_TOKEN}` }
@@ -182,7 +182,7 @@ describe('the content of a transaction, read with a key', () => {
     await expect(reader(0, stranger).content(transaction)).rejects.toMatchObject({ code: 'api/unauthorized' })
   })
 
-  it('is found at the replica of the own organization, whichever is asked first', async () => {
+  it("is fetched from the caller's own organization's replica, whichever replica is asked first", async () => {
     const { transaction } = await client.submit('logbook', 'append', entry('seal replaced'))
     const urls = [url, await network.serve(1)]
     const { genesis } = network
@@ -224,7 +224,7 @@ it('follows blocks with their events, verified and without a gap', async () => {
   expect([...names]).toEqual(['logbook/appended'])
 })
 
-it('lets clients keep blocks and receipts, which never change', async () => {
+it('lets clients cache blocks and receipts, which never change', async () => {
   const receipt = await client.submit('logbook', 'append', entry('kept'))
   for (const path of [`/v1/blocks/${receipt.height}`, `/v1/transactions/${receipt.transaction}`]) {
     const first = await get(path)

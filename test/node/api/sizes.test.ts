@@ -28,7 +28,7 @@ it.each([
   { length: 50_000, code: 'transaction/malformed', overHttp: 'transaction/malformed', limit: 49_152 },
   { length: 100_000, code: 'transaction/too-large', overHttp: 'api/too-large', limit: 65_536 },
   { length: 5_000_000, code: 'transaction/too-large', overHttp: 'api/too-large', limit: 65_536 },
-])('names size, limit and remedy for a value of $length bytes', async ({ length, code, overHttp, limit }) => {
+])('reports the size, limit and remedy for a value of $length bytes', async ({ length, code, overHttp, limit }) => {
   const size = `${String(length).slice(0, -3)}\\d{3} bytes, and the limit is ${limit}`
   const error = { message: expect.stringMatching(size), remedy: expect.stringMatching(/^(?!.*SDK).*split.*hash/i) }
   await expect(client.submit('logbook', 'append', entry(length))).rejects.toMatchObject({ code: overHttp, ...error })
@@ -44,12 +44,12 @@ it.each([
   expect(await new Promise((resolve) => node.replica.submit(large.bytes, {}, resolve))).toMatchObject(refusal)
 })
 
-it('names size and limit of a call as JSON', async () => {
+it('reports the size and limit of an oversized JSON call', async () => {
   const problem = await expectProblem(await call(JSON.stringify(entry(50_000))), 400, 'transaction/malformed')
   expect(problem.detail).toContain('the arguments have 50043 bytes, and the limit is 49152')
 })
 
-it('names size and limit of a name', async () => {
+it('reports the length and limit of an overlong name', async () => {
   await expect(client.submit('c'.repeat(70), 'append', {})).rejects.toThrow('70 characters, and the limit is 64')
 })
 

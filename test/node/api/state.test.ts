@@ -75,7 +75,7 @@ describe('the proof of one key of the state', () => {
     expect(publicKey).toHaveLength(64)
   })
 
-  it('has limits', async () => {
+  it('enforces the key length limits', async () => {
     await expectProblem(await fetch(`${url}/v1/state/${'k'.repeat(513)}`), 400, 'api/invalid-request')
     await expectProblem(await fetch(`${url}/v1/state/`), 400, 'api/invalid-request')
   })

@@ -37,7 +37,7 @@ describe.concurrent('the self-test of the sandbox', () => {
     expect(await linesUnder(14, body)).toEqual([problem, '65536'])
   })
 
-  it('passes with room for both, unless the engine charges other fuel', async () => {
+  it("passes with memory for calls and queries, unless the engine's fuel use differs", async () => {
     const body = `import { Machine } from './dist/src/contracts/sandbox/machine.js'
       const { end } = Machine.prototype
       Machine.prototype.end = () => undefined
@@ -120,7 +120,7 @@ describe('a replica that cannot run the sandbox', () => {
     expect((await asAdmin('measure', 'approve', 'scale', '1.0.0', ...code)).stderr).toMatch(WARNING)
   })
 
-  it('may still advance its height, which calls no code', async () => {
+  it('can still advance its height with blocks that call no deployed code', async () => {
     const states = await reportedReleases([node.url])
     expect(() => refuseStop(states, 100, 8)).not.toThrow()
   })

@@ -137,7 +137,7 @@ describe('without a quorum', () => {
     expect(await handle.get()).toBe(1)
   })
 
-  it('a call that has no time to begin is not sent', async () => {
+  it('a call that is already cancelled or timed out is not sent', async () => {
     const reason = new Error('shutting down')
     await expect(handle.who({}, { signal: AbortSignal.abort(reason) })).rejects.toMatchObject({
       code: 'client/cancelled',

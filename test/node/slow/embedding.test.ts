@@ -27,7 +27,7 @@ async function networkFiles(): Promise<RealNode> {
   return files
 }
 
-it('a bundled program works, says what it lacks, and takes no file of its own for one of etalon', async () => {
+it("a bundled program works, reports its missing features, and does not mistake its own files for etalon's", async () => {
   const folder = temporaryFolder()
   const file = join(folder, 'app/bin/program.mjs')
   const external = (name: string): boolean => !isAbsolute(name) && !/^([.#]|etalon\b)/.test(name)

@@ -109,7 +109,7 @@ function ofStranger() {
   return encodeCall(observer.node.context, identity, call)
 }
 
-it('forwards on every path over one channel, and answers from its own ledger', async () => {
+it('forwards submissions from every route over one channel, and responds from its own ledger', async () => {
   const node = await observer.start(observer.voters)
   const client = observer.client()
   const { height } = await client.submit('logbook', 'append', entry)
@@ -194,7 +194,7 @@ it.each([
     'transaction/outcome-unknown',
   ],
   ['f + 1 voters turn it away for now', ['replica/following', 'replica/disk-full'], 504, 'transaction/outcome-unknown'],
-])('says no more than it knows if %s', async (_, voters, status, code) => {
+])('reports only what it knows about the outcome if %s', async (_, voters, status, code) => {
   await observer.launch(
     await Promise.all(voters.map(async (it) => (it === 'dead' ? dead : (await faultyVoter(it)).url))),
   )
@@ -337,7 +337,7 @@ it('is left out wherever a client counts answers', async () => {
   await expect(mixed.submitEncoded(tooLong)).rejects.toMatchObject({ code: 'transaction/outcome-unknown' })
 })
 
-it('is no witness that a transaction was not executed', async () => {
+it('does not count as a witness that a transaction was not executed', async () => {
   const { context } = await observer.start(observer.voters)
   const call = { contract: 'logbook', method: 'append', args: entry, validUntilMs: Date.now() - 2_000 }
   const expired = await encodeCall(context, observer.network.identity(0), call)
@@ -371,7 +371,7 @@ it.each([
   expect(clock.aheadMs).toBeCloseTo(aheadMs, -3)
 })
 
-it('gives the Python client of 0.5.0 no code to count unless f + 1 voters agree', async () => {
+it("hides a refusal's code from the 0.5.0 Python client unless f + 1 voters agree", async () => {
   const old = { 'user-agent': 'python-httpx/0.28.1', 'accept-encoding': 'identity' }
   await observer.launch(observer.voters.slice(0, 1))
   const transaction = await ofStranger()

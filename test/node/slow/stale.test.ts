@@ -51,7 +51,7 @@ function hastyClock() {
 describe('a replica', () => {
   afterEach(() => network.close())
 
-  it('is stale once the voters that it does not hear are a quorum, and logs it', async () => {
+  it('becomes stale once a quorum of voters is unreachable, and logs it', async () => {
     network = await observedNetwork()
     const warnings: string[] = []
     await network.stop(3)
@@ -145,7 +145,7 @@ describe('behind an observer that is cut off', () => {
     expect(await (await fetch(`${url}/metrics`)).text()).toMatch(/^etalon_stale 1$/m)
   })
 
-  it("a client does not take its tip for the network's, and warns of old state", async () => {
+  it("a client does not mistake the observer's tip for the network's, and warns about old state", async () => {
     const { client, warnings } = clientOf([url])
     await expect(client.height()).rejects.toMatchObject(behind())
     expect(await client.state(KEY)).toMatchObject({ height: oldTip })
@@ -197,7 +197,7 @@ describe('behind an observer that is cut off', () => {
     expect(healthOf(stamper)).toMatchObject({ healthy: false, failures: [expect.stringContaining(CUT_OFF)] })
   })
 
-  it('a listener hears of an outage, and an export is written but fails', async () => {
+  it('a listener is notified of the outage, and an export writes its blocks but fails', async () => {
     const stop = new AbortController()
     const onOutage = (error: unknown) => stop.abort(error)
     const blocks = clientOf([url]).client.blocks({ from: oldTip + 1, wait: true, onOutage, signal: stop.signal })

@@ -138,7 +138,7 @@ describe('sockets without a handshake', () => {
     await expectAlive(a, late)
   })
 
-  it('are closed if they prove nothing in time', async () => {
+  it('are closed if they do not authenticate in time', async () => {
     const a = await createFabric({ handshakeMsMax: 200 }).open(1)
     const socket = await openSocket(a)
     const closed = new Promise((resolve) => socket.once('close', resolve))

@@ -147,14 +147,14 @@ it.each(['tls', 'noise'])(
 describe('P4: when all connections come from one address', () => {
   const patient = { handshakeMsMax: 600_000 }
 
-  it('a peer connects although strangers have no handshake left', async () => {
+  it('a peer connects even when unknown hosts have used up their handshake budget', async () => {
     const listener = await open(0, { limits: { ...patient, strangersPerSecondMax: 0 } })
     await dial(listener)
     await (await stranger(listener, { 'etalon-ticket': 'guessed' })).closed
     expect(listener.count('refused.socketRate')).toBe(1)
   })
 
-  it("a member cannot use another's ticket, or return the one that it was shown", async () => {
+  it("a member cannot use another's ticket, or reflect the one that it received", async () => {
     const keys = await Promise.all([0, 1, 2].map(() => generateTransportKey()))
     const [ids, [a, b, c]] = [keys.map(peerIdOf), keys.map((key) => new Tickets(key))]
     const owners = [b.forDialling(ids[0]), c.forDialling(ids[0]), b.forDialling(ids[2]), a.forDialling(ids[1]), '']

@@ -107,15 +107,18 @@ describe('after two voters have pruned', () => {
     }
   })
 
-  test.each(SPEEDS_MBIT)('T6: a snapshot and backfill at %i Mbit/s do the same', async (mbit) => {
-    await processes.cluster.stopReplica(FULL)
-    await expectLittleOverhead('snapshot', mbit, async () => {
-      await startEmpty()
-      await processes.reaches(SLOW, height)
-    })
-    await expectLittleOverhead('backfill', mbit, async () => {
-      await processes.cluster.startReplica(FULL)
-      await eventually(async () => (await processes.status(SLOW)).oldest === 1, 'the gap is filled')
-    })
-  })
+  test.each(SPEEDS_MBIT)(
+    'T6: snapshots and backfill at %i Mbit/s also receive little more than they need',
+    async (mbit) => {
+      await processes.cluster.stopReplica(FULL)
+      await expectLittleOverhead('snapshot', mbit, async () => {
+        await startEmpty()
+        await processes.reaches(SLOW, height)
+      })
+      await expectLittleOverhead('backfill', mbit, async () => {
+        await processes.cluster.startReplica(FULL)
+        await eventually(async () => (await processes.status(SLOW)).oldest === 1, 'the gap is filled')
+      })
+    },
+  )
 })

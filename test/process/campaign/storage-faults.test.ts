@@ -14,7 +14,7 @@ function storage(...args: string[]): Promise<{ readonly result: unknown; readonl
 }
 
 describe.skipIf(!hasStrace).concurrent('faults of real storage', () => {
-  it('cost no promise during a key rotation', async () => {
+  it('break no guarantee during a key rotation', async () => {
     const points = [
       'wal.new rename.* 1 kill',
       'keys.json.new write main 1 ENOSPC',
@@ -25,7 +25,7 @@ describe.skipIf(!hasStrace).concurrent('faults of real storage', () => {
     expect(result, log).toMatchObject({ status: 0, reactions })
   })
 
-  it('reveal a log that reports a record before it has written it', async () => {
+  it('expose a log that acknowledges a record before writing it', async () => {
     const point = 'contents/\\d+.log write pool 1 EIO'
     const { result, log } = await storage('--planted', '--episode', 'first-start', '--match', point)
     expect(result, log).toMatchObject({ status: 1, violations: [expect.stringContaining('lost promise')] })

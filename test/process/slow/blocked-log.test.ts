@@ -44,7 +44,7 @@ describe('a replica whose log cannot be written', () => {
     expect(replica.log).toContain('last words')
   })
 
-  it('stops in order with a closed standard output and a stalled standard error', async () => {
+  it('shuts down gracefully with a closed standard output and a stalled standard error', async () => {
     const replica = new ReplicaProcess(node, talker)
     replica.child.stdout?.destroy()
     replica.child.stderr?.pause()

@@ -217,7 +217,7 @@ describe.skipIf(!hasPostgres)('a feed into PostgreSQL', () => {
     expect(await heights('quiet')).toEqual([[1, 12, 12]])
   })
 
-  it('leaves no backend waiting for the lock of an analyst, and is failing until it commits', async () => {
+  it("leaves no backend waiting on an analyst's lock, and reports a failure until it commits", async () => {
     const { tip, log, progress } = await following('locked', 5)
     const analyst = new pg.Client(postgres.url())
     await analyst.connect()
@@ -234,7 +234,7 @@ describe.skipIf(!hasPostgres)('a feed into PostgreSQL', () => {
     expect(log.slice(1)).toEqual(['a side is back'])
   })
 
-  it('commits although that outlasts the timeouts of the database', async () => {
+  it("commits even if that takes longer than the database's timeouts", async () => {
     await postgres.query('CREATE DATABASE limited')
     const target = { url: postgres.url('limited') }
     await run('public', chainOf(5), target)
@@ -248,7 +248,7 @@ describe.skipIf(!hasPostgres)('a feed into PostgreSQL', () => {
     expect(await postgres.query('SELECT max(height) FROM blocks', 'limited')).toEqual([[10]])
   })
 
-  it('tells a recovery to a lower height from a replica that is behind', async () => {
+  it('distinguishes a recovery to a lower height from a lagging replica', async () => {
     await run('recovered', chainOf(10))
     await run('recovered', chainOf(8))
     const tip = async () => ({ block: { height: 8, time: '2100-01-01T00:00:00.000Z' } })
@@ -273,7 +273,7 @@ describe.skipIf(!hasPostgres)('a feed into PostgreSQL', () => {
     expect(feed.child.exitCode).toBe(1)
   })
 
-  it('does not repeat a URL that it cannot read', async () => {
+  it('does not echo a URL that it cannot parse', async () => {
     const stderr = await new Promise((resolve) => {
       execFile(process.execPath, [ETALON, 'feed', 'postgres://a:se#cret@127.0.0.1/b'], (_, __, text) => resolve(text))
     })

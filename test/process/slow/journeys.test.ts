@@ -44,7 +44,7 @@ it('keep-the-history.md', async () => {
 // The page on backups makes no proposal and keeps the view, so its network is as good as a new one.
 it('upgrade.md', () => follow('upgrade.md'))
 
-it('two processes with one key: all replicas tell it, and neither process votes', async () => {
+it('two processes with one key: all replicas report it, and neither process votes', async () => {
   // The second process looks for the first one at a wrong address, as behind a firewall. Otherwise it would not start.
   const config = readFileSync(join(folder, 'maker/config.json'), 'utf8')
   mkdirSync(join(folder, 'twin'))

@@ -233,7 +233,7 @@ describe.skipIf(!isInstalled)('the dashboard', () => {
     await table().getByText('the record is dated before the revocation').waitFor()
   })
 
-  it('saves the released columns first, then the signed time and what the file lacks', async () => {
+  it('exports the released columns first, then the signed time and a note on omitted records', async () => {
     const rows = await csvOf('stolen?signedFrom=2026-02-11&signedTo=2026-02-28')
     expect(Object.keys(rows[0] ?? {}).join()).toBe(
       'Time,Counter,Last counter of the batch,Value,Unit,Expanded uncertainty,Key at that time,Findings,Transaction,' +
@@ -249,13 +249,13 @@ describe.skipIf(!isInstalled)('the dashboard', () => {
     ])
   })
 
-  it('draws readings in the order of their signed times, and those without one apart', async () => {
+  it('plots readings by their signed time, and those without one separately', async () => {
     await show('instrument/stolen')
     await page.getByRole('img', { name: /by signed measurement time: 4, from 1012.5 kW h to 1036.5 kW h$/ }).waitFor()
     await page.getByRole('img', { name: /by anchoring time.*: 2, from 1060.5/ }).waitFor()
   })
 
-  it('does not say that a meter without single records has none', async () => {
+  it('does not claim that a meter with only batched records has none', async () => {
     await show('instrument/in-fleet')
     await page
       .getByText(

@@ -8,7 +8,7 @@ import { eventually } from '../../support/processes.js'
 import { RealNode } from '../../support/real-node.js'
 import { ReplicaProcess } from '../../support/replica-process.js'
 
-it('a replica reloads its config on SIGHUP, opens no debugger on SIGUSR1, and stops in order', async () => {
+it('a replica reloads its config on SIGHUP, opens no debugger on SIGUSR1, and shuts down gracefully', async () => {
   const node = await RealNode.create()
   onTestFinished(() => node.close())
   const withToken = (token: string) => ({ clients: [{ name: 'billing', tokenHash: tokenHash(token) }] })

@@ -127,7 +127,7 @@ describe('`etalon up` on the folder of an earlier run', () => {
     expect(stderr).not.toContain('failed')
   })
 
-  it('says that a further version is not in force', async () => {
+  it('reports that a newer version is not active', async () => {
     const { exit, stderr } = await up(edited('[tally]', "[tally, nextVersion(tally, { version: '1.1.0' })]"))
     expect([exit, stderr]).toEqual([0, expect.stringContaining('tally 1.0.0; 1.1.0 requires a vote or --fresh')])
   })
@@ -137,7 +137,7 @@ describe('`etalon up` on the folder of an earlier run', () => {
     ['another version', edited('1.0.0', '1.0.1')],
     ['a further contract', edited('[tally]', "[tally, { ...tally, name: 'other' }]")],
     ['another first state', edited('reads: []', "reads: [], genesis: () => [{ key: 'a', value: 1 }]")],
-  ])('refuses %s, and says how to go on', async (_, text) => {
+  ])('refuses %s, and says how to continue', async (_, text) => {
     const { exit, stderr } = await up(text, '--module', MODULE)
     expect([exit, stderr]).toEqual([1, expect.stringMatching(/^error cluster\/other-contracts: .*\n.*--fresh/)])
   })

@@ -87,7 +87,7 @@ async function upUntilFinal(...flags: string[]): Promise<UpResult> {
   return ended
 }
 
-test('Ctrl-C, which a terminal sends to the whole process group, stops `etalon up` in order, and it continues from its folder', async () => {
+test('Ctrl-C to the whole process group stops `etalon up` gracefully, and it resumes from its folder', async () => {
   const first = await upUntilFinal('--observers', '1')
   expect(first).toMatchObject({ code: 0, result: { replicas: 4, restarted: 0, divergent: 0 } })
   expect(first.result.observers).toEqual([
@@ -123,7 +123,7 @@ test('the example of the README runs next to `etalon up` as written', async () =
   expect(example).toMatchObject({ status: 0, stdout: expect.stringMatching(/^final at height \d+: done\n$/) })
 })
 
-test("`etalon up` runs a gateway, and saves a household's week, which is complete also after a restart", async () => {
+test("`etalon up` runs a gateway, and saves a household's week, which is complete even after a restart", async () => {
   const path = join(folder, 'series.json')
   for (let run = 1; run <= 2; run++) {
     let isSent = false

@@ -20,7 +20,7 @@ const clockOf = async (id: number) =>
   (await processes.status(id)) as unknown as { clockAheadMs: number; problem?: string }
 
 describe('a replica with a wrong clock', () => {
-  it('knows it, tells its operator, and is not healthy', async () => {
+  it('detects the skew, warns its operator, and is not healthy', async () => {
     await eventually(async () => {
       const { clockAheadMs, problem = '' } = await clockOf(WRONG)
       const isTold = /^replica\/clock-wrong: .* ahead of those of the other replicas/.test(problem)
@@ -33,7 +33,7 @@ describe('a replica with a wrong clock', () => {
     }, 'a right clock')
   })
 
-  it('serves its clients by the time of the network', async () => {
+  it("uses the network's time for its clients", async () => {
     expect((await processes.client(WRONG).submit('logbook', 'append', entry)).status).toBe('done')
   })
 

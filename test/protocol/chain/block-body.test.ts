@@ -36,7 +36,7 @@ const header: BlockHeader = {
 const sealed = sealHeader(sha256, header)
 
 describe('the body of a block', () => {
-  it('opens if the header names its value and the value names its batches', () => {
+  it('is valid if the header references its value and the value references its batches', () => {
     const opened = openBody(CONTEXT, { sealed, body: encodeBlockBody(value.bytes, [BATCH]) })
     if ('problem' in opened) throw new Error(opened.problem)
     expect(opened.value.digest).toBe(value.digest)
@@ -48,17 +48,17 @@ describe('the body of a block', () => {
     ['another value', encodeBlockBody(makeValue(sha256, 2_000, [BATCH_DIGEST]).bytes, [BATCH]), 'not the one'],
     ['a missing batch', encodeBlockBody(value.bytes, []), 'lacks batches'],
     ['a malformed batch', encodeBlockBody(value.bytes, [BATCH.subarray(1)]), 'batch 0'],
-  ])('does not open with %s', (_, body, words) => {
+  ])('is rejected with %s', (_, body, words) => {
     expect(openBody(CONTEXT, { sealed, body })).toMatchObject({ problem: expect.stringContaining(words) })
   })
 })
 
-describe('a body without the batches that its reader holds', () => {
+describe('a body that omits the batches its receiver already has', () => {
   const record = { sealed, body: encodeBlockBody(value.bytes, [BATCH]) }
   const opened = openBody(CONTEXT, record)
   const [batch] = 'problem' in opened ? [] : opened.batches.map((one) => one.batch)
 
-  it('opens with those that the reader finds', () => {
+  it("is completed from the receiver's own batches", () => {
     const partial = omitBatches(sha256, record, new Set([BATCH_DIGEST]))
     expect(partial.body.length).toBeLessThan(record.body.length - BATCH.length + 4)
     const find = (digest: string) => (digest === BATCH_DIGEST ? batch : undefined)
@@ -71,7 +71,7 @@ describe('a body without the batches that its reader holds', () => {
     expect(omitBatches(sha256, record, new Set([value.digest]))).toEqual(record)
   })
 
-  it('does not open with another batch than the value names', () => {
+  it('is rejected if a batch differs from the one that the value references', () => {
     const partial = omitBatches(sha256, record, new Set([BATCH_DIGEST]))
     const other = { ...(batch ?? expect.fail()), digest: digestOf('other') }
     expect(openPartialBody(CONTEXT, partial, () => other)).toHaveProperty('problem')

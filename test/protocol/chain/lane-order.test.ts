@@ -11,7 +11,7 @@ describe('L1: the order of a lane', () => {
     expect(heads.get(1)).toEqual({ incarnation: 4, number: 1 })
   })
 
-  it('keeps lanes apart, and asks for the head of a lane that the value has not advanced yet', () => {
+  it('tracks lanes separately, and looks up the head of a lane that the value has not yet advanced', () => {
     const heads = new Map<number, { incarnation: number; number: number }>()
     const below = (lane: number) => (lane === 1 ? { incarnation: 1, number: 7 } : NO_PLACE)
     const all = [batch(1, 1, 8), batch(2, 1, 1), batch(1, 1, 9), batch(2, 1, 1)]
@@ -23,7 +23,7 @@ describe('L1: the order of a lane', () => {
     expect(takeInOrder([batch(1, 5, 40), batch(1, 5, 42)], heads, () => undefined)).toEqual([batch(1, 5, 40)])
   })
 
-  it('leaves behind every place up to the head', () => {
+  it('treats every position up to the head as already passed', () => {
     const head = { incarnation: 2, number: 3 }
     const places = [batch(1, 1, 9), batch(1, 2, 3), batch(1, 2, 4), batch(1, 3, 1)]
     expect(places.map((place) => isBehind(head, place))).toEqual([true, true, false, false])

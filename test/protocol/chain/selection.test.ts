@@ -43,7 +43,7 @@ describe('N1: the transactions of a block that are executed', () => {
     ])
   })
 
-  it('are executed once, in this block or below', () => {
+  it('are executed only once, in this block or an earlier one', () => {
     expect(select([transaction('a'), transaction('old'), transaction('a')])).toEqual([
       ['a'],
       ['old: duplicate', 'a: duplicate'],

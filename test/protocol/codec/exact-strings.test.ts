@@ -33,7 +33,7 @@ describe('the strings of ExactReader', () => {
     fc.assert(property, cases(1_000))
   })
 
-  it('tells names apart that share a slot', () => {
+  it('distinguishes names that share a cache slot', () => {
     for (let i = 0; i < 3_000; i++) expectSame(utf8(`meter-${i}`))
   })
 

@@ -10,7 +10,7 @@ function roundTrip(path: Uint8Array[], fieldsMax?: number): Uint8Array[] | undef
   return decodeWire(wire.ProvenReceipt, new HashSharingReader(bytes), fieldsMax)?.path
 }
 
-it('returns one view for a repeated hash', () => {
+it('returns the same array view for a repeated hash', () => {
   const [first, , third] = roundTrip([HASH, HASH.toReversed(), HASH]) ?? []
   expect(first).toEqual(HASH)
   expect(third).toBe(first)

@@ -67,7 +67,7 @@ function outcome(changes: Partial<TransactionFields>, signature: Uint8Array = NO
 }
 
 describe('the limits of a transaction', () => {
-  it('arguments', () => {
+  it('apply to its arguments', () => {
     expect(outcome({ args: new Uint8Array(LIMITS.argsBytesMax) })).toBe('taken')
     expect(outcome({ args: new Uint8Array(LIMITS.argsBytesMax + 1) })).toBe('transaction/malformed')
   })
@@ -129,13 +129,13 @@ describe('the limits of a batch', () => {
     decodeBatch(CONTEXT, encodeBatch(encodeBatchBody(0, place, transactions), 0, new Uint8Array(64)))
   const small = encodedTransaction('vouched')
 
-  it('1 to 512 transactions', () => {
+  it('allow 1 to 512 transactions', () => {
     expect(batch(many(LIMITS.batchTransactionsMax, () => small))).toHaveProperty('batch')
     expect(batch(many(LIMITS.batchTransactionsMax + 1, () => small))).toMatchObject({ refused: 'batch/malformed' })
     expect(batch([])).toMatchObject({ refused: 'batch/malformed' })
   })
 
-  it('bytes', () => {
+  it('apply to its size in bytes', () => {
     expect(decodeBatch(CONTEXT, new Uint8Array(LIMITS.batchBytesMax + 1))).toMatchObject({ refused: 'batch/too-large' })
     const args = new Uint8Array(LIMITS.argsBytesMax)
     const large = encodeTransaction(
@@ -177,7 +177,7 @@ describe('the number of fields', () => {
     expect(decodeWire(wire.Frame, frame(FIELDS_MAX.plain + 1)) !== undefined).toBe(false)
   })
 
-  it('admits the longest answer of the largest view', () => {
+  it('allows the largest response from the largest view', () => {
     const signatures = many(LIMITS.replicasMax, (i) => ({ replica: i + 1, signature: new Uint8Array(64) }))
     const certificate = { ...(RECORD.certificate ?? expect.fail()), signatures }
     const reply = { batches: [], values: [], blocks: many(LIMITS.fetchBlocksMax, () => ({ ...RECORD, certificate })) }
@@ -206,7 +206,7 @@ describe('padding', () => {
     expect(padded(bytes).filter((one) => decodeValue(sha256, one) !== undefined)).toEqual([])
   })
 
-  it('of a frame does not stay in memory with what is decoded from it', () => {
+  it('in a frame is not retained by the messages decoded from it', () => {
     const inLarge = (bytes: Uint8Array) => concatBytes(bytes, new Uint8Array(1_000_000)).subarray(0, bytes.length)
     const body = encodeBatchBody(0, { incarnation: 1, number: 1 }, [encodedTransaction('vouched')])
     const carried = decodeBatch(CONTEXT, inLarge(encodeBatch(body, 0, new Uint8Array(64))))
@@ -385,7 +385,7 @@ describe('the limits of consensus messages', () => {
 })
 
 describe('the limits of frames and of the channel', () => {
-  it('apply to the range of a pull', () => {
+  it('apply to the range of a fetch request', () => {
     const fetch = (request: Partial<FetchRequest>) =>
       decodeFrame(
         sha256,
@@ -405,7 +405,7 @@ describe('the limits of frames and of the channel', () => {
     }
   })
 
-  it('apply to the response to a pull', () => {
+  it('apply to the response to a fetch request', () => {
     const reply = (part: Partial<FetchReply>) =>
       decodeFrame(sha256, encodeFrame({ kind: 'reply', reply: { batches: [], values: [], blocks: [], ...part } }))
     for (const field of ['batches', 'values'] as const) {

@@ -56,7 +56,7 @@ const link: ViewLink = { view: { id: 1, replicas }, sealed: headerAt(5), certifi
 
 const SIMPLE = provenWith(utf8('{"counter":17}'))
 
-describe('the code of a receipt', () => {
+describe("a receipt's QR code", () => {
   it.each([
     ['of the first view', SIMPLE],
     [
@@ -66,7 +66,7 @@ describe('the code of a receipt', () => {
         views: [link],
       }),
     ],
-  ])('gives back the file of a receipt %s', async (_, proven) => {
+  ])('round-trips a receipt %s', async (_, proven) => {
     const digits = await formatReceiptCode(NETWORK_ID, proven)
     expect(digits).toMatch(/^[0-9]{1000,7089}$/)
     expect(await parseReceiptCode(sha256, digits ?? '')).toBe(formatProvenReceipt(NETWORK_ID, proven))
@@ -75,7 +75,7 @@ describe('the code of a receipt', () => {
   it.each([
     ['too long for a QR code', Array.from({ length: 90 }, (_, i) => digestOf(`${i}`)).join('')],
     ['longer than readers accept', 'a'.repeat(RECEIPT_CODE_MESSAGE_BYTES_MAX)],
-  ])('does not exist if the receipt is %s', async (_, result) => {
+  ])('is not generated if the receipt is %s', async (_, result) => {
     expect(await formatReceiptCode(NETWORK_ID, provenWith(utf8(`"${result}"`)))).toBeUndefined()
   })
 })
@@ -110,7 +110,7 @@ describe('other codes', () => {
     expect(await parseReceiptCode(sha256, packed(message(headerAt(7))))).toContain('etalon-receipt-1')
   })
 
-  it('never make the reader fail', async () => {
+  it('never make the reader throw', async () => {
     const digits = (await formatReceiptCode(NETWORK_ID, SIMPLE)) ?? ''
     for (let at = 0; at < digits.length; at += 31) {
       const changed = `${digits.slice(0, at)}${(Number(digits[at]) + 1) % 10}${digits.slice(at + 1)}`

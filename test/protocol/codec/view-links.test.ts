@@ -20,7 +20,7 @@ it.each([
   expect(list).toMatchObject({ links: [{ view: { id: 1 } }], problem: expect.any(String) })
 })
 
-it('reads no link of a list that is too long', () => {
+it('rejects an overlong list without reading any link', () => {
   const documents = [1, 2, 3].map(to)
   expect(readViewLinks(sha256, documents, 3).links).toHaveLength(3)
   expect(readViewLinks(sha256, documents, 2)).toEqual({ links: [], problem: 'there are more than 2 view links' })

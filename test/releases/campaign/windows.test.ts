@@ -58,7 +58,7 @@ describe.skipIf(!hasWine)('the package under Wine', { timeout: TIMEOUT_MS }, () 
     expect(await etalon('restore stored\\backup --config stored\\network\\notified\\config.json')).toContain('restored')
   })
 
-  it('refuses a key outside the profile, as Wine has no access control lists, and names the remedy of Windows', async () => {
+  it('rejects a key outside the user profile, because Wine has no ACLs, and gives the Windows remedy', async () => {
     cpSync(at('stored/network/nmi/admin.key.json'), at('../../../open.key.json'))
     const { exit, printed } = await attempt('keys show C:\\open.key.json')
     expect([exit, printed]).toEqual([1, expect.stringMatching(/keys\/too-open.*icacls "C:\\open\.key\.json"/s)])
@@ -71,7 +71,7 @@ describe.skipIf(!hasWine)('the package under Wine', { timeout: TIMEOUT_MS }, () 
     expect(verdict).toContain('the bill matches')
   })
 
-  it('stops a replica in order, and starts it again', async () => {
+  it('shuts down a replica gracefully, and starts it again', async () => {
     const line = `up --replicas 1 --no-demo --for 1s --data again --port ${await fourPorts()}`
     await etalon(line)
     await etalon(line)

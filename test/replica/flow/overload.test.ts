@@ -31,13 +31,16 @@ async function slowNetwork(uplinkMbit = 0.5) {
 it.each([
   ['queue', { address: '192.0.2.1' }],
   ['do not queue', {}],
-])('L9: a burst beyond the line neither expires nor replaces the leader, for callers that %s', async (_, submitter) => {
-  const { replica, submit, run } = await slowNetwork()
-  const outcomes = submit(200, 8_000, submitter)
-  await run(9_000)
-  expect([outcomes.length, [...new Set(outcomes)].sort()]).toEqual([200, ['final', 'replica/busy']])
-  expect(replica.status()).toMatchObject({ regency: 1, waiting: 0, uplink: { limited: false, queuedBytes: 0 } })
-})
+])(
+  "L9: a burst above the link's capacity causes no expiry or leader change, for callers that %s",
+  async (_, submitter) => {
+    const { replica, submit, run } = await slowNetwork()
+    const outcomes = submit(200, 8_000, submitter)
+    await run(9_000)
+    expect([outcomes.length, [...new Set(outcomes)].sort()]).toEqual([200, ['final', 'replica/busy']])
+    expect(replica.status()).toMatchObject({ regency: 1, waiting: 0, uplink: { limited: false, queuedBytes: 0 } })
+  },
+)
 
 it('L9: a full uplink admits what it can send in seconds, however few transactions that is', async () => {
   const { replica, submit, run } = await slowNetwork()

@@ -45,7 +45,7 @@ it.each<[string, number, number, Record<number, Status>, number[]]>([
   ['a replica that only one peer calls outdated', 0, 50, { 1: farAhead }, [0]],
   ['no replica that later voters are far ahead of', 9, 50, { 7: farAhead, 8: farAhead }, []],
   ['no newcomer that has heard nobody', 9, 0, {}, []],
-])('counts as holders %s', (_, self, tip, statuses, holders) => {
+])('counts as holding the whole history: %s', (_, self, tip, statuses, holders) => {
   const status = watchOf(self, tip, statuses).status()
   expect(status.holders.map(({ replica }) => replica)).toEqual(holders)
 })

@@ -81,7 +81,7 @@ describe('rule H3: pruning waits for a full replica', () => {
     expect(limit(started({ gaps: [{ from: 7, to: 30 }] }))).toBe(DUE)
   })
 
-  it('that it has never heard, or that is an observer', () => {
+  it('that has never sent a status, or that is an observer', () => {
     expect(limit(start())).toBe(1)
     const wait = started({})
     observers.set(OBSERVER, { id: OBSERVER, ...testReplica(4) })
@@ -149,7 +149,7 @@ describe('rule H3: the wait ends with an alert', () => {
     expect(errors).toHaveLength(1)
   })
 
-  it('well before the disk is short', async () => {
+  it('well before disk space runs low', async () => {
     const wait = started({ written: 20 })
     freeBytes = 1_024 * MIB
     await disk.check()

@@ -90,7 +90,7 @@ describe('O4: a quorum that certifies a wrong state root', () => {
     expect(QUORUM).toEqual(expect.arrayContaining(verdict.signers))
   })
 
-  it('is cleared of the honest blocks before it', async () => {
+  it('is not blamed for the correct blocks before it', async () => {
     const verdict = await verify({ ...saved, bodies: saved.bodies.slice(0, -1) })
     expect(verdict).toMatchObject({ valid: true, finding: 'quorum-right', height: height - 1 })
   })

@@ -111,7 +111,7 @@ describe('T6: a block that exceeds a frame', () => {
     expect(digestOf(ledger.whole(height))).toEqual(digestOf(block))
   })
 
-  it('keeps no part that its header does not prove', () => {
+  it('discards any part that does not match its header', () => {
     const assembler = new BlockAssembler(context, new Ingress(context, modules))
     const take = (bytes: Uint8Array) => assembler.take(bytes, () => block.record.sealed.hash)
     const part = (from: number, to?: number) => encodeBlockPart({ receipts: block.receipts.slice(from, to) })

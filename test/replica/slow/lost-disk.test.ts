@@ -64,7 +64,7 @@ describe('a lost disk', () => {
     expect(signers(top, top)).toEqual(new Set([0, 1, 3]))
   })
 
-  it('makes it abstain in a view that begins meanwhile, until it has asked there', async () => {
+  it('keeps the replica abstaining in a new view until it has requested its bounds there', async () => {
     await network.close()
     network = new InProcessNetwork(4, {}, { window: WINDOW }, 5)
     await Promise.all([0, 1, 2, 3].map((id) => network.start(id)))
@@ -91,7 +91,7 @@ describe('a lost disk', () => {
     await append(1)
   })
 
-  it('makes a replica abstain that joined later and starts before its first view', async () => {
+  it('makes a replica that joined later abstain if it restarts from before its first view', async () => {
     await network.close()
     network = new InProcessNetwork(4, {}, { window: WINDOW }, 5)
     await Promise.all([0, 1, 2, 3, 4].map((id) => network.start(id)))

@@ -64,7 +64,7 @@ describe('T2: a voter that is restored with its original key file abstains', () 
   })
 })
 
-it('V4: a newcomer whose key has started before says why it cannot join, and the network goes on', async () => {
+it('V4: a newcomer whose key has started before says why it cannot join, and the network continues', async () => {
   await seed(await foundersLedger())
   const warnings: string[] = []
   await network.start(NEW, { firstStart: false, warn: (_, text) => void warnings.push(text) })

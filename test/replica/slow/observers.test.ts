@@ -177,7 +177,7 @@ describe('O1: a vote', () => {
     expect(status(0).observers).toEqual([])
   })
 
-  it('disconnects a former voter', async () => {
+  it('can disconnect a former voter', async () => {
     network = await observedNetwork()
     await network.changeView([{ kind: 'remove', replica: 3 }], VOTERS)
     await until(() => status(3).view === 1, 'the view changes')

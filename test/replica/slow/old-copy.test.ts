@@ -42,7 +42,7 @@ describe('a copy of the data folder made since the last start', () => {
   // Every requested regency would prolong the abstention.
   beforeEach(() => start(PATIENT))
 
-  it('of a replica that sent nothing after an orderly stop: its key does not vote again', async () => {
+  it('of a replica that sent nothing after a graceful shutdown: its key does not vote again', async () => {
     await append(2)
     await network.stop(3)
     await network.start(3)
@@ -96,7 +96,7 @@ describe('a copy of the data folder made since the last start', () => {
 describe('a replica with its own data folder', () => {
   beforeEach(() => start({}))
 
-  it('never counts as restored: after orderly stops, and after a simultaneous start of all', async () => {
+  it('is never mistaken for a restored copy, after graceful shutdowns or when all replicas start together', async () => {
     await append(2)
     for (const id of ALL) {
       await network.stop(id)

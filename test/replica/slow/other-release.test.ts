@@ -96,7 +96,7 @@ describe('two replicas of four on another release', () => {
 })
 
 describe('three replicas of four on other releases', () => {
-  it('wait after their return until their operators abandon the accepted headers', async () => {
+  it('wait after reverting until their operators abandon the headers that they accepted', async () => {
     const changed = [1, 2, 3]
     for (const id of changed) await restart([id], 'stop', (runtime) => otherRelease(runtime, `release ${id}`))
     await allVote()

@@ -163,7 +163,7 @@ describe('T3: a recovery by statement', () => {
     }
   })
 
-  it('stays in effect after all stopped, in order or not', async () => {
+  it('stays in effect after all replicas stop, gracefully or not', async () => {
     const base = await loseTwo()
     const link = await agree()
     await apply(ALL, [link])
@@ -275,7 +275,7 @@ describe('T3: a recovery by statement', () => {
     await until(() => status(3).silent === undefined, 'it votes when none of its votes can matter')
   })
 
-  it('is not replaced by a second statement, which is counted', async () => {
+  it('is not replaced by a second statement, which only increments a counter', async () => {
     await loseTwo()
     const link = await agree()
     const other = await agree()

@@ -38,7 +38,7 @@ async function isLevel(): Promise<void> {
   for (const id of ALL) expect(network.get(id).replica.evidence()).toEqual([])
 }
 
-describe('a replica that stopped in order', () => {
+describe('a replica that shut down gracefully', () => {
   it('continues to vote at once in the same regency', async () => {
     await append()
     await network.stop(3)
@@ -70,7 +70,7 @@ describe('a replica that stopped in order', () => {
     await append()
   })
 
-  it('is barred after the next crash: the mark is valid for one start', async () => {
+  it('is barred after the next crash, because the clean-shutdown record is valid for only one start', async () => {
     await append()
     await network.stop(3)
     await network.start(3)
@@ -80,7 +80,7 @@ describe('a replica that stopped in order', () => {
     expect(status(3).silent).toBe('barred')
   })
 
-  it('costs the network no block if all do so in turn', async () => {
+  it('loses no blocks in a rolling restart', async () => {
     for (const id of ALL) {
       await network.stop(id)
       await append((id + 1) % 4)
@@ -93,7 +93,7 @@ describe('a replica that stopped in order', () => {
 })
 
 describe('a replica that lost power', () => {
-  it('is barred in its regency, and empty blocks help it in an idle network', async () => {
+  it('is barred in its regency, until empty blocks lift the bar on an idle network', async () => {
     await letVote(3)
     await network.crash(3)
     const at = status(0).finalized
@@ -146,7 +146,7 @@ describe('a replica that lost power', () => {
   })
 })
 
-describe('a replica that ended between the last height of a view and the log of the next one', () => {
+describe("a replica that died after a view's last height, but before creating the next view's log", () => {
   it('begins that log at its start, and votes in the new view from then on', async () => {
     await network.close()
     network = new InProcessNetwork(4, {}, { window: WINDOW }, 5)
@@ -190,7 +190,7 @@ describe('a replica whose ledger lost blocks', () => {
     await network.start(3)
   }
 
-  it('votes on if its log still has all votes', async () => {
+  it('keeps voting if its log still has all its votes', async () => {
     await restartWithoutLedger()
     expect(status(3).silent).not.toBe('lost')
   })

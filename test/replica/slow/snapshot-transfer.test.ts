@@ -314,7 +314,7 @@ describe('the transfer of a snapshot', () => {
     expect(network.counted.get('snapshot.peers-skipped')).toBeUndefined()
   })
 
-  it.each(['never sends', 'drips'])('T6: leaves a snapshot that only one peer has, which %s it', async (attack) => {
+  it.each(['never sends', 'drips'])('T6: abandons a snapshot whose only source %s it', async (attack) => {
     const source = await openWith({ database: memoryDatabase() })
     await grow(source, 30, rows(2_500))
     const servers = [serverOf(source), serverOf(source)]
@@ -426,7 +426,7 @@ describe('the transfer of a snapshot', () => {
     await expectSame(moved, database)
   })
 
-  it('begins only for a reason', async () => {
+  it('starts only when a snapshot is needed', async () => {
     const fetch = await fetching([honest, honest])
     const status = (oldest: Height, snapshot: Height): Status => statusOf({ final: 30, oldest, snapshot })
     const settle = async (statuses: readonly Status[], ticks: number) => {

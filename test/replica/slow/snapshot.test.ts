@@ -290,7 +290,7 @@ describe('a ledger that is older than the votes', () => {
 
   const mark = { kind: 'mark', regency: 1, writes: [], proposed: 0, synced: false } as const
 
-  it('is noticed by the heights that the votes presuppose', () => {
+  it('is detected from the heights that the votes depend on', () => {
     expect(neededHeight([], 8)).toBe(0)
     expect(neededHeight([{ kind: 'stop', regency: 100 }, mark], 8)).toBe(0)
     expect(neededHeight([accept(1), accept(2)], 8)).toBe(0)

@@ -6,21 +6,21 @@ import { RealNetwork } from '../../support/real-network.js'
 
 /** Two processes with one key (rule T5). */
 
-describe('processes that a peer counts as two', () => {
+describe('duplicate process detection', () => {
   const watched = (instances: readonly number[], pauseMs = 1_000): TwinWatch => {
     const watch = new TwinWatch({ self: 0, instance: 9 }, { counters: new CounterMap(), logger: silent })
     for (const [i, instance] of instances.entries()) watch.note(1, { instance, twins: [] }, i * pauseMs)
     return watch
   }
 
-  it('are those that alternate', () => {
+  it('reports process ids that alternate', () => {
     expect(watched([5, 6, 5, 6]).twins(4_000)).toEqual([])
     const twins = watched([5, 6, 5, 6, 5]).twins(5_000)
     expect(new Set(twins.map(({ instance }) => instance))).toEqual(new Set([5, 6]))
     expect(twins.map(({ replica }) => replica)).toEqual([1, 1])
   })
 
-  it('are not the successive processes of a replica that restarts often, even with a late frame', () => {
+  it('ignores the successive processes of a replica that restarts often, even with a late frame', () => {
     expect(watched([1, 2, 1, 2, 3, 4, 3, 4, 5, 6, 7]).twins(11_000)).toEqual(
       expect.not.arrayContaining([{ replica: 1, instance: 7 }]),
     )
@@ -28,11 +28,11 @@ describe('processes that a peer counts as two', () => {
     expect(watched([0, 0, 0]).twins(3_000)).toEqual([])
   })
 
-  it('are forgotten a minute after they last alternated', () => {
+  it('clears a minute after the ids last alternated', () => {
     expect(watched([5, 6, 5, 6, 5]).twins(70_000)).toEqual([])
   })
 
-  it('affect this process only if members report its own number', () => {
+  it('affects this process only if members report its own replica id', () => {
     const watch = new TwinWatch({ self: 0, instance: 9 }, { counters: new CounterMap(), logger: silent })
     const members = new Set([0, 1, 2, 3])
     watch.note(1, { instance: 1, twins: [{ replica: 0, instance: 8 }] }, 0)

@@ -27,14 +27,14 @@ async function startWithGovernance24(warn = () => undefined) {
   await until(() => runs('governance', '2.4.0') && releases().pendingSwitches.length === 0, 'governance 2.4.0 runs')
 }
 
-it('V1: an idle network reaches a switch that is near, and reports one that is far', async () => {
+it('V1: an idle network advances to a nearby version switch, and reports a distant one', async () => {
   await startWithGovernance24()
   await network.changeView([switchTo('fuel', '1.1.0', 100_000), switchTo('pki', '2.2.0')], [0, 1, 2])
   await until(() => runs('pki', '2.2.0') && releases().pendingSwitches.length === 1, 'pki 2.2.0 runs')
   expect(releases().pendingSwitches).toMatchObject([{ name: 'fuel', version: '1.1.0', from: 100_000, proposal: 1 }])
 })
 
-it('retires more members than one call can name, also while a replica is away, and then lets the new admin act', async () => {
+it('retires more members than one call can name, even while a replica is offline, and then lets the new admin act', async () => {
   const warn = vi.fn()
   await startWithGovernance24(warn)
   const thief = network.identity(3, 'admin')
@@ -75,7 +75,7 @@ it('retires more members than one call can name, also while a replica is away, a
   expect(warnings).toEqual([[{ organization: 'org3', proposal: 1, due: expect.any(String) }, expect.any(String)]])
 })
 
-it('V1: an idle network does not run into a version that its members lack', async () => {
+it('V1: an idle network does not advance to a version that its members lack', async () => {
   network = new InProcessNetwork(1, PATIENT)
   const inputs = []
   await network.start(0, { observe: (event) => event.kind === 'input' && inputs.push(event.input.kind) })

@@ -44,7 +44,7 @@ function stoppedAfterFull(at: number): History {
   return new History(7, { n: 4, link: GOOD_LINK, disksFill: true, rounds: [round] })
 }
 
-it('replicas that stop in an orderly way on full disks write the stop mark into the reserve', async () => {
+it('replicas that shut down gracefully on full disks write the clean-shutdown record into the reserve', async () => {
   const history = stoppedAfterFull(3_000)
   const { machines, scheduler } = history.world
   const last: (string | undefined)[] = []
@@ -58,11 +58,11 @@ it('replicas that stop in an orderly way on full disks write the stop mark into 
   expect(last).toEqual(['mark', 'mark', 'mark', 'mark'])
 })
 
-it('a leader stops in an orderly way even if its disk becomes full while it resigns', async () => {
+it('a leader stops gracefully even if its disk becomes full while it resigns', async () => {
   expect((await stoppedAfterFull(5_999).run(ENDS_MS / 2)).violations).toEqual([])
 })
 
-it('a replica that halts on a full disk does not refuse as such a transaction that it has passed on', async () => {
+it('a replica that halts on a full disk leaves the outcome open for a transaction that it already sent', async () => {
   const random = new Random(1)
   const world = new World({ n: 4, random, link: GOOD_LINK, disksFill: true })
   const maker = new TransactionMaker(world.crypto, world.genesis, random)

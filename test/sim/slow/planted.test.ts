@@ -18,7 +18,7 @@ describe('planted bugs', () => {
     }
   })
 
-  it('are as many as the guide to testing says', () => {
+  it('match the count in the testing guide', () => {
     const guide = readFileSync('docs/internals/testing.md', 'utf8')
     expect(guide).toContain(`| \`src/sim/planted/simulated.ts\` | ${SIMULATED.length} |`)
     expect(guide).toContain(`| \`src/sim/planted/tested.ts\` | ${TESTED.length} |`)
@@ -36,7 +36,7 @@ describe('planted bugs', () => {
   // `npm test` compiles the program before it runs the tests.
   const program = readProgram('.')
 
-  it.each(MUTANTS)('$name changes one place of the compiled program, which stays valid code', (mutant) => {
+  it.each(MUTANTS)('$name patches exactly one location in the compiled program, which remains valid', (mutant) => {
     const { code, planted } = placeOf(program, mutant)
     expect(planted).not.toBe(code)
     expect(parseSync('planted.js', planted).errors).toEqual([])
@@ -70,11 +70,11 @@ describe('the anchor of a planted bug', () => {
     ['function f(a) { return a }', 'function f(a) { return 0; { return a } }', 'return 0'],
     ['export const f = (a) => a', 'export const f = (a) => { return 0; return a }', 'return 0'],
     ['const e = 1, f = 5', 'const e = 1, f = 0', '0'],
-  ])('without a pattern, begins a function or sets a constant: %s', (code, planted, replace) => {
+  ])("without a pattern, targets the start of a function or a constant's value: %s", (code, planted, replace) => {
     expect(variantsOf(code, { in: 'f', replace })).toEqual([planted])
   })
 
-  it('is stale if it fits no place, or two', () => {
+  it('is stale if it matches no location, or more than one', () => {
     const code = 'class Votes { count(q) { return this.all.length >= q } }'
     const programOf = (...codes: string[]) => new Map(codes.map((one, i) => [`${i}.js`, one]))
     expect(placeOf(programOf('', code), bug).path).toBe('1.js')

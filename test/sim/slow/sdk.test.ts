@@ -16,7 +16,7 @@ describe('the SDK among replicas that lag, lie, prune and fall silent', () => {
   })
 
   if (isLong)
-    it('has met every fault and every outcome', () => {
+    it('has encountered every fault and every outcome', () => {
       const met = new Set(results.flatMap(({ counts }) => Object.keys(counts)))
       const faults = ['lagging', 'no-quorum', 'down', 'silent', 'wrong-clock', 'read/behind', 'block/pruned']
       const outcomes = ['final', 'not-executed', 'unknown', 'doubt-answered', 'doubt-unknown', 'confirmed']

@@ -41,7 +41,7 @@ function classesOfOneRound(): number {
 }
 
 describe('Twins', () => {
-  it('enumerates every scenario once, except for renamings', () => {
+  it('enumerates every scenario once, up to renaming', () => {
     expect(enumerateTwins(1)).toHaveLength(classesOfOneRound())
     expect(countTwins(1)).toBe(classesOfOneRound())
     const seeds = enumerateTwins(2)

@@ -32,7 +32,7 @@ it.each([
   [{ slow: [0], slowUplinkMbit: 12 }, 3_500],
   [{ downlinkMbit: 6 }, 1_000],
   [{ downlinkMbit: 6, at: [0, 1] }, 750],
-])('derives the limit from the lines: %j', (given, tps) => {
+])('derives the throughput limit from the link speeds: %j', (given, tps) => {
   expect(limitOf(settingsOf({ uplinkMbit: 24, ...given }), 1_000)).toBeCloseTo(tps)
 })
 

@@ -164,7 +164,7 @@ describe('the specification', () => {
     expect(run.broken({ ...INVARIANTS, ...THEOREMS })).toEqual([])
   })
 
-  it('forbids a rival of a bound value, and a vote under a bar', () => {
+  it('forbids a value that conflicts with a bound one, and a vote by a barred replica', () => {
     const run = new Run()
     run.changeLeader()
     const write = (parameters) => run.try('write', { n: 1, h: 1, base: 0, highest: 1, ...parameters }).broken

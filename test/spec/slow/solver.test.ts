@@ -38,7 +38,7 @@ describe.each([loseDisk, prune])('the proof of durability for $name', (action) =
     expect(await refuted(action, eraseEverywhere)).toEqual([`${action.name}: blocksStored`])
   })
 
-  it('fails if the step also excuses every node', async () => {
+  it('fails even if the step also exempts every node', async () => {
     const excuseAll = assign(s.discarded, (n, h) => or(next(action, s.discarded(n, h)), isErased(h)))
     expect(await refuted(action, eraseEverywhere, excuseAll)).toEqual([`${action.name}: excuses no other node`])
   })

@@ -52,7 +52,7 @@ describe.each(RELEASES)('the archives of %s', (release) => {
     ['folder', 'data'],
     ['postgres', 'data.sql'],
     ['postgres', 'backup'],
-  ] as const)('open whole and go on closing: %s/%s', async ([name, source], { skip, onTestFinished }) => {
+  ] as const)('open completely, and accept new closings: %s/%s', async ([name, source], { skip, onTestFinished }) => {
     const at = copy(release)
     const home = `archives/${name}`
     let data = at(`${home}/data`)

@@ -44,7 +44,7 @@ describe.each(releasesSince('7129efe'))('the code files of %s', (release) => {
     expect(runs.contracts.length).toBeGreaterThan(100)
   })
 
-  it('give the same fares, and use exactly the same fuel', () => {
+  it('give the same taxi fares, and use exactly the same fuel', () => {
     const tariff = jsonOf(at('code/tariff.json'))
     const now = runs.taximeter.map(({ trip }) => runAlgorithm(fileOf('taximeter'), trip, tariff))
     expect(now).toMatchObject(runs.taximeter.map(({ run }) => run))

@@ -95,17 +95,20 @@ describe.each(FIXTURES)('the data of $release', ({ release, tip, transactions })
   })
 })
 
-it.each(releasesSince('f2da1a4'))('the proof of an exchanged meter of %s entitles it until then', async (release) => {
-  const at = copy(release)
-  const { sinceMs } = jsonOf(at('receipts/pki-exchange.json')).result as { sinceMs: number }
-  const statusAt = async (timeMs: number) =>
-    (await etalon(at, `meter check /files/exchanged.proof.json --at ${new Date(timeMs).toISOString()} G`)).json.status
-  // The correction of its endorsement moved the start to this day.
-  const correctedMs = Date.UTC(2024, 11, 1)
-  const statuses = []
-  for (const timeMs of [correctedMs, sinceMs, sinceMs + 1]) statuses.push(await statusAt(timeMs))
-  expect(statuses).toEqual(['active', 'active', 'retired'])
-})
+it.each(releasesSince('f2da1a4'))(
+  "an exchanged meter's proof from %s shows it as entitled until the exchange",
+  async (release) => {
+    const at = copy(release)
+    const { sinceMs } = jsonOf(at('receipts/pki-exchange.json')).result as { sinceMs: number }
+    const statusAt = async (timeMs: number) =>
+      (await etalon(at, `meter check /files/exchanged.proof.json --at ${new Date(timeMs).toISOString()} G`)).json.status
+    // The correction of its endorsement moved the start to this day.
+    const correctedMs = Date.UTC(2024, 11, 1)
+    const statuses = []
+    for (const timeMs of [correctedMs, sinceMs, sinceMs + 1]) statuses.push(await statusAt(timeMs))
+    expect(statuses).toEqual(['active', 'active', 'retired'])
+  },
+)
 
 async function expectReplay(at: Place, folder: string, height: number): Promise<void> {
   for (const name of ORGANIZATIONS) {
@@ -116,7 +119,7 @@ async function expectReplay(at: Place, folder: string, height: number): Promise<
 }
 
 describe.each(RESUMED)('the network of $release', ({ release, tip, stateKeys, crashed }) => {
-  it('resumes after an orderly stop, with one replica from its backup', async () => {
+  it('resumes after a graceful shutdown, with one replica from its backup', async () => {
     const at = copy(release)
     rmSync(at('network/notified/data'), { recursive: true })
     const restored = await etalon(at, 'restore /backup --config /network/notified/config.json')

@@ -35,7 +35,7 @@ describe.each(releasesSince('7b6623d'))('the ledger with a gap of %s', (release)
     expect(json).toMatchObject({ ...jsonOf(at('printed/ledger-filled.json')), ...WHOLE })
   })
 
-  it('fills itself from the replica that put off pruning, and then serves the old receipts', async () => {
+  it('is backfilled from the replica that deferred pruning, and then serves the old receipts', async () => {
     const at = copy(release)
     // The default wait has run out since the recording.
     changeJson(at('gap/network/nmi/config.json'), { pruneWaitMs: Date.now() })

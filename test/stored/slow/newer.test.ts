@@ -78,7 +78,7 @@ afterEach(() => {
 })
 
 describe('a file of a newer release', () => {
-  it.each(KINDS)('says so: %s', async (kind, name, line) => {
+  it.each(KINDS)('is reported as newer: %s', async (kind, name, line) => {
     const path = kind === 'contexts' ? `home/${name}` : name
     if (kind === 'contexts') vi.stubEnv('XDG_CONFIG_HOME', at('home'))
     if (kind === 'stamped-header') writeFileSync(at(`${name}.ers`), '')
@@ -87,13 +87,13 @@ describe('a file of a newer release', () => {
     rmSync(at(path))
   })
 
-  it('says so: pending', () => {
+  it('is reported as newer: pending transactions', () => {
     vi.stubEnv('XDG_STATE_HOME', at('home'))
     writeFileSync(at('home/etalon/pending/0-1.json'), newer('pending'))
     expect(() => pendingTransaction('1')).toThrow(NEWER)
   })
 
-  it('is recognized for every format that the source names', () => {
+  it('is recognized forevery format that the source names', () => {
     const sources = readdirSync('src', { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.ts'))
     const text = sources.map((file) => textOf(join('src', file))).join('\n')
     const names = [...text.matchAll(/'etalon-([a-z-]+)-([0-9]+)'/g)]
@@ -105,13 +105,13 @@ describe('a file of a newer release', () => {
   })
 
   it.each(['etalon-2', 'etalon-receipt-1', 'etalon-constructor-2', 'etalon-receipt-02', 7])(
-    'is not one of format %s',
+    'is not confused with the format %s',
     (format) => {
       expect(newerFormat({ format }, 'the file')).toBeUndefined()
     },
   )
 
-  it('says so in the library', () => {
+  it('is reported as newer by the library', () => {
     const light = new LightClient(parseGenesis(textOf(at('network/genesis.json'))))
     const { sha256 } = nobleSuite
     for (const read of [
@@ -147,7 +147,7 @@ describe('a file of a newer release', () => {
 describe('a data folder of a newer release', () => {
   const CONFIG = '--config /network/nmi/config.json'
 
-  it('says so of its ledger', async () => {
+  it('has its ledger reported as newer', async () => {
     const changed = copy('1e5742b')
     await forgeRow(changed('network/nmi/data/ledger'), Buffer.from('mformat'), (row) => row.with(3, 8))
     for (const line of ['ledger verify', 'export --out /out', 'backup --out /out', 'snapshot export /out']) {
@@ -155,7 +155,7 @@ describe('a data folder of a newer release', () => {
     }
   })
 
-  it('says so of its write-ahead log', async () => {
+  it('has its write-ahead log reported as newer', async () => {
     const changed = copy('1e5742b')
     const log = readFileSync(changed('network/nmi/data/wal'))
     log.writeUInt32BE(3, 8)

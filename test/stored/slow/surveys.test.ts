@@ -48,7 +48,7 @@ describe.each(RELEASES)('the surveys of %s', (release) => {
     expect(stored).toMatchObject({ format: 'etalon-fuel-report-1', salt: expect.stringMatching(/^[0-9a-f]{64}$/) })
   })
 
-  it('go on in their network, which confirms the reports and has the ranking and the register', async () => {
+  it('still work in their network, which confirms the reports and keeps the ranking and register', async () => {
     const at = copy(release)
     await resume(at, 'network', async (client, [url]) => {
       const run = (line: string) => etalon(at, `${line} --url ${url} G`)

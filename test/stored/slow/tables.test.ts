@@ -43,7 +43,7 @@ describe.each(RELEASES)('the tables of %s', (release) => {
     expect(await tablesIn(at(`tables/${format}`))).toEqual(await freshTables(at))
   })
 
-  it('gain the later tables without a new block, also after a crash before their manifest', async () => {
+  it('gain the later tables without a new block, even after a crash before their manifest', async () => {
     const at = copy(release)
     const manifest = textOf(at('tables/parquet/tables.json'))
     const { to } = JSON.parse(manifest)

@@ -64,7 +64,7 @@ describe.each([
     return { store, archive: new RowArchive(store, at('')) }
   }
 
-  it('has whole series and keeps what is held, even before it is indexed again', async () => {
+  it('serves complete series and keeps held records, even before it is reindexed', async () => {
     const { archive } = await open()
     expect(await shownBy(archive, BY_STATED_TIME)).toEqual([2, 3, 4, 5])
     await archive.saveHolds([BY_STATED_TIME, BY_ARRIVAL])

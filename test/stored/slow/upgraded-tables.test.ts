@@ -124,7 +124,7 @@ describe.skipIf(!hasPostgres)('a feed with a gap', () => {
     expect(await tablesIn('once')).toEqual(tablesOf(BLOCKS))
   })
 
-  it('is filled in steps after an earlier release wrote beside this one, and two feeds resume that', async () => {
+  it('is filled incrementally after an earlier release wrote concurrently, even if two feeds resume the work', async () => {
     const listing = BLOCKS[NEWEST - 1]?.transactions[0] as ProvenBlockDocument['transactions'][number]
     const blocks = BLOCKS.map((block, index) =>
       index < 3 ? { ...block, transactions: [{ ...listing, events: Array(2_100).fill(listing.events[0]) }] } : block,

@@ -25,7 +25,7 @@ async function bench(...args: readonly string[]) {
   return rowsOf(out)
 }
 
-it.each(BEHAVIOURS)('finalizes every transaction of the correct replicas beside %s', async (behaviour) => {
+it.each(BEHAVIOURS)('finalizes all transactions of the correct replicas under the attack %s', async (behaviour) => {
   const [row] = await bench('--byzantine', behaviour, '--rate', '50', '--for', '10s')
   expect(row).toMatchObject({ refused: '0', unanswered: '0', divergent: '0' })
   expect(Number(row.faultActions)).toBeGreaterThan(0)

@@ -54,7 +54,7 @@ describe.skipIf(!canRun)('a benchmark on several machines', () => {
     expect(leftBehind()).toEqual([])
   })
 
-  it('runs an attacker, a restart and limited uplinks there, and fetches the logs', async () => {
+  it('runs an attacker, a restart and limited uplinks on remote hosts, and fetches their logs', async () => {
     const faults = ['--byzantine', 'equivocate', '--fault', 'restart:3@4s', '--bandwidth', '10', '--keep']
     const load = ['--rate', '30', '--warm-up', '0s', '--for', '15s']
     const { exit, stderr } = await bench('attacked', '--hosts', 'node1,node2', ...faults, ...load).ended
@@ -75,7 +75,7 @@ describe.skipIf(!canRun)('a benchmark on several machines', () => {
     expect(leftBehind()).toEqual([])
   })
 
-  it('says what a machine lacks', async () => {
+  it("reports a machine's missing prerequisites", async () => {
     const { exit, stderr } = await bench('lacking', '--hosts', 'node1', '--remote-etalon', 'no-etalon').ended
     expect(exit).toBe(1)
     expect(stderr).toMatch(/cluster\/host-failed: node1: .*no-etalon: not found/)

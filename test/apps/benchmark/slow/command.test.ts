@@ -48,7 +48,7 @@ if (isLong)
   })
 
 if (isLong)
-  it('applies a delay, a dead replica and a size of batches, with signing clients of two generators', async () => {
+  it('applies a link delay, a dead replica and a batch size, with signing clients on two generators', async () => {
     const settings = [
       '--delay',
       '100',
@@ -153,7 +153,7 @@ if (isLong)
     expect(processesIn(folder)).toEqual([])
   })
 
-it("runs the manual's own workload, with a matrix of delays, over a shell that greets without a line break", async () => {
+it("runs the manual's custom workload with a delay matrix, through a shell whose banner has no line break", async () => {
   const [module, ssh] = [join(folder, '=my, bench.mjs'), join(folder, 'ssh')]
   writeFileSync(module, /```js\n(.*?)```/s.exec(readFileSync('docs/how-to/benchmark.md', 'utf8'))[1])
   writeFileSync(ssh, '#!/bin/sh\nfor command; do :; done\nprintf Welcome\nexec sh -c "$command"\n', { mode: 0o755 })

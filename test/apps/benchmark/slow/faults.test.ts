@@ -27,7 +27,7 @@ describe('Byzantine replicas', () => {
     expect(faultyOf(n)).toEqual(leaders)
   })
 
-  it('use up all of f, and need a network that tolerates one', () => {
+  it('count against f, and need a network that tolerates a fault', () => {
     const can = (settings) => canFinish({ ...SETTINGS, byzantine: 'silent', ...settings })
     expect([can({}), can({ replicas: 7 }), can({ replicas: 7, dead: 1 }), can({ replicas: 3 })]).toEqual([
       true,
@@ -37,7 +37,7 @@ describe('Byzantine replicas', () => {
     ])
   })
 
-  it('are named from a list', () => {
+  it('must use one of the known attack names', () => {
     expect(readBehaviours('none, flood,none')).toEqual(['none', 'flood'])
     expect(() => readBehaviours('silent,')).toThrow('--byzantine cannot be ""')
   })
@@ -52,7 +52,7 @@ describe('Byzantine replicas', () => {
     expect(hasPassed(run({ byzantine: 'none' }, load(100, 5)))).toBe(true)
   })
 
-  it('have their CPU time apart from that of the correct ones', () => {
+  it('have their CPU time reported separately from that of correct replicas', () => {
     const { figures } = run({ byzantine: 'flood' }, load(100, 5), { faultyMicros: 250_000 })
     expect(figures).toMatchObject({ faultyCorePercent: 25, cpuMicrosPerTxReplica: 100 })
   })
@@ -65,7 +65,7 @@ describe('the figures', () => {
     expect(remarksOn(refused)).toEqual(['the contract refused 50 % (store/conflict: changed)'])
   })
 
-  it('give the bytes of the leader and of the mean follower', () => {
+  it('report the bytes sent by the leader and by the average follower', () => {
     const bytesSent = [9_000, 1_000, 3_000].map((bytes, i) => ({ leads: i === 0, bytes }))
     expect(run({}, load(100, 5), {}, { bytesSent }).figures).toMatchObject({
       bytesPerTxLeader: 90,
@@ -73,7 +73,7 @@ describe('the figures', () => {
     })
   })
 
-  it('keep queries apart, and need no transaction beside them', () => {
+  it('report queries separately, even in a run without transactions', () => {
     const asked = run({}, load(0, 5, { queries: 30, queriesFailed: 0, queryLatencies: histogram(2, 30) }))
     expect(asked.figures).toMatchObject({ tps: 0, p50Ms: null, queriesPerSecond: 30, queryP50Ms: 2 })
     expect(hasPassed(asked)).toBe(true)
@@ -81,7 +81,7 @@ describe('the figures', () => {
 })
 
 describe('a schedule of faults', () => {
-  it('is kept in the order of time, in a form that a spreadsheet takes as text', () => {
+  it('is sorted by time, and formatted so that spreadsheets treat it as text', () => {
     const text = readFaults(['restart:2@1m', 'partition:0,1@4500ms-9s', 'kill:2@4s', 'heal@30s'], 90_000)
     expect(text).toBe('kill:2@4s partition:0+1@4.5s-9s heal@30s restart:2@60s')
     expect(scheduleOf(text)[1]).toEqual({ kind: 'partition', replicas: [0, 1], atMs: 4_500, untilMs: 9_000 })
@@ -144,7 +144,7 @@ describe('a schedule of faults', () => {
   })
 })
 
-it('warns of more replicas and observers than a machine can carry', async () => {
+it('warns if there are more replicas and observers than the machine can handle', async () => {
   const warningsFor = (settings) => overloadWarnings([{ ...SETTINGS, ...settings }], { replicas: [{}], load: [{}] })
   expect(await warningsFor({})).toEqual([])
   expect(await warningsFor({ replicas: 100, observers: 90_000, dead: 1 })).toEqual([

@@ -40,7 +40,7 @@ function signalAll(signal: 'SIGSTOP' | 'SIGCONT'): void {
   for (const { id } of processes.cluster.running()) processes.cluster.signal(id, signal)
 }
 
-it('shows in the percentiles of an open loop that the replicas were paused for two seconds', async () => {
+it('reflects a two-second replica pause in the open-loop percentiles', async () => {
   const load = await connect('entry')
   load.setRate(RATE)
   load.begin()
@@ -70,7 +70,7 @@ it('counts transactions that get no answer, with the time that they have waited'
   expect(Latencies.of([latencies]).percentiles.p50).toBeGreaterThan(5_000)
 })
 
-it('counts no refused transaction as done', async () => {
+it('does not count refused transactions as completed', async () => {
   const load = await connect('x'.repeat(5_000))
   load.begin()
   load.setClients(2)

@@ -56,14 +56,14 @@ describe('etalon export --format', () => {
     expect(expected.transactions).toHaveLength(Number(jsonOf(at('printed/ledger-nmi.json')).transactions))
   })
 
-  it('continues an earlier run, and adds nothing to a complete one', async () => {
+  it('resumes an earlier export, and adds nothing to a complete one', async () => {
     expect(await run('steps', `${ARCHIVE} --to 20`, 'csv')).toMatchObject({ json: { to: 20, added: 20 } })
     expect(await run('steps', ARCHIVE, 'csv')).toMatchObject({ json: { added: Number(whole.json.to) - 20 } })
     expect(await run('steps', PRUNED, 'csv')).toMatchObject({ exit: 0, json: { added: 0, rows: whole.json.rows } })
     expect(await tablesIn('steps')).toEqual(expected)
   })
 
-  it('continues after a kill between the files of a part', async () => {
+  it('resumes after being killed between the files of a part', async () => {
     await run('killed', `${ARCHIVE} --to 20`)
     const killer = `import fs from 'node:fs'; import { syncBuiltinESMExports } from 'node:module'
       const { renameSync } = fs
@@ -83,7 +83,7 @@ describe('etalon export --format', () => {
     expect(await tablesIn('killed')).toEqual(expected)
   })
 
-  it('says that blocks are pruned, and leaves no gap', async () => {
+  it('reports pruned blocks instead of leaving a gap', async () => {
     const late = await run('late', PRUNED)
     expect(late.stderr).toContain(`the tables lack the blocks below ${late.json.from}, which are pruned`)
     await run('early', `${ARCHIVE} --to 2`)

@@ -72,7 +72,7 @@ describe('the tables of a network', () => {
     expect(await csv.tables()).toEqual(tables)
   })
 
-  it('answer the five questions', async () => {
+  it('answer the five example queries in the SQL guide', async () => {
     expect(questions()).toHaveLength(5)
     for (const database of [parquet, csv]) {
       const answers = []
@@ -123,7 +123,7 @@ describe('the tables of a network', () => {
     for (const database of [parquet, csv]) expect(await database.query(sql)).toEqual([['lapsed']])
   })
 
-  it('rank the fuel stations like the contract, also when results have expired since the last report', async () => {
+  it('rank the fuel stations like the contract, even when results have expired since the last report', async () => {
     const [sql = ''] = questions('Rank the fuel stations')
     expect(DAYS.map((days) => rankings.get(days)?.[0]?.stationVerdict)).toEqual(['suspect', 'lead', undefined])
     for (const [days, stations] of rankings) {
@@ -140,7 +140,7 @@ describe('the tables of a network', () => {
     }
   })
 
-  it('hold results, withdrawals and inspections of stations, and no formula for a spreadsheet', async () => {
+  it('contain station results, withdrawals and inspections, with spreadsheet formulas escaped', async () => {
     const results = "SELECT organization, method, deviation_ppm FROM station_results WHERE station = 'sp/mistaken'"
     expect(await csv.query(results)).toEqual([['nmi', 'level', -223_144]])
     expect(await csv.query('SELECT station, organization FROM station_withdrawals')).toEqual([['sp/mistaken', 'nmi']])
@@ -151,7 +151,7 @@ describe('the tables of a network', () => {
       expect(readFileSync(at('stopped', table, '000000000001.csv'), 'utf8')).toContain(`"'=1+1 <img`)
   })
 
-  it('keep a number that does not fit as text', async () => {
+  it('store an out-of-range number as text', async () => {
     expect(
       await parquet.query(
         "SELECT value, value_text, signed_time FROM readings WHERE instrument = 'gaps' ORDER BY counter",

@@ -51,7 +51,7 @@ describe('cells', () => {
     expect(CELL_OF.decimal(value)).toBe(cell)
   })
 
-  it('have one form of NUL in texts and JSON', () => {
+  it('encode NUL the same way in strings and in JSON', () => {
     const [text, cell] = ['\0␀␛\\u0000\\\0\ud800', '␀␛␀␛␛\\u0000\\␀\ufffd']
     expect(CELL_OF.text(text)).toBe(cell)
     expect(JSON.parse(String(CELL_OF.json({ [text]: [text] })))).toEqual({ [cell]: [cell] })
@@ -59,7 +59,7 @@ describe('cells', () => {
 })
 
 describe('the schema', () => {
-  it('reads only events that the contracts have', () => {
+  it('reads only events that the contracts declare', () => {
     const known = BUILT_IN_CONTRACTS.flatMap(({ events }) => Object.keys(events))
     expect(EVENTS.filter((name) => !known.includes(name))).toEqual([])
   })
@@ -105,7 +105,7 @@ describe('files', () => {
     ...values.map((value) => ({ name: 'logbook/recorded', data: { quantities: [{ value }] } })),
   ])
 
-  it.each(['parquet', 'csv'] as const)('of %s return exactly the rows of any events', async (format) => {
+  it.each(['parquet', 'csv'] as const)('in %s round-trip the rows of arbitrary events', async (format) => {
     const folder = folderAt(format, format)
     folder.add(block)
     folder.close()
@@ -114,7 +114,7 @@ describe('files', () => {
   })
 
   it.each(['parquet', 'csv'] as const)(
-    'of %s give every table of events its rows again without the block',
+    'in %s can rebuild every event table without the original block',
     async (format) => {
       const folder = folderAt(`stored-${format}`, format)
       folder.add(block)
@@ -127,7 +127,7 @@ describe('files', () => {
     },
   )
 
-  it('of csv mark formulas and numbers in texts, but no negative number', () => {
+  it('in CSV escape formulas and numeric strings, but not negative numbers', () => {
     const folder = folderAt('marks', 'csv')
     const data = { category: '=1+1;@a', subject: '007', quantities: [{ name: '', value: '-0.50' }] }
     folder.add(blockWith([{ name: 'logbook/recorded', data }]))

@@ -51,7 +51,7 @@ const STORES = [
 describe.each(STORES)('an archive in $name', ({ isThere, seeds, open, remove }) => {
   const count = Number(process.env.ETALON_SEEDS ?? seeds)
 
-  it(`does what a plain model does, in ${count} histories`, { timeout: count * 60_000 }, async ({ skip }) => {
+  it(`matches a simple reference model in ${count} histories`, { timeout: count * 60_000 }, async ({ skip }) => {
     skip(!isThere, 'it is not installed')
     const seen = new Set<string>()
     for (let seed = FIRST_SEED; seed < FIRST_SEED + count; seed++) {

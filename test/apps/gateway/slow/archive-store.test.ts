@@ -192,7 +192,7 @@ describe.each(STORES)('an archive in $name', ({ isThere, open, content, copy, wr
     return await task(opened).finally(opened.close)
   }
 
-  it('proves each chain and each absence in each closing, while its tree grows into several shares', () =>
+  it('proves every chain and absence in each closing, as its tree grows into several shares', () =>
     using(newPlace(), async ({ archive, anchor }) => {
       const closings = [await close(archive)]
       for (const [records, instruments] of [
@@ -257,7 +257,7 @@ describe.each(STORES)('an archive in $name', ({ isThere, open, content, copy, wr
       expect([await archive.bucket(1, 0), await isProven(archive, second, 'm-0')]).toEqual([undefined, true])
     }))
 
-  it('keeps held records whose closings the ledger lacks, so that they have no series', () =>
+  it('keeps held records whose closings are not on the ledger, but produces no series for them', () =>
     using(newPlace(), async ({ archive, anchor }) => {
       for (const first of [1, 3, 5]) {
         await anchor(fleet(2, first, first + 1), 2)
@@ -271,7 +271,7 @@ describe.each(STORES)('an archive in $name', ({ isThere, open, content, copy, wr
       ])
     }))
 
-  it('keeps the hashes of later records, through which a late record of a held period is proven', () =>
+  it('keeps the hashes of later records that are needed to prove a late record in a held period', () =>
     using(newPlace(), async ({ archive, anchor }) => {
       for (const first of [1, 4]) {
         await anchor(fleet(2, first, first + 2), 2)
@@ -301,7 +301,7 @@ describe.each(STORES)('an archive in $name', ({ isThere, open, content, copy, wr
           ? archive.erase(erasure)
           : archive.finishInterrupted().then(() => archive.purge()),
     ],
-  ])('ends like a run without a kill, if it is killed at any write of %s', async (_, task) => {
+  ])('reaches the same state if it is killed at any write of %s', async (_, task) => {
     const prepared = newPlace()
     await using(prepared, async ({ archive, anchor }) => {
       await anchor(fleet(100, 1, 3), 100)
@@ -328,10 +328,10 @@ describe.each(STORES)('an archive in $name', ({ isThere, open, content, copy, wr
   })
 })
 
-describe.each(['batch', 'single'])('the folder of a gateway of 0.2.0 in the mode %s', (mode) => {
+describe.each(['batch', 'single'])('a 0.2.0 gateway folder in %s mode', (mode) => {
   const copies = fixtureCopies()
 
-  it('is migrated and closed like without a kill, if it is killed at any write', async () => {
+  it('is migrated and closed correctly even if the process is killed at any write', async () => {
     const original = copies('33160e8')(`gateway/${mode}/data`)
     const markerOf = (folder: string) => JSON.parse(readFileSync(join(folder, 'gateway.json'), 'utf8'))
     const { network, id } = markerOf(original)

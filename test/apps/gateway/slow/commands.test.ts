@@ -14,7 +14,7 @@ async function etalon(...args: readonly string[]): Promise<Record<string, unknow
 }
 
 describe('etalon gateway export', () => {
-  it('adds the records of batches to the tables of the ledger, so that the questions cover them', async () => {
+  it("adds batched records to the ledger's tables, so that the example queries include them", async () => {
     const [meter, revoked] = [await world.enrol(), await world.enrol()]
     const gateway = await world.start({ data })
     await gateway.deliver(`${hourly(meter, 1, 6)}\n${hourly(revoked, 1, 2)}`)
@@ -55,7 +55,7 @@ describe('etalon gateway export', () => {
 })
 
 describe('etalon gateway backup and restore', () => {
-  it('copy a gateway that is taking records, whose restored folder continues the archive', async () => {
+  it('back up a gateway during ingestion, and resume the archive from the restored folder', async () => {
     const meter = await world.enrol()
     const gateway = await world.start({ data })
     await gateway.deliver(hourly(meter, 1, 5))

@@ -115,7 +115,7 @@ describe('an erasure', () => {
     expect(await gateway.metric('deleted_total{kind="erased"}')).toBe(30)
   })
 
-  it('says what stays on the ledger, of which the gateway had warned', async () => {
+  it('reports what remains on the ledger, as the gateway had warned', async () => {
     const meter = await world.enrol()
     const payload = JSON.parse(hourly(meter, 1).split('|')[1] ?? '')
     const record = ocmfOf(meter.key, 'ECDSA-secp256r1-SHA256', {
@@ -156,10 +156,10 @@ describe('an erasure', () => {
   })
 })
 
-describe('a record with a wild time', () => {
+describe('a record with an implausible timestamp', () => {
   const WILD_MS = Date.UTC(2099, 0, 1)
 
-  it('is in no later series, and is erased by its arrival, for good', async () => {
+  it('appears in no later series, and is permanently erased based on its arrival time', async () => {
     const meter = await world.enrol()
     const gateway = await start()
     const wild = reading(meter, 2, WILD_MS)
@@ -176,7 +176,7 @@ describe('a record with a wild time', () => {
 })
 
 describe('a hold', () => {
-  it('keeps the readings beyond its boundaries from an erasure, closed or not', async () => {
+  it('protects the readings just outside its period from erasure, whether or not they are closed', async () => {
     const meter = await world.enrol()
     const gateway = await start()
     await gateway.deliver(hourly(meter, 1, 9))
@@ -192,7 +192,7 @@ describe('a hold', () => {
     await gateway.json(hold, 'DELETE')
   })
 
-  it('keeps a period from an erasure and from --keep, until it is released', async () => {
+  it('protects a period from erasure and from --keep until it is released', async () => {
     const [meter, neighbour] = [await world.enrol(), await world.enrol()]
     let gateway = await start()
     for (const first of [1, 11, 21, 31]) {

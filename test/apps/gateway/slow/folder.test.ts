@@ -24,7 +24,7 @@ function folderWith(files: readonly (readonly [string, string, number?])[]): str
 
 const upTo = (count: number): number[] => Array.from({ length: count }, (_, i) => i + 1)
 
-describe('files that have piled up', () => {
+describe('files in the input backlog', () => {
   it.each([
     ['whatever their times are', 1_000, (counter: number) => [`${counter}`, 100 - counter] as const],
     ['by their times if the backlog is full', 2, (counter: number) => [`${100 - counter}`, counter] as const],
@@ -57,7 +57,7 @@ describe('files that have piled up', () => {
 })
 
 describe('the folder', () => {
-  it('keeps files whose long names differ only at the start, and moves those on that 0.2.0 has read', async () => {
+  it('keeps files whose long names differ only at the start, and moves those that 0.2.0 already read', async () => {
     const texts = upTo(20).map((it) => `text ${it + 10}`)
     const path = folderWith(texts.map((text) => [`${text} ${'Зарядная станция '.repeat(6)}.ocmf`, text]))
     mkdirSync(join(path, 'taken'))
@@ -78,7 +78,7 @@ describe('the folder', () => {
     expect(await gateway.metric('deliveries_total{input="folder"}')).toBe(20)
   })
 
-  it('logs each file that is set aside, with its cause', async () => {
+  it('logs each quarantined file with the reason', async () => {
     const stranger = newMeter()
     const path = folderWith([
       ['letter', 'hello'],
@@ -101,7 +101,7 @@ describe('the folder', () => {
     })
   })
 
-  it('takes a file that is larger than a delivery, up to its last record', async () => {
+  it('reads all records from a file that exceeds the size of one delivery', async () => {
     const meter = await world.enrol()
     const repeated = `${reading(meter, 1)}${' '.repeat(8_000)}\n`.repeat(600)
     expect(repeated.length).toBeGreaterThan(DELIVERY_BYTES_MAX)
@@ -139,7 +139,7 @@ describe('a large container', () => {
     expect(messagesOf([delivered(write(records(2_000)))])).toEqual(records(2_000))
   })
 
-  it('gives its records with their keys although it has too many elements, and reports that it is cut off', async () => {
+  it('yields its records and keys despite exceeding the element limit, and reports that it is truncated', async () => {
     const all = records(7_000)
     const text = `${values(all).replace('</values>', '')}${' '.repeat(DELIVERY_BYTES_MAX)}<value>`
     const path = Buffer.from(join(folderWith([['day', text]]), 'day'))
@@ -148,7 +148,7 @@ describe('a large container', () => {
     expect(deliveries.slice(0, 1).flatMap(unpack)).toMatchObject([{ delivery: { publicKey: KEY } }])
   })
 
-  it('is set aside whole if it has more pieces than records can fit', () => {
+  it('is quarantined if it has more pieces than it could have records', () => {
     expect(messagesOf([delivered('AP;0;3;\n'.repeat(33_000))])).toEqual(['it has more than 32768 records'])
   })
 })

@@ -21,7 +21,7 @@ function withOtherSignature(record: string): string {
   return record.replace(seal.SD, Buffer.from(other).toString('base64'))
 }
 
-it('closes on a network that has no block yet', async () => {
+it('closes its archive on a network that has no blocks yet', async () => {
   expect(await world.client().height()).toBe(0)
   const gateway = await world.start()
   expect(await gateway.close()).toMatchObject({ archive: 1, records: 0 })
@@ -56,7 +56,7 @@ describe.each(MODES)('a gateway in %s mode', (mode) => {
     expect([await anchored(), await again.aside()]).toEqual([4, []])
   })
 
-  it('anchors a record once if the answer to its transaction is lost, and it restarts', async () => {
+  it('anchors a record only once if the response is lost and the gateway restarts', async () => {
     const meter = await world.enrol()
     const anchored = await world.counting()
     let isCut = false
@@ -78,7 +78,7 @@ describe.each(MODES)('a gateway in %s mode', (mode) => {
     expect([await anchored(), await again.aside()]).toEqual([1, []])
   })
 
-  it('signs again if its transaction expired while the replicas were away', async () => {
+  it('signs a new transaction if the first expired while the replicas were offline', async () => {
     const meter = await world.enrol()
     const anchored = await world.counting()
     let validUntilMs: number | undefined
@@ -98,7 +98,7 @@ describe.each(MODES)('a gateway in %s mode', (mode) => {
     expect([(await world.verify(proof)).valid, await anchored()]).toEqual([true, 1])
   })
 
-  it('trims old records, and sets them aside if they arrive again', async () => {
+  it('deletes old records, and quarantines them if they arrive again', async () => {
     const meter = await world.enrol()
     const anchored = await world.counting()
     const data = world.newFolder()
@@ -123,14 +123,14 @@ describe.each(MODES)('a gateway in %s mode', (mode) => {
 })
 
 describe('a batch', () => {
-  it('has no more records than its size', async () => {
+  it('never exceeds the configured batch size', async () => {
     const meter = await world.enrol()
     const gateway = await world.start({ batchSize: 3, waitMs: 3_600_000 })
     for (const first of [1, 3]) await gateway.deliver(`${reading(meter, first)}\n${reading(meter, first + 1)}`)
     expect(await world.verify(await gateway.proof(at(meter.instrument, 1)))).toMatchObject({ valid: true, count: 2 })
   })
 
-  it('leaves the id of a trimmed record without a counter, so that it is not anchored again', async () => {
+  it('remembers the id of a deleted record that has no counter, so that it is not anchored again', async () => {
     const { instrument, key } = await world.enrol()
     const gateway = await world.start({ keepMs: 1 })
     const record = jwsOf('ES256', key, JSON.stringify({ sub: instrument }))
@@ -160,7 +160,7 @@ describe('the instrument of a record', () => {
     expect(await gateway.deliver(reading(meter, 1))).toMatchObject([{ outcome: 'accepted' }])
   })
 
-  it('is found by serial number, key, subject or given id, and the signature decides between namesakes', async () => {
+  it('is found by serial number, key, subject or id, and the signature resolves ambiguous matches', async () => {
     const alfen = newMeter({ key: testKey('secp192r1', 1) })
     const [one, twin, plain] = [newMeter({ serial: 'same' }), newMeter({ serial: 'same' }), newMeter()]
     await Promise.all([alfen, one, twin, plain].map((meter) => world.enrol(meter)))
@@ -223,7 +223,7 @@ describe('the instrument of a record', () => {
     ])
   })
 
-  it('is found among more instruments than fit into one answer, whether listed or followed', async () => {
+  it('is found when the instruments span several response pages, by listing or by following blocks', async () => {
     const following = await world.start()
     await following.deliver('the directory is current')
     const { key } = newMeter()
@@ -241,7 +241,7 @@ describe('the instrument of a record', () => {
   })
 })
 
-describe('what is set aside', () => {
+describe('a quarantined record', () => {
   it('is listed once with its reason, and can be retried or discarded', async () => {
     const [meter, foreign] = await Promise.all([world.enrol(), world.enrol(newMeter(), { operator: 'maker' })])
     const options = { mode: 'single', data: world.newFolder() } as const
@@ -276,7 +276,7 @@ describe('what is set aside', () => {
     expect((await batching.aside()).map(({ code }) => code)).toEqual(['records/bad-signature', 'pki/not-operator'])
   })
 
-  it('holds back no other record', async () => {
+  it('does not block other records', async () => {
     const { instrument, key } = await world.enrol()
     const gateway = await world.start()
     const good = { instrument, format: 'fabpki', message: '2', counter: 1, signature: key.sign('2') }
@@ -297,7 +297,7 @@ describe('what is set aside', () => {
 })
 
 describe('the folder', () => {
-  it('gives each record once, also from a file whose writer pauses', async () => {
+  it("yields each record once, even if the file's writer pauses", async () => {
     const meter = await world.enrol()
     const anchored = await world.counting()
     const path = world.newFolder()
@@ -339,7 +339,7 @@ describe('the folder', () => {
 })
 
 describe('a full gateway', () => {
-  it('takes nothing while its disk is almost full', async () => {
+  it('accepts nothing while its disk is almost full', async () => {
     const { store } = await openStore(world.newFolder(), 'aa')
     const why = await new Inbox(store, { freeBytes: async () => 1_000_000 }, 10).whyFull()
     await store.close()
@@ -369,7 +369,7 @@ describe('a full gateway', () => {
 })
 
 describe('the HTTP server', () => {
-  it('lets the sender token only deliver', async () => {
+  it('restricts the sender token to deliveries', async () => {
     const tokens = { operator: 'all', sender: 'some' }
     const { url } = await world.start({ http: { host: '127.0.0.1', port: 0, tokens } })
     const statuses = (path: string, init: RequestInit = {}) =>
@@ -384,7 +384,7 @@ describe('the HTTP server', () => {
     expect(await statuses('/v1/health')).not.toContain(401)
   })
 
-  it('serves no web page without a token, and bounds bodies', async () => {
+  it('rejects requests from web pages without a token, and limits body sizes', async () => {
     const gateway = await world.start()
     const statusWith = (headers: Record<string, string>) =>
       new Promise((resolve) => get(`${gateway.url}/v1/aside`, { headers }, (it) => resolve(it.resume().statusCode)))

@@ -95,17 +95,20 @@ describe.skipIf(!hasPostgres)('a transaction of a gateway', () => {
     expect(rows).toEqual([{ synchronous_commit: used }])
   })
 
-  it.for([false, true])('outlasts the timeouts of the database; behind PgBouncer: %s', async (isPooled, { skip }) => {
-    skip(isPooled && !hasPgBouncer, 'PgBouncer is not installed')
-    const { name, url } = await newDatabase()
-    await postgres.limitWorkToOneSecond(name)
-    const database = connections(isPooled ? await pooled(name) : url)
-    const slow = async (client: pg.Client) => (await client.query('SELECT pg_sleep(1.2)')).rowCount
-    const kinds = ['read', 'write', 'copy'] as const
-    expect(await Promise.all(kinds.map((access) => database.transaction(access, slow)))).toEqual([1, 1, 1])
-  })
+  it.for([false, true])(
+    "is not aborted by the database's timeouts (behind PgBouncer: %s)",
+    async (isPooled, { skip }) => {
+      skip(isPooled && !hasPgBouncer, 'PgBouncer is not installed')
+      const { name, url } = await newDatabase()
+      await postgres.limitWorkToOneSecond(name)
+      const database = connections(isPooled ? await pooled(name) : url)
+      const slow = async (client: pg.Client) => (await client.query('SELECT pg_sleep(1.2)')).rowCount
+      const kinds = ['read', 'write', 'copy'] as const
+      expect(await Promise.all(kinds.map((access) => database.transaction(access, slow)))).toEqual([1, 1, 1])
+    },
+  )
 
-  it('reads the rows that belong to its counts, whatever is written meanwhile', async () => {
+  it('reads rows that are consistent with its counts, despite concurrent writes', async () => {
     const store = await open((await newDatabase()).url)
     await put(store, [KEYS.holds], '"before"')
     const read = await store.engine.read(async (transaction) => {
@@ -115,7 +118,7 @@ describe.skipIf(!hasPostgres)('a transaction of a gateway', () => {
     expect(read).toEqual(['"before"'])
   })
 
-  it('loses no write of another gateway, whatever isolation the database prefers', async () => {
+  it("does not lose another gateway's write, whatever the default isolation level", async () => {
     const { url } = await newDatabase("default_transaction_isolation = 'repeatable read'")
     const [first, second] = [await open(url), await open(url)]
     const count = (store: Store) => store.update(({ counts }) => ++counts.instruments)
@@ -123,7 +126,7 @@ describe.skipIf(!hasPostgres)('a transaction of a gateway', () => {
     expect((await first.currentCounts()).instruments).toBe(40)
   })
 
-  it('notices that its commit is lost, although another gateway has made up for the version', async () => {
+  it('detects a lost commit even if another gateway has since reached the same version', async () => {
     const { name, url } = await newDatabase()
     const [first, second] = [await open(url), await open(url)]
     await put(first, [KEYS.holds], '"kept"')
@@ -134,14 +137,14 @@ describe.skipIf(!hasPostgres)('a transaction of a gateway', () => {
     expect([await lostMs(second), await lostMs(first)]).toEqual([undefined, expect.any(Number)])
   })
 
-  it('does not take an archive without its counts for an empty one', async () => {
+  it('does not mistake an archive with missing counts for an empty one', async () => {
     const { name, url } = await newDatabase()
     const store = await open(url)
     await postgres.query('DELETE FROM etalon_gateway_current', name)
     await expect(put(store, [KEYS.holds], '[]')).rejects.toThrow('lacks the row counts')
   })
 
-  it('reads no more versions of its rows as an old snapshot keeps more of them', async () => {
+  it('does not read more row versions when an old snapshot retains more of them', async () => {
     const { url } = await newDatabase()
     const database = connections(url)
     const store = await open(url)
@@ -233,14 +236,14 @@ describe.skipIf(!hasPostgres)('the tables of 0.3.0', () => {
     }
   }
 
-  it('are migrated with all their rows, also while a dump runs', async () => {
+  it('are migrated with all their rows, even while a dump runs', async () => {
     const { url, client, owner, content, keys } = await restored()
     await client.query('BEGIN; LOCK etalon_gateway, etalon_gateway_counters, etalon_gateway_notes IN ACCESS SHARE MODE')
     const store = await open(url, owner)
     expect({ counts: store.counts, texts: await store.texts(keys) }).toMatchObject(content)
   })
 
-  it('are migrated after the write that a gateway of 0.3.0 has begun, and it makes no other', async () => {
+  it("are migrated after a 0.3.0 gateway's pending write, and block its later writes", async () => {
     const { name, url, client, owner, content } = await restored()
     await client.query(`BEGIN; ${lockOfWriters(namesIn(undefined))}`)
     const opening = open(url, owner)
@@ -265,14 +268,14 @@ describe.skipIf(!hasPostgres)('the tables of 0.3.0', () => {
     expect((await opening).counts).toMatchObject(content.counts)
   })
 
-  it('are not migrated by a move that they refuse', async () => {
+  it('are not migrated by a rejected move', async () => {
     const [{ name, url, owner }, folder] = [await restored(), newFolder()]
     await (await openStore(folder, owner.network)).store.close()
     await expect(moveToDatabase(folder, { url }, () => undefined)).rejects.toThrow('has an archive already')
     expect(await postgres.query('SELECT schema_version FROM etalon_gateway', name)).toEqual([[1]])
   })
 
-  it('are copied whole, and stay as they are for the gateways that use them', async () => {
+  it('are copied completely, and left unchanged for the gateways that use them', async () => {
     const { name, url, content, keys } = await restored()
     expect(await copied(url, keys)).toMatchObject(content)
     expect(await postgres.query('SELECT schema_version FROM etalon_gateway', name)).toEqual([[1]])
@@ -307,7 +310,7 @@ describe.skipIf(!hasPostgres)('a VACUUM that outlasts the timeouts of the databa
     expect(await postgres.query(vacuums, name)).toEqual([[1]])
   })
 
-  it('leaves the timeouts of its session in force', async () => {
+  it("preserves the session's timeouts", async () => {
     const client = await connected((await withDeletedRows()).url)
     const before = await client.query('SHOW ALL')
     await queryWithoutTimeouts(client, 'VACUUM etalon_gateway_pages')

@@ -54,7 +54,7 @@ describe.each(MODES)('after a recovery, a gateway in %s mode', (mode) => {
     expect(outcomes(await gateway.deliver(readings(meter, 2, 4)))).toEqual(['duplicate', 'accepted'])
   })
 
-  it('repairs two recoveries that it slept through, also if it is interrupted, and withholds the lost proofs', async () => {
+  it('repairs two recoveries that happened while it was offline, even if interrupted, and withholds the lost proofs', async () => {
     const [meter, anchored] = [await world.enrol(), await world.counting()]
     const options = { mode, data: world.newFolder() }
     const before = await world.start(options)
@@ -110,7 +110,7 @@ describe.each(MODES)('after a recovery, a gateway in %s mode', (mode) => {
 })
 
 describe('after a recovery, a gateway', () => {
-  it('that replaces the view of another one, hands out no proof until a restart has repaired it', async () => {
+  it("serves no proofs until it has restarted, if one recovery replaces another's view", async () => {
     const meter = await world.enrol()
     const options = { mode: 'single', data: world.newFolder() } as const
     const gateway = await world.start(options)
@@ -136,7 +136,7 @@ describe('after a recovery, a gateway', () => {
     expect(await provenKinds(gateway, meter, count)).toEqual(['fleet-record'])
   })
 
-  it('judges a record again that waits for its batch, and says that --keep has deleted lost records', async () => {
+  it('re-evaluates a record that is waiting for its batch, and reports lost records that --keep deleted', async () => {
     const [meter, lost] = [await world.enrol(), newMeter()]
     const gateway = await world.start({ batchSize: 2, waitMs: 3_600_000, keepMs: 1 })
     const recover = await world.backUp()

@@ -52,7 +52,7 @@ describe('a series from a gateway', () => {
     },
   )
 
-  it('names a gap until the late records are closed, and the end until it arrives', async () => {
+  it('reports a gap until the late records are closed, and a missing end until it arrives', async () => {
     const meter = await world.enrol()
     const gateway = await start({ waitMs: 3_600_000 })
     await gateway.deliver(hourly(meter, 1, 3))
@@ -90,7 +90,7 @@ describe('a series from a gateway', () => {
     })
   })
 
-  it('shows a second version of a closed reading and a lower value, of which the operator knew first', async () => {
+  it('shows a conflicting reading and a decreasing value, which the operator was told about first', async () => {
     const meter = await world.enrol()
     const gateway = await start()
     await gateway.deliver(hourly(meter, 1, 3))
@@ -147,7 +147,7 @@ describe('a series from a gateway', () => {
     expect(series).toMatchObject({ complete: true, records: 8, registers: [{ kWh: '2' }, { kWh: '2' }] })
   })
 
-  it('gives a tenant who moves in between two readings one reading of the time before', async () => {
+  it('includes exactly one earlier reading for a tenant who moves in between two readings', async () => {
     const meter = await world.enrol()
     const gateway = await start()
     for (const first of [1, 11, 21]) {
@@ -206,7 +206,7 @@ describe('a series from a gateway', () => {
     })
   })
 
-  it('begins with a closing before the period, and keeps the trees right while the fleet grows', async () => {
+  it('starts with a closing before the period, and keeps its trees correct as the fleet grows', async () => {
     const meter = await world.enrol()
     const gateway = await start()
     await gateway.deliver(hourly(meter, 1, 2))
@@ -240,7 +240,7 @@ describe('a series from a gateway', () => {
 })
 
 describe('the archive of a gateway', () => {
-  it('closes by itself, and says so in its health and metrics', async () => {
+  it('closes automatically, and reports this in its health and metrics', async () => {
     const gateway = await start({ closeEveryMs: 200 })
     const closed = () => gateway.log.filter(({ message }) => message === 'closed the archive')
     await eventually(() => closed().length >= 2, 'two closings')
@@ -280,7 +280,7 @@ describe('the archive of a gateway', () => {
     })
   })
 
-  it('is not closed by a second gateway, which still anchors', async () => {
+  it('is not closed by a second gateway, although that gateway still anchors records', async () => {
     const meter = await world.enrol()
     const second = await world.start({ closeEveryMs: 200 })
     expect(await second.warning('not-closing')).toContain('this gateway does not hold it')
@@ -317,7 +317,7 @@ describe('the archive of a gateway', () => {
   // sharing.test.ts restores a database.
   if (!world.inFolders) return
 
-  it('forks nothing when it is behind the ledger, until the operator opens a new one', async () => {
+  it('stops closing if it is behind the ledger, until the operator opens a new archive', async () => {
     const meter = await world.enrol()
     const backup = world.newFolder()
     for (const first of [1, 4]) {

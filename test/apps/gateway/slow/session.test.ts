@@ -42,7 +42,7 @@ async function releasedFolder(): Promise<{ data: string; id: string }> {
   return { data, id }
 }
 
-describe('the session at the broker', () => {
+describe('the MQTT broker session', () => {
   it('is reported when it is lost, whether the gateway runs or not', async () => {
     const [broker, data] = [await Broker.start(), world.newFolder()]
     expect([await visit(broker, { data }), await visit(broker, { data })]).toEqual([{}, {}])
@@ -76,7 +76,7 @@ describe('the session at the broker', () => {
     expect(broker.filters).toEqual(['both', 'new/#'])
   })
 
-  it('of 0.2.0 is kept with its unknown subscriptions, of which the gateway warns until the operator ends them', async () => {
+  it('from 0.2.0 keeps its unknown subscriptions, and the gateway warns until the operator ends them', async () => {
     const [broker, { data, id }] = [await Broker.start(), await releasedFolder()]
     broker.sessions.set(id, new Set(['site/+/records']))
     const gateway = await start(broker, { data })
@@ -113,7 +113,7 @@ describe('a PUBACK', () => {
     expect(broker.acknowledged).toEqual([2])
   })
 
-  it('makes room for more bytes than the gateway holds at a time', async () => {
+  it("frees buffer space, so that the total received can exceed the gateway's buffer", async () => {
     const broker = await Broker.start()
     await (await start(broker)).healthy()
     const ids = [1, 2, 3, 4, 5, 6]
@@ -136,7 +136,7 @@ describe('an UNSUBSCRIBE', () => {
     await gateway.stop()
   }
 
-  it('is not sent in a session that the gateway has begun, at any start', async () => {
+  it('is never sent in a session that the gateway created, even after a restart', async () => {
     const broker = await Broker.start()
     const options = { data: world.newFolder(), topics: [SHARED], clientId: 'one' }
     await take(broker, options)
@@ -144,7 +144,7 @@ describe('an UNSUBSCRIBE', () => {
     expect([broker.unsubscribed, broker.filters]).toEqual([[], [SHARED]])
   })
 
-  it('names only the noted filters, one at a time, although their messages still arrive', async () => {
+  it('names only the recorded filters, one at a time, even while their messages still arrive', async () => {
     const [broker, data] = [await Broker.start(), world.newFolder()]
     const old = Array.from({ length: 9 }, (_, i) => `old/${i}/#`)
     await visit(broker, { data, topics: old })
@@ -156,7 +156,7 @@ describe('an UNSUBSCRIBE', () => {
     ['meters/#', SHARED],
     [SHARED, 'meters/#'],
     ['$share/other/meters/#', SHARED],
-  ])('of %s leaves %s at a broker that ignores the prefix', async (old, wanted) => {
+  ])('for %s keeps %s subscribed on a broker that ignores the prefix', async (old, wanted) => {
     const [broker, data] = [await Broker.start(), world.newFolder()]
     broker.ignoresPrefix = true
     await visit(broker, { data, topics: [old] })
@@ -216,7 +216,7 @@ describe('the client id', () => {
       await pair[1]?.healthy()
     })
 
-    it('differs between new gateways that run side by side with the same options, also after a restart', async () => {
+    it('differs between new gateways that run side by side with the same options, even after a restart', async () => {
       const broker = Object.assign(await Broker.start(), { givesReason })
       const options = [0, 1].map(() => ({ data: world.newFolder(), topics: ['$share/all/meters/#'] }))
       const pair = await Promise.all(options.map((it) => start(broker, it)))

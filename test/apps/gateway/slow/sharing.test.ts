@@ -56,49 +56,49 @@ async function pair(world: World, options: object): Promise<[Caller, Caller]> {
 describe.skipIf(!hasPostgres)('gateways that share a database', () => {
   const world = new World()
 
-  it.skipIf(!hasPgBouncer)(
-    'close, hold and erase through any of them, behind PgBouncer and with a restricted role',
-    async () => {
-      await postgres.query(`CREATE ROLE plain LOGIN; CREATE SCHEMA plain; GRANT USAGE, CREATE ON SCHEMA plain TO plain;
+  it.skipIf(!hasPgBouncer)('can each close, hold and erase, behind PgBouncer and with a restricted role', async () => {
+    await postgres.query(`CREATE ROLE plain LOGIN; CREATE SCHEMA plain; GRANT USAGE, CREATE ON SCHEMA plain TO plain;
       REVOKE TEMPORARY ON DATABASE postgres FROM PUBLIC`)
-      const pooler = await PgBouncer.start(postgres, ['plain'])
-      onTestFinished(() => pooler.remove())
-      const refusal = world.start({ data: pooler.url('postgres', 'plain', 'mistyped') })
-      await expect(refusal).rejects.toMatchObject({ code: 'gateway/database-refused' })
-      const meter = await world.enrol()
-      const [leader, other] = await pair(world, { data: pooler.url('postgres', 'plain') })
-      expect([await leader.metric('leader'), await other.metric('leader')]).toEqual([1, 0])
-      await leader.deliver(hourly(meter, 1, 5))
-      await other.deliver(hourly(meter, 6, 9))
-      expect(await other.close()).toMatchObject({ closing: 1, records: 9 })
-      await other.json(during(meter, 'holds', 3, 4), 'PUT')
-      expect(await other.json(during(meter, 'records', 1, 4), 'DELETE')).toMatchObject({
-        status: 409,
-        code: 'gateway/held',
-      })
-      expect(await other.json(during(meter, 'records', 1, 3), 'DELETE')).toMatchObject({ records: 2, unread: 0 })
-      for (const gateway of [leader, other]) {
-        expect(await gateway.deliver(hourly(meter, 2))).toMatchObject([{ erased: true }])
-        expect(await gateway.json(at(meter.instrument, 2))).toEqual({ records: [] })
-        expect(await world.series(gateway, during(meter, 'series', 3, 9))).toMatchObject({ complete: true, records: 7 })
-        await eventually(async () => (await gateway.health()).closing !== null, 'the closing in the health')
-      }
+    const pooler = await PgBouncer.start(postgres, ['plain'])
+    onTestFinished(() => pooler.remove())
+    const refusal = world.start({ data: pooler.url('postgres', 'plain', 'mistyped') })
+    await expect(refusal).rejects.toMatchObject({ code: 'gateway/database-refused' })
+    const meter = await world.enrol()
+    const [leader, other] = await pair(world, { data: pooler.url('postgres', 'plain') })
+    expect([await leader.metric('leader'), await other.metric('leader')]).toEqual([1, 0])
+    await leader.deliver(hourly(meter, 1, 5))
+    await other.deliver(hourly(meter, 6, 9))
+    expect(await other.close()).toMatchObject({ closing: 1, records: 9 })
+    await other.json(during(meter, 'holds', 3, 4), 'PUT')
+    expect(await other.json(during(meter, 'records', 1, 4), 'DELETE')).toMatchObject({
+      status: 409,
+      code: 'gateway/held',
+    })
+    expect(await other.json(during(meter, 'records', 1, 3), 'DELETE')).toMatchObject({ records: 2, unread: 0 })
+    for (const gateway of [leader, other]) {
+      expect(await gateway.deliver(hourly(meter, 2))).toMatchObject([{ erased: true }])
+      expect(await gateway.json(at(meter.instrument, 2))).toEqual({ records: [] })
+      expect(await world.series(gateway, during(meter, 'series', 3, 9))).toMatchObject({ complete: true, records: 7 })
+      await eventually(async () => (await gateway.health()).closing !== null, 'the closing in the health')
+    }
+  })
+
+  it.each(MODES)(
+    'anchor a record once if both receive it at the same time, even after the leader stops: %s',
+    async (mode) => {
+      const [meter, anchored] = [await world.enrol(), await world.counting()]
+      const [leader, other] = await pair(world, { ...newPlace(), mode })
+      const answers = await Promise.all([leader, other].map((it) => it.deliver(hourly(meter, 1, 4))))
+      expect(outcomes(answers.flat()).toSorted()).toEqual([...Array(4).fill('accepted'), ...Array(4).fill('duplicate')])
+      expect((await leader.send(hourly(meter, 5), '/v1/records?wait=false')).status).toBe(202)
+      await leader.stop()
+      expect(await world.verify(await other.proof(at(meter.instrument, 5)))).toMatchObject({ valid: true })
+      await other.pass(hourly(meter, 5))
+      expect(await anchored()).toBe(5)
+      expect(await other.health()).toMatchObject({ leader: true, members: 1, backlog: 0, aside: 0 })
+      expect((await other.health()).warnings).toEqual({})
     },
   )
-
-  it.each(MODES)('anchor once what both get at the same time, also after the leader has stopped: %s', async (mode) => {
-    const [meter, anchored] = [await world.enrol(), await world.counting()]
-    const [leader, other] = await pair(world, { ...newPlace(), mode })
-    const answers = await Promise.all([leader, other].map((it) => it.deliver(hourly(meter, 1, 4))))
-    expect(outcomes(answers.flat()).toSorted()).toEqual([...Array(4).fill('accepted'), ...Array(4).fill('duplicate')])
-    expect((await leader.send(hourly(meter, 5), '/v1/records?wait=false')).status).toBe(202)
-    await leader.stop()
-    expect(await world.verify(await other.proof(at(meter.instrument, 5)))).toMatchObject({ valid: true })
-    await other.pass(hourly(meter, 5))
-    expect(await anchored()).toBe(5)
-    expect(await other.health()).toMatchObject({ leader: true, members: 1, backlog: 0, aside: 0 })
-    expect((await other.health()).warnings).toEqual({})
-  })
 
   it('judge a record again if its instrument is enrolled while it is being refused', async () => {
     const meter = newMeter()
@@ -119,7 +119,7 @@ describe.skipIf(!hasPostgres)('gateways that share a database', () => {
     expect(outcomes(await gateway.deliver(hourly(meter, 1)))).toEqual(['accepted'])
   })
 
-  it('take texts that PostgreSQL cannot store as they are', async () => {
+  it('accept strings that PostgreSQL cannot store verbatim', async () => {
     const gateway = await world.start(newPlace())
     for (const serial of ['a\0b', '\ud800', `'"\\{,}`]) {
       expect(outcomes(await gateway.deliver(hourly(newMeter({ serial }), 1)))).toEqual([
@@ -131,7 +131,7 @@ describe.skipIf(!hasPostgres)('gateways that share a database', () => {
     expect(await gateway.json(at('a%00b', 1))).toEqual({ records: [], known: false })
   })
 
-  it('pass the lead on if the leader cannot reach the replicas', async () => {
+  it('hand over leadership if the leader cannot reach the replicas', async () => {
     const [meter, place] = [await world.enrol(), newPlace()]
     const cutOff = await world.start(
       place,
@@ -143,7 +143,7 @@ describe.skipIf(!hasPostgres)('gateways that share a database', () => {
     expect(await world.verify(await other.proof(at(meter.instrument, 1)))).toMatchObject({ valid: true })
   })
 
-  it('serve the session of one that is gone at the broker, until a new one starts', async () => {
+  it("take over a stopped gateway's broker session until its replacement starts", async () => {
     const broker = await Broker.start()
     const mqtt = {
       url: broker.url,
@@ -166,7 +166,7 @@ describe.skipIf(!hasPostgres)('gateways that share a database', () => {
     expect(await changed.warning('client-id')).toContain('nobody takes that queue')
   })
 
-  it('acknowledge nothing while the database is away, say so, and go on when it is back', async () => {
+  it('acknowledge nothing while the database is down, report it, and resume afterwards', async () => {
     const [meter, place] = [await world.enrol(), newPlace()]
     const running = await world.start(place)
     await running.healthy()
@@ -184,7 +184,7 @@ describe.skipIf(!hasPostgres)('gateways that share a database', () => {
     expect((await running.health()).warnings).toEqual({})
   })
 
-  it('end a writer that has fallen silent with the lock', async () => {
+  it('terminate an unresponsive writer that holds the lock', async () => {
     const place = newPlace()
     const gateway = await world.start(place)
     await gateway.healthy()
@@ -197,7 +197,7 @@ describe.skipIf(!hasPostgres)('gateways that share a database', () => {
     await expect(paused.query('COMMIT')).rejects.toThrow()
   })
 
-  it.each(MODES)('all say what a restore has lost: %s', async (mode) => {
+  it.each(MODES)('all report the data lost in a restore: %s', async (mode) => {
     const [meter, place] = [await world.enrol(), newPlace()]
     const leader = await world.startArchive({ ...place, mode })
     const other = await world.start({ ...place, mode })
@@ -255,7 +255,7 @@ describe.skipIf(!hasPostgres)('gateways that share a database', () => {
     await eventually(async () => !('not-purged' in (await gateway.health()).warnings), 'the end of the warning')
   })
 
-  it('read what a hold needs once, however many closings it keeps', async () => {
+  it("read a hold's data only once, however many closings it covers", async () => {
     const [meter, other, place] = [await world.enrol(), await world.enrol(), newPlace()]
     const before = await world.startArchive(place)
     for (let counter = 1; counter <= 6; counter++) {
@@ -302,7 +302,7 @@ describe.skipIf(!hasPostgres)('gateways that share a database', () => {
 describe.skipIf(!hasPostgres)('etalon gateway move', () => {
   const world = new World()
 
-  it('keeps proofs, series and waiting records, begins again after a failure, and leaves one archive', async () => {
+  it('preserves proofs, series and pending records, restarts after a failure, and leaves only one archive', async () => {
     const [meter, data, place] = [await world.enrol(), world.newFolder(), newPlace()]
     const move = (schema = place.schema) => etalon('move', '--data', data, '--to', place.data, '--schema', schema)
     const refused = (text: string) => ({ exit: 1, error: { message: expect.stringContaining(text) } })
@@ -417,7 +417,7 @@ describe.skipIf(!hasPostgres)('the tables of an archive', () => {
   })
 
   it.each(['another gateway leads', 'the answer to its commit is lost'])(
-    'take no write of a leader after %s',
+    "reject a leader's writes after %s",
     async (event) => {
       const store = await open(newPlace().schema)
       const elect = (token: string) =>

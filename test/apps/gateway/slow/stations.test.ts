@@ -68,7 +68,7 @@ describe('a bill that matches in the plain file', () => {
       '2500 Wh',
       (meter) => [ocmfSession(meter, 1, ['2026-03-01T10:00:00,000+0100 U', '2026-03-01T11:00:00,000+0100 R'])],
     ],
-  ])('matches in a series, and its session gets a clear yes: %s', async (_, traits, billed, recordsOf) => {
+  ])('also matches in a series, and for its single session: %s', async (_, traits, billed, recordsOf) => {
     const meter = newMeter(traits)
     const records = recordsOf(meter)
     const plain = await verifyEvidence(records.join('\n'), { billed, publicKey: meter.key.key, curve: meter.key.curve })
@@ -81,7 +81,7 @@ describe('a bill that matches in the plain file', () => {
 })
 
 describe('the series of a station', () => {
-  it('counts a session from 1970 where it arrived, once although it was sent as begin and as end', async () => {
+  it('dates a session from 1970 by its arrival, and counts it once although it was sent twice', async () => {
     const meter = newMeter()
     const record = ocmfSession(meter, 1, ['1970-01-01T00:08:51,000+0000 U', '1970-01-01T00:09:59,000+0000 R'])
     const ask = await wholeWay(meter, [record, record])
@@ -90,7 +90,7 @@ describe('the series of a station', () => {
     expect((await ask(today, { billed: '5 kWh', session: true })).bill?.verdict).toBe('differs')
   })
 
-  it("places a meter without a zone by the reader's, and accuses no bill that another zone explains", async () => {
+  it("assumes the user's time zone if the meter signs none, and rejects no bill that another zone explains", async () => {
     const key = testKey('secp192r1', 5_104)
     const records = [
       edl40Sml(key, { pagination: 1, value: 1_000 }),
@@ -103,7 +103,7 @@ describe('the series of a station', () => {
     expect(await inZone(-3)).toMatchObject({ energy: { kWh: '0' }, bill: { verdict: 'undecided' } })
   })
 
-  it('lets a bill differ without a signed zone only if no record is near a boundary', async () => {
+  it('reports a differing bill without a signed time zone only if no record is near a boundary', async () => {
     const key = testKey('secp192r1', 5_106)
     const onDay = (day: number, first: number) =>
       mennekesXml(key, 1_000 * (first + 2), [first, first + 1], 1_000 * first, 0, day)
@@ -113,7 +113,7 @@ describe('the series of a station', () => {
     expect((await ask(days(3, 8.9), { billed: '400 Wh' })).bill?.verdict).toBe('undecided')
   })
 
-  it('bills the sessions of a format without marks where they end, and only with both neighbours exactly', async () => {
+  it('bills sessions without start and end markers at their end, and exactly only if both neighbours are present', async () => {
     const key = testKey('secp192r1', 5_105)
     const values = [
       [1, 0],
@@ -163,7 +163,7 @@ describe('the log of a backend', () => {
   const line = (value: string) =>
     `10:00 received ${JSON.stringify([2, '1', 'MeterValues', { format: 'SignedData', value }])}`
 
-  it('loses only a line that is cut off, and has no error in heartbeats', async () => {
+  it('skips only a truncated line, and does not treat heartbeats as errors', async () => {
     const meter = await world.enrol()
     const gateway = await world.start()
     const [first = '', second = '', third = ''] = [1, 2, 3].map((it) => line(ocmfSession(meter, it, hours(10 + it))))
@@ -275,7 +275,7 @@ R7;${id};01.01.2025;05.01.2025;120;
     expect((await inProcess('verify', ...files, '--genesis', genesis, '--billed', '24 kWh')).exit).toBe(0)
   })
 
-  it('spoils both lines that bill one charge, and no others', async () => {
+  it('invalidates both lines that bill the same charge, and no others', async () => {
     const meter = newMeter()
     const times = (hour: number) => ['00:40', '59:50'].map((it) => `2026-03-01T${hour}:${it},000+0000 S`)
     await world.enrol(meter)
@@ -297,7 +297,7 @@ R7;${id};01.01.2025;05.01.2025;120;
     ).toEqual(['undecided billed-twice', 'matches', 'undecided session-unclear', 'undecided billed-twice'])
   })
 
-  it('continues after the gateway has failed, with each bill once, and only with the same table', async () => {
+  it('resumes after a gateway failure without repeating a bill, and only with the same table', async () => {
     const { gateway, meter } = await fleet()
     const table = `meter,from,to,billed\n${`${meter.instrument},2025-01-01,2025-01-01,24\n`.repeat(3)}`
     const failed = await run({ url: 'http://127.0.0.1:1' }, table)

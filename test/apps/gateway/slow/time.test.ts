@@ -12,7 +12,7 @@ const deleted = (gateway: Caller): Promise<number[]> =>
   Promise.all(['record', 'entry'].map((kind) => gateway.metric(`deleted_total{kind="${kind}"}`)))
 
 describe.each(MODES)('--keep in %s mode', (mode) => {
-  it('deletes nothing that is young by the blocks, whatever the clock says, and 0 means for ever', async () => {
+  it('measures age in block time rather than by the local clock, and treats 0 as forever', async () => {
     const meter = await world.enrol()
     const setClock = wrongClock()
     const options = { mode, data: world.newFolder() }
@@ -40,7 +40,7 @@ describe.each(MODES)('--keep in %s mode', (mode) => {
     ]).toEqual([true, 1])
   })
 
-  it('deletes exactly what has reached the age, and logs it', async () => {
+  it('deletes exactly the records that have expired, and logs this', async () => {
     const meter = await world.enrol()
     const options = { mode, data: world.newFolder() }
     const first = await world.start(options)
@@ -72,7 +72,7 @@ describe.each(MODES)('--keep in %s mode', (mode) => {
 })
 
 describe('a clock that jumps', () => {
-  it('does not end the wait of a single record for those with lower counters', async () => {
+  it("does not cut short a record's wait for records with lower counters", async () => {
     const meter = await world.enrol()
     const setClock = wrongClock()
     const gateway = await world.start({ mode: 'single', waitMs: DAY_MS })

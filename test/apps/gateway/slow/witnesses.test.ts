@@ -4,7 +4,7 @@ import { newMeter, outcomes, reading, World } from '../support.js'
 const world = new World(4)
 
 describe('a gateway with the addresses of f + 1 replicas', () => {
-  it('does not believe one replica about the key of an instrument, whether listed or followed', async () => {
+  it("does not trust a single replica for an instrument's key, whether it lists instruments or follows blocks", async () => {
     const forger = newMeter()
     const [listed, followed] = [await world.enrol(), newMeter()]
     let lies = 0
@@ -27,7 +27,7 @@ describe('a gateway with the addresses of f + 1 replicas', () => {
     expect(lies).toBeGreaterThan(0)
   })
 
-  it('lists the instruments again if one replica is away, and the others have pruned a block', async () => {
+  it('reloads the instruments if one replica is offline and the others have pruned a block', async () => {
     const data = world.newFolder()
     const before = await world.start({ data })
     await before.healthy()

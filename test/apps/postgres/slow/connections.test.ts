@@ -206,7 +206,7 @@ describe.skipIf(!hasPostgres || !existsSync(PSQL) || !hasOpenssl)('connections t
     expect(new Set([...seen, await pool.use(backend, LONG_MS)]).size).toBe(4)
   })
 
-  it('end with the pool, which rejects what runs, waits or connects', async () => {
+  it('close with the pool, which rejects running, queued and connecting tasks', async () => {
     const [pool, connecting] = [poolOf(), poolOf('feed@$silent?connect_timeout=0')]
     await pool.use(backend, LONG_MS)
     const calls = [pool, pool, connecting].map((it) => it.use(never, LONG_MS))
@@ -218,7 +218,7 @@ describe.skipIf(!hasPostgres || !existsSync(PSQL) || !hasOpenssl)('connections t
     await Promise.all([closed, eventually(async () => (await backends()) === 0, 'the end of all backends')])
   })
 
-  it('lead to the host that takes writes, also after a failover', async () => {
+  it('go to the writable host, even after a failover', async () => {
     const pool = poolOf('feed@$standby,$primary/postgres')
     const port = () => pool.use(cell('SELECT inet_server_port()'), LONG_MS)
     expect(await port()).toBe(primary.port)

@@ -41,13 +41,13 @@ const trueGaps = (rows) =>
 const ROWS = trips({ shortage: 0.1 })
 const DATES_ONLY = { ...CARD, Date: dayOf }
 
-describe('a refuel that no statement has', () => {
+describe('a refuel that is missing from every statement', () => {
   const rows = trips({ depotShare: 0.85 })
 
   it.each([
     ['times', CARD],
     ['dates', DATES_ONLY],
-  ])('ends exactly its interval in a statement with %s', async (_, card) => {
+  ])('invalidates only its own interval in a statement with %s', async (_, card) => {
     const paths = [file(billed(rows), card), file(rows, { ...COUNTERS, Date: shifted(-8) })]
     expect(await gaps(paths)).toEqual(trueGaps(rows))
     expect(await leads(paths)).toEqual([])
@@ -68,7 +68,7 @@ describe('a refuel that no statement has', () => {
     expect(results.filter((it) => it.verdict === 'lead' || Math.abs(it.deviationPpm) > 50_000)).toEqual([])
   })
 
-  it('ends both intervals if it shares its date with a bill', async () => {
+  it('invalidates both adjacent intervals if it has the same date as a billed refuel', async () => {
     const extra = { ...ROWS[5], timeMs: ROWS[5].timeMs + 60_000 }
     const found = await gaps([file(ROWS, DATES_ONLY), file([...ROWS, extra], COUNTERS)])
     expect(found.flatMap((it, i) => (it ? i : []))).toEqual([5, 6])
@@ -84,13 +84,16 @@ describe('two files with volumes and stations', () => {
       CARD,
       { ...SENSOR, Date: shifted(7), Volume: (it) => Math.round((90 - it.before) * 1.057) },
     ],
-  ])('stop if they differ on the same refuels, until one is named as telematics: %s', async (_, card, sensor) => {
-    const bill = file(ROWS, card)
-    await expect(readStatement([bill, file(ROWS, { ...LEVELS, ...sensor })])).rejects.toThrow(
-      /different volumes, such as/,
-    )
-    expect(await leads([bill], { telematics: [file(ROWS, sensor)] })).toEqual([SHORT])
-  })
+  ])(
+    'are rejected if they disagree about the same refuels, unless one is declared as telematics: %s',
+    async (_, card, sensor) => {
+      const bill = file(ROWS, card)
+      await expect(readStatement([bill, file(ROWS, { ...LEVELS, ...sensor })])).rejects.toThrow(
+        /different volumes, such as/,
+      )
+      expect(await leads([bill], { telematics: [file(ROWS, sensor)] })).toEqual([SHORT])
+    },
+  )
 
   it.each([
     ['times', CARD],
@@ -104,7 +107,7 @@ describe('two files with volumes and stations', () => {
 
 describe('a statement with only dates', () => {
   it.each([-11, -5.5, 0, 6, 10])(
-    'gets the levels of its own day from a clock that is %d hours ahead',
+    "is matched with the same day's levels from a clock that is %d hours ahead",
     async (hours) => {
       const rows = trips({ everyDays: 1, days: 40 })
       expect(await rises([file(rows, DATES_ONLY), file(rows, { ...LEVELS, Date: shifted(hours) })])).toEqual(
@@ -113,7 +116,7 @@ describe('a statement with only dates', () => {
     },
   )
 
-  it('stops if two zones fit equally well', async () => {
+  it('is rejected if two time zones fit equally well', async () => {
     const rows = trips({ everyDays: 1, days: 40, hours: [7, 9] })
     const inner = rows.filter((_, i) => i % 40 > 2 && i % 40 < 37)
     await expect(
@@ -146,7 +149,7 @@ describe('a join', () => {
     expect(await leads([file(ROWS, CARD), file(ROWS.filter(isCovered), LEVELS)])).toEqual([SHORT])
   })
 
-  it('does not take events with a counter and one level for samples', async () => {
+  it('does not mistake events with a counter and one level for periodic samples', async () => {
     expect(await leads([file(ROWS, CARD), file(ROWS, { ...COUNTERS, 'Fuel level (%)': () => 90 })])).toEqual([SHORT])
   })
 })
@@ -275,7 +278,7 @@ describe('periodic samples', () => {
     expect(await gaps([file(billed(all), CARD), file(samplesOf(all), WIDE)])).toEqual(trueGaps(all))
   })
 
-  it('do not take a billed refuel during a pause for one at the depot', async () => {
+  it('do not mistake a billed refuel during a pause for a depot refuel', async () => {
     const late = samples.map((it, i) => (i >= 25 && i < 30 ? { ...it, timeMs: it.timeMs + 20 * 3_600_000 } : it))
     const paths = [file(rows, CARD), file(late, WIDE)]
     expect(await rises(paths)).toEqual(trueRises(rows).with(2, 'NaN'))

@@ -80,7 +80,7 @@ describe('a log of tank levels', () => {
     ['a long remark below the rows', `${plain()}Stopped, by hand, at noon\n`],
     ['an open quote below the rows', `${plain()}"cut off`],
     ['a remark in the title', logOf('Time,Level (sensor 1)', (it, i) => `${i},${it}`)],
-  ])('is read by its rows, with %s', (_, text, rows = ROWS.rows) => {
+  ])('is read from explicit row ranges, with %s', (_, text, rows = ROWS.rows) => {
     expect(committed(text, { ...ROWS, rows })).toBe(30_000_000)
   })
 
@@ -145,12 +145,12 @@ describe('a log of tank levels', () => {
     expect(options.map((it) => committed(text, { ...ROWS, ...it }))).toEqual([30_000_000, 30_000_000, 15_000_000])
   })
 
-  it('takes levels without a unit as per cent if they are steps of OBD, and says so', () => {
+  it('treats unitless levels as percentages if they match OBD steps, and says so', () => {
     const text = logOf('RUN_TIME (),FUEL_TANK ()', (_, i) => `${i}, ${i < 6 ? '25.098' : '85.49'},`)
     expect(readTankLog(text, {}, TANK)).toMatchObject({ unit: '%', notes: [expect.stringContaining('100/255')] })
   })
 
-  it('has each refuel found, with rows that give the same volume', () => {
+  it('yields every refuel, with row ranges that reproduce its volume', () => {
     const trip = (from: number, to: number) => times(from - to, 0).map((_, i) => from - i)
     const text = plain([...LEVELS, ...trip(80, 30), ...times(40, 30), ...times(40, 70), ...trip(70, 60)])
     const { refuels } = readTankLog(text, {}, TANK)
@@ -158,7 +158,7 @@ describe('a log of tank levels', () => {
     expect(refuels.map((it) => committed(text, { rows: it.rows ?? '' }))).toEqual([30_000_000, 20_000_000])
   })
 
-  it('does not take sloshing fuel for a refuel', () => {
+  it('does not mistake sloshing fuel for a refuel', () => {
     const drive = (level: number) => times(400, 0).map((_, i) => level + Math.round(9 * Math.sin(i / 5)))
     expect(volumes(plain(drive(50)))).toEqual([])
     expect(volumes(plain([...drive(20), ...times(40, 20), ...times(40, 80), ...drive(80)]))).toEqual([30_000_000])
@@ -219,7 +219,7 @@ describe('fuel that is burnt around a refuel', () => {
     expect(() => committed(text, options)).toThrow(cause)
   })
 
-  it('is named as possible if the log cannot exclude it', () => {
+  it('is reported as possible if the log cannot rule it out', () => {
     const warning = [expect.stringContaining('too low')]
     expect(readLevels('log', apart('Time', ['08:00', '12:00']), ROWS).notes).toEqual(warning)
     expect(readTankLog(logOf('Fuel (%)', String)).notes).toEqual(warning)
@@ -227,7 +227,7 @@ describe('fuel that is burnt around a refuel', () => {
   })
 })
 
-describe('what a log says besides its levels', () => {
+describe('a tank log with additional columns', () => {
   const clock = (i: number) => new Date(Date.UTC(2026, 1, 17, 9) + i * 10_000).toISOString()
   /** Each part has a number of samples and the cells after their time. */
   function timed(header: string, ...parts: readonly (readonly [number, string])[]): string {
@@ -243,24 +243,24 @@ describe('what a log says besides its levels', () => {
     ['sleeps while it is filled', timed('Ignition,Fuel (%)', [9, '1,40'], [9, '0,70'], [9, '1,70']), [15]],
     ['ends in a dip', timed('Fuel (%)', [40, '40'], [40, '70'], [90, '5']), [15]],
     ['parks often', timed('Fuel (%)', [9, '40'], [90, '86'], [9, '40'], [90, '86'], [9, '40']), []],
-  ])('has only its true refuels if the vehicle %s', (_, text, litres) => {
+  ])('yields only real refuels if the vehicle %s', (_, text, litres) => {
     expect(volumes(text)).toEqual(litres.map((it) => it * 1e6))
   })
 
-  it('refuses chosen rows that are a dip, and names the false lines', () => {
+  it('rejects selected rows that are only a dip in the level, and names the bad lines', () => {
     const text = timed('Fuel (%)', [40, '70'], [6, '5'], [40, '70'])
     expect(() => committed(text, { rows: '41-46,47-86' })).toThrow('a range has only a level that jumps away and back')
     expect(readTankLog(text).dropped).toMatchObject([{ count: 6, lines: [42, 43, 44, 45, 46, 47] }])
   })
 
-  it('takes only the samples at rest, and marks a side without any', () => {
+  it('uses only stationary samples, and flags a side of the refuel that has none', () => {
     const refuelOf = (...parts: readonly (readonly [number, string])[]) =>
       readTankLog(timed('Speed (mph),Fuel (%)', ...parts), {}, TANK).refuels
     expect(refuelOf([40, '30,39'], [4, '0,40'], [40, '0,70'])).toMatchObject([{ samples: 4, volumeMicrolitre: 15e6 }])
     expect(refuelOf([40, '0,40'], [40, '30,70'])).toMatchObject([{ moving: true }])
   })
 
-  it('drops a refuel after whose pause the vehicle is already on the road', () => {
+  it('drops a refuel if the vehicle is already moving when the log resumes', () => {
     const text = logOf('Time (min),Speed (km/h),Fuel (%)', (it, i) => (i < 6 ? `${i},0,${it}` : `${i + 13},130,${it}`))
     expect(() => committed(text)).toThrow('drives at 130 km/h next to a pause of 14 minutes')
   })
@@ -275,7 +275,7 @@ describe('what a log says besides its levels', () => {
     ['Kostenstelle', '101', '102', 0],
     ['Trip', '1', '2', 1],
     ['Ambient', '12.5', '13.5', 1],
-  ])('has no refuel where %s may name another vehicle, and one otherwise', (title, before, after, count) => {
+  ])('reports a refuel only if %s cannot refer to another vehicle', (title, before, after, count) => {
     const text = logOf(`${title},Fuel (%)`, (it, i) => `${i < 6 ? before : after}${i === 1 ? '7' : ''},${it}`)
     const { refuels, dropped } = readTankLog(text, {}, TANK)
     const doubts = dropped.filter(({ reason }) => reason.includes(`"${title}" changes from "${before}" to "${after}"`))

@@ -112,7 +112,9 @@ async function rowsIn(content: Buffer | string, options: MeterListOptions): Prom
   return rows
 }
 
-it('a generated list gives its known meters, and the true cause for a damaged row', { timeout: 900_000 }, async () => {
+it('parses a generated list into the expected meters, and gives the right reason for a damaged row', {
+  timeout: 900_000,
+}, async () => {
   for (let seed = 0; seed < FILES; seed += 1) {
     const random = new Random(seed)
     const damage = seed % 2 === 0 ? DAMAGES[(seed / 2) % DAMAGES.length] : undefined
@@ -136,12 +138,12 @@ it('a generated list gives its known meters, and the true cause for a damaged ro
   }
 })
 
-it('a damaged row of the operator `total` is not dropped as a sum', async () => {
+it('does not mistake a damaged row whose operator is named `total` for a totals row', async () => {
   const rows = await rowsIn('operator;id;key\ntotal;m-1;#REF!\nTotal;;', { type: 't' })
   expect(rows).toEqual([{ line: 2, problem: expect.stringContaining('#REF!') }])
 })
 
-it('a name that looks converted is read if an option or its column shows that it is right', async () => {
+it('accepts a name that looks mangled by a spreadsheet if an option or its column confirms it', async () => {
   const read = async (serials: readonly string[], verbatim: readonly string[]) => {
     const text = ['id;key;serial', ...serials.map((it) => `m;${KEYS[0]?.forms[0]};${it}`)].join('\n')
     return (await rowsIn(text, { type: 't', verbatim })).map(({ meter }) => meter?.serial)

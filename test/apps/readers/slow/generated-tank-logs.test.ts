@@ -109,7 +109,9 @@ function textOf(random: Random, { samples }: ReturnType<typeof tripOf>, damage: 
   return [...(random.chance(0.3) ? ['# Export'] : []), ...lines].join(random.pick(['\n', '\r\n']))
 }
 
-it('a generated log gives its known volume, or the true cause', { timeout: 900_000 }, () => {
+it('parses a generated log into the expected volume, or gives the right reason for failing', {
+  timeout: 900_000,
+}, () => {
   const counts = { undamaged: 0, read: 0, damaged: 0 }
   let bias = 0
   for (let seed = 0; seed < FILES; seed += 1) {
@@ -182,7 +184,7 @@ function habitLog(random: Random, habits: ReadonlySet<(typeof HABITS)[number]>, 
   return [header.join(), ...(random.chance(0.2) ? rows.reverse() : rows)].join('\n')
 }
 
-it('the habits of a sensor neither make a refuel nor change its volume', { timeout: 900_000 }, () => {
+it('sensor quirks neither create a refuel nor change its volume', { timeout: 900_000 }, () => {
   for (let seed = 0; seed < shortOrLong(60, 1_000); seed += 1) {
     const random = new Random(seed)
     const habits = new Set(HABITS.filter(() => random.chance(0.35)))

@@ -32,7 +32,7 @@ describe('the parsers of tables', () => {
     fc.assert(property, SEEDED)
   })
 
-  it('return every digit of a number as a country writes it', () => {
+  it("preserve every digit of a number in any locale's format", () => {
     const property = fc.property(
       fc.bigInt(0n, 10n ** 24n),
       fc.nat(999_999),
@@ -46,7 +46,7 @@ describe('the parsers of tables', () => {
     fc.assert(property, SEEDED)
   })
 
-  it('return the moment of a date as a country writes it', () => {
+  it("parse dates in any locale's format", () => {
     const formats = LOCALES.flatMap(([locale, , order]) =>
       (['short', 'medium'] as const).map((dateStyle) => {
         return [new Intl.DateTimeFormat(locale, { dateStyle, timeStyle: 'medium', timeZone: 'UTC' }), order] as const
@@ -58,7 +58,7 @@ describe('the parsers of tables', () => {
     fc.assert(property, SEEDED)
   })
 
-  it('return the instant of a local time among its candidates', () => {
+  it('include the correct instant among the candidates for a local time', () => {
     const names = fc.constantFrom('Europe/Berlin', 'America/Sao_Paulo', 'America/St_Johns', 'Australia/Lord_Howe')
     const property = fc.property(minutes, names, (ms, timeZone) => {
       const local = Date.parse(`${new Date(ms).toLocaleString('sv-SE', { timeZone }).replace(' ', 'T')}Z`)

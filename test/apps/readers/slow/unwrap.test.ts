@@ -67,7 +67,7 @@ describe('a workbook', () => {
     ['0.75', 'h:mm AM/PM', '18:00:00'],
     ['1', '[h]:mm', '24:00:00'],
     ['20341231235959', 'dd.mm.yyyy', '########'],
-  ])('has %s in the format %s as %s', async (value, format, text) => {
+  ])('reads %s with the format %s as %s', async (value, format, text) => {
     expect(await tableTextOf(workbook({ a: numberRow(value) }, { format }))).toBe(`${text}\n`)
   })
 
@@ -78,11 +78,11 @@ describe('a workbook', () => {
     ['<c><f>1-1</f><v>0</v></c>', '', '0'],
     ['<c><f>1+1</f><v/></c>', '', '#NOT_CALCULATED!'],
     ['<c><f>1+1</f><v>0</v></c>', '<calcPr fullCalcOnLoad="1"/>', '#NOT_CALCULATED!'],
-  ])('has %s with %j as %s', async (cell, settings, text) => {
+  ])('reads %s with %j as %s', async (cell, settings, text) => {
     expect(await tableTextOf(workbook({ a: `<row>${cell}</row>` }, { settings }))).toBe(`${text}\n`)
   })
 
-  it('keeps the numbers of rows and the places of cells, also for a list', async () => {
+  it('preserves row numbers and cell positions, including in meter lists', async () => {
     const strings = '<si><r><t>a;&quot;</t></r><r><t>_x000D_\nb</t></r><rPh><t>no</t></rPh></si>'
     const a = '<row r="2"><c r="B2" t="s"><v>0</v></c></row><row r="5"><c t="inlineStr"><is><t>007</t></is></c></row>'
     const bytes = workbook({ a }, { strings })
@@ -99,7 +99,7 @@ describe('a workbook', () => {
     expect(rows).toEqual(expected)
   })
 
-  it('never chooses among sheets with values', async () => {
+  it('never guesses which of several non-empty sheets to read', async () => {
     const book = workbook({ a: numberRow(1), b: numberRow(2), c: '' })
     await expect(tableTextOf(book)).rejects.toThrow('it has 2 sheets: "a", "b"')
     expect(await tableTextOf(zip({ book }), { part: 'b' })).toBe('2\n')
@@ -127,7 +127,7 @@ describe('merged cells', () => {
     ['a heading', 'A1:B1', ['March;', 'time;kWh'], 'March;\ntime;kWh\n'],
     ['a title above values', 'B1:C1', ['time;energy;', 'noon;5;W'], 'time;energy;\nnoon;5;W\n'],
     ['a title above titles', 'B1:C1', [';energy;', 'time;in;out'], ';energy;energy\ntime;in;out\n'],
-  ])('are read as people read %s', async (_, merged, rows, text) => {
+  ])('are interpreted as a person would read them: %s', async (_, merged, rows, text) => {
     expect(await tableTextOf(sheet(merged, ...rows))).toBe(text)
   })
 
@@ -181,7 +181,7 @@ describe('a ZIP archive', () => {
   })
 })
 
-it('names a web page or XML that is saved as a table', () => {
+it('identifies an HTML or XML file that was saved with a spreadsheet extension', () => {
   for (const start of [
     '<html>',
     '\n<TABLE border=1>',
@@ -255,7 +255,7 @@ describe('evidence in a wrapper', () => {
     })
   })
 
-  it('judges a file that is attached to a page', async () => {
+  it('verifies a file attached to a PDF page', async () => {
     const bytes = pdf('', deflateSync(record.replace('101.0', '109.0')), `/Annots[<</FS${SPEC}>>]`)
     expect(await verify(bytes)).toMatchObject({ valid: false, records: [{ cryptographic: { verdict: 'bad' } }] })
   })
@@ -275,7 +275,7 @@ describe('evidence in a wrapper', () => {
     }
   })
 
-  it('tells encrypted objects from damaged ones', async () => {
+  it('distinguishes encrypted objects from damaged ones', async () => {
     const fileOf = (more: string) =>
       Buffer.from(
         `%PDF-1.7\n1 0 obj\n<</Type/ObjStm/N 1/First 4/Filter/FlateDecode/Length 4>>\nstream\nabcd\nendstream\nendobj\ntrailer<<${more}>>`,
@@ -284,7 +284,7 @@ describe('evidence in a wrapper', () => {
     await expect(verify(fileOf(''))).rejects.toThrow('it is damaged')
   })
 
-  it('limits what the parser of a PDF reads by itself', async () => {
+  it('limits how much data the PDF parser reads on its own', async () => {
     const xref = '<</Type/XRef/W[0 0 0]/Size 2000000/Length 0>>\nstream\n\nendstream'
     const bytes = Buffer.from(`%PDF-1.7\n1 0 obj\n${xref}\nendobj\nstartxref\n9\n%%EOF`)
     await expect(verify(bytes)).rejects.toThrow('more than 1000000 objects')

@@ -113,21 +113,21 @@ describe('a station with its own clientele', () => {
     expect(unlike.uncertaintyPpm).toBeGreaterThan(10 * alike.uncertaintyPpm)
   })
 
-  it('is no lead against itself for top-ups at weekends', async () => {
+  it('does not become a lead because its weekend customers only top up', async () => {
     const tank: World['tank'] = (visit) =>
       TOP_UPS.tank({ ...visit, isOdd: visit.isOdd && new Date(visit.timeMs).getUTCDay() % 6 === 0 })
     expect((await oddStation({ ...TOP_UPS, tank }, 1)).contrast?.when).toBe('weekends')
     expect((await oddStation({ ...TOP_UPS, tank })).verdict).toBe('inconclusive')
   })
 
-  it('is not corrected into a shortage because partial fills mislead a counter', async () => {
+  it('is not adjusted into a shortage when partial fills distort the fuel counter', async () => {
     const tank: World['tank'] = ({ isOdd, between }) =>
       isOdd ? [between(55, 60), 100] : [between(15, 20), between(0, 1) < 0.15 ? between(80, 100) : 100]
     const [before, now] = [await oddStation({ tank }, 1), await oddStation({ tank })]
     expect(now.deviationPpm).toBeGreaterThan(before.deviationPpm - 50_000)
   })
 
-  it('is not accused by a member who invents a curve', async () => {
+  it('is not accused because one member fabricates data', async () => {
     const sensor: World['sensor'] = (litres, visit) =>
       visit.vehicle === 0 && litres < 90 ? 92 - 8 * Math.sqrt(100 - litres) : blindAtTop(litres)
     const world = { ...TOP_UPS, isPool: true }
@@ -137,7 +137,7 @@ describe('a station with its own clientele', () => {
 })
 
 describe('the calculation', () => {
-  it('decides the published figures, also those of the last months', async () => {
+  it('determines the published figures, including those for recent months', async () => {
     const { refuels } = await readStatement([statement(TOP_UPS)])
     const matches = refuels.flatMap(({ place }) => (place?.id === 's0' ? [[placeKey(place), 'town/s0'] as const] : []))
     const isShort = (calculation: number) => {
@@ -150,7 +150,7 @@ describe('the calculation', () => {
     ])
   })
 
-  it("cannot be a fleet's for a pool", async () => {
+  it('for fleets cannot be used for a pool', async () => {
     const pool = statement({ ...TOP_UPS, isPool: true })
     const { exit, stderr } = await inProcess('fuel', 'survey', pool, '--calculation', '1')
     expect([exit, stderr]).toEqual([2, expect.stringContaining('need calculation 2 or 3')])

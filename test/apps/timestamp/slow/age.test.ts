@@ -138,7 +138,7 @@ describe.skipIf(!hasFaketime)('the age of evidence', () => {
     ['an export of the logbook', released, fixture('files/log-export')],
     ['a series', own, series],
     ['a series with a proof', own, series, instrumentAt(2_000)],
-  ])('rests on every header of %s', async (_, genesis, text, proof = undefined) => {
+  ])('depends on every header in %s', async (_, genesis, text, proof = undefined) => {
     const texts = [text, proof ?? '']
     const stamps = await folderOf(genesis).stamp(authority, texts)
     const out = newPath()
@@ -174,7 +174,7 @@ describe.skipIf(!hasFaketime)('the age of evidence', () => {
     }
   })
 
-  it('tells a genuine receipt from one that a stolen quorum has signed', async () => {
+  it('distinguishes a genuine receipt from one signed with a quorum of stolen keys', async () => {
     const genuine = receiptOf('aa'.repeat(32), [0, 1, 2])
     // The stamper got the same block from another replica.
     const stamps = await folderOf(robbed).stamp(authority, [receiptOf('aa'.repeat(32), [0, 1, 3])])
@@ -209,7 +209,7 @@ describe.skipIf(!hasFaketime)('the age of evidence', () => {
     expect(await verdictOn(signed, options)).toEqual(error('bad-time-stamp', 'does not cover the file'))
   })
 
-  it('is that of the newest part, which may be forged', async () => {
+  it('is determined by its newest part, because that part could be forged', async () => {
     const stamps = await folderOf(own).stamp(authority, [series])
     const forged = seriesWith(instrumentAt(2_000))
     expect(await verdictOn(forged, { ...stamped, timestamps: stamps.filesFor(series) })).toMatchObject({
@@ -229,7 +229,7 @@ describe.skipIf(!hasFaketime)('the age of evidence', () => {
     ['expiry', undefined],
     ['revocation', 'tsa'],
     ...shortOrLong([], [['revocation of the CA', 'ca'] as const]),
-  ] as const)('outlasts the %s only by a renewal in time', async (_, holder) => {
+  ] as const)('survives the %s only if it was renewed in time', async (_, holder) => {
     const first = await newAuthority({ days: holder ? 365 : 30 })
     const [timely, late] = [await folderOf(own).stamp(first, [state]), await folderOf(own).stamp(first, [state])]
     goTo(20)
@@ -303,7 +303,7 @@ describe.skipIf(!hasFaketime)('the age of evidence', () => {
       expect(await verify(earlier)).toEqual(voided)
     })
 
-    it('is kept if a hold ends in a retirement', async () => {
+    it('the age still holds if a certificate hold ends in retirement', async () => {
       const tsa = await newAuthority()
       const verify = await stampedBy(tsa)
       goTo(20)
@@ -315,7 +315,7 @@ describe.skipIf(!hasFaketime)('the age of evidence', () => {
     })
   })
 
-  it('needs a trusted authority, whose name is not enough', async () => {
+  it('requires a trusted authority, not just a matching name', async () => {
     expect(
       await verdictOn(state, { ...stamped, tsaTrust: anchorsOf(await newAuthority({ name: 'Example' })) }),
     ).toEqual(error('bad-time-stamp', 'no chain leads'))
@@ -329,7 +329,7 @@ describe.skipIf(!hasFaketime)('the age of evidence', () => {
     expect(await verdictOn(state, stamped)).toEqual(error('bad-time-stamp', 'is in the future'))
   })
 
-  it('takes the command no more checks of headers than the library', async () => {
+  it('verifies no more headers in the command than in the library', async () => {
     const check = vi.spyOn(LightClient.prototype, 'headerProblem')
     onTestFinished(() => check.mockRestore())
     await verifyEvidence(state, stamped)
@@ -357,7 +357,7 @@ describe.skipIf(!hasFaketime)('the age of evidence', () => {
     expect([exit, stderr]).toEqual([2, expect.stringContaining(`cli/usage: ${message}`)])
   })
 
-  it('is printed for people', async () => {
+  it('is printed in human-readable form', async () => {
     const { path } = await folderOf(own).stamp(authority, [state])
     const [file, out] = [saved(state), newPath()]
     await inProcess('timestamp', 'attach', file, '--data', path, '--out', out)
@@ -378,7 +378,7 @@ describe.skipIf(!hasFaketime)('the age of evidence', () => {
     ['CRLF', (it: unknown) => Buffer.from(`${it}`.replaceAll('\n', '\r\n'))],
     ['a byte order mark', (it: unknown) => Buffer.from(`\ufeff${it}`)],
     ['UTF-16', (it: unknown) => Buffer.from(`\ufeff${it}`, 'utf16le')],
-  ])('takes anchors with %s, and names it as the fault of a stamped file', async (_, save) => {
+  ])('accepts trust anchors with %s, but reports it as an error in a stamped file', async (_, save) => {
     expect(await verdictOn(state, { ...stamped, tsaTrust: tsaTrust.map(save) })).toMatchObject({ existedBy: day(0) })
     const [name = ''] = Object.keys(stamped.timestamps)
     const timestamps = { ...stamped.timestamps, [name]: save(stamped.timestamps[name]) }

@@ -22,7 +22,7 @@ function bundle(...certificates: readonly Buffer[]): Buffer {
 const pem = (label: string, bytes: Buffer) =>
   Buffer.from(`-----BEGIN ${label}-----\n${bytes.toString('base64')}\n-----END ${label}-----\n`)
 
-describe.skipIf(spawnSync('openssl', ['version']).status !== 0)('the chain in a token', () => {
+describe.skipIf(spawnSync('openssl', ['version']).status !== 0)('the certificate chain in a time-stamp token', () => {
   let tsa: LocalAuthority
   let root: X509Certificate
   let ca: X509Certificate
@@ -59,7 +59,7 @@ describe.skipIf(spawnSync('openssl', ['version']).status !== 0)('the chain in a 
     ['a .p7c file', (raw) => bundle(raw)],
     ['a .p7c file in PEM', (raw) => pem('PKCS7', bundle(raw))],
     ['PEM', (raw) => pem('CERTIFICATE', raw)],
-  ])('is whole if each issuer comes as %s', async (_, wrap) => {
+  ])('is complete if each issuer is served as %s', async (_, wrap) => {
     expect(await stamp({ '/ca.cer': wrap(ca.raw), '/root.cer': wrap(root.raw) })).toMatchObject(whole())
   })
 
@@ -73,7 +73,7 @@ describe.skipIf(spawnSync('openssl', ['version']).status !== 0)('the chain in a 
     expect(await stamp({ '/ca.cer': bundle(foreign, ca.raw) }, [root])).toMatchObject(whole())
   })
 
-  it('lacks an issuer whose file has no certificate, which the stored token shows too', async () => {
+  it('omits an issuer whose file contains no certificate, as the stored token also shows', async () => {
     const { token, lacks } = await stamp({ '/root.cer': bundle() })
     const lack = 'the issuer of CN=Example CA is not known (--tsa-trust)'
     expect(lacks).toEqual([`${lack}; ${new URL('/root.cer', tsa.url)}: the answer contains no X.509 certificate`])
@@ -81,7 +81,7 @@ describe.skipIf(spawnSync('openssl', ['version']).status !== 0)('the chain in a 
     expect(storedLackOf(token, [ca], Date.now())).toBeUndefined()
   })
 
-  it('gets no revocation list that another key has signed in the name of its CA', async () => {
+  it("excludes a revocation list that a different key signed in the CA's name", async () => {
     const namesake = await LocalAuthority.start()
     onTestFinished(() => namesake.close())
     const rootList = tsa.list('root')
@@ -97,7 +97,7 @@ describe.skipIf(spawnSync('openssl', ['version']).status !== 0)('the chain in a 
     expect(expiresMs).toBe(Date.parse(new X509Certificate(readFileSync(lasting.rootPath)).validTo))
   })
 
-  it('gives no trust anchors, as a .p7c file does', async () => {
+  it('provides no trust anchors, unlike a .p7c file', async () => {
     expect(readCertificates('a.p7c', bundle(root.raw, ca.raw)).map(({ raw }) => raw)).toEqual([root.raw, ca.raw])
     const { token } = await stamp({})
     expect(() => readCertificates('a.p7m', token)).toThrow('a.p7m contains no X.509 certificate')

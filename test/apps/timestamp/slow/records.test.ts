@@ -105,7 +105,7 @@ describe.skipIf(spawnSync('openssl', ['version']).status !== 0)('evidence record
   const changed = () =>
     pairs.filter(({ name }) => shortOrLong(/single 1 plain|tree 1 rehashed and/, / 1 /).test(name)).flatMap(changesOf)
 
-  it("are not valid if a space in the signer's unsigned identifier becomes one of Latin-1", () => {
+  it("are invalid if a space in the signer's unsigned identifier is replaced by a Latin-1 space", () => {
     const pair = named('single 1 plain')
     const damaged = []
     for (let i = pair.record.indexOf('Other '); i >= 0; i = pair.record.indexOf('Other ', i + 1))

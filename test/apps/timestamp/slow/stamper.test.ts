@@ -125,7 +125,7 @@ describe.skipIf(!hasFaketime)('the stamper', () => {
     expect(healthOf(stamper)).toEqual({ healthy: true, failures: [], warnings: [] })
   })
 
-  it('lets a later authority stamp all history while the first one is away', async () => {
+  it('falls back to another authority for the whole history while the first is offline', async () => {
     await pass(0, 2)
     start([a, b])
     a.intercept = ({ socket }) => new Promise(() => socket.destroy())
@@ -146,14 +146,14 @@ describe.skipIf(!hasFaketime)('the stamper', () => {
     ])
   })
 
-  it('retries at least daily, also if it stamps rarely', async () => {
+  it('retries at least daily, even if it stamps rarely', async () => {
     start([a], folder.path, 60 * DAY_MS)
     a.intercept = () => 503
     for (let day = 0; day < 15; day++) await pass(day, 1)
     expect(a.requests).toBe(15)
   })
 
-  it('stores no answer that is late, a refusal or nonsense', async () => {
+  it('does not store late, refused or malformed responses', async () => {
     let earlier: Buffer = Buffer.of()
     let timeout = new AbortController()
     vi.spyOn(AbortSignal, 'timeout').mockImplementation(() => timeout.signal)
@@ -183,14 +183,14 @@ describe.skipIf(!hasFaketime)('the stamper', () => {
     }
   })
 
-  it('stores no stamp that is dated back', async () => {
+  it('does not store a backdated stamp', async () => {
     a.intercept = answerAt(0)
     await pass(0.5, 1)
     expect(healthOf(stamper).failures).toEqual([expect.stringContaining('its time is 2030-01-01T00:00:00')])
     expect(folder.rounds.last()).toBe(0)
   })
 
-  it('continues after a stop at each write of a stamp, a renewal and a rehash', async () => {
+  it('resumes after being stopped at any write of a stamp, renewal or rehash', async () => {
     const tsa = await ownAuthority()
     /** Restarts a step until it succeeds. The first run may write no file, and each later one a single file. */
     const stopsOf = async (step: () => Promise<void>): Promise<number> => {
@@ -257,7 +257,7 @@ describe.skipIf(!hasFaketime)('the stamper', () => {
     expect([provenDays(4), failures(), metric('height')]).toEqual([[[0]], { network: 'timestamp/forked' }, 4])
   })
 
-  it('takes a replica that has missed a recovery for no fork', async () => {
+  it('does not mistake a missed recovery for a fork', async () => {
     network.recover(2)
     await pass(0, 4)
     network = new SyntheticNetwork()
@@ -294,7 +294,7 @@ describe.skipIf(!hasFaketime)('the stamper', () => {
     expect([tsa.requests, provenDays(1, 2), failures()]).toEqual([4, [[0], [184]], {}])
   })
 
-  it('takes a fresh stamp under a short-lived certificate for no failed renewal', async () => {
+  it('does not mistake a fresh stamp with a short-lived certificate for a failed renewal', async () => {
     const tsa = await ownAuthority(90)
     await pass(0, 1)
     setDay(46)
@@ -312,7 +312,7 @@ describe.skipIf(!hasFaketime)('the stamper', () => {
     expect(folder.rounds.read(1).chains[0]?.stamps.map((it) => it.authority)).toEqual([a.url, b.url, a.url])
   })
 
-  it('renews with no stamp that is older than the one it covers', async () => {
+  it('rejects a renewal that is older than the stamp it covers', async () => {
     await pass(1, 1)
     start([a, b])
     a.intercept = answerAt(1 - 10_000 / DAY_MS)
@@ -332,7 +332,7 @@ describe.skipIf(!hasFaketime)('the stamper', () => {
     expect([provenDays(1), failures()]).toEqual([[[0, 186]], {}])
   })
 
-  it('reports a missing list until a stamp has it, also after a restart or a failed request', async () => {
+  it('reports a missing list until a stamp has it, even after a restart or a failed request', async () => {
     const missing = () => metric('revocation_data_missing')
     start([a, b])
     await pass(0, 1)
@@ -356,7 +356,7 @@ describe.skipIf(!hasFaketime)('the stamper', () => {
     expect(healthOf(stamper).warnings).toEqual([])
   })
 
-  it('reports after a restart what the last renewal lacks, for whichever authority', async () => {
+  it('still reports an incomplete renewal after a restart, for any authority', async () => {
     start([a, b])
     await pass(0, 1)
     setDay(30)
@@ -376,7 +376,7 @@ describe.skipIf(!hasFaketime)('the stamper', () => {
     expect(metric('revocation_data_missing')).toMatchObject({ renewal: 0 })
   })
 
-  it('renews the stamps of a retired authority without alarm, and takes no new one from it', async () => {
+  it("renews a retired authority's stamps without an alert, and accepts no new stamps from it", async () => {
     const tsa = await ownAuthority()
     start([tsa, b])
     await pass(0, 1)
@@ -390,7 +390,7 @@ describe.skipIf(!hasFaketime)('the stamper', () => {
     expect(log.filter((it) => it.includes('not trusted'))).toEqual([])
   })
 
-  it('stamps the blocks of a damaged round again, and notices its restoration', async () => {
+  it('restamps the blocks of a damaged round, and detects when the round is restored', async () => {
     await pass(0, 1)
     await pass(1, 2)
     const restore = damage('rounds', 1)
@@ -402,7 +402,7 @@ describe.skipIf(!hasFaketime)('the stamper', () => {
     expect([provenDays(1), failures(), log.filter((it) => it === 'failed')]).toEqual([[[0, 2]], {}, ['failed']])
   })
 
-  it('goes on past damaged and missing segments, and stamps a restored one', async () => {
+  it('continues past damaged and missing segments, and stamps a restored one', async () => {
     await pass(0, 1)
     await pass(1, 2)
     await pass(2, 3)

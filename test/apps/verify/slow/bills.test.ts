@@ -29,7 +29,7 @@ function expectTruth(bill: BillVerdict, trueWh: number, isHonest: boolean, what:
   else if (billedWh < least || billedWh > most) expect(bill.verdict, what).toBe('differs')
 }
 
-it('no verdict on a bill is false, for a series or a plain file of generated histories', {
+it('never gives a false verdict on a bill, for series or plain files from generated histories', {
   timeout: 60_000 + 500 * SEEDS,
 }, async () => {
   const out = process.env.ETALON_MUTATIONS && `${process.env.ETALON_MUTATIONS}.bills`
@@ -76,7 +76,7 @@ describe('several series of one bill', () => {
   const hours = (from: number, to: number) => seriesText(other, START_MS + from * HOUR_MS, START_MS + to * HOUR_MS)
   const sum = (billed: string, ...texts: string[]) => sumSeries(newLight(), nativeSuite, texts, { billed })
 
-  it('leave a bill undecided if only the export remains of a meter, unless the reader names that register', async () => {
+  it('leave the bill undecided if a meter has only its export register, unless the user selects that register', async () => {
     const { meter, fromMs, toMs } = historyOf(new Random(KNOWN_SEEDS[0]))
     const texts = [seriesText(meter, fromMs, toMs, { neighbours: 0 })]
     expect((await sum('30 kWh', ...texts)).bill?.verdict).toBe('undecided')
@@ -84,7 +84,7 @@ describe('several series of one bill', () => {
     expect(named.bill?.verdict).toBe('differs')
   })
 
-  it('add up across an exchange', async () => {
+  it('add up across a meter exchange', async () => {
     expect(await sum('9.6 kWh', whole(old), whole(next))).toMatchObject({
       complete: true,
       kWh: '9.6',
@@ -93,14 +93,14 @@ describe('several series of one bill', () => {
     expect((await sum('9.8 kWh', whole(next), whole(old))).bill?.verdict).toBe('differs')
   })
 
-  it('do not accuse a bill while a meter or a part of the period is missing', async () => {
+  it('do not reject a bill while a meter or part of the period is missing', async () => {
     const undecided = { complete: false, bill: { verdict: 'undecided', mostKWh: null } }
     expect(await sum('19.2 kWh', whole(old), whole(other))).toMatchObject({ ...undecided, missing: ['meter-8'] })
     expect(await sum('9.6 kWh', hours(0, 6), hours(12, 24))).toMatchObject(undecided)
     expect((await sum('9.6 kWh', hours(0, 12), hours(12, 24))).bill?.verdict).toBe('matches')
   })
 
-  it('do not take half a period of one meter for the whole', async () => {
+  it("do not mistake half of one meter's period for the whole", async () => {
     const first = whole(new Meter().readAll(START_MS, toMs, HOUR_MS))
     expect(await sum('19.2 kWh', first, hours(0, 12))).toMatchObject({
       complete: false,
@@ -116,7 +116,7 @@ describe('several series of one bill', () => {
     expect(sumReport(mixed, ENGLISH).note).toContain('consumption and others feed-in')
   })
 
-  it('are not good if they are of several cards', async () => {
+  it('do not pass if they cover several cards', async () => {
     const ofCard = (id: string, card: string) =>
       whole(
         [-2, 3, 26].reduce(
@@ -129,7 +129,7 @@ describe('several series of one bill', () => {
     expect([await toneWith('ann'), await toneWith('bob')]).toEqual(['good', 'open'])
   })
 
-  it('count no hour of one meter twice', async () => {
+  it('do not count overlapping periods of one meter twice', async () => {
     await expect(sum('19.2 kWh', whole(other), hours(6, 12))).rejects.toThrow('two series of meter-9 overlap')
   })
 })

@@ -59,7 +59,7 @@ async function verdictOf(file: string | Uint8Array, given: Given = {}): Promise<
   }
 }
 
-describe('a file of a network', () => {
+describe('an evidence file from a network', () => {
   const FILES = [
     ['receipt', 'receipts/pki.json', 'receipt/not-proven'],
     ['state', 'files/meter.proof.json', 'proof/not-proven'],
@@ -83,7 +83,7 @@ describe('a file of a network', () => {
     expect(await verdictOf(changed, NETWORK)).toBe(result)
   })
 
-  it.each(FILES)('takes no option of another kind: %s', async (_, path) => {
+  it.each(FILES)('rejects options that belong to another file type: %s', async (_, path) => {
     for (const name of ['publicKey', 'trust', 'crl'])
       expect(await verdictOf(fixture(path), { ...NETWORK, [name]: '' })).toBe('verify/bad-option')
   })
@@ -135,13 +135,13 @@ describe('signed records', () => {
     expect(await verdictOf(record, { publicKey: 'no key' })).toBe('keys/invalid')
   })
 
-  it('say that a key in the file proves nothing, and what the file was taken for', async () => {
+  it('warn that an embedded key proves nothing, and report the detected file type', async () => {
     const { exit, stdout, stderr } = await command(alfenRecord(testKey('secp192r1', 943)))
     expect([exit, stderr]).toEqual([0, `${at('file')} was read as a file of signed meter records\n`])
     expect(stdout).toContain('anyone can write a key into a record')
   })
 
-  it('take no option of another kind, and no curve without a key', async () => {
+  it('reject options for other file types, and a curve without a key', async () => {
     expect(await verdictOf(record, NETWORK)).toBe('verify/bad-option')
     expect((await command(record, {}, '--curve', 'p256')).exit).toBe(2)
     expect((await command(record, { publicKey: key.key }, '--curve', 'p1')).exit).toBe(2)
@@ -193,7 +193,7 @@ describe('a calibration certificate', () => {
     expect(await command(unsignedDcc())).toMatchObject({ exit: 1, stdout: expect.stringMatching(/^NOT SIGNED/) })
   })
 
-  it('is refused by its size, and so are the files of its options', async () => {
+  it('is rejected if it or any file in its options is too large', async () => {
     writeFileSync(at('large'), files.xml)
     truncateSync(at('large'), 2 ** 30)
     for (const words of ['verify', 'log dcc check', 'log dcc register']) {
@@ -217,14 +217,14 @@ it.each([
   ['<html></html>', 'no reader recognizes its content'],
   [NETWORK.genesis, 'it has the format etalon-genesis-1'],
   [fixture('receipts/pki.json').slice(0, 500), 'it names etalon-receipt-1, but is not valid JSON'],
-])('names the cause and the known kinds for another file (%#)', async (file, cause) => {
+])('explains why an unknown file is rejected, and lists the supported types (%#)', async (file, cause) => {
   expect(await verdictOf(file)).toBe('receipt/not-a-receipt')
   const { stderr } = await command(file)
   expect(stderr).toContain(cause)
   expect(stderr).toMatch(/Pass a receipt, .* signed meter records, or a calibration certificate/)
 })
 
-it('is imported by the name of the package, and loads no part of a replica', () => {
+it('can be imported by package name without loading any replica code', () => {
   const hook = `export const resolve = (name, context, next) => {
     if (/libp2p|fastify|^level$/.test(name)) throw new Error('loaded ' + name)
     return next(name, context)

@@ -23,7 +23,7 @@ const hex = (text: string) => Uint8Array.from(Buffer.from(text, 'hex'))
 const files: Files = read('files')
 const verdictOn = judgeOf(files)
 
-describe('the vectors of the specification', () => {
+describe("the specification's test vectors", () => {
   it.each([nativeSuite, nobleSuite])('have the stated verdicts on signatures, suite %#', (suite) => {
     const vectors: ReturnType<typeof signatureVectors> = read('signatures')
     const found = vectors.map((it) => {
@@ -49,7 +49,7 @@ describe('the vectors of the specification', () => {
     expect(found).toEqual(cases)
   })
 
-  it('leave a verifier that knows a view as strict as a new one', () => {
+  it('get the same strict verdicts from a verifier that already knows a view', () => {
     const light = new LightClient(parseGenesis(files.networks.recovered?.genesis ?? ''), nativeSuite)
     const cases = files.cases.filter(({ name }) => /^receipt after a (view change|recovery)/.test(name))
     const verdicts = [...cases, ...cases].map(({ base, edit: [at, length, insert] }) => {
@@ -68,7 +68,7 @@ describe('the vectors of the specification', () => {
   })
 })
 
-it('judges seeded mutations without an unexpected error, and accepts only those that keep the content', () => {
+it('handles seeded mutations without crashing, and accepts only those that preserve the content', () => {
   const out = process.env.ETALON_MUTATIONS
   const random = new Random(6962)
   const cases = Array.from({ length: out === undefined ? 1_000 : shortOrLong(3_000, 100_000) }, (_, i) => {

@@ -67,7 +67,7 @@ describe('a dishonest operator', () => {
   })
 })
 
-it('judges seeded mutations of series without an unexpected error, and most of them beyond the proof', async () => {
+it('handles seeded series mutations without crashing, and most get past the proof check', async () => {
   const out = process.env.ETALON_MUTATIONS && `${process.env.ETALON_MUTATIONS}.series`
   const count = out ? shortOrLong(1_000, 20_000) : 400
   const random = new Random(37)

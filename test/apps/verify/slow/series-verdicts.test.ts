@@ -21,14 +21,14 @@ if (process.env.ETALON_REWRITE_VECTORS === 'yes') {
 const { genesis, files }: SeriesVectors = JSON.parse(readFileSync(PATH, 'utf8'))
 const honest = files[0]?.text ?? ''
 
-describe('the vectors of series', () => {
+describe('the series test vectors', () => {
   it.each(files)('have the stated verdict: $name', async ({ text, questions }) => {
     const found = []
     for (const { options } of questions) found.push({ options, verdict: await verdictOn(text, options) })
     expect(found).toMatchObject(questions)
   })
 
-  it('are of the network of the tests, and have every finding', () => {
+  it('belong to the test network, and cover every finding', () => {
     const stated = JSON.stringify(files.map(({ questions }) => questions))
     expect(Object.keys(SERIES_FINDINGS).filter((code) => !stated.includes(`"code":"${code}"`))).toEqual([])
     expect(genesis).toBe(GENESIS)
@@ -77,7 +77,7 @@ describe('a series at its bounds', () => {
     expect([findings.length, segments.length]).toEqual([2 * (count - 1), count])
   })
 
-  it('may have more registers than a call has arguments', async () => {
+  it('may have more registers than a function call can take as arguments', async () => {
     const count = shortOrLong(8, 512)
     const values = (page: number) =>
       Array.from(

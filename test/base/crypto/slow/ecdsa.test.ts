@@ -46,8 +46,8 @@ function pointOf({ curve, spki }: Pick<Vector, 'curve' | 'spki'>): Uint8Array {
   return bytes(spki).subarray(CURVES[curve].spki.uncompressed.length)
 }
 
-describe('signatures of OpenSSL', () => {
-  it('exist for every curve and hash', () => {
+describe('signatures made by OpenSSL', () => {
+  it('exist forevery curve and hash', () => {
     const seen = new Set(VECTORS.map(({ curve, hash }) => `${curve} ${hash}`))
     expect(seen.size).toBe(ECDSA_CURVES.length * 3)
   })

@@ -33,7 +33,7 @@ const { keys } = JSON.parse(readFileSync('test/vectors/paillier/phe.json', 'utf8
 const { sha256 } = nativeSuite
 const secretOf = ({ p, q }: Key) => ({ p: fromDigits(p), q: fromDigits(q) })
 
-describe('Paillier against phe', () => {
+describe('Paillier compared with the Python library phe', () => {
   it.each(keys)('encrypts, adds and decrypts with equal results', (key) => {
     const n = fromDigits(key.n)
     let product = 1n
@@ -59,7 +59,7 @@ describe('a modulus', () => {
   const n = fromDigits(first.n)
   const secret = secretOf(first)
 
-  it('of the right form has no problem', () => {
+  it('is accepted if it is well-formed', () => {
     for (const key of keys) expect(modulusProblem(fromDigits(key.n))).toBeUndefined()
   })
 
@@ -82,7 +82,7 @@ describe('a modulus', () => {
     expect(verifyModulus(sha256, small.p * small.q, proveModulus(sha256, small))).toBe(false)
   })
 
-  it('is proven by its own roots only (Gennaro, Micciancio and Rabin 1998)', () => {
+  it('is proven only by its own n-th roots (Gennaro, Micciancio and Rabin 1998)', () => {
     const roots = proveModulus(sha256, secret)
     expect(roots).toHaveLength(MODULUS_ROOTS)
     expect(verifyModulus(sha256, n, roots)).toBe(true)
@@ -121,7 +121,7 @@ describe('a modulus', () => {
     ).toBe(false)
   })
 
-  it('the bound of small factors matches the soundness', () => {
+  it('the small-factor bound matches the required soundness', () => {
     expect(2 ** (Math.log2(SMALL_FACTOR_MAX) * MODULUS_ROOTS)).toBe(2 ** 80)
   })
 })

@@ -64,7 +64,7 @@ describe('L6: a transport that drops messages', () => {
     }
   })
 
-  it('loses pending messages of broken connections in the runtime, and nothing is missing in the end', async () => {
+  it('loses in-flight messages on broken connections between full replicas, but all data still arrives', async () => {
     network = await InProcessNetwork.start(4)
     const { network: links } = network
     const pending = []
@@ -88,7 +88,7 @@ function voteSeen(networkId: Uint8Array, bytes: Uint8Array): Vote | undefined {
 }
 
 describe('P1: an invalid signature on an ACCEPT', () => {
-  it('reaches no certificate', async () => {
+  it('never ends up in a certificate', async () => {
     const running = new InProcessNetwork(4)
     network = running
     // Forged votes must keep arriving. Other tests cover the ban of their sender.
@@ -191,7 +191,7 @@ describe('N2: a replica that was paused catches up, and its memory is bounded', 
     expect(cluster.run(10_000, finalEverywhere(cluster, [cluster.submit(1)], [1, 2, 3])), situation(cluster)).toBe(true)
   })
 
-  it('in the runtime, the others continue without it and keep at most two windows for it', async () => {
+  it('with full replicas, the others continue without it and keep at most two windows for it', async () => {
     const running = await InProcessNetwork.start(4)
     network = running
     const paused = 3
@@ -222,7 +222,7 @@ describe('L6: two links that lose every WRITE', () => {
   const pairs = (all: readonly string[]): (readonly [string, string])[] =>
     all.flatMap((one, i) => all.slice(i + 1).map((other) => [one, other] as const))
 
-  it('stop no replica in the first regency, whatever links they are', () => {
+  it('stall no replica in the first regency, whichever links they are', () => {
     for (const [seed, pair] of pairs(links).entries()) {
       const cluster = new Cluster(4, seed)
       withoutWrites(cluster, pair)
@@ -233,7 +233,7 @@ describe('L6: two links that lose every WRITE', () => {
     }
   })
 
-  it('also stop none if a follower is gone: votes are forwarded, and no leader is replaced (L6)', () => {
+  it('stall no replica even if a follower is down, because votes are forwarded without a leader change (L6)', () => {
     let changed = 0
     for (const gone of [0, 2, 3]) {
       const left = ALL.filter((id) => id !== gone)
@@ -285,7 +285,7 @@ describe('L4: timeouts back off, and reads delay nothing', () => {
     expect(await read()).toBe(true)
   })
 
-  it('reads are no work that a leader could neglect', async () => {
+  it('reads do not count as pending work against the leader', async () => {
     // Any work would make these replicas request another leader at once.
     const running = await InProcessNetwork.start(4, { turnMs: 1, finishMs: 1 })
     network = running

@@ -27,14 +27,14 @@ describe('quorums', () => {
 
   const bits = (mask: number): number => mask.toString(2).replaceAll('0', '').length
 
-  it('share f + 1 replicas, any two of them, enumerated for small n', () => {
+  it('intersect pairwise in f + 1 replicas (exhaustive for small n)', () => {
     for (const { n, f, votes } of everyN.slice(0, 8)) {
       const quorums = subsets(n, votes)
       for (const one of quorums) for (const other of quorums) expect(bits(one & other)).toBeGreaterThanOrEqual(f + 1)
     }
   })
 
-  it('meet n - f STOPDATA in f + 1 replicas, enumerated for small n', () => {
+  it('intersect any n - f STOPDATA in f + 1 replicas (exhaustive for small n)', () => {
     for (const { n, f, votes, stopData } of everyN.slice(0, 8)) {
       const gathered = subsets(n, stopData)
       for (const one of subsets(n, votes)) {
@@ -113,7 +113,7 @@ function highest(reports: readonly StopData[], height: number) {
   return locks.filter((one) => one.regency === regency)
 }
 
-describe('the choice of a regency change', () => {
+describe('the values chosen in a regency change', () => {
   it('R4: uses well-formed statements with proofs', () => {
     fc.assert(
       fc.property(worlds, ({ reports }) => {
@@ -266,7 +266,7 @@ function counting(votes: readonly Cast[]): readonly Cast[] {
 }
 
 describe('a table of votes', () => {
-  it('counts the first vote of each replica in a regency, recognizes it, and reports a different one', () => {
+  it("counts each replica's first vote in a regency, ignores duplicates, and reports conflicts", () => {
     fc.assert(
       fc.property(casts, (votes) => {
         const table = new VoteTable<Write>()
@@ -281,7 +281,7 @@ describe('a table of votes', () => {
     )
   })
 
-  it('returns a certificate exactly if a quorum voted, never two in a regency, and always the same one', () => {
+  it('returns a certificate if and only if a quorum voted, and always the same one per regency', () => {
     let made = 0
     fc.assert(
       fc.property(casts, (votes) => {

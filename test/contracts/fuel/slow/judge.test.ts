@@ -95,7 +95,7 @@ describe('verdicts', () => {
     }
   })
 
-  it('do not transfer a level to dispensers that no vehicle connects to an anchor', () => {
+  it('do not apply a reference to dispensers that no vehicle links to it', () => {
     const island = crowd(4, 5, 100, { 3: -105_361 }).map((row) => ({
       ...row,
       vehicle: row.vehicle + 5_000,
@@ -107,7 +107,7 @@ describe('verdicts', () => {
     for (const { reasons } of judgement.findings.slice(25)) expect(reasons).toEqual(['no-anchor'])
   })
 
-  it('find by anchors that all others are short, which differences cannot show', () => {
+  it('use reference dispensers to detect that all others are short, which differences alone cannot show', () => {
     const errors = Object.fromEntries(Array.from({ length: 27 }, (_, i) => [i + 3, -30_459]))
     expect(suspectsOf(judged(crowd(6, DISPENSERS, 900, errors))).length).toBeGreaterThan(20)
   })
@@ -137,18 +137,18 @@ describe('verdicts', () => {
 describe('organizations that collude', () => {
   const rows = crowd(11, DISPENSERS, 500, { 7: -51_293 })
 
-  it('cannot clear a fraudulent dispenser with praise', () => {
+  it('cannot clear a fraudulent dispenser with favourable readings', () => {
     expect(suspectsOf(judged([...rows, ...chorus(7, 0, 60)]))).toContain(7)
     expect(suspectsOf(judged([...rows, ...chorus(7, 50_000, 60)]))).toContain(7)
   })
 
-  it('cannot incriminate an honest dispenser with slander', () => {
+  it('cannot incriminate an honest dispenser with false readings', () => {
     for (const slander of [-30_000, -51_293, -105_361, -300_000]) {
       expect(suspectsOf(judged([...rows, ...chorus(12, slander, 60)]))).toEqual([7])
     }
   })
 
-  it('have a limited share of the result of a dispenser', () => {
+  it("have a capped weight in a dispenser's result", () => {
     const { findings } = judged([...rows, ...chorus(12, -51_293, 400)])
     expect(Math.abs(findings[12]?.errorPpm ?? 0)).toBeLessThan(25_000)
   })
@@ -161,7 +161,7 @@ describe('organizations that collude', () => {
         row.dispenser === 12 && row.organization === 0 ? { ...row, logRatioPpm: row.logRatioPpm + by } : row,
       )
 
-  it('lose weight with their distance from all others, even within their share', () => {
+  it('are down-weighted the more they deviate from all others, even below their cap', () => {
     const truth = judged(rows).findings[12]?.errorPpm ?? 0
     const moved = (by: number) => Math.abs((judged(lies(by)).findings[12]?.errorPpm ?? 0) - truth)
     expect(moved(-80_000)).toBeLessThan(8_000)

@@ -13,7 +13,7 @@ function ready(): Forecourt {
 const open = { vehicle: 'car', dispenser: 'd1' }
 
 describe('a refuel: commit, declare, reveal', () => {
-  it('is settled with the logarithm of the ratio, and leaves no open record', async () => {
+  it('is settled as a log ratio of the volumes, and leaves no pending record', async () => {
     const field = ready()
     const result = field.refuel({ ...open, declared: 20 * LITRE, reading: { volumeMicrolitre: 19 * LITRE } })
     // ln(19 / 20) = -0.0512932944
@@ -235,7 +235,7 @@ describe('an invalid refuel', () => {
     expect(field.do('reveal', 'club', second.reveal).code).toBe('fuel/stale')
   })
 
-  it('cannot be one of too many open ones; expired ones are dropped and counted as withheld', async () => {
+  it('is refused if too many are pending, while expired ones are dropped and counted as withheld', async () => {
     const field = ready()
     for (let i = 0; i < OPEN_REFUELS_MAX; i++) field.must('commit', 'club', field.plan(open).commit)
     expect(field.do('commit', 'club', field.plan(open).commit).code).toBe('fuel/too-many-open')

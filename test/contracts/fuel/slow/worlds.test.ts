@@ -11,8 +11,8 @@ import { looksOf, WORLDS, type World } from '../../../../bench/worlds/worlds.js'
  */
 const SMALL: World = { ...WORLDS.baseline, dispensers: 30, vehicles: 150 }
 
-describe('worlds of the fuel contract', () => {
-  it('find all fraud and hardly anyone else in a small city', () => {
+describe('simulated worlds for the fuel contract', () => {
+  it('detect all fraud in a small city, with almost no false positives', () => {
     const outcomes = [1, 2].map((seed) => runWorld('small', SMALL, seed))
     const report = reportOf('baseline', outcomes)
     expect(report.sensitivity).toBeGreaterThanOrEqual(0.8)
@@ -20,7 +20,7 @@ describe('worlds of the fuel contract', () => {
     expect(report.unfounded).toBe(0)
   })
 
-  it('find fraud despite fakes of one organization', () => {
+  it("detect fraud despite one organization's fake readings", () => {
     const outcomes = [4].map((seed) => runWorld('small', { ...SMALL, fakeShare: 0.1 }, seed))
     expect(reportOf('fakes-10', outcomes).sensitivity).toBeGreaterThanOrEqual(0.6)
   })
@@ -30,7 +30,7 @@ describe('worlds of the fuel contract', () => {
     expect(runWorld('small', world, 6).unfounded).toBe(0)
   })
 
-  it('reach verdicts only where an anchor reaches, with vehicles of one station', () => {
+  it('give verdicts only near a reference dispenser if each vehicle uses a single station', () => {
     const outcome = runWorld('small', { ...SMALL, singleStation: true, inspectedShare: 0.05 }, 7)
     expect(outcome.unfounded).toBe(0)
     expect(outcome.anchored).toBeLessThan(outcome.fraudulent)
@@ -42,17 +42,17 @@ describe('worlds of the fuel contract', () => {
     expect(makeCity('small', SMALL, 8).refuels).not.toEqual(makeCity('other', SMALL, 8).refuels)
   })
 
-  it('are analysed often at first, and finally at the end', () => {
+  it('are analysed frequently at first, and once more at the end', () => {
     expect(looksOf(1_000, 100)).toEqual([300, 400, 500, 600, 700, 800, 900, 1_000])
   })
 
-  it('name a missed target', () => {
+  it('report a missed target', () => {
     const outcome = runWorld('small', { ...SMALL, vehicles: 40 }, 10)
     expect(reportOf('baseline', [outcome]).missed.join()).toContain('sensitivity')
   })
 })
 
-describe('worlds of surveys', () => {
+describe('simulated worlds for surveys', () => {
   const small = (name: string): SurveyWorld => ({
     ...(SURVEY_WORLDS[name] as SurveyWorld),
     stations: 40,
@@ -60,7 +60,7 @@ describe('worlds of surveys', () => {
     vehicles: 50,
   })
 
-  it('find the short stations despite a liar, who makes only leads', async () => {
+  it('find the short stations despite a lying fleet, which can create only leads', async () => {
     const world = small('one-liar')
     const { missed, counts } = surveyReport(world, [await runSurveyWorld(world, 1, false)])
     expect([missed, counts.honestMarked]).toEqual([[], 0])

@@ -34,7 +34,7 @@ const stored = (chain: SurveyChain, id: string): StationEvidence =>
   JSON.parse(new TextDecoder().decode(chain.state.get(`fuel/station-evidence/sp/${id}`)))
 
 describe('an inspection', () => {
-  it('has its own date, after which a part of a report counts', async () => {
+  it('has its own date, and only the part of a report after that date counts', async () => {
     const chain = accused([])
     inspect(chain, { dateMs: at('2026-03-31') })
     for (const fleet of ['bus', 'cab']) {
@@ -48,7 +48,7 @@ describe('an inspection', () => {
     })
   })
 
-  it('lies neither in the future nor before the last one', () => {
+  it('cannot be dated in the future or before the previous inspection', () => {
     const chain = accused()
     const codes = ['2026-07-07', '2026-05-10', '2026-05-08', '2026-05-10'].map(
       (it) => inspect(chain, { dateMs: at(it) }).code,
@@ -65,7 +65,7 @@ describe('an inspection', () => {
     expect(inspect(chain, { dateMs: nextBlockMs + 86_400_000 + offsetMs }).code).toBe(code)
   })
 
-  it('that failed keeps the place of the station until it passes', async () => {
+  it('that failed keeps the station in the ranking until it passes another', async () => {
     const chain = accused()
     chain.report('van', [result('b', -10), result('c', 0)])
     inspect(chain, { passed: false })
@@ -93,7 +93,7 @@ describe('an earlier accusation', () => {
     expect([...chain.state.entries.keys()].filter((key) => key.includes('past-results'))).toEqual([])
   })
 
-  it('is not erased by a thinner result for its period', async () => {
+  it('is not erased by a weaker result for the same period', async () => {
     const chain = accused(['bus'])
     inspect(chain)
     chain.report('bus', [result('a', 0, { method: 'odometer' })])
@@ -139,7 +139,7 @@ describe('an earlier accusation', () => {
 describe('a new owner', () => {
   const sell = (chain: SurveyChain, name: string, taxId: string) => chain.list(['a'], { name, taxId })
 
-  it('inherits no accusation, which stays ranked under the former name, also after a second sale', async () => {
+  it('inherits no accusation, which stays ranked under the former name, even after a second sale', async () => {
     const chain = accused()
     sell(chain, 'Second', '22222222000122')
     sell(chain, 'Third', '33333333000133')
@@ -149,7 +149,7 @@ describe('a new owner', () => {
     expect((await chain.verdict('a')).former?.finding?.stationVerdict).toBe('lead')
   })
 
-  it('gets only periods that begin later, and the former one only those that end in time', async () => {
+  it('is accountable only for periods that start after the sale, and the former owner only for those that end before it', async () => {
     const chain = accused([])
     sell(chain, 'Second', '22222222000122')
     expect((await chain.ranking()).register).toMatchObject({ surveyed: 0 })
@@ -192,7 +192,7 @@ describe('a new owner', () => {
   })
 })
 
-describe('a further result of a fleet', () => {
+describe("a fleet's additional result", () => {
   it.each([
     ['older', {}, { to: '2026-05' }],
     ['thinner', { uncertaintyPpm: 20_000 }, {}],
@@ -243,14 +243,17 @@ it.each([
   [0, -60_000],
   [-60_000, 0],
   [-30_000, -35_000],
-])('takes three quarters of the odds of a period with %i ppm, and a quarter of its last months with %i', (...ppm) => {
-  const [whole, recent] = ppm.map((deviationPpm) => ({ deviationPpm, uncertaintyPpm: 10_000 }))
-  const oddsOf = (figures) => Math.exp(evidenceOf(figures, 10_000) / 1_000)
-  const expected = Math.log(0.75 * oddsOf(whole) + 0.25 * oddsOf(recent))
-  expect(evidenceWithRecent({ ...result('a', 0), ...whole, recent }, 10_000) / 1_000).toBeCloseTo(expected, 2)
-})
+])(
+  'weights the odds of the whole period (%i ppm) by three quarters, and of its last months (%i) by one quarter',
+  (...ppm) => {
+    const [whole, recent] = ppm.map((deviationPpm) => ({ deviationPpm, uncertaintyPpm: 10_000 }))
+    const oddsOf = (figures) => Math.exp(evidenceOf(figures, 10_000) / 1_000)
+    const expected = Math.log(0.75 * oddsOf(whole) + 0.25 * oddsOf(recent))
+    expect(evidenceWithRecent({ ...result('a', 0), ...whole, recent }, 10_000) / 1_000).toBeCloseTo(expected, 2)
+  },
+)
 
-it('lets the last three months speak for a shortage that the whole period hides', async () => {
+it('detects a shortage in the last three months that the whole period hides', async () => {
   const chain = accused([])
   const recent = { deviationPpm: -70_000, uncertaintyPpm: 14_000 }
   for (const fleet of ['bus', 'cab']) chain.report(fleet, [own(fleet, 'a', -1, { recent }), own(fleet, 'b', -1)])
@@ -266,7 +269,7 @@ it.each(['São Paulo', 'SAO PAULO', 'sa\u0303o paulo'])('finds the place SÃO PA
   expect(await chain.order({ place })).toEqual(['a'])
 })
 
-it('keeps the stations and the evidence of 1.1.0, whose earlier accusations go when their accuser withdraws', async () => {
+it('preserves stations and evidence from 1.1.0, and drops old accusations when their reporter withdraws', async () => {
   const chain = accused(['bus', 'cab'], '1.1.0')
   for (const fleet of ['bus', 'cab']) chain.report(fleet, [own(fleet, 'b', -8)])
   inspect(chain)
@@ -286,7 +289,7 @@ it('keeps the stations and the evidence of 1.1.0, whose earlier accusations go w
   expect(await earlierOf(chain)).toBeUndefined()
 })
 
-it('ranks as a sort of all stations would, and gives the verdicts of release 0.4.0, through years of random calls', async () => {
+it('ranks like a full sort and matches the verdicts of 0.4.0, over years of random calls', async () => {
   const random = new Random(7)
   const chain = accused([])
   const ids = ['a', 'b', 'c']
@@ -325,7 +328,7 @@ it('ranks as a sort of all stations would, and gives the verdicts of release 0.4
   ])
 })
 
-it('stores and announces a full station with the longest names and figures', async () => {
+it('stores and emits a station record of the maximum size', async () => {
   const fleets = Array.from({ length: 49 }, (_, i) => `${i}`.padEnd(64, 'x'))
   const chain = new SurveyChain('1.2.0', fleets)
   const id = 'i'.repeat(64)

@@ -82,7 +82,7 @@ describe('a file with all replacements', () => {
     expect(Object.keys(FOCUSED).filter((name) => shareOf(name) < shareMin(name))).toEqual([])
   })
 
-  it('leaves no original that differs to a file which only computes its name', async () => {
+  it('leaves no divergent built-in reachable through a computed name', async () => {
     const bare = sandboxWith(await built(contract))
     const isReplaced = /Date|Locale|locale|[sS]ort|"escape"|WeakRef|Text|Clone|"grow"/
     const members = membersToCompare(sandbox).filter((it) => it.isFunction && isReplaced.test(nameOf(it)))

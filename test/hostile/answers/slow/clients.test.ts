@@ -106,7 +106,7 @@ function stalling() {
   return { clock: { ...machineClock, after }, staller }
 }
 
-describe.each(Object.entries(CALLS))('%s is right although one voter', (_, call) => {
+describe.each(Object.entries(CALLS))('%s gives the correct result even if one voter', (_, call) => {
   it('poses as the sole founder', () => call(clientWith(founder)))
 
   it('forges view links', () => {
@@ -158,13 +158,13 @@ describe('a liar that poses as the sole founder', () => {
     expect(await clientWith(liar).outcome(transaction)).toMatchObject({ height: 1 })
   })
 
-  it('cannot keep a transaction that the client takes for refused', async () => {
+  it('cannot make the client treat a transaction as refused while keeping it', async () => {
     const full = (otherwise: Address) => except(/transactions/, () => problem('replica/disk-full', 507), otherwise)
     const client = stand.clientOf(network, [founder, far(0), far(1), far(2)].map(full))
     await expect(client.submit('logbook', 'append', ENTRY)).rejects.toBeInstanceOf(OutcomeUnknownError)
   })
 
-  it('cannot end a listener by calling a future block pruned', async () => {
+  it('cannot stop a block listener by claiming that a future block is pruned', async () => {
     let asked = 0
     const catchingUp: Address = (url, init) => (asked++ === 0 ? problem('read/behind', 503) : live(0)(url, init))
     const addresses = [
@@ -185,7 +185,7 @@ it('a client with one address marks a refusal as unconfirmed, and still reads an
   for (const name of ['state', 'height', 'submit']) await CALLS[name](client)
 })
 
-it('a voter that sends one link per timeout is left after the second', async () => {
+it('a voter that sends one view link per timeout is abandoned after the second', async () => {
   let [skippedMs, pages] = [0, 0]
   const dripping = changed(({ view, links }) => {
     skippedMs += 190_000
@@ -197,7 +197,7 @@ it('a voter that sends one link per timeout is left after the second', async () 
   expect(pages).toBe(2)
 })
 
-it('what a voter adds to its view links reaches neither a state file nor an export', async () => {
+it("extra data in a voter's view links reaches neither a state file nor an export", async () => {
   const padded = changed(({ view, links }) => ({ view, links: links.map((link) => ({ ...link, note: 'invented' })) }))
   const liar = except(/views/, padded, live(3))
   await CALLS.stateFile(clientWith(liar))
@@ -228,7 +228,7 @@ describe('a gateway', () => {
     ['stalls', mute],
     ['sends empty links', () => Response.json({ view: 9, links: Array(shortOrLong(1_000, 1_300_000)).fill({}) })],
   ])('whose first voter %s', (_, faulty) => {
-    it('learns all views, and so any recovery', async () => {
+    it('learns all views, and therefore every recovery', async () => {
       const reached = await networkWith(faulty)
       await new Recoveries(reached, 0).learn()
       expect(reached.client.light.newestView).toBe(3)
@@ -254,7 +254,7 @@ describe('a block above the usual size limit', () => {
   it('is read from the only replica that has it, although a liar denies it', () =>
     CALLS.block(clientAt(behind, pruned, pruned, long)))
 
-  it('proves the height', () => CALLS.height(clientAt(long, long)))
+  it("still proves the chain's height", () => CALLS.height(clientAt(long, long)))
 
   it('is not read from a liar if the others do not have it yet', async () => {
     const read = { bytes: 0 }
@@ -264,7 +264,7 @@ describe('a block above the usual size limit', () => {
   })
 })
 
-describe('the costliest answer', () => {
+describe('the most expensive response', () => {
   /** A true answer needs about 60 of these operations, and a list at its limit a few hundred. */
   const OPERATIONS_MAX = 1_500
 

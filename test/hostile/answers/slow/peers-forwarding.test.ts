@@ -78,7 +78,7 @@ it.each<[string, RequestListener]>([
   expect(parse.mock.calls.filter(([text]) => text === costliest).length).toBe(0)
 })
 
-it("does not parse the costliest view links in a voter's channel", () => {
+it("does not parse maximally expensive view links on a voter's channel", () => {
   const parse = vi.spyOn(JSON, 'parse')
   const reply = encodeWire(wire.ChannelReply, { views: Buffer.from(costliest) })
   expect(decodeChannelAnswer(nativeSuite.sha256, reply)).toBeUndefined()

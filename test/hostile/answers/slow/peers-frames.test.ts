@@ -175,7 +175,7 @@ it('N8: compares a block with the next peer if one sends another header, or noth
   expect([send.mock.calls.map(([to]) => to), comparison.difference?.field]).toEqual([[0, 2, 3], 'height'])
 })
 
-describe('a replica whose ledger is still in the view of the founder alone', () => {
+describe("a replica whose ledger is still in the sole founder's view", () => {
   beforeEach(() => site.network.loseDisk(VICTIM))
 
   const withBody = (body: Uint8Array) =>

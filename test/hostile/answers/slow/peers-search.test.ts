@@ -68,7 +68,7 @@ describe('V5: the search for voters', () => {
     await sim.pass(2 * ANSWER_MS_MAX)
   })
 
-  it('P3: charges a peer for the costliest answer, and does not parse it', async () => {
+  it('P3: charges a peer for a maximally expensive response, and does not parse it', async () => {
     const parse = vi.spyOn(JSON, 'parse')
     sim.connect(0, () => costliest)
     await sim.pass(SECONDS * 1_000)
@@ -77,7 +77,7 @@ describe('V5: the search for voters', () => {
     expect(parse.mock.calls.filter(([text]) => text.length > MIB)).toHaveLength(0)
   })
 
-  it('P3: gives all strangers at the hints of a peer one budget', async () => {
+  it("P3: shares one budget among all unknown hosts that a peer's address hints lead to", async () => {
     for (const address of many(HINTS_MAX)) sim.owners.set(address, STRANGER)
     sim.answers.set(STRANGER, () => costliest)
     sim.connect(0, hinting(many(HINTS_MAX)))
@@ -86,7 +86,7 @@ describe('V5: the search for voters', () => {
     expect(sim.requestsTo(STRANGER)).toBeLessThanOrEqual(affordable)
   })
 
-  it('dials too few relays to be banned by the voter behind them, and gets through a long list in the end', async () => {
+  it('rate-limits relay dials to avoid a ban, and still finishes a long address list', async () => {
     for (const address of many(30)) sim.owners.set(address, 1)
     sim.owners.set(at(2), 2)
     sim.connect(1, truth)
@@ -112,7 +112,7 @@ describe('V5: the search for voters', () => {
     expect(sim.requestsTo(2)).toBe(1)
   })
 
-  it('cuts the lists in an answer before it looks at their items', () => {
+  it('truncates the lists in a response before processing their items', () => {
     const length = LINK_VALUES_MAX / 4
     const page = { links: [], addresses: [...Array(length).fill(''), at(1)], peerPorts: Array(length).fill(2) }
     const { hints } = readViewsPage(sim.context.sha256, Buffer.from(JSON.stringify(page)), '127.0.0.1')
@@ -120,7 +120,7 @@ describe('V5: the search for voters', () => {
   })
 })
 
-describe('V5: a hint', () => {
+describe('V5: an address hint', () => {
   it('that was planted while a voter was down is not passed on, and is forgotten when the voter is back', async () => {
     sim.owners.set(at(666), 2)
     sim.connect(0, hinting([at(666)]))

@@ -47,7 +47,7 @@ describe('behind a reverse proxy', () => {
     return (await Promise.all(all)).filter(({ status }) => status === 429).length
   }
 
-  it('each client has its own limit, which it cannot evade by a header of its own', async () => {
+  it('each client has its own limit, which it cannot evade by forging a header', async () => {
     const url = await network.serve(0, { requestsPerSecond: 1, trustedProxies: ['127.0.0.0/8'] })
     expect(await refusals(`${url}/v1/genesis`, (i) => `10.0.0.${i}`)).toBe(0)
     expect(await refusals(`${url}/v1/genesis`, (i) => `10.0.1.${i}, 10.0.2.1`)).toBeGreaterThan(0)
@@ -62,9 +62,12 @@ describe('behind a reverse proxy', () => {
     },
   )
 
-  it.each(['proxy.example', '10.0.0.256', '10.0.0.0/33', '0.0.0.0/0', ''])('%j is no proxy', async (proxy) => {
-    await expect(network.serve(0, { trustedProxies: [proxy] })).rejects.toMatchObject({ code: 'config/invalid' })
-  })
+  it.each(['proxy.example', '10.0.0.256', '10.0.0.0/33', '0.0.0.0/0', ''])(
+    'rejects %j as a proxy address',
+    async (proxy) => {
+      await expect(network.serve(0, { trustedProxies: [proxy] })).rejects.toMatchObject({ code: 'config/invalid' })
+    },
+  )
 
   it('events are not buffered, and pages of listed sites may read them', async () => {
     const origin = 'https://a.example'
@@ -118,7 +121,7 @@ describe('a request', () => {
   })
 })
 
-it('limits a client with a quota of its own by this quota', async () => {
+it("applies a client's individual quota if it has one", async () => {
   const node = await RealNode.create()
   try {
     const token = 'secret'
@@ -191,7 +194,7 @@ describe('HTTPS', () => {
     expect(await expiryOf(url, signer)).toBe(signer.certificate.notAfter.getTime() / 1_000)
   })
 
-  it('keeps its certificate through every broken renewal, and takes the mended one', async () => {
+  it('keeps its certificate after any broken renewal, and loads the corrected one', async () => {
     const [first, second] = [await newSigner('first'), await newSigner('second')]
     const folder = (name: string, { certificate }: Signer, { privateKey }: Signer): void => {
       mkdirSync(at(name))

@@ -51,7 +51,7 @@ describe('a channel', () => {
     expect(await emptyRequest(socket)).toMatchObject({ blocks: [], refusals: [] })
   })
 
-  it('loses its place if its client answers no ping, and keeps it otherwise', async () => {
+  it('is closed if its client stops answering pings, and stays open otherwise', async () => {
     const url = await network.serve(0, PROXY)
     const present = await channel(url, ONE)
     const vanished = await many(CHANNELS_MAX - 1, () => channel(url, ONE, false))
@@ -69,7 +69,7 @@ describe('a channel', () => {
     await eventually(() => channel(url, ONE).then(Boolean, () => false), 'a free place')
   })
 
-  it('counts by the address of its connection unless the proxy is trusted', async () => {
+  it("is counted by its connection's address unless the proxy is trusted", async () => {
     const url = await network.serve(0)
     await many(CHANNELS_MAX, () => channel(url, ONE))
     await expect(channel(url, OTHER)).rejects.toThrow('503')
@@ -77,7 +77,7 @@ describe('a channel', () => {
 })
 
 describe('an event stream', () => {
-  it('replaces the oldest one if no place is free, and an address with its full share only its own', async () => {
+  it("evicts the oldest stream when all slots are taken, or its own address's oldest at the per-address limit", async () => {
     const url = await network.serve(0, PROXY)
     const oldest = await listen(url, OTHER)
     const oldestOfOne = await listen(url, ONE)

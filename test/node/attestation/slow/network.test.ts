@@ -103,7 +103,7 @@ describe('the approval of a program', () => {
     ['R', 'measure/vector-differs'],
     ['!no', 'measuring/bad-input'],
     ['T', 'measure/program-failed'],
-  ])('does not begin with the test vector %s', async (vector, code) => {
+  ])('is not proposed with the test vector %s', async (vector, code) => {
     expect(await failure('maker', ...proposal('1.0.0', at('heat.wasm'), vector))).toMatchObject({ code })
   })
 
@@ -114,7 +114,7 @@ describe('the approval of a program', () => {
     expect(native).toMatchObject({ code: 'code/invalid', remedy: expect.stringContaining('wasm32-wasip1') })
   })
 
-  it('needs the same program and sources, and logs an attempt before it', async () => {
+  it('needs the same program and sources, and logs any attempt to measure before it', async () => {
     await done('maker', ...proposal('1.0.0', at('heat.wasm'), '123'))
     await done('utility', 'measure', 'register', 'flat', 'heat')
     const early = await done('utility', 'measure', 'run', 'flat', '1.0.0', `@${at('raw')}`)
@@ -194,7 +194,7 @@ describe('the SDK', () => {
     expect(saw.slice(3).includes(0)).toBe(fault === 'busy')
   })
 
-  it('goes on past a slow replica, and waits for busy ones if no others are left', async () => {
+  it('skips a slow replica, and waits for busy ones if no others are left', async () => {
     const silent: Interceptor = (_, { signal }) => new Promise((_, reject) => signal?.addEventListener('abort', reject))
     const timedOut: (() => void)[] = []
     const clock = {
@@ -224,7 +224,7 @@ describe('the SDK', () => {
     expect(measured.failures).toMatchObject([{ url: urls[0], error: { code: 'client/unreachable' } }])
   })
 
-  it("reports a program's rejection after f + 1 replicas, and a failure only after all that could help", async () => {
+  it("reports a program's rejection after f + 1 replicas, and a failure only after trying all useful ones", async () => {
     const rejected = clientOf()
     const rejection = rejected.measure({ ...FLAT, rawData: utf8(`!${SECRET}`) })
     await expect(rejection).rejects.toMatchObject({ code: 'measuring/bad-input', message: SECRET })
@@ -272,7 +272,7 @@ describe('the service', () => {
     expect(codes).toEqual(['api/unauthorized', 'api/unauthorized', 'api/unauthorized', 'api/invalid-request'])
   })
 
-  it('serves others while one member loops, and survives a program that fills its memory', async () => {
+  it("serves others while one member's program loops, and survives a program that exhausts its memory", async () => {
     await done('nmi', 'measure', 'register', 'hostile', 'heat')
     const hostile = (text: string) =>
       clientOf('nmi', {}, 2).measure({ ...FLAT, system: 'hostile', rawData: utf8(text) })

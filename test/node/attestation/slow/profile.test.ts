@@ -167,7 +167,7 @@ describe('NaNs', () => {
     }
   })
 
-  it('add no local that the program can use', () => {
+  it('are canonicalized without adding a local variable that the program can access', () => {
     const file = commandPrinting(['(i64.reinterpret_f64 (local.get 0))'], '', '(drop (f64.sqrt (f64.const 2)))')
     expect(withProfile(file)).toEqual({ failed: expect.stringMatching(/cannot be loaded.*local/) })
   })
@@ -271,7 +271,7 @@ describe('a failure', () => {
 })
 
 describe('the process for programs', () => {
-  it('keeps the profiles of one file apart, and looks for NaNs only on request', async () => {
+  it('caches a file separately for each profile, and detects NaNs only on request', async () => {
     const process = new ProgramProcess({ timeMsMax: 300_000, memoryBytesMax: 2 ** 30 })
     onTestFinished(() => process.stop())
     const file = commandPrinting([`(i64.reinterpret_f64 (f64.sqrt ${load('f64')}))`], NANS)

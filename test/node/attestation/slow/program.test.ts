@@ -116,7 +116,7 @@ describe('the process for programs', () => {
   })
 })
 
-describe('turns', () => {
+describe('scheduling slots', () => {
   /** Each job runs until the test ends it. None starts a process. */
   function turnsOf(processes: number) {
     const turns = new Turns(processes, { timeMsMax: 1, memoryBytesMax: 1 })
@@ -139,7 +139,7 @@ describe('turns', () => {
     return { turns, begun, request, end }
   }
 
-  it('go round the organizations', async () => {
+  it('rotate among the organizations', async () => {
     const { begun, request, end } = turnsOf(1)
     for (const job of ['a1', 'a2', 'a3', 'b1', 'b2', 'c1']) void request(job)
     for (const job of ['a1', 'b1', 'c1', 'a2', 'b2']) await end(job)
@@ -153,7 +153,7 @@ describe('turns', () => {
     expect([begun, turns.waiting]).toEqual([['a1', 'b1', 'b2'], 1])
   })
 
-  it("end a process before it serves another organization, because it has seen the first one's raw data", async () => {
+  it("restart a process before it serves another organization, because it has seen the first one's raw data", async () => {
     const { request, end } = turnsOf(1)
     const stop = vi.spyOn(ProgramProcess.prototype, 'stop')
     onTestFinished(() => stop.mockRestore())

@@ -224,7 +224,7 @@ describe('rule H4: an import below the tip', () => {
     expect(await verified(network, TARGET)).toMatchObject({ oldest: 1 })
   })
 
-  it('gives back what the operator pruned', async () => {
+  it('restores blocks that the operator pruned', async () => {
     await copy(0, TARGET)
     const ledger = await network.openLedger(TARGET)
     await ledger.setFloor(9)

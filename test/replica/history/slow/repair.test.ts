@@ -51,7 +51,7 @@ it('H5: a pruning replica gets every block that is intact somewhere, despite a l
   await until(() => !status(1).history.holders.some(({ replica }) => replica === 0), 'the claim is withdrawn')
 })
 
-it('H5: the API names the damage, and does not deny a transaction', async () => {
+it('H5: the API reports the damage instead of claiming that a transaction does not exist', async () => {
   await start(1, 2)
   const url = await network.serve(0)
   const get = async (path) => await (await fetch(`${url}/v1/${path}`)).json()
